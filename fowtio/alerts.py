@@ -172,7 +172,10 @@ def require_plausible(
 
 
 def by_severity(alerts: Iterable[Alert]) -> list[Alert]:
-    """Return each alert once: errors first, and of one severity instabilities and large effects."""
+    """Return the distinct alerts, sorted with the errors first.
+
+    Within one severity, instabilities come first, and then the alerts with the largest effects.
+    """
 
     def rank(alert: Alert) -> tuple:
         effect = alert.effect or _UNKNOWN_EFFECT
@@ -189,15 +192,18 @@ def by_cause(alerts: Iterable[Alert]) -> list[Alert]:
     """
     groups = similar(a for a in by_severity(alerts) if a.severity != INFO)
 
-    def origin(group: list[Alert]) -> list[Alert]:
+    def root_cause(group: list[Alert]) -> list[Alert]:
+        """Follow the groups that explain a group back to one that no other group explains."""
         causes = (other for other in groups if _explains(other, group[0]))
-        return next(map(origin, causes), group)
+        return next(map(root_cause, causes), group)
 
-    origins = [origin(group) for group in groups]
-    out = []
-    for group in (group for group in groups if group in origins):
+    roots = [root_cause(group) for group in groups]
+    summaries = []
+    for group in (group for group in groups if group in roots):
         worst = max(group, key=seriousness)
-        members = [a for g, root in zip(groups, origins, strict=True) if root is group for a in g]
+        members = [a for g, root in zip(groups, roots, strict=True) if root is group for a in g]
+
+        # The remedy of the worst alert mentions the alerts that it stands for.
         states = dict.fromkeys(name for alert in group for name in alert.states)
         remedy = worst.remedy
         if others := [name for name in states if name not in worst.states]:
@@ -207,14 +213,18 @@ def by_cause(alerts: Iterable[Alert]) -> list[Alert]:
         if codes := dict.fromkeys(a.code for a in members if a not in group):
             remedy += f" Related alerts: {', '.join(codes)}."
         members.remove(worst)
-        out.append(
+        summaries.append(
             replace(worst, remedy=remedy.strip(), states=tuple(states), related=tuple(members))
         )
-    return out
+    return summaries
 
 
 def _explains(group: list[Alert], alert: Alert) -> bool:
-    """Return whether an alert can follow from similar ones. No error hides behind a warning."""
+    """Return whether `alert` can be a consequence of a group of similar alerts.
+
+    The group must concern a load case of the alert. Between alerts of the same code, the larger
+    effect is the cause. A warning never explains an error, which it would hide.
+    """
     cause = group[0]
     return (
         alert.code in _CONSEQUENCES.get(cause.code, "").split()

@@ -178,7 +178,7 @@ def program_log(folder: Path, name: str) -> Iterator[BinaryIO]:
             if not free:
                 log.warning(f"Waiting until the earlier program that writes {path} has ended.")
         with _locked(path):
-            pass
+            pass  # acquiring the lock waits for the earlier program
     remove_file(folder, name)
     with path.open("xb") as stream:
         with suppress(OSError, AttributeError):  # a system without locks
@@ -289,24 +289,26 @@ def _workspace(folder: Path) -> Iterator[Path]:
         try:
             yield workspace
         except (OSError, RuntimeError) as error:
-            if (named := _named(error, workspace, folder)) is None:
+            if (named := _with_result_path(error, workspace, folder)) is None:
                 raise
             raise named from error
 
 
-def _named(error: Exception, workspace: Path, folder: Path) -> OSError | None:
-    """Return a failure to write with the name of the result, None for any other error.
+def _with_result_path(error: Exception, workspace: Path, folder: Path) -> OSError | None:
+    """Convert a failed write in the workspace to an OSError that names the result in `folder`.
 
-    Python does not name the file of a full disk, and some libraries have the number in their text.
+    Any other error gives None. Some libraries give the error number only in their message.
     """
-    text = re.search(r"errno\W+(\d+)", str(error), re.IGNORECASE)
-    number = getattr(error, "errno", None) or (int(text[1]) if text else None)
+    in_message = re.search(r"errno\W+(\d+)", str(error), re.IGNORECASE)
+    number = getattr(error, "errno", None) or (int(in_message[1]) if in_message else None)
     file = getattr(error, "filename", None)
     if number is None or (file is not None and workspace not in Path(os.fsdecode(file)).parents):
         return None
+
+    # Python names no file when the disk is full, so the last one written is taken.
     if file is None:
-        written = [workspace / p for p in _files(workspace)]
-        file = max(written, key=lambda p: p.stat().st_mtime_ns, default=workspace)
+        staged_files = [workspace / p for p in _files(workspace)]
+        file = max(staged_files, key=lambda p: p.stat().st_mtime_ns, default=workspace)
     parts = [p for p in Path(os.fsdecode(file)).relative_to(workspace).parts if p != "new"]
     return OSError(number, os.strerror(number), str(folder.joinpath(*parts)))
 
@@ -320,10 +322,13 @@ def _exchange(workspace: Path, folder: Path, outdated: Iterable[Path]) -> None:
     new, old, journal = (workspace / name for name in ("new", "old", "journal"))
     files, outdated = _files(new), list(outdated)
     targets = {path: _entry(folder, path) for path in [*outdated, *files]}
+
+    # The journal is written under another name, so that it is never seen incomplete.
     (workspace / "stamp").touch()
     entries = {"stamp": _stamp(workspace), "files": [str(p) for p in files]}
     (workspace / "list").write_text(json.dumps(entries), encoding="utf-8")
     os.replace(workspace / "list", journal)
+
     try:
         for path, target in targets.items():
             if target.is_symlink() or target.is_file():
@@ -367,6 +372,8 @@ def _restore(workspace: Path, folder: Path) -> None:
         return
     new, old = inside(workspace, "new"), inside(workspace, "old")
     files = [Path(name) for name in json.loads(journal.read_bytes())["files"]]
+
+    # Take the new files out of the folder, and then put the earlier files back.
     for path in files:
         staged, target = _entry(new, path), _entry(folder, path)
         if not staged.exists() and target.is_file():

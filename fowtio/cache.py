@@ -81,6 +81,7 @@ def memory_cached(kind: str, key: str | None, compute: Callable[[], T], count: i
     if key is None:
         return read_only(compute())
     known = _in_memory[kind]
+    # Removing and inserting the key keeps the dictionary in the order of last use.
     if (value := known.pop(key, None)) is None:
         value = read_only(compute())
     known[key] = value
@@ -142,7 +143,10 @@ def _write(path: Path, value: object) -> None:
 
 
 def _encoded(value: object, arrays: dict[str, Any]) -> object:
-    """Return a value for JSON, in which a list is a type and its content; add its arrays."""
+    """Encode a value for JSON; arrays, containers and dataclasses become [type, content].
+
+    Each array is added to `arrays`, and its key there is the content.
+    """
     if isinstance(value, np.ndarray | np.generic):
         arrays[name := f"array{len(arrays)}"] = value
         return ["array", name]
@@ -157,11 +161,12 @@ def _encoded(value: object, arrays: dict[str, Any]) -> object:
 
 
 def _decoded(value: Any, arrays: Any) -> Any:
+    """Rebuild a value from the JSON structure and the named arrays that `_encoded` made."""
     if not isinstance(value, list):
         return value
     kind, content = value
     if kind == "array":
-        return arrays[content][()]
+        return arrays[content][()]  # [()] turns an array without axes back into a scalar
     if kind == "tuple":
         return tuple(_decoded(item, arrays) for item in content)
     items = {name: _decoded(item, arrays) for name, item in content.items()}

@@ -32,13 +32,12 @@ class FormatError(FowtioError):
         found: str = "",
         hint: str = "",
     ) -> None:
-        self.path, self.line, self.expected, self.found, self.hint = (
-            Path(path),
-            line,
-            expected,
-            found,
-            hint,
-        )
+        self.path = Path(path)
+        self.line = line
+        self.expected = expected
+        self.found = found
+        self.hint = hint
+
         where = f"{path}" if line is None else f"{path}, line {line}"
         parts = [
             f"expected {expected}" if expected else "",

@@ -187,6 +187,7 @@ def event_case(model: Model, case: LoadCase | str | None, event: Event) -> LoadC
             case = replace(
                 operating[0], name=case.name, sea=still_water, more_seas=(), current=None
             )
+
     if isinstance(event, UniformWind):
         wind = event.table(model, case)
         if wind.hub_speed.min() <= 0 or wind.time[0] < 0:
@@ -225,7 +226,9 @@ def event_duration(event: Event, model: Model, case: LoadCase, point: OperatingP
         period = max(_natural_period(point, dof) for dof in event.offsets)
         return float(np.ceil(min(_DECAY_PERIODS * period, _LONGEST_DECAY)))
     wind = event.table(model, case)
-    has_changed = np.diff(wind[1:]).any(axis=0)  # many files repeat their last row much later
+    # Many files repeat their last row much later, so the last change counts instead of the end.
+    _time, *wind_columns = wind
+    has_changed = np.diff(wind_columns).any(axis=0)
     return _AFTERMATH + float(np.floor(wind.time[1:][has_changed].max(initial=0.0)))
 
 

@@ -72,16 +72,18 @@ def run_tasks(
     """
     files = [None] * len(tasks) if files is None else files
     missing = [k for k, file in enumerate(files) if file is None or not file.exists()]
-    counts, results = sizes or [1] * len(tasks), [None] * len(tasks)
+    counts = sizes or [1] * len(tasks)
+    results = [None] * len(tasks)
     bar = ProgressBar(message, sum(counts) - sum(counts[k] for k in missing), sum(counts))
+
     work = (delayed(_run_task)(k, function, tasks[k]) for k in missing)
     finished = Parallel(return_as="generator_unordered")(work)
     while True:
         if message:
             log.info(str(bar) if sizes else message % (bar.done, bar.total))
-        with prefixed(str(bar) if sizes else ""):  # one job runs the next task here
+        with prefixed(str(bar) if sizes else ""):  # with a single job, `next` runs the task
             k, result = next(finished, (None, {}))
-        if k is None:
+        if k is None:  # all tasks have finished
             return [r if f is None else _load(f) for r, f in zip(results, files, strict=True)]
         bar.done += counts[k]
         if (file := files[k]) is None:
@@ -129,6 +131,7 @@ def claim_folder(folder: Path, name: str, text: str) -> None:
 
 @contextmanager
 def _dask_client(address: str) -> Iterator[None]:
+    """Connect to a Dask scheduler for a block, and limit its workers to one BLAS thread each."""
     try:
         from dask.distributed import Client
     except ImportError:

@@ -75,12 +75,16 @@ class ProgressBar:
     def __str__(self) -> str:
         filled = self.WIDTH * self.done // max(self.total, 1)
         text = f"[{'#' * filled:{self.WIDTH}}] {self.message % (self.done, self.total)}"
-        start, before = self._start
-        if not before < self.done < self.total:
+        start, done_at_start = self._start
+        if not done_at_start < self.done < self.total:
             return text
-        left = (time.monotonic() - start) * (self.total - self.done) / (self.done - before)
-        unit, size = ("h", 3600) if left > 7200 else ("min", 60) if left > 120 else ("s", 1)
-        return f"{text}, {left / size:.0f} {unit} left"
+        seconds_left = (
+            (time.monotonic() - start) * (self.total - self.done) / (self.done - done_at_start)
+        )
+        unit, unit_seconds = (
+            ("h", 3600) if seconds_left > 7200 else ("min", 60) if seconds_left > 120 else ("s", 1)
+        )
+        return f"{text}, {seconds_left / unit_seconds:.0f} {unit} left"
 
 
 @contextmanager

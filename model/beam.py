@@ -39,12 +39,13 @@ def bending_shapes(
     """
     xi, length, shear = (np.asarray(value)[..., None] for value in (xi, length, shear))
 
-    def shapes(order: int) -> NDArray:
-        """Return the derivative of the deflection of some order."""
+    def derivative(order: int) -> NDArray:
+        """Return the derivative of the unscaled deflection shapes with respect to ξ."""
+        # The n-th derivative of ξ^p is p (p - 1) ... (p - n + 1) ξ^(p - n).
         factors = np.prod([_POWERS - k for k in range(order)], axis=0)
         terms = factors * xi ** np.maximum(_POWERS - order, 0)
         return terms @ _CUBIC.T + shear * (terms @ _SHEARED.T)
 
     scale = length ** (_POWERS % 2) / (1 + shear)  # the shapes of the rotations have a factor L
-    rotation = shapes(1) - shear * SHEAR_STRAIN
-    return scale * shapes(0), scale * rotation / length, scale * shapes(2) / length**2
+    rotation = derivative(1) - shear * SHEAR_STRAIN
+    return scale * derivative(0), scale * rotation / length, scale * derivative(2) / length**2

@@ -73,14 +73,14 @@ def _schur_form(a: NDArray, b: NDArray, c: NDArray) -> tuple[NDArray, NDArray, N
 def _triangular_response(upper: NDArray, b: NDArray, c: NDArray, omega: ArrayLike) -> NDArray:
     """Return c (iω + upper)⁻¹ b (frequencies, outputs, inputs) for an upper triangular matrix."""
     omega = np.atleast_1d(omega)
-    out = np.zeros((len(omega), len(c), b.shape[1]), dtype=complex)
+    response = np.zeros((len(omega), len(c), b.shape[1]), dtype=complex)
     if not len(upper):
-        return out
-    size = max(_CHUNK // max(b.size, 1), 1)
-    for k in range(0, len(omega), size):
-        states = _back_substitution(upper, b, 1j * omega[k : k + size])
-        out[k : k + size] = np.tensordot(c, states, 1).swapaxes(0, 1)
-    return out
+        return response
+    chunk_size = max(_CHUNK // max(b.size, 1), 1)
+    for k in range(0, len(omega), chunk_size):
+        states = _back_substitution(upper, b, 1j * omega[k : k + chunk_size])
+        response[k : k + chunk_size] = np.tensordot(c, states, 1).swapaxes(0, 1)
+    return response
 
 
 def _back_substitution(upper: NDArray, right: NDArray, shifts: NDArray) -> NDArray:
@@ -99,7 +99,10 @@ def numbered(prefix: str, count: int) -> dict[str, str]:
 
 
 def reachable(a: NDArray, start: ArrayLike) -> NDArray:
-    """Return which variables (n, ...) depend on the starting ones through a matrix (n, n)."""
+    """Return which variables (n, ...) depend on the starting ones through a matrix (n, n).
+
+    Variable i depends directly on j if a[i, j] is not zero. `start` is a mask (n, ...).
+    """
     linked = (a != 0) + np.eye(len(a))
     reached = np.asarray(start)
     while not np.array_equal(more := linked @ reached > 0, reached):
@@ -112,6 +115,7 @@ def connect(blocks: Sequence[Block], inputs: Signals, outputs: Signals) -> Block
 
     A signal is the sum of all block outputs and of the external input of that name, or else zero.
     """
+    # The matrices `to_blocks` and `to_outputs` add up the sources that have a signal's name.
     a, b, c, d = (block_diag(*(getattr(block, key) for block in blocks)) for key in "abcd")
     sinks = [name for block in blocks for name in block.inputs]
     sources = [*(name for block in blocks for name in block.outputs), *inputs]

@@ -63,6 +63,7 @@ def _brief(value: Any) -> str:
     if hasattr(value, "__fspath__"):  # a path; the physics does not import pathlib
         return repr(value.name)
     if isinstance(value, tuple | list | dict) and value:
+        # A short collection shows its items, and any other only their number and type.
         items = list(value.values()) if isinstance(value, dict) else value
         few = len(items) <= 3 and not is_dataclass(items[0])
         text = f"({', '.join(map(_brief, items))})" if few else ""

@@ -61,10 +61,11 @@ def band_integrals(lines: NDArray, omega: NDArray, density: NDArray) -> NDArray:
     omega, density : (frequencies,) and (frequencies, ...) array
         Frequencies [rad/s], and the density per rad/s at them.
     """
-    edges = np.clip((np.arange(len(lines) + 1) - 0.5) * lines[1], omega[0], omega[-1])
+    spacing = lines[1]
+    edges = np.clip((np.arange(len(lines) + 1) - 0.5) * spacing, omega[0], omega[-1])
     nodes = np.union1d(edges, omega[omega < edges[-1]])
 
-    # The density is scaled so that the trapezoidal rule gives the same total as the statistics.
+    # The density is scaled so that the trapezoidal rule gives the total of `integration_weights`.
     trapezoidal = np.convolve(np.diff(omega), [0.5, 0.5])
     values = interpolated(nodes, omega, (density.T * integration_weights(omega) / trapezoidal).T)
     areas = ((values[1:] + values[:-1]).T * np.diff(nodes) / 2).T

@@ -72,27 +72,28 @@ def frequency_grid(
             f"not {low:g}, {high:g}, {count}"
         )
 
-    # Integrate the density du/dω of the grid on fine frequencies that resolve every peak.
+    # The grid is uniform in a variable u(ω). Integrate its density du/dω on fine frequencies that
+    # resolve every peak.
     centre = np.asarray(natural, dtype=float)[:, None]
     width = centre * np.maximum(np.abs(damping), _MINIMUM_DAMPING)[:, None]
-    near = centre + width * np.sinh(np.arcsinh(centre / width / 4) * np.linspace(-1, 1, 201))
-    fine = np.unique(np.append(np.geomspace(low, high, 1000), near.clip(low, high)))
+    near_peaks = centre + width * np.sinh(np.arcsinh(centre / width / 4) * np.linspace(-1, 1, 201))
+    fine = np.unique(np.append(np.geomspace(low, high, 1000), near_peaks.clip(low, high)))
     at_peaks = (1 / ((fine - centre) ** 2 + width**2)).sum(axis=0)
     density = np.sqrt((_BASE_DENSITY / (fine + uniform_below)) ** 2 + at_peaks)
     u = np.append(0.0, np.cumsum(midpoints(density) * np.diff(fine)))
 
     # The edges divide the range into bands. Each has a minimum of points and its share of the rest.
-    ends = np.interp([low, *sorted({e for e in edges if low < e < high}), high], fine, u)
-    band_count = len(ends) - 1
+    band_ends = np.interp([low, *sorted({e for e in edges if low < e < high}), high], fine, u)
+    band_count = len(band_ends) - 1
     minimum = min(_BAND_POINTS, count // band_count)
-    counts = minimum + np.diff(np.rint(ends / u[-1] * (count - minimum * band_count)))
-    bands = map(np.linspace, ends[:-1], ends[1:], counts.astype(int))
+    counts = minimum + np.diff(np.rint(band_ends / u[-1] * (count - minimum * band_count)))
+    bands = map(np.linspace, band_ends[:-1], band_ends[1:], counts.astype(int))
     grid = np.interp(np.concatenate(list(bands)), u, fine)
 
     # Two bands have a point on each edge. Move these to its two sides.
-    above = np.cumsum(counts[:-1], dtype=int)
-    grid[above - 1] *= 1 - 1e-9
-    grid[above] *= 1 + 1e-9
+    above_edge = np.cumsum(counts[:-1], dtype=int)
+    grid[above_edge - 1] *= 1 - 1e-9
+    grid[above_edge] *= 1 + 1e-9
     return np.sort(grid)
 
 
@@ -146,11 +147,12 @@ def unresolved_peaks(omega: NDArray, spectra: NDArray, tolerance: float) -> list
 
 
 def resampling_weights(omega: NDArray, uniform: NDArray) -> tuple[NDArray, NDArray]:
-    """Return A and B (k, j) such that A H + B H* is a transfer function at uniform frequencies.
+    """Return the matrices A and B for which A H + B H* resamples a transfer function H.
 
-    H is given at the first j frequencies of omega, and the k uniform ones are 0, Δ, 2Δ, ... Point
-    values would alias an impulse response that lasts longer than T = 2π/Δ, and so would depend on
-    where a resonance lies between them. These weights restrict it to -T/8 < t < 7T/8.
+    They have a row for each of the `uniform` frequencies 0, Δ, 2Δ, ..., and columns for as many of
+    the first frequencies `omega` of H as are needed. Point values would alias an impulse response
+    that lasts longer than T = 2π/Δ, and so would depend on where a resonance lies between them.
+    These weights restrict the impulse response to -T/8 < t < 7T/8.
     """
     # That window in time is a convolution in frequency with a sinc. Its phase centres the window
     # at 3T/8, and a Gaussian limits its reach. The offsets are in units of Δ.
@@ -167,7 +169,8 @@ def resampling_weights(omega: NDArray, uniform: NDArray) -> tuple[NDArray, NDArr
     row = np.arange(len(uniform))[:, None]
     np.add.at(weights, (conjugated, row, below), kernel * (1 - index + below))
     np.add.at(weights, (conjugated, row, below + 1), kernel * (index - below))
-    return weights[0], weights[1]
+    direct_weights, conjugate_weights = weights
+    return direct_weights, conjugate_weights
 
 
 def cached_by_grid(method: Callable[[Any, NDArray], T]) -> Callable[[Any, NDArray], T]:
@@ -175,14 +178,15 @@ def cached_by_grid(method: Callable[[Any, NDArray], T]) -> Callable[[Any, NDArra
 
     @wraps(method)
     def cached(self: Any, omega: NDArray) -> T:
+        # A few single frequencies have a separate cache, so that they do not displace a grid.
         name = f"_{method.__name__}_{'grids' if len(omega) >= _FEW else 'points'}"
-        known = vars(self).setdefault(name, {})
+        cache = vars(self).setdefault(name, {})
         key = omega.tobytes()
         # Inserting a result again moves it to the end, so the first is the least recently used.
-        known[key] = known.pop(key) if key in known else read_only(method(self, omega.copy()))
-        if len(known) > _CACHED_GRIDS:
-            del known[next(iter(known))]
-        return known[key]
+        cache[key] = cache.pop(key) if key in cache else read_only(method(self, omega.copy()))
+        if len(cache) > _CACHED_GRIDS:
+            del cache[next(iter(cache))]
+        return cache[key]
 
     return cached
 
@@ -205,8 +209,8 @@ def band_edges(omega: NDArray) -> NDArray:
 def integration_weights(omega: NDArray) -> NDArray:
     """Return the quadrature weights w of a grid, such that ∫ f dω ≈ Σ w f.
 
-    Those of the trapezoidal rule. Where the steps change smoothly, as in the grids of a model, they
-    are corrected to fourth order: the grid is a function of its index, and a weight is its slope.
+    They are the weights of the trapezoidal rule. Where the steps change smoothly, as in the grids
+    of a model, a weight is instead the fourth-order difference dω/d(index).
     """
     omega = np.ascontiguousarray(omega)
     return _weights(omega.tobytes(), omega.dtype.str)
@@ -217,16 +221,16 @@ def _weights(frequencies: bytes, kind: str) -> NDArray:
     """Compute `integration_weights` from the bytes and the dtype of a grid, which are hashable."""
     omega = np.frombuffer(frequencies, kind)
     step = np.diff(omega)
-    out = np.zeros_like(omega)
-    out[:-1] += step / 2
-    out[1:] += step / 2
+    weights = np.zeros_like(omega)
+    weights[:-1] += step / 2
+    weights[1:] += step / 2
     if len(omega) > 4:
         # dω/d(index) by the five-point central difference, from the four steps around a point.
-        four = np.stack([step[:-3], step[1:-2], step[2:-1], step[3:]])
-        smooth = four.max(axis=0) < _SMOOTH * four.min(axis=0)
-        slope = (7 * (four[1] + four[2]) - four[0] - four[3]) / 12
-        out[2:-2] = np.where(smooth, slope, out[2:-2])
-    return out
+        steps = np.stack([step[:-3], step[1:-2], step[2:-1], step[3:]])
+        smooth = steps.max(axis=0) < _SMOOTH * steps.min(axis=0)
+        slope = (7 * (steps[1] + steps[2]) - steps[0] - steps[3]) / 12
+        weights[2:-2] = np.where(smooth, slope, weights[2:-2])
+    return weights
 
 
 def resonance_peak(
@@ -276,5 +280,6 @@ def resonance_peak(
 
     has_vertex = (left_slope <= 0) & (right_slope >= 0) & (bend > 0)
     shift = np.where(has_vertex, -slope / np.where(has_vertex, 2 * bend, 1.0), 0.0)
+    # The floor of 0.5 on the minimum of y limits the peak to √2 times the highest point.
     minimum = 1 + shift * (slope + bend * shift)
     return height[..., 1] / np.sqrt(np.maximum(minimum, 0.5)), np.sqrt(x[..., 1] + shift)

@@ -11,9 +11,9 @@ def interpolate(x: ArrayLike, grid: NDArray, values: NDArray, axis: int = 0) -> 
 
     The shape of `x` replaces that axis. The end values hold outside the grid.
     """
-    position = np.asarray(np.interp(np.asarray(x), grid, np.arange(len(grid))))
+    position = np.asarray(np.interp(np.asarray(x), grid, np.arange(len(grid))))  # fractional index
     left = position.astype(int)
-    trailing = values.ndim - 1 - axis % values.ndim
-    weight = (position - left).reshape(position.shape + (1,) * trailing)
+    trailing_axes = values.ndim - 1 - axis % values.ndim
+    weight = (position - left).reshape(position.shape + (1,) * trailing_axes)
     low, high = (values.take(index, axis, mode="clip") for index in (left, left + 1))
     return (1 - weight) * low + weight * high

@@ -31,9 +31,10 @@ def differences(first: object, second: object, name: str = "") -> list[str]:
         return []
     if is_dataclass(first) and type(first) is type(second):
         prefix = f"{name}." if name else ""
-        keys = [item.name for item in fields(first)]
-        pairs = ((getattr(first, key), getattr(second, key), prefix + key) for key in keys)
-        return [difference for pair in pairs for difference in differences(*pair)]
+        names: list[str] = []
+        for key in (item.name for item in fields(first)):
+            names += differences(getattr(first, key), getattr(second, key), prefix + key)
+        return names
     if isinstance(first, tuple) and isinstance(second, tuple):  # they may be ragged
         same = len(first) == len(second) and not any(map(differences, first, second))
         return [] if same else [name]

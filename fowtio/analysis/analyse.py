@@ -156,7 +156,10 @@ def point_statistics(
     rotor: RotorSimulation | None,
     spectra: np.ndarray | None = None,
 ) -> Statistics:
-    """Return the statistics of all channels and resultants, within the controller's limits."""
+    """Return the statistics of all channels and resultants, within the controller's limits.
+
+    `spectra` are the PSDs of the channels and their projections, if they are already computed.
+    """
     unlimited = statistics(
         point.outputs,
         response,
@@ -174,7 +177,7 @@ def with_rotor(model: Model, point: OperatingPoint, rotor: RotorSimulation | Non
     system = point.system
     if rotor is not None:
         assert point.controlled is not None
-        # The simulation on the moving floater corrects the means of that at a fixed hub.
+        # The simulation on the moving floater corrects the means that a fixed hub gave.
         change = rotor.signals.mean - point.controlled.means
         system = replace(system, rotor=replace(rotor.response, mean_change=change))
     if damping := added_damping(model, point):

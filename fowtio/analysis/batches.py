@@ -77,5 +77,5 @@ def _sea_type(case: LoadCase) -> Hashable:
     tabulated spectrum can represent, have no slow drift.
     """
     if any(sea.kind in ("table", "still") or sea.significant_height == 0 for sea in case.seas):
-        return case
+        return case  # a key that no other load case has, so it is solved alone
     return tuple(wave_headings(case.seas)), sea_edges(case.seas)

@@ -41,7 +41,7 @@ def equations_of_motion(model: Model, operation: Operation, point: TurbinePoint)
         point = _on_hull(point, base)
     structure = point.linear_turbine.structure
     turbine = point.matrices
-    angles = point.linear_turbine.heel
+    heel = point.linear_turbine.heel
     if model.closed_loop:  # the same channels in all load cases
         idle = [name for name in ROTOR_SIGNALS if name not in turbine.dofs]
         turbine = with_idle_dofs(turbine, idle, np.zeros(len(idle)))
@@ -57,7 +57,7 @@ def equations_of_motion(model: Model, operation: Operation, point: TurbinePoint)
     parts = [
         turbine_contribution(turbine),
         platform_contribution(
-            model.platform, model.gravity, "PtfmMass, PtfmCM, inertias, ballast", angles
+            model.platform, model.gravity, "PtfmMass, PtfmCM, inertias, ballast", heel
         ),
         hydrostatic_contribution(model.hydro, "hydrodynamic coefficients and volume"),
         *([model.additional] if model.additional else []),
@@ -84,8 +84,8 @@ def equations_of_motion(model: Model, operation: Operation, point: TurbinePoint)
 
     # ElastoDyn locks a motion at its reference point, where the model's origin may still move.
     dofs = _free_dofs(model, operation, turbine, dampers)
-    structural = [dof for dof in dofs if dof not in ROTOR_SIGNALS]
-    if constrained := constrained_dofs(structural, model.reference_point, model.locked_offset):
+    structural_dofs = [dof for dof in dofs if dof not in ROTOR_SIGNALS]
+    if constrained := constrained_dofs(structural_dofs, model.reference_point, model.locked_offset):
         mass = np.sum([widen(part, PLATFORM_DOFS).mass for part in parts], axis=0)
         parts.append(
             constraint_contribution(constrained, model.reference_point, model.locked_offset, mass)
@@ -122,6 +122,7 @@ def equations_of_motion(model: Model, operation: Operation, point: TurbinePoint)
 def _on_hull(point: TurbinePoint, base: TowerBase) -> TurbinePoint:
     """Return a mounted turbine whose base moves with the modes of the hull."""
     turbine = cast(LinearTurbine, TurbineOnHull(point.linear_turbine, base))
+    # The nacelle motion that the controlled rotor feels gets the modes of the hull too.
     controlled = point.controlled
     if controlled is not None:
         nacelle = controlled.response.nacelle
@@ -147,11 +148,11 @@ def _free_dofs(
 
 
 def _with_surface_current(system: System, profile: Current, doppler: bool) -> System:
-    """Apply the current at still water to the drag above it and, if asked, to the waves."""
+    """Add the current at z = 0 to the surface drag, and with `doppler` to the wave kinematics."""
     velocity = tuple(current_velocity(profile, 0.0).tolist())
-    shift = velocity[:2] if doppler else ()
+    doppler_current = velocity[:2] if doppler else ()  # horizontal components
     hydro, surface = system.hydro, system.surface_drag
-    if shift and hydro.members is not None:
-        hydro = replace(hydro, members=replace(hydro.members, doppler=shift))
-    surface = surface and replace(surface, current=velocity, doppler=shift)
-    return replace(system, hydro=hydro, surface_drag=surface, doppler=shift)
+    if doppler_current and hydro.members is not None:
+        hydro = replace(hydro, members=replace(hydro.members, doppler=doppler_current))
+    surface = surface and replace(surface, current=velocity, doppler=doppler_current)
+    return replace(system, hydro=hydro, surface_drag=surface, doppler=doppler_current)

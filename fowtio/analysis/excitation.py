@@ -26,6 +26,8 @@ def wave_drift(model: Model, point: OperatingPoint, case: LoadCase) -> QTF | Non
         return drift_of_members(model.drift_members, point, case.seas, model.drift)
     if model.drift or model.surface_drag is None or model.options.drag_model != "third_order":
         return model.drift
+
+    # A QTF of zeros for all headings, over the wave frequencies (0.1 to 3 rad/s for OC4).
     step = RELATIVE_STEP * model.hydro.frequency_scale
     return QTF(
         omega=step * np.array([10, 300]),

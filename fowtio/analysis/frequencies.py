@@ -99,6 +99,7 @@ def common_grid(
             " check FreqMin and FreqMax"
         )
 
+    # The half-width ζ ω of each resonance is given a lower limit.
     scale = points[0].system.hydro.frequency_scale
     damping = np.maximum(np.abs(damping), _MINIMUM_WIDTH * scale / natural)
     return frequency_grid(
@@ -133,5 +134,5 @@ def response_peaks(
     """
     spectra = excited_spectra(outputs, omega, spectra)
     spectra[..., np.isin(outputs.names, ROTOR_CHANNELS), :] = 0.0
-    cases = spectra.reshape(-1, *spectra.shape[-2:])
-    return [unresolved_peaks(omega, one, PEAK_TOLERANCE) for one in cases]
+    by_case = spectra.reshape(-1, *spectra.shape[-2:])
+    return [unresolved_peaks(omega, case_spectra, PEAK_TOLERANCE) for case_spectra in by_case]

@@ -120,6 +120,7 @@ class LoadCase:
     repeated_lines: tuple[int, ...] = ()
 
     def __post_init__(self) -> None:
+        """Check the types and ranges of the fields, and that a shutdown suits the conditions."""
         for sea in self.seas:
             require_type("sea", sea, SeaState, "fowtio.SeaState; still water has kind='still'")
         require_type("parked", self.parked, Parked | None, "fowtio.Parked or None")

@@ -58,6 +58,7 @@ class OperatingPoints:
         for case in cases:
             require_type("a load case", case, LoadCase, "fowtio.LoadCase")
         known = {point.operation: point for point in self.points}
+        # Load cases share operating points; the dictionary holds each point once.
         points = dict.fromkeys(solve_operating_points(self.model, cases, self.settings, known))
         return OperatingPoints(
             model=self.model,
@@ -129,8 +130,8 @@ def modal_points(model: Model, speeds: Sequence[float] = ()) -> OperatingPoints:
     steady wind, because only there the closed loop is linear and has poles.
     """
     cases = model.source.load_cases if model.source else ()
-    operating = {case.wind_speed: case for case in cases if case.parked is None}
-    chosen = [operating.get(speed) or steady_case(float(speed)) for speed in speeds] or list(cases)
+    by_speed = {case.wind_speed: case for case in cases if case.parked is None}
+    chosen = [by_speed.get(speed) or steady_case(float(speed)) for speed in speeds] or list(cases)
     if not chosen:
         raise ModelError("the model has no study and therefore no load cases; give wind speeds")
     for k, case in enumerate(chosen):

@@ -47,7 +47,8 @@ def of_each_blade(item: LoadCaseResult) -> list[Statistics]:
     if not (blades := item.point.other_blades).names:
         return [item.all_statistics]
     others = statistics(blades, item.response, item.settings.duration, rainflow=False)
-    return [item.all_statistics, replace(others, names=tuple(n[:-1] + "1" for n in others.names))]
+    as_blade_1 = tuple(name[:-1] + "1" for name in others.names)  # RootMyb2 becomes RootMyb1
+    return [item.all_statistics, replace(others, names=as_blade_1)]
 
 
 def locked_rotor_cases(batch: Batch) -> dict[LoadCase, LoadCase]:
@@ -66,14 +67,15 @@ def covering_locked_rotors(
     """Widen the extremes of azimuth-averaged results to those of each blade of locked rotors.
 
     `originals` maps each load case with a locked rotor to the averaged one that it belongs to.
+    `observe` is called with that averaged load case and each locked result.
     """
-    of_blades: dict[LoadCase, list[Statistics]] = defaultdict(list)
+    blade_statistics: dict[LoadCase, list[Statistics]] = defaultdict(list)
     for result in locked:
-        of_blades[originals[result.case]] += of_each_blade(result)
+        blade_statistics[originals[result.case]] += of_each_blade(result)
         if observe is not None:
             observe(originals[result.case], result)
     for result in averaged:
-        if result.case in of_blades:
-            widened = result.all_statistics.covering(of_blades[result.case])
+        if result.case in blade_statistics:
+            widened = result.all_statistics.covering(blade_statistics[result.case])
             result = replace(result, all_statistics=widened)
         yield result

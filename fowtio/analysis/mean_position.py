@@ -40,30 +40,35 @@ class Equilibrium(NamedTuple):
 def relinearised(
     turbines: Sequence[tuple[Model, Operation, TurbinePoint]], balance: Balance
 ) -> list[Equilibrium]:
-    """Linearise turbines about their equilibrium by Newton's method; ModelError if it diverges."""
-    models, operations, first = zip(*turbines, strict=True)
-    points = list(first)
+    """Linearise turbines about their equilibrium by Newton's method; ModelError if it diverges.
+
+    `turbines` holds the model, the operating condition and a first linearisation of each floater.
+    `balance` solves the static equilibrium of all floaters.
+    """
+    models, operations, first_points = zip(*turbines, strict=True)
+    points = list(first_points)
     for iteration in range(MAX_LINEARISATIONS):
         systems = list(map(equations_of_motion, models, operations, points))
         states = [
-            Equilibrium(point, *balanced)
-            for point, balanced in zip(points, balance(systems), strict=True)
+            Equilibrium(point, system, mean)
+            for point, (system, mean) in zip(points, balance(systems), strict=True)
         ]
-        # Constant matrices cannot follow the position.
-        moving = [k for k, point in enumerate(points) if point.displaced is not None]
-        changes = {k: _change(models[k], operations[k], states[k]) for k in moving}
+        # A turbine with constant matrices has no function `displaced` to linearise it again.
+        relinearisable = [k for k, point in enumerate(points) if point.displaced is not None]
+        changes = {k: _largest_change(models[k], operations[k], states[k]) for k in relinearisable}
         # The first linearisation is only an estimate, even if the floater hardly moves.
-        if not moving or (iteration > 0 and max(changes.values()).over_tolerance < 1):
+        if not relinearisable or (iteration > 0 and max(changes.values()).over_tolerance < 1):
             return states
-        for k in moving:
+        for k in relinearisable:
             points[k] = points[k].displaced(states[k].position)
 
-    k = max(moving, key=changes.__getitem__)
-    _, worst, change = changes[k]
+    # The error names the floater and the DOF that are furthest from convergence.
+    k = max(relinearisable, key=changes.__getitem__)
+    _, dof, change = changes[k]
     raise ModelError(
         f"{point_label(operations[k].wind_speed, operations[k].parked)}: "
-        f"the mean state of the turbine does not converge: {worst} still changes by "
-        f"{change:.3g} {dof_unit(worst)} after {MAX_LINEARISATIONS} linearisations. Check "
+        f"the mean state of the turbine does not converge: {dof} still changes by "
+        f"{change:.3g} {dof_unit(dof)} after {MAX_LINEARISATIONS} linearisations. Check "
         "the centres of mass and buoyancy, the stiffness of the turbine, and the blade pitch and "
         "yaw error of an idling rotor"
     )
@@ -77,24 +82,25 @@ class _Change(NamedTuple):
     size: float
 
 
-def _change(model: Model, operation: Operation, state: Equilibrium) -> _Change:
+def _largest_change(model: Model, operation: Operation, state: Equilibrium) -> _Change:
     """Return the change from linearisation to equilibrium that is largest for its tolerance."""
     radius = model.rotor.diameter / 2
     turbine = state.turbine.matrices
     position = state.position
     change = {
-        dof: abs(position.get(dof, x) - x)
-        for dof, x in zip(turbine.dofs, turbine.point, strict=True)
+        dof: abs(position.get(dof, linearised_at) - linearised_at)
+        for dof, linearised_at in zip(turbine.dofs, turbine.point, strict=True)
     }
-    limits = {
+    tolerances = {
         dof: _ANGLE_TOLERANCE if dof_unit(dof) == "rad" else _DEFLECTION_TOLERANCE * radius
         for dof in turbine.dofs[2:]  # surge and sway do not change the turbine
-        if dof not in ROTOR_SIGNALS[1:]
+        if dof not in ROTOR_SIGNALS[1:]  # of the signals, only the rotor speed is tested
     }
-    limits["rotor_speed"] = _DEFLECTION_TOLERANCE * operation.wind_speed / radius + 1e-9
+    # This is a tolerance on the tip-speed ratio; 1e-9 keeps it positive in calm air.
+    tolerances["rotor_speed"] = _DEFLECTION_TOLERANCE * operation.wind_speed / radius + 1e-9
     return max(
-        _Change(change.get(dof, 0.0) / limit, dof, change.get(dof, 0.0))
-        for dof, limit in limits.items()
+        _Change(change.get(dof, 0.0) / tolerance, dof, change.get(dof, 0.0))
+        for dof, tolerance in tolerances.items()
     )
 
 

@@ -77,6 +77,7 @@ def drift_of_members(
         member_mean = np.einsum("kkd->kd", forces).real
         better_mean = member_mean.copy()
         if mean is None:
+            # Scattering gives the forces in surge and sway.
             better_mean[:, :2] = scattered_drift(members, omega, heading, motion)
         else:
             _take_horizontal(better_mean, omega, mean, heading)
@@ -97,11 +98,11 @@ def drift_of_members(
 
 
 def _take_horizontal(forces: np.ndarray, omega: np.ndarray, mean: QTF, heading: float) -> None:
-    """Replace mean forces (n, 6) in surge, sway and yaw by those that a file has."""
-    known = np.einsum("kkd->kd", mean.on_grid(heading)).real
-    for d in _HORIZONTAL:
-        if known[:, d].any():
-            forces[:, d] = np.interp(omega, mean.grid, known[:, d])
+    """Overwrite surge, sway and yaw of mean forces (frequencies, 6) where a QTF has them."""
+    qtf_diagonal = np.einsum("kkd->kd", mean.on_grid(heading)).real
+    for dof in _HORIZONTAL:
+        if qtf_diagonal[:, dof].any():
+            forces[:, dof] = np.interp(omega, mean.grid, qtf_diagonal[:, dof])
 
 
 def _motions(
@@ -119,5 +120,6 @@ def _motions(
         turbulence_spectra=np.stack([calm] * (WIND_INPUTS - 1), axis=1),
     )
     response = solve(point.system, point.mean, spectra)
+    # The first and third axes of the motion are the load case and the input.
     motions = np.stack([response.motion[k, :, k].T for k in range(count)], dtype=complex)
     return reindex(motions, response.dofs, PLATFORM_DOFS)

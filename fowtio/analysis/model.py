@@ -243,7 +243,8 @@ class Model:
         )
 
     def __post_init__(self) -> None:
-        freeze(
+        """Validate the model, replace a missing wave excitation by zeros, and protect its data."""
+        freeze(  # checks the shapes, in which "r" is any common length
             self,
             quadratic_motion=("r", 6),
             quadratic_damping=("r", "r"),
@@ -253,6 +254,7 @@ class Model:
         )
         forces = self.forces if isinstance(self.forces, Iterable) else [self.forces]
         object.__setattr__(self, "forces", tuple(forces))
+
         if problems := list(self._problems()):
             raise ModelError("\n".join(problems))
         require_plausible(
@@ -264,6 +266,7 @@ class Model:
                 *(validity.mooring_errors(self.mooring) if self.mooring else ()),
             ]
         )
+
         if self.hydro.excitation is None:  # sufficient for natural modes and still water
             zero = np.zeros((2, len(self.hydro.omega), len(PLATFORM_DOFS)), dtype=complex)
             hydro = replace(self.hydro, heading=np.array([-np.pi, np.pi]), excitation=zero)
@@ -276,12 +279,13 @@ class Model:
         read_only(self)
 
     def _problems(self) -> Iterator[str]:
-        """Yield what is missing, not a number or without effect."""
+        """Yield a message for each value that is missing, not finite or inconsistent."""
         if self.hydro.hydrostatic_stiffness is None:
             yield (
                 "the hydrodynamic coefficients hold no hydrostatic stiffness (is the .hst file"
                 " missing?)"
             )
+
         parts: tuple[str, ...] = (
             "platform",
             "tower",
@@ -300,6 +304,7 @@ class Model:
                     valid = ~np.isnan(value) if part == "controller" else np.isfinite(value)
                     if not valid.all():
                         yield f"{name} must be a finite number"
+
         if not 0 < self.drivetrain.efficiency <= 1:
             yield (
                 f"the gearbox efficiency (GBoxEff) is {self.drivetrain.efficiency:.0%}, "
@@ -313,10 +318,10 @@ class Model:
             yield f"dofs is {self.dofs}; name each degree of freedom once"
         if self.equivalent_structure and self.options.extras.tower_sections:
             yield f"TowerSections needs the tower's mass distribution; {NAME_ELASTODYN}"
-        used = any(turbine.uses_controller for turbine in self.turbines)
-        if self.controller is not None and not used:
+        needs_controller = any(turbine.uses_controller for turbine in self.turbines)
+        if self.controller is not None and not needs_controller:
             yield "the controller would have no effect: turbines holds no ControlledTurbine"
-        if self.controller is None and used:
+        if self.controller is None and needs_controller:
             yield "a ControlledTurbine needs a controller, but controller is None"
         for force in self.forces:
             yield from force_problems(force)
@@ -470,10 +475,14 @@ class Model:
     def metacentric_heights(self) -> NDArray:
         """GM in roll and pitch [m]: the stiffness of buoyancy and weight at rest over ρ g V."""
         stiffness = self.rigid_stiffness
-        tilt = np.diag(stiffness)[3:5]
-        if stiffness[2, 2] > 0:  # the floater tilts about the centre of its waterplane
-            tilt = tilt - stiffness[2, 3:5] ** 2 / stiffness[2, 2]
-        return tilt / buoyancy_force(self.hydro)
+        heave = 2
+        roll_pitch = slice(3, 5)
+        tilt_stiffness = np.diag(stiffness)[roll_pitch]
+        if stiffness[heave, heave] > 0:  # the floater tilts about the centre of its waterplane
+            tilt_stiffness = (
+                tilt_stiffness - stiffness[heave, roll_pitch] ** 2 / stiffness[heave, heave]
+            )
+        return tilt_stiffness / buoyancy_force(self.hydro)
 
     def yawed(self, yaw_error: float) -> TurbineStructure:
         """Return the structure with the wind at an angle [rad] to the axis of the nacelle."""

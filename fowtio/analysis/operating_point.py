@@ -184,10 +184,11 @@ class OperatingPoint:
         assert self.controlled is not None
         wind = self.controlled.in_wind
         system = self.system
-        if self.mounted_turbine.displaced or system.rotor is None:  # it is linearised at its heel
+        # A turbine that can be displaced is linearised at its heel, so its wind is already correct.
+        if self.mounted_turbine.displaced or system.rotor is None:
             return wind
-        linearised = reindex(self.turbine.point, self.turbine.dofs, system.dofs)
-        factor = system.rotor.nacelle.axial_wind(system.dofs, self.mean.offset - linearised)
+        linearised_at = reindex(self.turbine.point, self.turbine.dofs, system.dofs)
+        factor = system.rotor.nacelle.axial_wind(system.dofs, self.mean.offset - linearised_at)
         return replace(wind, speed=factor * wind.speed, wind_factor=factor * wind.wind_factor)
 
     def excitation(
@@ -232,7 +233,7 @@ def solve_operating_points(
 
 
 def check_headings(model: Model, cases: Sequence[LoadCase]) -> None:
-    """Report every load case whose wave heading lies outside the excitation data."""
+    """Raise CaseError if the wave excitation is missing or does not cover a wave heading."""
     hydro = model.hydro
     path = model.source.study.path if model.source else None
     assert hydro.heading is not None  # ensured by Model
@@ -260,7 +261,10 @@ def check_headings(model: Model, cases: Sequence[LoadCase]) -> None:
 def design_points(
     models: Sequence[Model], case: LoadCase, settings: Settings
 ) -> list[OperatingPoint]:
-    """Return the operating points of moored floaters under one turbine, without their modes."""
+    """Return the operating point of each model in a load case, without computing its modes.
+
+    The models differ in their floaters only; all take the turbine of the first.
+    """
     operation = case.operation
     with _in_load_case(case):
         turbine = _turbine_point(models[0], case, settings)
@@ -280,20 +284,23 @@ def variant_point(model: Model, reference: OperatingPoint) -> OperatingPoint:
         mean = equilibrium(system)
         point = _with_channels(model, operation, Equilibrium(turbine, system, mean))
         if np.linalg.eigvals(mean.stiffness).real.min() <= 0:
-            _ = point.modes  # decides on the static stability, but takes longer
+            _ = point.modes  # the slower, decisive test: raises if statically unstable
     return point
 
 
 def coupled_points(
     models: Sequence[Model], cases: Sequence[LoadCase], settings: Settings, balance: Balance
 ) -> list[OperatingPoint]:
-    """Return the operating points of floaters, each in its own wind, in a common equilibrium."""
+    """Return the operating points of floaters, each in its own wind, in a common equilibrium.
+
+    Each model has one of the `cases`. `balance` solves the static equilibrium of all floaters.
+    """
     keys = [(model, case.operation) for model, case in zip(models, cases, strict=True)]
     turbines = {}  # equal floaters in equal winds start from one turbine
     with _in_load_case(cases[0]):
         for (model, operation), case in dict(zip(keys, cases, strict=True)).items():
             turbine = _turbine_point(model, case, settings)
-            if turbine.displaced is None:
+            if turbine.displaced is None:  # constant matrices, still in the turbine's own frame
                 turbine = mounted_on_floater(model, operation, turbine)
             turbines[model, operation] = turbine
         states = relinearised([(*key, turbines[key]) for key in keys], balance)
@@ -301,7 +308,7 @@ def coupled_points(
 
 
 def _turbine_point(model: Model, case: LoadCase, settings: Settings) -> TurbinePoint:
-    """Return the upright turbine in a load case; raise ModelError if no model covers it."""
+    """Return the turbine at zero heel; raise ModelError if no turbine model covers the case."""
     if (turbine := turbine_model(model, case.operation)) is None:
         if model.source and model.source.obstacles:
             raise ModelError(f"{case_label(case)}: {model.source.obstacles}")
@@ -311,13 +318,18 @@ def _turbine_point(model: Model, case: LoadCase, settings: Settings) -> TurbineP
         )
     # The upright turbine does not depend on the floater, so variants of the floater share it.
     key = _key(model, case.operation, settings, without=_FLOATER)
-    return memory_cached("turbine", key, lambda: turbine.at(model, case.operation, settings), 1)
+    return memory_cached(
+        "turbine", key, lambda: turbine.at(model, case.operation, settings), count=1
+    )
 
 
 def _key(
     model: Model, operation: Operation, settings: Settings, without: Sequence[str] = ()
 ) -> str | None:
-    """Return the key of an aeroelastic turbine; other points take too little time."""
+    """Return a cache key of the arguments, ignoring the fields of the model named in `without`.
+
+    It is None unless the turbine is aeroelastic, because other points are too fast to need a cache.
+    """
     if not is_aeroelastic(model, operation):
         return None
     names = (item.name for item in fields(Model) if item.name not in ("source", *without))
@@ -343,7 +355,7 @@ def _operating_point(model: Model, case: LoadCase, settings: Settings) -> Operat
         with _as_model_error(model):
             (point,) = design_points([model], case, settings)
             _ = point.modes  # checks the static stability
-        object.__setattr__(point, "key", key)
+        object.__setattr__(point, "key", key)  # the dataclass is frozen
         return point
 
     return memory_cached("operating point", key, compute, CACHED_POINTS)
@@ -358,12 +370,12 @@ def _equilibria(
     turbine = mounted_on_floater(models[0], operation, turbine)
     systems = [equations_of_motion(model, operation, turbine) for model in models]
     means = equilibria(systems) if len(systems) > 1 else [equilibrium(systems[0])]
-    return [Equilibrium(turbine, *balanced) for balanced in zip(systems, means, strict=True)]
+    return [Equilibrium(turbine, system, mean) for system, mean in zip(systems, means, strict=True)]
 
 
 def _with_channels(model: Model, operation: Operation, state: Equilibrium) -> OperatingPoint:
-    """Return the operating point of a floater in equilibrium."""
-    point = state.turbine
+    """Return the operating point of a floater in equilibrium, with all its output channels."""
+    turbine_point = state.turbine
     mean = state.mean
     system = in_mean_position(state.system, mean)
     turbine = system.linear_turbine
@@ -374,10 +386,11 @@ def _with_channels(model: Model, operation: Operation, state: Equilibrium) -> Op
         outputs = join_outputs([outputs, members.outputs()])
     outputs = with_extras(outputs, system, mean, turbine.structure, model.options.extras)
 
-    controlled = point.controlled
-    if controlled is not None and system.rotor is not None:  # it moves with the modes of a hull
+    controlled = turbine_point.controlled
+    # The rotor response of the system also includes the modes of an elastic hull.
+    if controlled is not None and system.rotor is not None:
         controlled = replace(controlled, response=system.rotor)
-    standard = [name for name in outputs.names if name not in CYCLIC_ROWS + OTHER_BLADES]
+    standard_names = [name for name in outputs.names if name not in CYCLIC_ROWS + OTHER_BLADES]
     return OperatingPoint(
         wind_speed=operation.wind_speed,
         operation=operation,
@@ -385,22 +398,25 @@ def _with_channels(model: Model, operation: Operation, state: Equilibrium) -> Op
         rotor=system.turbine.sampling,
         system=system,
         mean=mean,
-        outputs=outputs.select(standard),
+        outputs=outputs.select(standard_names),
         other_blades=outputs.select([name for name in OTHER_BLADES if name in outputs.names]),
         cyclic=outputs.select([name for name in CYCLIC_ROWS if name in outputs.names]),
         turbine_channels=turbine.channels,
         structure=turbine.structure,
-        subtracted_parts=point.subtracted_parts,
-        mounted_turbine=point,
+        subtracted_parts=turbine_point.subtracted_parts,
+        mounted_turbine=turbine_point,
         controlled=controlled,
         wind=turbulent_wind(operation, model.structure, model.options),
-        notes=point.notes,
+        notes=turbine_point.notes,
     )
 
 
 @contextmanager
 def _as_model_error(model: Model, *, mooring: bool = False) -> Iterator[None]:
-    """Name the deck or its mooring file in an error, unless the model differs from its files."""
+    """Turn a ValueError into a ModelError that names the deck, or with `mooring` its moorings.
+
+    No file is named if the model differs from its files.
+    """
     try:
         yield
     except ValueError as error:

@@ -50,10 +50,12 @@ def solve_accurately(
             yield from solve_accurately(solve, replace(batch, cases=[case]))
         return
 
-    if coarse := [result.case for result in results if result.response.unresolved_lines]:
-        resolved = replace(batch, cases=coarse, resolved_lines=True)
+    # Load cases whose dynamic lines need more frequencies are solved again.
+    if coarse_cases := [result.case for result in results if result.response.unresolved_lines]:
+        resolved = replace(batch, cases=coarse_cases, resolved_lines=True)
         yield from solve_accurately(solve, resolved, refinements)
 
+    # Each of the other load cases gets a finer grid if its spectra have narrow peaks.
     spectra = np.stack([result.fixed_frame_spectra for result in results])
     all_peaks = response_peaks(batch.point.outputs, batch.omega, spectra)
     for result, peaks in zip(results, all_peaks, strict=True):
@@ -78,7 +80,8 @@ def _on_finer_grid(
 ) -> LoadCaseResult | None:
     """Solve one load case again, on a grid that also resolves the peaks of its last solution.
 
-    The result is None if that is unnecessary or fails. A peak that remains gives an alert.
+    `refinements` holds the peaks of each solution so far. The result is None if the last solution
+    has none, the user gave the grid, `MAX_REFINEMENTS` is exceeded, or the solution fails.
     """
     if not refinements[-1] or batch.settings.frequencies or len(refinements) > MAX_REFINEMENTS:
         return None
@@ -91,21 +94,25 @@ def _on_finer_grid(
 
 
 def _with_confirmed_peaks(
-    refined: LoadCaseResult, peaks: list[Peak], std: np.ndarray
+    refined: LoadCaseResult, coarse_peaks: list[Peak], coarse_std: np.ndarray
 ) -> LoadCaseResult:
-    """Drop unresolved peaks where another grid had no peak and the same standard deviations (c,).
+    """Return the result on a refined grid without its spurious unresolved peaks.
 
+    A peak is spurious if the coarser grid had no peak there and gave its channel the same variance.
     Three values between two cancellation frequencies of the wave excitation can resemble a narrow
     resonance. Unlike a resonance, they do so on one grid only.
     """
     if refined.response.failure:
         return refined
-    agrees = np.isclose(refined.all_statistics.std**2, std**2, rtol=PEAK_TOLERANCE, atol=0.0)
-    before = [peak.frequency for peak in peaks]
+    same_variance = np.isclose(
+        refined.all_statistics.std**2, coarse_std**2, rtol=PEAK_TOLERANCE, atol=0.0
+    )
+    coarse_frequencies = [peak.frequency for peak in coarse_peaks]
     confirmed = tuple(
         peak
         for peak in refined.unresolved_peaks
-        if not agrees[peak.channel] or np.isclose(before, peak.frequency, rtol=SAME_PEAK).any()
+        if not same_variance[peak.channel]
+        or np.isclose(coarse_frequencies, peak.frequency, rtol=SAME_PEAK).any()
     )
     return replace(refined, unresolved_peaks=confirmed)
 

@@ -15,20 +15,20 @@ from model.turbine.structure.resonance import TOWER_SHARE, FrequencyMargin, freq
 def tower_margin(
     model: Model, point: OperatingPoint, speeds: Sequence[float]
 ) -> FrequencyMargin | None:
-    """Return the margin of the tower modes of a point over the range of some rotor speeds [rad/s].
+    """Return the margin of the tower modes to 1P and blade passing over rotor speeds [rad/s].
 
     A mode counts by the tower's participation and not by its name, so the pitch of a tension-leg
     platform can be among them. The result is None if the tower is rigid or the rotor does not run.
     """
     if point.operation.parked or not point.turbine.rotor_speed:
         return None
-    bending = model.tower_modes
-    if model.tower_in_subdyn:  # it bends in the modes of the hull
-        bending = (*bending, *model.tower_base.modes) if model.tower_base else ()
+    bending_dofs = model.tower_modes
+    if model.tower_in_subdyn:  # the tower bends in the modes of the hull
+        bending_dofs = (*bending_dofs, *model.tower_base.modes) if model.tower_base else ()
     modes = point.modes
-    shares = modes.participation[np.isin(point.system.dofs, bending)].sum(axis=0)
-    of_tower = np.flatnonzero(shares >= TOWER_SHARE)
-    frequencies = {modes.names[k]: float(modes.frequency[k]) for k in of_tower}
+    shares = modes.participation[np.isin(point.system.dofs, bending_dofs)].sum(axis=0)
+    tower_modes = np.flatnonzero(shares >= TOWER_SHARE)
+    frequencies = {modes.names[k]: float(modes.frequency[k]) for k in tower_modes}
     return frequency_margin(frequencies, speeds, model.rotor.blades)
 
 

@@ -67,7 +67,10 @@ class RotorSimulator:
     _hub_gains: dict[tuple[float, ...], np.ndarray] = field(default_factory=dict)
 
     def shared(self, seas: Sequence[SeaState]) -> RotorSimulation:
-        """Return the simulation in the reference sea of the seas of a load case."""
+        """Return the simulation in the `reference_sea`, which load cases with similar seas share.
+
+        Seas that have no reference sea are simulated themselves.
+        """
         sea = self.reference_sea(seas)
         if sea is None:
             return self.simulate(seas)
@@ -77,29 +80,35 @@ class RotorSimulator:
         return self.point.simulations[key]
 
     def reference_sea(self, seas: Sequence[SeaState]) -> SeaState | None:
-        """Return the reference sea, or None if it would be more than twice as high as the seas."""
+        """Return a JONSWAP sea that moves the hub about as fast as the seas of a load case do.
+
+        The result is None if it would be more than twice as high as those seas.
+        """
         rotor = self.controlled.rotor
         hydro = self.point.system.hydro
 
-        # The seas fall into a level of hub velocity, whose root mean square is the target.
+        # The σ of the hub velocity is divided into levels of equal width. The target is the root
+        # mean square of the interval from level × width to (level + 1) × width.
         tip_speed = rotor.controller.torque.rated_speed * rotor.performance.radius
         width = min(_OF_TIP_SPEED * tip_speed, _OF_TURBULENCE * self.controlled.wind_std)
         actual = self._hub_velocity(seas)
         level = int(actual.std / width)
-        target = width * np.sqrt(level**2 + level + 1 / 3)
+        target_std = width * np.sqrt(level**2 + level + 1 / 3)
 
         period = 2 * np.pi / hydro.frequency_scale
         heading = most_parallel_heading(hydro, self.point.operation.wind_heading)
         candidates = [
-            SeaState(significant_height=1.0, peak_period=period * x, gamma=2.0, heading=heading)
-            for x in _PERIODS
+            SeaState(
+                significant_height=1.0, peak_period=period * factor, gamma=2.0, heading=heading
+            )
+            for factor in _PERIODS
         ]
         if level > 1:  # in large motions, their frequency matters to the controller too
             candidates.sort(key=lambda sea: abs(self._hub_velocity([sea]).omega - actual.omega))
 
         # The velocity is proportional to the wave height, which is 1 m in the candidates.
         for sea in candidates:
-            height = target / max(self._hub_velocity([sea]).std, 1e-9)
+            height = target_std / max(self._hub_velocity([sea]).std, 1e-9)
             if level == 0:
                 height = min(height, _MILD_HEIGHT * hydro.length_scale)
             if level == 0 or height < 2 * actual.wave_height:
@@ -146,13 +155,13 @@ class RotorSimulator:
         """Simulate the rotor on the floater in the first-order waves of given seas."""
         log.info(f"simulating the rotor at {self.point.label}")
 
-        def estimates() -> RotorSimulation:
+        def simulate_for_cache() -> RotorSimulation:
             # The disk cache omits what belongs to the operating point; it is restored below.
             whole = self._simulate(seas)
             none = cast(Any, None)
             return replace(whole, wind=none, response=replace(whole.response, nacelle=none))
 
-        simulation = disk_cached("simulation", self._key(seas), estimates)
+        simulation = disk_cached("simulation", self._key(seas), simulate_for_cache)
         response = replace(simulation.response, nacelle=self._at_rest.nacelle)
         return replace(simulation, wind=self.point.rotor_in_wind, response=response)
 
@@ -178,9 +187,9 @@ class RotorSimulator:
         return replace(simulation, standard_error=errors)
 
     def _standard_errors(
-        self, simulation: RotorSimulation, sample: Sample, solved: Response
+        self, simulation: RotorSimulation, sample: Sample, full_response: Response
     ) -> dict[str, np.ndarray]:
-        """Return the scatter of the `ESTIMATES` over replicates, by channel.
+        """Return the sampling errors of the `ESTIMATES` by channel, as their σ over `replicates`.
 
         Each replicate also has its error of the mean thrust and torque in the equilibrium. Only the
         response to the inputs of the simulation varies; the remaining spectra are constant.
@@ -189,17 +198,21 @@ class RotorSimulator:
         outputs = replace(point.outputs, lag=None)
 
         # The constant spectra enter the statistics in the place of the rotating loads.
-        simulated = solved.to_rotor_inputs()
-        constant = response_spectra(point_channels(point, solved), solved)
-        constant -= response_spectra(channel_response(point.outputs, simulated), simulated)
-        rotating = RotatingLoads(np.maximum(constant, 0.0), None, 0 * constant)
+        simulated = full_response.to_rotor_inputs()
+        constant_spectra = response_spectra(point_channels(point, full_response), full_response)
+        constant_spectra -= response_spectra(channel_response(point.outputs, simulated), simulated)
+        rotating = RotatingLoads(
+            spectra=np.maximum(constant_spectra, 0.0), periodic=None, lines=0 * constant_spectra
+        )
 
         mean_per_signal = outputs.position @ _static_response(point)
-        estimates = replicates(simulation, sample, solved)
-        values = []
-        for (response, rotor), error in zip(estimates, self.controlled.mean_errors, strict=True):
-            shift = mean_per_signal @ error
-            shifted = replace(outputs, mean=outputs.mean + shift)
+        replicated = replicates(simulation, sample, full_response)
+        replicate_estimates = []
+        for (response, rotor), signal_error in zip(
+            replicated, self.controlled.mean_errors, strict=True
+        ):
+            mean_shift = mean_per_signal @ signal_error
+            shifted = replace(outputs, mean=outputs.mean + mean_shift)
             replicate = statistics(
                 shifted,
                 response,
@@ -208,11 +221,14 @@ class RotorSimulator:
                 rotating=rotating,
                 rainflow=False,
             )
-            # Mean tensions are taken from the response, not from the outputs.
-            tensions = np.pad(shift * is_tension(outputs.names), (0, len(replicate.cross_moments)))
-            replicate = replace(replicate, mean=replicate.mean + tensions)
-            values.append([getattr(replicate, name) for name in ESTIMATES])
-        return dict(zip(replicate.names, np.std(values, axis=0).T, strict=True))
+            # Mean tensions are taken from the response, not from the outputs, so they are shifted
+            # here. The padding is for the resultants, which follow the channels.
+            tension_shift = np.pad(
+                mean_shift * is_tension(outputs.names), (0, len(replicate.cross_moments))
+            )
+            replicate = replace(replicate, mean=replicate.mean + tension_shift)
+            replicate_estimates.append([getattr(replicate, name) for name in ESTIMATES])
+        return dict(zip(replicate.names, np.std(replicate_estimates, axis=0).T, strict=True))
 
 
 def _static_response(point: OperatingPoint) -> np.ndarray:
@@ -221,7 +237,9 @@ def _static_response(point: OperatingPoint) -> np.ndarray:
     stiffness = point.mean.stiffness[~is_signal]
     response = np.zeros((len(is_signal), len(ROTOR_SIGNALS)))
     response[is_signal] = np.eye(len(ROTOR_SIGNALS))
-    response[~is_signal] = -np.linalg.lstsq(stiffness[:, ~is_signal], stiffness[:, is_signal])[0]
+    # The structural DOFs x balance the signals s: K_xx x = -K_xs s.
+    deflection, *_ = np.linalg.lstsq(stiffness[:, ~is_signal], stiffness[:, is_signal])
+    response[~is_signal] = -deflection
     return response
 
 

@@ -70,6 +70,7 @@ def hydro_errors(hydro: HydroCoefficients, gravity: float) -> Iterator[Alert]:
     if abs(gravity - hydro.gravity) > SAME_WATER * gravity:
         text = f"Gravity is {gravity:g} m/s², but {hydro.gravity:g} m/s² in the coefficients."
         yield _error("constants", text)
+    # The eigenvalue is that of the scaled matrix, so 2 % are allowed for numerical errors.
     if (minimum := minimum_eigenvalue(infinite_added_mass(hydro)[None])) < -0.02:
         text = f"The added mass at infinite frequency is negative ({100 * minimum:.0f} %)."
         yield _error("added_mass", text)

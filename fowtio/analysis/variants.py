@@ -75,15 +75,18 @@ def analyse_designs(
     omega = 2 * np.pi * np.array(settings.frequencies)
     systems = [point.system for point in points]
     means = [point.mean for point in points]
-    np.linalg.cholesky([mean.stiffness + mean.stiffness.T for mean in means])  # static stability
+    # Raises LinAlgError, a ValueError, unless every floater is statically stable.
+    np.linalg.cholesky([mean.stiffness + mean.stiffness.T for mean in means])
+
     excitation = case_excitation(first, points[0], case, omega)
-    solved = partial(solve_designs, systems, means, excitation, drag=first.options.drag_model)
-    if (response := solved(settings)).unresolved_lines.any():
-        response = solved(settings.with_resolved_lines())
+    solve = partial(solve_designs, systems, means, excitation, drag=first.options.drag_model)
+    if (response := solve(settings)).unresolved_lines.any():
+        response = solve(settings.with_resolved_lines())
     if response.failure:
         raise ModelError(f"{case_label(case)}: {response.failure}")
+
     outputs = stack_outputs([point.outputs for point in points])
-    of_designs = statistics(outputs, response, settings.duration, rainflow=settings.rainflow)
+    design_statistics = statistics(outputs, response, settings.duration, rainflow=settings.rainflow)
     return [
         LoadCaseResult(
             model=model,
@@ -91,14 +94,17 @@ def analyse_designs(
             settings=settings,
             point=point,
             response=response.take(k),
-            all_statistics=of_designs.take(k),
+            all_statistics=design_statistics.take(k),
         )
         for k, (model, point) in enumerate(zip(models, points, strict=True))
     ]
 
 
 def can_batch(model: Model, case: LoadCase, settings: Settings) -> bool:
-    """Return whether grid and excitation are independent of the floater; see `analyse_designs`."""
+    """Return whether `analyse_designs` can solve variants of this floater as one batch.
+
+    The frequency grid and the excitation must then be independent of the floater.
+    """
     second_order = model.drift or model.drift_members or model.sum_forces or model.surface_drag
     has_current = case.current or model.current
     if model.closed_loop or second_order or has_current or model.tower_base:
@@ -112,5 +118,6 @@ def can_batch(model: Model, case: LoadCase, settings: Settings) -> bool:
     elif model.aerodynamics is not None and isinstance(turbine, ControlledTurbine | HeldTurbine):
         return False
 
-    damped = model.options.drag_model != "none"  # see added_damping
+    # Without drag, each floater may need an `added_damping` of its own.
+    damped = model.options.drag_model != "none"
     return bool(settings.frequencies and model.mooring and damped)

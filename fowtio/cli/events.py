@@ -34,25 +34,25 @@ def named_event(
     from fowtio import events
     from fowtio.formats.text import is_number, number
 
-    named: list[Event] = []
+    requested: list[Event] = []
     if release:
         offsets = dict(map(_offset, release))
         if len(offsets) < len(release):
             raise typer.BadParameter(
                 f"found {', '.join(release)}; give each motion only once", param_hint="--release"
             )
-        named.append(events.Release(**offsets))
+        requested.append(events.Release(**offsets))
     if gust is not None:
-        named.append(events.OperatingGust(number(gust) if is_number(gust) else gust.upper()))
+        requested.append(events.OperatingGust(number(gust) if is_number(gust) else gust.upper()))
     if wind_step is not None:
-        named.append(events.WindStep(wind_step))
+        requested.append(events.WindStep(wind_step))
     if shutdown is not None:
-        named.append(events.Shutdown(radians(shutdown)))
+        requested.append(events.Shutdown(radians(shutdown)))
     if uniform_wind is not None:
-        named.append(events.UniformWind(uniform_wind))
-    if len(named) > 1:
-        raise typer.BadParameter(f"give one event, not {' and '.join(e.name for e in named)}")
-    return named[0] if named else None
+        requested.append(events.UniformWind(uniform_wind))
+    if len(requested) > 1:
+        raise typer.BadParameter(f"give one event, not {' and '.join(e.name for e in requested)}")
+    return requested[0] if requested else None
 
 
 def _offset(text: str) -> tuple[str, float]:

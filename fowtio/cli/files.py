@@ -148,17 +148,19 @@ def init(
         advice = f"next: edit one of them, then    fowtio init spar --hull {hulls[0]} --depth 320"
         return Document(summary=[Verbatim("\n".join([*hulls, advice]))], data={"hulls": hulls})
     if deck is not None:
-        written, notes = write_deck_study(
+        study_file, notes = write_deck_study(
             deck, folder, files, generic_controller=generic_controller
         )
     elif files is not None:
-        written, notes = write_files_study(files, folder)
+        study_file, notes = write_files_study(files, folder)
     else:
-        written, notes = start_study(folder, study)
-    lines = [*(f"note: {note}" for note in notes), str(written)]
-    first = "replace every UNKNOWN in it, then    " if files and not deck else ""
-    lines.append(f"next: {first}fowtio check {written}    fowtio run {written}")
-    return Document(summary=[Verbatim("\n".join(lines))], data={"study": written, "notes": notes})
+        study_file, notes = start_study(folder, study)
+    lines = [*(f"note: {note}" for note in notes), str(study_file)]
+    first_step = "replace every UNKNOWN in it, then    " if files and not deck else ""
+    lines.append(f"next: {first_step}fowtio check {study_file}    fowtio run {study_file}")
+    return Document(
+        summary=[Verbatim("\n".join(lines))], data={"study": study_file, "notes": notes}
+    )
 
 
 @app.command(
@@ -247,7 +249,7 @@ def convert(
     from fowtio.formats.convert import convert as change
 
     options = _reader_options(locals())
-    written = change(source, target, to=to, target_length=target_length, **options)
-    title = f"{source}: {written.read_as}, written as {written.written_as}"
-    lines = [*map(str, written.files), *(f"note: {n}" for n in written.notes)]
-    return Document(summary=[Bullets(title, lines)], data=asdict(written))
+    conversion = change(source, target, to=to, target_length=target_length, **options)
+    title = f"{source}: {conversion.read_as}, written as {conversion.written_as}"
+    lines = [*map(str, conversion.files), *(f"note: {n}" for n in conversion.notes)]
+    return Document(summary=[Bullets(title, lines)], data=asdict(conversion))

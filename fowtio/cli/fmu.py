@@ -160,15 +160,17 @@ def simulate(
         from fowtio.simulation.engines import simulate_event
         from fowtio.simulation.report import event_document
 
-        of_fmu = "controller inputs library allow_deck_libraries discard start"
-        refuse_options(context, of_fmu, "it needs an FMU")
+        fmu_options = "controller inputs library allow_deck_libraries discard start"
+        refuse_options(context, fmu_options, "it needs an FMU")
         uniform_wind = wind if wind and is_uniform_wind(wind) else None
         event = named_event(release, gust, wind_step, shutdown, uniform_wind)
         if event is None:
-            given = {"duration": duration, "step": step, "waves": elevation, "wind": wind}
-            return write_simulation_of(build(path), folder, case, seed, **given)
-        records = "elevation" if uniform_wind else "elevation wind"
-        refuse_options(context, records, "an event has the sea and mean wind of its load case")
+            series_options = {"duration": duration, "step": step, "waves": elevation, "wind": wind}
+            return write_simulation_of(build(path), folder, case, seed, **series_options)
+        record_options = "elevation" if uniform_wind else "elevation wind"
+        refuse_options(
+            context, record_options, "an event has the sea and mean wind of its load case"
+        )
         response = simulate_event(build(path), case, event, duration, step, seed)
         document = event_document(event, response.case, response.series, seed, response.alerts)
         return write_document(document, folder, figures=figures)
@@ -177,9 +179,11 @@ def simulate(
     from fowtio.validation.fmu.comparison import simulate_fmu
     from fowtio.validation.fmu.report import simulation_document, write_simulation
 
-    of_study = "case seed wind release gust wind_step shutdown"
+    study_options = "case seed wind release gust wind_step shutdown"
     refuse_options(
-        context, of_study, "it needs a study; an FMU takes --inputs, or --start Initial.Heave=3"
+        context,
+        study_options,
+        "it needs a study; an FMU takes --inputs, or --start Initial.Heave=3",
     )
     log.info("simulating")
     simulation = simulate_fmu(

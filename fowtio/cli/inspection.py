@@ -21,9 +21,12 @@ Contents = list[tuple[str, str]]
 def inspection_document(path: Path, **options: Any) -> Document:
     """Return format, contents and problems of a file; the data have a key for every label."""
     if kind := _kind(path):
-        inspection = Inspection(path=path, format=kind[0], rows=tuple(kind[1](path)), problems=())
+        format_name, check = kind
+        inspection = Inspection(path=path, format=format_name, rows=tuple(check(path)), problems=())
     else:
         inspection = inspect(path, **options)
+
+    # In the data, a label that occurs in several rows gets the list of their texts.
     texts: dict[str, list[str]] = {}
     for label, text in inspection.rows:
         texts.setdefault(label, []).append(text)
@@ -45,7 +48,11 @@ def inspection_document(path: Path, **options: Any) -> Document:
 
 
 def _kind(path: Path) -> tuple[str, Callable[[Path], Contents]] | None:
-    """Return name and check of the kind of a file, told by its first line, else by its suffix."""
+    """Return the format name of one of fowtio's own input files, and the function that checks it.
+
+    The first line of a site, cost or optimisation file takes precedence over its suffix. The result
+    is None for a file of any other format.
+    """
     if not path.is_file():
         return None
     suffix = path.suffix.lower()
@@ -57,11 +64,11 @@ def _kind(path: Path) -> tuple[str, Callable[[Path], Contents]] | None:
         ".opt": ("optimisation file", _optimisation),
     }
     with path.open("rb") as stream:
-        first = stream.readline(200)
+        first_line = stream.readline(200)
     if suffix in (".csv", ".xlsx") and _has_load_cases(path):
         return "table of load cases", _load_cases
     for name, check in kinds.values():
-        if f"FOWTIO {name}".upper().encode() in first.upper():
+        if f"FOWTIO {name}".upper().encode() in first_line.upper():
             return name, check
     return kinds.get(suffix)
 
@@ -82,6 +89,7 @@ def _has_load_cases(path: Path) -> bool:
 
 
 def _load_cases(path: Path) -> Contents:
+    """Read a table of load cases, and return its summary and alerts as (label, text) rows."""
     from fowtio.lifetime.fatigue.basis import basis_alerts, total_hours, turbulence_summary
     from fowtio.study.load_case_table import read_load_cases
 
@@ -99,17 +107,19 @@ def _load_cases(path: Path) -> Contents:
 
 
 def _site(path: Path) -> Contents:
+    """Read a site file, and return its summary and 50-year extremes as (label, text) rows."""
     from fowtio.lifetime.contours.study import contour_study
     from fowtio.study.site import load_site
 
     site = load_site(path)
     contours = contour_study(site)
-    highest = float(contours.surface[..., 1].max())
+    highest_hs = float(contours.surface[..., 1].max())  # the last axis is wind speed, Hs, Tp
+    _, highest_wind = contours.hub_range
     return [
         ("title", site.title),
         ("water depth", f"{site.depth:g} m"),
         ("variables", ", ".join(site.model.names)),
-        ("50 years", f"hub wind up to {contours.hub_range[1]:.1f} m/s, Hs up to {highest:.1f} m"),
+        ("50 years", f"hub wind up to {highest_wind:.1f} m/s, Hs up to {highest_hs:.1f} m"),
     ]
 
 
@@ -122,6 +132,7 @@ def _cost(path: Path) -> Contents:
 
 
 def _optimisation(path: Path) -> Contents:
+    """Check an optimisation file, and return its load cases and stages as (label, text) rows."""
     from fowtio.design.optimisation.run import check_optimisation
     from fowtio.study.optimisation import load_optimisation
 
@@ -132,6 +143,7 @@ def _optimisation(path: Path) -> Contents:
 
 
 def _hull(path: Path) -> Contents:
+    """Read a hull file, a mesh or a database plan, and summarise it as (label, text) rows."""
     import tomllib
 
     from fowtio.design.bem.database import read_plan
@@ -142,8 +154,9 @@ def _hull(path: Path) -> Contents:
         try:
             data = tomllib.loads("\n".join(read_lines(path)))
         except tomllib.TOMLDecodeError:
-            data = {}
-        if data and "kind" not in data and "bem" not in data:
+            data = {}  # read_hull reports the error
+        is_plan = data and "kind" not in data and "bem" not in data
+        if is_plan:
             plan = read_plan(path)
             return [("contents", f"plan of a coefficient database, {type(plan).__name__}")]
     hull = read_hull(path)

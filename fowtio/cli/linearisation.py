@@ -72,11 +72,12 @@ def linearise(
     from fowtio.openfast.linearisation.report import linearise_document
     from fowtio.report.folder import write_document
 
-    overrides = dict(text.partition("=")[::2] for text in settings or ())
+    assignments = (text.partition("=") for text in settings or ())
+    overrides = {name: value for name, _, value in assignments}
     if not all(overrides.values()):
         raise typer.BadParameter("expected NAME=VALUE", param_hint="--set")
     folder = output_folder(out, f"{study.stem}_lin")
-    made = linearise(
+    linearisations = linearise(
         study,
         folder,
         number_list(wind_speeds),
@@ -89,7 +90,7 @@ def linearise(
         jobs=jobs,
         program=program,
     )
-    return write_document(linearise_document(made, study), folder, figures=False)
+    return write_document(linearise_document(linearisations, study), folder, figures=False)
 
 
 @app.command(epilog=examples("mbc lin", "mbc lin/U12/main.*.lin --json"))
@@ -155,6 +156,7 @@ def statespace(
     if heading and not waves:
         raise typer.BadParameter("cannot be combined with --no-waves", param_hint="--heading")
     folder = output_folder(out, f"{study.stem}_state_space")
+    # None selects the headings of the seas, and an empty list gives no wave inputs.
     headings = ([radians(angle) for angle in heading or ()] or None) if waves else []
     model = state_space(study, case, loop=loop, steady_wind=steady_wind, headings=headings)
     return write_document(

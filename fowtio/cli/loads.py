@@ -283,9 +283,11 @@ def loads(
         broken_lines=broken_lines,
         simulations=simulate,
     )
+
     with recording() as record:  # the study and the tables can name further files
-        model, place = build(load(case)), None if site is None else load_site(site)
-        given = read_cases(
+        model = build(load(case))
+        site_data = None if site is None else load_site(site)
+        table_cases = read_cases(
             cases or [],
             model.structure.hub_height,
             weibull=weibull,
@@ -299,30 +301,38 @@ def loads(
         )
     files = [path for path in (*record.files, strength) if path and path.is_file()]
     design_cases = (dlc or "").replace(",", " ").split()
-    states = chosen_cases(
-        model, place, given, design_cases, bins and BinWidths(*bins), return_period
+    load_cases = chosen_cases(
+        model, site_data, table_cases, design_cases, bins and BinWidths(*bins), return_period
     )
-    name = f"{case.stem}_{place.path.stem}" if place else case.stem
+
+    name = f"{case.stem}_{site_data.path.stem}" if site_data else case.stem
     folder = output_folder(out, f"{name}_loads")
-    if plan and place:
-        assert isinstance(states, LoadCases)
+    if plan and site_data:
+        assert isinstance(load_cases, LoadCases)
         command = f'fowtio loads "{case}" --site "{site}"'
         if return_period != 50:
             command += f" --return-period {return_period:g}"
         if pdf:
             command += " --pdf"
-        return write_plan(states, model, place, folder, command, jobs)
+        return write_plan(load_cases, model, site_data, folder, command, jobs)
+
     unfinished = inside(folder, "unfinished")
     with workers(jobs, dask) as run:
         work = Work(run, unfinished)
         lifetime = fatigue_study(
-            model, place, cases=states, settings=settings, return_period=return_period, work=work
+            model,
+            site_data,
+            cases=load_cases,
+            settings=settings,
+            return_period=return_period,
+            work=work,
         )
         document = fatigue_document(lifetime, files)
         document = with_handover(document, hand_over(lifetime, work), folder)
+
     # Without any requirement of the user, the command only computes loads and checks nothing.
     if lifetime.verdict.result == FAILED and (life or lifetime.settings.given_limits):
         document = replace(document, passed=False)
     document = write_document(document, folder, figures=figures, images=images, pdf=pdf)
-    remove_files(unfinished, "?" * 32 + ".npz")
+    remove_files(unfinished, "?" * 32 + ".npz")  # partial results, named by their input keys
     return document

@@ -38,6 +38,7 @@ def number_list(text: str | None) -> list[float]:
     for part in (text or "").replace(",", " ").split():
         try:
             numbers = [float(word) for word in part.split(":")]
+            # A single number is the range from itself to itself.
             first, last, step = [*numbers, *numbers, 1.0] if len(numbers) == 1 else numbers
             count = floor((last - first) / step + 1e-9) + 1
         except (ValueError, ArithmeticError):
@@ -108,6 +109,8 @@ def presented(function: Callable[..., Document]) -> Callable[..., None]:
         if not document.passed:
             raise typer.Exit(EXIT_CHECK)
 
+    # Typer reads the options from the signature: those of `function`, and then those of `command`
+    # without **arguments.
     *shared, _ = signature(command).parameters.values()
     vars(command)["__signature__"] = Signature([*signature(function).parameters.values(), *shared])
     command.__name__, command.__doc__ = function.__name__, function.__doc__

@@ -47,6 +47,7 @@ class _CommandsByJob(TyperGroup):
     """Lists the commands in the sections of `JOBS`, and names the successors of old names."""
 
     def resolve_command(self, ctx: Any, args: list[str]) -> Any:
+        """Find the command, or fail with the successor of a removed command or renamed option."""
         if args[0] in REPLACEMENTS:
             ctx.fail(f"The command {args[0]} was removed. Use {REPLACEMENTS[args[0]]}.")
         name, command, arguments = super().resolve_command(ctx, args)

@@ -66,15 +66,18 @@ def compare(
 
     folder = output_folder(out, "comparison")
     models = [path for path in sources if is_model(path)]
+    # A folder without results.nc holds time series, against which a single model is validated.
     if len(models) == 1 and any(p.is_dir() and not (p / "results.nc").exists() for p in sources):
         refuse_options(context, "case", "each record of a folder has its own load case")
         records = [path for path in sources if path not in models]
         validation = validate_records(models[0], records, folder, discard=discard)
+        # Unlike fowtio validate, this command does not turn the verdict into an exit status.
         document = replace(validation_document(validation), passed=True)
         return write_document(document, folder, figures=figures, images=images)
+
     comparison = compare(sources, case=case, discard=discard)
-    given = {"case": case, "discard": discard}
-    options = [f"--{name}={value}" for name, value in given.items() if value is not None]
+    option_values = {"case": case, "discard": discard}
+    options = [f"--{name}={value}" for name, value in option_values.items() if value is not None]
     return write_document(
         comparison_document(comparison, options), folder, figures=figures, images=images
     )
@@ -289,6 +292,7 @@ def openfast(
         allow_deck_libraries=allow_deck_libraries,
         as_is=as_is,
     )
+
     study = load(path)
     runs.require_whole_deck(study)
     tool = None if input_only else runs.find_program(program)

@@ -77,7 +77,7 @@ def cost_study(name: str | Path) -> CostStudy:
     Raises
     ------
     CaseError
-        With all problems of the file, or all designs that cannot be.
+        With all problems of the file, or all designs that cannot be built or moored.
     FormatError
         The file does not exist or is no cost file.
 
@@ -86,10 +86,11 @@ def cost_study(name: str | Path) -> CostStudy:
     >>> from fowtio.design.cost import cost_study
     >>> {design.name: design.total for design in cost_study("tuscany").designs}
     """
-    file, designs, problems = read_cost(name), [], []
+    file = read_cost(name)
+    designs, problems = [], []
     for row in file.designs:
         try:
-            designs.append(_design(file, **row))
+            designs.append(_design_cost(file, **row))
         except ValueError as error:
             problems.append(Problem(f"design {row['name']!r}: {error}", file.path, row["line"]))
     if problems:
@@ -105,18 +106,18 @@ def cost_study(name: str | Path) -> CostStudy:
 
 def _ballast(file: CostFile, hull: Hull, mooring: MooringSystem) -> float:
     """Return the ballast [kg] that brings a hull to its draft; raise ValueError when it sinks."""
-    lines = float((mooring.length * mooring.weight_per_length).sum()) / file.gravity
-    carried = hull.steel_mass + file.turbine_mass + file.hanging_fraction * lines
-    buoyancy = file.density * hull.volume
-    if carried > buoyancy:
+    line_mass = float((mooring.length * mooring.weight_per_length).sum()) / file.gravity
+    carried = hull.steel_mass + file.turbine_mass + file.hanging_fraction * line_mass
+    displaced = file.density * hull.volume
+    if carried > displaced:
         raise ValueError(
             f"the mass of {carried / 1000.0:.0f} t exceeds the displacement of"
-            f" {buoyancy / 1000.0:.0f} t; increase the draft or reduce the wall thickness"
+            f" {displaced / 1000.0:.0f} t; increase the draft or reduce the wall thickness"
         )
-    return buoyancy - carried
+    return displaced - carried
 
 
-def _design(
+def _design_cost(
     file: CostFile,
     *,
     name: str,
@@ -127,14 +128,19 @@ def _design(
     length: float,
     line: int,
 ) -> DesignCost:
-    """Cost of one row of the table; raises ValueError for what cannot be built or held."""
+    """Cost of one row of the table; raises ValueError for what cannot be built or held.
+
+    `length` is that of a mooring line [m]. `line`, the row's line in the file, is not used.
+    """
     hull = file.semisubmersible(diameter, radius, draft)
     frictionless = replace(file.line, seabed_friction=0.0)
     mooring = spread_mooring(hull.fairleads, anchor_radius, length, line=frictionless, **file.water)
     spread = state_under_thrust(mooring, file.thrust)
-    make = drag_anchor if file.anchor == "drag" else suction_pile
+
+    # All anchors are sized for the load of the first line, which lies upwind.
+    size_anchor = drag_anchor if file.anchor == "drag" else suction_pile
     uplift = max(float(spread.anchor_vertical[0]), 0.0)
-    anchor = make(float(spread.anchor_horizontal[0]), uplift, file.soil, file.safety)
+    anchor = size_anchor(float(spread.anchor_horizontal[0]), uplift, file.soil, file.safety)
     ballast = _ballast(file, hull, mooring)
     items = cost_items(
         hull.plating,

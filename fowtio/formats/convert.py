@@ -126,12 +126,13 @@ def convert(
 
 
 def _target_format(family: _FormatFamily, source: Path, target: Path, to: str | None) -> str:
-    """Return the name of the format to write."""
+    """Return the name of the format to write: `to`, or else the one of the target's suffix."""
     known = ", ".join(family.targets)
     if to is not None:
         if to not in family.targets:
             raise FormatError(source, None, f"an output format for {family.name}: {known}", to)
         return to
+    # Mooring files have no distinctive suffix, so the default is the other program's format.
     if family is _MOORING:
         return "moordyn" if recognise(source) is MAP else "map"
     suffix = target.suffix.lower()
@@ -148,12 +149,14 @@ def _assumption(name: str, value: float) -> str:
 
 
 def _convert_hydro(source: Path, target: Path, to: str, options: dict[str, Any]) -> _Written:
+    """Write coefficients in the format `to`; return the files and notes on what was assumed."""
     length = options.pop("target_length", None)
     if to == "capytaine" and length is not None:
         raise FormatError(target, None, "no length scale for a Capytaine file", "--target-length")
     if length is not None and not length > 0:
         raise FormatError(target, None, "a --target-length above 0", f"{length:g}")
     hydro = read_hydro(source, **options)
+
     assumed = [name for name in hydro_options(source) if name not in options]
     notes = [_assumption(name, getattr(hydro, name)) for name in assumed if name in _WATER]
     notes += [note.text for note in hydro.notes]
@@ -164,11 +167,14 @@ def _convert_hydro(source: Path, target: Path, to: str, options: dict[str, Any])
     notes += [f"the run's additional {name} is not written" for name in hydro.contents.additional]
     if to == "capytaine":
         return [write_capytaine(hydro, target)], notes
+
+    # The target is a set of WAMIT files.
     length, stem = length or 1.0, wamit_stem(target)
     notes.append(
         f"non-dimensional by density {hydro.density:g} kg/m3, gravity {hydro.gravity:g} m/s2 "
         f"and length (ULEN) {length:g} m"
     )
+    # An optional file that is not written must not remain from an earlier set of this name.
     for suffix, part in {".3": hydro.excitation, ".hst": hydro.hydrostatic_stiffness}.items():
         if part is not None:
             continue
@@ -186,8 +192,12 @@ def _convert_hydro(source: Path, target: Path, to: str, options: dict[str, Any])
 
 
 def _convert_mooring(source: Path, target: Path, to: str, options: dict[str, Any]) -> _Written:
-    """Write a mooring system; a MAP++ file, and a MoorDyn file without WtrDpth, needs the depth."""
-    water = {name: options.get(name, _WATER[name][0]) for name in ("density", "gravity")}
+    """Write a mooring system in the format `to`; return the file and notes on what was changed.
+
+    A MAP++ file, and a MoorDyn file without WtrDpth, needs the option `depth`.
+    """
+    defaults = {name: value for name, (value, _unit) in _WATER.items()}
+    water = {name: options.get(name, defaults[name]) for name in ("density", "gravity")}
     if recognise(source) is MAP:
         if "depth" not in options:
             expected = "the water depth, which MAP++ files do not hold"
@@ -198,6 +208,7 @@ def _convert_mooring(source: Path, target: Path, to: str, options: dict[str, Any
         system = moordyn_mooring(read_moordyn(source), depth=options.get("depth"), **water)
         notes = ["drag, added mass and damping of the lines are left out"]
     notes += map(str, omissions(file_coverage(source, recognise(source))))
+
     if to == "map":
         notes.append(
             f"MAP++ takes depth {system.depth:g} m, density {system.density:g} kg/m3 and gravity "
@@ -217,6 +228,7 @@ def _convert_mooring(source: Path, target: Path, to: str, options: dict[str, Any
 
 
 def _convert_series(source: Path, target: Path, to: str, options: dict[str, Any]) -> _Written:
+    """Write a time series in the format `to`; return the file and notes on doubtful data."""
     series = read_timeseries(source)
     write = {
         "outb": write_outb,
@@ -224,7 +236,9 @@ def _convert_series(source: Path, target: Path, to: str, options: dict[str, Any]
         "csv": write_series_csv,
         "netcdf": write_series_netcdf,
     }
-    path, notes = write[to](series, target), series_problems(series)
+    path = write[to](series, target)
+    notes = series_problems(series)
+    # An .outb file begins with its FileFmtID, and only FileFmtID 3 stores doubles.
     if to == "outb" and not path.read_bytes().startswith(b"\x03\x00"):
         notes.append("16-bit integers: each channel keeps 1/65535 of its range")
     return [path], notes
@@ -244,6 +258,7 @@ def _convert_results(source: Path, target: Path, to: str, options: dict[str, Any
         for name in data.data_vars:
             values = data[name] if data[name].ndim else data[name].expand_dims("value")
             frame = values.to_dataframe()  # `frequency` is a column if the grids differ
+            # The table has one column for each dimension, followed by the values.
             table = frame.index.to_frame().assign(**frame)[[*values.dims, name]]
             write_csv(table, folder / f"{safe_name(str(name))}.csv")
         names = sorted(p.name for p in folder.iterdir())

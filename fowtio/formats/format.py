@@ -61,7 +61,7 @@ class SeveralBodies(FormatError):
         Names of the bodies in the order of the file.
     line : int, optional
         Line where the second body appears.
-    found : str, optional
+    actual : str, optional
         Text of the message in place of the list of names.
     what : str
         Word for a body in this format.
@@ -97,10 +97,10 @@ def head_lines(head: bytes) -> list[str]:
     list of str
         Empty for a binary file.
     """
-    wide = head[:2] in (b"\xff\xfe", b"\xfe\xff")
-    if b"\0" in head and not wide:
+    is_utf16 = head[:2] in (b"\xff\xfe", b"\xfe\xff")
+    if b"\0" in head and not is_utf16:
         return []
-    text = head.decode("utf-16", errors="replace") if wide else head.decode("latin-1")
+    text = head.decode("utf-16", errors="replace") if is_utf16 else head.decode("latin-1")
     return text.replace("\r\n", "\n").replace("\r", "\n").split("\n")
 
 
@@ -112,7 +112,7 @@ def span(values: Iterable[float], unit: str, factor: float = 1.0) -> str:
     str
         'none' without finite values.
     """
-    finite = [float(v) * factor for v in values if v == v]
+    finite = [float(v) * factor for v in values if v == v]  # NaN differs from itself
     if not finite:
         return "none"
     low, high = f"{min(finite):.6g}", f"{max(finite):.6g}"

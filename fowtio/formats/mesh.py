@@ -73,16 +73,18 @@ def _row(path: Path, lines: list[str], k: int, count: int, expected: str) -> lis
 def _gdf(path: Path) -> np.ndarray:
     """Read a GDF file. As in WAMIT, what follows the 12 coordinates of a panel is ignored."""
     lines = read_lines(path)
-    symmetries = _row(path, lines, 2, 2, "ISX and ISY")
-    count = int(_row(path, lines, 3, 1, "the number of panels")[0])
+    symmetries = _row(path, lines, k=2, count=2, expected="ISX and ISY")
+    count = int(_row(path, lines, k=3, count=1, expected="the number of panels")[0])
     if "IGDEF" in lines[3].upper() or len(_leading(lines[3])) == 2:
         hint = "Export the hull as a low-order GDF file or as STL"
         raise FormatError(path, 4, "low-order panels", "higher-order patches", hint)
+
     panels: list[list[float]] = []
     corners: list[float] = []
     for k, line in enumerate(lines[4:], start=5):
         if len(panels) == count:
             break
+        # The first word must be a number. Any later text begins a comment.
         corners += [number_at(path, k, word) for word in line.replace(",", " ").split()[:1]]
         corners += [number_at(path, k, word) for word in _leading(line)[1:]]
         if len(corners) >= 12:
@@ -90,10 +92,12 @@ def _gdf(path: Path) -> np.ndarray:
             corners = []
     if len(panels) != count:
         raise FormatError(path, len(lines), f"{count} panels", str(len(panels)))
-    out = np.reshape(panels, (-1, 4, 3))
+
+    # ISX = 1 and ISY = 1 mean that the file has one side of x = 0 and of y = 0 only.
+    mesh = np.reshape(panels, (-1, 4, 3))
     for axis in np.flatnonzero(np.equal(symmetries, 1)):
-        out = np.concatenate([out, mirrored(out, int(axis))])
-    return out
+        mesh = np.concatenate([mesh, mirrored(mesh, int(axis))])
+    return mesh
 
 
 def _nemoh(path: Path) -> np.ndarray:
@@ -135,4 +139,4 @@ def _stl(path: Path) -> np.ndarray:
             corners = np.array(vertices, dtype=float).reshape(-1, 3, 3)
         except ValueError as error:
             raise FormatError(path, None, "facets of three vertices", str(error)) from None
-    return corners[:, [0, 1, 2, 2]]
+    return corners[:, [0, 1, 2, 2]]  # a triangular panel repeats its last corner

@@ -30,6 +30,7 @@ def write_dataset(path: str | Path, data: xr.Dataset, **storage: Any) -> Path:
     image = io.BytesIO()
     with h5py.File(image, "w", track_order=True) as file:
         file.attrs.update(attributes)
+        datasets = {}
         for name, item in variables.items():
             values = item.values
             if values.dtype.kind in "UO":
@@ -37,16 +38,19 @@ def write_dataset(path: str | Path, data: xr.Dataset, **storage: Any) -> Path:
             # A variable that has the name of a dimension without being its scale needs a prefix.
             is_homonym = name in data.dims and item.dims != (name,)
             key = f"_nc4_non_coord_{name}" if is_homonym else name
-            stored = file.create_dataset(key, data=values, **storage)
-            stored.attrs.update(item.attrs)
-            variables[name] = stored
+            dataset = file.create_dataset(key, data=values, **storage)
+            dataset.attrs.update(item.attrs)
+            datasets[name] = dataset
+
+        # The scale of a dimension is its coordinate, or else an empty placeholder.
         for name, size in data.sizes.items():
             if name in file:
                 file[name].make_scale(name)
             else:
                 file.create_dataset(name, (size,), "f4").make_scale(_ONLY_DIMENSION.format(size))
-        for name, stored in variables.items():
-            if not stored.is_scale:
-                for axis, dimension in zip(stored.dims, data[name].dims, strict=True):
+
+        for name, dataset in datasets.items():
+            if not dataset.is_scale:
+                for axis, dimension in zip(dataset.dims, data[name].dims, strict=True):
                     axis.attach_scale(file[dimension])
     return write_file(path, image.getbuffer())

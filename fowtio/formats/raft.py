@@ -76,8 +76,9 @@ def read_raft_spectra(path: str | Path) -> ResponseSpectra:
         raise FormatError(path, 2, "rising frequencies", f"{len(table)} rows")
 
     # RAFT writes a tension for both ends of each mooring line.
-    line_count = sum(m[1] == "Tmoor" for m in matches if m) // 2
-    columns = [_channel(m[1], m[2], line_count) for m in matches if m]
+    quantities = [match.groups() for match in matches if match]
+    line_count = sum(quantity == "Tmoor" for quantity, _ in quantities) // 2
+    columns = [_channel(quantity, number, line_count) for quantity, number in quantities]
     names, units, factors = zip(*columns, strict=True)
     spectra = table[:, 1:] * np.array([factor**2 for factor in factors])
     if WAVE not in names:

@@ -178,12 +178,15 @@ def inspect(path: str | Path, **options: Any) -> Inspection:
     file_format = recognise(path)
     options = {name: value for name, value in options.items() if value is not None}
     if file_format in WAMIT_MEMBERS and set_member(path, ".1").is_file():
-        file_format.read(path, body="all")  # a .2 file is not read with the set if it has a .3
+        # This read only validates the given file: a set that has a .3 file ignores its .2 file.
+        file_format.read(path, body="all")
         file_format = replace(WAMIT_SET, name=file_format.name)
-    if file_format.describe is describe_hydro:
+    has_coefficients = file_format.describe is describe_hydro
+    if has_coefficients:
         file_format = replace(file_format, read=partial(read_hydro, **options))
     elif options:
         raise FormatError(path, None, f"no option for {file_format.name}", ", ".join(options))
+
     try:
         content = file_format.read(path)
     except SeveralBodies as several:
@@ -237,7 +240,7 @@ def _unknown(path: Path, head: bytes) -> FormatError:
 def _every_body(
     file_format: Format, path: Path, names: Sequence[str]
 ) -> tuple[list[tuple[str, str]], list[str]]:
-    """Return rows and problems of a file of several bodies."""
+    """Return the summary (label, text) and the problems of each body of a file of several."""
     listing = f"{len(names)}: {', '.join(names)}; choose one, or all (--body, HydroBody)"
     rows, problems = [("bodies", listing)], []
     for k in range(1, len(names) + 1):

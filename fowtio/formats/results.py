@@ -82,6 +82,7 @@ def _with_complex(data: xr.Dataset) -> xr.Dataset:
 
 
 def _recognises(path: Path, head: bytes) -> bool:
+    """Return whether a file is HDF5, was written by fowtio, and has channels."""
     if not head.startswith(b"\x89HDF"):
         return False
     try:

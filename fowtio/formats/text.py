@@ -50,6 +50,7 @@ def once_per_file(read: Callable) -> Callable:
     Several decks of a study name the same files. The arrays that it returns are read-only.
     """
 
+    # `contents` serves only as a part of the cache key.
     @shared_results(32)
     def parsed(path: Path, contents: bytes, *args: Any, **options: Any) -> Any:
         return read(path, *args, **options)
@@ -126,6 +127,8 @@ def find_paths(folder: str | Path, name: str) -> tuple[Path, ...]:
     whole = root / relative
     if whole.exists():
         return (_plain(whole),)
+
+    # "a.dat" becomes "[aA].[dD][aA][tT]", which would spoil a pattern that has its own brackets.
     any_case = re.sub(r"[a-zA-Z]", lambda m: f"[{m[0].lower()}{m[0].upper()}]", relative)
     for pattern in (relative,) if "[" in relative else (relative, any_case):
         if paths := sorted(root.glob(pattern), key=_numeric_order):
@@ -166,8 +169,8 @@ def number(token: str) -> float:
         value = float(token)
     except ValueError:
         text = token.replace("D", "E").replace("d", "e")
-        bare = _BARE_EXPONENT.fullmatch(text)
-        value = float(f"{bare[1]}E{bare[2]}" if bare else text)
+        without_letter = _BARE_EXPONENT.fullmatch(text)  # such as 1.234-103
+        value = float(f"{without_letter[1]}E{without_letter[2]}" if without_letter else text)
     if not abs(value) < LARGEST:
         raise ValueError(f"{token!r} is not a number below {LARGEST:g}")
     return value
@@ -223,13 +226,15 @@ def number_rows(
     ----------
     first : int
         Line number (from 1) of `lines[0]`.
+    widths : sequence of int
+        Allowed numbers of columns.
     row_text : str
         What a row holds, for the message.
 
     Raises
     ------
     FormatError
-        At the first bad line, with the numbers of the others.
+        At the first bad line, with the line numbers of the other bad lines.
     """
     rows, bad = [], []
     for offset, line in enumerate(lines):
@@ -269,6 +274,9 @@ def number_table(
 ) -> tuple[np.ndarray, np.ndarray]:
     """Return the numbers of consecutive table lines as an array.
 
+    `first` is the line number of `lines[0]`, `widths` are the allowed numbers of columns, and
+    `row_text` describes a row in messages.
+
     Returns
     -------
     table : (n, max(widths)) array
@@ -280,24 +288,28 @@ def number_table(
     FormatError
         At the first bad line.
     """
-    kept = [k for k, line in enumerate(lines) if line.strip()]
-    line_numbers = first + np.array(kept, dtype=int)
-    if not kept:
+    filled = [k for k, line in enumerate(lines) if line.strip()]
+    line_numbers = first + np.array(filled, dtype=int)
+    if not filled:
         return np.zeros((0, max(widths))), line_numbers
-    several = len(widths) > 1  # else there is nothing to count, which is half of the work
-    count = [len(lines[k].split()) if several else widths[0] for k in kept]
-    wide = max(count)
-    padded = [lines[k] + " nan" * (wide - n) for k, n in zip(kept, count, strict=True)]
+
+    # Counting the columns is half of the work, so it is skipped if only one width is allowed.
+    widths_vary = len(widths) > 1
+    row_widths = [len(lines[k].split()) if widths_vary else widths[0] for k in filled]
+    max_width = max(row_widths)
+    padded = [lines[k] + " nan" * (max_width - n) for k, n in zip(filled, row_widths, strict=True)]
     try:  # the fast way, for clean lines
         table = np.loadtxt(padded, comments=None, ndmin=2)
-        given = np.arange(wide) < np.array(count)[:, None]
-        if set(count) <= set(widths) and np.array_equal(np.abs(table) < LARGEST, given):
+        is_in_file = np.arange(max_width) < np.array(row_widths)[:, None]
+        if set(row_widths) <= set(widths) and np.array_equal(np.abs(table) < LARGEST, is_in_file):
             return table, line_numbers
     except ValueError:
         pass
+
+    # The slow way reads all of Fortran's number formats, and finds the line of an error.
     rows = number_rows(path, lines, first, widths, row_text)
-    wide = max(map(len, rows))
-    return np.array([row + [np.nan] * (wide - len(row)) for row in rows]), line_numbers
+    max_width = max(map(len, rows))
+    return np.array([row + [np.nan] * (max_width - len(row)) for row in rows]), line_numbers
 
 
 def fixed_width_table(lines: Sequence[str], shape: tuple[int, int]) -> np.ndarray | None:
@@ -310,21 +322,25 @@ def fixed_width_table(lines: Sequence[str], shape: tuple[int, int]) -> np.ndarra
     (rows, columns) array or None
         None when the lines are not such a matrix; `number_table` then says what is wrong.
     """
-    width, indent = divmod(len(lines[0]) if lines else 0, shape[1])
+    rows, columns = shape
+    width, indent = divmod(len(lines[0]) if lines else 0, columns)
     text = "".join([line[indent:] for line in lines])
     if (
-        len(lines) != shape[0]
-        or {len(line) for line in lines} != {indent + width * shape[1]}
+        len(lines) != rows
+        or {len(line) for line in lines} != {indent + width * columns}
         or "".join([line[:indent] for line in lines]).strip()
         or not text.isascii()
-        or "_" in text
+        or "_" in text  # Python would read 1_0 as 10
     ):
         return None
     cells = np.frombuffer(text.encode(), dtype=f"S{width}")
     if not np.all(cells.view("S1")[::width] == b" "):  # a number may go on in the next cell
         return None
+
+    # The first cell shows how a zero is written: " -1.25E-03" gives "  0.00E+00".
     table = np.zeros(len(cells))
-    filled = cells != _ZERO_OF.sub(b"0", cells[0]).replace(b"-0.", b" 0.").replace(b"-", b"+")
+    zero_cell = _ZERO_OF.sub(b"0", cells[0]).replace(b"-0.", b" 0.").replace(b"-", b"+")
+    filled = cells != zero_cell
     try:
         table[filled] = cells[filled].astype(float)
     except ValueError:

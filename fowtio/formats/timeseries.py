@@ -149,12 +149,13 @@ def checked_series(
         )
     lower = [name.lower() for name in names]
     if len(set(lower)) < len(lower):
-        again = next(k for k, name in enumerate(lower) if name in lower[:k])
-        if not np.array_equal(data[:, lower.index(lower[again])], data[:, again]):
+        repeated = next(k for k, name in enumerate(lower) if name in lower[:k])
+        original = lower.index(lower[repeated])
+        if not np.array_equal(data[:, original], data[:, repeated]):
             raise FormatError(
                 path,
                 expected="channels of different names",
-                found=f"{names[again]} twice with different values",
+                found=f"{names[repeated]} twice with different values",
             )
     for array in (time, data):
         array.setflags(write=False)
@@ -198,27 +199,28 @@ def describe_series(series: TimeSeries) -> list[tuple[str, str]]:
 
 def series_problems(series: TimeSeries) -> list[str]:
     """Return what is doubtful in a time series."""
-    out, steps = list(series.notes), np.diff(series.time)
+    problems = list(series.notes)
+    steps = np.diff(series.time)
     if series.gaps:
         name, start, end = max(series.gaps, key=lambda gap: gap.end - gap.start)
-        out.append(
+        problems.append(
             f"missing values are interpolated linearly; the longest gap of {len(series.gaps)} is"
             f" from {start:g} to {end:g} s in {name}"
         )
     if series.trailing_bytes:
-        out.append(
+        problems.append(
             f"{series.trailing_bytes} bytes behind the last sample that the header counts: written"
             " over a longer file?"
         )
     if len(steps) and np.ptp(steps) > 1e-3 * np.median(steps):
-        out.append(f"the time step varies from {steps.min():g} to {steps.max():g} s")
-    bare = [n for n, u in zip(series.names, series.units, strict=True) if not u]
-    if bare:
-        out.append(
-            f"{len(bare)} {'channel' if len(bare) == 1 else 'channels'} without a unit:"
-            f" {', '.join(bare[:6])}{', ...' if len(bare) > 6 else ''}"
+        problems.append(f"the time step varies from {steps.min():g} to {steps.max():g} s")
+    unitless = [n for n, u in zip(series.names, series.units, strict=True) if not u]
+    if unitless:
+        problems.append(
+            f"{len(unitless)} {'channel' if len(unitless) == 1 else 'channels'} without a unit:"
+            f" {', '.join(unitless[:6])}{', ...' if len(unitless) > 6 else ''}"
         )
-    return out
+    return problems
 
 
 def series_format(

@@ -70,8 +70,9 @@ def read_turbine_table(path: str | Path) -> TurbineTable:
 
 
 def _row(path: Path, dofs: tuple[str, ...], number: int, point: dict) -> dict[str, np.ndarray]:
-    """Return one operating point's arrays in the table's names."""
-    q, modes = len(dofs), len(dofs) - len(PLATFORM_DOFS)
+    """Check operating point `number` of the file and return it as fields of `TurbineTable`."""
+    size = len(dofs)
+    tower_modes = len(dofs) - len(PLATFORM_DOFS)
     missing = [key for key in _KEYS if key not in point]
     if missing:
         raise FormatError(
@@ -83,27 +84,31 @@ def _row(path: Path, dofs: tuple[str, ...], number: int, point: dict) -> dict[st
         raise FormatError(
             path, expected=f"numbers in operating point {number}", found=str(error)
         ) from None
+
     value["tower_top"] = np.atleast_1d(value["tower_top"])
+    # The file may omit the forces on the tower modes.
     if value["force"].shape == (len(PLATFORM_DOFS),):
-        value["force"] = np.append(value["force"], np.zeros(modes))
+        value["force"] = np.append(value["force"], np.zeros(tower_modes))
     shapes = {
-        "mass": (q, q),
-        "damping": (q, q),
-        "stiffness": (q, q),
-        "wind_force": (q,),
-        "force": (q,),
-        "tower_top": (modes,),
+        "mass": (size, size),
+        "damping": (size, size),
+        "stiffness": (size, size),
+        "wind_force": (size,),
+        "force": (size,),
+        "tower_top": (tower_modes,),
     }
     wrong = [key for key, shape in shapes.items() if value[key].shape != shape]
     wrong += [key for key in _KEYS if not np.all(np.isfinite(value[key]))]
     if wrong:
         raise FormatError(
             path,
-            expected=f"{q} degrees of freedom and finite numbers in operating point {number}",
+            expected=f"{size} degrees of freedom and finite numbers in operating point {number}",
             found=f"otherwise in {', '.join(dict.fromkeys(wrong))}",
         )
+
     value["rotor_speed"] = value.pop("rotor_rpm") * np.pi / 30
     value["blade_pitch"] = np.radians(value.pop("pitch_deg"))
+    # The force holds at this displacement: the platform at rest and the tower deflected.
     value["point"] = np.append(np.zeros(len(PLATFORM_DOFS)), value.pop("tower_top"))
     return value
 

@@ -84,6 +84,7 @@ def openfast_unit(channel: str, unit: str) -> tuple[str, float]:
     tuple of str and float
         Unit, and factor from SI.
     """
+    # MAP++, AeroDyn and SubDyn write loads in N, but ElastoDyn in kN.
     if unit.startswith("N") and (channel.startswith(_IN_NEWTONS) or MEMBER_CHANNEL.match(channel)):
         return unit.replace(" ", "-"), 1.0
     return _WRITTEN.get(unit, (unit, 1.0))
@@ -104,7 +105,11 @@ def channel_unit(unit: str) -> tuple[str, float] | None:
     """
     plain = _plain(unit)
     conversion = _UNITS.get(plain.lower())
-    return (conversion[0], 1e-3) if conversion and plain.startswith(("mN", "mW")) else conversion
+    if conversion and plain.startswith(("mN", "mW")):
+        # The table ignores case and takes these prefixes for mega instead of milli.
+        dimension, _ = conversion
+        return dimension, 1e-3
+    return conversion
 
 
 def frequency_unit(unit: str) -> float | None:

@@ -179,6 +179,7 @@ def selected(cases: Sequence[LoadCase], design_cases: Collection[str]) -> tuple[
 
 
 def _require_available(design_cases: Collection[str], *, has_shutdowns: bool) -> None:
+    """Raise ModelError for a DLC that is not implemented, or that the turbine does not allow."""
     for name in design_cases:
         if name not in AVAILABLE:
             raise ModelError(f"DLC {name} is not available; choose from {', '.join(AVAILABLE)}")
@@ -190,7 +191,7 @@ def _require_available(design_cases: Collection[str], *, has_shutdowns: bool) ->
 
 
 def _pitched_rotor(model: Model) -> _PitchedRotor | None:
-    """Return None if the model lacks the controller or the blade data that a shutdown needs."""
+    """Return the data that the shutdown DLCs need; None without pitch control or blade data."""
     turbine = model.turbines[-1] if model.closed_loop else None
     if not isinstance(turbine, ControlledTurbine) or model.aerodynamics is None:
         return None
@@ -251,12 +252,12 @@ def _fatigue(site: Site, bins: BinWidths) -> Iterator[LoadCase]:
         period_edges=np.arange(2.0, 20 + bins.period, bins.period),
         min_probability=_MIN_PROBABILITY,
     )
-    for *state, probability in zip(*states, strict=True):
-        operates = site.cut_in <= state[0] <= site.cut_out
+    for speed, height, period, probability in zip(*states, strict=True):
+        operates = site.cut_in <= speed <= site.cut_out
         yield _load_case(
             site,
             f"{EXTRAPOLATED}/{FATIGUE}" if operates else FATIGUE_PARKED,
-            state,
+            (speed, height, period),
             hours=probability * HOURS_PER_YEAR,
             turbulence=site.turbulence,
             parked=None if operates else Parked(idling=True),
@@ -269,10 +270,10 @@ def _fatigue(site: Site, bins: BinWidths) -> Iterator[LoadCase]:
 def _operation(site: Site, return_period: float, speeds: list[float]) -> Iterator[LoadCase]:
     """Yield extreme turbulence in the normal sea (1.3), and the severe seas (1.6)."""
     common = {"current": _current(site.normal_current), "safety": NORMAL}
-    name, scale = _turbulence_class(site)
-    annual = None if site.wind_class else marginal_mean(site.model, "wind_speed") * site.to_hub
+    iec_class, scale = _turbulence_class(site)
+    mean_wind = None if site.wind_class else marginal_mean(site.model, "wind_speed") * site.to_hub
     for speed, *sea in _normal_seas(site, speeds):
-        sigma = scale * turbulence_sigma(name, "ETM", speed, _wind_class(site), annual)
+        sigma = scale * turbulence_sigma(iec_class, "ETM", speed, _wind_class(site), mean_wind)
         yield _load_case(site, "1.3", (speed, *sea), turbulence=sigma / speed, **common)
     for line, level in product(site_isolines(site, return_period, speeds), _tides(site)):
         state = line.hub_wind_speed, line.max_hs, line.tp_at_max_hs
@@ -296,14 +297,17 @@ def _shutdowns(site: Site, rotor: _PitchedRotor) -> Iterator[LoadCase]:
     """Yield a loss of the grid (2.3) and a stop (4.2) in a gust, and an emergency stop (5.1)."""
     about_rated = [round(rotor.rated_wind + change, 1) for change in (-2, 0, 2)]
     speeds = [speed for speed in about_rated if site.cut_in <= speed < site.cut_out]
-    name, scale = _turbulence_class(site)
+    iec_class, scale = _turbulence_class(site)
     trip = Shutdown(rotor.pitch_rate)
     stop = Shutdown(_NORMAL_STOP_RATE * rotor.pitch_rate, torque_time=_NORMAL_STOP_TIME)
     current = _current(site.normal_current)
     for state in _normal_seas(site, [*speeds, site.cut_out]):
         steady = _load_case(site, "5.1", state, turbulence=None, current=current, safety=NORMAL)
         yield replace(steady, turbulence=site.turbulence, shutdown=trip)
-        gust = gust_magnitude(name, _wind_class(site), state[0], site.hub_height, rotor.diameter)
+        wind_speed, _, _ = state
+        gust = gust_magnitude(
+            iec_class, _wind_class(site), wind_speed, site.hub_height, rotor.diameter
+        )
         for design_case, event, safety in (("2.3", trip, ABNORMAL), ("4.2", stop, NORMAL)):
             for delay in _GUST_PHASES:
                 in_gust = replace(event, gust=scale * gust, delay=delay)
@@ -320,11 +324,12 @@ def _parked(site: Site, return_period: float) -> Iterator[LoadCase]:
         ("6.2", return_period, _ALL_ROUND, extreme_current, surges, ABNORMAL),
         ("6.3", 1.0, _LARGE, one_year_current, _tides(site), NORMAL),
     ):
-        speed = hub_wind_range(site, years)[1]
+        _, speed = hub_wind_range(site, years)
         if site.wind_class:
             fraction = _ONE_YEAR if years == 1 else 1.0
             speed = fraction * _HOURLY * REFERENCE_SPEED[_wind_class(site)]
-        state = speed, *highest_sea(site.model, site_reliability_index(site, years))[1:]
+        _, height, period = highest_sea(site.model, site_reliability_index(site, years))
+        state = speed, height, period
         for yaw_error, level in product(yaw_errors, levels):
             yield _load_case(
                 site,

@@ -75,7 +75,7 @@ def gains(item: LoadCaseResult) -> Gains:
     raos = (
         projection
         @ channel_output_matrix(outputs, item.response, in_waves)
-        @ _motion(item, in_waves)
+        @ _motion_raos(item, in_waves)
     )
     squared_raos = np.zeros((len(omega), len(names), len(HEADINGS)))
     squared_raos[in_waves] = np.abs(raos) ** 2
@@ -91,13 +91,16 @@ def gains(item: LoadCaseResult) -> Gains:
     )
 
 
-def _motion(item: LoadCaseResult, at: np.ndarray) -> np.ndarray:
-    """Return the RAOs (k, q, h) at some frequencies; a heading without data takes the nearest."""
-    system, response = item.point.system, item.response
-    known = system.hydro.heading
-    assert known is not None  # ensured by Model
-    nearest = known[np.cos(HEADINGS[:, None] - known).argmax(axis=1)]
+def _motion_raos(result: LoadCaseResult, at: np.ndarray) -> np.ndarray:
+    """Return the RAOs (frequencies, dofs, `HEADINGS`) at the frequencies with the indices `at`.
+
+    A heading that the hydrodynamic data do not cover takes the forces of the nearest one.
+    """
+    system, response = result.point.system, result.response
+    data_headings = system.hydro.heading
+    assert data_headings is not None  # ensured by Model
+    nearest = data_headings[np.cos(HEADINGS[:, None] - data_headings).argmax(axis=1)]
     headings = np.where(headings_cover(system.hydro, HEADINGS), HEADINGS, nearest)
-    force = excitation_at(system.hydro, item.omega[at], headings)
+    force = excitation_at(system.hydro, result.omega[at], headings)
     force = reindex(force, PLATFORM.dofs, response.dofs).transpose(1, 2, 0)
     return np.linalg.solve(response.stiffness_at(at), force)

@@ -96,15 +96,17 @@ def hand_over(lifetime: FatigueStudy, work: Work | None = None) -> Handover | No
     table = loads.take(lambda case: case in governs or case in hours)
     if not table.cases:
         return None
+
+    # Adapt the load cases to OpenFAST. Only those that govern an extreme get a safety factor.
+    solved_cases, _ = within_turbine_data(loads.model, table.cases)
     cases, changed = [], []
-    for case, solved in zip(
-        table.cases, within_turbine_data(loads.model, table.cases)[0], strict=True
-    ):
+    for case, solved in zip(table.cases, solved_cases, strict=True):
         new = _for_openfast(solved, [] if loads.model.closed_loop else loads.model.wind_speeds)
         if solved.more_seas or differences(solved, new):
             changed.append(case.name)
         safety = (case.safety or 1.0) * (case in governs)
         cases.append(replace(new, hours=hours.get(case, 0.0), safety=safety))
+
     if changed:
         with prefixed("hand-over"):
             table = load_table(loads.model, cases, loads.settings, work=work)
@@ -115,7 +117,9 @@ def hand_over(lifetime: FatigueStudy, work: Work | None = None) -> Handover | No
         study=study,
         cases=table.cases,
         governs={case.name: channels for case, channels in governs.items()},
-        errors={name: _del(table, name) / _del(loads, name) - 1 for name in _targets(loads)},
+        errors={
+            name: _del(table, name) / _del(loads, name) - 1 for name in _fatigue_channels(loads)
+        },
         changed=tuple(changed),
         failed=table.failed if changed else (),
         obstacles=tuple(_obstacles(loads)),
@@ -135,12 +139,16 @@ def _governing(lifetime: FatigueStudy) -> dict[LoadCase, list[str]]:
     design = lifetime.design
     extremes = lifetime.hindcast.extremes if lifetime.hindcast else ()
     governing = {e.channel: e.case for e in extremes}
-    size = {e.channel: e.long_term for e in extremes}
+    extreme_value = {e.channel: e.long_term for e in extremes}
     for name, extreme in design.governing_extremes.items():
         if extreme.case.shutdown is None:  # a study has only stationary load cases
-            governing[name], size[name] = extreme.case, extreme.value
-    lines = sorted((name for name in governing if name.startswith("T[")), key=lambda n: -size[n])
-    out: dict[LoadCase, list[str]] = {}
+            governing[name], extreme_value[name] = extreme.case, extreme.value
+
+    # The three most loaded lines rank just after the tower base, and the other lines last.
+    lines = sorted(
+        (name for name in governing if name.startswith("T[")), key=lambda n: -extreme_value[n]
+    )
+    channels_by_case: dict[LoadCase, list[str]] = {}
     for name in (
         BASE_MOMENT,
         *lines[:3],
@@ -150,20 +158,23 @@ def _governing(lifetime: FatigueStudy) -> dict[LoadCase, list[str]]:
         *ROTOR_LOADS,
         *lines[3:],
     ):
-        if name in governing and (governing[name] in out or len(out) < MAX_EXTREMES):
-            out.setdefault(governing[name], []).append(name)
-    return out
+        if name in governing and (
+            governing[name] in channels_by_case or len(channels_by_case) < MAX_EXTREMES
+        ):
+            channels_by_case.setdefault(governing[name], []).append(name)
+    return channels_by_case
 
 
-def _targets(loads: LoadTable) -> list[str]:
+def _fatigue_channels(loads: LoadTable) -> list[str]:
     """Return the channels of tower base, lines and blade root that have a damage."""
     names, damage = loads.statistics.names, loads.relative_damage.sum(axis=0)
-    weakest = dict.fromkeys(COMPONENTS[BASE_MOMENT], _WEAK * damage[names.index(BASE_MOMENT)])
+    # A component of the tower-base moment counts only above a part of the resultant's damage.
+    least_damage = dict.fromkeys(COMPONENTS[BASE_MOMENT], _WEAK * damage[names.index(BASE_MOMENT)])
     return [
         name
         for name, total in zip(names, damage, strict=True)
-        if name in (BASE_MOMENT, *weakest, *_BLADES) or name.startswith("T[")
-        if total > weakest.get(name, 0.0)
+        if name in (BASE_MOMENT, *least_damage, *_BLADES) or name.startswith("T[")
+        if total > least_damage.get(name, 0.0)
     ]
 
 
@@ -173,14 +184,15 @@ def _del(loads: LoadTable, name: str) -> float:
     return float(total ** (1 / loads.statistics.exponent[k]))
 
 
-def _rates(table: LoadTable, whole: LoadTable) -> np.ndarray:
-    """Return what one hour of each load case adds (s, r) to the time and damages of the whole.
+def _shares_per_hour(table: LoadTable, whole: LoadTable) -> np.ndarray:
+    """Return the shares of the lifetime's time and damages in one hour of each load case.
 
-    The tower-base moment counts in several directions, unless its damage there is small.
+    The rows are the load cases of `table`, and `whole` is the lifetime. The first column is the
+    time. The tower-base moment has a column for each of several directions with much damage.
     """
     hours = whole.hours
     columns = [np.full((len(table.cases), 1), 1 / hours.sum())]
-    for name in _targets(whole):
+    for name in _fatigue_channels(whole):
         exponent = whole.statistics.exponent[whole.statistics.index(name)]
         total = hours @ whole.dels(name, step=10) ** exponent
         strong = total > 0.3 * total.max()
@@ -189,24 +201,28 @@ def _rates(table: LoadTable, whole: LoadTable) -> np.ndarray:
 
 
 def _representatives(loads: LoadTable, count: int) -> dict[LoadCase, float]:
-    """Return central load cases of clusters with similar damage, and their first hours."""
+    """Cluster the load cases by their damage, and return one from each of `count` clusters.
+
+    Each comes with the hours in which it does the damage of its cluster.
+    """
     loads = loads.take(lambda case: case.hours > 0)
     hours = loads.hours
     if len(hours) <= count:
         return dict(zip(loads.cases, hours.tolist(), strict=True))
-    rates = _rates(loads, loads)
-    rate, speed = rates.mean(axis=1), np.array([case.wind_speed for case in loads.cases])
+    rates = _shares_per_hour(loads, loads)
+    mean_rate = rates.mean(axis=1)
+    speed = np.array([case.wind_speed for case in loads.cases])
     # A doubled damage rate and 4 m/s are each as far as a different distribution over the parts.
-    points = np.column_stack([np.sqrt(rates / rate[:, None]), np.log2(rate), speed / 4])
-    chosen, weights = representatives(points, hours * rate, count)
-    return {loads.cases[k]: float(w / rate[k]) for k, w in zip(chosen, weights, strict=True)}
+    points = np.column_stack([np.sqrt(rates / mean_rate[:, None]), np.log2(mean_rate), speed / 4])
+    chosen, weights = representatives(points, hours * mean_rate, count)
+    return {loads.cases[k]: float(w / mean_rate[k]) for k, w in zip(chosen, weights, strict=True)}
 
 
 def _calibrated(table: LoadTable, whole: LoadTable) -> LoadTable:
-    """Return the table with hours that give the time and the damage of the whole."""
+    """Return `table` with its hours adjusted to give the time and damages of the table `whole`."""
     hours = table.hours
     used = hours > 0
-    hours[used] = calibrated_weights(hours[used], _rates(table, whole)[used], _SLACK)
+    hours[used] = calibrated_weights(hours[used], _shares_per_hour(table, whole)[used], _SLACK)
     hours *= sum(whole.hours) / hours.sum()
     pairs = zip(table.cases, hours.tolist(), strict=True)
     return replace(
@@ -215,7 +231,10 @@ def _calibrated(table: LoadTable, whole: LoadTable) -> LoadTable:
 
 
 def _for_openfast(case: LoadCase, speeds: Sequence[float]) -> LoadCase:
-    """Return a load case with one plain sea and, in operation, the nearest of some wind speeds."""
+    """Return a load case that OpenFAST can run, with one wave spectrum and the deck's water level.
+
+    An operating turbine takes the nearest of the wind `speeds` [m/s], if any are given.
+    """
     sea, speed = case.sea, case.wind_speed
     if case.more_seas or sea.kind not in ("jonswap", "pierson_moskowitz", "still"):
         sea = equivalent_sea(case.seas)

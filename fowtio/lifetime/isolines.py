@@ -87,18 +87,20 @@ def site_isolines(
 def _isoline(
     site: Site, beta: float, speed: float, replicates: Sequence[JointDistribution]
 ) -> Isoline:
-    level = speed / site.to_hub
+    """Return the isoline of a hub wind speed [m/s] on the contour of reliability index `beta`."""
+    level = speed / site.to_hub  # the wind speed at the height of the distribution
     line = isoline(site.model, beta, level).copy()
     line[:, 0] = speed
-    highest, longest = (crest(site.model, beta, level, kind) for kind in ("max_hs", "max_tp"))
+    _, max_hs, tp_at_max_hs = crest(site.model, beta, level, "max_hs")
+    _, hs_at_max_tp, max_tp = crest(site.model, beta, level, "max_tp")
     heights = [_largest_height(r, beta, level) for r in replicates]
     return Isoline(
         hub_wind_speed=speed,
         line=line,
-        max_hs=float(highest[1]),
-        tp_at_max_hs=float(highest[2]),
-        max_tp=float(longest[2]),
-        hs_at_max_tp=float(longest[1]),
+        max_hs=float(max_hs),
+        tp_at_max_hs=float(tp_at_max_hs),
+        max_tp=float(max_tp),
+        hs_at_max_tp=float(hs_at_max_tp),
         max_hs_interval=np.nanquantile(heights, [0.025, 0.975])
         if np.isfinite(heights).any()
         else None,

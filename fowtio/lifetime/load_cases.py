@@ -52,8 +52,8 @@ def within_turbine_data(
 ) -> tuple[list[LoadCase], tuple[Alert, ...]]:
     """Limit the wind speeds of a lifetime's load cases to the turbine data, with a warning.
 
-    A limited wind keeps its standard deviation. Below the table it is reduced in proportion to the
-    wind speed, because thrust is quadratic in it.
+    Above the data, the standard deviation σ of the wind is kept. Below them, σ is reduced so that
+    U σ is kept, to which the variation of the thrust is proportional.
     """
     speeds, limited = model.wind_speeds, {}
     for case in cases if speeds else ():

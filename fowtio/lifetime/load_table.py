@@ -114,16 +114,16 @@ class LoadTable:
 
     @cached_property
     def relative_damage(self) -> np.ndarray:
-        """Hours times DEL to the power of the Wöhler exponent (s, c).
+        """Hours times DEL to the power of the Wöhler exponent, (load cases, channels).
 
         Damage accumulates at fixed points of a section. A resultant therefore has one direction for
         all load cases, that with the largest sum.
         """
         statistics, hours = self.statistics, self.hours[:, None]
         damage = hours * statistics.equivalent_range**statistics.exponent
-        for name in statistics.cross_moments:
-            around = hours * self.dels(name) ** statistics.exponent[statistics.index(name)]
-            damage[:, statistics.index(name)] = around[:, around.sum(axis=0).argmax()]
+        for name in statistics.cross_moments:  # the resultants
+            by_direction = hours * self.dels(name) ** statistics.exponent[statistics.index(name)]
+            damage[:, statistics.index(name)] = by_direction[:, by_direction.sum(axis=0).argmax()]
         return damage
 
     def dels(self, name: str, step: int = 1) -> np.ndarray:
@@ -188,8 +188,11 @@ def table_of_rows(
         reasons = list(dict.fromkeys(failure.reason for failure in failed))
         more = [f"and {len(reasons) - MAX_REASONS} more"] if len(reasons) > MAX_REASONS else []
         raise ModelError("\n".join([*reasons[:MAX_REASONS], *more]))
+
     alerts = [*table_alerts(model, cases), *(alert for row in rows for alert in row.alerts)]
     alerts += input_alerts(model, cases)
+
+    # Keep only the channels that every load case has.
     statistics = stack(solved)
     channel_sets = {case_statistics.names for case_statistics in solved}
     common = [

@@ -68,15 +68,17 @@ def contemporaneous_loads(result: LoadCaseResult) -> Contemporaneous:
 
     periodic = None
     if (rotating := point.rotating(response)) and rotating.periodic:
-        periodic = rotating.periodic.combined(reindex(np.eye(count), channels, point.outputs.names))
+        selection = reindex(np.eye(count), channels, point.outputs.names)
+        periodic = rotating.periodic.combined(selection)
     of_sections = result.all_statistics.select([*channels, *resultants])
     return expected_contemporaneous(of_sections, covariance, periodic)
 
 
 def of_any_blade(locked: LoadCaseResult) -> Contemporaneous:
-    """Return the `contemporaneous_loads` of a locked rotor, with the rows of its worst blades."""
+    """Return the `contemporaneous_loads` of a locked rotor, with the extremes of any blade."""
     loads = contemporaneous_loads(locked)
     blades, response = locked.point.other_blades, locked.response
+    # A channel's name ends in the number of its blade. Each blade takes the names of blade 1.
     for number in sorted({name[-1] for name in blades.names}):
         outputs = blades.select([name for name in blades.names if name.endswith(number)])
         of_blade = statistics(outputs, response, locked.settings.duration, rainflow=False)

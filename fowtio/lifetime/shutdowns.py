@@ -64,10 +64,10 @@ def shutdown_loads(
     if model.aerodynamics is None:
         raise ModelError("a shutdown needs AeroDyn's blade data")
     (before,) = analyse(model, [replace(cases[0], shutdown=None)], settings)
-    of_model = event_alerts(before)
-    require_plausible(of_model)
+    model_alerts = event_alerts(before)
+    require_plausible(model_alerts)
     # The other warnings concern stationary statistics, which are not used.
-    unstable = [alert for alert in of_model if alert.code == "unstable"]
+    unstable = [alert for alert in model_alerts if alert.code == "unstable"]
     names = [name for name in before.all_statistics.names if name not in UNKNOWN_IN_SHUTDOWN]
     with EventRunner(before, silent=True) as runner:
         for case in cases:
@@ -97,7 +97,8 @@ def _records(
     for index in range(SHUTDOWN_SEEDS):
         # In steady wind, blade 1 would otherwise have the same azimuth in every record.
         settling = SETTLING + index / SHUTDOWN_SEEDS * 2 * np.pi / rotor_speed
-        channels, alerts = runner.response(event, time, index + 1, settling)
+        seed = index + 1
+        channels, alerts = runner.response(event, time, seed, settling)
         records.append(channels)
         warnings += [alert for alert in alerts if alert.severity == WARNING]
     reworded = (_OUT_OF_RANGE if a.code == _OUT_OF_RANGE.code else a for a in warnings)
@@ -107,7 +108,8 @@ def _records(
 def _with_extremes(stationary: Statistics, sampled: Contemporaneous) -> Statistics:
     """Return statistics with sampled extremes; a channel without any keeps its mean."""
     extremes = np.array([stationary.mean, stationary.mean])
-    extremes[:, list(map(stationary.index, sampled.names))] = sampled.values.diagonal(0, 1, 2)
+    sampled_extremes = sampled.values.diagonal(axis1=1, axis2=2)  # each channel at its own extremes
+    extremes[:, list(map(stationary.index, sampled.names))] = sampled_extremes
     maximum, minimum = extremes
     return replace(
         stationary,
@@ -121,12 +123,17 @@ def with_excursion(moorings: MooringLoads, sampled: Contemporaneous) -> MooringL
     """Return mooring loads whose envelope joins the extreme positions of a transient."""
     if moorings.extremes is None or OFFSET not in sampled.names:
         return moorings
+
+    # Surge and sway at the maximum and minimum of each channel, (2, channels, 2).
     positions = reindex(sampled.values, sampled.names, COMPONENTS[OFFSET])
     k = sampled.names.index(OFFSET)
     direction = positions[MAXIMUM, k] / np.linalg.norm(positions[MAXIMUM, k])
+    # The positions at the extremes of surge and sway must not lie beyond the largest offset.
     at_ends = positions[:, np.isin(sampled.names, COMPONENTS[OFFSET])].reshape(-1, 2)
     radius = sampled.values[MAXIMUM, k, k]
     at_ends /= np.maximum(np.linalg.norm(at_ends, axis=1, keepdims=True) / radius, 1.0)
+
+    # Join the positions to a closed polygon, in the order of their angles about its centre.
     corners = np.vstack([radius * direction, at_ends])
     order = np.argsort(np.arctan2(*(corners - corners.mean(axis=0)).T))
     envelope = corners[[*order, order[0]]]

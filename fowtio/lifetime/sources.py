@@ -30,10 +30,10 @@ _HEAD = 1 << 16  # bytes in which the headings are sought
 def read_cases(
     paths: Sequence[Path], hub_height: float, **options: Any
 ) -> LoadCases | Hindcast | None:
-    """Read tables, matrices and at most one record, with the `Conditions` that are not None.
+    """Read tables of load cases, scatter matrices and at most one hindcast record.
 
-    The turbulence is a text. The result is None without files. Beside a record, the tables become
-    its `design_cases`.
+    `options` are fields of `Conditions`, with the turbulence as text; those that are None are
+    ignored. Beside a record, the tables become its `design_cases`. No files give None.
 
     Raises
     ------
@@ -42,9 +42,9 @@ def read_cases(
     FormatError, CaseError
         A file cannot be read.
     """
-    given = {name: value for name, value in options.items() if value is not None}
+    given_options = {name: value for name, value in options.items() if value is not None}
     records = [path for path in paths if is_record(path)]
-    for name in given:
+    for name in given_options:
         if not paths or (name in _OF_RECORDS and not records):
             kind = "a hindcast record" if name in _OF_RECORDS else "a file"
             raise ModelError(
@@ -53,12 +53,13 @@ def read_cases(
             )
     if not paths:
         return None
-    if (text := given.get("turbulence")) is not None:
+    if (text := given_options.get("turbulence")) is not None:
         try:
-            given["turbulence"] = TURBULENCE.read(text.removesuffix("%"), Path())
+            given_options["turbulence"] = TURBULENCE.read(text.removesuffix("%"), Path())
         except ValueError:
             raise ModelError(f"--turbulence is {text!r}, expected {TURBULENCE.expected}") from None
-    conditions = Conditions(**given)
+    conditions = Conditions(**given_options)
+
     if len(records) > 1:
         raise ModelError(f"{records[0]} and {records[1]} are both records; join them in one file")
     table_paths = [path for path in paths if path not in records]
@@ -67,6 +68,7 @@ def read_cases(
     cases.alerts = tuple(alert for table in tables for alert in table.alerts)
     if not records:
         return cases
+
     for path, table in zip(table_paths, tables, strict=True):
         if any(case.hours for case in table):
             raise ModelError(
@@ -82,9 +84,9 @@ def is_record(path: Path) -> bool:
     head = read_bytes(path)[:_HEAD]
     if path.suffix.lower() in (".xlsx", ".xlsm"):
         head = "\t".join(next((cells for _, cells in table_rows(path)), [])).encode()
-    first = head.partition(b"\n")[0].decode(errors="ignore").replace(";", ",").replace("\t", ",")
-    weighted = {"Hours", "Probability", "Safety"} & set(map(column_name, first.split(",")))
-    return METOCEAN.recognises(path, head) and not weighted
+    headings = head.partition(b"\n")[0].decode(errors="ignore").replace(";", ",").replace("\t", ",")
+    case_columns = {"Hours", "Probability", "Safety"} & set(map(column_name, headings.split(",")))
+    return METOCEAN.recognises(path, head) and not case_columns
 
 
 def chosen_cases(

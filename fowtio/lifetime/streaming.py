@@ -110,7 +110,7 @@ def solve_rows(
         An error concerns the model as a whole.
     """
     work = work or Work()
-    cases = within_turbine_data(model, cases)[0]
+    cases, _ = within_turbine_data(model, cases)
     extras = _Extras(ropes, with_gains, simulations)
 
     # A worker solves groups of load cases, each of which shares one operating point.
@@ -144,7 +144,10 @@ def solve_rows(
 
 
 def _tasks(cases: Sequence[LoadCase]) -> Iterator[list[list[int]]]:
-    """Yield indices of load cases, grouped by operating point, in ascending order of wind speed."""
+    """Yield the tasks of the workers, in ascending order of wind speed.
+
+    A task is a list of groups, and a group holds the indices of load cases at one operating point.
+    """
     by_operation = defaultdict(list)
     for k, case in sorted(enumerate(cases), key=lambda item: item[1].wind_speed):
         # Shutdowns share their FMUs if they also have the same sea.
@@ -154,15 +157,18 @@ def _tasks(cases: Sequence[LoadCase]) -> Iterator[list[list[int]]]:
         for group in by_operation.values()
         for start in range(0, len(group), MAX_CASES)
     ]
-    size = int(np.clip(len(groups) // MIN_TASKS, 1, MAX_POINTS))
-    for start in range(0, len(groups), size):
-        yield groups[start : start + size]
+    groups_per_task = int(np.clip(len(groups) // MIN_TASKS, 1, MAX_POINTS))
+    for start in range(0, len(groups), groups_per_task):
+        yield groups[start : start + groups_per_task]
 
 
 def _solve_task(
     model: Model, settings: Settings, extras: _Extras, task: tuple[list[list[LoadCase]], bool]
 ) -> dict[str, np.ndarray]:
-    """Solve groups of load cases; the flag says whether the first has the lowest wind of all."""
+    """Solve the groups of load cases of a task, and return their rows packed into arrays.
+
+    The flag of the task says whether its first group has the lowest wind speed of all tasks.
+    """
     groups, lowest = task
     rows = []
     for group in groups:
@@ -177,6 +183,7 @@ def _solve_task(
 def _solve_shutdowns(
     model: Model, cases: list[LoadCase], settings: Settings, extras: _Extras
 ) -> list[Row]:
+    """Return the rows of shutdowns in one wind and sea. After a failure, the rest fail too."""
     from fowtio.lifetime.shutdowns import shutdown_loads, with_excursion  # loads the FMU export
 
     rows = []
@@ -193,7 +200,10 @@ def _solve_shutdowns(
 def _solve_point(
     model: Model, cases: list[LoadCase], settings: Settings, extras: _Extras, lowest: bool
 ) -> dict[LoadCase, Row]:
-    """Solve the load cases of one operating point; one that fails does not affect the others."""
+    """Solve the load cases of one operating point; one that fails does not affect the others.
+
+    `lowest` says whether this point has the lowest wind speed of all, which `point_alerts` needs.
+    """
     rows = {}
     for case in cases:
         try:
@@ -202,55 +212,67 @@ def _solve_point(
             rows[case] = Row(failure=str(error))
     if not (valid := [case for case in cases if case not in rows]):
         return rows
+
     try:
         operating_points = assemble_model(model, valid, settings)
-        before = point_alerts(model, valid, operating_points.points, settings, lowest_wind=lowest)
+        alerts_of_point = point_alerts(
+            model, valid, operating_points.points, settings, lowest_wind=lowest
+        )
     except _FAILURES as error:
         return rows | dict.fromkeys(valid, Row(failure=str(error)))
     for case in valid:
-        if errors := [str(alert) for alert in before if has_errors([alert], case.name)]:
+        if errors := [str(alert) for alert in alerts_of_point if has_errors([alert], case.name)]:
             rows[case] = Row(failure=" ".join(errors))
-    with suppress(*_FAILURES):  # the rest is then solved one by one
+
+    # Solve the remaining load cases together. If that fails, solve them one by one.
+    with suppress(*_FAILURES):
         rows.update(_rows(operating_points.with_cases([c for c in valid if c not in rows]), extras))
     for case in (case for case in valid if case not in rows):
         try:
             rows.update(_rows(operating_points.with_cases([case]), extras))
         except _FAILURES as error:
             rows[case] = Row(failure=str(error))
-    alerts = [alert for alert in before if not (alert.states and has_errors([alert]))]
+
+    # The first row carries the alerts of the point, except errors that have failed a load case.
+    alerts = [alert for alert in alerts_of_point if not (alert.states and has_errors([alert]))]
     rows[valid[0]] = replace(rows[valid[0]], alerts=(*alerts, *rows[valid[0]].alerts))
     return rows
 
 
 def _rows(operating_points: OperatingPoints, extras: _Extras) -> Iterator[tuple[LoadCase, Row]]:
-    of_locked: dict[LoadCase, list[Contemporaneous]] = defaultdict(list)
+    """Solve the load cases of operating points, and yield each with its row."""
+    locked_loads: dict[LoadCase, list[Contemporaneous]] = defaultdict(list)
 
     def observe(case: LoadCase, locked: LoadCaseResult) -> None:
+        """Collect the section loads of a parked rotor in each of its locked positions."""
         if case.safety:
-            of_locked[case].append(of_any_blade(locked))
+            locked_loads[case].append(of_any_blade(locked))
 
-    for item in iter_results(operating_points, observe):
+    for result in iter_results(operating_points, observe):
         simulated = None
         if extras.simulations:
             try:
-                simulated = simulated_statistics(item, extras.simulations)
+                simulated = simulated_statistics(result, extras.simulations)
             except FowtioError as error:
-                yield item.case, Row(failure=str(error))
+                yield result.case, Row(failure=str(error))
                 continue
-            item = replace(item, all_statistics=item.all_statistics.covering([simulated]))
-        alerts = loads_alerts(operating_points.model, [item])
+            result = replace(result, all_statistics=result.all_statistics.covering([simulated]))
+
+        alerts = loads_alerts(operating_points.model, [result])
         if errors := [alert.message for alert in alerts if alert.severity == ERROR]:
             # As in `run`, such a load case has no statistics, so no table can contain it.
-            yield item.case, Row(failure=" ".join(errors), alerts=alerts)
+            yield result.case, Row(failure=" ".join(errors), alerts=alerts)
             continue
-        row = replace(_row(item, alerts, extras), simulated=simulated)
-        if item.case.safety or is_extrapolated(item.case):
-            candidates = of_locked.pop(item.case, None) or [contemporaneous_loads(item)]
+
+        row = replace(_row(result, alerts, extras), simulated=simulated)
+        if result.case.safety or is_extrapolated(result.case):
+            candidates = locked_loads.pop(result.case, None) or [contemporaneous_loads(result)]
             row = replace(row, contemporaneous=reduce(Contemporaneous.covering, candidates))
-        yield item.case, row
+        yield result.case, row
 
 
 def _row(result: LoadCaseResult, alerts: tuple[Alert, ...], extras: _Extras) -> Row:
+    """Reduce a result to its statistics, its member stresses and the requested `extras`."""
     moored = extras.ropes is not None and result.model.mooring is not None
     return Row(
         statistics=result.all_statistics,
@@ -288,7 +310,8 @@ def _pack(rows: list[Row]) -> dict[str, np.ndarray]:
 def _unpack(arrays: dict[str, np.ndarray]) -> tuple[Row, ...]:
     """Return the rows of `_pack`."""
     classes: dict[str, Callable] = {kind.__name__: kind for kind in _STORED + _OF_MOORINGS}
-    texts, used = dict[str, str](), dict.fromkeys(arrays, 0)
+    texts: dict[str, str] = {}  # equal texts share one object, to save memory
+    used = dict.fromkeys(arrays, 0)  # how many numbers of each type have been read
 
     def value(tree: Any) -> Any:
         if isinstance(tree, list):

@@ -71,18 +71,25 @@ def compare_decks(old: Path, new: Path) -> tuple[DeckChange, ...]:
 
 
 def _differences(old: Path | None, new: Path) -> Iterator[tuple[str, str, Values, Values]]:
-    """Yield file, name and both values of each difference."""
+    """Yield file name, input name, old values and new values of each input that differs.
+
+    Inputs that name different input files are followed into these files. `old` is None for a file
+    that only the new deck has.
+    """
     before, after = _inputs(old) if old else {}, _inputs(new)
     for key, (name, _) in (after | before).items():
-        a, b = (inputs.get(key, ("", []))[1] for inputs in (before, after))
-        if OUTPUT_SETTINGS.fullmatch(name) or _same(a, b):
+        _, old_values = before.get(key, ("", []))
+        _, new_values = after.get(key, ("", []))
+        if OUTPUT_SETTINGS.fullmatch(name) or _same(old_values, new_values):
             continue
-        to_map = key == "mooringfile" and _uses_map(after) != _uses_map(before)  # nothing in common
-        if b and not to_map and len(a) in (0, len(b)) and all(map(_is_input_file, [*a, *b])):
-            for k, file in enumerate(b):
-                yield from _differences(Path(a[k]) if a else None, Path(file))
+        # The file of MAP++ has nothing in common with those of the other mooring modules.
+        other_format = key == "mooringfile" and _uses_map(after) != _uses_map(before)
+        can_pair = new_values and not other_format and len(old_values) in (0, len(new_values))
+        if can_pair and all(map(_is_input_file, [*old_values, *new_values])):
+            for k, file in enumerate(new_values):
+                yield from _differences(Path(old_values[k]) if old_values else None, Path(file))
         else:
-            yield (old or new).name, name, a, b
+            yield (old or new).name, name, old_values, new_values
 
 
 def _uses_map(main: dict[str, tuple[str, list[str | Path]]]) -> bool:
@@ -92,9 +99,9 @@ def _uses_map(main: dict[str, tuple[str, list[str | Path]]]) -> bool:
 def _inputs(path: Path) -> dict[str, tuple[str, list[str | Path]]]:
     """Return name and values of all inputs by their lower-case name; file names become paths."""
     inputs: dict[str, tuple[str, list[str | Path]]] = {}
-    for written, cells in _cells(with_distinct_names(read_input(path)).lines):
-        name = current_name(written)
-        values = inputs.setdefault(name.lower(), (name, []))[1]
+    for name_in_file, cells in _cells(with_distinct_names(read_input(path)).lines):
+        name = current_name(name_in_file)
+        _, values = inputs.setdefault(name.lower(), (name, []))
         for cell in cells:
             file = None if is_number(cell) else named_path(path.parent, unquote(cell), name)
             values.append(unquote(cell) if file is None else file.resolve())
@@ -107,23 +114,26 @@ def _cells(lines: list[str]) -> Iterator[tuple[str, list[str]]]:
     A table starts with a line of names above a line of units. Any other line without a name
     continues the input above it, as in a matrix.
     """
+    # Leave out the two header lines, blank lines, and everything from the output channels on.
     lines = lines[2:] if is_rule(lines[0]) and not lines[0].startswith("!") else lines
     lines = [t.strip() for t in takewhile(lambda t: not _CHANNELS.match(t), lines) if t.strip()]
+
     name = ""
     columns: list[str] = []
     for line, below in zip(lines, [*lines[1:], ""], strict=True):
-        cells = tokens(re.split(r"!|\s\[", line)[0])
-        named = named_value(tokens(line.replace("!", " ")))
+        cells = tokens(re.split(r"!|\s\[", line)[0])  # without a trailing comment
+        values_and_name = named_value(tokens(line.replace("!", " ")))
         if is_rule(line) or line.startswith("("):
+            # A separator ends a table, whereas its line of units does not.
             columns = [] if line.startswith(("--", "==")) else columns
         elif below.startswith("("):
             rectangles = cells[:1] == ["SimplCdA"]  # shares names with the table of cylinders
             columns = ["SimplRectangular"] * len(cells) if rectangles else cells
         elif columns:
             yield from ((c, [cell]) for c, cell in zip(columns, cells, strict=False))
-        elif named:
-            name = named[1]
-            yield name, named[0]
+        elif values_and_name:
+            values, name = values_and_name
+            yield name, values
         else:
             yield name, list(takewhile(lambda cell: cell != "-", cells))
 
@@ -151,7 +161,11 @@ def _equal(a: str | Path, b: str | Path) -> bool:
 
 
 def _text(values: Values, others: Values) -> str | None:
-    """Return values for display; entries of a matrix are counted from 1, row by row."""
+    """Format the values of an input for display; None if there are none.
+
+    `others` are the values in the other deck. A long list is reduced to its length, or to the
+    entries that differ. These are numbered from 1, in a matrix row by row.
+    """
     cells = [v.name if isinstance(v, Path) else v for v in values]
     cells = [f"{number(cell):.10g}" if is_number(cell) else cell for cell in cells]
     if len(values) == len(others) == 1 and isinstance(values[0], Path):

@@ -57,7 +57,9 @@ def choose_controller(
     ModelError
         The deck's library is not `allowed`, or it is missing and cannot be replaced.
     """
-    library_of_deck, discon = deck_library(servodyn), servodyn.discon
+    library_of_deck = deck_library(servodyn)
+    discon = servodyn.discon
+    # Only a controller with a parameter file of its own can be replaced by ROSCO.
     parameters = discon.path if discon is not None and discon.path != servodyn.path else None
     if given is None and library_of_deck is not None and library_of_deck != installed_rosco():
         library = NativeLibrary(library_of_deck, f"DLL_FileName in {servodyn.path.name}")
@@ -65,6 +67,7 @@ def choose_controller(
         return ControllerChoice(library, parameters)
     if given is not None or library_of_deck is not None or parameters is not None:
         return ControllerChoice(given_or_rosco(given), parameters)
+
     source = read_input(servodyn.path)
     name = source.text("DLL_FileName")
     if not deck.has_controller:

@@ -51,22 +51,26 @@ def convert_hydrodyn(deck: Deck, hydro: HydroDyn, sea: DeckSea, folder: Path) ->
     text = filled(form("HydroDyn.dat"), source, values)
     for name, matrix in _added_loads(hydro).items():
         text = set_matrix(text, name, matrix, digits=9)
+
+    # The member coefficients have one table for each MCoefMod.
     simple, depth, member = (coefficient_table(source, model) for model in (1, 2, 3))
-    for count, table in {
+    for count_name, table in {
         "NAxCoef": source.table("NAxCoef", columns=AXIAL),
         "NJoints": source.table("NJoints", columns=JOINTS),
         "NPropSetsCyl": source.table("NPropSets", columns=SECTIONS),
         "NCoefMembersCyl": member,
         "NMembers": source.table("NMembers", columns=MEMBERS),
     }.items():
-        text = with_rows(text, count, table)
+        text = with_rows(text, count_name, table)
     columns = ["Dpth", *coefficient_columns("Dpth").replace("?", "").split()]
     text = with_rows(text, "NCoefDpthCyl", depth, columns)
-    for count in ("NFillGroups", "NMGDepths"):
-        text = set_table(text, count, [" ".join(row) for row in source.table(count).rows])
+    for count_name in ("NFillGroups", "NMGDepths"):
+        text = set_table(text, count_name, [" ".join(row) for row in source.table(count_name).rows])
+
+    # The simple coefficients have no row count; their one row follows the heading and the units.
     lines = text.split("\n")
-    at = next(i for i, line in enumerate(lines) if line.startswith("SimplCd "))
-    lines[at + 2] = row_text(lines[at].split(), simple, simple.rows[0])
+    heading = next(i for i, line in enumerate(lines) if line.startswith("SimplCd "))
+    lines[heading + 2] = row_text(lines[heading].split(), simple, simple.rows[0])
     return write_moved("\n".join(lines), source.path, folder, "HydroDyn.dat")
 
 
@@ -93,9 +97,9 @@ def _grid(hydro: HydroDyn, depth: float) -> dict[str, str]:
     """Return a wave kinematics grid that contains all members."""
     members = hydro.members
     x, y, z = np.abs([*members.points, np.zeros(3)]).max(axis=0) + _GRID_MARGIN
-    names = ("X_HalfWidth", "Y_HalfWidth", "Z_Depth", "NX", "NY", "NZ")
-    values = (x, y, min(z, depth), 11, 2, 20)
-    return {name: f"{value:g}" for name, value in zip(names, values, strict=True)}
+    grid = {"X_HalfWidth": x, "Y_HalfWidth": y, "Z_Depth": min(z, depth)}
+    grid |= {"NX": 11, "NY": 2, "NZ": 20}
+    return {name: f"{value:g}" for name, value in grid.items()}
 
 
 def convert_feamooring(system: MooringSystem, source: Path, folder: Path) -> str:
@@ -105,18 +109,22 @@ def convert_feamooring(system: MooringSystem, source: Path, folder: Path) -> str
     """
     lines = read_feamooring(source).lines
     inertia, drag = (np.array([line.get(n, 0.0) for line in lines]) for n in ("LineCI", "LineCD"))
-    displaced, zero = np.array([line["LDMassDen"] for line in lines]), np.zeros(len(lines))
+    displaced_mass = np.array([line["LDMassDen"] for line in lines])
+    zero = np.zeros(len(lines))
+    # FEAMooring's coefficients have dimensions: LineCD = ½ ρ D Cd and LineCI = ρ A (1 + Ca).
     dynamics = LineDynamics(
         drag=2 * drag / (system.density * system.diameter),
         axial_drag=zero,
-        added_mass=np.maximum(inertia / displaced - 1, 0),
+        added_mass=np.maximum(inertia / displaced_mass - 1, 0),
         axial_added_mass=zero,
         damping=zero - 1,  # a negative value is a damping ratio
     )
-    count, path = read_input(source).integer("NumElem"), inside(folder, "MoorDyn.dat")
-    write_moordyn(replace(system, dynamics=dynamics), path, segments=count)
-    speed = np.sqrt(system.axial_stiffness / system.mass_per_length)
-    step = _COURANT * np.min(system.length / count / speed)
+    segments = read_input(source).integer("NumElem")
+    path = inside(folder, "MoorDyn.dat")
+    write_moordyn(replace(system, dynamics=dynamics), path, segments=segments)
+
+    axial_wave_speed = np.sqrt(system.axial_stiffness / system.mass_per_length)
+    step = _COURANT * np.min(system.length / segments / axial_wave_speed)
     write_file(path, set_values(read_text(path), {"dtM": f"{step:.2g}"}))
     return convert_moordyn(path, folder)
 
@@ -130,15 +138,17 @@ def convert_moordyn(path: Path, folder: Path) -> str:
         A file of version 1 has point forces or line control, for which version 2 has no column.
     """
     file = read_moordyn(path)
-    lines = _reordered(file) if "fx" in file.columns["points"] else _without_outputs(file, folder)
+    is_version_1 = "fx" in file.columns["points"]
+    lines = _reordered(file) if is_version_1 else _without_outputs(file, folder)
     tensions = [f"{end}Ten{row[0]}" for end in ("Fair", "Anch") for _, row in file.rows["lines"]]
     lines += [rule("OUTPUTS"), *tensions, "END", rule("need this line")]
     return write_moved(_CONNECT.sub(r"\1Free", "\n".join(lines)), path, folder, "MoorDyn.dat")
 
 
 def _without_outputs(file: MooringFile, folder: Path) -> list[str]:
-    """Return the lines of a MoorDyn 2 file, with its unquoted paths adapted to another folder."""
+    """Return the text lines of a MoorDyn 2 file before its outputs, with paths from `folder`."""
     lines = included_lines(file.path)
+    # The stiffness EA (fourth column) and the options may hold unquoted file names.
     stiffnesses = [(k, row[3]) for k, row in file.rows["line types"]]
     for k, cell in (*stiffnesses, *file.options.values()):
         if not is_number(cell):
@@ -155,11 +165,12 @@ def _reordered(file: MooringFile) -> list[str]:
         _require_zero(file, "lines", slice(7, 8), "CtrlChan")
     lines = [rule("MoorDyn v2 input"), f"Converted from {file.path.name}"]
     for section, order in _MOORDYN_COLUMNS.items():
-        rows = [(file.columns[section], "EI"), (file.units[section], "(N-m^2)")]
+        # Each row is paired with its cell in the new column EI, which is None in `order`.
+        headings = [(file.columns[section], "EI"), (file.units[section], "(N-m^2)")]
         lines.append(rule(section.upper()))
-        for row, new in rows + [(row, "0") for _, row in file.rows[section]]:
+        for row, ei_cell in headings + [(row, "0") for _, row in file.rows[section]]:
             cells = dict(enumerate(row))
-            lines.append("  ".join(new if k is None else cells.get(k, "-") for k in order))
+            lines.append("  ".join(ei_cell if k is None else cells.get(k, "-") for k in order))
     original = included_lines(file.path)
     return [*lines, rule("OPTIONS"), *(original[k - 1] for k, _ in file.options.values())]
 

@@ -39,7 +39,8 @@ SIMULATION CONTROL: Echo=False QuasiStaticInit=False rhoinf quadrature=2 refine=
 
 def convert_elastodyn(path: Path, folder: Path, aerodyn: InputFile | None) -> str:
     """Convert ElastoDyn's files. Before FAST 8.12, `aerodyn` gives the number of blade nodes."""
-    source, values = read_input(path, ELASTODYN_MAIN), {"NBlGages": "0"}
+    source = read_input(path, ELASTODYN_MAIN)
+    values = {"NBlGages": "0"}
     blades = source.integer("NumBl")
     if not source.has("HubIner_Teeter"):
         values["HubIner_Teeter"] = source.text("HubIner") if blades == 2 else "0"
@@ -55,9 +56,11 @@ def convert_elastodyn(path: Path, folder: Path, aerodyn: InputFile | None) -> st
 
 def _without_pitch_axis(blade: InputFile) -> str:
     """Return a blade file without the column that only AeroDyn 14 used."""
-    table, lines = blade.table(header="BlFract", rows=blade.integer("NBlInpSt")), list(blade.lines)
+    table = blade.table(header="BlFract", rows=blade.integer("NBlInpSt"))
+    lines = list(blade.lines)
     if table.columns[1].lower() in ("pitchaxis", "aerocent"):
         first = table.numbers_of_lines[0]
+        # The names and the units stand above the first row. Line numbers count from 1.
         for number in (first - 2, first - 1, *table.numbers_of_lines):
             cells = lines[number - 1].split()
             lines[number - 1] = "  ".join([cells[0], *cells[2:]])
@@ -73,6 +76,9 @@ def convert_beamdyn(path: Path, folder: Path, blade: int) -> str:
         at = material.line("damp_type") + 4  # below the table of damping coefficients
         lines[at:at] = _sections("MODAL DAMPING: n_modes=1 zeta")
     file = write_moved("\n".join(lines), material.path, folder, f"BeamDyn_Blade{blade}.dat")
+
+    # The main file gets a new solver section. Geometry and outputs are copied, each from the
+    # separator above its first input; line numbers count from 1.
     solver = filled("\n".join(["---- BeamDyn ----", "", *_sections(_BEAMDYN_SOLVER)]), source)
     geometry = source.lines[source.line("member_total") - 2 : source.line("BldFile") - 1]
     outputs = source.lines[source.line("SumPrint") - 2 :]
@@ -83,6 +89,7 @@ def convert_beamdyn(path: Path, folder: Path, blade: int) -> str:
 def convert_aerodyn(source: InputFile, folder: Path) -> str:
     """Convert the main file of AeroDyn 15."""
     lines = filled(form("AeroDyn.dat"), source, _aerodyn_switches(source)).split("\n")
+    # Replace the form's list of aerofoil files, which ends at the next separator.
     first = next(k for k, line in enumerate(lines) if " NumAFfiles " in line)
     last = next(k for k, line in enumerate(lines[first:], first) if is_rule(line))
     names = [f'"{path.absolute()}"' for path in source.files("AFNames", "NumAFfiles")]
@@ -96,6 +103,7 @@ def _aerodyn_switches(source: InputFile) -> dict[str, str]:
     values = {}
     if source.has("WakeMod"):
         polar, wake = divmod(source.integer("WakeMod"), 10)  # 10 to 12: polar BEM in version 3.5
+        # WakeMod 2 (dynamic BEM) became Wake_Mod 1 with a DBEMT_Mod other than 0.
         values["Wake_Mod"] = str(1 if wake == 2 else wake)
         values["BEM_Mod"] = source.text("BEM_Mod", str(1 + polar))
         values["DBEMT_Mod"] = source.text("DBEMT_Mod", "2") if wake == 2 else "0"
@@ -118,10 +126,12 @@ def convert_inflowwind(path: Path, folder: Path) -> str:
 
 def convert_servodyn(path: Path, folder: Path, elastodyn: Path) -> str:
     """Convert ServoDyn's file and its structural controls, including the earlier TMD files."""
-    source, values = read_input(path, SERVO), {}
+    source = read_input(path, SERVO)
+    values = {}
     if not source.has("PitNeut(1)") and source.integer("PCMode") == 0:  # the initial pitch is held
         initial = read_input(elastodyn, ELASTODYN_MAIN)
         values = {f"PitNeut({k})": initial.text(f"BlPitch({k})") for k in (1, 2, 3)}
+
     for letter, part in CONTROL_PARTS.items():
         files = [file for file, carrier in control_files(source) if carrier == part]
         names = [
@@ -130,6 +140,7 @@ def convert_servodyn(path: Path, folder: Path, elastodyn: Path) -> str:
         ]
         if names:
             values |= {f"Num{letter}StC": str(len(names)), f"{letter}StCfiles": " ".join(names)}
+
     text = filled(form("ServoDyn.dat"), source, values)
     if source.integer("DLL_NumTrq", 0):
         rows = source.table("DLL_NumTrq").rows
@@ -138,11 +149,12 @@ def convert_servodyn(path: Path, folder: Path, elastodyn: Path) -> str:
 
 
 def _structural_control(source: InputFile) -> str:
-    """Return a structural-control file; a TMD file has no z columns in its spring table."""
+    """Return the text of a structural-control or TMD file in the format of OpenFAST 5."""
     rows = source.table("NKInpSt").rows if source.integer("NKInpSt", 0) else []
     lines = ["---- Structural control ----", "", *_sections(_STRUCTURAL_CONTROL), "----"]
     at = 1 + next(k for k, line in enumerate(lines) if " NKInpSt " in line)
     heading = ["---- SPRING TABLE ----", "X F_X Y F_Y Z F_Z", "(m) (N) (m) (N) (m) (N)"]
+    # The spring table of a TMD file has no z columns; it gets Z = X and F_Z = 0.
     lines[at:at] = heading + [" ".join([*row, row[0], "0"][:6]) for row in rows]
     values = {"StC_DOF_MODE": str(dof_mode(source)), "NKInpSt": str(len(rows))}
     return filled("\n".join(lines), source, values)

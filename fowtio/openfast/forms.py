@@ -67,28 +67,34 @@ def filled(text: str, source: InputFile, values: Mapping[str, str] | None = None
 
     Output settings and tables stay those of the form.
     """
-    first, _, *lines = text.split("\n")
+    header, _, *lines = text.split("\n")
     entries = with_distinct_names(source).entries | source.entries
-    given = {current_name(name).lower(): value for _, value, name in entries.values()}
-    taken = {
-        name: " ".join(given[key])
+    source_values = {current_name(name).lower(): value for _, value, name in entries.values()}
+
+    # Only the lines "value  Name  - description" of the form are inputs.
+    copied = {
+        name: " ".join(source_values[key])
         for key, (line, _, name) in input_of_lines(Path(), lines).entries.items()
-        if given.get(key) and " - " in lines[line - 1]
+        if source_values.get(key) and " - " in lines[line - 1]
         if not OUTPUT_SETTINGS.fullmatch(name) and not _ROW_COUNTS.fullmatch(name)
     }
     for name in ("InflowFile", "DLL_InFile"):  # FAST 8.08 has neither; the form names its own files
-        taken |= {name: '"unused"'} if f" {name} " in text and name not in taken else {}
+        copied |= {name: '"unused"'} if f" {name} " in text and name not in copied else {}
     title = source.lines[1].strip(" \t!#%@") or source.path.name
-    return set_values("\n".join([first, title, *lines]), taken | dict(values or {}))
+    return set_values("\n".join([header, title, *lines]), copied | dict(values or {}))
 
 
 def with_rows(text: str, count: str, table: InputTable, columns: Sequence[str] = ()) -> str:
-    """Return a form with the rows of a table below `count`, in the form's or the given columns."""
+    """Fill the table below the input `count`, such as "NJoints", in the text of a form.
+
+    The rows of `table` are rearranged into the form's columns, or into `columns` if given.
+    """
     lines = text.split("\n")
-    at = input_of_lines(Path(), lines).line(count)
+    # Line numbers count from 1, so that of the count is the index of the heading below it.
+    heading = input_of_lines(Path(), lines).line(count)
     if columns and table.rows:
-        lines[at : at + 2] = [" ".join(columns), " ".join("(-)" for _ in columns)]
-    rows = [row_text(lines[at].split(), table, row) for row in table.rows]
+        lines[heading : heading + 2] = [" ".join(columns), " ".join("(-)" for _ in columns)]
+    rows = [row_text(lines[heading].split(), table, row) for row in table.rows]
     return set_table("\n".join(lines), count, rows)
 
 

@@ -166,7 +166,7 @@ def write_input(
     Parameters
     ----------
     point : OperatingPoint
-        The model there, for the start.
+        Mean state of the model in the load case, from which the run starts.
     pitch : float
         Blade pitch without a controller [rad].
     folder : Path
@@ -211,7 +211,7 @@ def write_input(
         channels[name] = ("Wave1Elev",)
 
     # A module is on if its file is written. A deck with CompAero 0 gets AeroDyn (2).
-    values = _length(run, primary.positive("DT")) | {"ServoFile": '"unused"'}
+    values = _duration_and_output(run, primary.positive("DT")) | {"ServoFile": '"unused"'}
     for module, on in (("Inflow", "1"), ("Aero", primary.text("CompAero")), ("Servo", "1")):
         values[f"Comp{module}"] = on.replace("0", "2") if f"{module}File" in modules else "0"
 
@@ -228,12 +228,16 @@ def write_input(
 def _turbine(
     run: Run, deck: Deck, point: OperatingPoint, pitch: float
 ) -> dict[str, dict[str, str]]:
-    """Return the values of the load case for the turbine, by the file input of each module."""
+    """Return the turbine's input values for a load case, by module file, such as "EDFile".
+
+    `pitch` is the blade pitch without a controller [rad].
+    """
     modules = {"EDFile": _structure(run, point, pitch)}
     if run.case.wind_speed > 0:
         modules |= {"AeroFile": _NO_WAKE if run.case.parked else {}, "InflowFile": _wind(run, deck)}
     if deck.servodyn is not None:
         control = _no_control(pitch) if point.controlled is None else {}
+        # A deck that parks its turbine needs the generator and the pitch control switched on.
         if point.controlled is not None and deck.condition.state in ("parked", "idling"):
             control = _RELEASED | ({"PCMode": "5"} if deck.has_controller else {})
         modules["ServoFile"] = control | {"YawNeut": _yaw(run.case)}
@@ -267,7 +271,7 @@ def _write(folder: Path, name: str, text: str) -> str:
 
 
 def _write_wind(run: Run, deck: Deck, folder: Path) -> None:
-    """Write the input of TurbSim; a field of another input is made again."""
+    """Write the input of TurbSim, and mark a wind field from a different input as outdated."""
     text = turbsim_input(
         run.case,
         deck.elastodyn.structure,
@@ -281,7 +285,7 @@ def _write_wind(run: Run, deck: Deck, folder: Path) -> None:
     )
     path = inside(folder, WIND)
     if not path.exists() or path.read_text(encoding="utf-8") != text:
-        remove_file(folder, WIND_LOG)
+        remove_file(folder, WIND_LOG)  # TurbSim runs again if its log is missing
     write_file(path, text)
 
 
@@ -293,10 +297,10 @@ def _source(primary: InputFile, name: str) -> InputFile:
     return with_distinct_names(read_input(path, INFLOW))
 
 
-def _length(run: Run, step: float) -> dict[str, str]:
+def _duration_and_output(run: Run, step: float) -> dict[str, str]:
     """Values of the main file for the length of a run and a small binary record.
 
-    OpenFAST writes at whole time steps.
+    The output step is rounded to a multiple of `step`, the time step DT of the deck [s].
     """
     return {
         "TMax": f"{run.duration:g}",
@@ -311,9 +315,13 @@ def _length(run: Run, step: float) -> dict[str, str]:
 
 
 def _structure(run: Run, point: OperatingPoint, pitch: float) -> dict[str, str]:
-    """Values of ElastoDyn: free motions, and a start near the mean position."""
+    """Return ElastoDyn's values: the free DOFs, and initial conditions near the mean position.
+
+    `pitch` is the blade pitch without a controller [rad].
+    """
     mean = dict(zip(point.outputs.names, point.outputs.mean, strict=True))
-    controlled, parked = point.controlled is not None, run.case.parked
+    controlled = point.controlled is not None
+    parked = run.case.parked
     pitch = float(mean["BldPitch1"]) if controlled else pitch
     values = {
         STRUCTURE_FLAGS[d]: "True"
@@ -330,15 +338,18 @@ def _structure(run: Run, point: OperatingPoint, pitch: float) -> dict[str, str]:
         values["Azimuth"] = f"{_degrees(parked.azimuth or 0.0) % 360:.2f}"
     values |= {f"BlPitch({k})": f"{_degrees(pitch):.2f}" for k in (1, 2, 3)}
     values |= {"NacYaw": _yaw(run.case), "TTDspFA": "0", "TTDspSS": "0"}
+
     decimals = 2
     if isinstance(run.event, Release):
         decimals = 5  # a tension-leg platform is released by millimetres
         values |= {name: f"{mean.get(name, 0.0):.5f}" for name in ("TTDspFA", "TTDspSS")}
         for dof, offset in run.event.with_set_down(point).items():
-            mean[MOTION_CHANNELS[dof][0]] += offset
+            channel, _ = MOTION_CHANNELS[dof]
+            mean[channel] += offset
     for name in MOTIONS:
         value = mean.get(name, 0.0)
-        values[name] = f"{value if name in MOTIONS[:3] else np.degrees(value):.{decimals}f}"
+        is_translation = name in MOTIONS[:3]
+        values[name] = f"{value if is_translation else np.degrees(value):.{decimals}f}"
     return values
 
 
@@ -361,11 +372,15 @@ def _no_control(pitch: float) -> dict[str, str]:
 
 
 def _no_library(servodyn: ServoDyn, active: list[Path], folder: Path) -> dict[str, str]:
-    """Values of ServoDyn that switch off whatever the library commands."""
+    """Values of ServoDyn that switch off whatever the library commands.
+
+    `active` lists the structural-control files that the library commands. If there are any, all
+    structural-control files are copied into `folder`, and the active ones are made passive.
+    """
     source = read_input(servodyn.path)
     values = {name: "0" for name in _LIBRARY_SWITCHES if source.integer(name, 0) == LIBRARY_MODE}
     values |= {n: '"unused"' for n in ("DLL_FileName", "DLL_InFile") if source.optional_file(n)}
-    for part in "BNTS" if active else "":
+    for part in "BNTS" if active else "":  # blade, nacelle, tower, substructure
         name, copies = f"{part}StCfiles", []
         for k, cell in enumerate(source.values(name)[: source.integer(f"Num{part}StC")], 1):
             file = find_file(source.path.parent, unquote(cell))
@@ -378,7 +393,8 @@ def _no_library(servodyn: ServoDyn, active: list[Path], folder: Path) -> dict[st
 
 def _wind(run: Run, deck: Deck) -> dict[str, str]:
     """Values of InflowWind: steady wind, or the field of TurbSim."""
-    case, hub = run.case, f"{deck.elastodyn.structure.hub_height:.2f}"
+    case = run.case
+    hub_height = f"{deck.elastodyn.structure.hub_height:.2f}"
     x, y, _ = deck.elastodyn.structure.reference_point
     return {
         "WindType": "3" if run.intensity else "1",
@@ -386,25 +402,27 @@ def _wind(run: Run, deck: Deck) -> dict[str, str]:
         "NWindVel": "1",
         "WindVxiList": f"{x:g}",
         "WindVyiList": f"{y:g}",
-        "WindVziList": hub,
+        "WindVziList": hub_height,
         "HWindSpeed": f"{case.wind_speed:g}",
-        "RefHt": hub,
+        "RefHt": hub_height,
         "PLexp": f"{run.shear:g}",
     } | ({"FileName_BTS": f'"{WIND_FIELD}"'} if run.intensity else {})
 
 
-def _waves(run: Run, given: DeckSea) -> dict[str, str]:
-    """Values of the waves section."""
-    sea, values = run.case.sea, {"NWaveElev": "1", "WaveElevxi": "0", "WaveElevyi": "0"}
-    if not (run.keeps_waves and given.wave_model[0] in "1567"):  # regular, or from a file
+def _waves(run: Run, deck_sea: DeckSea) -> dict[str, str]:
+    """Return the wave and current inputs of a run, with one wave probe at the origin."""
+    sea = run.case.sea
+    values = {"NWaveElev": "1", "WaveElevxi": "0", "WaveElevyi": "0"}
+    # A deck's regular waves (WaveMod 1) or wave files (5 to 7) keep their duration and seed.
+    if not (run.keeps_waves and deck_sea.wave_model[0] in "1567"):
         values |= {"WaveTMax": f"{run.period:g}", "WaveSeed(1)": str(run.seed)}
     if sea.kind != "still" and (sea.heading or sea.spreading is not None):
-        values |= _square_grid(given.input, run.period)
+        values |= _square_grid(deck_sea.input, run.period)
     if not run.keeps_waves:
-        values |= _sea_state(run, given)
+        values |= _sea_state(run, deck_sea)
     if sea.kind != "still" and sea.spreading is not None:
-        step = float(values.get("WaveDT", given.input.number("WaveDT")))
-        count = given.input.integer("WaveNDir") if run.keeps_waves else _WAVE_DIRECTIONS
+        step = float(values.get("WaveDT", deck_sea.input.number("WaveDT")))
+        count = deck_sea.input.integer("WaveNDir") if run.keeps_waves else _WAVE_DIRECTIONS
         values |= _directions(count, run.period, step)
     return values
 
@@ -413,16 +431,18 @@ def _directions(minimum: int, period: float, step: float) -> dict[str, str]:
     """Return WaveNDir, and a WaveTMax that SeaState rounds up to the period or slightly more.
 
     SeaState needs an odd number of directions that divides the number of frequencies. It rounds
-    the latter up to a product of small primes.
+    the latter up to a product of small primes. `minimum` is the least number of directions,
+    `period` the repeat period of the waves [s], and `step` is WaveDT [s].
     """
-    needed, candidates = round(period / step / 2), range(minimum | 1, 2 * minimum + 1, 2)
+    needed = round(period / step / 2)
+    candidates = range(minimum | 1, 2 * minimum + 1, 2)  # odd numbers
     frequencies = scipy.fft.next_fast_len(needed)
     while not (counts := [n for n in candidates if frequencies % n == 0]):
         frequencies = scipy.fft.next_fast_len(frequencies + 1)
     return {"WaveNDir": str(counts[0]), "WaveTMax": f"{(2 * frequencies - 0.5) * step:.10g}"}
 
 
-def _sea_state(run: Run, given: DeckSea) -> dict[str, str]:
+def _sea_state(run: Run, deck_sea: DeckSea) -> dict[str, str]:
     """Values of the waves and the current of a load case."""
     sea = run.case.sea
     if run.case.more_seas or sea.kind not in _SPECTRA:
@@ -431,7 +451,7 @@ def _sea_state(run: Run, given: DeckSea) -> dict[str, str]:
     values = {"WaveMod": _SPECTRA[sea.kind]}
     values |= {"WaveDir": f"{_degrees(sea.heading):g}", "WaveDirMod": "0", "ConstWaveMod": "0"}
     if sea.kind != "still":
-        values |= _spectrum(sea, given)
+        values |= _spectrum(sea, deck_sea)
     if sea.spreading is not None:
         values |= {"WaveDirMod": "1", "WaveDirSpread": f"{sea.spreading:g}"}
         values["WaveDirRange"] = f"{np.degrees(sea.spreading_range):g}"
@@ -443,13 +463,13 @@ def _sea_state(run: Run, given: DeckSea) -> dict[str, str]:
     return values
 
 
-def _spectrum(sea: SeaState, given: DeckSea) -> dict[str, str]:
+def _spectrum(sea: SeaState, deck_sea: DeckSea) -> dict[str, str]:
     """Values of the wave spectrum; a deck with a JONSWAP spectrum keeps its cut-off frequencies."""
     values = {"WaveHs": f"{sea.significant_height:g}"}
-    if sea.band is not None or given.wave_model != _SPECTRA["jonswap"]:
+    if sea.band is not None or deck_sea.wave_model != _SPECTRA["jonswap"]:
         low, high = (0.0, _FASTEST_WAVE) if sea.band is None else 2 * np.pi * np.array(sea.band)
         values |= {"WvLowCOff": f"{low:.6g}", "WvHiCOff": f"{high:.6g}"}
-        if given.input.number("WaveDT") * high > np.pi:  # the step would cut the spectrum off
+        if deck_sea.input.number("WaveDT") * high > np.pi:  # the step would cut the spectrum off
             values["WaveDT"] = f"{min(STEP, np.pi / high):g}"
     if sea.peak_period is not None:
         gamma = 1.0 if sea.kind == "pierson_moskowitz" else sea.gamma
@@ -467,6 +487,7 @@ def _square_grid(source: InputFile, period: float) -> dict[str, str]:
         return {}
     count, step = source.integer("NX"), source.positive("WaveDT")
     points_per_step = _MAX_GRID_SAMPLES / (source.integer("NZ") * period)
+    # The grid has (2 NX - 1) (2 NY - 1) NZ points, at period / WaveDT instants.
     if (2 * count - 1) ** 2 > points_per_step * step:
         step = max(step, STEP)
         affordable = int(np.sqrt(points_per_step * step) + 1) // 2

@@ -75,7 +75,7 @@ def missing_hydrodynamics(deck: Deck) -> Iterator[Missing]:
         return
     for body in deck.hydrodyn.files:
         stem, source = body.coefficients, deck.hydrodyn.input
-        needs = []
+        needs = []  # file suffix, switch, effect of a missing file, substitute value
         if deck.hydrodyn.radiation_model == 2:
             needs.append(("ss", "RdtnMod", "Radiation is computed by convolution.", "1"))
         if deck.hydrodyn.excitation_model == 2:

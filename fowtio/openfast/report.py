@@ -66,7 +66,11 @@ def summarise(study: Study, runs: Sequence[Run], folder: Path) -> InputSummary:
 
 
 def deck_changes(deck: Path, base: Path, mains: dict[str, Path]) -> dict[str, Sequence[DeckChange]]:
-    """Return by scope the changes from a deck to its conversion `base` and on to named runs."""
+    """Return the changed inputs by scope: the conversion, all runs, or the name of a single run.
+
+    The arguments are main files: of the original deck, of its conversion to OpenFAST 5 (`base`),
+    and of each run by name (`mains`).
+    """
     run_changes = {name: compare_decks(base, main) for name, main in mains.items()}
     first_run = next(iter(run_changes.values()))
     common = [c for c in first_run if all(c in edits for edits in run_changes.values())]
@@ -76,7 +80,9 @@ def deck_changes(deck: Path, base: Path, mains: dict[str, Path]) -> dict[str, Se
 
 
 def _alerts(deck: Deck, runs: Sequence[Run]) -> Iterator[Alert]:
+    """Warn of files that the deck lacks, and of aerodynamics that no run uses."""
     for missing in missing_files(deck):
+        # The structural control stays active if every run has a library in place of the deck's.
         if missing.name != "StC_CMODE" or not all(run.libraries for run in runs):
             text = f"The deck lacks {missing.file} ({missing.name})."
             yield Alert(severity=WARNING, code="missing_file", message=text, remedy=missing.effect)
@@ -94,13 +100,14 @@ def _step_alerts(runs: Sequence[Run], mains: dict[str, Path]) -> Iterator[Alert]
         main = read_input(mains[run.name])
         if not run.intensity or run.case.parked or main.integer("CompAero", 0) != 2:
             continue
-        form, step = read_input(main.file("AeroFile")).integer("DBEMT_Mod", 0), main.number("DT")
-        if form in (1, 2) and step > _INFLOW_STEP:
+        dbemt_mod = read_input(main.file("AeroFile")).integer("DBEMT_Mod", 0)
+        step = main.number("DT")
+        if dbemt_mod in (1, 2) and step > _INFLOW_STEP:
             yield Alert(
                 severity=WARNING,
                 code="inflow_time_step",
-                message=f"With DBEMT_Mod {form} and DT = {step:g} s, OpenFAST overestimates the "
-                "mean power and thrust in turbulence below rated wind speed.",
+                message=f"With DBEMT_Mod {dbemt_mod} and DT = {step:g} s, OpenFAST overestimates "
+                "the mean power and thrust in turbulence below rated wind speed.",
                 remedy=f"Use DBEMT_Mod 3 with tau1_const, or a DT of at most {_INFLOW_STEP:g} s.",
             )
 
@@ -129,6 +136,7 @@ def run_openfast(
         if any(run.intensity for run in runs):
             lead += f" Run TurbSim first in each folder that has {WIND}."
         return with_changes(_input_document(study, runs, folder, lead), summary)
+
     if announce is None:
         for library in summary.libraries:
             log.warning(f"OpenFAST will load the native library {library}")
@@ -164,21 +172,22 @@ def with_changes(document: Document, summary: InputSummary) -> Document:
 
 def _section(summary: InputSummary) -> Section:
     """Return the section of the report; inputs that only one version has are folded away."""
-    changed, others = [], []
+    changed, added_or_removed = [], []
     for scope, changes in summary.changes.items():
-        both = [c for c in changes if None not in (c.old, c.new)]
-        changed.append(_table(f"Changed values: {scope}", both))
-        rest = [c for c in changes if c not in both]
-        others.append(_table(f"Added and removed inputs: {scope}", rest))
+        in_both_decks = [c for c in changes if None not in (c.old, c.new)]
+        changed.append(_table(f"Changed values: {scope}", in_both_decks))
+        in_one_deck = [c for c in changes if c not in in_both_decks]
+        added_or_removed.append(_table(f"Added and removed inputs: {scope}", in_one_deck))
     libraries = Bullets("Native libraries", _libraries(summary))
     return Section(
         "Changes to the deck",
         (_METHOD, libraries, *(table for table in changed if table.rows)),
-        fold=tuple(table for table in others if table.rows),
+        fold=tuple(table for table in added_or_removed if table.rows),
     )
 
 
 def _comparison_document(study: Study) -> Document:
+    """Validate a study against the new records, and append the table that names them."""
     document = validation_document(validate_study(study))
     table = reference_table(study, study.path.parent)
     return replace(

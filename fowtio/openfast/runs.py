@@ -130,17 +130,19 @@ def write_runs(study: Study, folder: Path, plan: Plan) -> tuple[Study, tuple[Run
             f"OpenFAST is run at the water level of the deck, but {', '.join(tidal)} has another;"
             " remove the WaterLevel, or choose other load cases with --case"
         )
+
     operating_points = assemble_model(model, cases, source.study.settings)
     duration = plan.duration or DURATION
     if plan.event is None and duration >= TEST_RUN:
         _note_short_records(operating_points, cases, plan.seeds * duration)
+
     deck = source.deck
     require_coefficients(deck)
     if not plan.as_is:
         deck = in_version_5(deck, folder, wind=any(case.wind_speed for case in cases))
     runs = [
         _write_run(
-            _planned(operating_points, source, case, seed, plan),
+            _planned_run(operating_points, source, case, seed, plan),
             operating_points,
             source,
             deck,
@@ -166,10 +168,14 @@ def in_version_5(deck: Deck, folder: Path, *, wind: bool) -> Deck:
     return read_deck(write_version_5(deck, work_folder(folder, "deck")))
 
 
-def _planned(
+def _planned_run(
     operating_points: OperatingPoints, source: Source, case: LoadCase, seed: int, plan: Plan
 ) -> Run:
-    """Return a run. Without load cases, a deck keeps a wind that the model cannot represent."""
+    """Return the run of one load case and seed.
+
+    If the study has no load cases and the model cannot represent the wind of the deck, the run
+    keeps the deck's wind and turbine settings. It keeps the deck's waves if the load case has them.
+    """
     assert source.deck is not None
     deck = source.deck
     is_deck_case = not source.study.cases
@@ -182,6 +188,7 @@ def _planned(
         and len(case.more_seas) == len(deck.sea.more_seas)
         and not any(map(differences, case.seas, (deck.sea.sea, *deck.sea.more_seas)))
     )
+
     run = Run(
         case=case,
         seed=seed,
@@ -206,6 +213,10 @@ def _planned(
 def _with_event(
     run: Run, event: Event, operating_points: OperatingPoints, duration: float | None
 ) -> Run:
+    """Return the run with an event that begins after the transient, or at once for a release.
+
+    `duration` [s] counts from the start of the event; None selects one that suits the event.
+    """
     model, point = operating_points.model, operating_points.point_of(run.case)
     require_possible(event, point)
     start = 0.0 if isinstance(event, Release) else run.transient
@@ -228,9 +239,9 @@ def _rotor_switches(
     """
     if study.dofs in (None, ALL_DOFS):
         return ()
-    given = {ROTOR_FLAGS[dof] for dof in deck.elastodyn.rotor_dofs}
+    free_in_deck = {ROTOR_FLAGS[dof] for dof in deck.elastodyn.rotor_dofs}
     free = {ROTOR_FLAGS[dof] for dof in point.system.dofs if dof in ROTOR_FLAGS}
-    changed = free - given if point.system.linear_turbine.condensed else free ^ given
+    changed = free - free_in_deck if point.system.linear_turbine.condensed else free ^ free_in_deck
     return tuple((name, name in free) for name in sorted(changed))
 
 
@@ -244,24 +255,32 @@ def _write_run(
 ) -> Run:
     """Write the input of a run, unless it has a record; return it with its deck and libraries."""
     assert source.deck is not None
-    point, run_folder = operating_points.point_of(run.case), work_folder(folder, run.name)
-    description, done = _description(run, source.deck), record(folder, run).exists()
+    point = operating_points.point_of(run.case)
+    run_folder = work_folder(folder, run.name)
+    description = _description(run, source.deck)
+    has_record = record(folder, run).exists()
     if plan.library is not None and plan.library.is_file():
         description += f"library {hashlib.sha256(plan.library.read_bytes()).hexdigest()}\n"
-    if done:
+    if has_record:
+        # This raises ModelError if the record was made with other input.
         claim_folder(run_folder, "description.txt", description)
+
     operating = run.keeps_turbine or point.controlled is not None
     controller = _controller(source.deck, operating, plan, folder)
-    if not done or not (run_folder / MAIN).exists():
+    if not has_record or not (run_folder / MAIN).exists():
         pitch = held_pitch(source.study, deck, run.case, point)
         write_input(run, deck, point, pitch, run_folder, controller)
         write_file(run_folder / "description.txt", description)
-    libraries = _libraries(run_folder, controller, done or plan.allow_deck_libraries)
+    libraries = _libraries(run_folder, controller, has_record or plan.allow_deck_libraries)
     return replace(run, deck=deck.path, libraries=libraries)
 
 
 def _controller(deck: Deck, operating: bool, plan: Plan, folder: Path) -> ControllerChoice | None:
-    """Return the library of a run; active structural control alone uses one only if it exists."""
+    """Choose the controller library of a run; None if the run needs none.
+
+    An operating turbine with a Bladed-style controller always needs a library. Active structural
+    control uses one only if the user or the deck supplies it.
+    """
     if deck.servodyn is None:
         return None
     needed = operating and deck.servodyn.controller == "Bladed-style library"
@@ -275,9 +294,12 @@ def _controller(deck: Deck, operating: bool, plan: Plan, folder: Path) -> Contro
 def _libraries(
     run_folder: Path, controller: ControllerChoice | None, allowed: bool
 ) -> tuple[NativeLibrary, ...]:
-    """Return the libraries that the written input names; all but the controller need consent."""
+    """Return the native libraries that the input files in a run folder name.
+
+    Unless they are `allowed`, libraries other than the chosen controller raise ModelError.
+    """
     chosen = [controller.library] if controller else []
-    # A wind field is slow to search.
+    # The search skips the chosen controller, and the wind field, which is slow to read.
     fields = [file for file in run_folder.glob(WIND_FIELD) if not is_library(file)]
     others = named_libraries(run_folder / MAIN, [*fields, *(c.path for c in chosen)])
     if controller is not None and controller.parameters is not None:
@@ -336,12 +358,12 @@ def reference_table(study: Study, folder: Path) -> str:
     Parameters
     ----------
     study : Study
-        Of `write_runs`.
+        As `write_runs` returns it, with the records as references.
     """
     rows: list[dict[str, str | float]] = []
     for r in study.references:
-        every = r.files[0].with_name(re.sub(r"_s\d+$", "_s*", r.files[0].stem))
-        run_folder = relative_path(every, folder).as_posix()
+        all_seeds = r.files[0].with_name(re.sub(r"_s\d+$", "_s*", r.files[0].stem))
+        run_folder = relative_path(all_seeds, folder).as_posix()
         files = f"{run_folder}.outb"
         rows.append(
             {"case": r.case, "files": files, "discard": r.discard, "tolerance": r.tolerance}
@@ -349,7 +371,7 @@ def reference_table(study: Study, folder: Path) -> str:
         if r.wind_fields:
             rows[-1]["wind_fields"] = f"{run_folder}/{WIND_FIELD}"
     lines = text_by_schema(STUDY_FILE, "", {"references": rows}).split("\n")
-    return "\n".join([*lines[2:-2], ""])
+    return "\n".join([*lines[2:-2], ""])  # without the header and the end of the study file
 
 
 def require_whole_deck(study: Study) -> None:
@@ -478,30 +500,34 @@ def _with_references(
     folder: Path,
     transient: float,
 ) -> Study:
-    """Return a study with the records as references, by the tolerances that it gives already."""
-    given = {r.case: r for r in study.references}
-    of_case: dict[str, list[Run]] = {}
+    """Return the study with the records of the runs as its only references.
+
+    A load case that already had a reference keeps the tolerances of that reference.
+    """
+    old_references = {r.case: r for r in study.references}
+    runs_by_case: dict[str, list[Run]] = {}
     for run in runs:
-        of_case.setdefault(run.case.name, []).append(run)
+        runs_by_case.setdefault(run.case.name, []).append(run)
     references = []
-    for case, case_runs in of_case.items():
+    for case, case_runs in runs_by_case.items():
         files, fields = [record(folder, run) for run in case_runs], _wind_fields(case_runs, folder)
         new = Reference(case=case, files=tuple(files), discard=transient, tolerance=TOLERANCE)
         new = replace(new, wind_fields=fields)
-        if old := given.get(case):
+        if old := old_references.get(case):
             new = replace(new, tolerances=old.tolerances, tolerance=old.tolerance)
         references.append(new)
     return replace(study, cases=operating_points.cases, references=tuple(references), decays=())
 
 
 def _wind_fields(runs: Sequence[Run], folder: Path) -> tuple[Path, ...]:
-    """Return the wind fields of turbulent runs, none when one is no longer there."""
+    """Return the wind field of each run; nothing if a run is steady or its field was deleted."""
     fields = [folder / run.name / WIND_FIELD for run in runs]
-    there = [
+    # A run without a record has yet to make its field.
+    available = [
         f.exists() or not record(folder, r).exists() for f, r in zip(fields, runs, strict=True)
     ]
     turbulent = all(run.intensity for run in runs)
-    return tuple(fields) if turbulent and all(there) else ()
+    return tuple(fields) if turbulent and all(available) else ()
 
 
 def deck_checksum(deck: Deck) -> str:

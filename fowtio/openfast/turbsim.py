@@ -28,14 +28,14 @@ def turbsim_input(
     longitudinal component is used. The grid is the model's `WindGrid`; a wider field has more
     columns. The keywords are the attributes of `Run`.
     """
-    hub, diameter = structure.hub_height, structure.rotor.diameter
-    grid = WindGrid.around(diameter, hub, structure.tower.base_height, grid_points)
-    lateral = abs(structure.frame(case.wind_heading).inverse.position[1])  # of the tower axis
+    hub_height, diameter = structure.hub_height, structure.rotor.diameter
+    grid = WindGrid.around(diameter, hub_height, structure.tower.base_height, grid_points)
+    tower_offset = abs(structure.frame(case.wind_heading).inverse.position[1])  # across the wind
     if diameter < CLEARANCE:  # a basin model
         clearance = min(clearance, diameter)
-    width = diameter + 2 * (clearance + lateral)
-    more_columns = 2 * round((width - grid.width) / 2 / grid.spacing[0])
-    scale = 8.1 * 0.7 * min(hub, 60.0)  # m, IEC 61400-1, equation 5 and annex B
+    width = diameter + 2 * (clearance + tower_offset)
+    more_columns = 2 * round((width - grid.width) / 2 / grid.spacing[0])  # as many on each side
+    coherence_scale = 8.1 * 0.7 * min(hub_height, 60.0)  # m, IEC 61400-1, equation 5 and annex B
     return _FORM.format(
         title=f"{case.name}: {case.wind_speed:g} m/s, turbulence {intensity:.2%}",
         seed=seed,
@@ -44,12 +44,12 @@ def turbsim_input(
         step=min(_STEP, 2 * step),
         duration=f"{period:g}",
         shear=f"{shear:g}",
-        hub=f"{hub:.2f}",
+        hub=f"{hub_height:.2f}",
         height=f"{grid.height:.1f}",
         width=f"{width:.1f}",
         intensity=f"{100 * intensity:.3f}",
         speed=f"{case.wind_speed:g}",
-        decay=f'"12 {0.12 / scale:.3g}"',
+        decay=f'"12 {0.12 / coherence_scale:.3g}"',
     )
 
 

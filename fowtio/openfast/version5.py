@@ -64,7 +64,10 @@ def _environment(deck: Deck, main: InputFile, aerodyn: InputFile | None) -> dict
 def _turbine_files(
     deck: Deck, main: InputFile, aerodyn: InputFile | None, folder: Path
 ) -> dict[str, str]:
-    """Convert the turbine, including wind modules that only a load case switches on."""
+    """Convert the turbine's modules, and return the inputs of the main file that name them.
+
+    AeroDyn and InflowWind are converted even if they are off, because a load case may need them.
+    """
     files = {"EDFile": turbine.convert_elastodyn(deck.elastodyn.path, folder, aerodyn)}
     if main.integer("CompElast") == _BEAMDYN:
         for k in range(1, deck.elastodyn.structure.rotor.blades + 1):
@@ -82,6 +85,7 @@ def _turbine_files(
 
 
 def _floater_files(deck: Deck, main: InputFile, folder: Path) -> dict[str, str]:
+    """Convert HydroDyn, SeaState and the moorings, and return their inputs of the main file."""
     files = {"CompSeaSt": str(int(deck.hydrodyn is not None))}
     if deck.hydrodyn is not None and deck.sea is not None:
         files["HydroFile"] = floater.convert_hydrodyn(deck, deck.hydrodyn, deck.sea, folder)

@@ -90,9 +90,11 @@ class Axis:
 
     def _linear_ticks(self, count: int) -> list[tuple[float, str]]:
         """Return ticks at the multiples of `self.step`, or else of a round step."""
-        shortest = 0.9 * (self.high - self.low) / count
-        decade = 10.0 ** math.floor(math.log10(shortest))
-        step = self.step or decade * next(m for m in (1, 2, 2.5, 5, 10) if m * decade >= shortest)
+        smallest_step = 0.9 * (self.high - self.low) / count
+        decade = 10.0 ** math.floor(math.log10(smallest_step))
+        step = self.step or decade * next(
+            m for m in (1, 2, 2.5, 5, 10) if m * decade >= smallest_step
+        )
 
         decimals = -math.floor(math.log10(step) + 1e-9)
         if round(step / decade, 3) == 2.5:  # has two significant digits
@@ -192,11 +194,10 @@ class Panel:
     def left(self) -> float:
         """Margin for the ticks and labels of the y axes [px]."""
         texts = [text for plot in self.plots for _, text in plot.y.ticks(plot.tick_count)]
-        label = LINE_HEIGHT if any(plot.y.label for plot in self.plots) else 0.0
-        return label + max(
-            _LEFT,
-            _LETTER * max((len(text) + 1.6 + text.count("m") / 2 for text in texts), default=0),
-        )
+        label_width = LINE_HEIGHT if any(plot.y.label for plot in self.plots) else 0.0
+        # In mean characters: an "m" is half as wide again, and 1.6 are left as padding.
+        longest = max((len(text) + 1.6 + text.count("m") / 2 for text in texts), default=0)
+        return label_width + max(_LEFT, _LETTER * longest)
 
     @property
     def tops(self) -> list[float]:
@@ -309,14 +310,18 @@ def scaled_panel(
     """
     points = np.hstack([np.stack([curve.x, curve.y]) for curve in curves])
     low, high = np.nanmin(points, axis=1), np.nanmax(points, axis=1)
-    span = 1.1 * (high - low) + margin
-    length = width - _LEFT - _RIGHT
-    scale = max(span[0] / length, span[1] / height)
-    height = max(span[1] / scale, 160.0)
-    half = scale * np.array([length, height]) / 2
-    low, high = (low + high) / 2 - half, (low + high) / 2 + half
-    x = Axis(low=low[0], high=high[0], label="x [m]")
-    y = Axis(low=low[1], high=high[1])
+    x_span, y_span = 1.1 * (high - low) + margin
+
+    plot_width = width - _LEFT - _RIGHT
+    metres_per_pixel = max(x_span / plot_width, y_span / height)
+    height = max(y_span / metres_per_pixel, 160.0)  # a flat view remains legible
+
+    centre = (low + high) / 2
+    half_extent = metres_per_pixel * np.array([plot_width, height]) / 2
+    x_low, y_low = centre - half_extent
+    x_high, y_high = centre + half_extent
+    x = Axis(low=x_low, high=x_high, label="x [m]")
+    y = Axis(low=y_low, high=y_high)
     return single_panel(title, curves, x, y, width=width, height=height)
 
 
@@ -373,14 +378,19 @@ def log_axis(values: ArrayLike, decades: float = 3.5, headroom: float = 1.6) -> 
 def linear_axis(
     values: ArrayLike, zero: bool = True, label: str = "", margin: float = 0.06
 ) -> Axis:
-    """Return a linear axis that spans all finite values and, optionally, zero."""
+    """Return a linear axis that spans all finite values and, optionally, zero.
+
+    `margin` is the fraction of the span that is added at each end, except below a start at zero.
+    """
     values = np.asarray(values, dtype=float)
     values = values[np.isfinite(values)]
     low, high = (values.min(), values.max()) if values.size else (0.0, 1.0)
     if zero:
         low, high = min(low, 0.0), max(high, 0.0)
-    room = margin * (high - low) if high - low > 1e-9 * abs(high) else 0.06 * (abs(high) or 1.0)
-    return Axis(low=low - room * (low < 0 or not zero), high=high + room, label=label)
+    varies = high - low > 1e-9 * abs(high)
+    room = margin * (high - low) if varies else 0.06 * (abs(high) or 1.0)
+    room_below = room if low < 0 or not zero else 0.0
+    return Axis(low=low - room_below, high=high + room, label=label)
 
 
 def _log_tick(value: float) -> str:

@@ -57,24 +57,28 @@ def write_document(
         if document.sheets:
             log.info("writing the workbook")
             _write_sheets(document, temporary / f"{document.workbook or document.name}.xlsx")
+
         pictures = {}
         if figures or images:
             from fowtio.report.plot import draw_all  # loads matplotlib
 
             as_files = images or document.cover is None
             pictures = draw_all(document.drawings, temporary / "figures" if as_files else None)
+
         if document.cover is not None:
             log.info("writing the report")
             if pdf:  # first, so that the report lists the PDF and the next run removes it
                 try:
-                    _print_pdf(to_html(document, pictures, {}), temporary / f"{report.stem}.pdf")
+                    _print_pdf(
+                        to_html(document, pictures, files={}), temporary / f"{report.stem}.pdf"
+                    )
                 except OutputError as error:
                     remedy = f"All other files are written; print {report} from a browser."
                     document = replace(document, error=OutputError(f"{error}. {remedy}"))
             digests = {name: sha256(temporary / name) for name in _contents(temporary)}
             write_file(temporary / report.name, to_html(document, pictures, digests))
-        written = [report.parent / name for name in _contents(temporary)]
-    return replace(document, files=[*written, *document.files])
+        written_files = [report.parent / name for name in _contents(temporary)]
+    return replace(document, files=[*written_files, *document.files])
 
 
 def _print_pdf(page: str, target: Path) -> None:
@@ -115,8 +119,8 @@ def _write_sheets(document: Document, path: Path) -> None:
 def _earlier_files(report: Path) -> list[Path]:
     """Return a report and the unchanged files that were written with it.
 
-    Its head lists them with their SHA-256. A report that came with a deck cannot list the user's
-    own files, because their contents are unknown to its author.
+    The report's HTML head lists them as "digest name|digest name". The SHA-256 must match, so a
+    report from a stranger cannot have the user's own files deleted.
     """
     if not report.is_file():
         return []

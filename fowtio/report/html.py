@@ -70,27 +70,34 @@ def to_html(document: Document, pictures: Mapping[str, Picture], files: Mapping[
         lstrip_blocks=True,
     )
     environment.filters["typeset"] = typeset_numbers
-    cover, first = document.cover or Cover(kind="", origin=""), _FirstPage()
-    page, assumptions = _Page(environment, pictures, document.alerts), _notes(document.alerts)
-    verdicts = [replace(v, reason=first.worded(v.reason, v.title)) for v in cover.verdicts]
+    cover = document.cover or Cover(kind="", origin="")
+    page = _Page(environment, pictures, document.alerts)
+    assumptions = _notes(document.alerts)
+
+    # The texts of the first page lose their advice on options, which is collected for the notes.
+    first_page = _FirstPage()
+    verdicts = [replace(v, reason=first_page.worded(v.reason, v.title)) for v in cover.verdicts]
     causes = by_cause(document.alerts)
     remedies = []
     if cover.for_client:
         remedies = [str(alert) for alert in causes if alert.remedy]
         causes = [replace(alert, remedy="") for alert in causes]
     alerts = [
-        replace(a, message=first.worded(str(a), a.severity.capitalize()), remedy="") for a in causes
+        replace(a, message=first_page.worded(str(a), a.severity.capitalize()), remedy="")
+        for a in causes
     ]
     portrait = page.blocks([cover.portrait])
     tables = page.blocks(
-        replace(t, note=first.worded(t.note, t.title)) if isinstance(t, Table) else t
+        replace(t, note=first_page.worded(t.note, t.title)) if isinstance(t, Table) else t
         for t in cover.tables
     )
+
+    # A client's report ends with the notes; any other has them before the appendix.
     notes = [
         Bullets("Alerts with their remedies", remedies),
         Bullets("Assumptions and limits of the model", assumptions),
         Bullets("Related and similar alerts", [str(r) for a in causes for r in a.related]),
-        Bullets("Program options that concern the summary", first.shortened),
+        Bullets("Program options that concern the summary", first_page.shortened),
     ]
     if cover.for_client:
         main = [*document.sections, _provenance(cover)]
@@ -99,6 +106,7 @@ def to_html(document: Document, pictures: Mapping[str, Picture], files: Mapping[
         main = [_without(assumptions, section) for section in document.sections]
         sections = page.sections([*main, Section("Notes", notes), _provenance(cover)])
     refers_to_notes = any(bullets.items for bullets in notes) and not cover.for_client
+
     return environment.get_template("report.html.j2").render(
         version=__version__,
         date=datetime.date.today().isoformat(),
@@ -111,7 +119,7 @@ def to_html(document: Document, pictures: Mapping[str, Picture], files: Mapping[
         plausibility=plausibility(document.alerts),
         portrait=portrait,
         tables=tables,
-        notes=len(sections) - 1 if refers_to_notes else None,
+        notes=len(sections) - 1 if refers_to_notes else None,  # the number of that section
         not_printed=_FOR_ANALYST,
         sections=sections,
         downloads={f: _DATA[Path(f).suffix] for f in files if Path(f).suffix in _DATA},
@@ -140,6 +148,7 @@ class _FirstPage:
         self.shortened: list[str] = []
 
     def worded(self, text: str, subject: str) -> str:
+        """Return a text without its advice on options, which is appended to `shortened`."""
         if (short := without_options(text)) != text:
             self.shortened.append(f"{subject}. {with_options(text)}")
             short = short or "See the section Notes."
@@ -178,6 +187,7 @@ class _Page:
         return "\n".join(html for block in blocks for html in self._block(block))
 
     def _block(self, block: Block) -> Iterator[str]:
+        """Yield the HTML of a block; nothing if the block is empty."""
         match block:
             case str() if block:
                 yield f"<p>{_text(block)}</p>"
@@ -196,9 +206,9 @@ class _Page:
             case Verbatim(text):
                 yield f"<pre>{escape(text)}</pre>"
             case Figures(names, group):
-                chosen = [self._pictures[name] for name in names if name in self._pictures]
-                chosen += [p for p in self._pictures.values() if p.group == group]
-                yield from map(self._figure, chosen)
+                pictures = [self._pictures[name] for name in names if name in self._pictures]
+                pictures += [p for p in self._pictures.values() if p.group == group]
+                yield from map(self._figure, pictures)
             case HeatMap() if block.cells:
                 yield self._figure(self._heat_map(block))
 
@@ -215,15 +225,17 @@ class _Page:
         return replace(picture, title=title, caption=caption)._repr_html_()
 
     def _heat_map(self, heat: HeatMap) -> Picture:
+        """Render a heat map without its empty columns, in parts that fit the width of a page."""
         filled = {column for *_, column in heat.cells}
-        names, parts = [column for column in heat.columns if column in filled], []
+        names = [column for column in heat.columns if column in filled]
+        parts = []
         for start in range(0, len(names), _MAP_COLUMNS):
-            shown = names[start : start + _MAP_COLUMNS]
+            part_columns = names[start : start + _MAP_COLUMNS]
             groups: dict[str, dict[str, dict]] = {}
             for (group, row, column), cell in heat.cells.items():
-                if column in shown:
+                if column in part_columns:
                     groups.setdefault(group, {}).setdefault(row, {})[column] = cell
-            parts.append((shown, groups))
+            parts.append((part_columns, groups))
         template = self._environment.get_template("heat_map.html.j2")
         html = template.render(parts=parts, legend=heat.legend, signs=SIGNS)
         return Picture(name="", group="", title=heat.title, caption=heat.caption, html=html)
@@ -234,6 +246,7 @@ def _text(text: str) -> str:
 
 
 def _serious_html(alerts: Sequence[Alert]) -> str:
+    """Return errors and warnings as an HTML list, or an empty text if there are none."""
     rows = "".join(
         f'<li class="{a.severity}"><strong><b aria-hidden="true">{_SIGN_OF[a.severity]}</b> '
         f"{a.severity.capitalize()}.</strong> "
@@ -269,6 +282,7 @@ def _logo(commission: Commission | None) -> str:
 
 
 def _provenance(cover: Cover) -> Section:
+    """Return the appendix with the command line, the versions and the input files."""
     files = input_table(cover.inputs, singly=cover.for_client) if cover.inputs else None
     content: list[Block] = [versions(libraries=not cover.for_client), files]
     if cover.command:

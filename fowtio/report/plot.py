@@ -120,7 +120,7 @@ class NotebookFigure(Figure):
 
 
 def chart_figure(chart: Chart, given: GivenAxes = None) -> Figure:
-    """Draw a chart on given axes, or in the layout of its SVG image with one for each plot."""
+    """Draw a chart on `given` axes, or else as a new figure with the layout of its SVG image."""
     if given is not None:
         return _draw_on(np.ravel(np.array(given)).tolist(), chart)
     layout = chart.layout()
@@ -130,14 +130,17 @@ def chart_figure(chart: Chart, given: GivenAxes = None) -> Figure:
         figure = NotebookFigure(figsize=tuple(size / _PIXELS_PER_INCH))
         for panel, (x, y) in zip(chart.panels, layout.panels, strict=True):
             for plot, top in zip(panel.plots, panel.tops, strict=True):
+                # The layout counts pixels from the top, matplotlib fractions from the bottom.
                 corner = x + panel.left, layout.height - y - top - plot.height
-                ax = figure.add_axes(
-                    tuple(np.ravel([corner, (panel.plot_width, plot.height)] / size))
-                )
+                rectangle = [corner, (panel.plot_width, plot.height)] / size
+                ax = figure.add_axes(tuple(np.ravel(rectangle)))
                 _draw_axes(ax, panel, plot)
                 artists |= {curve: _draw_curve(ax, curve) for curve in plot.curves}
                 _annotate(ax, panel, plot)
-        for y, row in groupby(layout.legend, key=lambda curve: layout.legend[curve][1]):
+
+        # Each row of legend entries is a legend of its own.
+        entry_y = {curve: y for curve, (_, y) in layout.legend.items()}
+        for y, row in groupby(layout.legend, key=lambda curve: entry_y[curve]):
             curves = list(row)
             figure.legend(
                 [artists[curve] for curve in curves],
@@ -158,18 +161,19 @@ def _draw_on(axes: list[Axes], chart: Chart) -> Figure:
     if len(axes) != len(plots):
         counts = " or ".join(map(str, sorted({len(chart.panels), len(plots)})))
         raise ValueError(f"ax holds {len(axes)} axes, but this figure needs {counts}")
+
     for ax, (panel, plot) in zip(axes, plots, strict=True):
-        taken = [line.get_color() for line in ax.lines]  # by results that were drawn before
-        unused = (colour for colour in COLOURS if colour not in taken)
+        used_colours = [line.get_color() for line in ax.lines]  # by results that were drawn before
+        free_colours = (colour for colour in COLOURS if colour not in used_colours)
         for curve in plot.curves:
-            colour = next(unused, curve.colour) if taken else curve.colour
+            colour = next(free_colours, curve.colour) if used_colours else curve.colour
             _draw_curve(ax, replace(curve, colour=colour))
         _set_scales(ax, panel, plot)
         _annotate(ax, panel, plot)
         ax.set(xlabel=panel.x.label, ylabel=plot.y.label or panel.title)
         if plot is panel.plots[0]:
             ax.legend()
-    return ax.figure.figure
+    return ax.figure.figure  # the whole figure, even if the axes are in a subfigure
 
 
 def save_figure(figure: Chart | Figure, path: Path) -> Path:
@@ -196,13 +200,14 @@ def draw_all(drawings: Callable[[], Iterable[Drawing]], folder: Path | None) -> 
             if isinstance(drawing.figure, Chart) and not drawing.figure.panels:
                 continue  # such as the RAOs of a hull without wave forces
             log.info(f"drawing {drawing.title}")
+            # A repeated name gets the suffix _2, _3 and so on.
             name, k = drawing.name, 2
             while name in pictures:
                 name, k = f"{drawing.name}_{k}", k + 1
-            named = replace(drawing, name=name)
-            pictures[name] = picture(named)
+            uniquely_named = replace(drawing, name=name)
+            pictures[name] = picture(uniquely_named)
             if folder is not None:
-                save(named, folder)
+                save(uniquely_named, folder)
     return pictures
 
 
@@ -226,7 +231,10 @@ def save(drawing: Drawing, folder: Path) -> None:
 
 
 def _svg(figure: Figure, name: str) -> str:
-    """Return a figure as SVG without prologue, metadata and names of groups."""
+    """Return a figure as SVG without prologue, metadata and names of groups.
+
+    `name` seeds the element ids, so that they are reproducible and differ between figures.
+    """
     stream = io.StringIO()
     with mpl.rc_context(RC | {"svg.hashsalt": name}):
         figure.savefig(stream, format="svg", dpi=DPI, metadata={"Date": None, "Creator": None})
@@ -263,15 +271,17 @@ def _set_scales(ax: Axes, panel: Panel, plot: Plot) -> None:
 
 
 def _draw_axes(ax: Axes, panel: Panel, plot: Plot) -> None:
+    """Set the scales, ticks, title and labels of one plot of a panel, as in its SVG image."""
     _set_scales(ax, panel, plot)
-    for target, source, count in (
+    for figure_axis, chart_axis, count in (
         (ax.xaxis, panel.x, panel.tick_count),
         (ax.yaxis, plot.y, plot.tick_count),
     ):
-        ticks = _Ticks(target, source, count)
-        target.set_major_locator(ticks)
-        target.set_major_formatter(FuncFormatter(ticks.text))
-        target.set_minor_locator(NullLocator())
+        ticks = _Ticks(figure_axis, chart_axis, count)
+        figure_axis.set_major_locator(ticks)
+        figure_axis.set_major_formatter(FuncFormatter(ticks.text))
+        figure_axis.set_minor_locator(NullLocator())
+
     if plot is panel.plots[0]:
         ax.set_title(panel.title, x=-panel.left / panel.plot_width)
     if plot is panel.plots[-1]:
@@ -279,11 +289,13 @@ def _draw_axes(ax: Axes, panel: Panel, plot: Plot) -> None:
     else:
         ax.tick_params(labelbottom=False)
     ax.set_ylabel(plot.y.label)
+    # The labels stand 13 and 12 pixels from the lower and the left edge of the panel.
     ax.xaxis.set_label_coords(0.5, (13 - BOTTOM) / plot.height)
     ax.yaxis.set_label_coords((12 - panel.left) / panel.plot_width, 0.5)
 
 
 def _draw_curve(ax: Axes, curve: Curve) -> Artist:
+    """Draw a curve as a filled area, as markers or as a line, and return its artist."""
     width = curve.width * _POINTS
     style: dict[str, Any] = {"color": curve.colour, "label": curve.label, "zorder": 2}
     if curve.low is not None:
@@ -301,6 +313,7 @@ def _dashes(dash: str) -> str | tuple[float, list[float]]:
 
 
 def _annotate(ax: Axes, panel: Panel, plot: Plot) -> None:
+    """Draw the vertical marks of a panel, and the texts and the note of one of its plots."""
     if panel.marks:
         marks = LineCollection(
             [[(x, 0), (x, 1)] for x, _ in panel.marks],
@@ -314,5 +327,5 @@ def _annotate(ax: Axes, panel: Panel, plot: Plot) -> None:
     for x, y, text in plot.texts:
         ax.text(x, y, text, ha="left" if plot.left_aligned else "center", va="center_baseline")
     if plot.note:
-        corner = 1 - 3 / panel.plot_width, 1 - 12 / plot.height
+        corner = 1 - 3 / panel.plot_width, 1 - 12 / plot.height  # upper right, inset in pixels
         ax.text(*corner, plot.note, ha="right", transform=ax.transAxes)

@@ -45,14 +45,18 @@ def input_table(files: Sequence[Path], *, singly: bool = False) -> Table:
         number alone are in one row.
     """
     paths = list(dict.fromkeys(Path(os.path.abspath(f)) for f in files))
-    root, rows = paths[0].parent, []
+    root = paths[0].parent
+    rows = []
     for _, numbered in groupby(paths, key=lambda p: (p.parent, re.sub(r"\d+", "#", p.name))):
         group = list(numbered)
-        for part in [group] if len(group) >= _MANY and not singly else [[path] for path in group]:
-            name = _relative(part[0], root)
-            if len(part) > 1:
-                name += f" to {part[-1].name} ({len(part)} files)"
-            rows.append((name, float(sum(p.stat().st_size for p in part)), sha256(*part)))
+        in_one_row = len(group) >= _MANY and not singly
+        files_by_row = [group] if in_one_row else [[path] for path in group]
+        for row_files in files_by_row:
+            name = _relative(row_files[0], root)
+            if len(row_files) > 1:
+                name += f" to {row_files[-1].name} ({len(row_files)} files)"
+            rows.append((name, float(sum(p.stat().st_size for p in row_files)), sha256(*row_files)))
+
     note = "Paths are relative to the folder of the first file."
     if len(rows) < len(paths):
         note += " The SHA-256 of several files is that of their concatenated contents."

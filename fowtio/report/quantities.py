@@ -112,8 +112,9 @@ def dof_label(dof: str) -> str:
     """Return the label of a degree of freedom or mode, such as "surge" or "tower_fa1"."""
     tower = {"tower_fa": "Tower fore-aft ", "tower_ss": "Tower side-side "}
     dof = re.sub(r"^hull(\d+)$", r"hull mode \1", dof)
-    if dof[:-1] in tower:
-        return tower[dof[:-1]] + dof[-1]
+    stem, number = dof[:-1], dof[-1:]
+    if stem in tower:
+        return tower[stem] + number
     dof = re.sub(r"^([a-z]+)(\d+)_", r"\1 \2, ", dof)  # flap1_sine: Flap 1, sine
     return dof.replace("_", " ").capitalize()
 
@@ -133,12 +134,15 @@ def channel_label(name: str) -> str:
     if line := _ANCHOR_TENSION.fullmatch(name):
         return f"Anchor tension {line[1]}"
     if section := _SECTION.fullmatch(name):
-        load = channel_label(f"TwrBs{section[1]}t").replace("-base", "")
-        return f"{load} at {section[2]} m"
+        component, height = section.groups()
+        load = channel_label(f"TwrBs{component}t").replace("-base", "")
+        return f"{load} at {height} m"
     if member := MEMBER_CHANNEL.fullmatch(name):
-        return f"{name[:-4]} {_MEMBER_LOADS[COMPONENTS.index(member[4])]}"
+        node, component = name[:-4], member[4]  # the last four letters name the load
+        return f"{node} {_MEMBER_LOADS[COMPONENTS.index(component)]}"
     if name in _CHANNELS:
-        return _CHANNELS[name][0]
+        label, _ = _CHANNELS[name]
+        return label
     return name.removeprefix("Ptfm").replace("RelElev", "Relative wave elevation ")
 
 
@@ -164,9 +168,12 @@ def tension_names(names: Iterable[str]) -> list[str]:
 
 def unique_labels(paths: Sequence[str | Path]) -> list[str]:
     """Return a short label for every path: its name, with folders where names repeat."""
-    whole = [Path(p).absolute() for p in paths]
-    parts = [(p if p.is_dir() else p.with_suffix("")).parts[1:] for p in whole]
+    absolute = [Path(p).absolute() for p in paths]
+    # The root, the suffix of a file and a final folder "results" are left out.
+    parts = [(p if p.is_dir() else p.with_suffix("")).parts[1:] for p in absolute]
     parts = [p[:-1] if p[-1:] == ("results",) and len(p) > 1 else p for p in parts]
+
+    # Parent folders are added until the labels differ; if they never do, they are numbered.
     longest = max(map(len, parts))
     for count in range(1, longest + 1):
         labels = ["/".join(p[-count:]) for p in parts]
@@ -191,9 +198,9 @@ def worth_drawing(names: Sequence[str], units: Sequence[str], size: ArrayLike) -
 
     Parameters
     ----------
-    names, units : (c) sequence of str
+    names, units : sequence of str
         Channels and their units. Tower deflections are not compared with platform motions.
-    size : (c) array
+    size : (channels,) array
         Standard deviations, or largest values.
 
     Returns
@@ -202,18 +209,18 @@ def worth_drawing(names: Sequence[str], units: Sequence[str], size: ArrayLike) -
         Indices of the channels.
     """
     size = np.asarray(size)
-    kinds = [(u, n.startswith("TTDsp")) for n, u in zip(names, units, strict=True)]
-    largest = {kind: max(size[[k == kind for k in kinds]]) for kind in kinds}
+    kinds = [(unit, name.startswith("TTDsp")) for name, unit in zip(names, units, strict=True)]
+    largest = {kind: max(size[[other == kind for other in kinds]]) for kind in kinds}
     return [k for k, kind in enumerate(kinds) if size[k] > max(_NEGLIGIBLE * largest[kind], 1e-12)]
 
 
 def compared_channels(names: Sequence[str], units: Sequence[str], std: np.ndarray) -> list[int]:
-    """Return the channels whose σ (c,) is neither negligible beside others nor zero in tables."""
-    shown = [display_unit(unit) for unit in units]
-    by_name = dict(zip(names, std, strict=True))
-    return [
-        c
-        for c in worth_drawing(names, units, std)
-        if not at_rest(std[c] * shown[c][1], shown[c][0])
-        and std[c] > SECONDARY * main_component(names[c], by_name)
-    ]
+    """Return the indices of the channels whose σ is neither negligible nor zero in tables."""
+    std_by_name = dict(zip(names, std, strict=True))
+    indices = []
+    for k in worth_drawing(names, units, std):
+        unit, factor = display_unit(units[k])
+        varies = not at_rest(std[k] * factor, unit)
+        if varies and std[k] > SECONDARY * main_component(names[k], std_by_name):
+            indices.append(k)
+    return indices

@@ -24,6 +24,7 @@ def to_json(document: Document) -> str:
 
 
 def _object(document: Document) -> dict[str, Any]:
+    """Return the JSON object of a document, before its values are converted by `plain`."""
     data = {"version": __version__, **document.data}
     notes = [alert for alert in document.alerts if alert.severity == INFO]
     data.setdefault("alerts", [*by_cause(document.alerts), *notes])
@@ -58,7 +59,7 @@ def plain(value: Any) -> Any:
 
 
 def _entries(value: Any) -> Iterator[tuple[str, str, str]]:
-    """Yield attribute, key and unit of everything that the document of a dataclass holds."""
+    """Yield attribute name, JSON key and unit of the public fields and `reported` properties."""
     for item in fields(value):
         if not item.metadata.get("internal"):
             yield item.name, item.metadata.get("key") or item.name, item.metadata.get("unit", "")
@@ -68,7 +69,10 @@ def _entries(value: Any) -> Iterator[tuple[str, str, str]]:
 
 
 def _units(value: Any) -> dict[str, str]:
-    """Return the units of all keys; a key with two units is preceded by its parent."""
+    """Return the units that the dataclasses within a value declare, by JSON key.
+
+    A key that recurs with another unit is listed again as "parent.key".
+    """
     if is_dataclass(value) and not isinstance(value, Document):
         units = {key: unit for _, key, unit in _entries(value) if unit}
         children = [(key, getattr(value, name)) for name, key, _ in _entries(value)]
@@ -80,5 +84,6 @@ def _units(value: Any) -> dict[str, str]:
         return {}
     for parent, child in children:
         for key, unit in _units(child).items():
-            units[key if units.get(key, unit) == unit else f"{parent}.{key}"] = unit
+            conflicts = units.get(key, unit) != unit
+            units[f"{parent}.{key}" if conflicts else key] = unit
     return units

@@ -41,13 +41,16 @@ def chart_html(chart: Chart) -> str:
     """Return a chart for a page. One with texts in a plot cannot be zoomed."""
     labels = [curve.label for curve in chart.legend()]
     entries = "".join(
-        f'<span><svg width="26" height="14">{_sample(curve, 2, 7)}</svg>'
+        f'<span><svg width="26" height="14">{_legend_symbol(curve, x=2, y=7)}</svg>'
         f"{escape(curve.label)}</span>"
         for curve in chart.legend()
     )
     legend = f'<div class="legend">{entries}</div>' if entries else ""
     panels = "\n".join(_panel(panel, labels) for panel in chart.panels)
-    width, count = chart.panels[0].width, len(chart.panels)
+
+    # The style sheet arranges the panels by these CSS variables.
+    width = chart.panels[0].width
+    count = len(chart.panels)
     printed = min(chart.columns, 2 if count == 4 else 3, count)  # panels in a row on paper
     fit = (
         f"--columns: {chart.columns}; --printed: {printed}; "
@@ -62,11 +65,11 @@ def chart_svg(chart: Chart) -> str:
     """Return a chart as one image with its legend, for a file."""
     width, height, corners, legend = chart.layout()
     parts = [
-        _sample(curve, x, y) + _text(x + 30, y + _BASELINE, curve.label, "start")
+        _legend_symbol(curve, x, y) + _text(x + 30, y + _BASELINE, curve.label, "start")
         for curve, (x, y) in legend.items()
     ]
     for panel, (x, y) in zip(chart.panels, corners, strict=True):
-        parts.append(_panel(panel, [], _box(x, y, panel.width, panel.height)))
+        parts.append(_panel(panel, labels=[], box=_box(x, y, panel.width, panel.height)))
     return (
         f'<svg xmlns="http://www.w3.org/2000/svg" width="{width:g}" height="{height:g}" '
         f'viewBox="0 0 {width:g} {height:g}" {_FONT}>'
@@ -75,7 +78,10 @@ def chart_svg(chart: Chart) -> str:
 
 
 def _panel(panel: Panel, labels: Sequence[str], box: str = "") -> str:
-    """Return a panel whose curves refer to the labels of the legend by index."""
+    """Return a panel as an SVG element, whose curves refer to the legend's `labels` by index.
+
+    `box` holds the attributes of position and size, if the panel is part of a larger image.
+    """
     title = escape(panel.title)
     plots = "".join(
         _axes(panel, plot, top) + _plot(panel, plot, top, labels) + _annotations(panel, plot, top)
@@ -91,30 +97,35 @@ def _panel(panel: Panel, labels: Sequence[str], box: str = "") -> str:
 
 def _axes(panel: Panel, plot: Plot, top: float) -> str:
     """Return the grid and the ticks of a plot whose upper edge is at `top`."""
-    left, width, last = panel.left, panel.plot_width, plot is panel.plots[-1]
+    left, width = panel.left, panel.plot_width
+    is_lowest = plot is panel.plots[-1]  # only this plot has texts on its x axis
     lines, texts = [], []
     for value, text in panel.x.ticks(panel.tick_count):
         x = left + width * float(panel.x.position(value))
         lines.append(f"M{x:.1f} {top:g}l0 {plot.height:g}")
-        if last:
-            at, anchor = (panel.width, "end") if x > panel.width - 3 * len(text) else (x, "middle")
-            texts.append(_text(at, top + plot.height + 13, text, anchor))
+        if is_lowest:
+            overflows = x > panel.width - 3 * len(text)  # half a character is 3 pixels wide
+            text_x, anchor = (panel.width, "end") if overflows else (x, "middle")
+            texts.append(_text(text_x, top + plot.height + 13, text, anchor))
     for value, text in plot.y.ticks(plot.tick_count):
         y = top + plot.height * (1 - float(plot.y.position(value)))
         lines.append(f"M{left:g} {y:.1f}l{width:g} 0")
         texts.append(_text(left - 4, y + _BASELINE, text, "end"))
-    if last:
+    if is_lowest:
         texts.append(_text(left + width / 2, panel.height - 5, panel.x.label))
     grid = f'<path d="{"".join(lines)}" stroke="{GRID}" stroke-width="0.8"/>'
     return f'<g class="axes">{grid}{"".join(texts)}</g>'
 
 
 def _plot(panel: Panel, plot: Plot, top: float, labels: Sequence[str]) -> str:
-    """Return the marks and curves of a plot in an image that clips them."""
+    """Return the marks and curves of a plot in an image that clips them.
+
+    `top` is the upper edge [px]. A curve refers to its entry among the legend's `labels` by index.
+    """
     width, height = panel.plot_width * _UNITS, plot.height * _UNITS
     paths = [
         f'<path class="mark" d="M{float(panel.x.position(x)) * width:.0f} 0l0 {height:.0f}" '
-        f"{_stroke(colour, 0.8, DASHED, _UNITS)}/>"
+        f"{_stroke(colour, width=0.8, dash=DASHED, units=_UNITS)}/>"
         for x, colour in panel.marks
         if panel.x.low <= x <= panel.x.high
     ]
@@ -123,7 +134,8 @@ def _plot(panel: Panel, plot: Plot, top: float, labels: Sequence[str]) -> str:
         if curve.low is not None:
             data = _area(points, _pixels(panel, plot, curve.x, curve.low))
         elif curve.marker:
-            shape, finite = _marker(curve, _UNITS), np.isfinite(points).all(axis=1)
+            shape = _marker(curve, _UNITS)
+            finite = np.isfinite(points).all(axis=1)
             data = "".join(f"M{x} {y}{shape}" for x, y in _integers(points[finite]).tolist())
         else:
             data = "".join(_polyline(piece[_needed(piece)]) for piece in _pieces(points))
@@ -136,6 +148,7 @@ def _plot(panel: Panel, plot: Plot, top: float, labels: Sequence[str]) -> str:
 
 
 def _annotations(panel: Panel, plot: Plot, top: float) -> str:
+    """Return the axis lines, note, texts and y label of a plot whose upper edge is at `top`."""
     frame = f"M{panel.left:g} {top:g}v{plot.height:g}h{panel.plot_width:g}"
     parts = [
         f'<path d="{frame}" fill="none" stroke="{GREY}" stroke-width="0.8"/>',
@@ -181,10 +194,8 @@ def _style(curve: Curve, units: float) -> str:
     if curve.low is not None:
         return f'class="area" fill="{curve.colour}" fill-opacity="{curve.opacity:g}"'
     if curve.marker:
-        fill, outline = (
-            "none" if curve.hollow else curve.colour,
-            _stroke(curve.colour, 1, "", units),
-        )
+        fill = "none" if curve.hollow else curve.colour
+        outline = _stroke(curve.colour, width=1, dash="", units=units)
         return f'data-marker="{_marker(curve, units)}" fill="{fill}" {outline}'
     return f'fill="none" {_stroke(curve.colour, curve.width, curve.dash, units)}'
 
@@ -195,15 +206,15 @@ def _stroke(colour: str, width: float, dash: str, units: float) -> str:
     return f'stroke="{colour}" stroke-width="{width * units:g}" stroke-linejoin="round"{dashes}'
 
 
-def _sample(curve: Curve, x: float, y: float) -> str:
-    """Return the symbol of a curve in the legend."""
+def _legend_symbol(curve: Curve, x: float, y: float) -> str:
+    """Return the symbol of a curve in the legend, 22 pixels wide with its left end at x, y."""
     if curve.low is not None:
         data = f"M{x:g} {y - 4:g}h22v8h-22z"
     elif curve.marker:
-        data = f"M{x + 11:g} {y:g}{_marker(curve, 1)}"
+        data = f"M{x + 11:g} {y:g}{_marker(curve, units=1)}"
     else:
         data = f"M{x:g} {y:g}h22"
-    return f'<path d="{data}" {_style(curve, 1)}/>'
+    return f'<path d="{data}" {_style(curve, units=1)}/>'
 
 
 def _pieces(points: np.ndarray) -> list[np.ndarray]:

@@ -106,6 +106,7 @@ def columns(*headings: str) -> tuple[Column, ...]:
 
 
 def _column(heading: str) -> Column:
+    """Parse a heading of the form "Name", "Name [unit]" or "Name [unit:.2f]" (or ".2e")."""
     match = re.fullmatch(r"(.*?)(?: \[([^]]*?)(?::\.(\d)([ef]))?\])?", heading)
     assert match is not None  # the pattern matches any text
     name, unit, digits, kind = match.groups()
@@ -191,71 +192,84 @@ class Table:
         width : int, optional
             Characters; by default as wide as the table is.
         """
-        left = [all(isinstance(row[k], str) for row in self.rows) for k in range(len(self.columns))]
-        widths, minimum = self._widths(" "), self._widths(" -")
+        is_text = [
+            all(isinstance(row[k], str) for row in self.rows) for k in range(len(self.columns))
+        ]
+        widths = self._widths(break_at_hyphens=False)
+        minimum = self._widths(break_at_hyphens=True)
         blocks = (
-            [dict(enumerate(widths))] if width is None else _blocks(widths, minimum, left, width)
+            [dict(enumerate(widths))] if width is None else _blocks(widths, minimum, is_text, width)
         )
-        texts = "\n\n".join(self._block(block, left) for block in blocks)
+        texts = "\n\n".join(self._block(block, is_text) for block in blocks)
         return f"{self.title}\n{texts}\n{self.note}".rstrip("\n")
 
-    def _widths(self, separators: str) -> list[int]:
+    def _widths(self, *, break_at_hyphens: bool) -> list[int]:
         """Return the width of every column whose heading is broken at blanks, or at hyphens too."""
-        body, out = self.text(), []
+        body = self.text()
+        widths = []
         for k, column in enumerate(self.columns):
-            words = column.name.replace("-", "- ") if "-" in separators else column.name
-            narrow = 1 if "-" in separators else min(len(column.name), _NARROW)
+            words = column.name.replace("-", "- ") if break_at_hyphens else column.name
+            least_width = 1 if break_at_hyphens else min(len(column.name), _NARROW)
             cells = [*_unit_heading(column), *words.split(), *(row[k] for row in body)]
-            out.append(max(*map(len, cells), narrow))
-        return out
+            widths.append(max(*map(len, cells), least_width))
+        return widths
 
     def _block(self, widths: Mapping[int, int], left: Sequence[bool]) -> str:
         """Return some of the columns as text.
 
         Parameters
         ----------
+        widths : mapping of int to int
+            The index of each column to be shown, and its width in characters.
         left : sequence of bool
             Whether each column of the table is aligned to the left.
         """
 
         def lines(cells: Sequence[list[str]]) -> Iterator[str]:
+            """Yield the lines of one row, given the lines of each of its cells."""
             for parts in zip_longest(*cells, fillvalue=""):
                 yield "  ".join(
                     text.ljust(widths[k]) if left[k] else text.rjust(widths[k])
                     for k, text in zip(widths, parts, strict=True)
                 ).rstrip()
 
-        heads = []
+        headings = []
         for k, width in widths.items():
             column = self.columns[k]
-            heads.append(_wrapped(column.name, width) + _unit_heading(column))
-        height = max(map(len, heads))
-        above = lines([[""] * (height - len(head)) + head for head in heads])
+            headings.append(_wrapped(column.name, width) + _unit_heading(column))
+        height = max(map(len, headings))
+        heading_lines = lines([[""] * (height - len(heading)) + heading for heading in headings])
         rule = "─" * _total(list(widths.values()))
         body = (lines([_wrapped(row[k], widths[k]) for k in widths]) for row in self.text())
-        return "\n".join([*above, rule, *(line for row in body for line in row)])
+        return "\n".join([*heading_lines, rule, *(line for row in body for line in row)])
 
     def _repr_html_(self) -> str:
         """The table as HTML, for reports and notebooks."""
-        numeric, size = [self.numeric(k) for k in range(len(self.columns))], ""
+        numeric = [self.numeric(k) for k in range(len(self.columns))]
         text = [[_typeset_cell(cell) for cell in row] for row in self.text()]
+
+        # The style sheet rearranges a table that is too wide for a small or a medium screen. Its
+        # cells then need their headings, as the attribute data-name.
+        size = ""  # CSS classes
         if len(self.columns) > 2 and self.name != "input_files":
             width = _html_width(self.columns, text)
             size = " over-medium" if width > _MEDIUM else " over-small" if width > _SMALL else ""
+
         head = "".join(
-            f"<th{_html_class('n' if right else '')}>{_html_heading(c)}</th>"
-            for c, right in zip(self.columns, numeric, strict=True)
+            f"<th{_html_class('n' if is_number else '')}>{_html_heading(c)}</th>"
+            for c, is_number in zip(self.columns, numeric, strict=True)
         )
         names = [f' data-name="{escape(c.heading)}"' if size else "" for c in self.columns]
         body = "\n".join(
             f"<tr{_html_class(_row_style(row))}>"
             + "".join(
-                f"<td{_html_class(_cell_style(value, cell, right))}{name}>{escape(cell)}</td>"
-                for value, cell, right, name in zip(values, row, numeric, names, strict=True)
+                f"<td{_html_class(_cell_style(value, cell, is_number))}{name}>{escape(cell)}</td>"
+                for value, cell, is_number, name in zip(values, row, numeric, names, strict=True)
             )
             + "</tr>"
             for values, row in zip(self.rows, text, strict=True)
         )
+
         if len(self.rows) > _UNBROKEN:
             size += " long"
         note = f'<p class="note">{escape(self.note)}</p>' if self.note else ""
@@ -265,6 +279,7 @@ class Table:
         )
 
     def _cell(self, row: tuple, k: int) -> str:
+        """Return cell k of a row as text, in the number format of its column."""
         value, column = row[k], self.columns[k]
         if isinstance(value, str):
             return value
@@ -272,6 +287,7 @@ class Table:
             return scientific(value, column.scientific)
         text = number(value, self.unit(row, k), column.decimals)
         if self.digits and "." in text and column.decimals is None:
+            # Decimals beyond `self.digits` are dropped; the integer part is never rounded.
             whole, _, fraction = text.lstrip("−0").partition(".")
             text = number(value, decimals=min(len(fraction), max(self.digits - len(whole), 0)))
         return f"{MARK} {text}" if isinstance(value, Doubtful) else text
@@ -280,19 +296,21 @@ class Table:
 def marked(table: Table, alerts: Sequence[Alert]) -> Table:
     """Return a table with the `MARK` at the rows that errors and warnings concern, and its legend.
 
-    A row is that of a channel if there is a column "Channel", and is marked if an alert names the
-    channel. Otherwise it is that of the load case in the column "Load case".
+    A row is marked if an alert concerns its load case and, if there is a column "Channel", also
+    names its channel. The mark follows the name of the channel, or else that of the load case.
     """
     names = [column.name for column in table.columns]
     rows = []
     for row in table.rows:
         cells = dict(zip(names, row, strict=True))
         case = cells.get("Load case", table.case)
-        relevant = concerning(alerts, [case]) if case else ()
+        row_alerts = concerning(alerts, [case]) if case else ()
         if channel := cells.get("Channel"):
-            relevant = tuple(a for a in relevant if channel in re.findall(r"[\w\[\]]+", a.message))
+            row_alerts = tuple(
+                a for a in row_alerts if channel in re.findall(r"[\w\[\]]+", a.message)
+            )
         subject = channel or cells.get("Load case")
-        rows.append(tuple(f"{c} {MARK}" if relevant and c and c is subject else c for c in row))
+        rows.append(tuple(f"{c} {MARK}" if row_alerts and c and c is subject else c for c in row))
     table = replace(table, rows=tuple(rows))
     if any(map(has_mark, rows)):
         return replace(table, note=f"{table.note} {MARK} Doubtful; see the alerts.".strip())
@@ -317,7 +335,7 @@ def _wrapped(text: str, width: int) -> list[str]:
 def _blocks(
     widths: Sequence[int], minimum: Sequence[int], left: Sequence[bool], width: int
 ) -> list[dict[int, int]]:
-    """Return the columns of every block, and their widths.
+    """Split columns into blocks of at most `width` characters; each maps column index to width.
 
     Parameters
     ----------
@@ -326,29 +344,33 @@ def _blocks(
     left : sequence of bool
         Whether a column holds texts, which can be broken.
     """
-    one = list(widths)
+    # First try one block. The widest column loses a character at a time: among the numbers, then
+    # among the texts, and last in the first column of text.
+    narrowed = list(widths)
     floor = [min(w, _NARROWEST_TEXT) if t else w for w, t in zip(minimum, left, strict=True)]
     floor[0] = min(widths[0], width // 3)  # the first texts name the rows
-    texts = [k for k, to_left in enumerate(left) if to_left]
-    headings = [k for k, to_left in enumerate(left) if not to_left]
-    for group in (headings, texts[1:], texts[:1]):
-        while _total(one) > width:
-            wide = [k for k in group if one[k] > floor[k]]
-            if not wide:
+    text_columns = [k for k, to_left in enumerate(left) if to_left]
+    number_columns = [k for k, to_left in enumerate(left) if not to_left]
+    for group in (number_columns, text_columns[1:], text_columns[:1]):
+        while _total(narrowed) > width:
+            reducible = [k for k in group if narrowed[k] > floor[k]]
+            if not reducible:
                 break
-            one[max(wide, key=lambda k: one[k])] -= 1
-    if _total(one) <= width:
-        return [dict(enumerate(one))]
-    first = {0: min(widths[0], width // 2)}
-    if len(left) > 2 and left[1] and first[0] + widths[1] + 2 <= width // 2:
-        first[1] = widths[1]
-    blocks = [dict(first)]
-    for k in range(len(first), len(widths)):
+            narrowed[max(reducible, key=lambda k: narrowed[k])] -= 1
+    if _total(narrowed) <= width:
+        return [dict(enumerate(narrowed))]
+
+    # Otherwise every block repeats the first column, and the second if it is a short text.
+    repeated = {0: min(widths[0], width // 2)}
+    if len(left) > 2 and left[1] and repeated[0] + widths[1] + 2 <= width // 2:
+        repeated[1] = widths[1]
+    blocks = [dict(repeated)]
+    for k in range(len(repeated), len(widths)):
         needed = min(widths[k], 2 * _NARROWEST_TEXT) if left[k] else widths[k]
-        room = width - _total([*blocks[-1].values(), 0])
-        if needed > room and len(blocks[-1]) > len(first):
-            blocks.append(dict(first))
-            room = width - _total([*first.values(), 0])
+        room = width - _total([*blocks[-1].values(), 0])  # the 0 adds the gap before column k
+        if needed > room and len(blocks[-1]) > len(repeated):
+            blocks.append(dict(repeated))
+            room = width - _total([*repeated.values(), 0])
         blocks[-1][k] = min(widths[k], max(room, needed))
     return blocks
 
@@ -414,16 +436,17 @@ def transposed(rows: Sequence[Mapping[str, Any]]) -> dict[str, list]:
 def joined(name: str, title: str, label: str, tables: Sequence[tuple[str, Table]]) -> Table:
     """Return tables of one kind as one; a first column with the heading `label` has their keys."""
     columns = tuple(dict.fromkeys(c for _, t in tables for c in t.columns))
+    _, first_table = tables[0]
     rows = []
     for key, table in tables:
-        at = [table.columns.index(c) if c in table.columns else None for c in columns]
-        rows += [(key, *(None if k is None else row[k] for k in at)) for row in table.rows]
+        indices = [table.columns.index(c) if c in table.columns else None for c in columns]
+        rows += [(key, *(None if k is None else row[k] for k in indices)) for row in table.rows]
     return Table(
         name=name,
         title=title,
         columns=(Column(name=label), *columns),
         rows=tuple(rows),
-        note=tables[0][1].note,
+        note=first_table.note,
     )
 
 
@@ -447,7 +470,7 @@ def number(value: float | None, unit: str = "", decimals: int | None = None) -> 
     else:
         text = f"{value:,.{digits}f}"
     if not any(c in "123456789" for c in text):
-        text = text.lstrip("-")
+        text = text.lstrip("-")  # a value that rounds to zero has no sign
     return text.replace(",", "\N{NARROW NO-BREAK SPACE}").replace("-", "−")
 
 

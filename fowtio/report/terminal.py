@@ -46,6 +46,7 @@ class _ProgressLine(logging.Handler):
         self.visible = False
 
     def emit(self, record: logging.LogRecord) -> None:
+        """Print a warning as a lasting line, and any other record as the current step."""
         text = record.getMessage()
         self.flush()
         if record.levelno >= logging.WARNING:
@@ -117,23 +118,31 @@ def to_text(document: Document, *, details: bool = False) -> str:
     """
     width = min(shutil.get_terminal_size((_WIDEST, 24)).columns, _WIDEST)
     if details:
-        return _text(document, width, None)
-    # A narrow terminal gets the rows of a wide one. Lists, such as that of --inputs, stay whole.
+        return _text(document, width, limit=None)
+    # Find the largest row limit that fits the screen. It is tested at the full width, so that a
+    # narrow terminal shows the same rows. Lists, such as that of --inputs, stay whole.
     limits = range(_MOST_ROWS, _FEWEST_ROWS, -1)
     fitting = (n for n in limits if _text(document, _WIDEST, n).count("\n") < _SCREEN)
     return _text(document, width, next(fitting, _FEWEST_ROWS))
 
 
 def _text(document: Document, width: int, limit: int | None, *, is_part: bool = False) -> str:
-    """Return a document with at most `limit` alerts and rows of each table; None gives details."""
+    """Return a document as text, with at most `limit` alerts, parts and rows of each table.
+
+    Without a limit, the details and notes are included. A document that `is_part` of another omits
+    the hint at --details.
+    """
     blocks = []
-    reported = (block for section in document.sections for block in section.content)
-    further = [block for block in document.details or reported if block not in document.summary]
-    for block in [*document.summary, *(() if limit else further)]:
+    section_blocks = (block for section in document.sections for block in section.content)
+    detail_blocks = [
+        block for block in document.details or section_blocks if block not in document.summary
+    ]
+    for block in [*document.summary, *(() if limit else detail_blocks)]:
         if isinstance(block, Table):
             blocks.append(_table(marked(block, document.alerts), width, limit))
         else:
             blocks.append(_block(block, width))
+
     notes = notes_of(dict.fromkeys(document.alerts))
     texts = [
         _wrapped(document.title, width),
@@ -142,11 +151,12 @@ def _text(document: Document, width: int, limit: int | None, *, is_part: bool = 
         *blocks,
         "" if limit else _block(Bullets("Notes", notes), width),
     ]
+
     footer = [_files(document.files)]
     if limit and not is_part:
         legend = f"{MARK} marks doubtful results. " if any(MARK in text for text in blocks) else ""
         count = f" and {with_count(len(notes), 'note')}" if notes else ""
-        if notes or further or document.parts:
+        if notes or detail_blocks or document.parts:
             legend += f"--details prints the full results{count}."
         footer.insert(0, _wrapped(legend, width))
     texts.append("\n".join(filter(None, footer)))
@@ -165,13 +175,14 @@ def _table(table: Table, width: int, limit: int | None) -> str:
     if limit:
         if table.whole or len(table.rows) == limit + 1:  # the note would take the place of that row
             limit = len(table.rows)
-        sizes = [[abs(c) if isinstance(c, float) else 0.0 for c in row] for row in table.rows]
-        largest = list(np.argmax(sizes, axis=0))
-        order = sorted(
-            range(len(sizes)), key=lambda k: (not has_mark(table.rows[k]), k not in largest)
+        magnitudes = [[abs(c) if isinstance(c, float) else 0.0 for c in row] for row in table.rows]
+        rows_of_maxima = list(np.argmax(magnitudes, axis=0))
+        by_priority = sorted(
+            range(len(magnitudes)),
+            key=lambda k: (not has_mark(table.rows[k]), k not in rows_of_maxima),
         )
-        note = _omitted(len(order) - limit, "row")
-        rows = tuple(table.rows[k] for k in sorted(order[:limit]))
+        note = _omitted(len(by_priority) - limit, "row")
+        rows = tuple(table.rows[k] for k in sorted(by_priority[:limit]))
         table = replace(table, rows=rows, digits=_DIGITS)
     return f"{replace(table, note='').fitted(width)}\n{_wrapped(note, width)}".strip("\n")
 
@@ -181,6 +192,7 @@ def _omitted(count: int, noun: str) -> str:
 
 
 def _block(block: Block, width: int) -> str:
+    """Return a block other than a table as text; figures and heat maps give an empty text."""
     lines = []
     match block:
         case str():
@@ -207,9 +219,11 @@ def _alert_box(document: Document, width: int, limit: int | None) -> str:
         for related in () if limit else alert.related:
             lines.append(_wrapped(f"{related} [{related.code}]", width - 2, "        - "))
     lines.append(_omitted(len(causes) - len(causes[:limit]), "alert"))
-    failed = dict.fromkeys(n for a in document.alerts if a.severity == ERROR for n in a.states)
-    if failed and document.omits_errors:
-        lines.append(f"No statistics for {first_few(failed)}.")
+    failed_cases = dict.fromkeys(
+        n for a in document.alerts if a.severity == ERROR for n in a.states
+    )
+    if failed_cases and document.omits_errors:
+        lines.append(f"No statistics for {first_few(failed_cases)}.")
     body = textwrap.indent("\n".join(filter(None, lines)), "│ ")
     return "\n".join(["┌─ Alerts ".ljust(width, "─"), body, "└".ljust(width, "─")])
 

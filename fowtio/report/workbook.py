@@ -49,13 +49,14 @@ def write_workbook(
     """Write named sheets as a workbook, completely or not at all; `title` heads the first sheet."""
     image = io.BytesIO()
     with Workbook(image, {"in_memory": True}) as book:
+        # Cells with equal properties share one format.
         style = cache(lambda **properties: book.add_format(properties))
         for k, (name, content) in enumerate(sheets):
             sheet = book.add_worksheet(_sheet_name(name, list(book.sheetnames)))
             if isinstance(content, Numbers):
                 _write_numbers(sheet, content, style)
             else:
-                _write_tables(sheet, content, style, "" if k else title)
+                _write_tables(sheet, content, style, title if k == 0 else "")
     write_file(path, image.getbuffer())
 
 
@@ -69,6 +70,7 @@ def _sheet_name(name: str, used: Sequence[str]) -> str:
 
 
 def _write_numbers(sheet: Worksheet, content: Numbers, style: Callable[..., Format]) -> None:
+    """Write one row of headings and the numbers; `style` makes a format from its properties."""
     count = len(content.headings)
     sheet.set_column(0, count - 1, _NUMBER_WIDTH)
     sheet.freeze_panes(1, 1)
@@ -82,12 +84,18 @@ def _write_numbers(sheet: Worksheet, content: Numbers, style: Callable[..., Form
 def _write_tables(
     sheet: Worksheet, tables: Sequence[Table], style: Callable[..., Format], title: str
 ) -> None:
-    """Write tables below each other. The headings of a single table stay in view."""
-    widths, row = _widths(tables), 2 if title else 0
+    """Write tables below each other. The headings of a single table stay in view.
+
+    `style` makes a cell format from its properties. A `title` takes the first two rows.
+    """
+    widths = _widths(tables)
+    row = 2 if title else 0
     for k, width in enumerate(widths):
         sheet.set_column(k, k, width)
-    sheet.freeze_panes(row + 2 if len(tables) == 1 else 0, 1)
+    frozen_rows = row + 2 if len(tables) == 1 else 0
+    sheet.freeze_panes(frozen_rows, col=1)
     _write_cell(sheet, 0, 0, title or None, style(bold=True, font_size=13))
+
     for table in tables:
         _write_cell(sheet, row, 0, table.title, style(bold=True))
         _write_headings(
@@ -125,7 +133,7 @@ def _write_cell(
         status = sheet.write_number(row, column, float(value), style)
     else:
         return
-    if status == -1:
+    if status == -1:  # XlsxWriter's code for a cell outside the sheet
         raise OutputError(
             f"sheet {sheet.name!r} exceeds the 1,048,576 rows or 16,384 columns of a workbook; "
             "use fewer load cases, headings or frequencies"

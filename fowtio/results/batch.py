@@ -58,6 +58,7 @@ def run_studies(
             errors.append(error)
     if errors:
         raise _combined(errors)
+
     for label, study in studies.items():
         try:
             folder = out if out is not None and single else _subfolder(out, label)
@@ -67,7 +68,10 @@ def run_studies(
             errors.append(error)
     if not documents:
         raise _combined(errors)
-    return documents.popitem()[1] if single else _overview(documents, errors)
+    if single:
+        (document,) = documents.values()
+        return document
+    return _overview(documents, errors)
 
 
 def _subfolder(out: Path | None, label: str) -> Path:
@@ -78,8 +82,12 @@ def _subfolder(out: Path | None, label: str) -> Path:
 def _run(
     study: Study, folder: Path, figures: bool, images: bool, sheets: bool, pdf: bool
 ) -> Document:
+    """Analyse a study or farm, and write its files if any load case has a result.
+
+    The options are those of `run_studies`.
+    """
     results: FarmResults | StudyResults
-    explorer = {}
+    explorer_files = {}
     if study.farm is not None:
         results = run_farm(build_farm(study))
         document = farm_document(results, "report")
@@ -87,13 +95,14 @@ def _run(
         results = run_study(study.with_needed_linearisations())
         document = run_document(results, sheets=sheets)
         if figures and document.passed:
-            explorer[EXPLORER] = partial(write_explorer, [results], brief=True)
+            explorer_files[EXPLORER] = partial(write_explorer, [results], brief=True)
+
     if not results.case_results:
         return document
     document = replace(
         document,
         cover=document.cover if figures else None,
-        attachments={**document.attachments, **explorer},
+        attachments={**document.attachments, **explorer_files},
         data={**document.data, "folder": folder},
     )
     return write_document(document, folder, figures=figures, images=images, pdf=pdf)

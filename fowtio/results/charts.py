@@ -96,8 +96,8 @@ def transfer_chart(
     ValueError
         A channel or the axis is unknown.
     """
-    units = _channel_units(curves, channels, lambda values, omega: values.max())
-    x = _x_axis(curves, list(units), over, log, 10**-TRANSFER_DECADES if log else 1e-2)
+    units = _channel_units(curves, channels, amplitude=lambda values, omega: values.max())
+    x = _x_axis(curves, list(units), over, log, threshold=10**-TRANSFER_DECADES if log else 1e-2)
     panels = []
     for name, (unit, _) in units.items():
         magnitudes = _lines(curves, [np.abs(c.channel(name)) for c in curves], over)
@@ -115,14 +115,18 @@ def spectrum_chart(
     over: str = "Hz",
     log: bool = True,
 ) -> Chart:
-    """Return spectra per Hz, or per rad/s over that axis; the arguments of `transfer_chart`."""
+    """Return a chart of PSDs, with one line for each result; see `transfer_chart`.
+
+    The densities are per rad/s if that is the horizontal axis, and otherwise per Hz.
+    """
     units = _channel_units(
-        curves, channels, lambda values, omega: np.trapezoid(values, omega) ** 0.5
+        curves, channels, amplitude=lambda values, omega: np.trapezoid(values, omega) ** 0.5
     )
-    x = _x_axis(curves, list(units), over, log, 10**-SPECTRUM_DECADES if log else 1e-3)
+    x = _x_axis(curves, list(units), over, log, threshold=10**-SPECTRUM_DECADES if log else 1e-3)
     per, bandwidth = ("(rad/s)", 1.0) if over == "rad/s" else ("Hz", 2 * np.pi)
     panels = []
-    for name, (unit, factor) in units.items():  # `channel` has applied the factor once
+    for name, (unit, factor) in units.items():
+        # A PSD needs the square of the unit factor, and `channel` has applied it once.
         lines = _lines(curves, [c.channel(name) * factor * bandwidth for c in curves], over)
         plots = [_plot(lines, x, SPECTRUM_DECADES)]
         title = f"{panel_label(name)} [{squared(unit)}/{per}]"
@@ -135,9 +139,11 @@ def _chart(panels: list[Panel]) -> Chart:
     if len(panels) <= 2:
         panels = [
             replace(
-                p, width=1.5 * p.width, plots=[replace(q, height=1.5 * q.height) for q in p.plots]
+                panel,
+                width=1.5 * panel.width,
+                plots=[replace(plot, height=1.5 * plot.height) for plot in panel.plots],
             )
-            for p in panels
+            for panel in panels
         ]
     return Chart(panels=panels)
 
@@ -151,15 +157,23 @@ def _channel_units(
 
     By default, `amplitude(values, omega)` in SI units decides which channels are negligible.
     """
-    units = {name: unit for c in curves for name, unit in zip(c.names, c.units, strict=True)}
+    units = {
+        name: unit
+        for result in curves
+        for name, unit in zip(result.names, result.units, strict=True)
+    }
     shown = [channels] if isinstance(channels, str) else list(channels)
     if unknown := [name for name in shown if name not in units]:
         raise ValueError(f"no channel {unknown[0]!r}; there are {', '.join(units)}")
+
+    # The default is the main channels and the largest line tension, unless they are negligible.
     if not shown:
         size = dict.fromkeys(units, 0.0)
-        for c in curves:
-            for name, values in zip(c.names, np.nan_to_num(np.abs(c.values)).T, strict=True):
-                size[name] = max(size[name], amplitude(values, c.omega))
+        for result in curves:
+            for name, values in zip(
+                result.names, np.nan_to_num(np.abs(result.values)).T, strict=True
+            ):
+                size[name] = max(size[name], amplitude(values, result.omega))
         main = [name for name in _MAIN if name in units]
         main += sorted(tension_names(units), key=lambda name: -size[name])[:1]
         main = main or list(units)  # a record may have none of them
@@ -173,19 +187,23 @@ def _channel_units(
 def _x_axis(
     curves: Sequence[Curves], channels: Sequence[str], over: str, log: bool, threshold: float
 ) -> Axis:
-    """Return the range in which any channel exceeds a fraction `threshold` of its maximum."""
+    """Return the axis over which any channel exceeds a fraction `threshold` of its maximum."""
     if over not in _LABELS:
         raise ValueError(f"over={over!r}: expected {', '.join(map(repr, _LABELS))}")
-    inside = []
+    significant = []
     for name in channels:
         values = [np.nan_to_num(np.abs(c.channel(name))) for c in curves]
         largest = max(float(v.max()) for v in values) or 1.0
-        inside += [c.omega[v >= threshold * largest] for c, v in zip(curves, values, strict=True)]
-    omega = np.unique(np.concatenate(inside))
+        significant += [
+            c.omega[v >= threshold * largest] for c, v in zip(curves, values, strict=True)
+        ]
+    omega = np.unique(np.concatenate(significant))
     omega = omega if len(omega) > 1 else curves[0].omega
+
+    # The axis extends at most a decade below the lowest natural frequency.
     natural = [w for c in curves for w in c.natural.values() if w > 1e-6]
-    first = max(omega[0], 0.1 * min(natural, default=0.0))
-    low, high = sorted(_converted(np.array([first, omega[-1]]), over))
+    lowest_omega = max(omega[0], 0.1 * min(natural, default=0.0))
+    low, high = sorted(_converted(np.array([lowest_omega, omega[-1]]), over))
     if over == "s" and low < _MAX_PERIOD:
         high = min(high, _MAX_PERIOD)
     return Axis(low=low if log else 0.0, high=high, log=log, label=_LABELS[over])

@@ -112,6 +112,7 @@ def case_dataset(loads: Sequence[LoadCaseResult]) -> xr.Dataset:
 
 
 def _coordinates(loads: Sequence[LoadCaseResult], channels: Statistics) -> dict[str, xr.Variable]:
+    """Return the coordinates of `case_dataset`, with frequencies in Hz and headings in degrees."""
     dims, omega = _axis("frequency", [item.omega for item in loads])
     # Rounding lets a user select 30°, which does not survive the conversion to radians and back.
     headings = [np.degrees(item.response.excitation.heading).round(9) for item in loads]
@@ -135,26 +136,32 @@ def _axis(name: str, by_case: Sequence[np.ndarray]) -> tuple[str, np.ndarray]:
 
 
 def _load_cases(loads: Sequence[LoadCaseResult]) -> dict[str, xr.Variable]:
-    cases, responses = [item.case for item in loads], [item.response for item in loads]
-    drives = [r.excitation for r in responses]
+    """Return the variables with the conditions, input spectra and drag of each load case."""
+    cases = [item.case for item in loads]
+    responses = [item.response for item in loads]
+    excitations = [r.excitation for r in responses]
 
-    def sea(name: str, text: str, unit: str = "") -> xr.Variable:
-        values = [getattr(s.sea, name) for s in cases]
+    def sea_variable(name: str, text: str, unit: str = "") -> xr.Variable:
+        values = [getattr(case.sea, name) for case in cases]
         return variable("case", [np.nan if v is None else v for v in values], text, unit)
 
-    turbulence = [str(s.turbulence or "none") for s in cases]
-    waves = _PER_HERTZ * _padded([d.wave_spectrum for d in drives])
-    wind = _PER_HERTZ * _padded([d.wind_spectrum for d in drives])
-    lateral = _PER_HERTZ * _padded([d.turbulence_spectra[0] for d in drives])
-    gradients = _PER_HERTZ * _padded([d.turbulence_spectra[1 : WIND_INPUTS - 1] for d in drives])
+    turbulence = [str(case.turbulence or "none") for case in cases]
+    waves = _PER_HERTZ * _padded([e.wave_spectrum for e in excitations])
+    wind = _PER_HERTZ * _padded([e.wind_spectrum for e in excitations])
+    lateral = _PER_HERTZ * _padded([e.turbulence_spectra[0] for e in excitations])
+    gradients = _PER_HERTZ * _padded(
+        [e.turbulence_spectra[1 : WIND_INPUTS - 1] for e in excitations]
+    )
     drag = [r.drag_damping for r in responses]
     return {
-        "case_wind_speed": variable("case", [s.wind_speed for s in cases], "mean wind", "m/s"),
+        "case_wind_speed": variable(
+            "case", [case.wind_speed for case in cases], "mean wind", "m/s"
+        ),
         "case_turbulence": variable("case", turbulence, "turbulence class or intensity"),
-        "sea_kind": sea("kind", "wave spectrum"),
-        "significant_height": sea("significant_height", "significant wave height", "m"),
-        "wave_peak_period": sea("peak_period", "peak period of the waves", "s"),
-        "sea_heading": sea("heading", "mean direction of wave propagation", "rad"),
+        "sea_kind": sea_variable("kind", "wave spectrum"),
+        "significant_height": sea_variable("significant_height", "significant wave height", "m"),
+        "wave_peak_period": sea_variable("peak_period", "peak period of the waves", "s"),
+        "sea_heading": sea_variable("heading", "mean direction of wave propagation", "rad"),
         "wave_psd": variable(
             "case heading frequency", waves, "wave spectrum of each heading", "m2/Hz"
         ),
@@ -179,6 +186,7 @@ def _load_cases(loads: Sequence[LoadCaseResult]) -> dict[str, xr.Variable]:
 
 
 def _transfers(loads: Sequence[LoadCaseResult], names: Sequence[str]) -> dict[str, xr.Variable]:
+    """Return the transfer functions of the named channels to waves and to each wind input."""
     channels = [item.channels for item in loads]
     return {
         name: variable(
@@ -197,11 +205,13 @@ def _transfers(loads: Sequence[LoadCaseResult], names: Sequence[str]) -> dict[st
 
 
 def _spectra(loads: Sequence[LoadCaseResult], names: Sequence[str]) -> dict[str, xr.Variable]:
+    """Return the PSDs per Hz of the named channels: in total, due to waves, and due to wind."""
     spectra = [
         _aligned(np.stack([i.spectra, *i.spectra_by_cause]), i.channels.names, names) for i in loads
     ]
     total, waves, wind = _PER_HERTZ * _padded(spectra).swapaxes(0, 1)
-    dims, part = "case frequency channel", "part of the response spectrum that {} cause"
+    dims = "case frequency channel"
+    part = "part of the response spectrum that {} cause"
     return {
         "psd": variable(dims, total, "response spectrum", _SPECTRUM),
         "psd_waves": variable(dims, waves, part.format("waves"), _SPECTRUM),
@@ -210,6 +220,7 @@ def _spectra(loads: Sequence[LoadCaseResult], names: Sequence[str]) -> dict[str,
 
 
 def _statistics(statistics: Statistics) -> dict[str, xr.Variable]:
+    """Return a variable over load case and channel for each statistic and standard error."""
     variables = {}
     for key, values in statistics.columns().items():
         name = key.removesuffix("_standard_error")
@@ -220,64 +231,78 @@ def _statistics(statistics: Statistics) -> dict[str, xr.Variable]:
 
 
 def _points(operating_points: OperatingPoints) -> dict[str, xr.Variable]:
-    points, names, dofs = operating_points.points, _modes(operating_points), _dofs(operating_points)
-    square, by_mode = "operating_point dof dof_column", "operating_point mode"
+    """Return the equilibrium, matrices and natural modes of each operating point as variables.
+
+    Modes and degrees of freedom that a point lacks are NaN.
+    """
+    points = operating_points.points
+    mode_names = _modes(operating_points)
+    dofs = _dofs(operating_points)
+    matrix_dims, mode_dims = "operating_point dof dof_column", "operating_point mode"
+
     period, damping, shape = [], [], []
     for point in points:
         modes = point.modes
         with np.errstate(divide="ignore"):  # a motion without stiffness
-            period.append(_aligned(2 * np.pi / modes.frequency, modes.names, names))
-        damping.append(_aligned(modes.damping_ratio, modes.names, names))
+            period.append(_aligned(2 * np.pi / modes.frequency, modes.names, mode_names))
+        damping.append(_aligned(modes.damping_ratio, modes.names, mode_names))
         by_dof = _aligned(modes.shape.T.astype(complex), point.system.dofs, dofs).T
-        shape.append(_aligned(by_dof, modes.names, names))
+        shape.append(_aligned(by_dof, modes.names, mode_names))
+
     offset = [_on_dofs(np.array([*p.mean_offset.values()]), p.system.dofs, dofs) for p in points]
-    speed = [p.turbine.rotor_speed for p in points]
+    rotor_speeds = [p.turbine.rotor_speed for p in points]
     matrices = {
         name: variable(
-            square,
+            matrix_dims,
             [_on_dofs(getattr(p.matrices, name), p.matrices.dofs, dofs) for p in points],
             SystemMatrices.contents[name],
             _MATRIX,
         )
         for name in ("mass", "damping", "stiffness")
     }
-    speeds = [p.wind_speed for p in points]
+    wind_speeds = [p.wind_speed for p in points]
     return {
-        "operating_point": variable("operating_point", speeds, "mean wind", "m/s"),
+        "operating_point": variable("operating_point", wind_speeds, "mean wind", "m/s"),
         "dof": variable("dof", dofs),
         "dof_column": variable("dof_column", dofs),
         "dof_unit": variable("dof", [dof_unit(d) for d in dofs]),
-        "mode": variable("mode", names),
+        "mode": variable("mode", mode_names),
         "mean_offset": variable("operating_point dof", offset, "equilibrium without waves", _DOF),
         "rotor_speed": variable(
-            "operating_point", speed, "rotor speed of the linearisation", "rad/s"
+            "operating_point", rotor_speeds, "rotor speed of the linearisation", "rad/s"
         ),
         **matrices,
-        "period": variable(by_mode, period, "undamped natural period", "s"),
-        "damping_ratio": variable(by_mode, damping, "damping ratio without drag", "1"),
+        "period": variable(mode_dims, period, "undamped natural period", "s"),
+        "damping_ratio": variable(mode_dims, damping, "damping ratio without drag", "1"),
         "mode_shape": variable("operating_point dof mode", shape, "natural mode", _DOF),
     }
 
 
 def _hydro(operating_points: OperatingPoints) -> dict[str, xr.Variable]:
+    """Return the hydrodynamic coefficients as variables, on their own frequencies and headings."""
     hydro = tabulated(operating_points.model.hydro)
-    frequency, heading, square = "hydro_frequency", "hydro_heading", "motion motion_column"
+    frequency, heading = "hydro_frequency", "hydro_heading"  # names of dimensions
+    matrix_dims = "motion motion_column"
     omega_text = "angular frequency of the hydrodynamic coefficients"
     infinite = infinite_added_mass(hydro)
     damping = hydro.radiation_damping
     out = {
         frequency: variable(frequency, hydro.omega, omega_text, "rad/s"),
-        "added_mass": variable(f"{frequency} {square}", hydro.added_mass, "added mass", _MATRIX),
+        "added_mass": variable(
+            f"{frequency} {matrix_dims}", hydro.added_mass, "added mass", _MATRIX
+        ),
         "radiation_damping": variable(
-            f"{frequency} {square}", damping, "radiation damping", _MATRIX
+            f"{frequency} {matrix_dims}", damping, "radiation damping", _MATRIX
         ),
         "added_mass_infinite": variable(
-            square, infinite, "added mass at infinite frequency", _MATRIX
+            matrix_dims, infinite, "added mass at infinite frequency", _MATRIX
         ),
     }
     if hydro.hydrostatic_stiffness is not None:
         text = "stiffness of buoyancy, without weight"
-        out["hydrostatic_stiffness"] = variable(square, hydro.hydrostatic_stiffness, text, _MATRIX)
+        out["hydrostatic_stiffness"] = variable(
+            matrix_dims, hydro.hydrostatic_stiffness, text, _MATRIX
+        )
     if hydro.excitation is not None and hydro.heading is not None:
         text, dims = "wave heading of the excitation", f"{heading} {frequency} motion"
         out[heading] = variable(heading, hydro.heading, text, "rad")
@@ -286,21 +311,24 @@ def _hydro(operating_points: OperatingPoints) -> dict[str, xr.Variable]:
 
 
 def _moorings(operating_points: OperatingPoints) -> dict[str, xr.Variable]:
+    """Return the static moorings at each operating point, and their force-offset curve along x."""
     system, states = operating_points.model.mooring, operating_points.mooring_states
     if system is None:
         return {}
-    point, line = "operating_point", "operating_point line"
+    point_dim, line_dims = "operating_point", "operating_point line"
     # Each operating point has the moorings at its own water level.
     systems = [p.system.mooring for p in operating_points.points if p.system.mooring]
     shapes, tensions = zip(*map(line_profiles, systems, states), strict=True)
-    offset, force, moved = force_offset_curve(system, 0.0, [s.offset for s in states])
+    offset, force, offset_states = force_offset_curve(
+        system, heading=0.0, mean_offsets=[s.offset for s in states]
+    )
     out = {
         "line": variable("line", [str(n) for n in system.line_names], "mooring line"),
         "line_position": variable(
-            f"{line} line_node axis", shapes, "shape of the lines, x, y, z", "m"
+            f"{line_dims} line_node axis", shapes, "shape of the lines, x, y, z", "m"
         ),
         "line_tension": variable(
-            f"{line} line_node",
+            f"{line_dims} line_node",
             tensions,
             "static tension along the lines, from their first ends",
             "N",
@@ -311,18 +339,23 @@ def _moorings(operating_points: OperatingPoints) -> dict[str, xr.Variable]:
         ),
         "mooring_offset_tension": variable(
             "mooring_offset line",
-            moved.fairlead_tension,
+            offset_states.fairlead_tension,
             "fairlead tension of the platform moved along x",
             "N",
         ),
     }
     for name, dims, text, unit in (
-        ("fairlead_tension", line, "static tension at end B, the fairlead of a whole line", "N"),
-        ("anchor_tension", line, "static tension at end A, the anchor of a whole line", "N"),
-        ("grounded_length", line, "length on the seabed", "m"),
-        ("tension_gradient", f"{line} motion", "fairlead tension per motion", "N/m, N/rad"),
-        ("mooring_force", f"{point} motion", "force of the moorings", "N, N m"),
-        ("mooring_stiffness", f"{point} motion motion_column", "mooring stiffness", _MATRIX),
+        (
+            "fairlead_tension",
+            line_dims,
+            "static tension at end B, the fairlead of a whole line",
+            "N",
+        ),
+        ("anchor_tension", line_dims, "static tension at end A, the anchor of a whole line", "N"),
+        ("grounded_length", line_dims, "length on the seabed", "m"),
+        ("tension_gradient", f"{line_dims} motion", "fairlead tension per motion", "N/m, N/rad"),
+        ("mooring_force", f"{point_dim} motion", "force of the moorings", "N, N m"),
+        ("mooring_stiffness", f"{point_dim} motion motion_column", "mooring stiffness", _MATRIX),
     ):
         values = [getattr(s, name.removeprefix("mooring_")) for s in states]
         out[name] = variable(dims, values, text, unit)
@@ -332,7 +365,7 @@ def _moorings(operating_points: OperatingPoints) -> dict[str, xr.Variable]:
 def _line_tensions(
     operating_points: OperatingPoints, loads: Sequence[LoadCaseResult]
 ) -> dict[str, xr.Variable]:
-    """Return the deviation of the tension along dynamic lines."""
+    """Return σ of the tension along the lines; empty unless all are dynamic."""
     if operating_points.model.mooring is None or any(item.response.lines is None for item in loads):
         return {}
     deviation = []

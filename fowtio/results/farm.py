@@ -71,7 +71,9 @@ def assemble_farm(
     """Return the operating points of load cases with their alerts; see `analyse_farm`."""
     require_type("farm", farm, Farm, "the Farm that fowtio.build_farm(study) returns")
     source = farm.source
-    if not (cases := tuple(cases if cases is not None else source.load_cases if source else ())):
+    if cases is None:
+        cases = source.load_cases if source else ()
+    if not (cases := tuple(cases)):
         raise ModelError("there are no load cases to analyse; pass a list of fowtio.LoadCase")
     for case in cases:
         require_type("a load case", case, LoadCase, "fowtio.LoadCase")
@@ -123,7 +125,7 @@ def analyse_farm(
     >>> results = fowtio.analyse_farm(farm)
     >>> results.to_pandas().loc["deck"].loc[["T1.PtfmSurge", "T[5]"], "std"]
     """
-    return _solved(assemble_farm(farm, cases, settings), ())
+    return _solved(assemble_farm(farm, cases, settings), excluding=())
 
 
 def run_farm(farm: Farm) -> FarmResults:
@@ -135,6 +137,7 @@ def run_farm(farm: Farm) -> FarmResults:
 
 
 def _solved(assembled: FarmResults, excluding: tuple[Alert, ...]) -> FarmResults:
+    """Solve and check the load cases of a farm, except those with an error among `excluding`."""
     farm, cases, settings = assembled.farm, assembled.cases, assembled.settings
     loads = tuple(
         solve_farm_case(farm, case, point, settings)

@@ -46,6 +46,7 @@ def repeat_command(
         or operating_points.settings != source.study.settings
     ):
         return ""
+    # A load case from a file has a line number, or is the deck's own in a study without any.
     in_file = [case for case in source.load_cases if case.line or not source.study.cases]
     if any(case not in in_file for case in operating_points.cases):
         return ""

@@ -187,18 +187,20 @@ def wave_transfers(loads: Sequence[LoadCaseResult]) -> list[Curves]:
     """Return the transfer functions of load cases to their main wave headings."""
 
     headings = {
-        (n, k): float(np.degrees(item.response.excitation.heading[k]))
-        for n, item in enumerate(loads)
-        for k in main_headings(item)
+        (case_index, heading_index): float(
+            np.degrees(item.response.excitation.heading[heading_index])
+        )
+        for case_index, item in enumerate(loads)
+        for heading_index in main_headings(item)
     }
-    several = len({round(value, 3) for value in headings.values()}) > 1
+    headings_differ = len({round(value, 3) for value in headings.values()}) > 1
     return [
         _curves(
-            loads[n],
-            loads[n].channels.to_wave[k],
-            f"{loads[n].case.name}, {heading:g}°" if several else "",
+            loads[case_index],
+            loads[case_index].channels.to_wave[heading_index],
+            f"{loads[case_index].case.name}, {heading:g}°" if headings_differ else "",
         )
-        for (n, k), heading in headings.items()
+        for (case_index, heading_index), heading in headings.items()
     ]
 
 
@@ -225,7 +227,7 @@ def response_curves(loads: Sequence[LoadCaseResult]) -> list[Curves]:
 
 
 def _curves(item: LoadCaseResult, values: np.ndarray, label: str = "") -> Curves:
-
+    """Return values (frequencies, channels) of a load case with their labels, for a chart."""
     modes = item.point.modes
     return Curves(
         label=label or item.case.name,

@@ -93,6 +93,10 @@ class _Solver:
     token: str = field(default_factory=lambda: uuid4().hex)
 
     def __call__(self, task: _Task) -> _Outcome:
+        """Solve one variant in one load case: by reuse, in full, or both ways to find the error.
+
+        A variant for which the reuse fails is solved in full.
+        """
         model = self.model
         try:
             for parameter, index in zip(self.parameters, task.variant, strict=True):
@@ -116,15 +120,16 @@ class _Solver:
         """Return the result with the turbine of the reference design; None if that fails."""
 
         def reference() -> list[LoadCaseResult]:
+            """Return the reference result if it is reusable; a list, because None is not cached."""
             try:
                 result = self._in_full(self.model, case)
             except _NO_SOLUTION:
                 return []
             return [] if locked_rotors(result.point) else [result]
 
-        known = memory_cached("reference design", f"{self.token} {case}", reference, 2)
+        references = memory_cached("reference design", f"{self.token} {case}", reference, count=2)
         try:
-            return analyse_variant(model, known[0]) if known else None
+            return analyse_variant(model, references[0]) if references else None
         except _NO_SOLUTION:
             return None
 
@@ -213,9 +218,10 @@ def sweep(
         varied.append(_by_ballast(model, ballast, ballast_position))
     names = [parameter.name for parameter in varied]
     _check_arguments(cases, names, tolerance)
+
     axes = [_axes(parameter.reference, parameter.values) for parameter in varied]
     if any(name.partition(".")[0] not in (*FLOATER, "ballast") for name in names):
-        tolerance = 0.0
+        tolerance = 0.0  # the turbine may vary, so nothing is reused
     settings = settings or model.settings
     solver = _Solver(model, cases, settings, varied)
     with (
@@ -223,6 +229,7 @@ def sweep(
         progress_line() if sys.stderr.isatty() else nullcontext(),
     ):
         outcomes = _solve(solver, axes, tolerance, mapper)
+
     dataset = _dataset({parameter.name: parameter.values for parameter in varied}, cases, outcomes)
     if failed := [outcome.reason for outcome in outcomes.values() if outcome.reason]:
         log.warning(f"{len(failed)} of {len(outcomes)} results are NaN. The first: {failed[0]}")
@@ -242,44 +249,51 @@ def reuse_error(reused: Statistics, full: Statistics) -> float:
     loaded = varying.copy()
     loaded[compared_channels(full.names, full.units, largest)] = True
 
+    # The σ and DEL of a nearly constant rotor signal are compared with a fraction of its mean.
     floor = _NEARLY_CONSTANT * np.abs(full.mean) * of_rotor
-    reused, errors = reused.select(full.names), []
+    reused = reused.select(full.names)
+    errors = []
     for name in ESTIMATES:
         exact = getattr(full, name)
         is_range = name in ("std", "equivalent_range")
         size = np.maximum(exact, floor) if is_range else largest
-        counted = varying if is_range else loaded
-        errors.extend(np.abs(getattr(reused, name) - exact)[counted] / size[counted])
+        is_compared = varying if is_range else loaded
+        errors.extend(np.abs(getattr(reused, name) - exact)[is_compared] / size[is_compared])
     return float(np.max(errors, initial=0.0))
 
 
 def _by_value(model: Model, values: Mapping[str, Iterable[Any]] | None) -> Iterator[_Parameter]:
+    """Yield a checked parameter for each named value of the model that is to be replaced."""
     if values is None:
         return
     require_type("parameters", values, Mapping, 'a dictionary, {"mooring.length": values}')
-    for path, given in values.items():
+    for path, path_values in values.items():
         reference = model.gains.get(path, element(model, path))
         model.with_value(path, reference)  # raises ModelError for an unknown path
-        yield _Parameter(path, _listed(path, given), reference, partial(_with_value, path))
+        yield _Parameter(path, _listed(path, path_values), reference, partial(_with_value, path))
 
 
 def _by_factor(model: Model, factors: Mapping[str, Iterable[Any]] | None) -> Iterator[_Parameter]:
+    """Yield a checked parameter for each named value of the model that is to be scaled."""
     if factors is None:
         return
     require_type("factors", factors, Mapping, 'a dictionary, {"tower.stiffness_fa": factors}')
-    for path, given in factors.items():
+    for path, path_factors in factors.items():
         model.scaled(path, 1.0)  # raises ModelError unless the path names numbers
-        yield _Parameter(path, _listed(path, given), 1.0, partial(_scaled, path))
+        yield _Parameter(
+            path, _listed(path, path_factors), reference=1.0, apply=partial(_scaled, path)
+        )
 
 
 def _by_ballast(
     model: Model, masses: Iterable[float] | None, position: ArrayLike | None
 ) -> _Parameter:
+    """Return the parameter that adds each of the masses [kg] at a position (3,) [m]."""
     if position is None:
         raise ModelError("ballast needs its position; give ballast_position=(x, y, z) in m")
     apply = partial(Model.with_ballast, position=position)
     apply(model, 0.0)  # raises ModelError for a wrong position
-    return _Parameter("ballast", _listed("ballast", masses), 0.0, apply)
+    return _Parameter("ballast", _listed("ballast", masses), reference=0.0, apply=apply)
 
 
 def _with_value(path: str, model: Model, value: Any) -> Model:
@@ -297,6 +311,7 @@ def _listed(path: str, values: Iterable[Any] | None) -> list[Any]:
 
 
 def _check_arguments(cases: Sequence[LoadCase], paths: Sequence[str], tolerance: float) -> None:
+    """Check the load cases and the tolerance, and that no two parameters overlap."""
     for case in cases:
         require_type("a load case", case, LoadCase, "fowtio.LoadCase")
     if not (cases and paths) or len({case.name for case in cases}) < len(cases):
@@ -360,7 +375,10 @@ class _Box:
         return all(self.axes) and len(self.checks()) < len(self.tasks("reuse"))
 
     def checks(self) -> list[_Task]:
-        """Return the tasks of the corners, except one that is almost the reference design."""
+        """Return a task that solves each corner of the box both by reuse and in full.
+
+        Corners near the reference design, and those with an interpolated error, need no check.
+        """
 
         def is_distant(corner: _Variant) -> bool:
             return any(
@@ -372,59 +390,76 @@ class _Box:
         return [_Task(self.case, c, "both") for c in corners if c not in self.interpolated]
 
     def shrunk(self, errors: Mapping[_Variant, float], tolerance: float) -> _Box:
-        """Move inwards the side with the largest product of distance and mean error."""
+        """Return a smaller box, given the reuse errors at the corners of this one.
+
+        A side is one end of one axis. The side with the largest product of mean error and distance
+        from the reference design moves inwards. A box without such sides becomes empty.
+        """
 
         def badness(side: tuple[int, int]) -> float:
-            number, end = side
-            on_side = [error for corner, error in errors.items() if corner[number] == end]
-            return abs(self.axes[number][end]) * sum(on_side) / max(len(on_side), 1)
+            dimension, end = side
+            on_side = [error for corner, error in errors.items() if corner[dimension] == end]
+            return abs(self.axes[dimension][end]) * sum(on_side) / max(len(on_side), 1)
 
         sides = [(k, end) for k, ends in enumerate(self.ends()) if len(ends) > 1 for end in ends]
-        number, end = max(sides, key=badness, default=(0, None))
-        axis, remaining = self.axes[number], {}
+        dimension, end = max(sides, key=badness, default=(0, None))
+        axis = self.axes[dimension]
+        remaining = {}
         if end is not None:
             nearest = min(axis.values(), key=abs)  # to the reference design
             # A linear error would then meet the tolerance. The limits bound the number of checks.
             fraction = np.clip(1 - tolerance / max(errors.values()), 0.2, 0.5)
             step = fraction * abs(axis[end] - nearest)
             remaining = {k: x for k, x in axis.items() if k != end and abs(x - axis[end]) >= step}
-        axes = (*self.axes[:number], remaining, *self.axes[number + 1 :])
+        axes = (*self.axes[:dimension], remaining, *self.axes[dimension + 1 :])
         if end is None or not remaining or max(errors.values()) > _NEAR_MISS * tolerance:
             return _Box(self.case, axes)
+
+        # After a near miss, interpolated errors can spare the new corners their checks.
         new_end = min(remaining, key=lambda index: abs(axis[index] - axis[end]))
-        bounds = self._bounds(errors, number, end, new_end)
+        bounds = self._bounds(errors, dimension, end, new_end)
         return _Box(self.case, axes, {c: bound for c, bound in bounds if bound <= tolerance})
 
     def _bounds(
-        self, errors: Mapping[_Variant, float], number: int, end: int, inner: int
+        self, errors: Mapping[_Variant, float], dimension: int, end: int, inner: int
     ) -> Iterator[tuple[_Variant, float]]:
-        """Yield the corners at one end of an axis, moved to an inner index, and their errors.
+        """Yield the new corners of a shrunk box, each with an upper bound of its reuse error.
+
+        Along the axis `dimension`, the side at the index `end` has moved to the index `inner`.
 
         The largest magnitude of linear errors is convex, so linear interpolation overestimates it.
         """
-        axis = self.axes[number]
-        (opposite,) = self.ends()[number] - {end}
+        axis = self.axes[dimension]
+        (opposite,) = self.ends()[dimension] - {end}
         share = (axis[inner] - axis[opposite]) / (axis[end] - axis[opposite])
         for corner, error in errors.items():
-            if corner[number] == end:
-                before, after = corner[:number], corner[number + 1 :]
-                across = errors.get((*before, opposite, *after), _NEAR * error)
-                yield (*before, inner, *after), across + share * (error - across)
+            if corner[dimension] == end:
+                before, after = corner[:dimension], corner[dimension + 1 :]
+                # An opposite corner without a check lies near the reference design.
+                opposite_error = errors.get((*before, opposite, *after), _NEAR * error)
+                yield (*before, inner, *after), opposite_error + share * (error - opposite_error)
 
 
 def _solve(
     solver: _Solver, axes: Sequence[list[_Axis]], tolerance: float, mapper: Callable[..., list]
 ) -> dict[tuple[int, ...], _Outcome]:
-    """Return the outcomes by the indices of values and load case, given each parameter's axes."""
+    """Solve all variants, and return their outcomes by the indices of values and load case.
+
+    `axes` holds the axes of each parameter, and `mapper` runs tasks on the workers. Each box of
+    variants shrinks until the reuse error at its corners meets the tolerance. Variants inside it
+    then reuse the reference design, and all others are solved in full.
+    """
     outcomes: dict[tuple[int, ...], _Outcome] = {}
 
     def run(tasks: Iterable[_Task], message: str) -> None:
+        """Solve the tasks that have no outcome yet, and add them to `outcomes`."""
         if tasks := [task for task in tasks if task.position not in outcomes]:
             done = mapper(solver, tasks, message=f"{message} %d of %d", sizes=[1] * len(tasks))
             outcomes.update(zip((task.position for task in tasks), done, strict=True))
 
-    whole = [_Box(case, box) for case in range(len(solver.cases)) for box in product(*axes)]
-    undecided, passed = whole if tolerance else [], []
+    all_boxes = [_Box(case, box) for case in range(len(solver.cases)) for box in product(*axes)]
+    undecided = all_boxes if tolerance else []
+    passed = []
     while undecided := [box for box in undecided if box.has_interior]:
         run((task for box in undecided for task in box.checks()), "checking variant")
         smaller = []
@@ -438,7 +473,8 @@ def _solve(
             else:
                 smaller.append(box.shrunk(errors, tolerance))
         undecided = smaller
-    tasks = {task.position: task for box in whole for task in box.tasks("full")}
+
+    tasks = {task.position: task for box in all_boxes for task in box.tasks("full")}
     tasks |= {task.position: task for box in passed for task in box.tasks("reuse")}
     # In the order of the load cases, so that each reference design is solved once.
     run(tasks.values(), "variant")
@@ -450,7 +486,11 @@ def _dataset(
     cases: Sequence[LoadCase],
     by_index: Mapping[tuple[int, ...], _Outcome],
 ) -> xr.Dataset:
-    """Return outcomes as labelled arrays."""
+    """Return outcomes as labelled arrays.
+
+    `values` holds the values of each parameter. The keys of `by_index` are the indices of these
+    values, followed by that of the load case.
+    """
     # Arrays and other objects cannot be labels, so they are numbered.
     coordinates: dict[str, Any] = {
         path: listed if all(map(np.isscalar, listed)) else range(len(listed))
@@ -463,6 +503,7 @@ def _dataset(
     solved = [k for k, outcome in enumerate(outcomes) if outcome.statistics is not None]
     if not solved:
         raise ModelError(f"no variant has a solution. The first: {outcomes[0].reason}")
+
     statistics = stack([outcome.statistics for outcome in outcomes if outcome.statistics])
     variables = {}
     for name in ESTIMATES:
@@ -473,10 +514,12 @@ def _dataset(
     for key, name in (("reason", "reason"), ("reused", "reused"), ("reuse_error", "error")):
         by_outcome = [getattr(outcome, name) for outcome in outcomes]
         variables[key] = variable(dims, np.reshape(by_outcome, shape))
+
     modes = list(dict.fromkeys(mode for outcome in outcomes for mode in outcome.periods))
     periods = [[outcome.periods.get(mode, np.nan) for mode in modes] for outcome in outcomes]
     table = np.reshape(periods, (*shape, len(modes)))
     variables["natural_period"] = variable(f"{dims} mode", table, units="s")
+
     coordinates["mode"] = modes
     coordinates["channel"] = statistics.names
     coordinates = {name: variable(name, labels) for name, labels in coordinates.items()}

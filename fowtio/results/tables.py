@@ -118,6 +118,7 @@ def conditions_label(case: LoadCase) -> str:
 
 
 def _turbulence(case: LoadCase) -> str:
+    """Return the turbulence class or intensity of a load case as text."""
     if not case.wind_speed:
         return "–"
     if case.turbulence is None:
@@ -131,7 +132,8 @@ def conditions(operating_points: OperatingPoints) -> Table:
     """Return the load cases of a study."""
     rows = []
     for case in operating_points.cases:
-        sea, no_waves = case.sea, case.sea.kind == "still"
+        sea = case.sea
+        no_waves = sea.kind == "still"
         spreading = "long-crested" if sea.spreading is None else f"cos²ˢ, s = {sea.spreading:g}"
         if sea.spreading and sea.spreading_range < 2 * np.pi:
             spreading += f" over {np.degrees(sea.spreading_range):g}°"
@@ -240,10 +242,14 @@ def damping_by_point(operating_points: OperatingPoints) -> Table:
 def _by_point(
     operating_points: OperatingPoints, title: str, unit: str, cells: Callable[[Modes], Iterable]
 ) -> Table:
+    """Return a table with a row per operating point and a column per main mode.
+
+    `cells` gives one value in `unit` for each mode of a point.
+    """
     values = {
         p: dict(zip(p.modes.names, cells(p.modes), strict=True)) for p in operating_points.points
     }
-    main = (*PLATFORM_DOFS, *TOWER_MODES[::2], "hull1")
+    main = (*PLATFORM_DOFS, *TOWER_MODES[::2], "hull1")  # the first tower mode of each direction
     names = [name for name in main if any(name in row for row in values.values())]
     return Table(
         name=slug(title),
@@ -262,7 +268,7 @@ def natural_periods(operating_points: OperatingPoints, *, without_memory: bool =
     headings = "Operating point | Mode | Period [s] | Frequency [Hz] | Damping without drag [%]"
     if without_memory:
         headings += " | Period with infinite-frequency added mass [s]"
-    closed = any(ROTOR_SIGNALS[0] in point.system.dofs for point in operating_points.points)
+    closed_loop = any("rotor_speed" in point.system.dofs for point in operating_points.points)
     rows = []
     for point in operating_points.points:
         modes = point.modes
@@ -280,7 +286,7 @@ def natural_periods(operating_points: OperatingPoints, *, without_memory: bool =
         "Damping of radiation, structure and aerodynamics, per cent of critical."
         + (
             " In operation, periods and damping include the controller in closed loop."
-            if closed
+            if closed_loop
             else ""
         ),
     )
@@ -288,18 +294,17 @@ def natural_periods(operating_points: OperatingPoints, *, without_memory: bool =
 
 def published_periods(operating_points: OperatingPoints) -> Table | None:
     """Return the natural periods and the published ones; None without any."""
-    point, source = operating_points.points[0], operating_points.model.source
+    point = operating_points.points[0]
+    source = operating_points.model.source
     frequencies = np.column_stack([point.modes.frequency, point.modes.frequency_infinite])
     periods = dict(zip(point.modes.names, (2 * np.pi / frequencies).tolist(), strict=True))
-    rows = tuple(
-        (
-            dof_label(name),
-            published,
-            *(v for p in periods[name] for v in (p, 100 * (p / published - 1))),
-        )
-        for name, published in (source.study.published if source else ())
-        if name in periods
-    )
+    rows = []
+    for name, published in source.study.published if source else ():
+        if name in periods:
+            cells = []
+            for period in periods[name]:
+                cells += [period, 100 * (period / published - 1)]
+            rows.append((dof_label(name), published, *cells))
     if not rows:
         return None
     return Table(
@@ -309,7 +314,7 @@ def published_periods(operating_points: OperatingPoints) -> Table | None:
             "Mode | Published [s] | Period [s] | Difference [%:.1f] | "
             "With infinite-frequency added mass [s] | Its difference [%:.1f]"
         ),
-        rows=rows,
+        rows=tuple(rows),
         note=f"{point.label}. Published periods from a linearisation without "
         "radiation "
         "memory contain the infinite-frequency added mass, those from decay tests the added mass "
@@ -367,7 +372,7 @@ def is_simulated(item: LoadCaseResult) -> bool:
 
 
 def rotor_operation(loads: Sequence[LoadCaseResult]) -> Table | None:
-    """Return the statistics of the rotor channels; None unless they were estimated."""
+    """Return the statistics of the rotor channels; None unless they have standard errors."""
     rows = []
     for item in (item for item in loads if item.rotor and item.rotor.standard_error):
         statistics = item.statistics.select(ROTOR_CHANNELS)
@@ -416,7 +421,7 @@ def settings_table(settings: Settings) -> Table:
     rows = []
     for entry in SETTINGS:
         value = getattr(settings, entry.key)
-        if isinstance(value, tuple):
+        if isinstance(value, tuple):  # the frequencies that the user gave
             text = f"{len(value)} from {value[0]:g} to {value[-1]:g} Hz" if value else "none"
         else:
             text = "automatic" if value is None else f"{entry.kind.write(value)} {entry.kind.unit}"
@@ -436,27 +441,29 @@ def mooring_tensions(
     system = operating_points.model.mooring
     if system is None:
         return None
-    kinds = [[system.point_kind[k] for k in end] for end in (system.end_a, system.end_b)]
     rows = []
     for item in loads:
-        state, figures = item.point.mean.mooring, item.statistics
+        state, statistics = item.point.mean.mooring, item.statistics
         assert state is not None
         for line, k in enumerate(tension_channels(item.statistics.names)):
+            kind_a = system.point_kind[system.end_a[line]]
+            kind_b = system.point_kind[system.end_b[line]]
             tensions = (
-                figures.mean[k],
-                figures.std[k],
-                figures.maximum[k],
-                figures.minimum[k],
+                statistics.mean[k],
+                statistics.std[k],
+                statistics.maximum[k],
+                statistics.minimum[k],
                 state.anchor_tension[line],
             )
             rows.append(
                 (
                     item.case.name,
                     str(system.line_names[line]),
-                    *(_ENDS[kind[line]] for kind in kinds),
+                    _ENDS[kind_a],
+                    _ENDS[kind_b],
                     *(1e-3 * float(v) for v in tensions),
                     float(np.degrees(state.anchor_uplift_angle[line]))
-                    if kinds[0][line] == "fixed"
+                    if kind_a == "fixed"
                     else None,
                     float(state.grounded_length[line]),
                 )
@@ -480,25 +487,29 @@ def statistics_table(item: LoadCaseResult) -> Table:
     """Return the statistics of every channel, in turbulence also by cause."""
     statistics, peak_period = item.statistics, item.peak_period
     turning = has_rotation(item)
-    parts = _std_by_cause(item) if has_wind(item) or turning else []
+    std_by_cause = _std_by_cause(item) if has_wind(item) or turning else []
     values = np.transpose(
-        [statistics.mean, statistics.std, statistics.maximum, statistics.minimum, *parts]
+        [statistics.mean, statistics.std, statistics.maximum, statistics.minimum, *std_by_cause]
     )
     too_low = underestimated_channels(item.model, item.case.operation)
+
     rows = []
     for k, name in enumerate(statistics.names):
         unit, factor = display_unit(statistics.units[k])
-        row = (values[k] * factor).tolist()
+        mean, std, maximum, minimum, *partial_stds = (values[k] * factor).tolist()
         periods = [float(statistics.zero_crossing_period[k]), _peak(peak_period[k], item.omega)]
-        row[4:4] = [None, None] if at_rest(row[1], unit) else periods
+        if at_rest(std, unit):
+            periods = [None, None]
+        row = [mean, std, maximum, minimum, *periods, *partial_stds]
         is_load = statistics.units[k] in LOAD_UNITS
         fatigue = float(statistics.exponent[k]), float(statistics.equivalent_range[k]) * factor
         label = channel_label(name)
         if name in too_low:
             label += " (too low without blade data)"
         rows.append((name, label, unit, *row, *(fatigue if is_load else [None] * 2)))
+
     headings = [f"{name} [{ROW}]" for name in ("Mean", "Std", "Expected max", "Expected min")]
-    causes = ("waves", "wind and rotation" if turning else "wind") if parts else ()
+    causes = ("waves", "wind and rotation" if turning else "wind") if std_by_cause else ()
     by_cause = [f"Std, {source} [{ROW}]" for source in causes]
     rotation = (
         " Rotation: periodic loads due to gravity, wind shear, inflow angle and tower."
@@ -532,8 +543,10 @@ def _std_by_cause(item: LoadCaseResult) -> list[np.ndarray]:
 def contributions(operating_points: OperatingPoints, point: OperatingPoint) -> Table:
     """Return mass, stiffness and force of all parts of the equation of motion."""
     parts = all_parts(point.system, point.mean)
+    # Each force is extrapolated from its point of linearisation to the mean offset.
     rows = [_contribution(p, p.force - p.stiffness @ (point.mean.offset - p.point)) for p in parts]
-    total = [sum(row[k] for row in rows) for k in range(1, 10)]
+    number_columns = range(1, 1 + len(_CONTRIBUTIONS))  # between the name and the source
+    total = [sum(row[k] for row in rows) for k in number_columns]
     where = operating_points.label(point)
     return Table(
         name=f"contributions_{slug(where)}",
@@ -545,9 +558,10 @@ def contributions(operating_points: OperatingPoints, point: OperatingPoint) -> T
 
 
 def mass_and_stiffness(operating_points: OperatingPoints) -> Table:
-    """Return the matrices among the first point's `contributions`, with the metacentric height."""
+    """Return mass and stiffness by source at the first operating point, and GM."""
     point, model = operating_points.points[0], operating_points.model
     table = contributions(operating_points, point)
+    # The columns of the name and the matrices precede those of the forces.
     count = 1 + sum(kind != "force" for kind, *_ in _CONTRIBUTIONS)
     roll, pitch = model.metacentric_heights
     return Table(
@@ -607,6 +621,7 @@ def method_assumptions(options: ModelOptions, cases: Sequence[LoadCase]) -> list
 
 
 def _moorings(operating_points: OperatingPoints) -> list[str]:
+    """Return the assumption about the mooring model; nothing for a free floater."""
     mooring = operating_points.model.mooring
     if mooring is None:
         return []
@@ -643,7 +658,7 @@ def _contribution_columns() -> tuple[Column, ...]:
 
 
 def _contribution(part: ConstantMatrices, force: np.ndarray) -> tuple:
-    """Return the row of one part of the equation of motion, with its force (q)."""
+    """Return the row of one part of the equation of motion, with its force (dofs,)."""
     values = {"mass": np.diag(part.mass), "stiffness": np.diag(part.stiffness), "force": force}
     entries = (
         float(values[kind][part.dofs.index(dof)]) * factor if dof in part.dofs else 0.0
@@ -654,7 +669,7 @@ def _contribution(part: ConstantMatrices, force: np.ndarray) -> tuple:
 
 def cable_table(loads: Sequence[LoadCaseResult]) -> Table | None:
     """Return the extremes of each line with bending stiffness; None without such lines."""
-    rows = [_row(item, cable) for item in loads for cable in item.cables]
+    rows = [_cable_row(item, cable) for item in loads for cable in item.cables]
     if not rows:
         return None
     options = loads[0].model.options
@@ -678,19 +693,26 @@ def cable_table(loads: Sequence[LoadCaseResult]) -> Table | None:
     )
 
 
-def _row(item: LoadCaseResult, cable: CableLoads) -> tuple:
+def _cable_row(item: LoadCaseResult, cable: CableLoads) -> tuple:
+    """Return the row of `cable_table` for one cable in one load case."""
     assert item.model.mooring is not None
-    options, worst = item.model.options, int(cable.curvature_max.argmax())
-    used = cable.utilisation(options.cable_tension, options.cable_radius)
-    verdict = "fail" if any(u and u > 1 for u in used) else "no limit" if None in used else "pass"
+    options = item.model.options
+    sharpest_bend = int(cable.curvature_max.argmax())
+    utilisations = cable.utilisation(options.cable_tension, options.cable_radius)
+    if any(ratio and ratio > 1 for ratio in utilisations):
+        verdict = "fail"
+    else:
+        verdict = "no limit" if None in utilisations else "pass"
     return (
         item.case.name,
         str(item.model.mooring.line_names[cable.line]),
         1e-3 * float(cable.tension_max.max()),
         1e-3 * float(cable.tension_min.min()),
-        1 / float(cable.curvature_max[worst]) if cable.curvature_max[worst] else None,
-        float(cable.arc[worst]),
-        *used,
+        1 / float(cable.curvature_max[sharpest_bend])
+        if cable.curvature_max[sharpest_bend]
+        else None,
+        float(cable.arc[sharpest_bend]),
+        *utilisations,
         verdict if cable.converged else "inconclusive",
     )
 

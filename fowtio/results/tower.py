@@ -55,11 +55,17 @@ from model.turbine.structure.tower_fe import (
 from model.turbine.structure.turbine import TurbineStructure, platform_matrices
 
 _PARTS = ("always", "platform", "structure", "rigid rotor")  # of the input coverage
-_MODES = {  # label, and name of the polynomial in ElastoDyn's tower file
-    "tower_fa1": ("fore-aft 1", "TwFAM1Sh"),
-    "tower_fa2": ("fore-aft 2", "TwFAM2Sh"),
-    "tower_ss1": ("side-side 1", "TwSSM1Sh"),
-    "tower_ss2": ("side-side 2", "TwSSM2Sh"),
+_LABELS = {
+    "tower_fa1": "fore-aft 1",
+    "tower_fa2": "fore-aft 2",
+    "tower_ss1": "side-side 1",
+    "tower_ss2": "side-side 2",
+}
+_POLYNOMIAL_NAMES = {  # in ElastoDyn's tower file
+    "tower_fa1": "TwFAM1Sh",
+    "tower_fa2": "TwFAM2Sh",
+    "tower_ss1": "TwSSM1Sh",
+    "tower_ss2": "TwSSM2Sh",
 }
 _LIMITS = (
     "The tower is a beam of Euler–Bernoulli finite elements, without torsion and rotary inertia. "
@@ -167,6 +173,8 @@ def tower_report(path: str | Path) -> TowerReport:
         floating, floating_notes = _floating(structure, head, deck)
     except ValueError as error:
         raise ModelError(f"{path}: {error}") from None
+
+    # The frequency of each first mode as the only degree of freedom.
     alone = [clamped_frequencies(structure, (name,))[0] for name in ("tower_fa1", "tower_ss1")]
     inputs = deck.not_modelled if deck else input_coverage("elastodyn", path)
     structural = [entry for entry in inputs if entry.module != "seastate"]
@@ -216,7 +224,10 @@ def _frequencies(structure: TurbineStructure) -> np.ndarray:
 def _floating(
     structure: TurbineStructure, head: RigidBody, deck: Deck | None
 ) -> tuple[FittedModes | None, list[str]]:
-    """Return the modes on the platform of the deck, and notes."""
+    """Return the tower modes on the deck's floating platform, or None, and notes on them.
+
+    `head` is the rotor-nacelle assembly.
+    """
     if deck is None or deck.hydrodyn is None or not deck.hydrodyn.floats:
         return None, []
     hydro = deck_hydro(deck)
@@ -252,7 +263,7 @@ def _frequency_table(report: TowerReport) -> Table:
         title="Tower natural frequencies",
         columns=columns("Mode", *(f"{name} [Hz]" for name in values)),
         rows=tuple(
-            (_MODES[n][0], *row)
+            (_LABELS[n], *row)
             for n, row in zip(report.clamped.shapes.names, hertz.tolist(), strict=True)
         ),
         note=f"With the first polynomials of the deck alone: {fore_aft:.4f} Hz (TwFADOF1) and "
@@ -262,8 +273,10 @@ def _frequency_table(report: TowerReport) -> Table:
 
 def _head_table(report: TowerReport) -> Table:
     """Return the mass properties of the rotor-nacelle assembly."""
-    body, top = report.head, report.structure.tower.top_height
+    body = report.head
+    top = report.structure.tower.top_height
     centre = body.centre
+    # The parallel-axis theorem.
     about_top = body.inertia + body.mass * (centre @ centre * np.eye(3) - np.outer(centre, centre))
     rows = [("Mass", "t", body.mass / 1e3)]
     rows += [
@@ -299,8 +312,8 @@ def _polynomial_text(fit: PolynomialFit) -> str:
             direction = "FORE-AFT" if "_fa" in name else "SIDE-SIDE"
             lines.append(f"---------------------- MODE SHAPES, {direction} ".ljust(80, "-"))
         lines += [
-            f"{c:14.6f}   {_MODES[name][1]}({p})    - mode {name[-1]}, x^{p}"
-            for p, c in enumerate(_rounded(row), start=2)
+            f"{value:14.6f}   {_POLYNOMIAL_NAMES[name]}({power})    - mode {name[-1]}, x^{power}"
+            for power, value in enumerate(_rounded(row), start=2)
         ]
     return "\n".join(lines)
 
@@ -309,24 +322,27 @@ def _shapes_drawing(report: TowerReport) -> Drawing:
     """Return the figure of mode shapes: finite elements and polynomials."""
 
     modes = report.floating or report.clamped
-    shapes, base = modes.shapes, "on the platform" if report.floating else "clamped"
+    shapes = modes.shapes
+    base = "on the platform" if report.floating else "clamped"
     station, height = shapes.station, shapes.height
     deck = polynomial(report.structure.tower.modes, station)
-    lines = [
+    lines = [  # label, shapes, colour, dash and width
         (f"finite elements, {base}", shapes.shape, BLUE, SOLID, 2.8),
         ("fitted polynomial", polynomial(modes.fit.coefficients, station), INK, DASHED, 1.2),
         ("polynomial of the deck", deck, ORANGE, DOTTED, 2.0),
     ]
     if report.floating is not None:
         lines.insert(0, ("finite elements, clamped", report.clamped.shapes.shape, GREY, SOLID, 1.5))
-    y, panels = Axis(low=height[0], high=height[-1], label="Height above still water [m]"), []
+
+    y = Axis(low=height[0], high=height[-1], label="Height above still water [m]")
+    panels = []
     for k, name in enumerate(shapes.names):
         curves = [
             Curve(x=shape[:, k], y=height, label=label, colour=colour, dash=dash, width=width)
             for label, shape, colour, dash, width in lines
         ]
         x = linear_axis([c.x for c in curves], zero=False, label="Deflection [-]")
-        title = f"{_MODES[name][0]}, {shapes.frequency[k] / (2 * np.pi):.3f} Hz"
+        title = f"{_LABELS[name]}, {shapes.frequency[k] / (2 * np.pi):.3f} Hz"
         panels.append(single_panel(title, curves, x, y, height=150))
     return Drawing(
         name="tower_modes",
@@ -339,6 +355,7 @@ def _shapes_drawing(report: TowerReport) -> Drawing:
 
 
 def _data(report: TowerReport) -> dict[str, Any]:
+    """Return the tower report as JSON data."""
     hertz = report.deck_frequency / (2 * np.pi)
     alone = report.deck_first_alone / (2 * np.pi)
     return {
@@ -356,9 +373,10 @@ def _data(report: TowerReport) -> dict[str, Any]:
 
 
 def _modes_data(modes: FittedModes) -> dict[str, Any]:
+    """Return the modes on one base, with their fitted polynomials, as JSON data."""
     shapes, hertz = modes.shapes, modes.shapes.frequency / (2 * np.pi)
-    by_mode = ("modal_mass", "modal_stiffness", "gravity_stiffness")
-    columns_of = ("mass_coupling", "gravity_coupling", "shape", "slope")
+    scalar_fields = ("modal_mass", "modal_stiffness", "gravity_stiffness")
+    vector_fields = ("mass_coupling", "gravity_coupling", "shape", "slope")
     return {
         "frequency_hz": dict(zip(shapes.names, hertz, strict=True)),
         "modes": [
@@ -368,8 +386,8 @@ def _modes_data(modes: FittedModes) -> dict[str, Any]:
                 "fitted_polynomial_clamped_hz": modes.fitted_frequency[k] / (2 * np.pi),
                 "polynomial": modes.fit.coefficients[k],
                 "residual": modes.fit.residual[k],
-                **{key: getattr(shapes, key)[k] for key in by_mode},
-                **{key: getattr(shapes, key)[:, k] for key in columns_of},
+                **{key: getattr(shapes, key)[k] for key in scalar_fields},
+                **{key: getattr(shapes, key)[:, k] for key in vector_fields},
             }
             for k, name in enumerate(shapes.names)
         ],
@@ -411,10 +429,11 @@ def tower_document(report: TowerReport) -> Document:
 
 
 def _polynomials(report: TowerReport) -> list[Block]:
+    """Return the fitted polynomials and their errors, for the floating base if there is one."""
     fit = (report.floating or report.clamped).fit
     base = "on the floating platform" if report.floating else "clamped base"
     errors = ", ".join(
-        f"{_MODES[n][0]} {100 * r:.3f} %" for n, r in zip(fit.names, fit.residual, strict=True)
+        f"{_LABELS[n]} {100 * r:.3f} %" for n, r in zip(fit.names, fit.residual, strict=True)
     )
     return [
         Verbatim(f"Polynomials for ElastoDyn's tower file ({base})\n{_polynomial_text(fit)}"),

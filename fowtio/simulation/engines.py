@@ -87,6 +87,7 @@ def simulate_event(
     require_possible(event, result.point)
     alerts = event_alerts(result)
     require_plausible(alerts)
+
     if duration is None:
         duration = event_duration(event, model, case, result.point)
     if step is None:
@@ -96,6 +97,7 @@ def simulate_event(
             "expected a positive time step below the duration, and a seed of 0 or more; found"
             f" {step:g} s, {duration:g} s and {seed}"
         )
+
     time = step * np.arange(round(duration / step) + 1)
     log.info(f"simulating {duration:.0f} s of {case.name}")
     # In waves, an unstable floater has no periodic response from which a gust could start.
@@ -106,8 +108,9 @@ def simulate_event(
         with EventRunner(result) as runner:
             channels, fmu_alerts = runner.response(event, time, seed)
         alerts += fmu_alerts
-    if change := wind_of(event):
-        wind = change.table(model, case)
+
+    if wind_event := wind_of(event):
+        wind = wind_event.table(model, case)
         horizontal = wind.hub_speed * np.cos(model.upflow)
         channels = {HUB_WIND: np.interp(time, wind.time, horizontal), **channels}
     description = f"simulated {event.name} in load case {case.name}, seed {seed}"
@@ -116,14 +119,18 @@ def simulate_event(
 
 
 def _in_uniform_wind(model: Model, case: LoadCase, event: UniformWind) -> Model:
-    """Return the model with the upflow of a wind file; raise ModelError for what it lacks."""
+    """Return the model with the upflow of a wind file.
+
+    Raise ModelError if the file has changes of the wind that the model cannot follow.
+    """
     wind = event.table(model, case)
-    lacking, upflow = wind.other_changes, float(wind.inclination[0])
+    unsupported = wind.other_changes
+    upflow = float(wind.inclination[0])
     if upflow and not is_aeroelastic(model, case.operation):
-        lacking.append("upflow, which needs blade data")
-    if lacking:
+        unsupported.append("upflow, which needs blade data")
+    if unsupported:
         raise ModelError(
-            f"{event.path}: the model cannot follow {', '.join(lacking)}; run this wind with"
+            f"{event.path}: the model cannot follow {', '.join(unsupported)}; run this wind with"
             " fowtio openfast"
         )
     return replace(model, upflow=model.upflow + upflow) if upflow else model
@@ -142,26 +149,34 @@ def event_alerts(result: LoadCaseResult) -> list[Alert]:
 def _by_harmonic_balance(
     result: LoadCaseResult, event: Release | OperatingGust, time: np.ndarray, seed: int
 ) -> Channels:
+    """Return the channels in SI units at times [s] after a release or the start of a gust.
+
+    The solution is periodic, so its record is longer than the output. In the extra time, the
+    floater is pulled to its offsets, or recovers from the gust.
+    """
     step = EVENT_STEP * result.model.time_scale  # a coarse output must not blunt the event
     if isinstance(event, Release):
         solved_time = np.arange(0.0, time[-1] + PULL_DURATION * result.model.time_scale, step)
         offsets = event.with_set_down(result.point)
-        given = Realisation(count=len(solved_time), step=step, seed=seed, release=offsets)
+        realisation = Realisation(count=len(solved_time), step=step, seed=seed, release=offsets)
     else:
         solved_time = np.arange(0.0, time[-1] + _RECOVERY, step)
         wind = event.table(result.model, result.case)
-        given = Realisation(
+        realisation = Realisation(
             count=len(solved_time),
             step=step,
             seed=seed,
             rotor_wind=np.interp(solved_time, wind.time, wind.hub_speed),
-            # Still water hardly damps what remains of the gust of the period before.
+            # Still water hardly damps what remains of the gust of the period before. An empty
+            # release therefore brings the floater to rest before the start.
             release=None if has_waves(result.case) else {},
         )
+
+    # Dynamic lines need the linearised drag of a sea as a start, but the water remains still.
     if result.response.lines is not None and not has_waves(result.case):
         result = _in_trial_sea(result)
-        given = replace(given, elevation=np.zeros(given.count))
-    channels = simulate_channels(result, given)
+        realisation = replace(realisation, elevation=np.zeros(realisation.count))
+    channels = simulate_channels(result, realisation)
     del channels["RotorWind"]
     return {name: np.interp(time, solved_time, values) for name, values in channels.items()}
 
@@ -194,31 +209,38 @@ class EventRunner(ExitStack):
     def response(
         self, event: WindEvent | Shutdown, time: np.ndarray, seed: int, settling: float = SETTLING
     ) -> tuple[Channels, list[Alert]]:
-        """Return the channels (t,) in SI units at times (t,) [s] from the start of an event."""
+        """Return the channels in SI units at times [s] from the start of an event, and alerts.
+
+        The FMU first runs for the `settling` time [s] before the event.
+        """
         first_step = -round(settling / _FMU_STEP)
         fmu_time = _FMU_STEP * np.arange(first_step, np.ceil(time[-1] / _FMU_STEP) + 1)
         wind = np.full(len(fmu_time), self._result.case.wind_speed)
-        if change := wind_of(event):
-            table = change.table(self._result.model, self._result.case)
+        if wind_event := wind_of(event):
+            table = wind_event.table(self._result.model, self._result.case)
             wind = np.interp(fmu_time, table.time, table.hub_speed)
+
         if isinstance(event, Shutdown):
             commands = self._shutdown_commands(event, fmu_time, wind, seed)
-            channels, alerts = self._run(seed, wind, [wind[0]], commands)
+            channels, alerts = self._run(seed, wind, speeds=[wind[0]], commands=commands)
             channels = {name: x for name, x in channels.items() if name not in NOT_FEATHERED}
         else:
-            channels, alerts = self._run(seed, wind, _operating_speeds(wind), {})
+            channels, alerts = self._run(seed, wind, _operating_speeds(wind), commands={})
+
         # The FMU also flags the wind of a gust, although its rotor follows that nonlinearly.
-        checked_from = GUST_DURATION if isinstance(change, OperatingGust) else 0.0
-        outside = fmu_time[(channels.pop(_IN_RANGE) < 0.5) & (fmu_time >= checked_from)]
-        if len(outside):
-            text = f"The response leaves the valid range of the model after {outside[0]:.1f} s."
+        checked_from = GUST_DURATION if isinstance(wind_event, OperatingGust) else 0.0
+        times_outside = fmu_time[(channels.pop(_IN_RANGE) < 0.5) & (fmu_time >= checked_from)]
+        if len(times_outside):
+            text = (
+                f"The response leaves the valid range of the model after {times_outside[0]:.1f} s."
+            )
             alerts.append(Alert(severity=WARNING, code="event_range", message=text, remedy=_REMEDY))
         return {name: np.interp(time, fmu_time, x) for name, x in channels.items()}, alerts
 
     def _shutdown_commands(
         self, event: Shutdown, time: np.ndarray, wind: np.ndarray, seed: int
     ) -> Channels:
-        """Return blade pitch and generator torque (t,).
+        """Return the blade pitch and the generator torque of a shutdown at each time.
 
         An FMU takes them only if it lacks the controller. Until the shutdown, it repeats the
         commands of one that has the controller, in the same waves and wind.
@@ -226,35 +248,46 @@ class EventRunner(ExitStack):
         before = time <= max(event.delay, GUST_DURATION)  # one run serves all instants of a gust
         key = seed, event.gust, before.sum()
         if key not in self._until_shutdown:
-            self._until_shutdown[key], _ = self._run(seed, wind[before], [wind[0]], {})
+            self._until_shutdown[key], _ = self._run(
+                seed, wind[before], speeds=[wind[0]], commands={}
+            )
         controlled = self._until_shutdown[key]
-        held = np.minimum(time, event.delay)
-        pitch = np.interp(held, time[before], controlled["BldPitch1"])
-        torque = np.interp(held, time[before], controlled["GenTq"])
-        elapsed = time - held
-        remaining = np.maximum(1 - elapsed / max(event.torque_time, _FMU_STEP), 0.0)
+
+        # From their values at the shutdown, the pitch ramps to feather and the torque to zero.
+        control_time = np.minimum(time, event.delay)
+        pitch = np.interp(control_time, time[before], controlled["BldPitch1"])
+        torque = np.interp(control_time, time[before], controlled["GenTq"])
+        elapsed = time - control_time
+        torque_fraction = np.maximum(1 - elapsed / max(event.torque_time, _FMU_STEP), 0.0)
         return {
             "Rotor.BladePitch": np.minimum(pitch + event.pitch_rate * elapsed, FEATHER),
-            "Generator.Torque": remaining * torque,
+            "Generator.Torque": torque_fraction * torque,
         }
 
     def _run(
         self, seed: int, wind: np.ndarray, speeds: list[float], commands: Channels
     ) -> tuple[Channels, list[Alert]]:
-        """Run in a wind (t,) about operating points [m/s]; commands (t,) replace the controller."""
-        case, names = self._result.case, (*self._result.point.outputs.names, _IN_RANGE)
+        """Run the FMU, which is exported on first use, and return its channels and alerts.
+
+        `wind` is the wind speed at each step, and `speeds` are those of the operating points [m/s].
+        Any `commands`, given at each step too, replace the controller.
+        """
+        case = self._result.case
+        names = (*self._result.point.outputs.names, _IN_RANGE)
+        # The name of each channel's variable in the FMU.
         variables = {name: output_name(name)[0] for name in names}
-        groups = ["wind", "rotor"] if commands else ["wind"]
+        input_groups = ["wind", "rotor"] if commands else ["wind"]
         parameters = {}
         if has_waves(case):
-            groups.append("sea")
+            input_groups.append("sea")
             variables[WAVE] = "Sea.Elevation"
             parameters["Sea.Seed"] = seed
         if case.turbulence:
-            groups.append("turbulence")
+            input_groups.append("turbulence")
             parameters["Wind.Seed"] = seed
-        if (key := (*groups, *speeds)) not in self._fmus:
-            self._fmus[key] = self._export(groups, speeds)
+
+        if (key := (*input_groups, *speeds)) not in self._fmus:
+            self._fmus[key] = self._export(input_groups, speeds)
         runner, alerts = self._fmus[key]
         inputs = {"Wind.Speed": wind, **commands}
         values = runner.run(len(wind) - 1, _FMU_STEP, inputs, list(variables.values()), parameters)
@@ -262,6 +295,10 @@ class EventRunner(ExitStack):
         return {WAVE: np.zeros(len(wind))} | channels, list(alerts)
 
     def _export(self, groups: list[str], speeds: list[float]) -> tuple[Runner, list[Alert]]:
+        """Export an FMU with these groups of inputs and wind speeds [m/s], and open it.
+
+        Its runner and its temporary folder last until the `with` block ends.
+        """
         result = self._result
         exported = export_fmu(
             assemble_model(result.model, [result.case], result.settings),

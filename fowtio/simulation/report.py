@@ -48,9 +48,12 @@ def event_document(
     wind = f"steady wind of {case.wind_speed:g} m/s" if case.wind_speed else "calm air"
     water = f"the waves of load case {case.name}" if has_waves(case) else "still water"
     title = f"{event.name.replace('_', ' ').capitalize()}, starting in {wind} and {water}"
+
+    # The summary and the figure show the released motions and the main channels.
     wanted = [MOTION_CHANNELS[dof][0] for dof in released]
     wanted += [*_OF_ROTOR, *_OF_FLOATER] if case.wind_speed else _OF_FLOATER
     shown = [name for name in dict.fromkeys(wanted) if name in series.names]
+    # A free decay can be fitted in still water only.
     decays, decay_blocks = _decays(series, [] if has_waves(case) else released)
     chart = Chart(panels=[_channel_panel(series, name) for name in shown], columns=2)
     drawing = Drawing(name=stem, group="event", title="Time series", caption=title, figure=chart)
@@ -96,6 +99,7 @@ def _to_si(series: TimeSeries, name: str) -> float:
 
 
 def _extremes(series: TimeSeries, name: str, factor: float = 1.0) -> dict[str, float]:
+    """Return the first value and the extremes of a channel times a factor, with their times [s]."""
     values = factor * series.channel(name).astype(float)
     return {
         "start": values[0],
@@ -120,11 +124,12 @@ def _decays(series: TimeSeries, dofs: Sequence[str]) -> tuple[Mapping[str, Any],
     fits = {}
     sentences: list[Block] = []
     for dof in dofs:
-        name = MOTION_CHANNELS[dof][0]
-        hertz, density = periodogram(series.channel(name), 1 / series.time[1])
-        guess = 1 / hertz[1 + density[1:].argmax()]
+        name, _ = MOTION_CHANNELS[dof]
+        step = series.time[1]  # the series begins at time zero
+        hertz, density = periodogram(series.channel(name), fs=1 / step)
+        period_guess = 1 / hertz[1 + density[1:].argmax()]  # the highest peak above 0 Hz
         try:
-            decay = free_decay(series.time, series.channel(name), guess)
+            decay = free_decay(series.time, series.channel(name), period_guess)
             defect = decay.defect
             if series.time[-1] < _FEWEST_PERIODS * decay.period:
                 defect = f"the duration is less than {_FEWEST_PERIODS} periods"
@@ -139,6 +144,7 @@ def _decays(series: TimeSeries, dofs: Sequence[str]) -> tuple[Mapping[str, Any],
             "quadratic_damping": decay.quadratic / _to_si(series, name),
         }
         sentences.append(_decay_text(dof, decay, series.unit(name)))
+
     for (first, a), (second, b) in combinations(fits.items(), 2):
         if isclose(a["period_s"], b["period_s"], rel_tol=_SAME_PERIOD):
             sentences.append(f"The equal periods of {first} and {second} may be those of one mode.")
@@ -146,6 +152,7 @@ def _decays(series: TimeSeries, dofs: Sequence[str]) -> tuple[Mapping[str, Any],
 
 
 def _decay_text(dof: str, decay: Decay, unit: str) -> str:
+    """Describe the period and damping of a free decay, whose amplitudes are in `unit`."""
     first, last = 100 * decay.damping([decay.start, decay.end])
     text = (
         f"The period of {dof} is {decay.period:.4g} s. Its damping ratio is"

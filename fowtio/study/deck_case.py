@@ -25,6 +25,8 @@ def deck_load_case(
 
     The air is calm if the wind cannot be read or the turbine model cannot operate in it. The water
     is still without `waves`, and if the deck has no wave spectrum.
+
+    `can_operate` tells whether the turbine model covers a wind.
     """
     sea = (deck.sea.sea if deck.sea and waves else None) or SeaState(kind="still")
     try:
@@ -82,7 +84,9 @@ def _case(deck: Deck, sea: SeaState, wind: HubWind) -> LoadCase:
 
 
 def _differences(deck: Deck, wind: HubWind) -> Iterator[str]:
-    turbine, state, pitch = deck.condition, deck.condition.state, deck.condition.held_pitch
+    """Yield a sentence for each way in which the load case differs from the deck's simulation."""
+    turbine = deck.condition
+    state, pitch = turbine.state, turbine.held_pitch
     if wind.omitted:
         yield f"Not modelled in the deck's wind file (WindType): {', '.join(wind.omitted)}."
     if turbine.fixed_speed and (not wind.speed or state == "idling"):
@@ -104,6 +108,7 @@ def _differences(deck: Deck, wind: HubWind) -> Iterator[str]:
 
 
 def _alert(message: str, effect: float | None = None) -> Alert:
+    """Return a warning about the load case "deck"; for `effect`, see `Alert`."""
     remedy = "Check the deck, or give the load case in a study."
     return Alert(
         severity=WARNING,

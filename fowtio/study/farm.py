@@ -110,6 +110,7 @@ def read_layout(contents: Contents) -> FarmLayout | None:
 
 
 def _check_floaters(contents: Contents, floaters: Sequence[FloaterEntry]) -> None:
+    """Note invalid or repeated names, and floaters at the same position, in the `contents`."""
     for floater in floaters:
         if not re.fullmatch(r"[\w-]+", floater.name):
             text = f"the name {floater.name!r} may have only letters, digits, _ and -"
@@ -122,14 +123,18 @@ def _check_floaters(contents: Contents, floaters: Sequence[FloaterEntry]) -> Non
             contents.problem("floaters", text, other.line)
 
 
-def _check_winds(contents: Contents, winds: Sequence[WindEntry], names: Sequence[str]) -> None:
-    cases, seen = dict.fromkeys(row["name"] for row in contents["cases"]), set()
+def _check_winds(
+    contents: Contents, winds: Sequence[WindEntry], floater_names: Sequence[str]
+) -> None:
+    """Note the rows of table WINDS that repeat another, or name an unknown load case or floater."""
+    cases = dict.fromkeys(row["name"] for row in contents["cases"])
+    seen = set()
     for wind in winds:
         if wind.case not in cases and contents.sound("cases"):
             text = f"no load case {wind.case!r}; table LOAD CASES has {', '.join(cases) or 'none'}"
             contents.problem("winds", text, wind.line)
-        if wind.floater not in names and contents.sound("floaters"):
-            text = f"no floater {wind.floater!r}; the floaters are {', '.join(names)}"
+        if wind.floater not in floater_names and contents.sound("floaters"):
+            text = f"no floater {wind.floater!r}; the floaters are {', '.join(floater_names)}"
             contents.problem("winds", text, wind.line)
         if (wind.case, wind.floater) in seen:
             contents.problem("winds", f"two winds of {wind.floater} in {wind.case!r}", wind.line)

@@ -83,46 +83,52 @@ def write_deck_study(
     FowtioError
         The study file exists.
     """
-    model, folder = read_deck(deck), Path(folder)
-    path = folder / f"{model.path.stem}.fowt"
+    parsed_deck, folder = read_deck(deck), Path(folder)
+    path = folder / f"{parsed_deck.path.stem}.fowt"
     if path.exists():
         raise FowtioError(f"{path} exists; name another folder")
-    entries, on_files = find_linearisations(Path(files or model.path.parent))
+
+    # Linearisations that merely lie near the deck do not replace a working controller.
+    entries, file_notes = find_linearisations(Path(files or parsed_deck.path.parent))
     if files and not entries:
         raise FormatError(files, None, "a folder with linearisation files (.lin)", "none")
     speeds = [entry.wind_speed for entry in entries if entry.wind_speed > 0]
-    if entries and not files and (model.can_operate or generic_controller):
-        entries, on_files = (), [_CONTROLLER_KEPT]
-    elif model.servodyn and any(
+    if entries and not files and (parsed_deck.can_operate or generic_controller):
+        entries, file_notes = (), [_CONTROLLER_KEPT]
+    elif parsed_deck.servodyn and any(
         e.wind_speed and not has_free_generator(e.files[0]) for e in entries
     ):
-        on_files.append(_CONTROLLER_REPLACED)
-    linearisations, tabulated = linearisation_rows(entries, folder), bool(entries and speeds)
-    rotor, notes = _rotor(model)
-    values: dict[str, Any] = {"deck": relative_path(model.path, folder)}
+        file_notes.append(_CONTROLLER_REPLACED)
+    linearisations = linearisation_rows(entries, folder)
+    tabulated = bool(entries and speeds)
+
+    # The source of the turbine in wind also gives the wind speeds of the load cases.
+    rotor, notes = _rotor_values(parsed_deck)
+    values: dict[str, Any] = {"deck": relative_path(parsed_deck.path, folder)}
     if generic_controller:
-        rating, notes = _rating(model)
+        rating, notes = _rating(parsed_deck)
         values |= rating | {"generic_controller": True, "torque_law": "constant_torque"}
-        speeds = speeds or _speeds_about_rated(model, rating["rated_power"])
+        speeds = speeds or _speeds_about_rated(parsed_deck, rating["rated_power"])
     elif rotor and tabulated:
         values["thrust_table"] = relative_path(rotor["path"], folder)
     elif rotor:
-        speeds = speeds or _operating_speeds(model, rotor)
-        if not model.can_operate:
+        speeds = speeds or _operating_speeds(parsed_deck, rotor)
+        if not parsed_deck.can_operate:
             values |= rotor | {"path": relative_path(rotor["path"], folder)}
-    elif model.has_controller and model.library_controller and not speeds:
-        law = model.library_controller.controller.torque
-        speeds, notes = _speeds_about_rated(model, law.rated_power / law.efficiency), []
+    elif parsed_deck.has_controller and parsed_deck.library_controller and not speeds:
+        law = parsed_deck.library_controller.controller.torque
+        speeds, notes = _speeds_about_rated(parsed_deck, law.rated_power / law.efficiency), []
     elif not speeds:
         notes.append("no linearisation in wind and no rotor performance table: no wind is added")
-        if not model.can_operate:
-            notes.append(why_no_operation(model))
-    sea, more, note = _sea(model)
-    values |= more | {"linearisations": linearisations} if linearisations else more
-    values["cases"] = _rows(model, speeds, sea, notes, tabulated=tabulated)
-    text = text_by_schema(STUDY_FILE, model.title or model.path.stem, values)
+        if not parsed_deck.can_operate:
+            notes.append(why_no_operation(parsed_deck))
+
+    sea, noise_band, sea_notes = _sea_columns(parsed_deck)
+    values |= noise_band | {"linearisations": linearisations} if linearisations else noise_band
+    values["cases"] = _load_case_rows(parsed_deck, speeds, sea, notes, tabulated=tabulated)
+    text = text_by_schema(STUDY_FILE, parsed_deck.title or parsed_deck.path.stem, values)
     write_file(path, text)
-    return path, on_files + notes + note
+    return path, file_notes + notes + sea_notes
 
 
 # --- linearisations -------------------------------------------------------------------------------
@@ -148,10 +154,12 @@ def find_linearisations(
     for file in paths_below(location, "*.lin"):
         if not re.search(r"\.\d+\.[A-Za-z]\w*\.lin$", file.name):  # of one module: root.1.ED.lin
             groups.setdefault(_pattern(file), []).append(file)
-    series = Counter(folder.parent for folder in {pattern.parent for pattern in groups})
+    sibling_count = Counter(folder.parent for folder in {pattern.parent for pattern in groups})
+
+    # The first at a wind speed is kept, so those with the most siblings and azimuths come first.
     entries: list[LinearisationEntry] = []
     notes = []
-    for pattern in sorted(groups, key=lambda p: (-series[p.parent.parent], -len(groups[p]))):
+    for pattern in sorted(groups, key=lambda p: (-sibling_count[p.parent.parent], -len(groups[p]))):
         files, speed = tuple(groups[pattern]), _header_speed(groups[pattern][0])
         if speed is None and unknown:
             entries.append(LinearisationEntry(wind_speed=np.nan, files=files))
@@ -190,7 +198,11 @@ def _pattern(file: Path) -> Path:
 
 
 def _deck_of(pattern: Path, location: Path) -> Path | None:
-    """Return the readable deck with the root name of some files, or the only one in a subfolder."""
+    """Return the deck that made the files of a pattern; None if it is absent or unreadable.
+
+    It lies beside the files and has their root name. In a subfolder of `location`, the folder that
+    is searched, a single deck may have any name.
+    """
     decks = list(pattern.parent.glob("*.fst"))
     if len(decks) > 1 or pattern.parent == location:
         decks = [deck for deck in decks if pattern.name.startswith(f"{deck.stem}.")]
@@ -212,8 +224,11 @@ def _header_speed(file: Path) -> float | None:
 # --- rotor performance table ----------------------------------------------------------------------
 
 
-def _rotor(deck: Deck) -> tuple[dict[str, Any], list[str]]:
-    """Values of a study's rotor table from the controller's input file; empty without one."""
+def _rotor_values(deck: Deck) -> tuple[dict[str, Any], list[str]]:
+    """Return the study's values for the rotor table that ROSCO's input file names, and a note.
+
+    The values are empty without a readable table.
+    """
     controller = deck.servodyn.controller_input if deck.servodyn else None
     if controller is None or not deck.aerodynamics:
         return {}, []
@@ -224,7 +239,7 @@ def _rotor(deck: Deck) -> tuple[dict[str, Any], list[str]]:
             for location in (controller.parent, deck.path.parent)
             for path in find_paths(location, settings["PerfFileName"].strip("\"'"))
         ]
-        read_rotor_table(tables[0])
+        read_rotor_table(tables[0])  # only to check that it exists and can be read
         rotor = {"path": tables[0], **_operation(settings)}
     except FormatError as error:
         return {}, [f"no rotor performance table: {error}"]
@@ -240,13 +255,14 @@ def _controller_settings(path: Path) -> dict[str, str]:
 
 def _operation(settings: Mapping[str, str]) -> dict[str, Any]:
     """Operation of the turbine from ROSCO's settings, which are those of the generator."""
-    ratio = float(settings.get("WE_GearboxRatio", 1.0))
-    rated = float(settings["PC_RefSpd"])
+    gear_ratio = float(settings.get("WE_GearboxRatio", 1.0))
+    generator_speed = float(settings["PC_RefSpd"])
     mode = settings.get("VS_ConstPower", settings.get("VS_ControlMode", "1")).split()[0]
     return {
-        "rated_power": float(f"{float(settings['VS_RtTq']) * rated:.5g}"),
-        "rated_speed": _rounded(rated / ratio, _RPM),
-        "minimum_speed": _rounded(float(settings.get("VS_MinOMSpd", 0.0)) / ratio, _RPM) or None,
+        "rated_power": float(f"{float(settings['VS_RtTq']) * generator_speed:.5g}"),
+        "rated_speed": _rounded(generator_speed / gear_ratio, _RPM),
+        "minimum_speed": _rounded(float(settings.get("VS_MinOMSpd", 0.0)) / gear_ratio, _RPM)
+        or None,
         "fine_pitch": _rounded(float(settings.get("PC_FinePit", 0.0)), _DEGREE),
         "torque_law": "constant_torque" if mode == "0" else "constant_power",
     }
@@ -258,11 +274,15 @@ def _rounded(value: float, unit: float) -> float:
 
 
 def _operating_speeds(deck: Deck, rotor: Mapping[str, Any]) -> list[float]:
-    """Wind speeds [m/s] below, at and above rated."""
+    """Wind speeds [m/s] below, at and above rated.
+
+    `rotor` is from `_rotor_values`. If rated power is never reached, only the highest wind speed
+    with a steady operating point is returned.
+    """
     winds = np.arange(_CUT_IN, _CUT_OUT + 0.1, 0.5)
     table = read_rotor_table(rotor["path"])
     radius = deck.elastodyn.structure.rotor.diameter / 2
-    possible = []
+    possible = []  # each wind speed with an operating point, and whether it gives rated power
     for wind in winds:
         try:
             run = operating_schedule(
@@ -276,10 +296,11 @@ def _operating_speeds(deck: Deck, rotor: Mapping[str, Any]) -> list[float]:
         except ValueError:
             continue
         possible.append((float(wind), bool(run.power[0] > 0.999 * rotor["rated_power"])))
-    full = [wind for wind, rated in possible if rated]
-    if not full:
+
+    at_rated_power = [wind for wind, rated in possible if rated]
+    if not at_rated_power:
         return [wind for wind, _ in possible[-1:]]
-    wanted = np.array([0.7, 1.0, 1.5]) * full[0]
+    wanted = np.array([0.7, 1.0, 1.5]) * at_rated_power[0]
     speeds = np.array([wind for wind, _ in possible])
     return sorted({float(speeds[np.argmin(np.abs(speeds - wind))]) for wind in wanted})
 
@@ -307,7 +328,7 @@ def _rating(deck: Deck) -> tuple[dict[str, Any], list[str]]:
         f"RotorPower {power / 1e6:.4g} MW and RatedSpeed {speed / _RPM:.4g} rpm of the generic"
         f" controller follow from {source}; check them"
     )
-    return {"rated_power": _rounded(power, 1.0), "rated_speed": _rounded(speed, _RPM)}, [note]
+    return {"rated_power": _rounded(power, unit=1.0), "rated_speed": _rounded(speed, _RPM)}, [note]
 
 
 def _speeds_about_rated(deck: Deck, power: float | None) -> list[float]:
@@ -315,16 +336,21 @@ def _speeds_about_rated(deck: Deck, power: float | None) -> list[float]:
     radius = deck.elastodyn.structure.rotor.diameter / 2
     disk = deck.air_density / 2 * np.pi * radius**2
     rated = np.cbrt(power / (_USUAL_POWER * disk)) if power else _USUAL_RATED_WIND
+    # Rounded to 0.5 m/s
     return [round(2 * float(ratio * rated)) / 2 for ratio in (0.7, 1.0, 1.5)]
 
 
 # --- load cases -----------------------------------------------------------------------------------
 
 
-def _rows(
+def _load_case_rows(
     deck: Deck, speeds: Sequence[float], sea: dict[str, Any], notes: list[str], *, tabulated: bool
 ) -> list[dict[str, Any]]:
-    """Return the rows of calm air, of the deck's own load case, and of every operating point."""
+    """Return the rows of calm air, of the deck's own load case, and of every operating point.
+
+    `speeds` [m/s] are those of the operating points, and `sea` holds the wave columns of the added
+    rows. `tabulated` says that linearisations give the turbine. Alerts are appended to `notes`.
+    """
 
     def can_operate(operation: Operation) -> bool:
         if deck.can_operate and not tabulated:
@@ -336,7 +362,7 @@ def _rows(
     deck_row = load_case_row(replace(case, sea=SeaState(kind="still")))
     deck_row |= {"spectrum": "still" if case.sea.kind == "still" else FROM_DECK, "heading": None}
     rows = [deck_row]
-    if case.wind_speed or case.sea.kind == "still" != sea["spectrum"]:
+    if case.wind_speed or (case.sea.kind == "still" and sea["spectrum"] != "still"):
         rows.insert(0, {"name": "no_wind", "wind_speed": 0.0, **sea})  # as for published periods
     for speed in speeds:
         name = f"wind_{speed:g}".replace(".", "p")
@@ -344,9 +370,10 @@ def _rows(
     return rows
 
 
-def _sea(deck: Deck) -> tuple[dict[str, Any], dict[str, Any], list[str]]:
-    """Columns of the deck's sea in the load case table, further values of the study, and notes."""
-    sea, notes = deck.sea.sea if deck.sea else None, []
+def _sea_columns(deck: Deck) -> tuple[dict[str, Any], dict[str, Any], list[str]]:
+    """Return the deck's sea as columns of table LOAD CASES, its white-noise band, and notes."""
+    sea = deck.sea.sea if deck.sea else None
+    notes = []
     if sea is None or sea.kind not in ("jonswap", "white_noise", "pierson_moskowitz"):
         sea = SeaState(kind="jonswap", significant_height=2.0, peak_period=8.0)
         notes.append("the deck has no wave spectrum: Hs 2 m and Tp 8 s in the added load cases")
@@ -355,15 +382,16 @@ def _sea(deck: Deck) -> tuple[dict[str, Any], dict[str, Any], list[str]]:
         notes.append(
             "no exciting forces beside the radiation data (.3): still water in all load cases"
         )
+
     columns = {"spectrum": sea.kind, "heading": sea.heading}
     names = ("significant_height", "peak_period", "gamma", "spreading")
     if sea.spreading is not None:
         columns["spreading_range"] = sea.spreading_range
     columns |= {name: getattr(sea, name) for name in names if getattr(sea, name) is not None}
     if sea.gamma is not None:
-        columns["gamma"] = _rounded(sea.gamma, 1.0)
-    more = dict(zip(("noise_low", "noise_high"), sea.band, strict=True)) if sea.band else {}
-    return columns, more, notes
+        columns["gamma"] = _rounded(sea.gamma, unit=1.0)
+    band = dict(zip(("noise_low", "noise_high"), sea.band, strict=True)) if sea.band else {}
+    return columns, band, notes
 
 
 def _has_wave_force(deck: Deck) -> bool:

@@ -87,7 +87,9 @@ def write_files_study(location: str | Path, folder: str | Path) -> tuple[Path, l
     if "controller" in part_files.keys() - values.keys():
         optional.append("ControllerFile")
         notes.append("the generator is free; to close the loop, name a DISCON.IN as ControllerFile")
-    write_file(path, _text(location.resolve().name, values, entries, needed, optional, path.parent))
+    write_file(
+        path, _study_text(location.resolve().name, values, entries, needed, optional, path.parent)
+    )
 
     notes.append("all load cases have Hs 2 m and Tp 8 s; change them")
     notes.append(
@@ -108,7 +110,11 @@ def _formats(location: Path) -> Iterator[tuple[Path, Format]]:
 def _chosen(
     name: str, formats: Mapping[Path, Format], wanted: Collection[Format], notes: list[str]
 ) -> Path | None:
-    """Return the first file in the order of the wanted formats, and note the others."""
+    """Return the first file in the order of the `wanted` formats; of WAMIT's files, the stem.
+
+    `formats` has the format of every file found. A note on the choice for the input `name` is
+    appended to `notes`.
+    """
     paths = [
         path for kind in wanted for path, file_format in formats.items() if file_format is kind
     ]
@@ -135,7 +141,7 @@ def _blade_data(paths: list[Path], elastodyn: Path | None, notes: list[str]) -> 
     return None
 
 
-def _text(
+def _study_text(
     title: str,
     part_files: Mapping[str, Path],
     entries: tuple[LinearisationEntry, ...],
@@ -143,16 +149,24 @@ def _text(
     optional: Collection[str],
     folder: Path,
 ) -> str:
-    known = {item.name: item.key for item in STUDY_FILE.items().values()}
-    names = [name for name in (*needed, *optional) if name in known]
-    values: dict[str, Any] = {**dict.fromkeys(known[name] for name in names), **part_files}
+    """Return the text of a study in `folder`, with a load case for each linearisation.
+
+    The inputs that are named in `needed` are written as UNKNOWN, and those in `optional` as
+    DEFAULT.
+    """
+    keys = {item.name: item.key for item in STUDY_FILE.items().values()}
+    names = [name for name in (*needed, *optional) if name in keys]
+    values: dict[str, Any] = {**dict.fromkeys(keys[name] for name in names), **part_files}
     values |= {"members": [], "linearisations": linearisation_rows(entries, folder)}
+    winds = [(_name(entry), entry.wind_speed) for entry in entries] or [("0", 0.0)]
     values["cases"] = [
         {"name": f"wind_{name}", "wind_speed": speed, **_SEA}
         | {"turbulence": TURBULENCE if speed else None}
-        for name, speed in [(_name(entry), entry.wind_speed) for entry in entries] or [("0", 0.0)]
+        for name, speed in winds
     ]
     text = text_by_schema(STUDY_FILE, f"Floating turbine from the folder {title}", values)
+
+    # UNKNOWN replaces the wind speeds that are NaN, and then DEFAULT of the needed inputs.
     text = re.sub(r"(?m)^((?:wind_\S+ +)?)nan {1,5}", r"\1UNKNOWN ", text)
     return re.sub(rf'"DEFAULT"(?= +({"|".join(needed)}) +-)', "UNKNOWN  ", text)
 

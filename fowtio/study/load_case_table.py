@@ -122,7 +122,7 @@ class Conditions:
 
     def __post_init__(self) -> None:
         speeds = f"{self.cut_in:g} and {self.cut_out:g} m/s"
-        scale, shape = self.weibull or (10.0, 2.0)
+        scale, shape = self.weibull or (10.0, 2.0)  # without a distribution, values that pass
         for valid, text in (
             (2 < scale < 20, "the Weibull scale comes first, and must be from 2 to 20 m/s"),
             (1 <= shape <= 5, "the Weibull shape must be from 1 to 5"),
@@ -137,16 +137,19 @@ class Conditions:
                 raise ModelError(text)
 
     def wind_classes(self) -> list[WindClass]:
-        """Return the Weibull distribution in classes of 2 m/s that end at cut-in and cut-out."""
+        """Return the Weibull distribution in classes of 2 m/s, split at cut-in and cut-out.
+
+        Each class is its middle wind speed [m/s] and the cumulative probabilities at its two edges.
+        """
         if self.weibull is None:
             return []
         scale, shape = self.weibull
         highest = scale * (-np.log(_RAREST_WIND)) ** (1 / shape)
         edges = np.union1d(np.arange(0.0, highest + 2, 2.0), [self.cut_in, self.cut_out])
-        below = 1 - np.exp(-((edges / scale) ** shape))
-        below[edges >= highest] = 1.0  # the last class includes all higher wind
+        cdf = 1 - np.exp(-((edges / scale) ** shape))
+        cdf[edges >= highest] = 1.0  # the last class includes all higher wind
         middles = (edges[:-1] + edges[1:]) / 2
-        return list(zip(middles.tolist(), below[:-1].tolist(), below[1:].tolist(), strict=True))
+        return list(zip(middles.tolist(), cdf[:-1].tolist(), cdf[1:].tolist(), strict=True))
 
     def idles(self, wind_speed: Any) -> Any:
         """Return whether wind speeds (...) [m/s] lie outside the operating range."""
@@ -179,17 +182,24 @@ def read_load_cases(path: str | Path, conditions: Conditions | None = None) -> L
     >>> from fowtio.study.load_case_table import read_load_cases
     >>> cases = read_load_cases("validation/oc4_deepcwind/load_cases.csv")
     """
-    path, conditions, alerts = Path(path), conditions or Conditions(), list[Alert]()
+    path = Path(path)
+    conditions = conditions or Conditions()
+    alerts = list[Alert]()
     rows = table_rows(path)
     if len(rows) < 2:
         raise FormatError(path, expected="headings and a load case in each row below them")
-    if is_scatter_matrix(rows[0][1]):
+
+    _, headings = rows[0]
+    if is_scatter_matrix(headings):
         rows, alerts = scatter_rows(path, rows, conditions.wind_classes())
-        if conditions.wind_speed is None and not any(row[1] for _, row in rows[1:]):
+        has_wind = any(wind_speed for _, (_, wind_speed, *_) in rows[1:])
+        if conditions.wind_speed is None and not has_wind:
             alerts.append(_note("The scatter matrix has no wind, so the turbine is parked."))
             conditions = replace(conditions, wind_speed=0.0)
     elif conditions.weibull:
         alerts.append(_note(f"The wind distribution has no effect on the table {path.name}."))
+
+    # Convert the columns to those of a study file, and read them in the same way.
     table = _Columns(path, rows)
     alerts += [*table.derive(), *table.complete(conditions)]
     contents = read_table(LOAD_CASE_FILE, path, table.rows())
@@ -211,7 +221,7 @@ def load_cases_text(cases: Sequence[LoadCase]) -> str:
         for case in cases
     ]
     used = [column for column in _COLUMNS if any(row.get(column.key) is not None for row in rows)]
-    used.sort(key=lambda column: column.name not in ("Name", "DLC"))
+    used.sort(key=lambda column: column.name not in ("Name", "DLC"))  # these two come first
     lines = [[f"{c.name} [{c.kind.unit}]" if c.kind.unit else c.name for c in used]]
     for row in rows:
         cells = ("" if row.get(c.key) is None else c.kind.write(row[c.key]) for c in used)
@@ -224,8 +234,8 @@ def _note(text: str) -> Alert:
 
 
 def column_name(heading: str) -> str | None:
-    """Return the column of a table of load cases that a heading means."""
-    name = split_heading(heading)[0]
+    """Return the name of the column that a heading or a synonym stands for; None if unknown."""
+    name, _ = split_heading(heading)
     known = {column.name.lower(): column.name for column in _COLUMNS}
     names = [known.get(name.replace(" ", ""))]
     names += [column for form, column in _OTHER_NAMES.items() if re.fullmatch(form, name)]
@@ -240,6 +250,7 @@ class _Columns:
     """
 
     def __init__(self, path: Path, rows: Rows) -> None:
+        """Sort the cells of `rows`, each a line number with its cells, by their headings."""
         (self.heading_line, headings), *body = rows
         self.path = path
         self.lines = [line for line, _ in body]
@@ -272,6 +283,7 @@ class _Columns:
         column_unit = next((c.kind.unit for c in _COLUMNS if c.name == name), "")
         factor = _UNITS.get("s" if name == _TZ else column_unit, {}).get(unit)
         if name == "Turbulence" and unit in ("fraction", "-"):
+            # Intensities that are all below 1 are fractions, whereas the column is in per cent.
             values = [number(cell) for cell in cells if is_number(cell)]
             factor = 100.0 if max(values, default=0.0) < 1 else None
         if factor is not None:
@@ -299,7 +311,7 @@ class _Columns:
             if given in self.cells and derived in self.cells:
                 raise self._error(f"a column of {derived} or one of {given}", "both")
         if _PROBABILITY in self.cells:
-            yield self._hours(self.cells.pop(_PROBABILITY), self.units.pop(_PROBABILITY))
+            yield self._add_hours(self.cells.pop(_PROBABILITY), self.units.pop(_PROBABILITY))
         if {"WindDir", "WaveDir", "CurrentDir"} & set(self.cells):
             yield _note(
                 "The directions of the table are those of propagation, counter-clockwise from +x."
@@ -324,7 +336,8 @@ class _Columns:
                 raise self._error("Tp for a Torsethaugen spectrum", _TZ, row=k)
         return gammas
 
-    def _hours(self, cells: list[str], unit: str) -> Alert:
+    def _add_hours(self, cells: list[str], unit: str) -> Alert:
+        """Set the column Hours from cells with probabilities, and return a note on their sum."""
         if unit not in ("", "-", "%"):
             raise self._error("probabilities in [%] or [-]", f"[{unit}]")
         values = self._numbers(_PROBABILITY, [cell.removesuffix("%").strip() for cell in cells])
@@ -333,12 +346,15 @@ class _Columns:
         for k, (name, value) in enumerate(zip(names, values, strict=True)):
             by_case.setdefault(name.removeprefix("+") or k, value)  # further seas do not count
         total = sum(by_case.values())
-        marked = unit == "%" or any(cell.endswith("%") for cell in cells)
-        whole = 100.0 if marked or (not unit and total > 2) else 1.0
+
+        # Without a unit, a sum above 2 is taken to be in per cent.
+        in_percent = unit == "%" or any(cell.endswith("%") for cell in cells)
+        whole = 100.0 if in_percent or (not unit and total > 2) else 1.0
         text = f"{total:.4g} %" if whole == 100 else f"{total:.4g}"
         if total > whole * (1 + _ROUNDING):
             hint = "Divide counts by their sum"
             raise self._error("probabilities that add up to at most 1 or 100 %", text, hint)
+        # A sum that rounding has made too large is scaled down to one year.
         self.cells["Hours"] = [repr(HOURS_PER_YEAR * x / max(whole, total)) for x in values]
         return _note(f"The probabilities add up to {text}; a year has {HOURS_PER_YEAR:g} hours.")
 
@@ -386,8 +402,11 @@ def table_rows(path: Path) -> list[tuple[int, list[str]]]:
         case [(_, above), (line, [corner, *classes]), *entries] if sum(map(bool, above)) == 1:
             # The quantity of a scatter matrix's columns may stand above them.
             rows = [(line, [" / ".join([corner, *filter(None, above)]), *classes]), *entries]
+
     for at, cells in rows[1:]:
-        if any(cells[(count := len(rows[0][1])) :]):
+        _, headings = rows[0]
+        count = len(headings)
+        if any(cells[count:]):
             raise FormatError(path, at, expected=f"{count} columns", found=", ".join(cells))
     return rows
 
@@ -406,7 +425,7 @@ def _text(path: Path) -> list[tuple[int, list[str]]]:
 
 
 def _decimal_points(path: Path, rows: Rows) -> Rows:
-    """Replace decimal commas; beside them, a point may separate thousands."""
+    """Replace decimal commas by points; raise FormatError if they are mixed with "1.000"."""
     if any(_DECIMAL_COMMA.match(cell) for _, cells in rows for cell in cells):
         for line, cells in rows:
             for cell in filter(_THOUSANDS.fullmatch, cells):

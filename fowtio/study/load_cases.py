@@ -65,11 +65,11 @@ def read_columns(path: Path, expected: str, count: int) -> np.ndarray:
     for line, text in enumerate(read_lines(path), start=1):
         parts = text.split("#")[0].split("!")[0].replace(",", " ").replace(";", " ").split()
         if not parts or (not rows and parts[0][0] not in "0123456789.+-"):
-            continue
+            continue  # an empty line, or a heading
         try:
             rows.append([read_number(part) for part in parts])
         except ValueError:
-            rows.append([])
+            rows.append([])  # fails the check below
         if len(rows[-1]) != count:
             raise FormatError(path, line, expected=expected, found=text.strip())
     return np.array(rows).reshape(-1, count).T
@@ -337,12 +337,16 @@ def load_case_row(case: LoadCase) -> dict[str, Any]:
 
 
 def _row_sea(row: dict[str, Any], band: tuple[float, float]) -> SeaState:
+    """Return the sea of a row of table LOAD CASES; raise ValueError if a value is missing.
+
+    `band` holds the lowest and highest frequency of white noise [Hz].
+    """
     spectrum = row["spectrum"]
     if spectrum == FROM_REFERENCE:
         raise ValueError(
             "the spectrum 'reference' needs time series in table REFERENCES of a study"
         )
-    if isinstance(spectrum, dict):
+    if isinstance(spectrum, dict):  # a tabulated spectrum
         sea = {"kind": "table", **spectrum}
     else:
         sea = {"kind": spectrum, **{key: row[key] for key in _SEA[spectrum]}}
@@ -366,7 +370,11 @@ def _row_current(row: dict[str, Any]) -> Current | None:
 
 
 def _row_parked(row: dict[str, Any], wind_speed: float, given: set[str]) -> Parked | None:
-    """The rotor at rest; None in operation, and in calm air if it stands as in the deck."""
+    """Return the parked or idling rotor of a row, or None in operation.
+
+    In calm air, None leaves the rotor as it stands in the deck. `given` has the keys of the cells
+    that are not blank.
+    """
     stopped = row["turbine"] != "operating"
     parked = Parked(idling=row["turbine"] == "idling", **{key: row[key] for key in _PARKED})
     if wind_speed > 0:
@@ -383,6 +391,10 @@ def _row_shutdown(row: dict[str, Any]) -> Shutdown | None:
 
 
 def _deck_sea(deck: Path | None, row: dict[str, Any], given: set[str]) -> list[SeaState]:
+    """Return the seas of a deck; raise ValueError if it has none, or the row contradicts them.
+
+    `given` has the keys of the row's cells that are not blank.
+    """
     deck_sea = read_deck_sea(deck) if deck else None
     if deck_sea is None or deck_sea.sea is None:
         raise ValueError("the spectrum 'deck' needs a study file whose Deck has a wave spectrum")
@@ -410,6 +422,7 @@ def parse_load_cases(contents: Contents, deck: Path | None = None) -> tuple[Load
     def load_case(
         name: str | None, wind_speed: float, turbulence: str | float | None, line: int, **cells: Any
     ) -> LoadCase:
+        """Return the load case of one row; `cells` has its further columns by key."""
         given = {key for key in cells if (line, key) in contents.cells}
         spectrum = cells["spectrum"]
         if isinstance(spectrum, Path):

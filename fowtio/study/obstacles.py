@@ -32,6 +32,7 @@ def why_no_operation(deck: Deck) -> str:
 
 
 def _controller_obstacle(deck: Deck) -> str:
+    """Return a sentence on why the deck's controller cannot be used; empty if it can."""
     servodyn = deck.servodyn
     if deck.needs_no_library:
         return ""

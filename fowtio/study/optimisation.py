@@ -63,13 +63,16 @@ def _read_site(written: str, folder: Path) -> Site:
 
 
 def _read_limit(written: str, folder: Path) -> tuple[float, str | None]:
-    """Factor of a limit, and the design whose value it multiplies (None: a plain number)."""
-    number, _, factor = written.partition("*")
-    if is_number(number) and not factor:
-        return read_number(number), None
-    if not number.isidentifier():
+    """Factor of a limit, and the design whose value it multiplies (None: a plain number).
+
+    The text is "NUMBER", "DESIGN" or "DESIGN*FACTOR".
+    """
+    first, _, factor = written.partition("*")
+    if is_number(first) and not factor:
+        return read_number(first), None
+    if not first.isidentifier():
         raise ValueError
-    return read_number(factor or "1"), number
+    return read_number(factor or "1"), first
 
 
 _COST = Kind(expected="a cost file, or the name of one that comes with fowtio", read=_read_cost)
@@ -366,7 +369,8 @@ def load_optimisation(name: str | Path) -> OptimisationStudy:
         of_site = site_cases(contents["site"])
         cases = (*cases, *(case for case, _ in of_site))
         probabilities |= {case.name: probability for case, probability in of_site}
-    names = [s.name for s in cases]
+    case_names = [s.name for s in cases]
+
     dimensions = _dimensions(contents)
     tower = (contents["tower_diameter"], contents["tower_wall"])
     if (tower[0] is None) != (tower[1] is None):
@@ -375,15 +379,17 @@ def load_optimisation(name: str | Path) -> OptimisationStudy:
     spaces = _spaces(contents, dimensions)
     stages = contents.rows("stages", Stage)
     constraints = contents.rows("constraints", _constraint)
+
     _check_bands(contents)
     if contents.sound("cases"):
-        _check_quantities(contents, names, any(probabilities.values()))
+        _check_quantities(contents, case_names, any(probabilities.values()))
     if contents.sound("stages"):
         _check_stages(contents, stages)
         _check_constraints(contents, [s.name for s in stages])
     contents.raise_problems()
+
     settings = {value.key: contents[value.key] for value in SEARCH_SETTINGS}
-    # Counting takes longer than the whole batched analysis of a parametric semisubmersible.
+    # Rainflow counting takes longer than the batched analysis of a parametric semisubmersible.
     settings["del_method"] = settings["del_method"] or (
         "rainflow" if contents["hull"] else "dirlik"
     )
@@ -391,7 +397,7 @@ def load_optimisation(name: str | Path) -> OptimisationStudy:
         OptimisationStudy,
         path=contents.path,
         title=contents.title,
-        cost_case=contents["cost_case"] or names[0],
+        cost_case=contents["cost_case"] or case_names[0],
         dimensions=dimensions,
         settings=Settings(**settings),
         options={option.key: contents[option.key] for option in _OPTIONS},
@@ -408,7 +414,11 @@ def load_optimisation(name: str | Path) -> OptimisationStudy:
 
 
 def _dimensions(contents: Contents) -> dict[str, tuple[float | None, str]]:
-    """Value and unit of the dimensions of a design by name; notes what does not go with them."""
+    """Return the value, or None, and the unit of each dimension of a design by name.
+
+    Without a HullFile, the designs are parametric semisubmersibles. Inputs that do not suit the
+    kind of design are noted as problems in the `contents`.
+    """
     if not contents.sound("hull"):
         return {}
     if contents["hull"] is None:
@@ -431,6 +441,7 @@ def _dimensions(contents: Contents) -> dict[str, tuple[float | None, str]]:
 
 def site_cases(site: Site) -> list[tuple[LoadCase, float]]:
     """Operating load cases of a site in coarse bins and all directions, with probabilities."""
+    # The last bin before cut-out is at least 1.5 m/s wide.
     winds = np.append(np.arange(site.cut_in, site.cut_out - 1.5, _WIND_STEP), site.cut_out)
     bins = binned_states(
         site.model,
@@ -440,25 +451,26 @@ def site_cases(site: Site) -> list[tuple[LoadCase, float]]:
         period_edges=(0.0, np.inf),
         min_probability=_MIN_PROBABILITY,
     )
-    out = []
+    cases = []
     for speed, height, period, probability in zip(*bins, strict=True):
         if site.cut_in <= speed <= site.cut_out:
-            period = max(period, 1.001 * shortest_period(height))
-            for k, (heading, part, wind) in enumerate(site.directions):
+            period = max(period, 1.001 * shortest_period(height))  # or the waves would break
+            for k, (misalignment, share, wind_heading) in enumerate(site.directions):
                 case = LoadCase(
                     name=f"u{speed:.1f}h{height:.1f}" + (f"-{k + 1}" if k else ""),
                     wind_speed=float(speed),
-                    wind_heading=wind,
+                    wind_heading=wind_heading,
                     turbulence=site.turbulence,
                     sea=SeaState(
                         significant_height=height,
                         peak_period=period,
                         gamma=site.gamma,
-                        heading=float(np.angle(np.exp(1j * (wind + heading)))),
+                        # The sum, wrapped to ±π
+                        heading=float(np.angle(np.exp(1j * (wind_heading + misalignment)))),
                     ),
                 )
-                out.append((case, float(probability * part)))
-    return out
+                cases.append((case, float(probability * share)))
+    return cases
 
 
 def _load_cases(contents: Contents) -> tuple[LoadCase, ...]:
@@ -490,16 +502,18 @@ def _published(name: str, stage: str, line: int, **values: Any) -> Published:
 def _spaces(
     contents: Contents, dimensions: Mapping[str, tuple[float | None, str]]
 ) -> dict[str, tuple[DesignVariable, ...]]:
-    """Variables by the name of their space."""
+    """Return the design variables by the name of their space, and note invalid rows."""
     spaces: dict[str, tuple[DesignVariable, ...]] = {}
 
     def add(space: str, line: int, **values: Any) -> None:
+        """Add the variable of a row to `spaces`; raise ValueError if it is invalid."""
         for name in (values["name"], values["relative_to"]):
             if name not in (None, *dimensions) and dimensions:
                 hint = nearest(name, dimensions) or f"there are {', '.join(dimensions)}"
                 raise ValueError(f"unknown dimension {name!r}; {hint}")
-        unit = dimensions.get(values["name"], (None, "m"))[1]
-        variable, known = DesignVariable(**values, unit=unit), spaces.get(space, ())
+        _, unit = dimensions.get(values["name"], (None, "m"))
+        variable = DesignVariable(**values, unit=unit)
+        known = spaces.get(space, ())
         steps = (variable.upper - variable.lower) / variable.spacing
         if steps < 0 or abs(steps - round(steps)) > 1e-6:
             raise ValueError(f"{variable.name} has no whole number of steps from Lower to Upper")
@@ -512,6 +526,7 @@ def _spaces(
 
 
 def _check_bands(contents: Contents) -> None:
+    """Note frequency bands that do not ascend or that overlap."""
     last = 0.0
     for row in contents["bands"]:
         if not last < row["low"] < row["high"]:
@@ -520,19 +535,22 @@ def _check_bands(contents: Contents) -> None:
         last = row["high"]
 
 
-def _check_quantities(contents: Contents, cases: Sequence[str], probabilities: bool) -> None:
+def _check_quantities(contents: Contents, cases: Sequence[str], has_probabilities: bool) -> None:
     """Note unknown quantities and load cases, and lifetime quantities without probabilities."""
     if contents["cost_case"] not in (None, *cases):
         text = f"CostState is {contents['cost_case']!r}; load cases are {', '.join(cases)}"
         contents.problem("cost_case", text)
+
     quantities = [("constraints", r["quantity"], r["line"]) for r in contents["constraints"]]
     quantities += [("stages", q, r["line"]) for r in contents["stages"] for q in r["objectives"]]
     for key, quantity, line in quantities:
         if wrong := check_name(quantity, cases):
             contents.problem(key, wrong, line)
-        elif level_of(quantity) == LIFE and not probabilities:
+        elif level_of(quantity) == LIFE and not has_probabilities:
             text = f"{quantity} needs load cases with a Share of the time, or a Site"
             contents.problem(key, text, line)
+
+    # The further columns of table PUBLISHED DESIGNS are quantities; its first row has them all.
     fixed = {"name", "stage", "line", *DIMENSIONS}
     for quantity in (q for row in contents["published"][:1] for q in row if q not in fixed):
         if wrong := check_name(quantity, cases):
@@ -548,6 +566,10 @@ def _check_stages(contents: Contents, stages: Sequence[Stage]) -> None:
 
 
 def _stage_problems(stage: Stage, before: Sequence[str], spaces: set[str] | None) -> Iterator[str]:
+    """Yield a message for each invalid setting of a stage.
+
+    `before` names the earlier stages, and `spaces` the design spaces; None skips their check.
+    """
     count = len(stage.objectives)
     if stage.name in before:
         yield "another stage has this name"
@@ -559,19 +581,20 @@ def _stage_problems(stage: Stage, before: Sequence[str], spaces: set[str] | None
         yield f"Elite is {stage.elite} of a population of {stage.population}"
     if stage.relative_to not in (None, "reference", *before):
         yield f"RelativeTo is {stage.relative_to!r}, expected reference or a stage before it"
-    kind, _, of = stage.space.partition(":")
-    if kind == "reduced" and of not in before:
-        yield f"the space is reduced from {of!r}, which is no stage before it"
+    kind, _, base_stage = stage.space.partition(":")
+    if kind == "reduced" and base_stage not in before:
+        yield f"the space is reduced from {base_stage!r}, which is no stage before it"
     if kind != "reduced" and spaces is not None and stage.space not in spaces:
         yield f"no space {stage.space!r} in the table of variables"
 
 
 def _check_constraints(contents: Contents, stages: Sequence[str]) -> None:
-    """Note constraints that name no stage."""
+    """Note constraints whose Stage or Limit names an unknown stage."""
     for row in contents["constraints"]:
         if row["stage"] not in ("all", *stages):
             text = f"no stage {row['stage']!r}; there are {', '.join(stages)}, or all"
             contents.problem("constraints", text, row["line"])
-        if row["limit"][1] not in (None, "reference", *stages):
-            text = f"Limit names {row['limit'][1]!r}, expected reference or a stage"
+        _, base_design = row["limit"]
+        if base_design not in (None, "reference", *stages):
+            text = f"Limit names {base_design!r}, expected reference or a stage"
             contents.problem("constraints", text, row["line"])

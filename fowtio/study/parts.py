@@ -98,8 +98,9 @@ class Coefficient:
     def __post_init__(self) -> None:
         if self.kind.lower() not in _KIND.options:
             raise ValueError(f"the coefficient is {self.kind!r}, expected {_KIND.expected}")
+        # Store the standard spelling, whatever the case of the letters.
         object.__setattr__(self, "kind", _KIND.read(self.kind, Path()))
-        groups = (set(PLATFORM_DOFS[:3]), set(PLATFORM_DOFS[3:]))
+        groups = (set(PLATFORM_DOFS[:3]), set(PLATFORM_DOFS[3:]))  # translations, rotations
         if self.kind in DAMPING and not any(set(self.targets) <= group for group in groups):
             raise ValueError(
                 f"Of is {self.of!r}, expected some of surge, sway and heave, or some of roll,"
@@ -274,6 +275,8 @@ def read_geometry(contents: Contents) -> dict[str, Any]:
     if all(decks):
         contents.problem("elastodyn", "Deck and EDFile both give the turbine; name one of them")
     decks += [row["deck"] for row in contents["linearisations"]]
+
+    # ElastoDyn's file overrules all but NcIMU, and the coefficients of a mode shape sum to 1.
     for value in (v for v in GEOMETRY if v.key in values and v.name != "NcIMU"):
         if any(decks):
             text = f"{value.name} would have no effect, since ElastoDyn's file gives it; remove it"
@@ -342,8 +345,8 @@ def rotor_entry(contents: Contents, *, generic: bool = False) -> RotorEntry | No
     """
     if contents["path"] is None and not generic:
         return None
-    user = "GenericController" if generic else "RotorTable"
-    for value in ROTOR[1:3]:
+    needed_by = "GenericController" if generic else "RotorTable"
+    for value in (v for v in ROTOR if v.key in ("rated_power", "rated_speed")):
         if contents[value.key] is None and contents.sound(value.key):
-            contents.problem(value.key, f"{value.name} is missing; the {user} needs it")
+            contents.problem(value.key, f"{value.name} is missing; the {needed_by} needs it")
     return contents.make(RotorEntry)

@@ -139,7 +139,10 @@ class DecayReference(RecordSetup):
 
 
 def _vector(names: str, unit: str, words: tuple[str, ...] = ()) -> Kind:
-    """A fixed count of numbers, or one of some words. Times must increase."""
+    """Return the type of a value with one number for each word of `names`, such as "x y z".
+
+    One of the `words` is accepted instead. With the unit "s", the start must precede the end.
+    """
     several = numbers(unit)
 
     def read(written: object, folder: Path) -> str | tuple[float, ...]:
@@ -223,7 +226,7 @@ def channel_name(line: int, **values: Any) -> ChannelName:
     row = ChannelName(**values)
     if row.name == "-":
         return row._replace(name="")
-    if ("#" in row.channel) > ("#" in row.name):
+    if "#" in row.channel and "#" not in row.name:
         raise ValueError(f"# must stand in both names, but is missing in {row.name!r}")
     if abs(row.sign) != 1:
         raise ValueError(f"Sign is {row.sign}, expected 1 or -1")
@@ -254,6 +257,7 @@ def read_references(
         return case, Tolerance(**values)
 
     def reference(case: str, **values: Any) -> Reference:
+        """Return a row of table REFERENCES with the tolerances of its load case."""
         case_tolerances = tuple(t for pattern, t in tolerances if matches(pattern, case))
         entry = Reference(case=case, tolerances=case_tolerances, channels=channels, **values)
         if entry.wind_fields and len(entry.wind_fields) != len(entry.files):
@@ -271,7 +275,10 @@ def read_references(
 
 
 def _giving_spectrum(reference: Reference, cases: tuple[dict, ...]) -> Reference:
-    """Put the recorded wave spectrum into the row of the load case, if that asks for it."""
+    """Put the recorded wave spectrum into the row of the load case, if that asks for it.
+
+    The row in `cases` is changed in place, and the returned reference has `gives_spectrum` set.
+    """
     rows = [r for r in cases if r["name"] == reference.case and r["spectrum"] == FROM_REFERENCE]
     if not rows:
         return reference

@@ -60,13 +60,14 @@ def scatter_rows(
     if not total:
         raise FormatError(path, heading_line, expected="a scatter matrix with entries above zero")
     note = f"The entries of the scatter matrix add up to {total:.6g}, which is taken as all time."
-    alerts = [Alert(severity=INFO, code="load_table", message=note), *_conditional(entries)]
-    alerts += _doubts(rows, entries)
+    alerts = [Alert(severity=INFO, code="load_table", message=note), *_conditional_alerts(entries)]
+    alerts += _ambiguity_alerts(rows, entries)
 
     if winds:
-        if any(cells[0] for _, cells, _ in entries):
+        if any(wind for _, (wind, _, _), _ in entries):
             raise FormatError(path, heading_line, expected="a matrix without wind beside --weibull")
-        height_index = 1 if axes[0][0] in "Hh" else 2
+        rows_are_heights = axes[0].startswith(("H", "h"))
+        height_index = 1 if rows_are_heights else 2
         entries = list(_with_wind(entries, height_index, winds))
         alerts.append(Alert(severity=INFO, code="load_table", message=_PAIRING))
 
@@ -94,6 +95,7 @@ def _with_wind(
     total = sum(entry for _, _, entry in entries)
     for line, cells, entry in entries:
         level = float(cells[height])
+        # This Hs spans the cumulative probabilities from low to high.
         low = sum(x for _, other, x in entries if float(other[height]) < level) / total
         high = sum(x for _, other, x in entries if float(other[height]) <= level) / total
         for speed, start, end in winds:
@@ -106,12 +108,14 @@ def _warning(message: str, remedy: str) -> Alert:
     return Alert(severity=WARNING, code="load_table", message=message, remedy=remedy)
 
 
-def _doubts(rows: Rows, entries: list[tuple[int, list[str], float]]) -> Iterator[Alert]:
+def _ambiguity_alerts(rows: Rows, entries: list[tuple[int, list[str], float]]) -> Iterator[Alert]:
     """Warn of corners, classes and sums that may mean something else than what is read."""
     for line, (first, *_) in rows:
+        # A digit that belongs to neither the name of a quantity nor the wind speed
         if _AXIS.search(first) and re.search(r"\d", _WIND.sub("", _AXIS.sub("", first))):
             text = f"A number in the corner {first!r} (line {line}) has no effect."
             yield _warning(text, "Write a wind speed as U=12. Other conditions need a table.")
+    # The cells of an entry are its wind speed, then the classes of its row and column.
     if any("0" in cells[1:] for _, cells, _ in entries):
         text = "A class of the scatter matrix is 0, but a single value is the middle of its class."
         yield _warning(text, "If the values are the lower ends, write ranges such as 0-1.")
@@ -123,11 +127,11 @@ def _doubts(rows: Rows, entries: list[tuple[int, list[str], float]]) -> Iterator
         yield _warning(text, "Add the missing sea states and wind speeds.")
 
 
-def _conditional(entries: list[tuple[int, list[str], float]]) -> Iterator[Alert]:
+def _conditional_alerts(entries: list[tuple[int, list[str], float]]) -> Iterator[Alert]:
     """Warn if the matrix of every wind speed adds up to 1 or 100 % by itself."""
     sums: dict[str, float] = defaultdict(float)
-    for _, cells, entry in entries:
-        sums[cells[0]] += entry
+    for _, (wind_speed, _, _), entry in entries:
+        sums[wind_speed] += entry
     for whole in (1, 100) if len(sums) > 1 else ():
         if all(abs(total / whole - 1) < 0.02 for total in sums.values()):
             text = f"Each matrix adds up to {whole}, so all wind speeds are equally frequent."
@@ -147,10 +151,11 @@ def _entries(path: Path, rows: Rows, axes: list[str]) -> Iterator[tuple[int, lis
     """Yield the line, the wind speed with both classes, and the entry of every occupied cell."""
     wind, columns = "", list[str | None]()
     for line, (first, *cells) in rows:
-        if _AXIS.search(first):
+        if _AXIS.search(first):  # a corner begins a new matrix
             if _axes(path, line, first) != axes:
                 raise FormatError(path, line, expected=" / ".join(axes), found=first)
             wind = _wind_speed(path, line, first)
+            # A column without a heading is None, and one of sums is "".
             columns = [_middle(path, line, cell) if cell else None for cell in cells]
         elif row := _middle(path, line, first):
             for column, cell in zip_longest(columns, cells):
@@ -167,11 +172,13 @@ def _wind_speed(path: Path, line: int, corner: str) -> str:
     """Return the wind speed [m/s] of a corner, which may be a class with a unit; empty without."""
     if not (match := _WIND.search(_AXIS.sub("", corner))):
         return ""
-    units, unit = QUANTITIES["wind_speed"].units, match[4].strip("[]()\\/,;: ").lower() or "m/s"
+    speed_class, _, _, written_unit = match.groups()
+    units = QUANTITIES["wind_speed"].units
+    unit = written_unit.strip("[]()\\/,;: ").lower() or "m/s"
     if unit not in units:
         expected = "the wind speed at hub height, such as U=12 or U=11-13 m/s"
         raise FormatError(path, line, expected=expected, found=corner)
-    return f"{float(_middle(path, line, match[1])) * units[unit]:g}"
+    return f"{float(_middle(path, line, speed_class)) * units[unit]:g}"
 
 
 def _middle(path: Path, line: int, cell: str) -> str:

@@ -185,7 +185,7 @@ def load_site(name: str | Path) -> Site:
         contents.problem("cut_in", text)
     _check_ascending(contents, "normal_current", "one_year_current", "extreme_current")
     _check_ascending(contents, "lowest_water", "low_tide", "high_tide", "highest_water")
-    model = _model(contents)
+    model = _joint_distribution(contents)
     directions = tuple(
         (row["heading"], row["share"], row["wind_heading"]) for row in contents["directions"]
     )
@@ -234,11 +234,11 @@ def site_text(site: Site) -> str:
         Reading it gives the same site.
     """
     rows = [
-        {"variable": v.name, "family": v.family, "parameter": parameter}
-        | {"form": d.form, "given": d.given}
-        | {f"c{k}": c for k, c in enumerate(d.coefficients, start=1)}
-        for v in site.model.variables
-        for parameter, d in v.parameters.items()
+        {"variable": variable.name, "family": variable.family, "parameter": parameter}
+        | {"form": function.form, "given": function.given}
+        | {f"c{k}": c for k, c in enumerate(function.coefficients, start=1)}
+        for variable in site.model.variables
+        for parameter, function in variable.parameters.items()
     ]
     columns = ("heading", "share", "wind_heading")
     directions = [dict(zip(columns, row, strict=True)) for row in site.directions]
@@ -247,7 +247,7 @@ def site_text(site: Site) -> str:
     return text_by_schema(SITE_FILE, site.title, vars(site) | tables | {"dependence": dependence})
 
 
-def _model(contents: Contents) -> JointDistribution | None:
+def _joint_distribution(contents: Contents) -> JointDistribution | None:
     """Joint distribution of the table of parameters; None after noting what is wrong with it."""
     variables: dict[str, tuple[str, dict[str, Dependence]]] = {}
 
@@ -260,11 +260,13 @@ def _model(contents: Contents) -> JointDistribution | None:
         line: int,
         **coefficients: float | None,
     ) -> None:
-        known, parameters = variables.setdefault(variable, (family, {}))
-        if known != family:
-            raise ValueError(f"Family is {known} above and {family} here")
+        """Add a row to `variables`, which holds the family and the parameters of each variable."""
+        first_family, parameters = variables.setdefault(variable, (family, {}))
+        if first_family != family:
+            raise ValueError(f"Family is {first_family} above and {family} here")
         if parameter in parameters:
             raise ValueError(f"{parameter} is given twice")
+        # FORMS gives the number of coefficients that a form takes.
         chosen = tuple(c for c in coefficients.values() if c is not None)[: FORMS[form]]
         parameters[parameter] = Dependence(form=form, coefficients=chosen, given=given)
 

@@ -110,6 +110,7 @@ def _read_stem(written: str, folder: Path) -> Path:
 
 
 def _read_dofs(written: str, folder: Path) -> tuple[str, ...]:
+    """Return the DOFs that a text names; "6" is the platform, and "7" adds a tower mode."""
     if written in ("6", "7"):
         return PLATFORM_DOFS + TOWER_MODES[: int(written) - 6]
     names = tuple(written.replace(",", " ").split())
@@ -427,6 +428,7 @@ class Study:
             return self
         speeds = np.array([entry.wind_speed for entry in self.linearisations])
         needed = np.zeros(len(speeds), dtype=bool)
+        # A load case needs the linearisation at its wind speed, or else the nearest on each side.
         for case in self.cases:
             distance = speeds - case.wind_speed
             if (same := np.abs(distance) < SAME_SPEED).any():
@@ -576,6 +578,7 @@ def load(path: str | Path) -> Study:
     if path.suffix.lower() == FARM_SUFFIX:
         layout = deck_layout(path)
         return Study(path=path, title=path.stem, deck=layout.floaters[0].deck, farm=layout)
+
     contents = read_by_schema(STUDY_FILE, path)
     farm = read_layout(contents)
     linearisations = _linearisations(contents)
@@ -586,6 +589,8 @@ def load(path: str | Path) -> Study:
     geometry, members = read_geometry(contents), read_members(contents)
     coefficients = contents.rows("coefficients", Coefficient)
     hydro_options = _hydro_options(contents)
+
+    # Check the inputs against each other.
     _check_frequencies(contents)
     _check_references(contents, [s.name for s in cases])
     if rotor is None:
@@ -603,6 +608,7 @@ def load(path: str | Path) -> Study:
         text = "ControllerFile would have no effect beside RotorTable or TurbineFile; remove one"
         contents.problem("controller", text)
     contents.raise_problems()
+
     additional = contents["hydro_additional"] or ""
     return contents.make(
         Study,
@@ -630,6 +636,7 @@ def load(path: str | Path) -> Study:
 
 
 def _linearisations(contents: Contents) -> tuple[LinearisationEntry, ...]:
+    """Return the linearisations by ascending wind speed, and note two at the same speed."""
     rows = contents.rows("linearisations", LinearisationEntry)
     out = sorted(rows, key=lambda entry: entry.wind_speed)
     for first, second in pairwise(out):
@@ -640,15 +647,19 @@ def _linearisations(contents: Contents) -> tuple[LinearisationEntry, ...]:
 
 
 def _hydro_options(contents: Contents) -> dict[str, Any]:
+    """Return the study's keyword arguments of `read_hydro`, and note those that conflict."""
     given = [value for value in _HYDRO if contents[value.key] is not None]
     for value in given if contents.sound("hydro") and contents["hydro"] is None else ():
         if value.name != "HydroRepair":
             contents.problem(value.key, f"{value.name} describes a HydroFile, but none is named")
+
+    # HydroMass and HydroCM together make the argument `weight`.
     options = {value.key.removeprefix("hydro_"): contents[value.key] for value in given}
-    weight = options.pop("mass", None), options.pop("centre", None)
+    mass, centre = options.pop("mass", None), options.pop("centre", None)
+    weight = mass, centre
     if any(weight) and not all(weight):
         contents.problem(
-            "hydro_mass" if weight[0] else "hydro_centre", "HydroMass and HydroCM belong together"
+            "hydro_mass" if mass else "hydro_centre", "HydroMass and HydroCM belong together"
         )
     if any(weight) and contents["hydro_stiffness"]:
         text = "HydroStiffness and HydroMass both give the weight in the file; remove one"
@@ -673,7 +684,10 @@ def _check_references(contents: Contents, cases: Sequence[str]) -> None:
 
 
 def _obstacles(deck: Path | None, has_controller: bool) -> str:
-    """Return why no deck gives the turbine in any wind; empty if one does."""
+    """Return why a study has no deck that operates at every wind speed; empty if it has one.
+
+    `has_controller` says whether the study gives a controller in place of the deck's.
+    """
     if deck is None:
         return "Name linearisation files, or EDFile with ControllerFile, or a Deck."
     try:
@@ -696,6 +710,8 @@ def _check_wind_speeds(
         return
     speeds = [row["wind_speed"] for row in contents["linearisations"] if row["wind_speed"] > 0]
     table = contents["turbine"].table if contents["turbine"] else None
+
+    # A rotor model with a controller covers every wind speed.
     needs_rotor_model = (not speeds or _free_generator(linearisations)) and table is None
     obstacles = ""
     if (
@@ -703,10 +719,12 @@ def _check_wind_speeds(
         and any(s.wind_speed for s in cases)
         and contents.sound("deck", "controller")
     ):
-        by_table = not speeds and contents["controller"] and contents["elastodyn"]
+        uses_rotor_table = not speeds and contents["controller"] and contents["elastodyn"]
         obstacles = _obstacles(contents["deck"], bool(contents["controller"]))
-        if by_table or not obstacles:
+        if uses_rotor_table or not obstacles:
             return
+
+    # Otherwise, each operating load case must lie within the linearisations or the TurbineFile.
     for case in cases:
         speed = case.wind_speed
         linearised = speeds and min(speeds) - SAME_SPEED <= speed <= max(speeds) + SAME_SPEED

@@ -137,13 +137,17 @@ def validate(
     >>> fowtio.validate(fowtio.build(study), study.references[0], quadratic_drag=False).verdict
     """
     operating_points = as_operating_points(model)
-    with_errors = replace(
+    with_standard_errors = replace(
         operating_points, settings=replace(operating_points.settings, standard_errors=True)
     )
-    (prediction,) = solve_cases(with_errors, [operating_points.named_case(reference.case)])
+    (prediction,) = solve_cases(with_standard_errors, [operating_points.named_case(reference.case)])
+
+    # The reference holds the RAOs of a diffraction program, time series, or a frequency table.
     log.info(f"reading the reference of {reference.case}")
-    given = reference.files if series is None else series
-    sources = [given] if isinstance(given, SeriesSource) else list(given)
+    files_or_series = reference.files if series is None else series
+    sources = (
+        [files_or_series] if isinstance(files_or_series, SeriesSource) else list(files_or_series)
+    )
     validation: Validation
     if len(sources) == 1 and is_solver_file(sources[0]):
         raos = solver_columns(
@@ -163,6 +167,7 @@ def validate(
         raise ModelError(
             f"{reference.case}: give each table of spectra or RAOs its own row in REFERENCES"
         )
+
     alerts = concerning(loads_alerts(operating_points.model, [prediction]), [reference.case])
     if has_errors(alerts):
         reason = "the prediction has an error alert"
@@ -170,9 +175,9 @@ def validate(
             validation, channels=tuple(unable_to_pass(c, reason) for c in validation.channels)
         )
     validation = _reconciled(validation)
-    of_model = concerning(operating_point_alerts(operating_points), [reference.case])
+    model_alerts = concerning(operating_point_alerts(operating_points), [reference.case])
     validation = replace(
-        validation, differences=differences(validation, prediction, [*of_model, *alerts])
+        validation, differences=differences(validation, prediction, [*model_alerts, *alerts])
     )
     return replace(
         validation, alerts=(*validation.alerts, *alerts), tables=channel_tables(validation)
@@ -180,7 +185,10 @@ def validate(
 
 
 def _reconciled(comparison: Validation) -> Validation:
-    """Return a comparison in which no channel both passes and is doubted by a finding."""
+    """Return a comparison whose verdicts agree with the findings on the reference data.
+
+    A channel with an error in its data cannot pass, and a channel that passes loses its hints.
+    """
     faulty = {f.subject for f in comparison.findings if f.severity == ERROR}
     channels = tuple(
         unable_to_pass(c, "the reference data of the channel have an error")
@@ -197,20 +205,22 @@ def _compare_records(
     prediction: LoadCaseResult, reference: Reference, records: Records, quadratic_drag: bool
 ) -> Validation:
     """Compare as much as the channels and the length of the records allow."""
-    unknown = _lacks_waves(prediction, records)
-    if not unknown and not is_excited(prediction, records):
+    lacks_waves = _lacks_waves(prediction, records)
+    if not lacks_waves and not is_excited(prediction, records):
         return _compare_means(prediction, reference, records)
     if omega := regular_frequency(prediction, records):
         return _compare_regular(prediction, reference, records, omega)
-    needed = FEWEST * _shortest_segment(prediction, records)
-    if unknown:
+    needed_duration = FEWEST * _shortest_segment(prediction, records)
+    if lacks_waves:
         text = (
             "without the wave elevation there are no RAOs and no replay, and sea state, signs and"
             " scale are not checked"
         )
         return _compare_statistics(prediction, reference, records, WAVE, text)
-    if records.duration < needed:
-        text = f"{records.duration:.0f} s remain, but RAOs and a replay need {needed:.0f} s"
+    if records.duration < needed_duration:
+        text = (
+            f"{records.duration:.0f} s remain, but RAOs and a replay need {needed_duration:.0f} s"
+        )
         return _compare_statistics(prediction, reference, records, "record length", text)
     try:
         return _compare_spectra(prediction, reference, records, quadratic_drag)
@@ -227,12 +237,15 @@ def _compare_records(
 def _compare_statistics(
     prediction: LoadCaseResult, reference: Reference, records: Records, subject: str, limit: str
 ) -> Validation:
-    """Compare the prediction alone; `limit` says what prevents a replay."""
+    """Compare the records with the prediction alone, without a replay.
+
+    `subject` and `limit` are the subject and text of the finding that says what prevents a replay.
+    """
     records = replace(records, findings=(*records.findings, ChannelFinding(LIMIT, subject, limit)))
     errors = _prediction_errors(prediction, records)
     figures = {"prediction": errors, **sampling_figures(prediction, records)}
     comparison = Validation(
-        **_evaluated(STATISTICS, prediction, reference, records, errors, figures)
+        **_validation_fields(STATISTICS, prediction, reference, records, errors, figures)
     )
     if records.duration > slowest_period(prediction.point.modes, records.names):
         return comparison
@@ -248,15 +261,16 @@ def _compare_statistics(
 def _compare_regular(
     prediction: LoadCaseResult, reference: Reference, records: Records, omega: float
 ) -> RegularValidation:
+    """Compare the steady response to a regular wave of the frequency `omega` [rad/s]."""
     steady = without_slow_transient(records, omega)
     errors = _prediction_errors(prediction, steady)
-    recorded, of_wave = regular_figures(prediction, steady, omega)
+    recorded_raos, rao_figures = regular_figures(prediction, steady, omega)
     sampling = sampling_figures(prediction, records)
-    figures = {"prediction": errors, "mean_interval": sampling["mean_interval"], **of_wave}
+    figures = {"prediction": errors, "mean_interval": sampling["mean_interval"], **rao_figures}
     return RegularValidation(
-        **_evaluated(REGULAR, prediction, reference, records, errors, figures),
+        **_validation_fields(REGULAR, prediction, reference, records, errors, figures),
         wave_omega=omega,
-        recorded_raos=recorded,
+        recorded_raos=recorded_raos,
         omega=prediction.omega,
         model_raos=model_raos(prediction, records.names),
     )
@@ -284,6 +298,11 @@ def _lacks_waves(prediction: LoadCaseResult, records: Records) -> bool:
 def _compare_spectra(
     prediction: LoadCaseResult, reference: Reference, records: Records, quadratic_drag: bool
 ) -> SpectralValidation:
+    """Estimate the spectra of the records, replay their waves and wind, and compare both.
+
+    In one long-crested sea without a recorded wind, the replay uses the linear transfer functions.
+    Otherwise, the model is simulated in time.
+    """
     point = prediction.point
     source = prediction.model.source
     deck = source.deck if source else None
@@ -291,13 +310,15 @@ def _compare_spectra(
         _field_of_deck(deck, records, point.operation.wind_heading) if deck else ()
     )
     winds = recorded_winds(point, records, fields)
+
     stationary = _without_transient(records, point.modes) if winds else records
     segment = _segment(point.modes, stationary)
     model = transfer_model(prediction, records.names, segment, records.step)
     log.info("estimating spectra")
     spectra = estimate(stationary.cut_waves, stationary.cut_channels, records.step, segment)
+
     linear = model.in_long_crested_waves and not winds
-    winds = winds or wind_of_thrust(model, stationary)
+    winds = winds or wind_of_thrust(model, stationary)  # the wind of each record, and its source
     if linear:
         replay = replay_waves(model, stationary, spectra)
         if quadratic_drag:
@@ -309,6 +330,7 @@ def _compare_spectra(
             replay = replace(replay, **{name: getattr(simulated, name) for name in _STATISTICAL})
     else:
         replay = replay_simulated(model, stationary, spectra, records.start, *winds)
+
     validation = _compare(model, reference, records, stationary, spectra, replay)
     small = {(c.channel, c.quantity) for c in validation.checks if c.negligible}
     return replace(validation, findings=validation.findings + check_records(model, records, small))
@@ -336,6 +358,7 @@ def is_excited(prediction: LoadCaseResult, records: Records) -> bool:
     """Whether waves or a changing wind excite the records."""
     excitation = prediction.response.excitation
     has_sea = np.any(excitation.wave_spectrum)
+    # By Froude scaling, lengths go with the square of the time scale.
     wave_threshold = 0 if has_sea else STILL_WATER * records.time_scale**2
     if any(np.std(elevation) > wave_threshold for elevation in records.cut_waves):
         return True
@@ -348,10 +371,12 @@ def is_excited(prediction: LoadCaseResult, records: Records) -> bool:
 
 def _segment(modes: Modes, records: Records) -> float:
     """Length of the segments [s] for the narrowest resonance and the shortest record."""
+    # The segment is chosen at full scale. A resonance has the half-power bandwidth 2 ζ f.
     scale = records.time_scale
     hertz = scale * modes.frequency / (2 * np.pi)
     widths = 2 * np.maximum(modes.damping_ratio, MIN_DAMPING) * hertz
-    inside = (hertz > WHOLE_BAND[0]) & (hertz < WHOLE_BAND[1])
+    low, high = WHOLE_BAND
+    inside = (hertz > low) & (hertz < high)
     narrowest = float(widths[inside].min()) if inside.any() else None
     return scale * choose_segment(records.duration / scale, narrowest)
 
@@ -359,7 +384,7 @@ def _segment(modes: Modes, records: Records) -> float:
 def _radiation_memory(deck: Deck) -> tuple[float, float] | None:
     """Length and step [s] of HydroDyn's radiation kernel, None without one."""
     hydrodyn = deck.hydrodyn
-    if hydrodyn is None or hydrodyn.radiation_model != 1:
+    if hydrodyn is None or hydrodyn.radiation_model != 1:  # RdtnMod 1 is the convolution
         return None
     try:
         length = hydrodyn.input.number("RdtnTMax", 0.0)
@@ -383,10 +408,12 @@ def _compare(
     """Compare the prediction with the whole records, and the replay with their stationary part."""
     kind = WAVES if model.in_long_crested_waves else SPECTRA
     histories, correlations = _histories(stationary, replay)
-    by_record, datum = _counted(stationary), records.datum
+    by_record = _statistics_by_record(stationary)
+    datum = records.datum
     mean = np.concatenate(records.cut_channels).mean(axis=0)
     recorded = replace(of_all(by_record, records.names), mean=mean)
     errors = channel_errors(replay.statistics, recorded, datum)
+
     figures: dict[str, Any] = {
         "prediction": _prediction_errors(model.prediction, records),
         **sampling_figures(model.prediction, records),
@@ -396,26 +423,30 @@ def _compare(
         "correlation_same_waves": correlations,
     }
     if replay.random_fraction is not None:
-        # of a sum whose random part, a fraction r of the variance, is another sample in the records
+        # A fraction r of the variance is independent between replay and records. The sampling
+        # interval of their difference in σ is then √(2 r (2 - r)) times that of a record.
         fraction = replay.random_fraction
         figures["interval_in_records"] = figures["interval"] * np.sqrt(
             2 * fraction * (2 - fraction)
         )
-        one_by_one = [
+        errors_by_record = [
             channel_errors(a, b, datum) for a, b in zip(replay.each, by_record, strict=True)
         ]
-        figures["in_each_record"] = list(zip(*one_by_one, strict=True))
-    seen = seen_by_record(model.frequency, records.duration)
+        figures["in_each_record"] = list(zip(*errors_by_record, strict=True))
+
+    resolved_share = seen_by_record(model.frequency, records.duration)
     return SpectralValidation(
-        **_evaluated(kind, model.prediction, reference, records, errors, figures),
+        **_validation_fields(kind, model.prediction, reference, records, errors, figures),
         estimate=spectra,
         replay=replay,
         predicted_spectrum=model.through_window(model.predicted_spectrum),
         histories=histories,
         band=_band(model),
         wave_error=_input_error(model, records, records.waves, model.waves.sum(axis=0)),
-        wind_error=_input_error(model, records, records.wind, model.hub_wind * seen),
-        rotor_wind_error=_input_error(model, records, replay.rotor_wind, model.wind * seen),
+        wind_error=_input_error(model, records, records.wind, model.hub_wind * resolved_share),
+        rotor_wind_error=_input_error(
+            model, records, replay.rotor_wind, model.wind * resolved_share
+        ),
     )
 
 
@@ -432,16 +463,20 @@ def _compare_means(
     prediction: LoadCaseResult, reference: Reference, records: Records
 ) -> Validation:
     """Compare records without waves and turbulence with the static equilibrium."""
-    recorded = of_all(_counted(records), records.names)
+    recorded = of_all(_statistics_by_record(records), records.names)
     static = prediction.point.outputs.select(records.names).mean
     errors = list(
         map(_mean_errors, static - records.datum, recorded.mean - records.datum, recorded.std)
     )
     figures = {"prediction": errors, "mean_error_rest": [channel.mean_error for channel in errors]}
-    return Validation(**_evaluated(MEAN, prediction, reference, records, errors, figures))
+    return Validation(**_validation_fields(MEAN, prediction, reference, records, errors, figures))
 
 
 def _mean_errors(model: float, mean: float, std: float, model_std: float = NAN) -> ChannelErrors:
+    """Compare the mean of the `model` with a reference that has this `mean` and `std`.
+
+    The error is infinite if the reference is zero throughout and the model is not.
+    """
     return ChannelErrors(
         mean=float(model),
         mean_reference=float(mean),
@@ -451,7 +486,7 @@ def _mean_errors(model: float, mean: float, std: float, model_std: float = NAN) 
     )
 
 
-def _evaluated(
+def _validation_fields(
     kind: str,
     prediction: LoadCaseResult,
     reference: Reference,
@@ -459,7 +494,11 @@ def _evaluated(
     errors: Sequence[ChannelErrors],
     figures: Mapping[str, Any],
 ) -> dict[str, Any]:
-    """Fields of a `Validation`, from the errors and further figures (c) of the varying channels."""
+    """Check all channels against their tolerances, and return the fields of a `Validation`.
+
+    `errors` has one entry for each varying channel. So has each value of `figures`, whose keys are
+    fields of `ChannelComparison`. Channels at rest are compared by their means.
+    """
     predicted = prediction.statistics
     fields = {
         name: asdict(errors[k]) | {key: _plain(values[k]) for key, values in figures.items()}
@@ -472,6 +511,7 @@ def _evaluated(
             source.select([name]).mean[0] - datum, mean - datum, std, model_std
         )
         fields[name] = asdict(constant_errors) | {"prediction": constant_errors}
+
     small, small_differences = negligible_quantities(
         prediction, reference, {n: f["prediction"] for n, f in fields.items()}
     )
@@ -513,14 +553,16 @@ def _evaluated(
     }
 
 
-def _counted(records: Records) -> list[SampleStatistics]:
+def _statistics_by_record(records: Records) -> list[SampleStatistics]:
     """Statistics of each record."""
     return [sample_statistics(c, records.step, records.names) for c in records.cut_channels]
 
 
 def _prediction_errors(prediction: LoadCaseResult, records: Records) -> list[ChannelErrors]:
     predicted = prediction.statistics.select(records.names)
-    return channel_errors(predicted, of_all(_counted(records), records.names), records.datum)
+    return channel_errors(
+        predicted, of_all(_statistics_by_record(records), records.names), records.datum
+    )
 
 
 def _variants(spectra: Estimate, replay: Replay) -> dict[str, np.ndarray]:
@@ -591,9 +633,9 @@ def _amplitude_errors(
 def _scatter(
     model: TransferModel, records: Records, spectra: Estimate, replay: Replay
 ) -> np.ndarray:
-    """The RAO error (c) that the incoherent part of the records can cause, at the 95 % level."""
+    """Return the RAO error (channels,) that incoherent response can cause, at the 95 % level."""
     recorded = records.cut_channels
-    with_replay = [
+    coherence_with_replay = [
         estimate(
             [y[:, k] for y in replay.series],
             [y[:, [k]] for y in recorded],
@@ -602,8 +644,9 @@ def _scatter(
         ).coherence
         for k in range(len(records.names))
     ]
-    # Both are too low: that with the waves at narrow peaks, that with the replay of a wrong model.
-    coherence = np.maximum(spectra.coherence, np.hstack(with_replay))
+    # The coherence with the waves is too low at narrow peaks, and that with the replay is too low
+    # if the model is wrong. The larger of the two is taken.
+    coherence = np.maximum(spectra.coherence, np.hstack(coherence_with_replay))
     inside = spectra.frequency == spectra.frequency.clip(*_band(model))
     return amplitude_scatter(spectra.output_spectrum[inside], coherence[inside], spectra.averages)
 
@@ -641,16 +684,19 @@ def _peaks(
 
 
 def _resonance(
-    model: TransferModel, target: np.ndarray, frequency: np.ndarray
+    model: TransferModel, amplitude: np.ndarray, frequency: np.ndarray
 ) -> tuple[float, float]:
-    """Band [Hz] around the natural frequency at which the reference (n) is largest."""
+    """Return a band [Hz] of ±25 % around the natural frequency with the largest recorded peak.
+
+    `amplitude` is that of the reference at `frequency` [Hz]. Peaks are sought within ±15 %.
+    """
     natural = model.point.modes.frequency / (2 * np.pi)
     low, high = _band(model)
     natural = natural[(natural > low) & (natural < high)]
     if not len(natural):
         return low, high
     heights = [
-        target[(frequency > 0.85 * n) & (frequency < 1.15 * n)].max(initial=0.0) for n in natural
+        amplitude[(frequency > 0.85 * n) & (frequency < 1.15 * n)].max(initial=0.0) for n in natural
     ]
     largest = natural[int(np.argmax(heights))]
     return max(0.75 * largest, low), min(1.25 * largest, high)
@@ -659,7 +705,7 @@ def _resonance(
 def _record_figures(
     model: TransferModel, records: Records, spectra: Estimate
 ) -> dict[str, np.ndarray]:
-    """Scatter between seeds, error of the mean at rest, coherence and kurtosis (c)."""
+    """Return seed scatter, error of the mean at rest, coherence and kurtosis of each channel."""
     inside = spectra.frequency == spectra.frequency.clip(*_band(model))
     deviations = [y - y.mean(axis=0) for y in records.cut_channels]
     means = model.mean - records.datum, spectra.mean - records.datum
@@ -674,7 +720,7 @@ def _record_figures(
 
 
 def _histories(records: Records, replay: Replay) -> tuple[ComparedHistories, np.ndarray]:
-    """Histories of the first record, and the correlations (c) over all records."""
+    """Return the first record beside its replay, and each channel's correlation in all records."""
     reference = records.cut_channels
     simulated = replay.responses.get("quadratic_drag", replay).series
     first = ComparedHistories(
@@ -688,7 +734,10 @@ def _histories(records: Records, replay: Replay) -> tuple[ComparedHistories, np.
 def _input_error(
     model: TransferModel, records: Records, series: list[np.ndarray] | None, spectrum: np.ndarray
 ) -> float:
-    """Error of the standard deviation of waves or wind (k), NaN without records of it."""
+    """Return the relative error in σ of a wave or wind `spectrum` against its recorded `series`.
+
+    The result is NaN if the series are missing or constant.
+    """
     if series is None:
         return NAN
     recorded = np.sqrt(np.mean([s.var() for s in records.cut(series)]))

@@ -110,6 +110,10 @@ def negligible(
     ----------
     mean, std : mapping
         The larger magnitude of model and reference by channel, in SI units.
+    hub_height : float
+        Length scale of the platform motions [m].
+    secondary : float
+        Fraction of the main component of a vector below which another component is negligible.
     """
     small = set()
     for name in std:

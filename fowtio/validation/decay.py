@@ -80,7 +80,7 @@ class DecayComparison:
 
     @reported
     def checks(self) -> tuple[Check, ...]:
-        """The errors with their tolerances."""
+        """The checks of the period, and of the damping at the amplitude with the larger error."""
         period = Check(
             stage=DECAY,
             channel=self.channel,
@@ -89,7 +89,10 @@ class DecayComparison:
             tolerance=self.tolerance,
             obstacle=self.fit.defect,
         )
-        k, allowed = np.argmax(np.abs(self.level_errors)), self.reference.damping_tolerance
+
+        k = np.argmax(np.abs(self.level_errors))
+        allowed = self.reference.damping_tolerance
+        # This is the relative standard error of the damping; 1.96 times it covers 95 %.
         scatter = np.sqrt(np.diag(self.fit.level_covariance)) / self.fit.damping(self.fit.levels)
         damping = replace(
             period,
@@ -140,6 +143,7 @@ def compare_decay(model: OperatingPoints, reference: DecayReference) -> DecayCom
         raise ModelError(
             f"no mode of the model belongs to channel {reference.channel!r}; there are {known}"
         )
+
     channel, unit = MOTION_CHANNELS[dof]
     series = read_record(reference.file, reference, {channel: unit})
     if channel not in series.values:
@@ -148,18 +152,20 @@ def compare_decay(model: OperatingPoints, reference: DecayReference) -> DecayCom
             f"{series.source} has no channel {channel}; it has {present}. Assign one of them in"
             f' the study:\n--- CHANNELS ---\nChannel  NameInFile\n{channel}  "NAME"'
         )
+
     motion = series.values[channel]
-    natural = 2 * np.pi / point.modes.frequency[point.modes.names.index(dof)]
+    natural_period = 2 * np.pi / point.modes.frequency[point.modes.names.index(dof)]
     try:
-        fit = free_decay(series.time, motion, natural)
+        fit = free_decay(series.time, motion, natural_period)
     except ValueError as error:
         remedy = "Check Channel, Window and FroudeScale in table DECAY TESTS"
         raise ModelError(f"{series.source}: {error}. {remedy}") from None
+
     amplitude = np.linspace(0.0, abs(fit.start), AMPLITUDES)
     decay = channel_decay(point, channel, amplitude)
-    half = abs(fit.start) / 2
-    damping = float(np.interp(half, decay.amplitude, decay.damping))
-    reference_damping = float(fit.damping(half))
+    half_amplitude = abs(fit.start) / 2
+    damping = float(np.interp(half_amplitude, decay.amplitude, decay.damping))
+    reference_damping = float(fit.damping(half_amplitude))
     return DecayComparison(
         channel=channel,
         unit=unit,

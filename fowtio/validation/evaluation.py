@@ -126,19 +126,20 @@ def sampling_figures(prediction: LoadCaseResult, records: Records) -> dict[str, 
 def negligible_quantities(
     prediction: LoadCaseResult, reference: Reference, errors: Mapping[str, ChannelErrors]
 ) -> tuple[set[tuple[str, str]], dict[str, float]]:
-    """Return `criteria.negligible`, and the `criteria.small_difference` by channel.
+    """Return the negligible (channel, quantity) pairs, and negligible mean differences by channel.
 
     If table TOLERANCES names a channel exactly, its σ is never negligible and every difference
     matters.
     """
-    statistics, hub_height = prediction.statistics, prediction.model.structure.hub_height
-    mean, std = (
-        dict.fromkeys(statistics.names, 0.0),
-        dict(zip(statistics.names, statistics.std, strict=True)),
-    )
+    statistics = prediction.statistics
+    hub_height = prediction.model.structure.hub_height
+    mean = dict.fromkeys(statistics.names, 0.0)
+    std = dict(zip(statistics.names, statistics.std, strict=True))
+    # A compared channel counts with the larger magnitude of model and reference.
     for name, e in errors.items():
         mean[name] = np.nanmax(np.abs([e.mean, e.mean_reference, 0.0]))
         std[name] = np.nanmax([e.std, e.std_reference, 0.0])
+
     small = negligible(mean, std, hub_height)
     differences = {name: small_difference(name, mean, std, hub_height) for name in errors}
     for name in errors:
@@ -157,7 +158,8 @@ def with_checks(
 ) -> ChannelComparison:
     """Return a channel with a check of every error that the comparison gives, the RAO first.
 
-    `small` and the small `difference` of its means are those of `negligible_quantities`.
+    `kind` is that of the `Validation`. `small` holds the negligible (channel, quantity) pairs, and
+    `difference` is the largest negligible difference of the means; see `negligible_quantities`.
     """
     has_mean = reference.zero != MEAN_REMOVED or channel.name in NEVER_ZEROED
     stages: dict[str, Iterable[tuple[str, float, float]]] = {}
@@ -168,6 +170,7 @@ def with_checks(
         stages[REPLAY] = _replayed(channel)
 
     def judged(stage: str, quantity: str, error: float, uncertainty: float) -> Check:
+        """Return the check of an error, allowing for short records and negligible differences."""
         check = Check(
             stage=stage,
             channel=channel.name,
@@ -180,7 +183,7 @@ def with_checks(
         if check.uncertainty > max(WIDEST, check.tolerance or 0.0):
             check = _obstructed(check, TOO_SHORT)
         if quantity == "mean" and check.verdict in (FAIL, INCONCLUSIVE):
-            means = getattr(channel, stage)
+            means = getattr(channel, stage)  # channel.prediction or channel.replay
             if abs(means.mean - means.mean_reference) <= difference:
                 return replace(check, negligible=True)
         return check
@@ -195,7 +198,11 @@ def with_checks(
 
 
 def _predicted(c: ChannelComparison) -> Iterator[tuple[str, float, float]]:
-    """Quantity, error and uncertainty. A bias of the records only explains a positive error."""
+    """Yield quantity, error and uncertainty of the predicted mean, σ and DEL of a channel.
+
+    Finite records and time steps lower the reference, so their bias adds only to the uncertainty of
+    a positive error.
+    """
     yield "mean", c.prediction.mean_error, c.mean_interval
     for quantity, error, interval, bias in (
         ("std", c.prediction.std_error, c.interval, c.record_bias),
@@ -207,17 +214,22 @@ def _predicted(c: ChannelComparison) -> Iterator[tuple[str, float, float]]:
 
 
 def _replayed(c: ChannelComparison) -> Iterator[tuple[str, float, float]]:
-    """The same for the replay, which shares the sampling error of the inputs with the records."""
+    """Yield quantity, error and uncertainty of the replayed mean, σ and DEL of a channel.
+
+    The replay has the same waves and wind as the records, so the sampling error of these cancels.
+    """
     if c.in_each_record:  # both sides are time series
-        std = c.interval_in_records
-        equivalent = c.equivalent_interval * std / (c.interval or 1.0)
+        std_uncertainty = c.interval_in_records
+        del_uncertainty = c.equivalent_interval * std_uncertainty / (c.interval or 1.0)
     else:  # the replay of the time series shows the error of the estimated input spectra
-        std = np.fmin(abs(c.std_error - c.std_error_same_waves), c.interval) + c.start_interval
-        equivalent = max(c.equivalent_interval, c.start_interval)
-        equivalent += c.step_bias * (c.equivalent_error > 0)
+        std_uncertainty = (
+            np.fmin(abs(c.std_error - c.std_error_same_waves), c.interval) + c.start_interval
+        )
+        del_uncertainty = max(c.equivalent_interval, c.start_interval)
+        del_uncertainty += c.step_bias * (c.equivalent_error > 0)
     yield "mean", c.mean_error, c.mean_interval
-    yield "std", c.std_error, std
-    yield "equivalent", c.equivalent_error, equivalent
+    yield "std", c.std_error, std_uncertainty
+    yield "equivalent", c.equivalent_error, del_uncertainty
     if c.tolerance.same_waves is not None:
         yield "same_waves", c.std_error_quadratic_drag, 0.0
 

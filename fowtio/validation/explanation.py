@@ -176,10 +176,14 @@ def _evidence(
     hertz = comparison.estimate.frequency
     excess = np.maximum(_excess(comparison, prediction, channel, check), 0.0)
     first, last = narrowest_band(excess)
-    low, high = max(hertz[first] - hertz[1] / 2, 0.0), hertz[last] + hertz[1] / 2
-    of_frequency = np.digitize(hertz[first : last + 1], _wave_band(comparison))
-    shares = np.bincount(of_frequency, excess[first : last + 1], minlength=3)
+    spacing = hertz[1]
+    low, high = max(hertz[first] - spacing / 2, 0.0), hertz[last] + spacing / 2
+
+    # A range below, at or above the waves counts if it holds a quarter of the band's excess.
+    range_index = np.digitize(hertz[first : last + 1], _wave_band(comparison))
+    shares = np.bincount(range_index, excess[first : last + 1], minlength=3)
     ranges = list(compress((SLOW, WAVE, FAST), shares >= shares.sum() / 4))
+
     text = f"Most of the difference lies between {low:.2g} and {high:.2g} Hz"
     if comparison.estimate.input_spectrum.any() and len(ranges) < 3:
         text += f", {' and '.join(ranges)} the wave frequencies"
@@ -194,13 +198,16 @@ def _excess(
     channel: ChannelComparison,
     check: Check,
 ) -> np.ndarray:
-    """Return what each frequency (n,) adds to the error of a check."""
-    k, hertz = comparison.channels.index(channel), comparison.estimate.frequency
-    reference, replay = comparison.estimate.output_spectrum[:, k], comparison.replay
+    """Return the contribution of each frequency to the error of a check; negative if it opposes."""
+    k = comparison.channels.index(channel)
+    hertz = comparison.estimate.frequency
+    reference = comparison.estimate.output_spectrum[:, k]
+    replay = comparison.replay
     if check.stage == RAO and replay.rao is not None:
         error = np.nan_to_num(replay.rao.magnitude - comparison.estimate.energy_rao)[:, k]
         is_inside = hertz == hertz.clip(*comparison.band)
         return np.where(is_inside, error, 0.0) ** 2 * comparison.estimate.input_spectrum
+
     is_simulated = check.stage == REPLAY and replay.each
     model = np.nan_to_num(
         (replay.spectrum if is_simulated else comparison.predicted_spectrum)[:, k]
@@ -230,7 +237,9 @@ def _wave_band(comparison: SpectralValidation) -> np.ndarray:
 
 def _peaks_inside(prediction: LoadCaseResult, channel: str, low: float, high: float) -> list[str]:
     """Name the natural frequencies and rotor harmonics in a band [Hz], if they are few."""
-    point, names = prediction.point, []
+    point = prediction.point
+    names = []
+    # Lateral channels are explained by lateral modes, and the other channels by the other modes.
     is_lateral = bool(re.fullmatch(_LATERAL, channel))
     modes = [
         dof_label(mode).lower()
@@ -242,9 +251,9 @@ def _peaks_inside(prediction: LoadCaseResult, channel: str, low: float, high: fl
     if 0 < len(modes) < 3:
         names.append(f"the resonance of {' and '.join(modes)}")
     if point.controlled is not None:
-        once = prediction.statistics.select(["RotSpeed"]).mean[0] / (2 * np.pi)
+        rotor_hertz = prediction.statistics.select(["RotSpeed"]).mean[0] / (2 * np.pi)
         harmonics = (1, 2) if channel.startswith("Root") else (3, 6)
-        names += [f"{n}P" for n in harmonics if low < n * once < high]
+        names += [f"{n}P" for n in harmonics if low < n * rotor_hertz < high]
     return names
 
 
@@ -253,6 +262,7 @@ def _omissions_of_reference(
 ) -> Iterator[_Omission]:
     """Yield what the model has, whereas constant channels show that the reference lacks it."""
     constant = {channel.name: channel.prediction for channel in comparison.constant}
+    # An infinite error of σ marks a channel that moves only in the model.
     if "TTDspFA" in constant and np.isinf(constant["TTDspFA"].std_error):
         yield _Omission("The tower of the reference appears to be rigid (DOFs).", _TOWER)
     if "RotSpeed" in constant and prediction.point.controlled is not None and comparison.channels:
@@ -290,6 +300,7 @@ def _omissions(prediction: LoadCaseResult, header: str) -> Iterator[_Omission]:
     elif model.mooring is not None:
         text = "The dynamics of the lines are linearised about a fixed touchdown point."
         yield _Omission(text, _TENSIONS, (WAVE, FAST))
+
     if np.any(prediction.response.excitation.wave_spectrum):
         if prediction.drift is None:
             text = "The model lacks wave drift forces (DriftFile), if the reference has them."
@@ -297,6 +308,7 @@ def _omissions(prediction: LoadCaseResult, header: str) -> Iterator[_Omission]:
         if model.sum_forces is None:
             text = "The model lacks sum-frequency wave forces, if the reference has them."
             yield _Omission(text, f"{_TOWER}|PtfmHeave|PtfmRoll|PtfmPitch", (FAST,))
+
     if "tower_fa1" not in dofs:
         text = "The tower is rigid in the fore-aft direction (DOFs)."
         yield _Omission(text, "TTDspFA|NcIMUTAxs|TwrBs(Fx|My)t|YawBrMyp")
@@ -308,6 +320,7 @@ def _omissions(prediction: LoadCaseResult, header: str) -> Iterator[_Omission]:
     if model.equivalent_structure:
         text = "The masses of tower and rotor are estimated from the linearisation (EDFile)."
         yield _Omission(text, _TOWER)
+
     if case.wind_speed and case.parked is None:
         if point.controlled is None:
             text = "Rotor speed and blade pitch are held, without a controller."

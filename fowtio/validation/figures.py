@@ -68,7 +68,7 @@ def drawings(
             yield from (_rao_figure(comparison, raos, n, label) for label, n in groups.items())
         for label, names in groups.items():
             yield _spectra_figure(comparison, names, label)
-        shown = _present(comparison, (*MOTIONS, TOWER[0])) or [comparison.channels[0].name]
+        shown = _present(comparison, (*MOTIONS, "TTDspFA")) or [comparison.channels[0].name]
         yield _history_figure(comparison, [*shown, *_present(comparison, ROTOR)])
     if decays:
         yield _decay_figure(decays)
@@ -77,8 +77,8 @@ def drawings(
 def _groups(comparison: SpectralValidation) -> dict[str, list[str]]:
     """Channels of each figure by its label."""
     std = {c.name: c.std_reference for c in comparison.channels}
-    main = sorted(tension_names(std), key=lambda name: -std[name])[:1]
-    motions, tower = _present(comparison, (*MOTIONS, *main)), _present(comparison, TOWER)
+    main_tension = sorted(tension_names(std), key=lambda name: -std[name])[:1]
+    motions, tower = _present(comparison, (*MOTIONS, *main_tension)), _present(comparison, TOWER)
     others = [n for n in std if n not in (*motions, *tower)]
     groups = {"motions": motions, "tower": tower, "other channels": others}
     return {label: names for label, names in groups.items() if names}
@@ -102,6 +102,7 @@ def _panels(
 def _drawing(
     comparison: Validation, label: str, title: str, caption: str, figure: Chart
 ) -> Drawing:
+    """Wrap a chart as a figure of a load case; `label` distinguishes its file name."""
     return Drawing(
         name=f"validation_{slug(comparison.title)}_{slug(label)}",
         group=f"validation {comparison.title}",
@@ -115,7 +116,8 @@ def _table_figure(comparison: TableValidation) -> Drawing:
     """Spectra or RAOs of a table with those of the model."""
     table = comparison.table
     inside = np.isclose(comparison.omega, comparison.omega.clip(*table.omega[[0, -1]]))
-    given, hertz = table.omega / (2 * np.pi), comparison.omega[inside] / (2 * np.pi)
+    table_hertz = table.omega / (2 * np.pi)
+    hertz = comparison.omega[inside] / (2 * np.pi)
 
     def panel(k: int, unit: str, factor: float) -> Panel:
         name = comparison.channels[k].name
@@ -127,11 +129,18 @@ def _table_figure(comparison: TableValidation) -> Drawing:
         curves = [
             Curve(x=hertz, y=model, label="prediction"),
             Curve(
-                x=given, y=values * factor, label="reference", colour=INK, width=3, marker="circle"
+                x=table_hertz,
+                y=values * factor,
+                label="reference",
+                colour=INK,
+                width=3,
+                marker="circle",
             ),
         ]
         y = linear_axis([0, model.max(), values.max() * factor])
-        return single_panel(f"{panel_label(name)} [{unit}]", curves, _hertz(given), y, width=HALF)
+        return single_panel(
+            f"{panel_label(name)} [{unit}]", curves, _hertz(table_hertz), y, width=HALF
+        )
 
     caption = f"Load case {comparison.title}. Drag is linearised in the sea state of the load case."
     chart = _panels(comparison, list(comparison.curves), panel)
@@ -191,12 +200,15 @@ def _hertz(frequency: np.ndarray) -> Axis:
 def _magnitude(
     comparison: SpectralValidation, raos: ModelRaos, inside: np.ndarray, k: int, factor: float
 ) -> Plot:
-    """Return the RAO magnitudes of channel k."""
+    """Plot the RAO magnitudes of channel k at the frequencies of the mask `inside`.
+
+    `factor` converts the channel from SI to its display unit.
+    """
     estimate, replay = comparison.estimate, comparison.replay
     f = estimate.frequency[inside]
     low, high = (bound[inside, k] * factor for bound in estimate.energy_bounds())
     curves = [Curve(x=f, y=high, low=low, label="reference, 95 %", colour=GREY)]
-    shown = [
+    shown = [  # label, RAOs, colour, dash, line width
         ("model, unsmoothed", raos.unsmoothed, BLUE, DOTTED, 0.8),
         ("model", raos.magnitude, BLUE, "", 2.2),
     ]
@@ -249,10 +261,10 @@ def _phase_and_coherence(
 def _spectra_figure(comparison: SpectralValidation, names: Sequence[str], label: str) -> Drawing:
     """Spectra with confidence bounds."""
     estimate = comparison.estimate
-    top = min(
+    highest_hertz = min(
         0.5 / comparison.step, (0.3 if comparison.kind == WAVES else 1) / comparison.time_scale
     )
-    inside = (estimate.frequency >= 1.5 / estimate.segment) & (estimate.frequency <= top)
+    inside = (estimate.frequency >= 1.5 / estimate.segment) & (estimate.frequency <= highest_hertz)
     x = _hertz(estimate.frequency[inside])
 
     def panel(k: int, unit: str, factor: float) -> Panel:
@@ -270,7 +282,10 @@ def _spectra_figure(comparison: SpectralValidation, names: Sequence[str], label:
 
 
 def _spectrum(comparison: SpectralValidation, inside: np.ndarray, k: int, factor: float) -> Plot:
-    """Return the spectra of channel k."""
+    """Plot the spectra of channel k at the frequencies of the mask `inside`.
+
+    `factor` converts the channel from SI to its display unit.
+    """
     estimate, replay = comparison.estimate, comparison.replay
     f, n = estimate.frequency[inside], estimate.degrees_of_freedom
     reference, model, waves, predicted = (
@@ -282,6 +297,7 @@ def _spectrum(comparison: SpectralValidation, inside: np.ndarray, k: int, factor
             comparison.predicted_spectrum,
         )
     )
+    # A spectral estimate follows a χ² distribution with n degrees of freedom.
     low, high = reference * n / chi2.ppf(0.975, n), reference * n / chi2.ppf(0.025, n)
     curves = [
         Curve(x=f, y=high, low=low, label="reference, 95 %", colour=GREY),
@@ -290,9 +306,10 @@ def _spectrum(comparison: SpectralValidation, inside: np.ndarray, k: int, factor
         Curve(x=f, y=waves, label="replay, waves alone", colour=GREEN, dash=DASHED, width=1.0),
         Curve(x=f, y=reference, label="reference", colour=INK, width=1.0),
     ]
-    if comparison.kind == WAVES:  # the replay has its own figure of RAOs
+    if comparison.kind == WAVES:
+        # The replay has its own figure of RAOs, so one line replaces the three of the model.
         curves[1:4] = [Curve(x=f, y=predicted, label="prediction", width=2.0)]
-    y = log_axis(reference, 5.5, headroom=30)
+    y = log_axis(reference, decades=5.5, headroom=30)
     return Plot(
         curves=curves,
         y=y,
@@ -346,40 +363,54 @@ def _decay_figure(decays: Sequence[DecayComparison]) -> Drawing:
     )
 
 
-def _decay(d: DecayComparison) -> Panel:
+def _decay(decay: DecayComparison) -> Panel:
     """Return the history of a decay test."""
-    unit, factor = display_unit(d.unit)
-    shape = (d.damping_linear, d.damping_quadratic, d.fit.start, d.fit.phase)
-    model = amplitude_history(d.fit.time, 2 * np.pi / d.period, *shape)
-    model = (model + d.fit.drift * (d.fit.time - d.fit.time[0])) * factor
+    unit, factor = display_unit(decay.unit)
+    shape = (decay.damping_linear, decay.damping_quadratic, decay.fit.start, decay.fit.phase)
+    model = amplitude_history(decay.fit.time, 2 * np.pi / decay.period, *shape)
+    model = (model + decay.fit.drift * (decay.fit.time - decay.fit.time[0])) * factor
     curves = [
         Curve(
-            x=d.time, y=(d.motion - d.fit.offset) * factor, label="reference", colour=INK, width=1
+            x=decay.time,
+            y=(decay.motion - decay.fit.offset) * factor,
+            label="reference",
+            colour=INK,
+            width=1,
         ),
         Curve(
-            x=d.fit.time, y=model, label="model, from the first extreme on", dash=DASHED, width=1
+            x=decay.fit.time,
+            y=model,
+            label="model, from the first extreme on",
+            dash=DASHED,
+            width=1,
         ),
     ]
-    last = min(d.time[-1], d.release + 25 * d.period_reference)
-    period = f"period {d.period_reference:.2f} s, model {signed_percent(d.period_error, 2)} %"
-    x = Axis(low=max(d.time[0], d.release - 4 * d.period), high=last, label="Time [s]")
-    return single_panel(f"{panel_label(d.channel)} [{unit}], {period}", curves, x, width=HALF)
+    last = min(decay.time[-1], decay.release + 25 * decay.period_reference)
+    period = (
+        f"period {decay.period_reference:.2f} s, model {signed_percent(decay.period_error, 2)} %"
+    )
+    x = Axis(low=max(decay.time[0], decay.release - 4 * decay.period), high=last, label="Time [s]")
+    return single_panel(f"{panel_label(decay.channel)} [{unit}], {period}", curves, x, width=HALF)
 
 
-def _damping(d: DecayComparison) -> Panel:
+def _damping(decay: DecayComparison) -> Panel:
     """Return the damping ratio over the amplitude."""
-    unit, factor = display_unit(d.unit)
-    line, cycles = d.model.amplitude * factor, d.fit.amplitude * factor
-    fit, model = 100 * d.fit.damping(d.model.amplitude), 100 * d.model.damping
-    by_cycle = 100 * d.fit.cycle_damping
+    unit, factor = display_unit(decay.unit)
+    amplitude, cycle_amplitude = decay.model.amplitude * factor, decay.fit.amplitude * factor
+    fit, model = 100 * decay.fit.damping(decay.model.amplitude), 100 * decay.model.damping
+    by_cycle = 100 * decay.fit.cycle_damping
     curves = [
-        Curve(x=cycles, y=by_cycle, label="by cycle", colour=GREY, width=4, marker="circle"),
-        Curve(x=line, y=fit, label="reference", colour=INK, width=1),
-        Curve(x=line, y=model, label="model", dash=DASHED),
+        Curve(
+            x=cycle_amplitude, y=by_cycle, label="by cycle", colour=GREY, width=4, marker="circle"
+        ),
+        Curve(x=amplitude, y=fit, label="reference", colour=INK, width=1),
+        Curve(x=amplitude, y=model, label="model", dash=DASHED),
     ]
-    x = Axis(low=0.0, high=max(line.max(), cycles.max()), label=f"Amplitude [{unit}]")
+    x = Axis(low=0.0, high=max(amplitude.max(), cycle_amplitude.max()), label=f"Amplitude [{unit}]")
     y = Axis(low=0.0, high=max(1.25 * np.max([model, fit]), 0.1))
-    return single_panel(f"{panel_label(d.channel)}, damping ratio [%]", curves, x, y, width=HALF)
+    return single_panel(
+        f"{panel_label(decay.channel)}, damping ratio [%]", curves, x, y, width=HALF
+    )
 
 
 def error_text(check: Check, decimals: int = 1) -> str:

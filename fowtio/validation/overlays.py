@@ -85,6 +85,7 @@ def _points(x: np.ndarray, y: np.ndarray, program: str) -> Curve:
 
 
 def _rao_panel(comparison: SpectralValidation, k: int, program: str) -> Panel:
+    """Plot the RAO magnitude of channel k for the model and for the reference `program`."""
     assert comparison.replay.rao is not None
     channel, estimate = comparison.channels[k], comparison.estimate
     unit, factor = display_unit(channel.unit)
@@ -97,12 +98,14 @@ def _rao_panel(comparison: SpectralValidation, k: int, program: str) -> Panel:
 
 
 def _spectrum_panel(comparison: SpectralValidation, k: int, program: str) -> Panel:
+    """Plot the spectrum of channel k for the replay and for the reference `program`."""
     channel, estimate = comparison.channels[k], comparison.estimate
     unit, factor = display_unit(channel.unit)
     inside = (estimate.frequency > 0) & (estimate.frequency <= 1 / comparison.time_scale)
-    hertz, reference = estimate.frequency[inside], factor**2 * estimate.output_spectrum[inside, k]
+    hertz = estimate.frequency[inside]
+    reference = factor**2 * estimate.output_spectrum[inside, k]
     curves = _lines(hertz, factor**2 * comparison.replay.spectrum[inside, k], reference, program)
-    axes = frequency_axis(hertz[0], hertz[-1]), log_axis(reference, 4.5, headroom=4)
+    axes = frequency_axis(hertz[0], hertz[-1]), log_axis(reference, decades=4.5, headroom=4)
     title = f"{panel_label(channel.name)} [{squared(unit)}/Hz]"
     return single_panel(title, curves, *axes, height=_HEIGHT)
 
@@ -181,7 +184,12 @@ def over_wind_speed(study: StudyValidation, program: str) -> Iterator[Drawing]:
 def _statistic_panel(
     points: Sequence[tuple[float, ChannelComparison]], quantity: str, label: str, program: str
 ) -> Panel:
-    speeds, channels = np.array([speed for speed, _ in points]), [channel for _, channel in points]
+    """Plot a statistic of one channel over the wind speed, for prediction and reference.
+
+    `points` pairs each wind speed with the channel. `quantity` is "mean", "std" or "equivalent".
+    """
+    speeds = np.array([speed for speed, _ in points])
+    channels = [channel for _, channel in points]
     unit, factor = display_unit(channels[0].unit)
     model, reference = (
         factor * np.array([getattr(channel.prediction, name) for channel in channels])

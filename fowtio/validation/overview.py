@@ -29,6 +29,7 @@ _LEGEND = {
 
 def heat_map(cases: Sequence[Case], stage: str) -> HeatMap:
     """Return the errors of a stage by case, quantity and channel, coloured by their tolerances."""
+    # The case with the most checks sets the order of the quantities and the channels.
     checks = [c for case in sorted(cases, key=lambda case: -len(case.checks)) for c in case.checks]
     labels = list(dict.fromkeys(check.label for check in checks))
     cells = {
@@ -49,17 +50,19 @@ def heat_map(cases: Sequence[Case], stage: str) -> HeatMap:
 
 def main_heat_map(cases: Sequence[Case], channels: Sequence[str]) -> HeatMap:
     """Return the errors of some channels for the first page; of several cases, the worst."""
-    worst: dict[tuple[str, str, str], tuple[Check, str]] = {}
+    # Each cell (stage, quantity, channel) keeps its worst check and the title of that case.
+    worst_by_cell: dict[tuple[str, str, str], tuple[Check, str]] = {}
     for stage, group in _GROUPS.items():
         checks = ((c, case.title) for case in cases for c in case.checks if c.stage == stage)
         for check, title in sorted(checks, key=lambda pair: _ROWS.index(pair[0].quantity)):
             if check.negligible or (check.channel not in channels and stage != DECAY):
                 continue
             key = group, check.label, check.channel
-            if key not in worst or _badness(check) > _badness(worst[key][0]):
-                worst[key] = check, title
+            if key not in worst_by_cell or _badness(check) > _badness(worst_by_cell[key][0]):
+                worst_by_cell[key] = check, title
+
     cells = {}
-    for key, (check, title) in worst.items():
+    for key, (check, title) in worst_by_cell.items():
         shade = _shade(check)
         cells[key] = replace(shade, tip=f"{title}, {shade.tip}")
     scope = f"Each cell shows the worst of {len(cases)} cases. " if len(cases) > 1 else ""
@@ -80,6 +83,7 @@ def _badness(check: Check) -> tuple[bool, bool, float]:
 
 def tolerances(cases: Sequence[Case]) -> Table | None:
     """Return the tolerances by case and quantity, None if nothing is evaluated."""
+    # The channels are grouped by (case, quantity) and by tolerance, as keys of an ordered set.
     channels: dict[tuple[str, str], dict[float, dict[str, None]]] = {}
     for case in cases:
         for check in case.checks:
@@ -107,11 +111,14 @@ def _row_and_column(check: Check) -> tuple[str, str]:
 
 
 def _shade(check: Check) -> Shade:
-    size, tip = abs(check.error), f"{check.verdict}: {check.reason}".removesuffix(": ")
+    """Return the heat-map cell of a check: its error, colour level and tooltip."""
+    size = abs(check.error)
+    tip = f"{check.verdict}: {check.reason}".removesuffix(": ")
     level = {INCONCLUSIVE: ATTENTION, FAIL: FAILED}.get(check.verdict, "")
     if check.tolerance is not None:
         tip += f"; tolerance {100 * check.tolerance:g} %"
         if check.verdict == PASS:
-            level = ("low", "medium", "high")[sum(3 * size > k * check.tolerance for k in (1, 2))]
-    text = error_text(check, 0 if size >= 0.1 else 1) if isfinite(size) else ""
+            thirds_exceeded = sum(3 * size > k * check.tolerance for k in (1, 2))
+            level = ("low", "medium", "high")[thirds_exceeded]
+    text = error_text(check, decimals=0 if size >= 0.1 else 1) if isfinite(size) else ""
     return Shade(text, level, tip)

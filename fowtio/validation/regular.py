@@ -26,9 +26,14 @@ def regular_frequency(prediction: LoadCaseResult, records: Records) -> float | N
 
 
 def without_slow_transient(records: Records, omega: float) -> Records:
-    """Remove the free motion of the floater, which outlasts most runs in a wave [rad/s]."""
+    """Remove the free motion of the floater, which outlasts most runs in a regular wave.
+
+    The free motion is the low-frequency part that remains beside the harmonics of the wave
+    frequency `omega` [rad/s]. The means are kept.
+    """
     low_pass = butter(6, _SLOW / records.time_scale, fs=1 / records.step, output="sos")
-    harmonics, steady = _harmonics(omega, records.step), []
+    harmonics = _harmonics(omega, records.step)
+    steady = []
     for whole, channels in zip(records.channels, records.cut_channels, strict=True):
         phasors = np.exp(1j * np.outer(records.step * np.arange(len(channels)), harmonics))
         periodic = (phasors @ harmonic_amplitudes(channels, records.step, harmonics)).real
@@ -51,7 +56,7 @@ def model_raos(prediction: LoadCaseResult, names: tuple[str, ...]) -> np.ndarray
 def regular_figures(
     prediction: LoadCaseResult, records: Records, omega: float
 ) -> tuple[np.ndarray, dict[str, np.ndarray]]:
-    """Return the recorded RAO magnitudes (c,), and figures (c,) of `ChannelComparison`.
+    """Return the recorded RAO magnitude of each channel, and fields of `ChannelComparison`.
 
     A regular wave has no sampling error. What does not repeat with it remains from the start of the
     record, and is the uncertainty of σ and DEL.
@@ -61,7 +66,7 @@ def regular_figures(
     for waves, channels in zip(records.cut_waves, records.cut_channels, strict=True):
         wave = np.abs(harmonic_amplitudes(waves, records.step, harmonics[:1]))
         response = np.abs(harmonic_amplitudes(channels, records.step, harmonics))
-        raos.append(response[0] / wave)
+        raos.append(response[0] / wave)  # of the first harmonic
         steady_shares.append(np.linalg.norm(response, axis=0) / np.sqrt(2) / channels.std(axis=0))
     recorded = np.mean(raos, axis=0)
     model = interpolate(np.array([omega]), prediction.omega, model_raos(prediction, records.names))

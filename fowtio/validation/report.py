@@ -71,7 +71,8 @@ _SIGNATURES = Table(
 
 def validation_document(study: StudyValidation, *, strict: bool = False) -> Document:
     """Return the report of a validation. With `strict`, an inconclusive one gives exit status 3."""
-    source, inputs = study.operating_points.model.source, _inputs(study)
+    source = study.operating_points.model.source
+    inputs = _inputs(study)
     assert source is not None  # references belong to a study file
     fitted = study.cases(CALIBRATION)
     cases = study.cases() + fitted
@@ -132,6 +133,7 @@ def _title(validation: StudyValidation, study: Study) -> str:
 
 
 def _lead(study: StudyValidation) -> str:
+    """Return the opening paragraph: what was compared, what was not, and what was assumed."""
     counts = {use: len(study.cases(use)) for use in (VALIDATION, CALIBRATION)}
     cases = " and ".join(with_count(n, f"{use} case") for use, n in counts.items() if n)
     records = sum(len(comparison.files) for comparison in study.comparisons) + len(study.decays)
@@ -171,14 +173,18 @@ def _drawings(study: StudyValidation) -> Iterator[Drawing]:
 def _largest_difference(study: StudyValidation) -> str | None:
     """Return the explanation of the worst failure, of a main channel if one fails."""
     main = overlays.main_channels(study.comparisons)
-    failed = {
+    case_of_failure = {
         d: c.title for c in study.comparisons for d in c.differences if d.check.verdict == FAIL
     }
-    if not failed:
+    if not case_of_failure:
         return None
-    worst = max(failed, key=lambda d: (d.check.channel in main, abs(d.check.error)))
-    error = f"{worst.check.channel} fails in {failed[worst]}: {tables.staged_error(worst.check)}."
-    return " ".join([error, worst.evidence, *worst.omissions])
+    worst_failure = max(
+        case_of_failure, key=lambda d: (d.check.channel in main, abs(d.check.error))
+    )
+    check = worst_failure.check
+    case = case_of_failure[worst_failure]
+    error = f"{check.channel} fails in {case}: {tables.staged_error(check)}."
+    return " ".join([error, worst_failure.evidence, *worst_failure.omissions])
 
 
 def _largest_errors(cases: Sequence[Case]) -> dict[str, tuple[str, Check]]:
@@ -190,6 +196,7 @@ def _largest_errors(cases: Sequence[Case]) -> dict[str, tuple[str, Check]]:
 
 
 def _sections(study: StudyValidation, cases: Sequence[Case]) -> list[Section]:
+    """Return the sections of the validation report in their order."""
     comparisons, decays = _validation_first(study), study.decays
     options = study.operating_points.model.options
     settings = (
@@ -202,7 +209,7 @@ def _sections(study: StudyValidation, cases: Sequence[Case]) -> list[Section]:
         Bullets("Assumptions", assumptions(study.operating_points)),
         Bullets("Notes on the input", notes_of(operating_point_alerts(study.operating_points))),
     ]
-    portrait = _portrait(study)
+    portrait = _portrait(study)  # the figure on the cover is not repeated
     raos: list[Block] = []
     if portrait != overlays.IN_REGULAR_WAVES:
         raos.append(Figures(names=[overlays.IN_REGULAR_WAVES]))
@@ -214,6 +221,7 @@ def _sections(study: StudyValidation, cases: Sequence[Case]) -> list[Section]:
         Bullets("Remarks on the input files", inferred.remarks(study.inferred)),
     ]
     heat_maps = [heat_map(cases, stage) for stage in (RAO, PREDICTION, REPLAY, DECAY)]
+
     return [
         Section("Conditions of the records", conditions),
         Section("Statistics over the wind speed", [Figures(names=[overlays.OVER_WIND])]),
@@ -246,7 +254,9 @@ def _sections(study: StudyValidation, cases: Sequence[Case]) -> list[Section]:
 
 
 def _conditions(study: StudyValidation, comparison: Validation) -> str:
-    case, model = study.operating_points.named_case(comparison.case), study.operating_points.model
+    """Describe the sea, wind, shear and surface current of a compared load case in one line."""
+    case = study.operating_points.named_case(comparison.case)
+    model = study.operating_points.model
     text = conditions_label(case)
     if case.wind_speed:
         text += f", shear exponent {model.shear if case.shear is None else case.shear:g}"
@@ -257,6 +267,7 @@ def _conditions(study: StudyValidation, comparison: Validation) -> str:
 
 
 def _case_section(study: StudyValidation, comparison: Validation) -> Section:
+    """Return the section of one load case, without the cover figure and the table of RAOs."""
     conditions = ("Conditions", _conditions(study, comparison))
     overlay = overlays.overlay_name(comparison)
     content: list[Block] = [
@@ -270,6 +281,7 @@ def _case_section(study: StudyValidation, comparison: Validation) -> Section:
 
 
 def _sheets(study: StudyValidation, cases: Sequence[Case], inputs: Sequence[Path]) -> list[Sheet]:
+    """Return the sheets of the workbook, each as its title and its contents."""
     sheets: list[Sheet] = [
         ("Overview", [tables.summary(cases)]),
         ("Checks", [tables.all_checks(cases)]),
@@ -304,7 +316,7 @@ def _write_csv(numbers: Numbers, path: Path) -> None:
 
 
 def _data(study: StudyValidation) -> dict:
-    """Return all comparisons; `channels` are those of the first reference."""
+    """Return the JSON document of a validation; `channels` are those of the first reference."""
     references = [_reference(c) for c in study.comparisons]
     return {
         "units": {"errors": "fraction", "segment": "s", "prediction_duration": "s"},
@@ -329,6 +341,7 @@ def _data(study: StudyValidation) -> dict:
 
 
 def _reference(comparison: Validation) -> dict:
+    """Return one comparison for the JSON document; entries that need spectra may be None."""
     spectral = comparison if isinstance(comparison, SpectralValidation) else None
     return {
         "state": comparison.case,

@@ -95,8 +95,10 @@ METHOD = (
 
 def headline(cases: Sequence[Case], use: str = VALIDATION) -> Verdict:
     """Return the verdict on the validation cases or the calibration cases, with its reasons."""
-    verdict, checks = verdict_of(cases), [check for case in cases for check in case.checks]
+    verdict = verdict_of(cases)
+    checks = [check for case in cases for check in case.checks]
     count = Counter(check.verdict for check in checks)
+    # The keys of COLOURS are the verdicts. Passes and failures are listed even if there are none.
     counts = (f"{count[v]} {v}" for v in COLOURS if count[v] or v != INCONCLUSIVE)
     parts = [f"Checks: {', '.join(counts)}."]
     if not cases:
@@ -113,6 +115,7 @@ def headline(cases: Sequence[Case], use: str = VALIDATION) -> Verdict:
 
 
 def _largest_errors(cases: Sequence[Case]) -> Iterator[str]:
+    """Yield a sentence on the largest error of the RAOs, and one on that of the prediction."""
     checks = [check for case in cases for check in case.checks]
     for subject, stages in (("RAOs", (RAO,)), ("prediction", (PREDICTION, DECAY))):
         if check := largest(c for c in checks if c.stage in stages):
@@ -182,6 +185,7 @@ def limits(study: StudyValidation) -> list[str]:
 
 
 def _limits_of(comparison: Validation) -> Iterator[str]:
+    """Yield a clause for each thing that the comparison of one load case does not show."""
     if comparison.reference.gives_spectrum:
         yield "the wave spectrum of the load case was estimated from the reference"
     if comparison.kind == REGULAR:
@@ -197,6 +201,7 @@ def _limits_of(comparison: Validation) -> Iterator[str]:
         yield f"the reference lacks {', '.join(comparison.missing)}"
     if names := shorten(", ".join(comparison.unmatched), 200):
         yield f"no channel of the model is compared with {names}"
+
     excluded: dict[str, dict[str, None]] = {}
     for check in comparison.checks:
         if check.tolerance is None and not check.negligible:

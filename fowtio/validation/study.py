@@ -168,7 +168,10 @@ def validate_records(
     paths = [records] if isinstance(records, str | Path) else records
     inferred = infer_study(load(model), paths, Path(folder), discard=discard, tolerance=tolerance)
     validation = validate_study(inferred.study, quadratic_drag=quadratic_drag, jobs=jobs)
-    cases, comparisons = {case.name: case for case in inferred.cases}, []
+
+    # Conditions that had to be assumed are possible causes of the differences.
+    cases = {case.name: case for case in inferred.cases}
+    comparisons = []
     for comparison in validation.comparisons:
         case = cases[comparison.case]
         is_parked = case.records[0].parked is not None
@@ -198,10 +201,13 @@ def validate_study(study: Study, *, quadratic_drag: bool = True, jobs: int = 1) 
             " records after it"
         )
         raise CaseError([Problem(text, study.path)])
+
     operating_points, errors = _assembled(study)
+    # Only errors of the whole model stop the validation; those of a load case leave it out.
     require_plausible(
         alert for alert in operating_point_alerts(operating_points) if not alert.states
     )
+
     outcomes: list[Outcome] = [
         NotCompared(r.files, errors[r.case]) for r in rows if r.case in errors
     ]
@@ -214,8 +220,9 @@ def validate_study(study: Study, *, quadratic_drag: bool = True, jobs: int = 1) 
     sizes = [len(row.files) for _, row in tasks]
     with workers(min(jobs, max(len(tasks), 1))) as run:
         compare = partial(_compare_row, quadratic_drag=quadratic_drag)
-        for of_row in run(compare, tasks, message="%d of %d records compared", sizes=sizes):
-            outcomes += of_row
+        for row_outcomes in run(compare, tasks, message="%d of %d records compared", sizes=sizes):
+            outcomes += row_outcomes
+
     not_compared = tuple(outcome for outcome in outcomes if isinstance(outcome, NotCompared))
     if len(not_compared) == len(outcomes):
         raise not_compared[0].error
@@ -231,7 +238,8 @@ def _assembled(study: Study) -> tuple[OperatingPoints, dict[str, FowtioError]]:
     """Return the load cases that have an operating point, and the errors of the others by name."""
     model = build(study)
     assert model.source is not None
-    operating_points, errors = assemble_model(model, (), study.settings), {}
+    operating_points = assemble_model(model, (), study.settings)
+    errors = {}
     for case in model.source.load_cases:
         try:
             operating_points = operating_points.with_cases([*operating_points.cases, case])
@@ -255,6 +263,7 @@ def _compare_row(
         seed = _faulty_seed(error, row.files)
         if seed is None or isinstance(row, DecayReference) or len(row.files) == 1:
             return [NotCompared(row.files, error)]
+        # Try again without the faulty seed.
         files, fields = (paths[:seed] + paths[seed + 1 :] for paths in (row.files, row.wind_fields))
         others = operating_points, replace(row, files=files, wind_fields=fields)
         return [NotCompared((row.files[seed],), error), *_compare_row(others, quadratic_drag)]
@@ -269,11 +278,12 @@ def _faulty_seed(error: FowtioError, files: tuple[Path, ...]) -> int | None:
 
 
 def with_use(reference: Row, study: Study) -> Row:
-    """A reference that shares data with a calibration case is a calibration case too."""
+    """Return a reference, marked for calibration if it shares data with a calibration case."""
     rows: list[Reference | DecayReference] = [*study.references, *study.decays]
     for other in (r for r in rows if r.use == CALIBRATION):
-        (a, b), (c, d) = (r.window or (-inf, inf) for r in (reference, other))
-        same = set(other.files) & set(reference.files) and other.sheet == reference.sheet
-        if same and max(a, c) < min(b, d):
+        start, end = reference.window or (-inf, inf)
+        other_start, other_end = other.window or (-inf, inf)
+        same_file = set(other.files) & set(reference.files) and other.sheet == reference.sheet
+        if same_file and max(start, other_start) < min(end, other_end):
             return replace(reference, use=CALIBRATION)
     return reference

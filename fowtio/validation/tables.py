@@ -38,6 +38,7 @@ def summary(cases: Sequence[Case]) -> Table:
     present = {check.stage for case in cases for check in case.checks}
     groups = {"RAO": {RAO}, "prediction": {PREDICTION, DECAY}, "replay": {REPLAY}}
     groups = {name: stages for name, stages in groups.items() if stages & present}
+
     rows = []
     for case in cases:
         counts = [float(sum(c.verdict == v for c in case.checks)) for v in verdicts]
@@ -49,6 +50,7 @@ def summary(cases: Sequence[Case]) -> Table:
         if case.has_errors:
             verdict += " (reference data)"
         rows.append((case.title, case.use, verdict, *counts, *errors))
+
     headings = columns(
         "Case | Use | Verdict",
         *(f"{verdict.capitalize()} [:.0f]" for verdict in verdicts),
@@ -74,6 +76,7 @@ def all_checks(cases: Sequence[Case]) -> Table:
             *(c.verdict, c.reason),
         )
         for case in cases
+        # The RAOs come first, and the replay last.
         for c in sorted(case.checks, key=lambda check: (check.stage != RAO, check.stage == REPLAY))
     ]
     headings = columns(
@@ -137,6 +140,7 @@ def _statistics(comparison: Validation, stage: str, note: str) -> Table:
         return None if check is None or check.negligible else _in_percent(check.error)
 
     def verdict(channel: ChannelComparison) -> str:
+        """Return the worst verdict of a channel, and its quantities unless it applies to all."""
         relevant = [c for c in channel.checks if c.stage == stage and not c.negligible]
         worst_verdict = worst(c.verdict for c in relevant)
         labels = [c.label for c in relevant if c.verdict == worst_verdict]
@@ -171,6 +175,7 @@ def details(comparison: Validation) -> list[Table | None]:
 
 
 def _predicted_loads(comparison: Validation) -> Table:
+    """Tabulate the predicted DEL and maximum of each channel beside those of the reference."""
     channels = comparison.channels
     cells = _names_and_units(channels)
     for label, name in (("DEL", "equivalent"), ("maximum", "maximum")):
@@ -197,6 +202,7 @@ def decay_table(decays: Sequence[DecayComparison]) -> Table | None:
 
 
 def _decay_cells(d: DecayComparison) -> dict[str, object]:
+    """Return the table row of a decay test by column heading, in display units."""
     unit, factor = display_unit(d.unit)
     return {
         "Channel": d.channel,
@@ -273,6 +279,7 @@ def provenance(comparison: Validation) -> list[tuple[str, str]]:
         else r.zero and "at rest from {:g} to {:g} s".format(*r.zero)
     )
     length = f"{comparison.duration:.0f} s at a time step of {comparison.step:.3g} s"
+    # An entry that does not apply is false or empty, and is left out.
     rows = {
         "Files": ", ".join(map(file_name, comparison.files))
         + (f", sheet {r.sheet}" if r.sheet else ""),
@@ -289,6 +296,7 @@ def provenance(comparison: Validation) -> list[tuple[str, str]]:
 
 
 def _mapping(comparison: Validation) -> Table:
+    """Tabulate which column, unit and factor of the reference files each channel was read with."""
     rows = [
         {
             "Channel": name,
@@ -311,9 +319,11 @@ def _mapping(comparison: Validation) -> Table:
 def spectra_numbers(comparison: SpectralValidation) -> Numbers:
     """Return the spectra of reference and model by channel, as numbers for workbook and CSV."""
     estimate, replay = comparison.estimate, comparison.replay
-    f = estimate.frequency
-    top = 0.2 / comparison.time_scale if comparison.kind == WAVES else 0.5 / comparison.step
-    inside = (f > 0.5 / estimate.segment) & (f <= top)
+    hertz = estimate.frequency
+    highest_hertz = (
+        0.2 / comparison.time_scale if comparison.kind == WAVES else 0.5 / comparison.step
+    )
+    inside = (hertz > 0.5 / estimate.segment) & (hertz <= highest_hertz)
     if replay.rao is not None:
         low, high = estimate.energy_bounds()
         drag = replay.responses.get("quadratic_drag")
@@ -325,18 +335,19 @@ def spectra_numbers(comparison: SpectralValidation) -> Numbers:
             "model": replay.rao.magnitude,
             "model unsmoothed": replay.rao.unsmoothed,
         } | ({"quadratic drag": drag.rao} if drag and drag.rao is not None else {})
-        power, per = 1, "{}/m"
+        power, unit_pattern = 1, "{}/m"
     else:
         parts = {
             "reference": estimate.output_spectrum,
             "model": replay.spectrum,
             "model, waves alone": replay.wave_spectrum,
         }
-        power, per = 2, "({})²/Hz"
-    headings, values = ["Frequency [Hz]"], [f[inside]]
+        power, unit_pattern = 2, "({})²/Hz"
+
+    headings, values = ["Frequency [Hz]"], [hertz[inside]]
     for k, c in enumerate(comparison.channels):
         unit, factor = display_unit(c.unit)
-        headings += [f"{c.name} {label} [{per.format(unit)}]" for label in parts]
+        headings += [f"{c.name} {label} [{unit_pattern.format(unit)}]" for label in parts]
         values += [array[inside, k] * factor**power for array in parts.values()]
         headings.append(f"{c.name} coherence with waves")
         values.append(estimate.coherence[inside, k])

@@ -38,11 +38,14 @@ def compare_table(
     units = comparable_channels(prediction)
     table = read_frequency_table(source, reference, units | {WAVE: "m"})
     _require_comparable(prediction, reference, table)
+
+    # Solve again with the frequencies of the table added, so that the model is exact there.
     hertz = np.unique(np.round(np.union1d(prediction.omega, table.omega) / (2 * np.pi), 9))
     result = solve_again(prediction, frequencies=tuple(hertz))
     names = [name for name in units if name in table.origins]
     curves = {name: _curve(result, name, name in table.raos) for name in names}
     errors = {n: _errors(result, table, n, units[n], curves[n]) for n in names}
+
     small, _ = negligible_quantities(prediction, reference, errors)
     channels = []
     for name, channel_errors in errors.items():
@@ -55,7 +58,7 @@ def compare_table(
             rao_error=_rao_error(result, table, name, curves[name]),
             **asdict(channel_errors),
         )
-        channels.append(with_checks(channel, TABLE, reference, small, 0.0))
+        channels.append(with_checks(channel, TABLE, reference, small, difference=0.0))
     return TableValidation(
         case=reference.case,
         kind=TABLE,
@@ -77,6 +80,7 @@ def compare_table(
 def _require_comparable(
     result: LoadCaseResult, reference: Reference, table: FrequencyTable
 ) -> None:
+    """Raise ModelError if the sensor position, the sea or the frequencies rule out a comparison."""
     waves = result.response.excitation.wave_spectrum
     if any(reference.sensor):
         problem = "amplitudes without phases cannot be transferred from Sensor; use time series"
@@ -104,26 +108,33 @@ def _in_range(result: LoadCaseResult, table: FrequencyTable) -> np.ndarray:
 def _errors(
     result: LoadCaseResult, table: FrequencyTable, name: str, unit: str, curve: np.ndarray
 ) -> ChannelErrors:
-    """Statistics of both spectra. Both RAOs are interpolated from the frequencies of the table."""
+    """Compare σ of a channel, and the DEL of a spectrum, within the frequency range of a table.
+
+    `curve` is the model's RAO magnitude or spectrum at `result.omega`. The model's RAO is sampled
+    at the frequencies of the table, so that both RAOs have the same interpolation error.
+    """
     inside = _in_range(result, table)
-    omega, waves = result.omega[inside], result.response.excitation.wave_spectrum[0, inside]
+    omega = result.omega[inside]
+    waves = result.response.excitation.wave_spectrum[0, inside]
     if name in table.raos:
         raos = np.interp(table.omega, result.omega, curve), table.raos[name]
         spectra = [np.interp(omega, table.omega, rao) ** 2 * waves for rao in raos]
     else:
         spectra = [curve[inside], np.interp(omega, table.omega, table.spectra[name])]
+    # Model and reference are evaluated together, as two channels with zero mean.
     moments = stress_moments(np.array(spectra), omega)
     statistics = moment_statistics(
         (name,) * 2, (unit,) * 2, np.zeros(2), moments, result.settings.duration
     )
+
     figures = {"mean": NAN, "mean_reference": NAN, "mean_error": NAN}
     compared = {"std": statistics.std}
     if name not in table.raos:
         compared["equivalent"] = statistics.equivalent_range
     for key, values in compared.items():
-        model, given = map(float, values)
-        error = model / given - 1 if given else np.inf
-        figures |= {key: model, f"{key}_reference": given, f"{key}_error": error}
+        model, reference = map(float, values)
+        error = model / reference - 1 if reference else np.inf
+        figures |= {key: model, f"{key}_reference": reference, f"{key}_error": error}
     return ChannelErrors(**figures)
 
 
@@ -133,27 +144,32 @@ def _rao_error(
     """Relative root-mean-square error at the frequencies of the table; NaN for a spectrum."""
     if name not in table.raos:
         return NAN
-    given = table.raos[name]
-    difference = np.interp(table.omega, result.omega, curve) - given
-    return float(np.linalg.norm(difference) / np.linalg.norm(given)) if given.any() else np.inf
+    table_rao = table.raos[name]
+    difference = np.interp(table.omega, result.omega, curve) - table_rao
+    return (
+        float(np.linalg.norm(difference) / np.linalg.norm(table_rao)) if table_rao.any() else np.inf
+    )
 
 
 def _findings(
     result: LoadCaseResult, table: FrequencyTable, names: list[str]
 ) -> list[ChannelFinding]:
-    """Response outside the range of the table, and a wave spectrum of another height."""
-    inside, findings = _in_range(result, table), []
+    """Report channels with much variance outside the table's range, and a differing wave height."""
+    inside = _in_range(result, table)
+    findings = []
     for name in names:
-        spectrum = _curve(result, name, False)
-        part, whole = (trapezoid(spectrum[k], result.omega[k]) for k in (inside, slice(None)))
+        spectrum = _curve(result, name, is_rao=False)
+        part = trapezoid(spectrum[inside], result.omega[inside])
+        whole = trapezoid(spectrum, result.omega)
         if part < COVERED * whole:
             text = f"the table covers {100 * part / whole:.0f} % of the predicted variance"
             findings.append(ChannelFinding(LIMIT, name, text))
+
     if WAVE in table.spectra:
         waves = result.response.excitation.wave_spectrum.sum(axis=0)
-        expected = 4 * np.sqrt(trapezoid(waves[inside], result.omega[inside]))
-        given = 4 * np.sqrt(trapezoid(table.spectra[WAVE], table.omega))
-        if abs(given - expected) > 0.1 * expected:
-            text = f"Hs is {given:.3g} m in the table and {expected:.3g} m in the load case"
+        case_hs = 4 * np.sqrt(trapezoid(waves[inside], result.omega[inside]))
+        table_hs = 4 * np.sqrt(trapezoid(table.spectra[WAVE], table.omega))
+        if abs(table_hs - case_hs) > 0.1 * case_hs:
+            text = f"Hs is {table_hs:.3g} m in the table and {case_hs:.3g} m in the load case"
             findings.append(ChannelFinding(ERROR, WAVE, text))
     return findings

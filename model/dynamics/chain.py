@@ -23,11 +23,13 @@ from model.reuse import cached_property
 
 
 def levels(coupled: np.ndarray) -> np.ndarray:
-    """Return the level (nodes,) of each of k nodes, given which of them are coupled (nodes, nodes).
+    """Return the level of each node of a graph, from its adjacency matrix (nodes, nodes).
 
-    It is the distance from a peripheral node. Groups without coupling follow each other.
+    The level is the number of edges from a peripheral node, so coupled nodes differ by at most one
+    level. Each further connected group of nodes begins at the next unused level.
     """
     distance = shortest_path(coupled, directed=False, unweighted=True)
+    # Nodes of different groups must not count as the farthest.
     distance[np.isinf(distance)] = -1
     level = np.full(len(distance), -1)
     while (unassigned := np.flatnonzero(level < 0)).size:
@@ -44,7 +46,7 @@ class Band:
     """
 
     def __init__(self, level: np.ndarray, count: int) -> None:
-        ends = np.searchsorted(level, np.arange(level[-1] + 2))
+        ends = np.searchsorted(level, np.arange(level[-1] + 2))  # rows at which the levels meet
         self.level = level
         self.rows = [slice(*pair) for pair in pairwise(ends)]
         self.first = ends[np.maximum(level - 1, 0)]  # column that each row is stored from
@@ -127,6 +129,7 @@ class Elimination:
         out.block(last, last)[:] = self.inverse[last] @ carried[last] @ _adjoint(self.inverse[last])
         for k in reversed(range(last)):
             inverse, upper = self.inverse[k], self.upper[k]
+            # Each is the cross spectrum of two vectors; `with_next` is that of x[k] and x[k + 1].
             next_with_force = -self._diagonal[k + 1] @ self.lower[k] @ carried[k]  # x[k + 1], g[k]
             with_force = inverse @ carried[k] - upper @ next_with_force  # x[k], g[k]
             with_next = inverse @ _adjoint(next_with_force) - upper @ out.block(k + 1, k + 1)

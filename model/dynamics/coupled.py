@@ -131,14 +131,15 @@ def solve_coupled(
     iterates = [item for block in equations.blocks for item in block.iterates]
     motion, terms, convergence = converge(equations, iterates, settings)
 
+    # Divide the coupled result into one solution for each part.
     solutions = []
-    for block, added in zip(equations.blocks, terms, strict=True):
+    for block, stage_1 in zip(equations.blocks, terms, strict=True):
         part = block.part
         fields = solution_fields(block.equations, motion.of_block(block), block.iterates)
         fields |= {
             "offset": reindex(motion.mean - start, dofs, part.dofs),
             "convergence": {i.force.name: convergence[i.force.name] for i in block.iterates},
-            "linearised": left_hand_side(block.equations.held + added) + motion.of_others(block),
+            "linearised": left_hand_side(block.equations.held + stage_1) + motion.of_others(block),
         }
         solutions.append(
             Solution(dofs=part.dofs, excitation=part.excitation, **batch.take(fields, 0))
@@ -166,11 +167,14 @@ class _Block:
         cases = part.excitation.batched()
         terms, iterated, retained = linearised(part.forces, part.dofs, position, cases, linked)
         constant = total_terms(terms, part.dofs)
-        if constant.stiffness is None:
+        if constant.stiffness is None:  # the static equations add the stiffness of every part
             constant += LinearTerms(stiffness=np.zeros((1, len(part.dofs), len(part.dofs))))
         spectra = cases.stacked(input_count(cases, constant))
         self.equations = Equations(part.dofs, retained, constant, position, cases.omega, spectra)
-        self.iterates = [Iterate(*item, retained, cases.sizes) for item in iterated]
+        self.iterates = [
+            Iterate(force, linearisation, local_position, retained, cases.sizes)
+            for force, linearisation, local_position in iterated
+        ]
 
 
 class _Equations:
@@ -192,7 +196,8 @@ class _Equations:
 
         # A link on a single body, such as an anchor line, couples nothing.
         bodies_of_links = [{_body_name(dof) for dof in link.dofs} for link in links]
-        pairs = zip(self.blocks[len(bodies) :], bodies_of_links, strict=True)
+        link_blocks = self.blocks[len(bodies) :]
+        pairs = zip(link_blocks, bodies_of_links, strict=True)
         self.links = {block.part.dofs: block for block, names in pairs if len(names) > 1}
 
         # In the order of their levels, the bodies have block tridiagonal equations. The empty set
@@ -204,6 +209,7 @@ class _Equations:
         retained_by_body = [self.bodies[k].equations.retained for k in np.argsort(body_level)]
         self.level = np.repeat(np.sort(body_level), list(map(len, retained_by_body)))
 
+        # Locate the retained DOFs of each part among the unknowns. Locked DOFs have no place.
         unknowns = [dof for retained in retained_by_body for dof in retained]
         place = {dof: k for k, dof in enumerate(unknowns)}
         for block in self.blocks:
@@ -272,7 +278,7 @@ class _Motion:
         wave_loads = np.zeros((frequencies, len(equations.level), headings), dtype=complex)
         for block, (system, amplitudes) in systems.items():
             # The columns are the retained DOFs, the waves and the local inputs.
-            free_rows = system[block.rows, :, 0].transpose(2, 0, 1)
+            free_rows = system[block.rows, :, 0].transpose(2, 0, 1)  # of the only load case
             waves = slice(len(system), len(system) + headings)
             self.matrix[block] = free_rows[..., block.rows]
             self.loads[block] = free_rows[..., waves.stop :]
@@ -316,30 +322,33 @@ class _Motion:
         loads = self.loads[block]
         to_waves = self.to_waves[:, index] / block.part.phase.T[:, None]
         to_local = factors.inverse_at(index) @ loads if loads.size else loads
-        to_others = self._others(block)  # its columns are uncorrelated inputs whose PSD is 1
+        to_others = self._motion_due_to_others(block)  # per uncorrelated input whose PSD is 1
         transfer = np.concatenate([to_waves, to_local, to_others], axis=-1)
-        unit = np.broadcast_to(self.unit_amplitude, (1, to_others.shape[-1], len(self.omega)))
+        of_unit_psd = np.broadcast_to(
+            self.unit_amplitude, (1, to_others.shape[-1], len(self.omega))
+        )
         return Motion(
             dofs=free,
             omega=self.omega,
             mean=reindex(self.mean, self.equations.dofs, free),
             transfer=transfer.transpose(1, 2, 0)[None].copy(),
-            amplitude=np.concatenate([self.amplitudes[block], unit], axis=1),
+            amplitude=np.concatenate([self.amplitudes[block], of_unit_psd], axis=1),
             receptance=lambda: factors.inverse_at(index).transpose(1, 2, 0)[None],
         ).of(retained)
 
-    def _others(self, block: _Block) -> np.ndarray:
+    def _motion_due_to_others(self, block: _Block) -> np.ndarray:
         """Return the motion of a part due to the winds and incoherent forces of other bodies.
 
         It is the factor F (frequencies, dofs, components) of the cross spectra F Fᴴ.
         """
-        if not self.spectra.keys() - {block}:
+        other_loaded_parts = self.spectra.keys() - {block}
+        if not other_loaded_parts:
             return np.zeros((len(self.omega), len(block.index), 0))
         spectra = self.without_waves.take(block.index)
         if block in self.spectra:  # take out what the part's local inputs contribute
             receptance = self.factors.inverse_at(block.index)
             spectra -= receptance @ self.spectra[block] @ receptance.conj().swapaxes(1, 2)
-        diagonal = np.einsum("nii->ni", spectra)
+        diagonal = np.einsum("nii->ni", spectra)  # a writable view
         diagonal[:] = np.abs(diagonal)  # rounding errors can be negative
         return semidefinite_factor(spectra.transpose(1, 2, 0)).transpose(2, 0, 1)
 

@@ -90,12 +90,12 @@ def reindex(values: np.ndarray, source: Dofs, target: Dofs, *axes: int) -> np.nd
     out = np.zeros(shape, dtype=values.dtype)
 
     # Copying runs of consecutive DOFs as slices is faster than indexing with arrays.
-    old = [slice(None)] * values.ndim
-    new = [slice(None)] * values.ndim
+    source_index = [slice(None)] * values.ndim
+    target_index = [slice(None)] * values.ndim
     for block in product(_runs(source, target), repeat=len(axes)):
         for axis, run in zip(axes, block, strict=True):
-            old[axis], new[axis] = run
-        out[tuple(new)] = values[tuple(old)]
+            source_index[axis], target_index[axis] = run
+        out[tuple(target_index)] = values[tuple(source_index)]
     return out
 
 

@@ -60,7 +60,7 @@ class Equations:
         self.amplitude = np.sqrt(spectra * self.weights)
         self.condensed, self.recovery = self._condense()
         self.incoherent = LinearTerms(residual_psd=constant.residual_psd).reindexed(dofs, retained)
-        self.hold(LinearTerms())
+        self.hold(LinearTerms())  # assembles `system`, as yet without iterated terms
 
     def _condense(self) -> tuple[np.ndarray, np.ndarray]:
         """Eliminate the condensed DOFs c from the equations of the retained DOFs r.
@@ -75,7 +75,7 @@ class Equations:
         terms = self.constant.reindexed(self.dofs, self.order)
         size = len(self.dofs)
         _, inputs, frequencies = self.amplitude.shape
-        varying = (
+        batched_terms = (
             terms.mass,
             terms.damping,
             terms.stiffness,
@@ -83,18 +83,21 @@ class Equations:
             terms.excitation,
         )
         # Terms that all load cases share are eliminated only once.
-        batch_size = max(len(term) for term in varying if term is not None)
-        whole = np.zeros((size, size + inputs, batch_size, frequencies), dtype=complex)
-        self._add(whole, terms)
+        batch_size = max(len(term) for term in batched_terms if term is not None)
+        system = np.zeros((size, size + inputs, batch_size, frequencies), dtype=complex)
+        self._add(system, terms)
         if len(self.retained) == size:
-            return whole, whole[:0]
+            return system, system[:0]  # nothing is eliminated, so the recovery has no rows
 
         retained = slice(0, len(self.retained))
         eliminated = slice(len(self.retained), size)
-        driving = np.r_[retained, size : size + inputs]
-        recovery = solve_elementwise(whole[eliminated].take(np.r_[eliminated, driving], axis=1))
-        coupling = whole[retained, eliminated]
-        return whole[retained, driving] - multiply_elementwise(coupling, recovery), recovery
+        driving_columns = np.r_[retained, size : size + inputs]  # the retained DOFs and the inputs
+        recovery = solve_elementwise(
+            system[eliminated].take(np.r_[eliminated, driving_columns], axis=1)
+        )
+        coupling = system[retained, eliminated]
+        condensed = system[retained, driving_columns] - multiply_elementwise(coupling, recovery)
+        return condensed, recovery
 
     def folded(self, count: int) -> Equations:
         """Return equations in which the inputs after the first `count` act as incoherent forces.
@@ -110,7 +113,7 @@ class Equations:
         folded.incoherent = self.incoherent + LinearTerms(residual_psd=psd.transpose(2, 3, 0, 1))
         folded.condensed = self.condensed[:, :first_folded]
         folded.amplitude = self.amplitude[:, :count]
-        folded.hold(self.held)
+        folded.hold(self.held)  # assembles [Z | F] again
         return folded
 
     def _add(self, system: np.ndarray, terms: LinearTerms) -> np.ndarray:
@@ -157,8 +160,8 @@ class Equations:
         system = np.empty((size, size + inputs + components, cases, frequencies), dtype=complex)
         system[:, : size + inputs] = self.condensed
         system[:, size + inputs :] = factor
-        unit = np.broadcast_to(np.sqrt(self.weights), (cases, components, frequencies))
-        return self._add(system, terms), np.concatenate([self.amplitude, unit], axis=1)
+        of_unit_psd = np.broadcast_to(np.sqrt(self.weights), (cases, components, frequencies))
+        return self._add(system, terms), np.concatenate([self.amplitude, of_unit_psd], axis=1)
 
     def with_terms(self, terms: LinearTerms) -> tuple[np.ndarray, np.ndarray]:
         """Return a new [Z | F] with the held and further terms, and its inputs' amplitudes."""
@@ -173,7 +176,7 @@ class Equations:
         mean = reindex(self.mean_position(terms), self.dofs, self.retained)
         if terms.residual_psd is not None:  # the incoherent forces must be factorised again
             system, amplitude = self._assemble(self.held + terms)
-            terms = LinearTerms()
+            terms = LinearTerms()  # they are now part of the system
 
         def with_unit_forces() -> np.ndarray:
             """Return [Z | I], whose solution is the receptance."""

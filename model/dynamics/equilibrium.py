@@ -79,14 +79,20 @@ def equilibrium(
         There is no equilibrium. The message names the DOF, its residual and the forces on it.
     """
     start = np.zeros((1, len(dofs))) if start is None else start
-    per_step = _per_step(forces, dofs)
-    horizontal = _horizontal(dofs, per_step)
+    inverse_max_step = _inverse_max_step(forces, dofs)
+    horizontal = _horizontal_mask(dofs, inverse_max_step)
+
+    def is_stable(matrix: np.ndarray) -> bool:
+        condensed, _ = _horizontal_stiffness(matrix, horizontal, inverse_max_step)
+        lowest_eigenvalue, _ = _lowest_mode(condensed)
+        return lowest_eigenvalue > 0
+
     try:
         position, stiffness = _newton(forces, dofs, start, load)
-        far = np.abs((position - start) * per_step)[:, horizontal].max(axis=1, initial=0.0) > 1
+        steps_from_start = np.abs((position - start) * inverse_max_step)
+        is_far = steps_from_start[:, horizontal].max(axis=1, initial=0.0) > 1
         # A distant equilibrium may be unstable, such as one with the floater turned about.
-        distant = (_condensed(matrix, horizontal, per_step)[0] for matrix in stiffness[far])
-        if all(_lowest_mode(matrix)[0] > 0 for matrix in distant):
+        if all(is_stable(matrix) for matrix in stiffness[is_far]):
             return position
         failure = NoEquilibrium("no stable mean offset found")
     except NoEquilibrium as error:
@@ -95,8 +101,9 @@ def equilibrium(
         failure = error
 
     try:
-        return _newton(forces, dofs, drift(forces, dofs, start, load), load)[0]
-    except NoEquilibrium:
+        position, _ = _newton(forces, dofs, drift(forces, dofs, start, load), load)
+        return position
+    except NoEquilibrium:  # it is a ValueError too, but already has its message
         raise
     except ValueError as error:  # the drift has left the range in which a force is defined
         raise NoEquilibrium(f"{failure}; further on, {error}") from None
@@ -122,30 +129,33 @@ def drift(
     Kelley and Keyes, SIAM Journal on Numerical Analysis 35 (1998), doi:10.1137/S0036142996304796.
     """
     position = np.array(start)
-    per_step = _per_step(forces, dofs)
-    horizontal = _horizontal(dofs, per_step)
+    inverse_max_step = _inverse_max_step(forces, dofs)
+    horizontal = _horizontal_mask(dofs, inverse_max_step)
     radius = np.ones(len(position))  # limit of a step, in units of `Force.max_step`
-    previous = np.zeros_like(position)
+    previous_step = np.zeros_like(position)
     for count in range(1, MAX_DRIFT_STEPS + 1):
         loads, stiffness = static_terms(forces, dofs, position)
         residual = loads.sum(axis=0) + load
         cases = zip(stiffness, residual, radius, strict=True)
-        step = np.array([_drift_step(*case, horizontal, per_step) for case in cases])
-        scaled = step * per_step
+        step = np.array([_drift_step(*case, horizontal, inverse_max_step) for case in cases])
+        relative_step = step * inverse_max_step
         if trace.enabled():
-            trace.iteration("drift to equilibrium", count, np.abs(scaled).max(), _DRIFT_TOLERANCE)
-        if np.abs(scaled).max() < _DRIFT_TOLERANCE:
+            trace.iteration(
+                "drift to equilibrium", count, np.abs(relative_step).max(), _DRIFT_TOLERANCE
+            )
+        if np.abs(relative_step).max() < _DRIFT_TOLERANCE:
             return position
 
         # The step grows while its direction persists, and shrinks when it overshoots.
-        onwards = (scaled * previous)[:, horizontal].sum(axis=1) >= 0
-        radius = np.minimum(radius * np.where(onwards, 1.3, 0.4), MAX_DRIFT_RADIUS)
-        excess = np.abs(scaled[:, ~horizontal]).max(axis=1, initial=1.0, keepdims=True)
+        same_direction = (relative_step * previous_step)[:, horizontal].sum(axis=1) >= 0
+        radius = np.minimum(radius * np.where(same_direction, 1.3, 0.4), MAX_DRIFT_RADIUS)
+        # The step is shortened if a DOF that is not horizontal would exceed its `max_step`.
+        excess = np.abs(relative_step[:, ~horizontal]).max(axis=1, initial=1.0, keepdims=True)
         position = position + step / excess
-        previous = scaled
+        previous_step = relative_step
 
     # No rest was reached. A body drifts free if it still travels at the largest step.
-    case, dof = np.unravel_index(np.argmax(np.abs(scaled)), scaled.shape)
+    case, dof = np.unravel_index(np.argmax(np.abs(relative_step)), relative_step.shape)
     if not horizontal[dof] or radius[case] < MAX_DRIFT_RADIUS:
         return position  # Newton's method converges from here, or reports the residual
     body, _, motion = dofs[dof].rpartition(".")
@@ -156,20 +166,22 @@ def drift(
     )
 
 
-def _per_step(forces: Sequence[Force], dofs: Dofs) -> np.ndarray:
+def _inverse_max_step(forces: Sequence[Force], dofs: Dofs) -> np.ndarray:
     """Return the inverse (dofs,) of the largest step in each DOF; zero without a limit."""
     return np.max([reindex(1 / f.max_step(), f.dofs, dofs) for f in forces], axis=0)
 
 
-def _horizontal(dofs: Dofs, per_step: np.ndarray) -> np.ndarray:
+def _horizontal_mask(dofs: Dofs, inverse_max_step: np.ndarray) -> np.ndarray:
     """Return which DOFs (dofs,) are horizontal motions with a nonlinear force."""
-    return np.array([dof.rpartition(".")[2] in HORIZONTAL for dof in dofs]) & (per_step > 0)
+    return np.array([dof.rpartition(".")[2] in HORIZONTAL for dof in dofs]) & (inverse_max_step > 0)
 
 
-def _condensed(
-    stiffness: np.ndarray, horizontal: np.ndarray, per_step: np.ndarray
+def _horizontal_stiffness(
+    stiffness: np.ndarray, horizontal: np.ndarray, inverse_max_step: np.ndarray
 ) -> tuple[np.ndarray, np.ndarray]:
     """Condense a stiffness (dofs, dofs) statically onto the horizontal DOFs h.
+
+    `horizontal` is a mask (dofs,), and `inverse_max_step` (dofs,) is 1 / `Force.max_step`.
 
     Returns
     -------
@@ -189,7 +201,7 @@ def _condensed(
         @ compliance
         @ stiffness[np.ix_(~horizontal, horizontal)]
     )
-    size = np.outer(per_step[horizontal], per_step[horizontal])
+    size = np.outer(inverse_max_step[horizontal], inverse_max_step[horizontal])
     return (stiffness[np.ix_(horizontal, horizontal)] - coupled) / size, compliance
 
 
@@ -205,29 +217,30 @@ def _drift_step(
     force: np.ndarray,
     radius: float,
     horizontal: np.ndarray,
-    per_step: np.ndarray,
+    inverse_max_step: np.ndarray,
 ) -> np.ndarray:
     """Return one step (dofs,) of the `drift` under a residual force (dofs,).
 
     The horizontal DOFs move by (K + c I)⁻¹ f, an implicit time step with the damping c, but by no
     more than `radius` times `Force.max_step`. The others move to their linear equilibrium.
     """
-    matrix, compliance = _condensed(stiffness, horizontal, per_step)
-    net = (
+    condensed, compliance = _horizontal_stiffness(stiffness, horizontal, inverse_max_step)
+    net_force = (
         force[horizontal]
         - stiffness[np.ix_(horizontal, ~horizontal)] @ compliance @ force[~horizontal]
     )
-    net = net / per_step[horizontal]
+    net_force = net_force / inverse_max_step[horizontal]
 
     # The damping outweighs a negative stiffness, and keeps the step near or within the radius.
-    lowest, direction = _lowest_mode(matrix)
-    damping = np.linalg.norm(net) / radius + max(-lowest, 0.0)
-    move = np.linalg.lstsq(matrix + damping * np.eye(len(net)), net, rcond=None)[0]
-    if lowest < -1e-9 * np.abs(matrix).max():  # symmetry can balance an unstable position
-        move += 0.1 * np.copysign(radius, direction @ move) * direction
+    lowest_eigenvalue, softest_direction = _lowest_mode(condensed)
+    damping = np.linalg.norm(net_force) / radius + max(-lowest_eigenvalue, 0.0)
+    move = np.linalg.lstsq(condensed + damping * np.eye(len(net_force)), net_force, rcond=None)[0]
+    if lowest_eigenvalue < -1e-9 * np.abs(condensed).max():
+        # Symmetry can balance an unstable position, so push the body off it.
+        move += 0.1 * np.copysign(radius, softest_direction @ move) * softest_direction
 
     step = np.zeros(len(force))
-    step[horizontal] = move / max(np.linalg.norm(move) / radius, 1.0) / per_step[horizontal]
+    step[horizontal] = move / max(np.linalg.norm(move) / radius, 1.0) / inverse_max_step[horizontal]
     step[~horizontal] = compliance @ (
         force[~horizontal] - stiffness[np.ix_(~horizontal, horizontal)] @ step[horizontal]
     )
@@ -244,7 +257,7 @@ def _newton(
     NoEquilibrium
         The stiffness is singular, or `MAX_STEPS` do not suffice.
     """
-    per_step = _per_step(forces, dofs)
+    inverse_max_step = _inverse_max_step(forces, dofs)
     gross_work = np.zeros(len(position))
     for count in range(1, MAX_STEPS + 1):
         loads, stiffness = static_terms(forces, dofs, position)
@@ -252,7 +265,7 @@ def _newton(
 
         # Forces and moments are compared by their work, which has one unit for all DOFs.
         diagonal = np.abs(np.einsum("bii->bi", stiffness))
-        diagonal[diagonal == 0] = np.inf
+        diagonal[diagonal == 0] = np.inf  # a DOF without stiffness adds no work f² / k
         gross_load = np.abs(loads).sum(axis=0) + np.abs(load)
         gross_work = np.maximum(gross_work, (gross_load**2 / diagonal).sum(axis=1))
         step = static_displacement(stiffness, residual, dofs)
@@ -264,7 +277,7 @@ def _newton(
             return position + step, stiffness
 
         # A catenary is far from linear, so no step exceeds the `max_step` of a force.
-        excess = np.abs(step * per_step).max(axis=1, initial=1.0, keepdims=True)
+        excess = np.abs(step * inverse_max_step).max(axis=1, initial=1.0, keepdims=True)
         position = position + step / excess
 
     case, dof = np.unravel_index(np.argmax(work), work.shape)
@@ -284,13 +297,14 @@ def static_displacement(stiffness: np.ndarray, force: np.ndarray, dofs: Dofs) ->
     NoEquilibrium
         A force acts on a degree of freedom without stiffness, or K is singular.
     """
-    free = np.einsum("bii->bi", stiffness) == 0
-    loaded = free & (np.abs(force) > 1e-9 * np.abs(force).max(initial=0.0))
+    unrestrained = np.einsum("bii->bi", stiffness) == 0
+    loaded = unrestrained & (np.abs(force) > 1e-9 * np.abs(force).max(initial=0.0))
     if loaded.any():
         names = ", ".join(np.array(dofs)[loaded.any(axis=0)])
         raise NoEquilibrium(f"no mean offset: no stiffness resists the mean force in {names}")
-    stiffness = np.where(free[..., None], np.eye(len(dofs)), stiffness)
+    # The equation of an unrestrained DOF is replaced by x = 0.
+    stiffness = np.where(unrestrained[..., None], np.eye(len(dofs)), stiffness)
     try:
-        return np.linalg.solve(stiffness, np.where(free, 0.0, force)[..., None])[..., 0]
+        return np.linalg.solve(stiffness, np.where(unrestrained, 0.0, force)[..., None])[..., 0]
     except np.linalg.LinAlgError:
         raise NoEquilibrium("no mean offset found: the static stiffness is singular") from None

@@ -115,13 +115,14 @@ def calm(omega: np.ndarray, headings: Sequence[float]) -> Excitation:
 def wave_headings(seas: Sequence[SeaState]) -> list[float]:
     """Return the directions [rad] that seas are divided into.
 
-    24 around the compass for a short-crested sea, or 13 within its range if it is alone and has
-    one; long-crested seas have their own.
+    A single short-crested sea with a limited spreading range gets 13 directions within that range.
+    Any other case with a short-crested sea gets 24 directions around the compass. If all seas are
+    long-crested, the directions are their headings.
     """
     if len(seas) == 1 and seas[0].spreading and seas[0].spreading_range < 2 * np.pi:
-        # Beyond four standard deviations of a narrow distribution there is no energy.
+        # A narrow cos-2s distribution has σ = range / (π √(2 s)), and no energy beyond ±4 σ.
         span = seas[0].spreading_range * min(1.0, 8 / np.pi / np.sqrt(2 * seas[0].spreading))
-        return (seas[0].heading + span * np.arange(-6, 7) / 13).tolist()
+        return (seas[0].heading + span * np.arange(-6, 7) / 13).tolist()  # centres of equal bins
     if any(sea.spreading is not None for sea in seas):
         return np.linspace(-np.pi, np.pi, 24, endpoint=False).tolist()
     return sorted({sea.heading for sea in seas})

@@ -76,7 +76,7 @@ class LinearTerms:
         """
         terms = {}
         for key, value in self._given().items():
-            axes = _AXES[key]
+            axes = _AXES[key]  # one letter for each axis, such as "bdd"
             terms[key] = array = np.array(value, ndmin=len(axes), copy=None)
             fits = (
                 size == sizes[axis]
@@ -89,7 +89,8 @@ class LinearTerms:
                     f"force {name!r}: {key} has shape {np.shape(value)}, expected "
                     f"({', '.join(axes)}) = {tuple(sizes[axis] for axis in axes)}"
                 )
-            if "n" not in axes and np.iscomplexobj(array):
+            depends_on_frequency = "n" in axes
+            if not depends_on_frequency and np.iscomplexobj(array):
                 raise ValueError(f"force {name!r}: {key} is complex; use dynamic_stiffness")
             if not np.isfinite(array.sum()):
                 raise ValueError(f"force {name!r}: {key} is not finite")
@@ -284,6 +285,7 @@ class Force:
         # Unless a force overrides `result`, that holds its converged coefficients.
         if isinstance(terms, LinearisedForce) and type(terms).result is LinearisedForce.result:
             terms = terms.terms(batch.take(result, np.newaxis))  # type: ignore[arg-type]
+        # The inputs after the wave headings are wind, which a record does not contain.
         if isinstance(terms, LinearisedForce) or (
             terms.excitation is not None and terms.excitation.shape[-1] > len(record.heading)
         ):
@@ -308,9 +310,10 @@ def with_static_stiffness(terms: LinearTerms, force: Force, position: np.ndarray
     ValueError
         The terms have a dynamic stiffness, which may or may not contain the static one.
     """
-    if terms.stiffness is not None or type(force).static is Force.static:
+    if terms.stiffness is not None or not overrides(force, "static"):
         return terms
-    if not np.any(stiffness := force.static(position)[1]):
+    _, stiffness = force.static(position)
+    if not np.any(stiffness):
         return terms
     if terms.dynamic_stiffness is not None:
         raise ValueError(
@@ -388,10 +391,10 @@ class ConstantMatrices(Force):
         source: str = "",
     ) -> None:
         size = len(dofs)
-        given = {"mass": mass, "damping": damping, "stiffness": stiffness}
-        shapes = dict.fromkeys(given, (size, size)) | {"force": (size,), "point": (size,)}
-        given |= {"force": force, "point": point}
-        arrays = {key: np.zeros(shapes[key]) if v is None else v for key, v in given.items()}
+        arguments = {"mass": mass, "damping": damping, "stiffness": stiffness}
+        shapes = dict.fromkeys(arguments, (size, size)) | {"force": (size,), "point": (size,)}
+        arguments |= {"force": force, "point": point}
+        arrays = {key: np.zeros(shapes[key]) if v is None else v for key, v in arguments.items()}
         # The dataclass is frozen, so its attributes cannot be assigned.
         vars(self).update(arrays, name=name, dofs=tuple(dofs), source=source)
         for key, shape in shapes.items():

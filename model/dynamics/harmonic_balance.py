@@ -104,7 +104,7 @@ def solve_periodic(
         The iteration does not converge, or a force has no value at the motion.
     """
     terms, nonlinear = _split_forces(forces, dofs, position, record, results)
-    if start is not None:
+    if start is not None:  # a free decay converges only with some damping in the linear terms
         trial = _TrialDamping(batch.take(terms, 0), start, record)
         nonlinear[trial] = dofs
         terms += trial.linear_part
@@ -124,7 +124,7 @@ def solve_periodic(
     def response(force: NDArray) -> NDArray:
         return (receptance @ force[..., None])[..., 0]
 
-    with_start = (lambda x: x) if start is None else _pull(start, receptance, record)
+    with_start = (lambda x: x) if start is None else _pull_to_start(start, receptance, record)
     held = response(excitation)  # the part of the motion that is constant during a pass
     motion = held
 
@@ -143,6 +143,7 @@ def solve_periodic(
     def report_pass(text: str) -> None:
         report(f"outer {text}")
 
+    # Each pass updates `motion`, so the return values are not needed here.
     for tolerance in TOLERANCES:
         next_pass(motion, tolerance)
     if any(part.repeated for part in nonlinear):
@@ -221,6 +222,7 @@ class _TrialDamping(NonlinearForce):
     """
 
     def __init__(self, terms: LinearTerms, start: InitialPosition, record: PeriodicRecord) -> None:
+        """Choose a diagonal damping for the DOFs that the initial position prescribes."""
         assert terms.mass is not None
         assert terms.stiffness is not None
         critical = 2 * np.sqrt(np.abs(np.diag(terms.mass) * np.diag(terms.stiffness)))
@@ -236,7 +238,7 @@ class _TrialDamping(NonlinearForce):
         return self.record.rate(motion) @ self.damping
 
 
-def _pull(
+def _pull_to_start(
     start: InitialPosition, receptance: NDArray, record: PeriodicRecord
 ) -> Callable[[NDArray], NDArray]:
     """Return a function that corrects a motion (harmonics, dofs) to rest at `start` at time zero.
@@ -252,13 +254,13 @@ def _pull(
     responses = np.dstack([shape[:, None, None] * along_rows for shape in shapes])
 
     def state_at_zero(motion: NDArray) -> NDArray:
-        position = motion.real.sum(axis=0) - motion[0].real / 2
+        position = motion.real.sum(axis=0) - motion[0].real / 2  # harmonic 0 is twice the mean
         velocity = record.rate(motion).real.sum(axis=0)
         return np.concatenate([start.rows @ position, start.rows @ velocity])
 
-    per_state = responses @ np.linalg.inv(state_at_zero(responses))
-    wanted = np.concatenate([start.values, np.zeros_like(start.values)])
-    return lambda motion: motion + per_state @ (wanted - state_at_zero(motion))
+    motion_per_state = responses @ np.linalg.inv(state_at_zero(responses))
+    target_state = np.concatenate([start.values, np.zeros_like(start.values)])
+    return lambda motion: motion + motion_per_state @ (target_state - state_at_zero(motion))
 
 
 def _fixed_point(
@@ -285,19 +287,20 @@ def _fixed_point(
     same_unit = np.equal.outer(units, units)
     # Ring buffers of the last changes of the weighted correction and of the mixed motion, and the
     # scalar products of the former.
-    changes = np.empty((_DEPTH, 2 * motion.size), np.float32)
-    moves = np.empty((_DEPTH, *motion.shape), np.complex64)
+    correction_changes = np.empty((_DEPTH, 2 * motion.size), np.float32)
+    motion_changes = np.empty((_DEPTH, *motion.shape), np.complex64)
     products = np.empty((_DEPTH, _DEPTH))
     weights = before = None
     for count in range(limit):
         proposed = update(motion)
         size = np.linalg.norm(proposed, axis=0)
+        # A DOF that hardly moves is measured against the largest motion of the same unit.
         size = np.maximum(size, _NEGLIGIBLE * (same_unit * size).max(axis=1) + 1e-12)
         errors = np.linalg.norm(proposed - motion, axis=0) / size
         report(f"iteration {count + 1}, change {errors.max():.2%} (limit {tolerance:.2%})")
         if trace.enabled():
             trace.iteration(name, count + 1, errors.max(), tolerance)
-        if not errors.max() > tolerance:
+        if not errors.max() > tolerance:  # NaN also ends the iteration
             break
 
         if weights is None:  # they stay fixed, so that all corrections are comparable
@@ -308,13 +311,15 @@ def _fixed_point(
             correction_before, mixed_before = before
             slot = (count - 1) % _DEPTH
             filled = min(count, _DEPTH)
-            changes[slot] = correction - correction_before
-            moves[slot] = mixed - mixed_before
-            products[slot, :filled] = products[:filled, slot] = changes[:filled] @ changes[slot]
+            correction_changes[slot] = correction - correction_before
+            motion_changes[slot] = mixed - mixed_before
+            products[slot, :filled] = products[:filled, slot] = (
+                correction_changes[:filled] @ correction_changes[slot]
+            )
             # Tikhonov regularisation, because successive differences become parallel.
             matrix = products[:filled, :filled] * (1 + 1e-5 * np.eye(filled))
-            shares = np.linalg.solve(matrix, changes[:filled] @ correction)
-            motion = mixed - np.tensordot(np.float32(shares), moves[:filled], 1)
+            shares = np.linalg.solve(matrix, correction_changes[:filled] @ correction)
+            motion = mixed - np.tensordot(np.float32(shares), motion_changes[:filled], 1)
         before = correction, mixed
 
     if not errors.max() <= tolerance:  # also for NaN

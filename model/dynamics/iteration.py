@@ -51,17 +51,22 @@ class Iterate:
         retained: Dofs,
         sizes: dict[str, int],
     ) -> None:
+        """Begin with the initial coefficients of a force.
+
+        Its terms are expressed on the `retained` DOFs, and checked against `Excitation.sizes`.
+        """
         self.force = force
         self.linearised = linearised
         self.retained = retained
         self.sizes = sizes | {"d": len(force.dofs)}
-        self.residual = np.full(sizes["b"], np.inf)
-        self.iterations = np.zeros(sizes["b"], dtype=int)
+        case_count = sizes["b"]
+        self.residual = np.full(case_count, np.inf)
+        self.iterations = np.zeros(case_count, dtype=int)
         self.position = position
         self.coefficients = linearised.initial()
-        self._evaluate()
+        self._update_terms()
 
-    def _evaluate(self) -> None:
+    def _update_terms(self) -> None:
         known = self.coefficients is not None
         terms = self.linearised.terms(self.coefficients) if known else LinearTerms()
         terms = with_static_stiffness(terms, self.force, self.position)
@@ -87,7 +92,7 @@ class Iterate:
         """Replace the coefficients of the load cases in a mask (cases,)."""
         self.coefficients = batch.where(cases, coefficients, self.coefficients)
         self.iterations = self.iterations + cases
-        self._evaluate()
+        self._update_terms()
 
 
 class IteratedEquations(Protocol):
@@ -113,29 +118,30 @@ def converge(
     Stage 1 converges to `settings.tolerance`. The higher stages are corrections to it and converge
     to the square root of that tolerance, which also suffices for stage 1 while they change.
     """
-    first = [item for item in iterates if item.linearised.stage <= 1]
-    higher = [item for item in iterates if item.linearised.stage > 1]
-    coarse = np.sqrt(settings.tolerance)
+    first_stage = [item for item in iterates if item.linearised.stage <= 1]
+    higher_stages = [item for item in iterates if item.linearised.stage > 1]
+    coarse_tolerance = np.sqrt(settings.tolerance)
     limit = settings.max_iterations
-    mixer = _Anderson(len(equations.amplitude))
-    equations.hold(equations.total(higher))
-    motion = equations.solve(equations.total(first))
-    for tolerance in (coarse, settings.tolerance):
+    mixer = _Anderson(count=len(equations.amplitude))
+    equations.hold(equations.total(higher_stages))
+    motion = equations.solve(equations.total(first_stage))
+    for tolerance in (coarse_tolerance, settings.tolerance):
         while True:
-            if not _update_first_stage(first, motion, mixer, tolerance, limit):
+            if not _update_first_stage(first_stage, motion, mixer, tolerance, limit):
                 # Stage 1 has converged, so the costlier corrections may follow it.
-                changed = _update_higher_stage(higher, motion, coarse, limit)
+                changed = _update_higher_stage(higher_stages, motion, coarse_tolerance, limit)
                 if not changed.any():
                     break
                 mixer.interrupt(changed)
-                equations.hold(equations.total(higher))
-            motion = equations.solve(equations.total(first))
+                equations.hold(equations.total(higher_stages))
+            motion = equations.solve(equations.total(first_stage))
+
     convergence = {
         item.force.name: Convergence(item.residual, item.iterations, item.residual <= allowed)
-        for items, allowed in ((first, settings.tolerance), (higher, coarse))
+        for items, allowed in ((first_stage, settings.tolerance), (higher_stages, coarse_tolerance))
         for item in items
     }
-    return motion, equations.total(first), convergence
+    return motion, equations.total(first_stage), convergence
 
 
 def _update_first_stage(

@@ -32,7 +32,8 @@ def solve_elementwise(equations: np.ndarray) -> np.ndarray:
     if not solution.size:
         return solution
     work = np.ones((size, columns, 2, _LANES), dtype=equations.real.dtype)
-    _eliminate(_as_pairs(equations), _as_pairs(solution), work, np.empty_like(work[0, 0]))
+    scratch = np.empty_like(work[0, 0])
+    _eliminate(_as_pairs(equations), _as_pairs(solution), work, scratch)
 
     # Back substitution ends with the first equation, so its residual serves as the check.
     first = equations[0]
@@ -117,7 +118,10 @@ def _divide_row(work: np.ndarray, k: int, factor: np.ndarray) -> None:
 
 @kernel
 def _subtract_row(work: np.ndarray, i: int, k: int, first: int) -> None:
-    """Subtract row k times the element (i, k) from row i, from a first column on."""
+    """Subtract row k times the element (i, k) from row i, from the column `first` on.
+
+    `work` is (rows, columns, real and imaginary part, lanes), with one system in each lane.
+    """
     a, b = work[i, k, _RE], work[i, k, _IM]
     nonzero = False  # uncoupled DOFs have a zero in all lanes, and need no work
     for lane in range(len(a)):
@@ -145,7 +149,11 @@ def multiply_elementwise(left: np.ndarray, right: np.ndarray) -> np.ndarray:
 
 @unmanaged
 def _multiply(left: np.ndarray, right: np.ndarray, out: np.ndarray) -> None:
-    """Add the products of matrices `_as_pairs`; the left ones repeat along the last axis."""
+    """Add the matrix products left @ right to `out`, for many complex matrices at once.
+
+    The last axis runs over the matrices, with alternating real and imaginary parts. If that axis is
+    shorter in `left`, the left matrices are repeated.
+    """
     count = left.shape[2]
     for start in range(0, right.shape[2], count):
         for j in range(right.shape[1]):
@@ -195,6 +203,7 @@ def semidefinite_factor(matrices: np.ndarray) -> np.ndarray:
         factor[k:, k] = column = column * np.sqrt(np.minimum(bound, power) / power)
         work[k + 1 :, k + 1 :] -= column[1:, None] * column[None, 1:].conj()
 
+    # Drop the columns of zeros, and restore the rows whose diagonal element was zero.
     factor = factor[:, np.any(factor, axis=(0, *range(2, factor.ndim)))]
     whole = np.zeros((len(matrices), *factor.shape[1:]), dtype=complex)
     whole[nonzero] = factor

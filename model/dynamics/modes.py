@@ -144,27 +144,32 @@ def damped_modes(
     else:
         first_values, first_shapes = _undamped_modes(dofs, mass, stiffness)
         first_values = 1j * first_values
+    # The highest modes are those of the penalty springs.
     physical = np.argsort(np.abs(first_values))[: len(first_values) - len(constrained)]
     first_values, first_shapes = first_values[physical], first_shapes[:, physical]
 
     track = partial(_tracked_modes, weight=weight, slack=_SLACK if lagged else 0.0)
     values, shapes = track(lambda w: split(impedance(w), w), first_values, first_shapes)
 
-    exact = values.copy()
+    # Replace each slow mode by the pole that is most similar in eigenvalue and shape.
+    corrected_values = values.copy()
     if poles is not None:
         for k in np.flatnonzero((values.imag > 0) & (np.abs(values) < slow)):
             roots, vectors = poles(abs(values[k]))
             likeness = _mac(shapes[:, [k]], vectors, weight)[0]
             nearest = np.argmin(np.abs(roots / values[k] - 1) - likeness)
-            exact[k], shapes[:, k] = roots[nearest], vectors[:, nearest]
+            corrected_values[k], shapes[:, k] = roots[nearest], vectors[:, nearest]
 
     def infinite() -> np.ndarray:
         """Return the eigenvalues with the infinite-frequency added mass."""
         if feedback is None:
             return first_values
-        return track(without_memory, values, shapes)[0] * np.abs(exact / values)
+        tracked_values, _ = track(without_memory, values, shapes)
+        return tracked_values * np.abs(corrected_values / values)  # as corrected by the poles
 
-    return _sorted_modes(dofs, constant, exact, shapes, scale, infinite, constrained, rotor_speed)
+    return _sorted_modes(
+        dofs, constant, corrected_values, shapes, scale, infinite, constrained, rotor_speed
+    )
 
 
 def constant_modes(dofs: Dofs, matrices: Matrices, scale: np.ndarray) -> Modes:
@@ -172,7 +177,16 @@ def constant_modes(dofs: Dofs, matrices: Matrices, scale: np.ndarray) -> Modes:
     mass, _, stiffness = matrices
     _require_restoring(dofs, mass, stiffness, *eig(stiffness, mass))
     values, shapes = _one_per_mode(*_complex_modes(*matrices), np.diag(np.diag(mass)))
-    return _sorted_modes(dofs, matrices, values, shapes, scale, lambda: values, (), 0.0)
+    return _sorted_modes(
+        dofs,
+        matrices,
+        values,
+        shapes,
+        scale,
+        infinite=lambda: values,
+        constrained=(),
+        rotor_speed=0.0,
+    )
 
 
 def _sorted_modes(
@@ -300,14 +314,14 @@ def _inverse_iteration(
     dual = (weight @ first_shapes).conj().T[:, None]
     for _ in range(3):
         s = (value * (1 + 1e-7))[:, None, None]  # the shift keeps the matrix regular
-        new = np.linalg.solve(
+        new_shape = np.linalg.solve(
             stiffness + s * (damping + s * mass), (damping + 2 * s * mass) @ shape
         )
-        step = (dual @ shape) / (dual @ new + 1e-300)
-        improved = (s - step)[:, 0, 0]
-        change = np.abs(improved - value)
-        value = improved
-        shape = new / np.abs(new).max(axis=1, keepdims=True)
+        step = (dual @ shape) / (dual @ new_shape + 1e-300)
+        new_value = (s - step)[:, 0, 0]
+        change = np.abs(new_value - value)
+        value = new_value
+        shape = new_shape / np.abs(new_shape).max(axis=1, keepdims=True)
 
     vectors = shape[..., 0].T
     size = np.abs(first_values)
@@ -338,8 +352,9 @@ def _one_per_mode(
         pair = list(np.unravel_index(likeness.argmax(), likeness.shape))
         likeness[pair], likeness[:, pair] = 0.0, 0.0
         slow, fast = values[real[pair]].real
-        values[real[pair[0]]] = (slow + fast - 1j * abs(slow - fast)) / 2
-        chosen.append(real[pair[0]])
+        slow_index, _ = real[pair]
+        values[slow_index] = (slow + fast - 1j * abs(slow - fast)) / 2
+        chosen.append(slow_index)
 
     chosen = [k for k in chosen if _frequency(values[k]) > DRIFT]
     return values[chosen], shapes[:, chosen]
@@ -384,10 +399,12 @@ def _undamped_modes(
     bound can be negative in a stable system. The complete stiffness is then used.
     """
     values, shapes = eigh((stiffness + stiffness.T) / 2, (mass + mass.T) / 2)
-    exact, vectors = eig(stiffness, mass)
-    if exact.real.min() > max(2 * values[0], DRIFT**2):
-        order = np.argsort(exact.real)
-        values, shapes = exact.real[order], (vectors.real + vectors.imag)[:, order]
+    unsymmetric_values, vectors = eig(stiffness, mass)
+    # The bound is too low if the system is stable and its lowest eigenvalue is over twice as high.
+    if unsymmetric_values.real.min() > max(2 * values[0], DRIFT**2):
+        order = np.argsort(unsymmetric_values.real)
+        # Re + Im turns a complex conjugate pair of vectors into two independent real shapes.
+        values, shapes = unsymmetric_values.real[order], (vectors.real + vectors.imag)[:, order]
     _require_restoring(dofs, mass, stiffness, values, shapes)
     restrained = values > DRIFT**2
     return np.sqrt(values[restrained]), shapes[:, restrained]
@@ -396,7 +413,10 @@ def _undamped_modes(
 def _require_restoring(
     dofs: Dofs, mass: np.ndarray, stiffness: np.ndarray, values: np.ndarray, shapes: np.ndarray
 ) -> None:
-    """Raise ValueError if an eigenvalue of stiffness over mass is negative."""
+    """Raise ValueError if the system is statically unstable, and name the leading DOF.
+
+    `values` (modes,) and `shapes` (dofs, modes) solve K x = λ M x. A negative λ is unstable.
+    """
     lowest = values.real.argmin()
     if values[lowest].real < -(DRIFT**2):
         leading = np.argmax(np.abs(shapes[:, lowest]) * np.sqrt(np.diag(mass)))
@@ -419,6 +439,9 @@ def _names(
     """Name each mode after a different DOF, by its kinetic energy and its uncoupled frequency.
 
     The cosine and sine coordinates of a turning rotor are replaced by the two directions of whirl.
+
+    `omega` (modes,) [rad/s] and `shapes` (dofs, modes) are the modes. No mode is named after one of
+    the `constrained` DOFs.
     """
     uncoupled = np.sqrt(np.diag(stiffness).clip(1e-12) / np.diag(mass))
     names = list(dofs)

@@ -195,7 +195,8 @@ def solve(
     solution = Solution(
         dofs=dofs, excitation=cases, **batch.concatenate(parts, [len(c) for c in chunks])
     )
-    return solution if cases is excitation else replace(solution.take(0), excitation=excitation)
+    was_batched = cases is excitation
+    return solution if was_batched else replace(solution.take(0), excitation=excitation)
 
 
 def _solve_chunk(
@@ -213,12 +214,14 @@ def _solve_chunk(
     """
     position = start
     terms_of_forces, iterated, retained = linearised(forces, dofs, position, excitation)
-    means = [
+
+    # The mean forces of the linear terms, such as mean drift, move the equilibrium.
+    mean_terms = [
         (force_dofs, LinearTerms(mean_force=t.mean_force)) for force_dofs, t in terms_of_forces
     ]
-    load = total_terms(means, dofs).mean_force
-    if load is not None:  # the load cases have their own equilibria
-        position = equilibrium(forces, dofs, start.repeat(len(load), axis=0), load)
+    mean_load = total_terms(mean_terms, dofs).mean_force
+    if mean_load is not None:  # the load cases have their own equilibria
+        position = equilibrium(forces, dofs, start.repeat(len(mean_load), axis=0), mean_load)
         terms_of_forces, iterated, retained = linearised(forces, dofs, position, excitation)
     constant = total_terms(terms_of_forces, dofs)
 
@@ -228,10 +231,10 @@ def _solve_chunk(
     iterates = [Iterate(*item, retained, excitation.sizes) for item in iterated]
 
     # Only the turbine has loads due to the further wind inputs, so the iteration need not tell
-    # them apart.
-    distinct = len(excitation.heading) + WIND_INPUTS
-    folding_pays = spectra.shape[1] > distinct + len(retained)
-    reduced = equations.folded(distinct) if folding_pays else equations
+    # them apart. Folding replaces them by one incoherent input for each retained DOF.
+    distinct_inputs = len(excitation.heading) + WIND_INPUTS
+    folding_pays = spectra.shape[1] > distinct_inputs + len(retained)
+    reduced = equations.folded(distinct_inputs) if folding_pays else equations
     motion, terms, convergence = converge(reduced, iterates, settings)
     if reduced is not equations:  # the transfer functions of the single inputs are still needed
         equations.hold(reduced.held)
@@ -254,6 +257,7 @@ def solution_fields(
 ) -> dict[str, Any]:
     """Return the fields of `Solution` that follow from the converged motion."""
     transfer, incoherent = equations.expand(motion)
+    # The incoherent cross spectra are F Fᴴ, with F (cases, frequencies, dofs, components).
     factor = incoherent.transpose(0, 3, 1, 2).astype(np.complex64, order="C")
     return {
         "motion": transfer,

@@ -67,7 +67,7 @@ def group_velocity(omega: float, depth: float, gravity: float) -> float:
     """
     k = float(wavenumber(omega, depth, gravity))
     kh = k * depth
-    finite_depth = 2 * kh / np.sinh(2 * kh) if kh < 300 else 0.0
+    finite_depth = 2 * kh / np.sinh(2 * kh) if kh < 300 else 0.0  # sinh would overflow
     return omega / (2 * k) * (1 + finite_depth)
 
 
@@ -173,7 +173,8 @@ def _in_wave_plane(
 def phase_factor(angle: NDArray) -> NDArray:
     """Return e^{-i angle} (...) of angles (...) [rad].
 
-    From a table and the first terms of its series, five times as fast as sine and cosine.
+    The nearest entry of a table of the unit circle is corrected by a Taylor series. This is five
+    times as fast as sine and cosine.
     """
     step = 2 * np.pi / len(_CIRCLE)
     nearest = np.rint(angle * (1 / step))

@@ -78,7 +78,7 @@ class RotorSensitivity:
     def mode_tables(self) -> tuple[_ModeTable, _ModeTable]:
         """Weighted coherence of the azimuthal modes, for collective loads and for moments."""
         orders = self.blades * _HARMONICS + 1
-        return _ModeTable(self, 0, orders), _ModeTable(self, 1, orders)
+        return _ModeTable(self, power=0, orders=orders), _ModeTable(self, power=1, orders=orders)
 
     @property
     def harmonics(self) -> NDArray:
@@ -221,12 +221,12 @@ def rotor_spectra(
     if isinstance(rotor, ParkedSensitivity):
         longitudinal, lateral = rotor.spectra(wind, omega)
         return longitudinal, lateral, np.zeros_like(omega)
-    lateral = side_spectra(wind, omega)[0]
+    lateral, _ = side_spectra(wind, omega)
     if wind.averaging == "point" or wind.spectrum == "none":
         return wind_spectrum(wind, omega), lateral, np.zeros_like(omega)
 
     # Rotational sampling adds peaks around the positive and negative blade-passing harmonics.
-    thrust, moment = _harmonic_spectra(wind, rotor, 0, omega)
+    thrust, moment = _harmonic_spectra(wind, rotor, order=0, offset=omega)
     if rotor.rotor_speed > 0:
         for multiple in range(1, _HARMONICS + 1):
             order = multiple * rotor.blades
@@ -240,7 +240,7 @@ def rotor_spectra(
     thrust_per_wind = weight.sum()
     moment_per_gradient = weight @ rotor.radius**2
     thrust_modes, _ = rotor.mode_tables
-    admittance = thrust_modes(0, coherence_rate(wind, omega)) / thrust_per_wind**2
+    admittance = thrust_modes(order=0, rate=coherence_rate(wind, omega)) / thrust_per_wind**2
     return thrust / thrust_per_wind**2, lateral * admittance, moment / moment_per_gradient**2
 
 
@@ -271,7 +271,7 @@ def _spread_harmonic(
         Spectra of thrust and hub moment.
     """
     edges = _OFFSETS * rotor.rotor_speed
-    offset = midpoints(edges)[len(edges) // 2 :]
+    offset = midpoints(edges)[len(edges) // 2 :]  # the positive half
     spectra = _harmonic_spectra(wind, rotor, order, offset)
     if rotor.speed_std > 0:
         # Convolve with the distribution of the harmonic's frequency, integrated over each cell.
@@ -284,8 +284,8 @@ def _spread_harmonic(
 def band_means(spectra: Callable[[NDArray], ArrayLike], omega: ArrayLike) -> NDArray:
     """Return the means of spectra over the bands around frequencies.
 
-    The blades pass through slow eddies again and again: narrow peaks at multiples of their
-    frequency, which can lie between the frequencies of a model.
+    Rotational sampling causes narrow peaks at multiples of the blade-passing frequency, which
+    values at the frequencies alone could miss. Each band is therefore sampled `_PARTS` times.
 
     Parameters
     ----------

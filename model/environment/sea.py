@@ -104,6 +104,7 @@ class SeaState:
     on_current: WavesOnCurrent | None = None
 
     def __post_init__(self) -> None:
+        """Make the arrays read-only, and check that the parameters suit the kind of sea."""
         freeze(self, systems=(2, 3), omega=("n",), spectrum=("n",))
         if self.kind not in KINDS:
             raise ValueError(f"unknown kind of sea {self.kind!r}; use one of {', '.join(KINDS)}")
@@ -132,6 +133,7 @@ class SeaState:
 def regular_wave(height: float, period: float, heading: float = 0.0) -> SeaState:
     """Return a narrow band with the variance H²/8 of a regular wave [m, s, rad]."""
     band = (1 - REGULAR_WIDTH) / period, (1 + REGULAR_WIDTH) / period
+    # Hs = 4 √(H²/8) = √2 H
     return SeaState(
         kind="white_noise", significant_height=2**0.5 * height, band=band, heading=heading
     )
@@ -141,21 +143,21 @@ def _check_parameters(sea: SeaState) -> None:
     """Raise ValueError for missing parameters and for those that the kind of sea does not use."""
     needed, optional, one_of = _PARAMETERS[sea.kind]
     # These are the parameters of any kind, each once and in a fixed order.
-    specific = dict.fromkeys(
+    all_parameters = dict.fromkeys(
         name for kind in _PARAMETERS.values() for group in kind for name in group
     )
-    given = [name for name in specific if getattr(sea, name) is not None]
+    given_parameters = [name for name in all_parameters if getattr(sea, name) is not None]
 
-    missing = [name for name in needed if name not in given]
+    missing = [name for name in needed if name not in given_parameters]
     if missing:
         raise ValueError(f"a {sea.kind} sea needs {' and '.join(missing)}")
-    unused = [name for name in given if name not in needed + optional + one_of]
+    unused = [name for name in given_parameters if name not in needed + optional + one_of]
     if unused:
         raise ValueError(
             f"a {sea.kind} sea does not use {', '.join(unused)}; leave it out or choose another "
             "kind"
         )
-    if one_of and sum(name in given for name in one_of) != 1:
+    if one_of and sum(name in given_parameters for name in one_of) != 1:
         raise ValueError(
             f"a {sea.kind} sea needs either {one_of[0]} or {one_of[1]}, not both or neither"
         )
@@ -284,7 +286,9 @@ def equivalent_sea(seas: Sequence[SeaState]) -> SeaState:
     It has the heading and the spreading of the sea with the largest variance of the velocity.
     """
     omega = np.geomspace(0.02, 100.0, 4000)
-    m0, m2 = np.transpose([moments(wave_spectrum(sea, omega), omega, (0, 2)) for sea in seas])
+    m0, m2 = np.transpose(
+        [moments(wave_spectrum(sea, omega), omega, orders=(0, 2)) for sea in seas]
+    )
     if not m0.any():
         return SeaState(kind="still")
     height = 4 * float(np.sqrt(m0.sum()))
@@ -478,7 +482,7 @@ def _jonswap_systems(sea: SeaState) -> list[_WaveSystem]:
     height, period = _height_and_period(sea)
     gamma = default_gamma(height, period) if sea.gamma is None else sea.gamma
     exact = sea.normalisation == "exact"
-    factor = _exact_factor(5, 4, gamma) if exact else 1 - 0.287 * np.log(gamma)
+    factor = _exact_factor(n=5, m=4, gamma=gamma) if exact else 1 - 0.287 * np.log(gamma)
     return [_WaveSystem(height, period, gamma=gamma, normalisation=factor)]
 
 
@@ -548,7 +552,7 @@ def _torsethaugen_systems(sea: SeaState) -> list[_WaveSystem]:
         secondary_period = 6.6 * (np.sqrt(1 - fraction**2) * height) ** (1 / 3)
 
     gamma = max(gamma, 1.0)
-    factor = _exact_factor(4, 4, gamma)
+    factor = _exact_factor(n=4, m=4, gamma=gamma)
     primary = _WaveSystem(fraction * height, period, n=4, gamma=gamma, normalisation=factor)
     secondary = _WaveSystem(np.sqrt(1 - fraction**2) * height, secondary_period, n=4)
     return [primary, secondary]
@@ -765,7 +769,8 @@ def seas_of_components(omega: NDArray, amplitude: NDArray, heading: NDArray) -> 
 def _tabulated_sea(omega: NDArray, variance: NDArray, step: float, heading: float) -> SeaState:
     """Return a long-crested sea whose spectrum has the variances [m²] of wave components.
 
-    Each is shared linearly between the two multiples of `step` next to its frequency [rad/s].
+    Each variance is shared linearly between the two multiples of `step` next to the component's
+    frequency `omega` [rad/s].
     """
     fraction, below = np.modf(np.maximum(omega / step, 1.0))
     spectrum = np.zeros(int(below.max()) + 3)  # the first and the last value stay zero

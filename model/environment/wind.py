@@ -218,7 +218,7 @@ def gust_magnitude(
 
     `speed` is that at the hub [m/s]; the height and the diameter of the rotor are in metres.
     """
-    one_year_extreme = 0.8 * 1.4 * REFERENCE_SPEED[wind_class]
+    one_year_extreme = 0.8 * 1.4 * REFERENCE_SPEED[wind_class]  # V_e1 = 0.8 V_e50
     sigma = turbulence_sigma(turbulence_class, "NTM", speed)
     over_rotor = 3.3 * sigma / (1 + 0.1 * diameter / _turbulence_scale(hub_height))
     return min(1.35 * (one_year_extreme - speed), over_rotor)
@@ -286,7 +286,9 @@ def side_spectra(wind: WindState, omega: ArrayLike) -> NDArray:
     frequency = np.abs(np.asarray(omega, dtype=float)) / (2 * np.pi)
     if wind.spectrum == "none":
         return np.zeros((2, *frequency.shape))
-    return np.stack([_kaimal(wind, frequency, k) for k in (1, 2)]) / (2 * np.pi)
+    lateral = _kaimal(wind, frequency, component=1)
+    vertical = _kaimal(wind, frequency, component=2)
+    return np.stack([lateral, vertical]) / (2 * np.pi)
 
 
 def _kaimal(wind: WindState, frequency: NDArray, component: int = 0) -> NDArray:

@@ -83,8 +83,8 @@ class WindField:
     def turbulence(self, time: NDArray, position: NDArray) -> NDArray:
         """Return the wind about its mean [m/s] at times [s] and points (times, ..., 3) [m].
 
-        Both vectors are in wind axes. The interpolation is linear, and the field continues with the
-        values at its sides.
+        Positions and velocities are in wind axes. The interpolation is linear, and points outside
+        the grid take the values at its edge.
         """
         x, y, z = np.moveaxis(position, -1, 0)
         # The turbulence is frozen: a point at x sees what passed the origin x / U earlier.
@@ -100,10 +100,12 @@ def random_field(
     """Return a periodic field about a hub (3,) in wind axes [m], by Veers's method as in TurbSim.
 
     All three components have the coherence of the longitudinal one, as in `TurbulentLoads`.
+
+    The field repeats after `period` [s].
     """
     count = 2 * scipy.fft.next_fast_len(round(period / grid.step / 2), real=True)  # time steps
     omega = fourier.harmonics(count, period / count)[1:]
-    d_omega = omega[0]
+    d_omega = omega[0]  # the first harmonic is also the spacing
     spectra = np.vstack([wind_spectrum(wind, omega), side_spectra(wind, omega)])
     amplitude = np.sqrt(2 * d_omega * spectra.T, dtype=np.float32)[..., None]
 
@@ -122,10 +124,12 @@ def random_field(
         factor = factor.astype(np.float32)
         band = np.flatnonzero(rate_levels == level)
         phase = 2 * np.pi * rng.random((len(band), 3, grid.size), dtype=np.float32)
+        # Row 0 is the mean, which stays zero. The products sum over the nodes.
         harmonics.real[1 + band] = amplitude[band] * np.tensordot(np.cos(phase), factor, (2, 1))
         harmonics.imag[1 + band] = amplitude[band] * np.tensordot(np.sin(phase), factor, (2, 1))
 
-    y, z = (np.unique(coordinate) for coordinate in (grid.nodes + hub[1:]).T)
+    hub_yz = hub[1:]
+    y, z = (np.unique(coordinate) for coordinate in (grid.nodes + hub_yz).T)
     velocity = fourier.series(harmonics, count).reshape(count, 3, len(y), -1)
     return WindField(
         time=np.linspace(0.0, period, count, endpoint=False),

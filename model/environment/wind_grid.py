@@ -86,6 +86,8 @@ class WindGrid:
 
     def retained(self, wind: WindState, rate: NDArray) -> NDArray:
         """Return the mean factor of the interpolation in space, at coherence rates (...) [1/m]."""
+        # Two corners of a cell coincide, or are lateral, vertical or diagonal neighbours. Over the
+        # cell, the products of their bilinear weights sum on average to 4/9, 2/9, 2/9 and 1/9.
         distance = np.array([0.0, *self.spacing, np.hypot(*self.spacing)])
         decay = rate[..., None] * distance * (wind.averaging == "rotor")
         return np.exp(-decay) @ [4, 2, 2, 1] / 9

@@ -126,14 +126,14 @@ def end_load(beam: Beam, end: int, component: int) -> SectionLoad:
 
 def end_loads(frame: BeamFrame) -> tuple[SectionLoad, ...]:
     """Return all loads at both ends of every beam, and the axial force of every cable."""
-    return tuple(
-        end_load(beam, end, component)
-        for beam in frame.beams
-        if np.isfinite(beam.sections[0].rigidity).all()
-        for end in (0, 1)
-        for component in range(len(COMPONENTS))
-        if beam.sections[0].pretension is None or COMPONENTS[component] == "FKze"
-    )
+    loads: list[SectionLoad] = []
+    for beam in frame.beams:
+        is_elastic = np.isfinite(beam.sections[0].rigidity).all()
+        is_cable = beam.sections[0].pretension is not None
+        if is_elastic:
+            components = [COMPONENTS.index("FKze")] if is_cable else range(len(COMPONENTS))
+            loads += [end_load(beam, end, component) for end in (0, 1) for component in components]
+    return tuple(loads)
 
 
 @dataclass(frozen=True, eq=False)
@@ -186,16 +186,17 @@ class HullModes:
     """
 
     def __init__(self, hull: ElasticHull, hydro: HydroCoefficients, mooring: MooringSystem | None):
+        """Place the masses and the strips on the frame, and reduce it to its modes."""
         self.hull = hull
         self.hydro = hydro
         self.mooring = mooring
         mesh = hull.frame.mesh
 
         # An influence field jumps at its section, so no strip may span one.
-        sections = [
+        output_nodes = [
             mesh.ends[element, index // 6] for element, index in self._at_ends(hull.outputs)
         ]
-        nodes = np.vstack([hull.frame.joints, mesh.nodes[sections]])
+        nodes = np.vstack([hull.frame.joints, mesh.nodes[output_nodes]])
         self.in_waves = wave_elements(hull.members, hydro, nodes, estimate=hull.is_estimated)
         self.in_still_water = hydrostatic_elements(
             hull.members, hydro, nodes, estimate=hull.is_estimated
@@ -207,18 +208,22 @@ class HullModes:
         # The damping ratios belong to the frame in air.
         dry_mass = self.mass * (self.weight > 0)[:, None, None]
         damping = mesh.damping(mesh.mass_matrix(self.points, self.anchors, dry_mass))
-        rigid = self._rigid_part(mesh.unit)
-        shapes = _mode_shapes(self._deformation_mass(rigid), mesh.stiffness, rigid, hull.modes)
+        mean_axes_motion = self._rigid_part(mesh.unit)
+        shapes = _mode_shapes(
+            self._deformation_mass(mean_axes_motion), mesh.stiffness, mean_axes_motion, hull.modes
+        )
         self.dofs = tuple(f"hull{k + 1}" for k in range(shapes.shape[1]))
 
         # Each mode is scaled by its largest displacement, or rotation times a lever.
-        unscaled = Deformations((), mesh.influence(shapes, ()), rigid @ shapes)
-        motion = unscaled.motion(self.points, self.anchors)[..., 6:]
+        unscaled = Deformations(
+            dofs=(), fields=mesh.influence(shapes, loads=()), rigid=mean_axes_motion @ shapes
+        )
+        motion = unscaled.motion(self.points, self.anchors)[..., 6:]  # without the platform motions
         displacement = (_LEVERS * motion).reshape(-1, len(self.dofs))
         self.shapes = shapes / displacement[np.abs(displacement).argmax(axis=0)].diagonal()
         self.stiffness = self.shapes.T @ mesh.stiffness @ self.shapes
         self.damping = self.shapes.T @ damping @ self.shapes
-        self.body = self.with_influence(())
+        self.body = self.with_influence(loads=())
 
     def _deformation_mass(self, rigid: NDArray) -> NDArray:
         """Return the mass matrix (dofs, dofs) of the frame's motion relative to the mean axes.
@@ -267,10 +272,9 @@ class HullModes:
         if self.lines is not None:
             count = len(self.fairleads)
             stiffness = mooring_state(self.lines, np.zeros(6 * count)).stiffness
-            diagonal_blocks = np.einsum("fifj->fij", stiffness.reshape(count, 6, count, 6))[
-                :, :3, :3
-            ]
-            fairlead_mass = _translational(diagonal_blocks) / self.hydro.frequency_scale**2
+            by_fairlead = np.einsum("fifj->fij", stiffness.reshape(count, 6, count, 6))
+            translational_stiffness = by_fairlead[:, :3, :3]
+            fairlead_mass = _translational(translational_stiffness) / self.hydro.frequency_scale**2
             weights = np.vstack([weights, fairlead_mass])
             points, anchors = (np.vstack([p, self.fairleads]) for p in (points, anchors))
         momentum = weights @ rigid_motion(points)
@@ -308,7 +312,10 @@ def _translational(matrices: NDArray) -> NDArray:
 
 
 def _with_separate_fairleads(mooring: MooringSystem | None) -> tuple[MooringSystem | None, NDArray]:
-    """Return moorings with a floater for each fairlead, and the fairleads' positions [m]."""
+    """Return moorings with a floater for each fairlead, and the fairleads' positions [m].
+
+    The state of these moorings has the force and the stiffness at every single fairlead.
+    """
     if mooring is None or not len(mooring.points["vessel"]):
         return None, np.zeros((0, 3))
     fairleads = mooring.points["vessel"]

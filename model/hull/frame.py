@@ -183,6 +183,7 @@ class FrameMesh:
     """
 
     def __init__(self, frame: BeamFrame):
+        """Divide the beams into elements, and assemble their stiffness matrix."""
         # Each beam is divided into equal elements, one for each of its sections.
         nodes = list(frame.joints)
         ends: list[tuple[int, int]] = []
@@ -200,7 +201,8 @@ class FrameMesh:
 
         self.sections = [section for beam in frame.beams for section in beam.sections]
         self.rigidity = np.array([section.rigidity for section in self.sections])
-        self.rigid = np.isinf(self.rigidity[:, 2])
+        lateral, axial, about_x, about_y = slice(2), 2, 3, 4  # columns of the rigidity
+        self.rigid = np.isinf(self.rigidity[:, axial])
         self.cable = np.array([section.pretension is not None for section in self.sections])
         axes = [beam.axes for beam in frame.beams for _ in beam.sections]
         self.to_local = np.kron(np.eye(2), axes)  # (elements, 6, 6), from global axes
@@ -209,8 +211,8 @@ class FrameMesh:
         self.rigidity[self.rigid] = 1.0  # a rigid link is never strained, so any value serves
 
         # Timoshenko's shear parameter Φ = 12 EI / (G A_s L²), for deflections along x and y.
-        shear_rigidity = np.where(self.cable[:, None], np.inf, self.rigidity[:, :2])
-        bending_rigidity = self.rigidity[:, [4, 3]]
+        shear_rigidity = np.where(self.cable[:, None], np.inf, self.rigidity[:, lateral])
+        bending_rigidity = self.rigidity[:, [about_y, about_x]]
         self.shear = 12 * bending_rigidity / shear_rigidity / self.length[:, None] ** 2
 
         # Rigid links remove DOFs, and hinges add some. Those without any stiffness are dropped.
@@ -250,9 +252,10 @@ class FrameMesh:
         if (group[self.ends] == group[base]).all():
             raise ValueError("rigid links hold all of its members")
 
-        leader = np.unique(group, return_index=True)[1][group]
-        free = np.setdiff1d(group[self.ends], group[base])
-        follows = group[self.ends][..., None] == free
+        _, first_nodes = np.unique(group, return_index=True)
+        leader = first_nodes[group]  # the node that each node follows
+        free_groups = np.setdiff1d(group[self.ends], group[base])
+        follows = group[self.ends][..., None] == free_groups
         motion = self.to_local[:, None] @ rigid_motion((self.nodes - self.nodes[leader])[self.ends])
         # e: element, n: its end, i: component of the motion, g: free group, j: its DOF
         return np.einsum("eng,enij->enigj", follows, motion).reshape(len(self.ends), 12, -1)
@@ -278,7 +281,7 @@ class FrameMesh:
             if hinge.kind == "pin":
                 axes = axes @ hinge.axis[:, None] / np.linalg.norm(hinge.axis)
             elif hinge.kind == "universal":  # it bends freely, and twists as the first beam does
-                axes = np.eye(3, 2)
+                axes = np.eye(3, 2)  # x and y
                 end_motion[element, rotations_at[end]] = end_motion[first, rotations_at[first_end]]
             released = np.zeros((*end_motion.shape[:2], axes.shape[1]))
             released[element, rotations_at[end]] = axes
@@ -306,7 +309,9 @@ class FrameMesh:
         idle = energy < _NO_STIFFNESS
         if idle.any():  # they are harmless only if they translate no end of an element
             ends = np.abs(end_motion @ motions[:, idle]).reshape(len(end_motion), 2, 6, -1)
-            displaced = (ends[:, :, :3] > _AT_NODE * ends.max(axis=(0, 1, 2))).any(axis=(1, 2, 3))
+            translation = ends[:, :, :3]  # (elements, ends, 3, idle motions)
+            negligible = _AT_NODE * ends.max(axis=(0, 1, 2))
+            displaced = (translation > negligible).any(axis=(1, 2, 3))
             if loose := [name for name, element in self.first.items() if displaced[element]]:
                 raise ValueError(f"no stiffness resists a motion of member {', '.join(loose)}")
         return motions[:, ~idle]
@@ -327,6 +332,8 @@ class FrameMesh:
             motion[..., axial, axial::6] = np.stack([1 - xi, xi], axis=-1)
             strain[..., axial, axial::6] = [-1.0, 1.0] / length
 
+        # In each plane of bending, the four columns are deflection and rotation at the start and at
+        # the end.
         for along, (columns, sign) in enumerate(_PLANES):
             about = 4 - along  # a deflection along x bends about y, and one along y about x
             phi = self.shear[element, along][..., None]
@@ -387,7 +394,8 @@ class FrameMesh:
             xi = xi[np.arange(len(points)), element]
 
             from_axis = rigid_motion(points - self.points(element, xi)) @ self.to_local[element].mT
-            shapes = from_axis @ self.shapes(element, xi)[0]
+            section_motion, _ = self.shapes(element, xi)
+            shapes = from_axis @ section_motion
             at_node = np.abs(xi - 0.5) > 0.5 - _AT_NODE
             self._samplings[key] = read_only((element, at_node.astype(int), shapes))
         return self._samplings[key]
@@ -428,7 +436,8 @@ class FrameMesh:
         is positive.
         """
         element, index = np.reshape(loads, (-1, 2)).astype(int).T
-        sign = np.where(index < 6, -1.0, 1.0)
+        at_start = index < 6
+        sign = np.where(at_start, -1.0, 1.0)
         # Müller-Breslau: the section is opened by one unit, and the nodes find their equilibrium.
         relaxed = np.linalg.solve(self.stiffness, sign * self.end_loads[element, index].T)
         nodal = self.unit.nodal @ np.hstack([shapes, relaxed])

@@ -61,6 +61,10 @@ class HullLoads(Force):
     def __init__(
         self, modes: HullModes, body: Deformations, platform: RigidBody, low_frequency: str = "hold"
     ):
+        """Evaluate the deformations of `body` at all places where loads act.
+
+        `platform` is the mass of the rigid hull. For `low_frequency`, see `PotentialFlow`.
+        """
         self.modes = modes
         self.body = body
         self.platform = platform
@@ -79,11 +83,12 @@ class HullLoads(Force):
 
         # `rigid_fit` (6, dofs) is the rigid motion with the same momentum as each DOF. It spreads a
         # resultant over the hull as the masses are spread.
-        # What the parts lack of the rigid hull is distributed in that way. It must not act
-        # on the platform motions, because tendons draw those to their fairleads.
+        # The difference between the rigid hull's loads and the sum of the local loads is spread in
+        # that way. The mean axes would not serve, because tendons draw them to their fairleads.
         self.momentum = work(self.at_masses[..., _RIGID], modes.mass @ self.at_masses)
         self.rigid_fit = np.linalg.solve(self.momentum[:, _RIGID], self.momentum)
         if modes.in_waves and modes.hull.is_estimated:
+            # The potential flow acts on the rigid fit, and the strips on the remaining motion.
             self.flows.append((modes.hydro, self.rigid_fit))
             self.at_strips = self.at_strips - point_motion(modes.in_waves.position) @ self.rigid_fit
 
@@ -105,7 +110,8 @@ class HullLoads(Force):
 
         force, stiffness = self._vertical_loads()
         for (anchor, body), motion in zip(modes.hull.bodies, self.at_bodies, strict=True):
-            # The buoyancy at the anchor has already been given its lever.
+            # `_vertical_loads` has the stiffness of the buoyancy at the anchor. That of an equal
+            # weight removes it from the hydrostatic matrix, so that it counts only once.
             lever = weight_stiffness(hydro.density * (body.volume or 0.0), anchor, hydro.gravity)
             stiffness += motion.T @ (body.hydrostatic_stiffness + lever) @ motion
         if modes.in_still_water:
@@ -117,7 +123,7 @@ class HullLoads(Force):
         damping = np.zeros_like(stiffness)
         damping[modal, modal] = modes.damping
         stiffness[modal, modal] += modes.stiffness
-        force[_RIGID] = 0.0
+        force[_RIGID] = 0.0  # the rigid hull already has the resultants
         force[_ELASTIC] += self.body.fields.work_of_pretension
         return ConstantMatrices(
             "elastic hull",
@@ -159,14 +165,17 @@ class HullLoads(Force):
         translation, rotation = np.hsplit(self.body.motion(strips.position), 2)
 
         # The pressure -ρ g z acts on ends and tapers, and its gradient on the volume of a strip.
-        per_height = hydro.density * hydro.gravity * strips.pressure_area
-        per_slope = hydro.gravity * strips.inertia
-        force = per_slope @ _UP - per_height * strips.position[:, 2:]
+        force_per_head = hydro.density * hydro.gravity * strips.pressure_area
+        force_per_slope = hydro.gravity * strips.inertia
+        force = force_per_slope @ _UP - force_per_head * strips.position[:, 2:]
 
-        rotation[..., _ELASTIC] = 0.0  # a mode's would need the stiffness of the mean loads too
+        # Rotations in the modes are neglected, as is the geometric stiffness of the members.
+        rotation[..., _ELASTIC] = 0.0
         # A member that rises and tilts meets the pressure of a lower and sloping water level.
-        lost = per_height[..., None] * translation[:, 2:] - per_slope @ skew(_UP) @ rotation
-        stiffness = work(translation, lost)
+        force_loss = (
+            force_per_head[..., None] * translation[:, 2:] - force_per_slope @ skew(_UP) @ rotation
+        )
+        stiffness = work(translation, force_loss)
         stiffness[_RIGID] = stiffness[:, _RIGID].T  # by symmetry, from the complete columns
         return np.tensordot(force, translation), stiffness
 
@@ -184,6 +193,7 @@ class HullLoads(Force):
                 self._line_cache[key] = read_only(self._line_loads(node))
             solutions.append(self._line_cache[key])
 
+        # Extrapolate linearly from the grid to the actual positions.
         force, stiffness = map(np.array, zip(*solutions, strict=True))
         return force - (stiffness @ (position - rounded)[..., None])[..., 0], stiffness
 
@@ -204,13 +214,15 @@ class HullLoads(Force):
 
         # The modes rotate with the hull, in whose axes a force is F - θ × F.
         in_hull_axes = line_force - np.cross(position[_ROTATIONS], line_force)
-        force = np.pad(np.tensordot(in_hull_axes, self.at_fairleads), (6, 0))
+        modal_force = np.tensordot(in_hull_axes, self.at_fairleads)
+        force = np.pad(modal_force, (6, 0))  # zero on the six platform motions
         return force, stiffness
 
     def linearise(self, position: NDArray, excitation: Excitation) -> LinearTerms:
         """Return the wave loads, the radiation memory, and the lines."""
         omega, heading, hydro = excitation.omega, excitation.heading, self.modes.hydro
-        terms = LinearTerms(stiffness=self.static(position)[1])
+        _, line_stiffness = self.static(position)
+        terms = LinearTerms(stiffness=line_stiffness)
         if self.modes.in_waves and len(heading):
             force = wave_force_on(
                 self.modes.in_waves,

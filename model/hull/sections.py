@@ -74,8 +74,9 @@ def tube_section(
     hollow = 4 * ratio / (1 + ratio) ** 2 * np.polyval([4, 10, 5], poisson)
     shear_area = area * 6 * (1 + poisson) ** 2 / (np.polyval([8, 14, 7], poisson) + hollow)
 
+    polar = 2 * moment  # also the torsion constant of a circular section
     section = general_section(
-        young, shear, density, area, shear_area, shear_area, moment, moment, 2 * moment, 2 * moment
+        young, shear, density, area, shear_area, shear_area, moment, moment, polar, polar
     )
     stress_per_moment = diameter / 2 / moment
     return replace(

@@ -30,18 +30,20 @@ def wave_elements(
 
     With `estimate` the members in the potential flow are included. Their columns scatter waves as
     the thickest of them does. Water flows around the ends of a column, so all columns have the
-    same share of their two-dimensional added mass: that which gives the hull its own in surge.
+    same share of their two-dimensional added mass: the share with which the strips have the added
+    mass of `hydro` in surge.
     """
     ideal = [member for member in members.segments if member.potential and estimate]
-    whole = _with_ideal_flow(members, ideal, hydro, nodes, 1.0)
-    if not (whole and any(member.upright for member in ideal)):
-        return whole
+    full_share = _with_ideal_flow(members, ideal, hydro, nodes, share=1.0)
+    if not (full_share and any(member.upright for member in ideal)):
+        return full_share
 
     # The added mass in surge is linear in the share.
-    without = _with_ideal_flow(members, ideal, hydro, nodes, 0.0)
-    assert without is not None
-    low, high = (elements.added_mass[:, 0, 0].sum() for elements in (without, whole))
-    share = np.interp(hydro.added_mass[0, 0, 0], [low, high], [0.0, 1.0])
+    zero_share = _with_ideal_flow(members, ideal, hydro, nodes, share=0.0)
+    assert zero_share is not None
+    low, high = (elements.added_mass[:, 0, 0].sum() for elements in (zero_share, full_share))
+    hull_added_mass = hydro.added_mass[0, 0, 0]  # in surge, at the lowest frequency
+    share = np.interp(hull_added_mass, [low, high], [0.0, 1.0])
     elements = _with_ideal_flow(members, ideal, hydro, nodes, share)
     if elements is None or elements.diffracting is None:
         return elements
@@ -115,18 +117,18 @@ def hydrostatic_elements(
         return None
 
     # The wetted length of an inclined member changes with the water level, and so does the
-    # buoyancy across its axis.
-    cut = [member.wetted() for member in closed if member.pierces]
+    # buoyancy across its axis. One more element at each waterline represents this.
+    piercing = [member.wetted() for member in closed if member.pierces]
     up = np.array([0.0, 0.0, 1.0])
     areas = []
-    for member in cut:
+    for member in piercing:
         axis = member.frame[2]
         section = member.pressure[1] * member.fullness * member.size[1].prod()  # at still water
         areas.append(section * (up / axis[2] - axis))  # the waterplane less the cross section
-    inertia = np.pad(elements.inertia, [(0, len(cut)), (0, 0), (0, 0)])
+    inertia = np.pad(elements.inertia, [(0, len(piercing)), (0, 0), (0, 0)])
     return replace(
         elements,
-        position=np.vstack([elements.position, *(member.end for member in cut)]),
+        position=np.vstack([elements.position, *(member.end for member in piercing)]),
         pressure_area=np.vstack([elements.pressure_area, *areas]),
         inertia=inertia,
         added_mass=0 * inertia,

@@ -20,13 +20,15 @@ def tower_beams(frame: BeamFrame, highest_deck: float) -> tuple[Beam, ...]:
     one above still water. A lattice or an inclined tower has no such beams.
     """
     heights = frame.joints[:, 2]
-    members = [beam for beam in frame.beams if beam.sections[0].pretension is None]
+    cables = [beam for beam in frame.beams if beam.sections[0].pretension is not None]
+    members = [beam for beam in frame.beams if beam not in cables]
 
     # Walk down from the interface along upright members, cables aside.
     joint = frame.base[0]
     column = []
     while True:
         meeting = [beam for beam in members if joint in beam.joints]
+        # `axes[2, 2]` is the cosine of the angle between a beam and the vertical.
         upright = (beam for beam in meeting if abs(beam.axes[2, 2]) > _UPRIGHT)
         below = next((b for b in upright if b.joints[_lower_end(b)] != joint), None)
         if below is None:
@@ -39,6 +41,7 @@ def tower_beams(frame: BeamFrame, highest_deck: float) -> tuple[Beam, ...]:
         joint = lower_joint
     if heights[joint] > highest_deck:
         return ()
+    # Rigid links, whose rigidity is infinite, are left out.
     return tuple(beam for beam in column if np.isfinite(beam.sections[0].rigidity).all())
 
 

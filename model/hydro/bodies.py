@@ -141,7 +141,7 @@ def superposed_qtf(parts: Sequence[QTF], crests: NDArray, depth: float, gravity:
     omega = _union([part.omega for part in parts])
     heading = _common_headings([part.heading for part in parts], crests)
     if not len(heading):
-        heading = first.heading
+        heading = first.heading  # the parts have no heading in common
     k = wavenumber(omega, depth, gravity)
 
     means = []
@@ -173,7 +173,11 @@ def _union(grids: Sequence[NDArray]) -> NDArray:
 
 
 def _common_headings(grids: Sequence[NDArray], crests: NDArray) -> NDArray:
-    """Return headings that all grids cover, fine enough for the phases between the bodies."""
+    """Return headings that all grids cover, fine enough for the phases between the bodies.
+
+    `grids` has the headings [rad] of each body, and `crests` (bodies, 3) the points [m] to which
+    their wave phases refer.
+    """
     heading = min(grids, key=np.ptp)  # the grid with the narrowest range
     bodies_are_apart = np.any(np.ptp(crests[:, :2], axis=0))
     if bodies_are_apart and len(heading) > 1:

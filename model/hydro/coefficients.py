@@ -220,7 +220,7 @@ def of_members(
     Returns
     -------
     HydroCoefficients
-        Up to five times the frequency scale. The coefficients do not depend on the frequency.
+        Constant added mass and no damping, up to 5 √(g / L) for the size L of the body.
     """
     # The members are added to a body whose tables are zero, on a grid that suits their size.
     length = np.cbrt(members.volume) or np.abs(members.position).max()
@@ -330,9 +330,10 @@ def excitation_at(
     if low_frequency == "hydrostatic":
         if hydro.hydrostatic_stiffness is None:
             raise ValueError('low_frequency "hydrostatic" needs the hydrostatic stiffness')
-        limit = hydro.hydrostatic_stiffness[:, 2]
+        heave = 2
+        limit = hydro.hydrostatic_stiffness[:, heave]
         if hydro.members is not None:  # their force is added below
-            limit = limit - hydro.members.stiffness[:, 2]
+            limit = limit - hydro.members.stiffness[:, heave]
         at_zero = np.broadcast_to(limit.astype(complex), at_zero.shape)
     values = np.concatenate([at_zero, at_headings], axis=-2)
     grid = np.concatenate([[0.0], hydro.omega])
@@ -427,7 +428,8 @@ def headings_cover(hydro: HydroCoefficients, heading: ArrayLike) -> NDArray:
 
     Data that span a full turn include all.
     """
-    return within_headings(_excitation_data(hydro)[0], np.asarray(heading, dtype=float))
+    grid, _ = _excitation_data(hydro)
+    return within_headings(grid, np.asarray(heading, dtype=float))
 
 
 def excitation_error(hydro: HydroCoefficients, heading: float, weights: NDArray) -> NDArray:
@@ -437,9 +439,8 @@ def excitation_error(hydro: HydroCoefficients, heading: float, weights: NDArray)
     `weights` (frequencies,) at the frequencies of the data.
     """
     grid, values = _excitation_data(hydro)
-    error_variance = (
-        weights @ heading_error(grid, values / _centre_phase(hydro, grid), heading) ** 2
-    )
+    centred = values / _centre_phase(hydro, grid)  # this is what `_at_heading` interpolates
+    error_variance = weights @ heading_error(grid, centred, heading) ** 2
     force_variance = (weights @ np.abs(values) ** 2).max(axis=0)
     floor = 1e-4 * largest_of_kind(force_variance) + 1e-300  # yaw of a body of revolution
     return np.sqrt(error_variance / np.maximum(force_variance, floor))

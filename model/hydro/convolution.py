@@ -63,7 +63,8 @@ def memory_kernel(hydro: HydroCoefficients, length: float, step: float) -> tuple
     # Trapezoidal rule, with the frequency step whose period is twice the length.
     spacing = np.pi / length
     omega = np.arange(0, int(hydro.omega[-1] / spacing) + 1) * spacing
-    damping = radiation_at(hydro, np.maximum(omega, 1e-9))[1].reshape(len(omega), 36)
+    _, damping = radiation_at(hydro, np.maximum(omega, 1e-9))
+    damping = damping.reshape(len(omega), 36)
     time = np.arange(0, round(length / step) + 1) * step
     weight = np.full(len(omega), spacing)
     weight[0] /= 2
@@ -111,7 +112,7 @@ def convolved_radiation(
     memory = np.exp(-1j * np.outer(omega, time + lag * step)) @ (
         weight[:, None] * kernel.reshape(-1, 36)
     )
-    added = (memory.imag / omega[:, None]).reshape(-1, 6, 6) + infinite_added_mass(hydro)
+    added_mass = (memory.imag / omega[:, None]).reshape(-1, 6, 6) + infinite_added_mass(hydro)
 
     # The table of the excitation never includes the force on members.
     excitation = None
@@ -120,8 +121,8 @@ def convolved_radiation(
     return replace(
         hydro,
         omega=omega,
-        added_mass=added,
+        added_mass=added_mass,
         radiation_damping=memory.real.reshape(-1, 6, 6),
-        added_mass_zero=added[0],
+        added_mass_zero=added_mass[0],
         excitation=excitation,
     )

@@ -107,7 +107,7 @@ class HydroDatabase:
             len(self.inverse_depth),
             *grid,
             len(self.scaled_frequency),
-            10 + 12 * len(self.heading),
+            10 + 12 * len(self.heading),  # 5 added masses, 5 dampings, 6 complex forces per heading
         )
         if np.shape(self.values) != expected or np.shape(self.infinite) != (*grid, 5):
             raise ValueError(
@@ -205,7 +205,8 @@ def interpolate(
     values[..., _HEAVE_DAMPING] **= 2
     values *= diameter_squared[..., None]
 
-    at_zero = diameter_squared * (weights @ table[:, 0, _ADDED_MASS])
+    # The first coefficient of a spline is its value at zero frequency.
+    added_mass_zero = diameter_squared * (weights @ table[:, 0, _ADDED_MASS])
     infinite_table = _per_diameter_squared(database, database.infinite).reshape(-1, 5)
     infinite = diameter_squared * (weights @ infinite_table)
     added_mass, damping, excitation = _with_decay(database, values, infinite, designs, omega)
@@ -215,7 +216,7 @@ def interpolate(
         heading=heading,
         added_mass=full_matrix(added_mass),
         radiation_damping=full_matrix(nonnegative_damping(damping, draft)),
-        added_mass_zero=full_matrix(at_zero),
+        added_mass_zero=full_matrix(added_mass_zero),
         added_mass_infinite=full_matrix(infinite),
         excitation=excitation,
     )
@@ -448,6 +449,7 @@ def _grid_weights(database: HydroDatabase, designs: NDArray) -> NDArray:
 
 
 def _of_hulls(weights: NDArray, table: NDArray) -> NDArray:
+    """Interpolate a table (grid hulls, ...) with the weights (hulls, grid hulls)."""
     return (weights @ table.reshape(len(table), -1)).reshape(len(weights), *table.shape[1:])
 
 
@@ -461,7 +463,7 @@ def _at_frequencies(
     diameter, radius, _ = designs.T[..., None]
     s = scaled_frequency(omega, diameter, radius, database.stretch, database.gravity)
     s = np.minimum(s, database.scaled_frequency[-1])
-    basis = BSpline.design_matrix(s.ravel(), database.knots, 3).toarray()
+    basis = BSpline.design_matrix(s.ravel(), database.knots, k=3).toarray()
     return basis.reshape(*s.shape, -1) @ table
 
 

@@ -46,8 +46,8 @@ def from_members(
 ) -> BuoyancyEstimate | None:
     """Estimate the hydrostatic stiffness from the geometry of the members.
 
-    The result is None unless they have the volume of `hydro` and the stiffness `heave` [N/m].
-    Members that differ from these only stand for drag.
+    The result is None unless the members have the volume of `hydro` and the heave stiffness `heave`
+    [N/m]. Otherwise they do not describe the hull, but only its drag.
     """
     volume, _, stiffness = buoyancy(members, density=hydro.density, gravity=hydro.gravity)
     diagonal = np.diag(stiffness)
@@ -72,6 +72,7 @@ def from_long_waves(hydro: HydroCoefficients) -> BuoyancyEstimate | None:
         return None
     if hydro.members is not None and hydro.members.volume > _SAME_HULL * hydro.volume:
         return None  # the wave loads of strip theory depend on the user's coefficients
+
     lowest_octave = slice(max(2, np.count_nonzero(hydro.omega < 2.01 * hydro.omega[0])))
     omega = hydro.omega[lowest_octave]
     added_mass = hydro.added_mass[lowest_octave]
@@ -81,12 +82,14 @@ def from_long_waves(hydro: HydroCoefficients) -> BuoyancyEstimate | None:
     wavenumbers = wavenumber(omega, hydro.depth, hydro.gravity), omega**2 / hydro.gravity
 
     def at_zero_frequency(values: NDArray) -> float:
-        return float(polyfit(omega**2, values, 1)[0])
+        intercept, _ = polyfit(omega**2, values, deg=1)
+        return float(intercept)
 
     stiffness_scale = hydro.length_scale * buoyancy_force(hydro)
     tilt = np.full(2, np.nan)  # roll and pitch
     heave = 0.0
     error = 0.0
+    # Waves along x give the pitch stiffness, and waves along y that in roll.
     for heading, along, about, sign in ((0.0, _SURGE, _PITCH, 1), (np.pi / 2, _SWAY, _ROLL, -1)):
         cosine = np.cos(hydro.heading - heading)
         nearest = np.abs(cosine).argmax()
@@ -121,8 +124,8 @@ def from_long_waves(hydro: HydroCoefficients) -> BuoyancyEstimate | None:
 
 def weight_of(mass: NDArray, gravity: float) -> NDArray:
     """Return the stiffness (6, 6) of the weight of a rigid body with a mass matrix (6, 6)."""
-    first_moments = mass[[1, 2, 0], [5, 3, 4]]
-    return weight_stiffness(1.0, first_moments, gravity)
+    first_moments = mass[[1, 2, 0], [5, 3, 4]]  # m x, m y, m z
+    return weight_stiffness(mass=1.0, centre=first_moments, gravity=gravity)
 
 
 def rao_errors(hydro: HydroCoefficients) -> NDArray | None:
@@ -135,15 +138,15 @@ def rao_errors(hydro: HydroCoefficients) -> NDArray | None:
     stiffness = hydro.hydrostatic_stiffness
     if printed is None or printed.mass is None or stiffness is None or hydro.heading is None:
         return None
-    free = printed.raos.any(axis=(0, 1))  # a run may hold some motions
+    free = printed.raos.any(axis=(0, 1))  # a run may lock some DOFs
     if not free.any() or not within_headings(hydro.heading, printed.heading).all():
         return None
 
     # The run takes moments about the body's point, where buoyancy and weight need not balance.
     to_origin = np.linalg.inv(printed.motion)
     skew_of_point = to_origin[:3, 3:] @ printed.motion[3:, 3:]
-    point = skew_of_point[[2, 0, 1], [1, 2, 0]]
-    stiffness = stiffness + weight_stiffness(buoyancy_force(hydro), point, 1.0)
+    point = skew_of_point[[2, 0, 1], [1, 2, 0]]  # x, y and z from their `skew` matrix
+    stiffness = stiffness + weight_stiffness(buoyancy_force(hydro), point, gravity=1.0)
 
     # The terms of the water refer to the origin, and those of the body to its own point.
     more_mass, more_damping, springs = (hydro.contents.additional.get(n, 0) for n in ADDITIONAL)

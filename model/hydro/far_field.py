@@ -41,7 +41,7 @@ def sector_headings(symmetry: str, step: float) -> NDArray:
     (headings,) array
         Headings [rad], both ends of the sector included.
     """
-    sector = SYMMETRIES[symmetry][0]
+    sector, _ = SYMMETRIES[symmetry]
     return np.linspace(0.0, sector, round(sector / step) + 1)
 
 

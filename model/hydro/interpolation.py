@@ -47,7 +47,8 @@ def at_heading(grid: NDArray, values: NDArray, heading: NDArray) -> NDArray:
     if on_node.any(axis=-1).all():
         return values[on_node.argmax(axis=-1)]
     grid, values = _completed_by_symmetry(grid, values)
-    return np.tensordot(_weights(grid, heading)[0], values, 1)
+    weights, _ = _weights(grid, heading)
+    return np.tensordot(weights, values, axes=1)
 
 
 def heading_error(grid: NDArray, values: NDArray, heading: float) -> NDArray:
@@ -57,8 +58,8 @@ def heading_error(grid: NDArray, values: NDArray, heading: float) -> NDArray:
     zeros are the given headings, such as the yaw moment of a square hull at steps of 45°.
     """
     grid, values = _completed_by_symmetry(grid, values)
-    best, lower = _weights(grid, np.asarray(heading))
-    return np.abs(np.tensordot(best - lower, values, 1))
+    weights, lower_order_weights = _weights(grid, np.asarray(heading))
+    return np.abs(np.tensordot(weights - lower_order_weights, values, 1))
 
 
 def _completed_by_symmetry(grid: NDArray, values: NDArray) -> tuple[NDArray, NDArray]:

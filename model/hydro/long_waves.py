@@ -64,12 +64,12 @@ def hull_flow(panels: ArrayLike, sunk: ArrayLike | None = None) -> HullFlow:
     panels : (panels, 4, 3) array
         Corners of the wetted panels, counter-clockwise seen from the water [m].
     sunk : (panels, 4, 3) array, optional
-        The same panels for infinite frequency, where a deck at still water must lie below it [m].
+        The panels for infinite frequency, with any deck at still water lowered below it [m].
     """
     panels = np.asarray(panels, dtype=float)
     lid, open_surface = _potentials(panels)
     if sunk is not None:
-        open_surface = _potentials(np.asarray(sunk, dtype=float))[1]
+        _, open_surface = _potentials(np.asarray(sunk, dtype=float))
     return HullFlow(
         centre=panels.mean(axis=1), area=_area(panels), lid=lid, open_surface=open_surface
     )

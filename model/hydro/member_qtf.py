@@ -178,7 +178,7 @@ def _submerged_terms(
         """Return the platform's QTF of the pure moments left × right at the elements."""
         cross_matrix = np.moveaxis(skew(left), 2, 1).reshape(count, 3, -1)
         moment = _product_qtf(cross_matrix, right.reshape(count, -1))
-        return np.pad(moment, [(0, 0), (0, 0), (3, 0)])
+        return np.pad(moment, [(0, 0), (0, 0), (3, 0)])  # the three forces are zero
 
     impulse = displaced_mass * velocity - added_momentum
     force = product(gradient, impulse)

@@ -107,8 +107,9 @@ class QTF:
     def frequencies(self) -> np.ndarray:
         """Uniform frequencies (force frequencies,) at which the forces act [rad/s]."""
         low, high = (2 * self.grid[[0, -1]]) if self.sums else (0.0, self.grid[-1] - self.grid[0])
-        first, last = round(low / self.step), np.ceil(min(self.band[1], high) / self.step - 1e-9)
-        return np.arange(first, last + 1 if self.band[1] > low else first) * self.step
+        _, band_top = self.band
+        first, last = round(low / self.step), np.ceil(min(band_top, high) / self.step - 1e-9)
+        return np.arange(first, last + 1 if band_top > low else first) * self.step
 
     def pairs(self, values: np.ndarray) -> np.ndarray:
         """Return values (..., grid) at the partner ω' of each wave ω, for each force frequency μ.
@@ -145,8 +146,8 @@ class QTF:
 
     def on_grid(self, heading: float) -> np.ndarray:
         """Return T(ω, ω') (grid, grid, 6) of one heading [rad] on the uniform frequencies."""
-        given = self.mean if self.transfer is None else self.transfer
-        along_first_axis = interpolate(self.grid, self.omega, self.at_heading(given, heading))
+        table = self.mean if self.transfer is None else self.transfer
+        along_first_axis = interpolate(self.grid, self.omega, self.at_heading(table, heading))
         if self.transfer is None:
             return newman_transfer(along_first_axis)
         return interpolate(self.grid, self.omega, along_first_axis, axis=1)
@@ -167,7 +168,7 @@ class QTF:
 
         # Arrange T as (force frequencies, grid, dofs).
         wave = np.arange(len(self.grid))
-        partner = self.pairs(wave + 1) - 1  # -1 outside the grid
+        partner = self.pairs(wave + 1) - 1  # `pairs` pads with 0, so this is -1 outside the grid
         paired = np.where(partner[..., None] < 0, 0j, transfer[partner, wave])
         diagonal = np.einsum("kkd->kd", transfer).real
         return DriftKernel(

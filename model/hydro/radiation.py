@@ -155,8 +155,8 @@ def radiation_consistency(hydro: HydroCoefficients) -> RadiationConsistency:
     infinite = np.tensordot(weight, estimate, axes=1)
 
     # The error of the estimate is compared with the variation of the added mass itself.
-    given = hydro.added_mass_infinite
-    reference = infinite if given is None else given
+    stated_infinite = hydro.added_mass_infinite
+    reference = infinite if stated_infinite is None else stated_infinite
     rms_error = _deviation(weight, estimate, reference)
     mean = np.tensordot(weight, hydro.added_mass, axes=1)
     variation = _deviation(weight, hydro.added_mass, mean)
@@ -187,15 +187,15 @@ def consistency_text(hydro: HydroCoefficients) -> str:
     misfit = np.diag(radiation_consistency(hydro).misfit)
     if not np.any(np.isfinite(misfit)):
         return ""
-    worst = int(np.nanargmax(misfit))
+    worst_dof = int(np.nanargmax(misfit))
     verdict = (
         "as usual"
-        if misfit[worst] < _USUAL
+        if misfit[worst_dof] < _USUAL
         else (f"up to {100 * _USUAL:.0f} % is usual, and inconsistent data give an alert")
     )
     return (
-        f"added mass and damping differ by up to {100 * misfit[worst]:.0f} % of the variation of"
-        f" the added mass ({PLATFORM_DOFS[worst]}); {verdict}"
+        f"added mass and damping differ by up to {100 * misfit[worst_dof]:.0f} % of the variation"
+        f" of the added mass ({PLATFORM_DOFS[worst_dof]}); {verdict}"
     )
 
 

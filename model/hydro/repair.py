@@ -80,7 +80,7 @@ def magnitude(values: NDArray) -> NDArray:
 
     It has a floor, so that the numerical noise of a motion without forces is negligible.
     """
-    size = median_filter(np.abs(values), (3, 1), mode="mirror").max(axis=0)
+    size = median_filter(np.abs(values), size=(3, 1), mode="mirror").max(axis=0)
     return np.maximum(size, _NEGLIGIBLE * largest_of_kind(size) + 1e-100)
 
 
@@ -161,13 +161,14 @@ def _fill_nans(tables: Tables, fault: str) -> None:
 def _repair_zeros(tables: Tables) -> None:
     """Omit a frequency at which a failed solution has left a whole table at zero."""
     for values in (tables.added_mass, tables.excitation):
-        given = np.asarray(values.any(axis=(1, 2)))
-        values[1:-1][given[:-2] & ~given[1:-1] & given[2:]] = np.nan
+        nonzero = np.asarray(values.any(axis=(1, 2)))
+        isolated_zero = nonzero[:-2] & ~nonzero[1:-1] & nonzero[2:]
+        values[1:-1][isolated_zero] = np.nan
     _fill_nans(tables, f"all values are zero ({_nan_entries(tables)})")
 
 
 def _repair_negative_damping(tables: Tables) -> None:
-    """Replace the matrices of a motion whose damping is negative at one or two frequencies."""
+    """Interpolate the matrix entries of a DOF with negative damping at one or two frequencies."""
     diagonal = _diagonal(tables.damping)
     negative = diagonal < -NEGATIVE_DAMPING * magnitude(diagonal)
     negative &= ~binary_opening(negative, np.ones((3, 1)))  # drops runs of three or more
@@ -228,11 +229,11 @@ def _departure(omega: NDArray, values: NDArray) -> tuple[NDArray, NDArray]:
         return np.abs((second_slope - first_slope) / (x[c] - x[a]))
 
     # The line through a and b has the error f[a, b, x] (x - x_a) (x - x_b).
-    a, b = _neighbours(len(x), 1).T
+    a, b = _neighbours(len(x), side=1).T
     error_per_curvature = np.abs((x - x[a]) * (x - x[b]))
     with_value = curvature(a, b, np.arange(len(x)))
-    four = _neighbours(len(x), 2).T
-    without_value = np.maximum(curvature(*four[:3]), curvature(*four[1:]))
+    first, second, third, fourth = _neighbours(len(x), side=2).T
+    without_value = np.maximum(curvature(first, second, third), curvature(second, third, fourth))
     return with_value * error_per_curvature, without_value * error_per_curvature
 
 
@@ -278,7 +279,7 @@ def _is_resonance(omega: NDArray, complex_mass: NDArray, force: NDArray, k: int)
     Haskind's relation.
     """
     # By Haskind's relation, B and |X|² exceed their neighbours by the same factor.
-    near = _neighbours(len(omega), 1)[k]
+    near = _neighbours(len(omega), side=1)[k]
     damping = -complex_mass.imag
     force_squared = (np.abs(force) ** 2).sum(axis=1)
     damping_nearby = damping[near].mean()
@@ -288,7 +289,7 @@ def _is_resonance(omega: NDArray, complex_mass: NDArray, force: NDArray, k: int)
         return True
 
     # At six neighbours, a pole plus a parabola must fit the added mass better than a cubic does.
-    flanks = _neighbours(len(omega), 3)[k]
+    flanks = _neighbours(len(omega), side=3)[k]
     x = (omega[flanks] - omega[k]) / np.abs(omega[near] - omega[k]).mean()
     added_mass = complex_mass.real[flanks]
     pole_and_parabola = np.column_stack([-1 / x, np.vander(x, 3)])

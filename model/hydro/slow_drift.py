@@ -87,6 +87,7 @@ def with_drift_of(spectra: Excitation, drift: QTF, waves: np.ndarray) -> Excitat
             force = force + spectra.added_force
         return replace(spectra, added_force=force)
 
+    # A regular wave has energy at no more than two frequencies of the grid.
     is_regular = np.all(np.count_nonzero(waves.sum(axis=-2), axis=-1) <= 2)
     if is_regular or force is None:
         return replace(spectra, mean_force=mean, added_force=None)
@@ -114,6 +115,7 @@ def _force_spectra(
     fraction = ((omega - mu[below]) / drift.step)[:, None, None]
     in_band = (omega >= max(drift.band[0], mu[0])) & (omega <= min(drift.band[1], mu[-1]))
 
+    # Headings with almost no energy are left out.
     energy = waves.sum(axis=-1, keepdims=True)
     waves = waves * (energy > _MINIMUM_ENERGY * energy.sum(axis=-2, keepdims=True))
     spectra = np.zeros((*batch, len(omega), 6, 6), dtype=complex)
@@ -198,5 +200,6 @@ def force_in_record(drift: QTF, heading: float, elevation: np.ndarray, step: flo
     for dof in drift.kernel(heading).dofs:
         force[:, dof] = ((transfer[..., dof].T @ signals) * partners).sum(axis=0).real
 
-    outside_band = (omega > 0) & ((omega < drift.band[0]) | (omega > drift.band[1]))
+    lowest, highest = drift.band
+    outside_band = (omega > 0) & ((omega < lowest) | (omega > highest))  # the mean is kept
     return fourier.filtered(force, ~outside_band[:, None])

@@ -124,7 +124,7 @@ class LinearOutputs:
         return [*response.force_channels, *(terms(response) for terms in self.in_response)]
 
     def of_turbine(self, rows: np.ndarray) -> np.ndarray:
-        """Return the channels (..., c, k) that rows (..., p, k) of the turbine contribute to."""
+        """Combine the turbine's loads (..., rows, columns) to channels (..., channels, columns)."""
         used = np.flatnonzero(self.turbine_rows.any(axis=0))  # most rows only drive the motions
         return real_product(self.turbine_rows[:, used], rows[..., used, :])
 
@@ -136,11 +136,11 @@ class LinearOutputs:
         """
         if excitation.wind_loads is None:
             return self.wind[:, :count, None]
-        out = np.moveaxis(self.of_turbine(excitation.wind_loads[..., :count]), 0, -1)
+        feedthrough = np.moveaxis(self.of_turbine(excitation.wind_loads[..., :count]), 0, -1)
         # Channels that do not come from the turbine keep their constant coefficients.
         not_of_turbine = ~self.turbine_rows.any(axis=1, keepdims=True)
-        out[:, :WIND_INPUTS] += (self.wind * not_of_turbine)[:, :count, None]
-        return out
+        feedthrough[:, :WIND_INPUTS] += (self.wind * not_of_turbine)[:, :count, None]
+        return feedthrough
 
     def rows(self, omega: np.ndarray) -> np.ndarray:
         """Return the output matrix P + iω V - ω² A (..., frequencies, channels, dofs)."""
@@ -181,7 +181,7 @@ class ChannelResponse:
 
     @property
     def to_wave(self) -> np.ndarray:
-        """Transfer functions (..., m, n, c) per metre of wave amplitude at each heading."""
+        """Transfer functions (..., headings, frequencies, channels) per metre of wave amplitude."""
         return np.moveaxis(self.transfer[..., : self.headings, :], -3, -1)
 
     @property
@@ -221,9 +221,9 @@ def linear_outputs(
     parts = [motions]
     if turbine is not None:
         # A channel of the turbine replaces the motion of the same name, and takes its place.
-        of_turbine = turbine.channels.names
-        order = [*motions.names, *(name for name in of_turbine if name not in motions.names)]
-        others = motions.select([name for name in motions.names if name not in of_turbine])
+        turbine_names = turbine.channels.names
+        order = [*motions.names, *(name for name in turbine_names if name not in motions.names)]
+        others = motions.select([name for name in motions.names if name not in turbine_names])
         parts = [join_outputs([others, _turbine_outputs(system, mean, turbine)]).select(order)]
     if system.mooring is not None and mean.mooring is not None:
         stiffness = reindex(mean.stiffness, system.dofs, PLATFORM_DOFS, 0, 1)
@@ -239,7 +239,7 @@ def linear_outputs(
 def _user_outputs(system: System, mean: MeanPosition) -> Iterator[LinearOutputs]:
     """Yield the motions of further bodies and the channels of the user's forces."""
     for dof, row in zip(system.dofs, np.eye(len(system.dofs)), strict=True):
-        if "." in dof:  # BODY.NAME
+        if "." in dof:  # the DOFs of further bodies are named BODY.NAME
             unit = dof_unit(dof)
             yield make_outputs([dof], [unit], system.dofs, position=row, mean=row @ mean.offset)
 
@@ -293,9 +293,9 @@ def make_outputs(
     depth: float = np.inf,
     gravity: float = 9.80665,
 ) -> LinearOutputs:
-    """Return `LinearOutputs` from those of its arrays that are not zero, which are broadcast."""
-    count = len(names)
-    size = len(dofs)
+    """Return `LinearOutputs` with the given attributes, broadcast to all channels and DOFs."""
+    channel_count = len(names)
+    dof_count = len(dofs)
 
     def full(value: ArrayLike, *shape: int) -> np.ndarray:
         array = np.asarray(value, dtype=float)
@@ -304,21 +304,21 @@ def make_outputs(
     return LinearOutputs(
         names=tuple(names),
         units=tuple(units),
-        position=full(position, count, size),
-        velocity=full(velocity, count, size),
-        acceleration=full(acceleration, count, size),
-        wind=full(wind, count, 4),
-        mean=full(mean, count),
-        wave_point=full(wave_point, count, 2),
-        curvature=full(curvature, count, size, size),
-        turbine_rows=np.zeros((count, 0)),
+        position=full(position, channel_count, dof_count),
+        velocity=full(velocity, channel_count, dof_count),
+        acceleration=full(acceleration, channel_count, dof_count),
+        wind=full(wind, channel_count, WIND_INPUTS),
+        mean=full(mean, channel_count),
+        wave_point=full(wave_point, channel_count, 2),
+        curvature=full(curvature, channel_count, dof_count, dof_count),
+        turbine_rows=np.zeros((channel_count, 0)),
         depth=depth,
         gravity=gravity,
     )
 
 
 def join_outputs(parts: Sequence[LinearOutputs]) -> LinearOutputs:
-    """Return the channels of several parts; the water is that of the last part."""
+    """Concatenate the channels of several parts; depth and gravity are those of the last."""
     arrays: dict[str, Any] = {
         key: np.concatenate([getattr(part, key) for part in parts], axis)
         for key, axis in _CHANNEL_AXIS.items()
@@ -367,17 +367,17 @@ def about_mean(outputs: LinearOutputs, response: Response) -> LinearOutputs:
     position = outputs.position
     mean = outputs.mean + (position @ response.offset[..., None])[..., 0]
     for force in outputs.force_channels(response):
-        channels, of_force = force.among(outputs.names)
+        channels, force_rows = force.among(outputs.names)
         if not len(channels):
             continue
         # The averages differ between load cases, so each needs a writable copy of P.
         position = np.array(np.broadcast_to(position, (*mean.shape, len(response.dofs))))
-        if not force.added:
+        if not force.added:  # the force's values replace those of the outputs
             position[..., channels, :] = 0.0
             mean[..., channels] = 0.0
-        averaged = force.position[..., of_force, :]
+        averaged = force.position[..., force_rows, :]
         position[..., channels, :] += reindex(averaged, force.dofs, response.dofs)
-        mean[..., channels] += force.mean[..., of_force]
+        mean[..., channels] += force.mean[..., force_rows]
     return replace(outputs, position=position, mean=mean)
 
 
@@ -385,8 +385,8 @@ def channel_nonlinearity(outputs: LinearOutputs, response: Response) -> np.ndarr
     """Return the powers (..., channels) with which the amplitudes of channels grow with the sea."""
     powers = np.ones((*response.motion.shape[:-3], len(outputs.names)))
     for force in outputs.force_channels(response):
-        channels, of_force = force.among(outputs.names)
-        powers[..., channels] *= force.nonlinearity[..., of_force]
+        channels, force_rows = force.among(outputs.names)
+        powers[..., channels] *= force.nonlinearity[..., force_rows]
     return powers
 
 
@@ -430,10 +430,10 @@ def _dynamic_parts(
         The factor that gives the linearised channels the variance of the nonlinear ones.
     """
     for force in outputs.force_channels(response):
-        channels, of_force = force.among(outputs.names)
+        channels, force_rows = force.among(outputs.names)
         if force.dynamic is not None and len(channels):
-            scale = np.sqrt(nonlinear_variance_factor(force.nonlinearity[..., of_force]))
-            yield force.dofs, channels, force.dynamic(of_force, omega), scale
+            scale = np.sqrt(nonlinear_variance_factor(force.nonlinearity[..., force_rows]))
+            yield force.dofs, channels, force.dynamic(force_rows, omega), scale
 
 
 class DynamicChannels:
@@ -444,8 +444,10 @@ class DynamicChannels:
     """
 
     def __init__(self, outputs: LinearOutputs, response: Response) -> None:
+        """Find the indices of these channels, and compute their output matrix."""
         forces = (force for force in outputs.force_channels(response) if force.dynamic is not None)
-        of_forces = {k for force in forces for k in force.among(outputs.names)[0]}
+        matches = (force.among(outputs.names) for force in forces)
+        of_forces = {k for channels, _ in matches for k in channels}
         self.all = outputs.lag is not None
         self.index = [k for k in range(len(outputs.names)) if self.all or k in of_forces]
         selected = outputs.select([outputs.names[k] for k in self.index])
@@ -464,13 +466,13 @@ class DynamicChannels:
 
 
 def channel_mean(outputs: LinearOutputs, response: Response) -> np.ndarray:
-    """Return the channel means (..., c), including the mean offset that the load case adds."""
+    """Return the channel means (..., channels), with the mean offset that the load case adds."""
     mean = about_mean(outputs, response).mean
     return np.broadcast_to(mean, (*response.offset.shape[:-1], len(outputs.names)))
 
 
 def channel_transfer(outputs: LinearOutputs, response: Response) -> np.ndarray:
-    """Return the transfer functions (..., c, r, n) of channels to the inputs of a response."""
+    """Return the transfer functions (..., channels, inputs, frequencies) in a response."""
     return _transfer(outputs, response, DynamicChannels(outputs, response))
 
 
@@ -503,10 +505,11 @@ def _polynomial_product(
 ) -> np.ndarray:
     """Return the channels (P + iω V - ω² A) x for motions x (..., dofs, inputs, frequencies)."""
     # This is one real product [P V A] [x; iω x; -ω² x], without the matrices that are zero.
+    terms: list[tuple[np.ndarray, Any]] = [(outputs.position, 1.0)]
     rates = (outputs.velocity, 1j * omega), (outputs.acceleration, -(omega**2))
-    used = [(outputs.position, 1.0), *((matrix, f) for matrix, f in rates if np.any(matrix))]
-    matrices = np.concatenate(np.broadcast_arrays(*(matrix for matrix, _ in used)), axis=-1)
-    motions = np.concatenate([factor * motion for _, factor in used], axis=-3)
+    terms += [(matrix, factor) for matrix, factor in rates if np.any(matrix)]
+    matrices = np.concatenate(np.broadcast_arrays(*(matrix for matrix, _ in terms)), axis=-1)
+    motions = np.concatenate([factor * motion for _, factor in terms], axis=-3)
     product = real_product(matrices, motions.reshape(*motions.shape[:-2], -1))
     return product.reshape(*motion.shape[:-3], len(outputs.names), *motion.shape[-2:])
 
@@ -522,9 +525,9 @@ def _incoherent_spectra(
     """
     spectra = response.incoherent
     omega = response.excitation.omega[:, None]
-    out = np.zeros((*spectra.shape[:-2], len(outputs.names)))
+    psd = np.zeros((*spectra.shape[:-2], len(outputs.names)))
     if not np.any(spectra):
-        return out
+        return psd
     if dynamic.all:
         return dynamic.incoherent()
 
@@ -537,19 +540,22 @@ def _incoherent_spectra(
         left, right = matrices[j], matrices[k]
         mirrored = (-1) ** (k - j) * (row != column) * left[..., column] * right[..., row]
         weights = left[..., row] * right[..., column] + mirrored
-        used = np.atleast_2d(weights.any(axis=-1)).any(axis=0)
+        affected_channels = np.atleast_2d(weights.any(axis=-1)).any(axis=0)
 
         # The terms (j, k) and (k, j) are equal, hence the 2; the minus sign is that of i².
         factor = (1, 2, -2)[k - j] * omega ** (j + k)
         part = imag if k - j == 1 else real
-        out[..., used] += factor * (part @ weights[..., used, :].mT)
+        psd[..., affected_channels] += factor * (part @ weights[..., affected_channels, :].mT)
     if dynamic.index:
-        out[..., dynamic.index] = dynamic.incoherent()
-    return out
+        psd[..., dynamic.index] = dynamic.incoherent()
+    return psd
 
 
 def channel_elevation(outputs: LinearOutputs, spectra: Excitation) -> np.ndarray:
-    """Return the wave elevation (..., c, m, n) in the channels per metre at the origin."""
+    """Return the elevation (..., channels, headings, frequencies) of unit waves in the channels.
+
+    It is taken at each channel's `wave_point`, and is zero where that point is NaN.
+    """
     point = outputs.wave_point
     x, y = np.moveaxis(np.nan_to_num(point), -1, 0)[..., None]
     along = x * np.cos(spectra.heading) + y * np.sin(spectra.heading)
@@ -571,15 +577,15 @@ def spectra_by_cause(
 ) -> tuple[np.ndarray, np.ndarray]:
     """Return the PSDs (..., frequencies, channels) due to the waves, and those due to the wind.
 
-    The incoherent part of drag counts with the waves, what turning blades experience alone with the
-    wind.
+    The incoherent spectra, such as those of drag, count with the waves. The periodic loads and the
+    cyclic loads of a single blade count with the wind.
     """
     transfer = channels.transfer
     spectra = response.excitation.stacked(transfer.shape[-2])
     waves, wind = np.zeros((2, *transfer.shape[:-2], transfer.shape[-1]))
     for k in range(transfer.shape[-2]):  # one input at a time stays in the processor's cache
         gain = transfer[..., k, :]
-        total = waves if k < channels.headings else wind
+        total = waves if k < channels.headings else wind  # updated in place
         total += (gain.real**2 + gain.imag**2) * spectra[..., k, None, :]
     return waves.mT + channels.incoherent, wind.mT + channels.turning
 
@@ -593,7 +599,8 @@ def _motions(system: System, mean: MeanPosition, reference_point: np.ndarray) ->
 
     # The tower top moves by the sum of two modes in each direction of the turbine's axes.
     first_modes = TOWER_MODES[::2]
-    top = reindex(np.repeat(system.turbine.frame.axes[:2, :2], 2, axis=1), TOWER_MODES, dofs)
+    horizontal_axes = system.turbine.frame.axes[:2, :2]
+    top = reindex(np.repeat(horizontal_axes, 2, axis=1), TOWER_MODES, dofs)
     rows |= {dof: row for dof, row in zip(first_modes, top, strict=True) if dof in dofs}
     means = {dof: row @ mean.offset for dof, row in rows.items()}
 
@@ -607,9 +614,10 @@ def _motions(system: System, mean: MeanPosition, reference_point: np.ndarray) ->
         elif dof in dofs:
             means[dof], rows[dof] = value, row
 
+    labels = [MOTION_CHANNELS[dof] for dof in rows]
     return make_outputs(
-        [MOTION_CHANNELS[dof][0] for dof in rows],
-        [MOTION_CHANNELS[dof][1] for dof in rows],
+        [name for name, _ in labels],
+        [unit for _, unit in labels],
         dofs,
         position=np.reshape(list(rows.values()), (-1, len(dofs))),
         mean=list(means.values()),
@@ -623,8 +631,10 @@ def motion_from_channels(
 
     Motions that were not recorded are taken as zero, and channels other than motions are ignored.
     """
-    measured = tuple(d for d in (*PLATFORM_DOFS, *TOWER_MODES[::2]) if d in dofs)
-    channels = tuple(MOTION_CHANNELS[dof][0] for dof in measured)
+    first_tower_modes = TOWER_MODES[::2]
+    measured = tuple(d for d in (*PLATFORM_DOFS, *first_tower_modes) if d in dofs)
+    labels = [MOTION_CHANNELS[dof] for dof in measured]
+    channels = tuple(name for name, _ in labels)
     output_matrix = reindex(outputs.select(channels).position, tuple(dofs), measured)
     inverse = reindex(np.linalg.pinv(output_matrix), measured, tuple(dofs), 0)
     return reindex(inverse, channels, tuple(names))
@@ -635,12 +645,13 @@ def _turbine_outputs(system: System, mean: MeanPosition, turbine: LinearTurbine)
     # The loads f - K x - B x' - M x'' have a row for each DOF, and then one for each channel.
     channels, loads = turbine.channels, turbine.loads
     of_channels = slice(len(turbine.dofs), None)
+    position, velocity, acceleration = range(3)  # the first axis of `matrices`
     matrices = -np.stack([loads.stiffness, loads.damping, loads.mass])[:, of_channels]
 
     # The mean position differs from that about which the turbine was linearised.
     offset = reindex(mean.offset, system.dofs, turbine.dofs) - turbine.matrices.point
     is_free = np.isin(turbine.dofs, system.dofs)
-    mean_load = loads.force[of_channels] + matrices[0] @ (offset * is_free)
+    mean_load = loads.force[of_channels] + matrices[position] @ (offset * is_free)
     matrices = reindex(matrices, turbine.dofs, system.dofs)
 
     # The force and moment of a damper pass through all sections of the tower below it.
@@ -650,15 +661,15 @@ def _turbine_outputs(system: System, mean: MeanPosition, turbine: LinearTurbine)
         is_below = (channels.heights <= height) & np.isfinite(channels.heights)
         added = -(channels.transfer * is_below[:, None]) @ on_platform
         matrices = matrices + added
-        mean_load = mean_load + added[0] @ mean.offset
+        mean_load = mean_load + added[position] @ mean.offset
 
     outputs = make_outputs(
         channels.names,
         channels.units,
         system.dofs,
-        position=matrices[0],
-        velocity=matrices[1],
-        acceleration=matrices[2],
+        position=matrices[position],
+        velocity=matrices[velocity],
+        acceleration=matrices[acceleration],
         wind=turbine.wind_loads[of_channels],
         mean=mean_load,
     )

@@ -47,21 +47,30 @@ class Contemporaneous:
     slope: NDArray
 
     def at(self, name: str, side: int, level: float) -> dict[str, float]:
-        """Return all channels when one of them has a level near or beyond its extreme."""
+        """Return all channels when one of them has a level near or beyond its extreme.
+
+        `name` is that channel, and `side` is `MAXIMUM` or `MINIMUM`.
+        """
         k = self.names.index(name)
         values = self.values[side, k] + self.slope[k] * (level - self.values[side, k, k])
         by_name = dict(zip(self.names, values.tolist(), strict=True))
-        for vector in by_name.keys() & COMPONENTS.keys():  # a magnitude has no slope
+
+        # A resultant has no slope. Off the extreme, it is at least the magnitude of its components.
+        for vector in by_name.keys() & COMPONENTS.keys():
             x, y = (by_name.get(component, 0.0) for component in COMPONENTS[vector])
             if not np.isclose(level, self.values[side, k, k]):
                 by_name[vector] = max(by_name[vector], float(np.hypot(x, y)))
         return by_name
 
     def covering(self, other: Contemporaneous) -> Contemporaneous:
-        """Return a copy with the more extreme rows of another, which has some of its channels."""
+        """Return the envelope with another table, which has some of these channels.
+
+        Where `other` has the more severe extreme, its contemporaneous values replace these.
+        """
         shared = [self.names.index(name) for name in other.names]
         block = np.ix_([MAXIMUM, MINIMUM], shared, shared)
         values = self.values.copy()
+        # The extremes are on the diagonal. A maximum exceeds upwards, and a minimum downwards.
         exceeds = _SIGNS * (other.values - values[block]).diagonal(axis1=1, axis2=2) > 0
         values[block] = np.where(exceeds[..., None], other.values, values[block])
         return replace(self, values=values)
@@ -88,16 +97,16 @@ def expected_contemporaneous(
     Parameters
     ----------
     statistics : Statistics
-        One load case, with c channels followed by resultants of them.
+        One load case, with its channels followed by resultants of them.
     covariance : (channels, channels) or (azimuths, channels, channels) array
         Covariance of the random parts of the channels, which may differ between the `AZIMUTHS`.
     periodic : Harmonics, optional
-        The periodic parts of the c channels.
+        The periodic parts of the channels, without the resultants.
     """
     names = statistics.names
     count = covariance.shape[-1]  # of the channels, without the resultants
     covariance = np.broadcast_to(covariance, (len(AZIMUTHS), count, count))
-    average = covariance.mean(axis=0)
+    mean_covariance = covariance.mean(axis=0)
     mean = statistics.mean[:count]
     by_azimuth = np.tile(mean, (len(AZIMUTHS), 1))
     if periodic is not None:
@@ -106,10 +115,14 @@ def expected_contemporaneous(
 
     # Each extreme is that of a combination x = a · y: one channel, or the projection of a vector.
     combinations = np.eye(len(names), count)
-    pairs = {k: list(map(names.index, COMPONENTS[names[k]])) for k in range(count, len(names))}
-    for k, pair in pairs.items():
-        of_pair = average[np.ix_(pair, pair)]
-        combinations[k, pair] = _likeliest_direction(mean[pair], of_pair, levels[MAXIMUM, k])
+    component_pairs = {
+        k: list(map(names.index, COMPONENTS[names[k]])) for k in range(count, len(names))
+    }
+    for k, pair in component_pairs.items():
+        pair_covariance = mean_covariance[np.ix_(pair, pair)]
+        combinations[k, pair] = _likeliest_direction(
+            mean[pair], pair_covariance, levels[MAXIMUM, k]
+        )
     cross = combinations @ covariance  # (azimuths, extremes, channels)
     variance = np.maximum((cross * combinations).sum(axis=-1), _TINY)
 
@@ -122,11 +135,11 @@ def expected_contemporaneous(
 
     # A resultant also grows with the scatter of its components that the extreme does not explain.
     slope = cross.mean(axis=0) / variance.mean(axis=0)[:, None]
-    for k, pair in pairs.items():
+    for k, pair in component_pairs.items():
         explained = slope[:, pair, None] * cross.mean(axis=0)[:, None, pair]
-        scatter = average[np.ix_(pair, pair)] - explained
+        scatter = mean_covariance[np.ix_(pair, pair)] - explained
         values[..., k] = _expected_magnitude(values[..., pair], scatter)
-    slope = np.pad(slope, [(0, 0), (0, len(pairs))])
+    slope = np.pad(slope, [(0, 0), (0, len(component_pairs))])
     return Contemporaneous(names=names, values=_within(values, levels), slope=slope)
 
 
@@ -166,12 +179,13 @@ def at_extremes(records: Sequence[Mapping[str, NDArray]], names: Sequence[str]) 
 def sampled_contemporaneous(
     samples: NDArray, names: Sequence[str], most_severe: int
 ) -> Contemporaneous:
-    """Return the mean extremes of the `most_severe` of some samples from `at_extremes`.
+    """Return the contemporaneous loads of several records, whose `samples` are from `at_extremes`.
 
-    The other channels are those of the record whose extreme is nearest to that mean. An average
-    over a few records would mix different phases of a transient.
+    Each extreme is the mean over a number `most_severe` of the worst records. The other channels
+    are those of the record whose extreme is nearest to that mean. An average over a few records
+    would mix different phases of a transient.
     """
-    extremes = samples.diagonal(axis1=-2, axis2=-1)  # (records, 2, c)
+    extremes = samples.diagonal(axis1=-2, axis2=-1)  # (records, maximum and minimum, channels)
     levels = _SIGNS * np.sort(_SIGNS * extremes, axis=0)[-most_severe:].mean(axis=0)
     nearest = np.abs(extremes - levels).argmin(axis=0, keepdims=True)
     values = np.take_along_axis(samples, nearest[..., None], axis=0)[0]
@@ -181,7 +195,7 @@ def sampled_contemporaneous(
 
 
 def _within(values: NDArray, levels: NDArray) -> NDArray:
-    """Return values (2, c, c) that have extremes (2, c) on their diagonal, and none beyond them."""
+    """Clip `Contemporaneous.values` to the extremes (2, channels); put these on the diagonal."""
     values = np.clip(values, levels[MINIMUM], levels[MAXIMUM])
     diagonal = np.arange(levels.shape[1])
     values[:, diagonal, diagonal] = levels

@@ -119,8 +119,8 @@ def hermite_ratio(level: Values, skewness: Values, kurtosis: Values) -> np.ndarr
     fraction = np.clip(1 - 1.43 * skew**2 / np.maximum(excess, 1e-12), 0.0, 1.0)
     c4 = (np.cbrt(1 + 1.25 * excess) - 1) / 10 * fraction ** (1 - 0.1 * (excess + 3) ** 0.8)
     if np.any(np.asarray(kurtosis) < 0):
-        minimum = -0.5  # with less the series falls below u = 4
-        c4 = np.where(np.asarray(kurtosis) < 0, np.maximum(kurtosis, minimum) / 24, c4)
+        lowest_kurtosis = -0.5  # with less, the mapping stops rising before u = 4
+        c4 = np.where(np.asarray(kurtosis) < 0, np.maximum(kurtosis, lowest_kurtosis) / 24, c4)
     kappa = 1 / np.sqrt(1 + 2 * c3**2 + 6 * c4**2)
     return kappa * (1 + c3 * (u - 1 / u) + c4 * (u**2 - 3))
 
@@ -246,7 +246,7 @@ def long_term_extreme(
     """
     mean, std, rate = (np.asarray(a, dtype=float) for a in np.broadcast_arrays(mean, std, rate))
     p = np.asarray(probability, dtype=float)
-    target = state_duration / (return_period * HOURS_PER_YEAR * 3600)
+    target = state_duration / (return_period * HOURS_PER_YEAR * 3600)  # 1 / n
     if (p < 0).any() or p.sum() > 1 + 1e-6:
         raise ValueError(
             f"the probabilities add up to {p.sum():g}, the smallest is {p.min():g}; they must lie"

@@ -99,7 +99,7 @@ def range_distribution(
     m0, m1, m2, m4 = (np.where(has_variance, m[..., k], 1.0) for k in range(4))
     irregularity = np.clip(m2 / np.sqrt(m0 * m4), 1e-12, 1.0)
     weight, scale, shape = _PARTS[method](m0, m1, m2, m4, irregularity)
-    rate = np.sqrt(m2 / m0 if method == "narrow_band" else m4 / m2)
+    rate = np.sqrt(m2 / m0 if method == "narrow_band" else m4 / m2)  # of upcrossings or of peaks
 
     # A power of a Weibull variable is one too. A range is twice the amplitude.
     nonlinearity = np.asarray(nonlinearity, dtype=float)[..., None]
@@ -255,8 +255,8 @@ def damage_rate(ranges: RangeDistribution, curve: SNCurve, factor: float = 1.0) 
 def damage_equivalent_load(ranges: RangeDistribution, power: np.ndarray | float) -> np.ndarray:
     """Return the DEL (...) of one cycle per second.
 
-    Constant ranges of this size do the same damage under a curve of the slope `power`, a number or
-    one of each process (...).
+    Constant ranges of this size do the same damage under an S-N curve with the Wöhler exponent
+    `power`, which is a number or an array (...).
     """
     return (ranges.rate * range_moment(ranges, power)) ** (1 / power)
 
@@ -327,7 +327,7 @@ def moments_around(rows: np.ndarray, cross: np.ndarray) -> np.ndarray:
     Parameters
     ----------
     rows : (points, loads) array
-        Stress at p points per unit of c loads.
+        Stress at each point per unit of each load.
     cross : (..., 4, loads, loads) array
         Real cross-spectral moments of the loads.
 

@@ -49,7 +49,9 @@ def kink_range_factor(
     lines = fourier.harmonics(_SAMPLES, 1 / (SAMPLES_PER_UPCROSSING * rate))
     phasors = fourier.random_phasors(np.random.default_rng(0), len(lines))
     linear = fourier.series(fourier.spectral_amplitudes(lines, omega, spectrum) * phasors, _SAMPLES)
+
+    # The Hermite model gives the record its skewness and kurtosis, and the table its kink.
     level = linear / linear.std()
     kinked = np.interp(level * hermite_ratio(level, *shape), LEVELS, tension)
-    damage = record_damage(np.array([kinked, linear]), exponent)
-    return float((damage[0] / damage[1]) ** (1 / exponent))
+    kinked_damage, linear_damage = record_damage(np.array([kinked, linear]), exponent)
+    return float((kinked_damage / linear_damage) ** (1 / exponent))

@@ -57,10 +57,10 @@ def _moments(outputs: LinearOutputs, response: Response, spectra: np.ndarray) ->
     # With inputs and frequencies on one axis, a single product sums over both.
     squared_gain = (transfer.real**2 + transfer.imag**2).reshape(*transfer.shape[:-2], -1)
     weighted = spectra[..., None, :, :] * _moment_weights(response.excitation.omega)[:, None]
-    out = squared_gain @ weighted.reshape(*weighted.shape[:-2], -1).mT
+    moments = squared_gain @ weighted.reshape(*weighted.shape[:-2], -1).mT
     if np.any(response.incoherent):
-        out += _incoherent_moments(outputs, response).mT
-    return out
+        moments += _incoherent_moments(outputs, response).mT
+    return moments
 
 
 def _moment_weights(omega: np.ndarray) -> np.ndarray:
@@ -83,27 +83,29 @@ def _incoherent_moments(outputs: LinearOutputs, response: Response) -> np.ndarra
     # M (..., orders, dofs, dofs). Two accelerations raise the highest order by 4.
     powers = integration_weights(omega) * omega ** np.arange(ORDERS[-1] + 5)[:, None]
     flat = spectra.reshape(*spectra.shape[:-2], -1)
-    of_motion = (powers.astype(flat.real.dtype) @ as_real(flat)).view(flat.dtype).astype(complex)
-    of_motion = of_motion.reshape(*flat.shape[:-2], len(powers), *spectra.shape[-2:])
+    motion_moments = (
+        (powers.astype(flat.real.dtype) @ as_real(flat)).view(flat.dtype).astype(complex)
+    )
+    motion_moments = motion_moments.reshape(*flat.shape[:-2], len(powers), *spectra.shape[-2:])
 
     # The matrices R side by side, for the time derivatives that any channel contains.
     outputs = about_mean(outputs, response)
-    given = (outputs.position, outputs.velocity, outputs.acceleration)
-    derivatives = np.array([j for j, matrix in enumerate(given) if np.any(matrix)] or [0])
-    matrices = [np.broadcast_to(given[j], outputs.position.shape) for j in derivatives]
+    coefficients = (outputs.position, outputs.velocity, outputs.acceleration)
+    derivatives = np.array([j for j, matrix in enumerate(coefficients) if np.any(matrix)] or [0])
+    matrices = [np.broadcast_to(coefficients[j], outputs.position.shape) for j in derivatives]
     output_matrix = np.concatenate(matrices, axis=-1)[..., None, :, :]
     size = output_matrix.shape[-1]
 
     # For each n, the matrix with the blocks (j, k), and its quadratic form.
     order = np.array(ORDERS)[:, None, None] + derivatives[:, None] + derivatives
     phase = 1j ** (derivatives[:, None] - derivatives)
-    blocks = (of_motion[..., order, :, :] * phase[..., None, None]).real.swapaxes(-3, -2)
+    blocks = (motion_moments[..., order, :, :] * phase[..., None, None]).real.swapaxes(-3, -2)
     blocks = blocks.reshape(*blocks.shape[:-4], size, size)
-    out = np.einsum("...ci,...ci->...c", output_matrix @ blocks, output_matrix)
-    out /= (2 * np.pi) ** np.array(ORDERS)[:, None]  # from rad/s to Hz
+    moments = np.einsum("...ci,...ci->...c", output_matrix @ blocks, output_matrix)
+    moments /= (2 * np.pi) ** np.array(ORDERS)[:, None]  # from rad/s to Hz
     if dynamic.index:
-        out[..., dynamic.index] = _moment_weights(omega) @ dynamic.incoherent()
-    return out
+        moments[..., dynamic.index] = _moment_weights(omega) @ dynamic.incoherent()
+    return moments
 
 
 def combined(
@@ -201,6 +203,7 @@ def lifetime_damage(
     seconds = np.asarray(probability, dtype=float)[:, None] * years * SECONDS_PER_YEAR
     by_case = seconds * damage_rate(ranges, curve, factor)
     power = curve.slope
+    # Σ n S^m over the life
     sums = (seconds * damage_equivalent_load(ranges, power) ** power).sum(axis=0)
     return Damage(
         years=years,

@@ -100,15 +100,17 @@ def tension_along(
         One-sided PSDs of these tensions [N²/(rad/s)].
     """
     lines = {}
-    for mesh, motion, grid in _legs(system, state, response, system.length > 0):
+    for mesh, motion, grid in _legs(system, state, response, wanted=system.length > 0):
         tension = _tension(system, mesh, motion, grid)
         for k in mesh.lines:
             at_stations = _element_weights(mesh, k, STATIONS * system.length[k])
             lines[k] = np.tensordot(at_stations, tension, 1)
 
+    # The drives are the platform motions and the waves. All legs have the same grid.
     per_drive = _on_grid(np.stack([lines[k] for k in sorted(lines)]), grid, response)
     transfer = np.einsum("legn,grn->lern", per_drive, _drives(response, per_drive.shape[-2]))
-    return transfer, _cross_spectra(per_drive[:, :, None], response)[:, :, 0, 0]
+    spectra = _cross_spectra(per_drive[:, :, None], response)  # a 1 × 1 matrix at each station
+    return transfer, spectra[:, :, 0, 0]
 
 
 def cable_loads(
@@ -121,7 +123,7 @@ def cable_loads(
     omega = response.excitation.omega
     # The weights (frequencies, 2) give the spectral moments m0 and m2 in Hz.
     weights = integration_weights(omega)[:, None] * (omega[:, None] / (2 * np.pi)) ** [0, 2]
-    out = []
+    cables = []
     for mesh, motion, grid in _legs(system, state, response, system.cables):
         curvature, curvature_max = _curvature(mesh, motion, grid, response, weights, duration)
         tension = _on_grid(_tension(system, mesh, motion, grid), grid, response)
@@ -129,7 +131,8 @@ def cable_loads(
             on_cable = mesh.line == k
             at_nodes = _element_weights(mesh, k, mesh.arc[on_cable])
             spectra = _cross_spectra(np.tensordot(at_nodes, tension, 1)[:, None], response)
-            moments = (spectra[:, 0, 0] @ weights).T
+            moments = (spectra[:, 0, 0] @ weights).T  # each node has a 1 × 1 matrix of spectra
+            variance, _ = moments
             mean = at_nodes @ mesh.tension
             extreme = _extreme(moments, duration)
             loads = CableLoads(
@@ -137,15 +140,15 @@ def cable_loads(
                 arc=mesh.arc[on_cable],
                 position=mesh.position[: len(on_cable)][on_cable],
                 tension=mean,
-                tension_std=np.sqrt(moments[0]),
+                tension_std=np.sqrt(variance),
                 tension_max=mean + extreme,
                 tension_min=mean - extreme,
                 curvature=curvature[on_cable],
                 curvature_max=curvature_max[on_cable],
                 converged=mesh.converged,
             )
-            out.append(loads)
-    return sorted(out, key=lambda loads: loads.line)
+            cables.append(loads)
+    return sorted(cables, key=lambda loads: loads.line)
 
 
 def _legs(
@@ -158,7 +161,7 @@ def _legs(
     mesh : Mesh
         The finite elements of the leg.
     motion : (nodes, 3, drives, grid) complex array
-        Displacement of its nodes per unit of each drive.
+        Displacement of its nodes per unit of each drive: the platform motions, then the waves.
     grid : array
         The frequencies of the lines [rad/s].
     """
@@ -166,13 +169,15 @@ def _legs(
     lines, shapes = lines_and_shapes(
         system, state, response.excitation.heading, response.lines.omega
     )
+    design = 0  # there is one floater
     for key, legs in lines.legs.items():
         for k in np.flatnonzero(wanted[legs.lines].any(axis=1)):
-            leg, waves = shapes[key][k], legs.waves[0, k]
+            leg, waves = shapes[key][k], legs.waves[design, k]
             # Of all drives, only the waves move the water, and only the platform the fairleads.
-            water = -legs.motion[0, k, ..., leg.shapes.shape[-1] :] @ waves[:, None]
+            wave_columns = slice(leg.shapes.shape[-1], None)  # they follow those of the shapes
+            water = -legs.motion[design, k, ..., wave_columns] @ waves[:, None]
             water = np.pad(water, [(0, 0)] * 3 + [(lines.motions, 0)])
-            fairleads = np.pad(legs.fairleads[0, k], [(0, 0), (0, waves.shape[-1])])
+            fairleads = np.pad(legs.fairleads[design, k], [(0, 0), (0, waves.shape[-1])])
             drag = response.lines.coefficients[key][k]
             motion = mesh_response(system, leg, lines.omega, drag, fairleads, water)
             yield leg.mesh, motion, lines.omega
@@ -199,10 +204,10 @@ def _curvature(
     m0 and m2, and the maximum is that in a duration [s].
     """
     # The curvature is a vector with two components normal to the line, at the nodes that bend.
-    nodes = mesh.hinges[0]
-    axes = mesh.node_axes[:2, nodes].swapaxes(0, 1)
-    mean = (axes @ mesh.curvature[..., None])[..., 0]
-    change = axes @ mesh.curvature_change(motion.reshape(len(motion), 3, -1))
+    nodes, *_ = mesh.hinges
+    normal_axes = mesh.node_axes[:2, nodes].swapaxes(0, 1)
+    mean = (normal_axes @ mesh.curvature[..., None])[..., 0]
+    change = normal_axes @ mesh.curvature_change(motion.reshape(len(motion), 3, -1))
     change = _on_grid(change.reshape(len(nodes), 2, *motion.shape[2:]), grid, response)
     moments = _cross_spectra(change, response) @ weights
 
@@ -229,13 +234,13 @@ def _element_weights(mesh: Mesh, line: int, arc: np.ndarray) -> np.ndarray:
     """
     on_line = np.flatnonzero(mesh.element_line == line)
     middle = mesh.arc[mesh.first[on_line]] + mesh.unstretched[on_line] / 2
-    out = np.zeros((len(arc), len(mesh.first)))
+    weights = np.zeros((len(arc), len(mesh.first)))
     below = np.clip(np.searchsorted(middle, arc) - 1, 0, len(on_line) - 2)
     fraction = (arc - middle[below]) / np.diff(middle)[below]
     places = np.arange(len(arc))
-    out[places, on_line[below]] = 1 - fraction
-    out[places, on_line[below + 1]] = fraction
-    return out
+    weights[places, on_line[below]] = 1 - fraction
+    weights[places, on_line[below + 1]] = fraction
+    return weights
 
 
 def _on_grid(values: np.ndarray, grid: np.ndarray, response: Response) -> np.ndarray:
@@ -247,8 +252,10 @@ def _on_grid(values: np.ndarray, grid: np.ndarray, response: Response) -> np.nda
 
 
 def _drives(response: Response, count: int) -> np.ndarray:
-    """Return platform motions and waves (count, r, n) per unit of each input."""
-    motion = response.motion[platform_indices(response.dofs)[0]]
+    """Return the `count` drives (drives, inputs, frequencies) per unit input: motions, waves."""
+    platform, _ = platform_indices(response.dofs)
+    motion = response.motion[platform]
+    # The waves are themselves the first inputs, at all frequencies.
     waves = np.eye(count - len(motion), motion.shape[1])[..., None] + 0 * motion[:1]
     return np.concatenate([motion, waves])
 
@@ -256,7 +263,8 @@ def _drives(response: Response, count: int) -> np.ndarray:
 def _cross_spectra(per_drive: np.ndarray, response: Response) -> np.ndarray:
     """Return the real cross spectra Re{H S Hᴴ} (..., outputs, outputs, frequencies).
 
-    H (..., outputs, drives, frequencies) is `per_drive`, and S the cross spectra of the drives.
+    H (..., outputs, drives, frequencies) is `per_drive`. S holds the cross spectra of the drives,
+    which are the platform motions and the waves.
     """
     drives = _drives(response, per_drive.shape[-2])
     inputs = response.excitation.stacked(drives.shape[1])

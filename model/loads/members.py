@@ -58,8 +58,9 @@ class MemberLoads:
         drag: str,
         channels: tuple[list[str], list[str], NDArray] | None = None,
     ) -> None:
+        """Build the influence fields, the matrices `rows` and `direct`, and the drag on them."""
         assert system.hull is not None
-        units = ["N m" if load.component > 2 else "N" for load in loads]
+        units = ["N m" if load.component > 2 else "N" for load in loads]  # forces come first
         plain_loads = [load.name for load in loads], units, np.eye(len(loads))
         names, units, factors = channels or plain_loads
         self.names = tuple(names)
@@ -77,10 +78,10 @@ class MemberLoads:
         compliance = np.diag(modes.stiffness) ** -0.5
         base = body.base * np.repeat([[1.0], [SHAPE_LEVER]], 3, axis=0)
         of_modes, of_influence = base[:, :mode_count], base[:, mode_count:]
-        shares = compliance[:, None] * np.linalg.lstsq(of_modes * compliance, of_influence, 1e-6)[0]
-        self.direct = np.pad(
-            factors, [(0, 0), (6 + mode_count, 0)]
-        )  # for loads that the modes do not feel
+        scaled_shares, *_ = np.linalg.lstsq(of_modes * compliance, of_influence, rcond=1e-6)
+        shares = compliance[:, None] * scaled_shares
+        # `direct` is for loads that are not in the equations of the modes.
+        self.direct = np.pad(factors, [(0, 0), (6 + mode_count, 0)])
         self.rows = self.direct - np.pad(factors @ shares.T, [(0, 0), (6, len(loads))])
 
         # The drag of the platform once more, now acting on all fields.
@@ -88,12 +89,12 @@ class MemberLoads:
         for cutoff in {0.0, *system.drag.cutoff}:
             morison = platform_drag(system, linear_drag_model(drag), cutoff)
             # AddBQuad does no work on the fields, but its speeds are among the coefficients.
-            count = 6 if cutoff else len(system.quadratic_damping)
+            speed_count = 6 if cutoff else len(system.quadratic_damping)
             on_members = replace(
                 morison,
                 body=body,
-                quadratic_damping=np.zeros((count, count)),
-                quadratic_motion=np.zeros((count, len(body.dofs))),
+                quadratic_damping=np.zeros((speed_count, speed_count)),
+                quadratic_motion=np.zeros((speed_count, len(body.dofs))),
             )
             self.drags[DragCoefficients(morison).name] = on_members
         self._in_waves: tuple[bytes, NDArray] | None = None
@@ -129,7 +130,7 @@ class MemberLoads:
         return replace(outputs, in_response=(self.of_water, self.of_lines))
 
     def of_water(self, response: Response) -> ForceChannels:
-        """Return what waves, radiation and the linearised drag of a response add."""
+        """Return the channels' terms due to waves, radiation and a response's linearised drag."""
         grid = response.excitation
         waves = calm(grid.omega, grid.heading.tolist()).batched()  # unit loads need no spectra
         is_batch = response.offset.ndim > 1
@@ -180,7 +181,7 @@ class MemberLoads:
         They are per unit of each motion and wave. The result for the last grid is cached.
         """
         key = waves.omega.tobytes() + waves.heading.tobytes()
-        if self._in_waves is None or self._in_waves[0] != key:
+        if self._in_waves is None or self._in_waves[0] != key:  # the cache is (key, loads)
             terms = self.loads.linearise(self.position[None], waves)
             motions = len(self.moving)
             shape = (len(waves.omega), len(self.position))
@@ -199,7 +200,7 @@ class MemberLoads:
         assert state is not None
         assert mooring is not None
         pull = fairlead_forces(mooring, state.offset)
-        pull *= np.isin(mooring.end_b, mooring.points["vessel"])[:, None]
+        pull *= np.isin(mooring.end_b, mooring.points["vessel"])[:, None]  # only lines on the hull
         direction = pull / np.maximum(state.fairlead_tension, 1.0)[:, None]
         fairleads = self.loads.body.displacement(mooring.position[mooring.end_b])
         return self.direct @ np.einsum("la,lar->rl", direction, fairleads)
@@ -212,10 +213,10 @@ class MemberLoads:
         """
         state = self.mean.mooring
         if state is None:
-            return self._added(())
+            return self._added(dofs=())
         per_tension = self._per_tension
         lines = np.arange(len(state.fairlead_tension))
-        tensions = response.force_channels[0]
+        tensions = response.force_channels[0]  # the channels of the moorings come first
         offset = reindex(response.offset, response.dofs, tensions.dofs)
         tangent = state.fairlead_tension + offset @ state.tension_gradient.T
 

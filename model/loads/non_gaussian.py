@@ -68,18 +68,18 @@ def channel_shape(
     if sea is not None or thrust is not None:
         transfer = channel_transfer(outputs, response.to_rotor_inputs())
     if sea is not None:
-        parts.append(_drift_cumulants(outputs, response, sea, transfer[..., 0, :]))
+        parts.append(_drift_cumulants(outputs, response, sea, to_waves=transfer[..., 0, :]))
     if thrust is not None:
-        to_wind = transfer[..., headings, :]
+        to_wind = transfer[..., headings, :]  # the wind is the first input after the waves
         parts.append(thrust.of(excitation.omega, to_wind))
     if modulated is not None:
         # A Gaussian process whose variance V changes slowly has the fourth cumulant 3 var V.
         spectra, speed_factors = modulated
-        of_waves = (
+        wave_psd = (
             np.abs(transfer[..., :headings, :]) ** 2 * excitation.wave_spectrum[..., None, :, :]
         )
-        of_wind = (spectra - of_waves.sum(axis=-2)) * integration_weights(excitation.omega)
-        fourth = fourth + 3 * np.var(of_wind @ speed_factors.T, axis=-1)
+        wind_variance = (spectra - wave_psd.sum(axis=-2)) * integration_weights(excitation.omega)
+        fourth = fourth + 3 * np.var(wind_variance @ speed_factors.T, axis=-1)
     for added_third, added_fourth in parts:
         third = third + added_third
         fourth = fourth + added_fourth
@@ -99,9 +99,9 @@ def _tension_cumulants(outputs: LinearOutputs, response: Response) -> tuple[np.n
     curved = np.flatnonzero(np.atleast_2d(outputs.curvature.any(axis=(-2, -1))).any(axis=0))
     third, fourth = np.zeros((2, *shape))
     if len(curved):
-        about = about_mean(outputs, response)
+        linearised = about_mean(outputs, response)
         covariance = response.covariance[..., None, :, :]
-        slope = about.position[..., curved, :, None]
+        slope = linearised.position[..., curved, :, None]
         curvature = outputs.curvature[..., curved, :, :]
         cp = covariance @ slope
         qcp = curvature @ cp
@@ -112,8 +112,8 @@ def _tension_cumulants(outputs: LinearOutputs, response: Response) -> tuple[np.n
 
     if response.restoring is not None and (kinked := response.restoring.kinked) is not None:
         # The table of a tension with a kink has its curvature already.
-        ends = response.force_channels[0].names
-        is_smooth = ~reindex(kinked, ends, outputs.names, -2).any(axis=-1)
+        tension_names = response.force_channels[0].names  # the moorings come first
+        is_smooth = ~reindex(kinked, tension_names, outputs.names, -2).any(axis=-1)
         return third * is_smooth, fourth * is_smooth
     return third, fourth
 
@@ -152,12 +152,12 @@ def _drift_cumulants(
 
     # Channels that the slow forces do not move keep zero cumulants.
     count = len(outputs.names)
-    out = np.zeros((2, len(spectra), count))
-    moved = np.flatnonzero(to_force.any(axis=(0, 1, 3)))
-    if not len(moved):
-        bands = []
-    to_force = to_force[:, :, moved]
-    waves = waves[:, moved]
+    cumulants = np.zeros((2, len(spectra), count))
+    responding = np.flatnonzero(to_force.any(axis=(0, 1, 3)))
+    if not len(responding):
+        bands = []  # skips the loop
+    to_force = to_force[:, :, responding]
+    waves = waves[:, responding]
     for k, band in enumerate(bands):
         forces = qtf[band[0] : band[-1] + 1, band[0] : band[-1] + 1]
         if drag is not None:
@@ -165,8 +165,8 @@ def _drift_cumulants(
             forces = forces + case_drag.at(grid[band]).transfer
         amplitude = np.sqrt(2 * step * spectra[k, band]).astype(np.float32)
         forces = forces * (amplitude[:, None] * amplitude)[..., None]
-        out[:, k, moved] = _cumulants(to_force[k], forces, waves[k][:, band] * amplitude)
-    third, fourth = out.reshape(2, *spectrum.shape[:-1], count)
+        cumulants[:, k, responding] = _cumulants(to_force[k], forces, waves[k][:, band] * amplitude)
+    third, fourth = cumulants.reshape(2, *spectrum.shape[:-1], count)
     return third, fourth
 
 
@@ -238,7 +238,8 @@ def _channels_per_force(
     force = unit_platform_forces(response.dofs)
     omega = response.excitation.omega
     direct, mirrored = resampling_weights(omega, uniform)
-    motion = np.linalg.solve(response.stiffness_at(np.arange(direct.shape[1])), force[:, dofs])
+    needed_frequencies = np.arange(direct.shape[1])
+    motion = np.linalg.solve(response.stiffness_at(needed_frequencies), force[:, dofs])
     flat = motion.reshape(*motion.shape[:-2], -1)
     resampled = direct @ flat + mirrored @ flat.conj()
     motion = resampled.reshape(*flat.shape[:-2], len(uniform), *motion.shape[-2:])

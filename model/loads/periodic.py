@@ -89,8 +89,8 @@ def added_extremes(
     count = max(AZIMUTHS_PER_CYCLE * int(np.max(periodic.orders)), MIN_AZIMUTHS)
     amplitude = np.broadcast_to(periodic.amplitude, (*rate.shape, len(periodic.orders)))
     # Loads in the fixed frame repeat with every blade, so a part of the revolution suffices.
-    acting = np.compress(amplitude.reshape(rate.size, -1).any(axis=0), periodic.orders)
-    repeats = math.gcd(AZIMUTHS_PER_CYCLE, *acting)
+    acting_orders = np.compress(amplitude.reshape(rate.size, -1).any(axis=0), periodic.orders)
+    repeats = math.gcd(AZIMUTHS_PER_CYCLE, *acting_orders)
     values = replace(periodic, amplitude=amplitude).revolution(count).reshape(-1, count)
     values = values[:, : count // repeats].copy()
     refine_peaks(values)
@@ -151,31 +151,32 @@ def _expected_maximum(
         Number of periods in the duration.
     """
     count = values.shape[1]
-    out = np.empty(len(values))
+    maxima = np.empty(len(values))
     depth = np.empty(count)
     weight = np.empty(count)
     for c, value in enumerate(values):
-        out[c] = crest[c]
-        if not std[c] > 1e-12 * out[c]:
+        maxima[c] = crest[c]
+        if not std[c] > 1e-12 * maxima[c]:
             continue
 
         # Collect d and the factor of exp(-z d) for the azimuths near the crest.
-        near = 0
+        near_count = 0
         for t in range(count):
-            d = (out[c] - value[t - 1]) / std[c]
+            d = (maxima[c] - value[t - 1]) / std[c]
             if d < _FAR:
+                # The slope of the periodic load, by a central difference about the azimuth t - 1.
                 sweep = (value[t] - value[t - 2]) / std[c] * count * revolutions / (4 * math.pi)
                 crossings = math.sqrt(cycles[c] ** 2 + math.pi / 2 * sweep**2)
-                depth[near] = d
-                weight[near] = crossings * math.exp(-d * d / 2) / count
-                near += 1
+                depth[near_count] = d
+                weight[near_count] = crossings * math.exp(-d * d / 2) / count
+                near_count += 1
 
         # Iterate z² = 2 ln G(z), from the level of the Gaussian load alone.
         z = math.sqrt(2 * math.log(cycles[c]))
         mean_depth = 0.0
         for _ in range(LEVEL_ITERATIONS):
             total, moment = 0.0, 0.0
-            for t in range(near):
+            for t in range(near_count):
                 part = weight[t] * math.exp(-z * depth[t])
                 total += part
                 moment += part * depth[t]
@@ -184,5 +185,5 @@ def _expected_maximum(
             z = math.sqrt(2 * math.log(max(total, at_crests, math.e)))
 
         # The mean of a Gumbel distribution with the mode z and the scale 1 / (z + mean depth).
-        out[c] += std[c] * (z + np.euler_gamma / (z + mean_depth))
-    return out
+        maxima[c] += std[c] * (z + np.euler_gamma / (z + mean_depth))
+    return maxima

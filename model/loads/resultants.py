@@ -48,7 +48,8 @@ def with_projections(outputs: LinearOutputs) -> LinearOutputs:
     parts = [outputs]
     for vector in resultant_names(outputs):
         present = [c for c in COMPONENTS[vector] if c in outputs.names]
-        rows = _monomials(_SAMPLED, 1)[:, np.isin(COMPONENTS[vector], present)]
+        directions = _monomials(_SAMPLED, order=1)  # cos θ and sin θ
+        rows = directions[:, np.isin(COMPONENTS[vector], present)]
         parts += [
             combined(outputs, present, row, name)
             for name, row in zip(projection_names(vector), rows, strict=True)
@@ -62,8 +63,9 @@ def projection_rows(outputs: LinearOutputs) -> np.ndarray:
     names = np.array(outputs.names)
     rows = list(np.eye(len(names)))
     for vector in resultant_names(outputs):
-        components = np.array(COMPONENTS[vector])[:, None] == names
-        projections = zip(projection_names(vector), _monomials(_SAMPLED, 1), strict=True)
+        components = np.array(COMPONENTS[vector])[:, None] == names  # selects x and y
+        directions = _monomials(_SAMPLED, order=1)  # cos θ and sin θ
+        projections = zip(projection_names(vector), directions, strict=True)
         rows += [row @ components for name, row in projections if name not in outputs.names]
     return np.array(rows)
 
@@ -96,7 +98,8 @@ def searched_directions() -> np.ndarray:
 def rainflow_directions(cross_moments: np.ndarray) -> np.ndarray:
     """Return the unit vectors (..., 4, 2) in which the cycles of a vector are counted.
 
-    They start at the principal axis of m1, which weights frequencies about as damage does.
+    They divide half a turn evenly, starting at the principal axis of the first spectral moment m1
+    in `cross_moments` (..., 4, 2, 2). That moment weights frequencies about as damage does.
     """
     principal = major_angle(cross_moments[..., 1, :, :])
     angle = principal[..., None] + np.pi * np.arange(COUNTED_DIRECTIONS) / COUNTED_DIRECTIONS
@@ -106,6 +109,7 @@ def rainflow_directions(cross_moments: np.ndarray) -> np.ndarray:
 def directional_spectra(directions: np.ndarray, spectra: np.ndarray) -> np.ndarray:
     """Return a vector's PSDs (..., p, n) in directions (..., p, 2) from its projections' PSDs."""
     x, y = np.moveaxis(directions, -1, 0)
+    # The first three projections are at 0°, 90° and 45°, and S_xy = S_45 - (S_xx + S_yy) / 2.
     return np.stack([x * (x - y), y * (y - x), 2 * x * y], axis=-1) @ spectra[..., :3, :]
 
 
@@ -114,8 +118,9 @@ def directional_factors(
 ) -> np.ndarray:
     """Interpolate range factors (..., 4) from the `rainflow_directions` to other directions.
 
-    These are the vectors `rows` (directions, 2), of any length. The weights are m1 over the squared
-    sine of the angle between both, so a weak direction matters only as far as its load does.
+    The new directions are the vectors `rows` (directions, 2), of any length. A rainflow direction
+    has the weight m1 / sin² α, with its first spectral moment m1 and its angle α to the new
+    direction. A direction with little load therefore has little influence.
     """
     counted = rainflow_directions(cross_moments)
     m1 = np.einsum("...ki,...ij,...kj->...k", counted, cross_moments[..., 1, :, :], counted)
@@ -127,10 +132,10 @@ def directional_factors(
 def directional_moments(cross_moments: np.ndarray) -> np.ndarray:
     """Return the spectral moments (..., directions, 4) in the searched directions.
 
-    Across a unidirectional response they are rounding errors of single precision, which describe no
-    spectrum. They are set to zero.
+    `cross_moments` (..., 4, 2, 2) are those of a vector's two components. Normal to a response in
+    one direction, the moments are only rounding errors, and are set to zero.
     """
-    moments = moments_around(_monomials(_SEARCHED, 1), cross_moments)
+    moments = moments_around(searched_directions(), cross_moments)
     floor = 1e-5 * moments.max(axis=-2, keepdims=True)
     resolved = (moments > floor).any(axis=-1) & (moments > 0).all(axis=-1)
     return np.where(resolved[..., None], moments, 0.0)

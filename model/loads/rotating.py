@@ -64,16 +64,18 @@ def rotating_loads(
     """
     omega = response.excitation.omega
     speed = turbine.matrices.rotor_speed
-    fixed_orders = turbine.periodic[0]
+    fixed_orders, _ = turbine.periodic
     orders = np.arange(1, fixed_orders[-1] + 2)  # a blade feels one more than the fixed frame
     weights = _line_weights(omega, orders * abs(speed), orders * turbine.speed_std)
 
+    # The harmonics in the fixed frame; order n has the index n - 1.
     of_outputs, of_cyclic = _periodic_response(
         turbine, (outputs, cyclic), response, weights[fixed_orders - 1]
     )
     amplitude = np.zeros((*of_outputs.shape[:-1], len(orders)), dtype=complex)
     amplitude[..., fixed_orders - 1] = of_outputs
 
+    # A blade channel also gets its cyclic parts, transformed to the rotating frame.
     spectra = np.zeros((*of_outputs.shape[:-2], len(omega), len(outputs.names)))
     on_blade = [outputs.names.index(name) for name in turning_channels(cyclic.names)]
     if on_blade:
@@ -149,18 +151,20 @@ def _periodic_response(
 
     # If the azimuth decreases, the conjugate amplitudes are those of the positive frequencies.
     backward = turbine.matrices.rotor_speed < 0
-    loads = turbine.periodic[1].T.conj() if backward else turbine.periodic[1].T
+    _, load_amplitudes = turbine.periodic
+    loads = load_amplitudes.T.conj() if backward else load_amplitudes.T
     forces = reindex(loads[: len(turbine.dofs)], turbine.dofs, response.dofs, 0)
     motion = np.linalg.solve(response.stiffness_at(index), forces)
 
-    out = []
+    amplitudes = []
     for outputs in groups:
-        values = channel_output_matrix(outputs, response, index) @ motion + outputs.of_turbine(
-            loads
-        )
+        output_matrix = channel_output_matrix(outputs, response, index)
+        values = output_matrix @ motion + outputs.of_turbine(loads)
         phase = np.angle((values * weights).sum(axis=-3)) * (-1 if backward else 1)
-        out.append(np.sqrt((np.abs(values) ** 2 * weights).sum(axis=-3)) * np.exp(1j * phase))
-    return out
+        amplitudes.append(
+            np.sqrt((np.abs(values) ** 2 * weights).sum(axis=-3)) * np.exp(1j * phase)
+        )
+    return amplitudes
 
 
 def _shift(omega: NDArray, change: float) -> NDArray:

@@ -66,9 +66,8 @@ def with_extras(
 def _modal_loads(system: System, mean: MeanPosition, structure: TurbineStructure) -> LinearOutputs:
     """Return shear C q along x and moment C q L of the modal stiffness C and the tower length L."""
     shear = np.zeros(len(system.dofs))
-    for name, along in zip(
-        ("tower_fa1", "tower_ss1"), system.turbine.frame.axes[0, :2], strict=True
-    ):
+    x_components = system.turbine.frame.axes[0, :2]  # of the fore-aft and side-to-side axes
+    for name, along in zip(("tower_fa1", "tower_ss1"), x_components, strict=True):
         if name in system.dofs:
             k = system.dofs.index(name)
             shear[k] = along * system.stiffness[k, k]
@@ -90,8 +89,8 @@ def anchor_tensions(system: System, mooring: MooringState, outputs: LinearOutput
 def relative_elevation(system: System, mean: MeanPosition, points: np.ndarray) -> LinearOutputs:
     """Return the wave elevation relative to points (points, 3) fixed to the platform [m].
 
-    The undisturbed wave minus the rise of the point. The air gap below a point is its height z
-    minus this.
+    It is the undisturbed wave elevation minus the rise of the point. The air gap below a point is
+    its height z minus the relative elevation.
     """
     rise = of_platform(system.dofs, point_motion(points)[:, 2])
     names = [f"RelElev{k}" for k in range(1, len(points) + 1)]

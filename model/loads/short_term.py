@@ -43,7 +43,8 @@ def vector_parameters(statistics: Statistics, name: str) -> np.ndarray:
     # The principal axes are the eigenvectors of the covariance, which is the moment m0.
     variance, axes = np.linalg.eigh(statistics.cross_moments[name][..., 0, :, :])
     minor, major = np.moveaxis(np.sqrt(np.maximum(variance, 0.0)), -1, 0)
-    cosine = (mean * axes[..., 1]).sum(axis=-1) / np.maximum(size, 1e-300)
+    major_axis = axes[..., 1]  # the eigenvalues ascend
+    cosine = (mean * major_axis).sum(axis=-1) / np.maximum(size, 1e-300)
     return np.stack([size, major, minor, cosine**2], axis=-1)
 
 

@@ -106,16 +106,19 @@ def sn_curve(detail: str, environment: str = "air") -> SNCurve:
         raise ValueError(
             f"unknown environment {environment!r}; use one of {', '.join(ENVIRONMENTS)}"
         )
-    slope, air, sea, free, second, exponent = _CLASSES[detail]
+    slope, *intercepts, exponent = _CLASSES[detail]
+    air_intercept, sea_intercept, corrosion_intercept, second_intercept = intercepts
     name = f"DNV-RP-C203 {detail}, {environment.replace('_', ' ')}"
     if environment == "free_corrosion":
-        return SNCurve(name=name, slope=3.0, intercept=free, thickness_exponent=exponent)
+        return SNCurve(
+            name=name, slope=3.0, intercept=corrosion_intercept, thickness_exponent=exponent
+        )
     return SNCurve(
         name=name,
         slope=slope,
-        intercept=air if environment == "air" else sea,
+        intercept=air_intercept if environment == "air" else sea_intercept,
         second_slope=5.0,
-        second_intercept=second,
+        second_intercept=second_intercept,
         thickness_exponent=exponent,
     )
 

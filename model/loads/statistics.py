@@ -305,36 +305,36 @@ def statistics(
     periodic = rotating.periodic if rotating else None
 
     # Spectral moments. Unless cycles are counted, they need no spectrum of each channel.
-    by_rotation = np.zeros((len(to_extended), len(omega)))
+    cyclic_psd = np.zeros((len(to_extended), len(omega)))
     if rotating is not None:
-        by_rotation = to_extended**2 @ rotating.spectra.mT
+        cyclic_psd = to_extended**2 @ rotating.spectra.mT
     speed_factors = rotating.speed_factors if rotating and rotor else None
     if spectra is None and (rainflow or speed_factors is not None):
         spectra = channel_spectra(extended, response)
     modulated = None if speed_factors is None else (spectra, speed_factors)
     if spectra is None:
         moments = np.maximum(channel_moments(extended, response), 0.0)
-        moments = moments + stress_moments(by_rotation, omega)
+        moments = moments + stress_moments(cyclic_psd, omega)
     else:
-        spectra = np.maximum(spectra, 0.0) + by_rotation
+        spectra = np.maximum(spectra, 0.0) + cyclic_psd
         moments = stress_moments(spectra, omega)
     if not rainflow:
-        spectra = None
+        spectra = None  # from here on, cycles are counted wherever there are spectra
 
     # The random part alone, then with the harmonics, the rainflow count and the seabed friction.
     random = _random_statistics(extended, response, moments, duration, rotor, modulated)
     channels = with_periodic(random.select(outputs.names), periodic)
     if spectra is not None:
-        of_channels = spectra[..., : len(outputs.names), :]
+        channel_psd = spectra[..., : len(outputs.names), :]
         factor = range_factor(
-            of_channels, omega, channels.exponent, periodic, channels.nonlinearity
+            channel_psd, omega, channels.exponent, periodic, channels.nonlinearity
         )
         if rotor is not None:  # `_with_rotor` scales Dirlik's DEL to the count of the simulation
             factor[..., np.isin(channels.names, np.delete(ROTOR_CHANNELS, THRUST))] = 1.0
         channels = with_range_factor(channels, factor)
     if response.restoring is not None and response.restoring.kinked is not None:
-        ends = response.force_channels[0].names
-        tensions = reindex(response.restoring.kinked, ends, outputs.names, -2)
+        tension_names = response.force_channels[0].names  # the moorings come first
+        tensions = reindex(response.restoring.kinked, tension_names, outputs.names, -2)
         channels = _with_kinks(channels, tensions, spectra, omega)
 
     projected = periodic.combined(to_extended) if periodic else None
@@ -377,10 +377,10 @@ def _random_statistics(
 
 def channel_spectra(outputs: LinearOutputs, response: Response) -> np.ndarray:
     """Return the PSDs (..., channels, frequencies), with few load cases in memory at a time."""
-    size = math.ceil(_CHUNK / response.motion.shape[-2])
+    chunk = math.ceil(_CHUNK / response.motion.shape[-2])
     parts = [response]
     if response.motion.ndim > 3 and outputs.mean.ndim == 1:  # many load cases of one design
-        parts = [response.take(slice(k, k + size)) for k in range(0, len(response.motion), size)]
+        parts = [response.take(slice(k, k + chunk)) for k in range(0, len(response.motion), chunk)]
     spectra = [response_spectra(channel_response(outputs, part), part) for part in parts]
     return np.concatenate(spectra).mT
 
@@ -421,6 +421,7 @@ def _with_kinks(
     std = linear.std
     above, below = linear.extreme.copy(), linear.extreme_below.copy()
     factor = np.ones(std.shape)
+    # k is an index tuple: the load case, if there are several, and then the channel.
     for k in map(tuple, np.argwhere(tensions.any(axis=-1) & (std > 0))):
         lowest, highest = np.interp([-below[k], above[k]], LEVELS * std[k], tensions[k])
         above[k] = max(highest - linear.mean[k], 0.0)
@@ -534,8 +535,9 @@ def join(parts: Sequence[Statistics]) -> Statistics:
 def _with_rotor(linear: Statistics, rotor: RotorSimulation) -> Statistics:
     """Add the standard errors, and give the rotor channels the statistics of the simulation.
 
-    These are scaled from the reference sea as the linear statistics are. The thrust keeps its
-    spectral DEL, and the part of its variance that is too fast for the time step of the simulation.
+    The simulation is for one reference sea. Its ratios to the linear statistics of that sea
+    multiply the `linear` statistics. The thrust keeps its spectral DEL, and the part of its
+    variance that is too fast for the time step of the simulation.
     """
     unknown = np.full(len(ESTIMATES), np.nan)
     errors = [rotor.standard_error.get(name, unknown) for name in linear.names]
@@ -591,18 +593,18 @@ def _resultant(
     cross = projection_cross_moments(sampled.moments)
     moments = directional_moments(cross)
     std = np.where(moments[..., 0] > 0, np.sqrt(moments[..., 0]), np.inf)
-    principal = sampled.std.argmax(axis=-1, keepdims=True)
-    nonlinearity = np.take_along_axis(sampled.nonlinearity, principal, axis=-1)
+    strongest = sampled.std.argmax(axis=-1, keepdims=True)
+    nonlinearity = np.take_along_axis(sampled.nonlinearity, strongest, axis=-1)
     by_direction = moment_statistics(
         [name],
         sampled.units[:1],
-        directional_cumulants(sampled.mean, 1),
+        directional_cumulants(sampled.mean, order=1),
         moments,
         channels.duration,
         nonlinearity=nonlinearity,
         shape=(
-            directional_cumulants(sampled.skewness * sampled.std**3, 3) / std**3,
-            directional_cumulants(sampled.kurtosis * sampled.std**4, 4) / std**4,
+            directional_cumulants(sampled.skewness * sampled.std**3, order=3) / std**3,
+            directional_cumulants(sampled.kurtosis * sampled.std**4, order=4) / std**4,
         ),
     )
 
@@ -629,7 +631,7 @@ def _resultant(
 
     # σ is that of the principal direction; DEL and extreme each have their own worst direction.
     principal = by_direction.std.argmax(axis=-1, keepdims=True)
-    mean = np.linalg.norm(sampled.mean[..., :2], axis=-1, keepdims=True)
+    mean = np.linalg.norm(sampled.mean[..., :2], axis=-1, keepdims=True)  # of x and y
     return replace(
         by_direction,
         mean=mean,
@@ -643,7 +645,7 @@ def _resultant(
         range_factor=np.take_along_axis(by_direction.range_factor, principal, axis=-1),
         equivalent_range=by_direction.equivalent_range.max(axis=-1, keepdims=True),
         extreme=np.abs(by_direction.largest).max(axis=-1, keepdims=True) - mean,
-        extreme_below=mean,
+        extreme_below=mean,  # the minimum of a magnitude is 0
         nonlinearity=nonlinearity,
         skewness=np.take_along_axis(by_direction.skewness, principal, axis=-1),
         kurtosis=np.take_along_axis(by_direction.kurtosis, principal, axis=-1),

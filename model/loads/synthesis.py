@@ -92,19 +92,19 @@ def synthesised_del(
         # The filter f^(1/m) of the control variate, for variances and for amplitudes.
         random_filter = frequency ** (2 / m)
         periodic_filter = periodic.frequency ** (1 / m)
-        size = _CHUNK // samples
-        for start in range(0, len(channel), size):
-            part = slice(start, start + size)
+        chunk_size = _CHUNK // samples
+        for start in range(0, len(channel), chunk_size):
+            part = slice(start, start + chunk_size)
             rows = index[channel[part]]
-            counted = _damage_rate(
-                variance[rows] / m0[rows, None] * random_filter,
-                duration[part, None] * edges,
-                amplitude[rows] / np.sqrt(m0[rows, None]) * periodic_filter,
-                revolutions[part, None] * periodic.orders,
-                int(m),
-                samples,
+            record_rate = _damage_rate(
+                variance=variance[rows] / m0[rows, None] * random_filter,
+                edges=duration[part, None] * edges,
+                amplitude=amplitude[rows] / np.sqrt(m0[rows, None]) * periodic_filter,
+                cycles=revolutions[part, None] * periodic.orders,
+                exponent=int(m),
+                samples=samples,
             )
-            np.add.at(damage, rows, weight[part] * counted)
+            np.add.at(damage, rows, weight[part] * record_rate)
     return (np.sqrt(m0) * damage ** (1 / exponent)).reshape(shape)
 
 
@@ -129,16 +129,18 @@ def range_factor(
 
     spectra = np.maximum(spectra, 0.0, dtype=float)
     moments = stress_moments(spectra, omega)
-    scale = ratio(dirlik(moments, nonlinearity), dirlik(moments, 1.0))
-    counted = synthesised_del(spectra * scale[..., None] ** 2, omega, exponent, periodic)
-    return ratio(counted, dirlik(moments + (periodic.moments if periodic else 0.0), nonlinearity))
+    scale = ratio(dirlik(moments, nonlinearity), dirlik(moments, power=1.0))
+    rainflow_del = synthesised_del(spectra * scale[..., None] ** 2, omega, exponent, periodic)
+    return ratio(
+        rainflow_del, dirlik(moments + (periodic.moments if periodic else 0.0), nonlinearity)
+    )
 
 
 def _records(wanted: np.ndarray, rotor_speed: float) -> tuple[np.ndarray, ...]:
     """Choose records of whole rotor revolutions, near the wanted durations (channels,) [s].
 
-    The revolutions are a power of two. Before it doubles, a channel has two records, so that its
-    DEL is continuous in the rotor speed [rad/s].
+    The number of revolutions is a power of two. Just before that number doubles, a channel blends a
+    short and a long record, so that its DEL is continuous in the rotor speed [rad/s].
 
     Returns
     -------
@@ -222,7 +224,7 @@ def _line_amplitudes(variance: np.ndarray, edges: np.ndarray, top: int) -> np.nd
     The `edges` of the bands are in cycles per record, and line k takes what lies within k ± 1/2.
     Line 1 also has all that is slower, and the highest octave shares all that is faster.
     """
-    limits = np.r_[0.0, 0.0, np.arange(top) + 1.5]
+    limits = np.r_[0.0, 0.0, np.arange(top) + 1.5]  # line 0, the mean, has an empty band
     cumulative = np.pad(variance.cumsum(axis=1), [(0, 0), (1, 0)])
     below = np.array([np.interp(limits, *record) for record in zip(edges, cumulative, strict=True)])
     line_variance = np.diff(below)

@@ -193,6 +193,7 @@ def line_profile(
     integral = 0.5 * change_of_square / np.where(has_friction, loss_per_length, 1.0)
     stretch = (h * hanging + np.where(has_friction, integral, h * resting)) / ea
 
+    # The resting part of a slack line is compressed to the horizontal span.
     slack_factor = np.where(
         (h > 0) | (grounded == 0), 1.0, x / np.where(grounded > 0, grounded, 1.0)
     )
@@ -343,7 +344,7 @@ def _suspended(h: NDArray, v: NDArray, e: NDArray) -> tuple[NDArray, ...]:
     v_lower = v - 1
     t = np.sqrt(h * h + v * v)
     t_lower = np.sqrt(h * h + v_lower * v_lower)
-    arcsinh = _arcsinh_difference(h, v, v_lower, t, t_lower, 1.0)
+    arcsinh = _arcsinh_difference(h, v, v_lower, t, t_lower, weight=1.0)
     x = h * (arcsinh + e)
     z = (2 * v - 1) * (1 / (t + t_lower) + 0.5 * e)
 
@@ -391,6 +392,8 @@ def _solve(
     """Solve the catenary equations for the spans x and z, optionally from a guess of (h, v).
 
     Returns h, v, whether a part of each line lies on the seabed, and the flexibility.
+
+    The module's docstring defines the scaled symbols.
     """
     h, v = _first_guess(x, z, e, on_seabed) if guess is None else guess
     closed_form, h, v = _closed_forms(x, z, e, cb, on_seabed, h, v)
@@ -401,11 +404,13 @@ def _solve(
         lines = x[failed], z[failed], e[failed], cb[failed], on_seabed[failed]
         if guess is not None:
             # A line that has become slack or taut is solved sooner without the guess.
-            h[failed], v[failed], *_ = _solve(*lines, None)
+            h[failed], v[failed], *_ = _solve(*lines, guess=None)
         else:
-            h[failed], v[failed], _ = _newton(*_bisection(*lines), *lines, closed_form[failed], 4)
+            start = _bisection(*lines)  # always succeeds, and Newton's method refines it
+            refining_steps = 4
+            h[failed], v[failed], _ = _newton(*start, *lines, closed_form[failed], refining_steps)
 
-    flexibility = _span_and_flexibility(h, v, e, cb, on_seabed)[2:]
+    flexibility = _span_and_flexibility(h, v, e, cb, on_seabed)[2:]  # without x and z
     if closed_form.any():
         h, flexibility = _closed_flexibility(closed_form, h, v, z, e, cb, on_seabed, flexibility)
     return h, v, on_seabed & (v < 1), flexibility
@@ -457,7 +462,11 @@ def _taut_tension(stretch: NDArray, cosine: NDArray, e: NDArray) -> NDArray:
 def _closed_forms(
     x: NDArray, z: NDArray, e: NDArray, cb: NDArray, on_seabed: NDArray, h: NDArray, v: NDArray
 ) -> tuple[NDArray, NDArray, NDArray]:
-    """Return which lines are slack, flat or vertical, and (h, v) with their solution filled in."""
+    """Return which lines are slack, flat or vertical, and (h, v) with their solution filled in.
+
+    The spans x, z are in units of the length, and the end forces h, v in units of the weight. e is
+    the weight over EA, and cb the friction coefficient.
+    """
     # The length s that hangs vertically to the seabed solves s + e s² / 2 = z.
     hanging = 2 * z / (1 + np.sqrt(1 + 2 * e * z))
     slack = on_seabed & (hanging <= 1) & (x <= 1 - hanging)
@@ -491,7 +500,10 @@ def _closed_flexibility(
     on_seabed: NDArray,
     flexibility: tuple[NDArray, ...],
 ) -> tuple[NDArray, tuple[NDArray, ...]]:
-    """Return h and the flexibility, with the exact limits for slack, flat and vertical lines."""
+    """Return h and the flexibility, with the exact limits for slack, flat and vertical lines.
+
+    `closed_form` marks these lines. The module's docstring defines the scaled symbols.
+    """
     dx_dh, dx_dv, dz_dh, dz_dv = (np.array(entry) for entry in flexibility)
     h_vanishes = closed_form & (h <= _TINY)
     h = np.where(h_vanishes, 0.0, h)
@@ -562,9 +574,10 @@ def _bisection(
     for _ in range(100):
         middle = 0.5 * (low + high)
         h = np.exp(middle)
-        lift_off_height = _sag(h, 1.0, e)  # at which the whole line has left the seabed
+        lift_off_height = _sag(h, v=1.0, e=e)  # at which the whole line has left the seabed
         v = _vertical_force(h, z, e, on_seabed & (z < lift_off_height))
-        too_short = _span_and_flexibility(h, v, e, cb, on_seabed)[0] < x
+        reach, *_ = _span_and_flexibility(h, v, e, cb, on_seabed)
+        too_short = reach < x
         low, high = np.where(too_short, middle, low), np.where(too_short, high, middle)
     return h, v
 
@@ -628,7 +641,8 @@ def _both_ends(
     grounded = np.where(is_grounded, 1 - v, 0.0)
     lower_h = np.where(is_grounded, np.maximum(h - cb * grounded, 0.0), h)
     lower = np.where(is_grounded, 0.0, upper)
-    lower[0] = np.where(is_grounded & (lower_h > 0), upper[0] + cb * upper[1], lower[0])
+    dh, dv = 0, 1  # the rows of a stiffness
+    lower[dh] = np.where(is_grounded & (lower_h > 0), upper[dh] + cb * upper[dv], lower[dh])
 
     # The stiffness across the plane is h / x, which tends to dh/dx in a vertical line.
     inclined = x > _NOTHING
@@ -679,7 +693,8 @@ def _in_si_units(
 
     clearance_stiffness = None
     if d_clearance is not None:
-        slopes = np.where(anchor_is_upper, d_clearance[[2, 3, 0, 1]], d_clearance) * w
+        ends_swapped = [2, 3, 0, 1]
+        slopes = np.where(anchor_is_upper, d_clearance[ends_swapped], d_clearance) * w
         slopes[1::2] *= sign  # the vertical forces
         clearance_stiffness = np.moveaxis(slopes, 0, -1)
 
@@ -779,7 +794,7 @@ def _touching_forces(x: NDArray, heights: NDArray, e: NDArray) -> tuple[NDArray,
     low, high = np.full(x.shape, 1e-30), (x + 1) / np.maximum(e, 1e-15) + 1
     h = np.sqrt(low * high)
     for _ in range(200):
-        v = _vertical_force(np.broadcast_to(h, heights.shape), heights, e, True)
+        v = _vertical_force(np.broadcast_to(h, heights.shape), heights, e, contact=True)
         t = np.sqrt(h * h + v * v)
         dz_dv = v / t + e * v
         dz_dh = -v * v / (t * (t + h))

@@ -31,6 +31,7 @@ def fairlead_channels(
     """
     names = tension_names(len(state.fairlead_tension), numbers)
     curvatures = _tension_curvature(system, state, stiffness)
+    # The names of the anchors come last, and are left over.
     lines = zip(names, state.fairlead_tension, state.tension_gradient, curvatures, strict=False)
     return [
         Channel(name, "N", mean, gradient, curvature=curvature)
@@ -48,8 +49,8 @@ def anchor_channels(
     horizontal slopes.
     """
     count = len(state.anchor_tension)
-    names = tension_names(count, numbers)[count:]
-    is_horizontal = np.arange(len(state.offset)) % 6 < 2
+    names = tension_names(count, numbers)[count:]  # they follow those of the fairleads
+    is_horizontal = np.arange(len(state.offset)) % 6 < 2  # surge and sway of each floater
     at_anchor = np.linalg.norm(state.anchor_tension_gradient[:, is_horizontal], axis=1)
     at_fairlead = np.linalg.norm(state.tension_gradient[:, is_horizontal], axis=1)
     # An upright tendon has no horizontal slope, and no friction either.

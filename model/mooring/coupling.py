@@ -149,7 +149,8 @@ def platform_lines(
     omega : (frequencies,) array, optional
         Frequencies for the lines and for their drag [rad/s], by default the coarse `FREQUENCIES`.
     """
-    return lines_and_shapes(system, state, heading, omega)[0]
+    lines, _ = lines_and_shapes(system, state, heading, omega)
+    return lines
 
 
 def resolving_frequencies(system: MooringSystem, omega: np.ndarray) -> np.ndarray:
@@ -160,7 +161,7 @@ def resolving_frequencies(system: MooringSystem, omega: np.ndarray) -> np.ndarra
     coarse = _coarse_frequencies(system)
     low, high = FREQUENCIES[[_LONGEST, -1]] * system.frequency_scale
     grid = np.r_[coarse[coarse <= low], omega[(omega > low) & (omega < high)], high]
-    return grid[np.diff(grid, prepend=0.0) > _SAME * grid]
+    return grid[np.diff(grid, prepend=0.0) > _SAME * grid]  # without near duplicates
 
 
 def _coarse_frequencies(system: MooringSystem) -> np.ndarray:
@@ -259,6 +260,7 @@ def _reduced_leg(
     mode_count = sum(leg.blocks)
     shape_count = leg.shapes.shape[-1]
 
+    # The virtual work of the `pulls` gives the end tensions, as further equations.
     virtual_shapes = np.concatenate([leg.shapes, leg.pulls], axis=-1)
     virtual = mesh.node_motion(virtual_shapes)
     matrices = leg_matrices(system, mesh, virtual_shapes, leg.shapes)
@@ -307,7 +309,7 @@ def _water_shapes(
     water = _water_displacement(system, mesh, np.r_[omega, _coarse_frequencies(system)], heading)
     at_omega, sampled = np.hsplit(water, [len(omega) * len(heading)])
 
-    principal = np.linalg.svd(np.hstack([sampled.real, sampled.imag]), full_matrices=False)[0]
+    principal, _, _ = np.linalg.svd(np.hstack([sampled.real, sampled.imag]), full_matrices=False)
     principal = principal[:, : _WATER_SHAPES * len(mesh.lines)]
     amplitude = (principal.T @ at_omega).reshape(-1, len(omega), len(heading)).swapaxes(0, 1)
     return principal.reshape(3, len(mesh.position), -1), amplitude

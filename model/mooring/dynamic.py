@@ -141,11 +141,12 @@ def line_response(
     guess = {key: _HIGHER * value for key, value in coefficients.items()}
     higher_drag = converged_drag(lines, _HIGHER**2 * spectra, guess, _TOLERANCE)
     _, higher_tension = _end_loads(lines, higher_drag, lines.bands)
+    covariance, _ = spectra
     return LineResponse(
         omega=lines.omega,
         force=force,
         tension=tension.mT,
-        nonlinearity=_nonlinearity(lines, tension[..., lines.bands, :], higher_tension, spectra[0]),
+        nonlinearity=_nonlinearity(lines, tension[..., lines.bands, :], higher_tension, covariance),
         coefficients=coefficients,
         error=np.zeros(len(force)),
         resolved=not len(lines.probes),
@@ -185,7 +186,8 @@ def interpolation_error(
 
 def force_on_lines(lines: PlatformLines, coefficients: Drag) -> np.ndarray:
     """Return the forces (cases, dofs, inputs, frequencies) of the platform on the lines."""
-    return _end_loads(lines, coefficients)[0]
+    force, _ = _end_loads(lines, coefficients)
+    return force
 
 
 def _end_loads(
@@ -228,11 +230,11 @@ def _end_loads(
 
 
 def nonlinear_variance_factor(nonlinearity: np.ndarray) -> np.ndarray:
-    """Return the variance of tension over that of its linear part, for powers of the amplitude.
+    """Return the variance of a nonlinear tension over that of the linearised one.
 
-    The amplitudes of the sea have a Rayleigh distribution, and those of the tension are powers of
-    them. They meet the linear response where drag over a cycle has the linear coefficient, at the
-    amplitude σ / `_SINE`. For the power p, the ratio is (2 `_SINE`²)^(p - 1) Γ(1 + p), at least 1.
+    The sea has Rayleigh-distributed amplitudes a, and the tension's amplitude grows as a^p, where p
+    is the `nonlinearity`. Both tensions agree at a = σ / `_SINE`, where the drag over a cycle
+    equals the linearised drag. The ratio is (2 `_SINE`²)^(p - 1) Γ(1 + p), at least 1.
     """
     return np.maximum(
         _SINE ** (2 * nonlinearity - 2)
@@ -261,12 +263,13 @@ def converged_drag(
     # The lowest frequency is FREQUENCIES[0] √(g / h), so this is a fraction of √(g h).
     first_speed = _FIRST_SPEED * STANDARD_GRAVITY * FREQUENCIES[0] / lines.omega[0]
     bands = lines.bands
+    _, rate_covariance = spectra
     converged = {}
     for key, legs in lines.legs.items():
         # Covariance of the rates of the shapes that fairleads and water impose.
         imposed_count = legs.motion.shape[-1] - sum(legs.blocks)
         imposed = legs.per_input(np.tile(np.eye(imposed_count), (len(bands), 1, 1)), bands)
-        covariance = (imposed @ spectra[1][:, None] @ imposed.conj().mT).astype(np.complex64)
+        covariance = (imposed @ rate_covariance[:, None] @ imposed.conj().mT).astype(np.complex64)
 
         if coefficients is None:
             drag = np.full((len(covariance), *legs.drag.shape[1:]), first_speed)
@@ -277,9 +280,9 @@ def converged_drag(
         for _ in range(_MAX_ITERATIONS):
             pending_legs = batch.take(legs, pending)
             old = drag[pending]
-            motion = _transfer(
+            motion, _ = _transfer(
                 pending_legs, old.astype(np.float32), lines.omega, bands, loads=False
-            )[0]
+            )
             new = _linearised_drag(pending_legs, motion, covariance[pending])
             change = np.abs(new - old).max(axis=(-1, -2)) / new.max(axis=(-1, -2))
             drag[pending] = old ** (1 - _RELAXATION) * new**_RELAXATION
@@ -359,6 +362,7 @@ def _uncoupled_blocks(legs: Legs) -> Iterator[tuple[np.ndarray, np.ndarray, np.n
     equation_count, shape_count = legs.matrices.shape[-2:]
     water = np.arange(fairlead_count, shape_count - mode_count)
     end_loads = np.arange(equation_count - mode_count)
+    # The first end loads are the fairlead forces, of which every third is across the plane.
     across = (end_loads < fairlead_count) & (end_loads % 3 == 2)
 
     load_groups = [end_loads] if len(legs.blocks) == 1 else [end_loads[~across], end_loads[across]]
@@ -408,8 +412,9 @@ def _linearised_drag(legs: Legs, motion: np.ndarray, rate_covariance: np.ndarray
     for k in (0, 1):
         np.maximum(covariance[..., k, k], _MIN_VARIANCE, out=covariance[..., k, k])
     flow = np.broadcast_to(legs.flow.mT, (*covariance.shape[:3], 3))
+    transverse_flow, axial_flow = flow[..., :2], flow[..., 2]
     if flow.any():
-        coupled = mean_flow_coefficients(covariance, flow[..., :2])
+        coupled = mean_flow_coefficients(covariance, transverse_flow)
     else:
         coupled = borgman_coefficients(covariance)
 
@@ -422,7 +427,7 @@ def _linearised_drag(legs: Legs, motion: np.ndarray, rate_covariance: np.ndarray
 
     # Along the line c = 2 E|u|, twice the mean of a folded normal distribution.
     width = np.sqrt(2 * np.maximum(at_nodes(along, along), _MIN_VARIANCE))
-    ratio = flow[..., 2] / width
+    ratio = axial_flow / width
     coefficients[..., 2, :] = (
         2 * width * (np.exp(-(ratio**2)) / np.sqrt(np.pi) + ratio * scipy.special.erf(ratio))
     )

@@ -50,8 +50,10 @@ class QuadraticLineDrag(NonlinearForce):
         record: PeriodicRecord,
         linear_part: LinearTerms,
     ):
+        """Prepare the legs, their mean shape and their linear dynamic tension in the record."""
         self.linear_part = linear_part
-        self.names = tension_names(lines.gradient.shape[2])
+        line_count = lines.gradient.shape[2]
+        self.names = tension_names(line_count)
         self.groups = [
             _LegsInRecord(batch.take(legs, 0), response.coefficients[key], lines.omega, record)
             for key, legs in lines.legs.items()
@@ -107,7 +109,7 @@ class QuadraticLineDrag(NonlinearForce):
             lowest = leg[grounded[leg].argmax()]
             if grounded[lowest] > 0:
                 ratio[:, leg] = self._stiffness_ratio(lowest, displacement)[:, None]
-        return record.amplitudes(record.series(dynamic) * np.tile(ratio - 1, 2))
+        return record.amplitudes(record.series(dynamic) * np.tile(ratio - 1, 2))  # at both ends
 
     def _stiffness_ratio(self, line: int, displacement: NDArray) -> NDArray:
         """Return the stiffness of a line over that of its mean shape, at each instant.
@@ -116,17 +118,20 @@ class QuadraticLineDrag(NonlinearForce):
         gradient that gives the same linear tension.
         """
         gradient = self.mean_shape.tension_gradient[line]
-        stiffness = np.linalg.norm(gradient[:3])
+        per_translation = gradient[:3]
+        stiffness = np.linalg.norm(per_translation)
         if not stiffness:  # the line lies slack on the seabed
             return np.ones(len(displacement))
-        direction = np.pad(gradient[:3] / stiffness, (0, len(gradient) - 3))
+        direction = np.pad(per_translation / stiffness, (0, len(gradient) - 3))
         distance = displacement @ gradient / stiffness
 
         # The catenary is solved at a few distances only, and its stiffness is interpolated.
         levels = np.linspace(distance.min(), distance.max(), _STIFFNESS_LEVELS)
         offsets = self.mean_shape.offset + np.outer(levels, direction)
-        moved = mooring_state(self.system, offsets, self.mean_shape.point_position)
-        ratio = np.interp(distance, levels, moved.tension_gradient[:, line] @ direction / stiffness)
+        displaced = mooring_state(self.system, offsets, self.mean_shape.point_position)
+        ratio = np.interp(
+            distance, levels, displaced.tension_gradient[:, line] @ direction / stiffness
+        )
         return np.minimum(ratio, _LARGEST_STIFFNESS_RATIO)
 
 
@@ -142,6 +147,7 @@ class _LegsInRecord:
         self.legs = legs
         self.record = record
         self.coefficients = coefficients
+        # The band omits the mean, and ends below the Nyquist frequency of the time step.
         self.band = slice(1, min(len(record.omega), len(record.time(_STEP)) // 2))
         self.omega = omega = record.omega[self.band]
         self.mode_count = modes = sum(legs.blocks)

@@ -89,6 +89,8 @@ class DynamicMooring(Force):
 
         They are the position at rest plus the horizontal drift of the `mean` position, rounded in
         distance and direction so that load cases share line models.
+
+        `before` are the offsets of the previous iteration, if there was one.
         """
         step = OFFSET_STEP * self.system.length_scale
         surge = np.arange(0, self.system.motions, 6)
@@ -145,6 +147,7 @@ class _StackedLines(Force):
         return _LinearLines(self, excitation)
 
     def offsets(self, mean: np.ndarray, before: np.ndarray | None) -> np.ndarray:
+        """Return the `DynamicMooring.offsets` (designs, dofs), each for its own design."""
         return np.concatenate(
             [
                 design.offsets(mean[[k]], None if before is None else before[[k]])
@@ -215,7 +218,8 @@ class _LinearLines(LinearisedForce):
         if response.resolved:
             return response
         probed = np.moveaxis(covariance @ in_probes(lines, self.omega).T, -1, 1)
-        return replace(response, error=interpolation_error(lines, response, spectra[0], probed))
+        without_rates, _ = spectra
+        return replace(response, error=interpolation_error(lines, response, without_rates, probed))
 
     def _fairlead_speed(self, motion: Motion) -> np.ndarray:
         """Return the root-mean-square speed (cases, legs) of the fairleads of each leg."""

@@ -95,7 +95,9 @@ def leg_shapes(
         mesh=mesh,
         coordinates=coordinates,
         shapes=np.concatenate([*modes, motions @ static[:, np.repeat(moving, 3)]], axis=-1),
-        pulls=_tension_shapes(spans, mesh, motions[..., : coordinates.inner], matrices[0]),
+        pulls=_tension_shapes(
+            spans, mesh, motions[..., : coordinates.inner], stiffness=matrices[0]
+        ),
         blocks=mode_counts,
         fairleads=[end for end, moves in zip(coordinates.held, moving, strict=True) if moves],
     )
@@ -201,13 +203,13 @@ def rope_stiffening(system: MooringSystem, mesh: Mesh, omega: NDArray) -> NDArra
 
     # EA and tension are averaged over the length of each rope.
     share = (mesh.element_line == lines) * mesh.unstretched / system.length[lines]
-    static = share @ mesh.axial[:, None]
+    static_ea = share @ mesh.axial[:, None]
     tension = share @ mesh.tension[:, None]
 
     stiffening = dynamics.stiffness_per_tension[lines] * tension
-    dynamic = dynamics.dynamic_stiffness[lines] + stiffening
+    dynamic_ea = dynamics.dynamic_stiffness[lines] + stiffening
     dashpots = dynamics.damping[lines], dynamics.creep_damping[lines]
-    return complex_stiffness(omega, static, dynamic, stiffening, *dashpots) - static
+    return complex_stiffness(omega, static_ea, dynamic_ea, stiffening, *dashpots) - static_ea
 
 
 def axial_stiffness(system: MooringSystem, mesh: Mesh, omega: NDArray) -> NDArray:
@@ -232,7 +234,7 @@ def _side_by_side(stack: NDArray) -> NDArray:
 def _blocks(system: MooringSystem, mesh: Mesh) -> tuple[list[list[int]], tuple[int, ...]]:
     """Return the axes of the groups of motions that do not couple, and their numbers of shapes.
 
-    This must not depend on the offset, so that the legs of all load cases form one batch.
+    The result must not depend on the offset, so that the legs of all load cases form one batch.
     """
     along, up, across = range(3)
     lines = len(mesh.lines)
@@ -245,6 +247,7 @@ def _blocks(system: MooringSystem, mesh: Mesh) -> tuple[list[list[int]], tuple[i
     # Cables, branches, free bodies and side loads on connect points make a leg spatial.
     if cables or not in_series or system.point_body[points].any() or (len(points) and side_load):
         return [[along, up, across]], (_CABLE_SHAPES * cables + _SPATIAL_SHAPES * (lines - cables),)
+    # In and across the plane, the first line has more shapes than each further one.
     counts = (first + (lines - 1) * further for first, further in zip(*_PLANE_SHAPES, strict=True))
     return [[along, up], [across]], tuple(counts)
 
@@ -310,5 +313,6 @@ def _tension_shapes(spans: Spans, mesh: Mesh, inner: NDArray, stiffness: NDArray
     # The inner nodes follow statically.
     count = inner.shape[-1]
     load = weighted_product(mesh.deformation(inner), mesh.springs, mesh.deformation(pulled))
-    relaxation = solve_combined(np.ones((1, 1)), stiffness[None, :count, :count], load[None])[0]
+    one_system = np.ones((1, 1))  # of a single matrix, with the factor 1
+    (relaxation,) = solve_combined(one_system, stiffness[None, :count, :count], load[None])
     return pulled - inner @ relaxation

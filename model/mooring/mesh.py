@@ -157,9 +157,9 @@ class Mesh:
         """
         elements = np.arange(len(self.first))
         before, after = np.full((2, len(self.line)), -1)  # -1 remains beyond a pinned end
-        before[self.clamp_node] = after[self.clamp_node] = len(elements) + np.arange(
-            len(self.clamp)
-        )
+        # A clamp is entered on both sides of its node; the element then overwrites its own side.
+        clamps = len(elements) + np.arange(len(self.clamp))
+        before[self.clamp_node] = after[self.clamp_node] = clamps
         before[self.first + 1] = elements
         after[self.first] = elements
         nodes = np.flatnonzero((before >= 0) & (after >= 0) & (self.bending > 0))
@@ -178,7 +178,7 @@ class Mesh:
         if not len(nodes):
             return motions[:0]
         # An element's tangent t changes by the transverse motion of its ends over its length.
-        tangent = self.element_axes[2]
+        _, _, tangent = self.element_axes
         relative = self._element_difference(motions)
         transverse = relative - tangent[..., None] * (tangent[:, None] @ relative)
         element_change = transverse / self.stretched[:, None, None]
@@ -200,7 +200,8 @@ class Mesh:
         nodes = len(self.position)
         resting = self.gap <= 0
         off_seabed = self.seabed[resting, None] @ motions[:nodes][resting]
-        joints = self._joint_springs[1].mT @ motions[nodes:]
+        _, joint_axes = self._joint_springs
+        joints = joint_axes.mT @ motions[nodes:]
         parts = self.element_motion(motions), self.curvature_change(motions), off_seabed, joints
         return np.concatenate([part.reshape(-1, motions.shape[-1]) for part in parts])
 
@@ -209,9 +210,11 @@ class Mesh:
         """Geometric, axial, bending, seabed and joint stiffness (springs,), in this order."""
         geometric = self.tension / self.stretched  # in both transverse directions
         axial = self.axial / self.unstretched
-        bending = np.repeat((self.bending * self.node_length)[self.hinges[0]], 3)
+        hinge_nodes, _, _ = self.hinges
+        bending = np.repeat((self.bending * self.node_length)[hinge_nodes], 3)  # for x, y and z
         seabed = self.contact[self.gap <= 0]
-        joints = self._joint_springs[0].ravel()
+        joint_stiffness, _ = self._joint_springs
+        joints = joint_stiffness.ravel()
         return np.concatenate([geometric, geometric, axial, bending, seabed, joints])
 
     @cached_property
@@ -297,7 +300,8 @@ def leg_meshes(
     """Return mesh and coordinates of each leg of one design, given its static solution."""
 
     def nodes_at(fractions: NDArray) -> list[_LineNodes]:
-        return list(map(_LineNodes, fractions, *spans.profile(fractions)))
+        positions, tensions = spans.profile(fractions)
+        return list(map(_LineNodes, fractions, positions, tensions))
 
     is_cable = system.cables
     nodes = nodes_at(np.array([_catenary_fractions(touchdown) for touchdown in spans.touchdown]))
@@ -396,8 +400,9 @@ def _graded_fractions(system: MooringSystem, spans: Spans) -> NDArray:
     centre = np.concatenate([np.tile([0.0, 1.0], (len(length), 1)), touchdown], axis=1)
     clamped = system.dynamics.clamp.any(axis=-1) & ~np.isin(system.ends, system.points["single"])
     exists = np.concatenate([clamped, (touchdown > 0) & (touchdown < 1)], axis=1)
-    weight = (exists * [2, 2, 1, 1])[..., None]
-    tension = spans.profile(centre)[1] + MIN_TENSION * np.abs(spans.lines.weight)[:, None] * length
+    weight = (exists * [2, 2, 1, 1])[..., None]  # a clamp counts twice as much as a touchdown
+    _, tension = spans.profile(centre)
+    tension = tension + MIN_TENSION * np.abs(spans.lines.weight)[:, None] * length
     layer = np.sqrt(system.dynamics.bending_stiffness[:, None] / tension) / length
     width = (layer * [0.25, 0.25, 1, 1])[..., None] + 1e-5
 
@@ -422,11 +427,12 @@ def _seabed_gap(
     """
     # The seabed under a line is straight between the depths at its ends.
     rise = np.diff(spans.floor)[:, 0] if system.bathymetry else 0.0
-    slope = rise / (spans.span[0] + 1e-9)
+    horizontal_span, _ = spans.span
+    slope = rise / (horizontal_span + 1e-9)
     along, up = spans.basis[..., 0], spans.basis[..., 1]
     normal = ((up - slope[:, None] * along) / np.hypot(1, slope)[:, None])[line]
     end_a = spans.ends[line, 0]
-    height_of_a = end_a[:, 2] - np.maximum(spans.floor[line, 0], -1e30)
+    height_of_a = end_a[:, 2] - np.maximum(spans.floor[line, 0], -1e30)  # finite without a seabed
     gap = ((position - end_a) * normal).sum(axis=1) + height_of_a * normal[:, 2]
 
     # The catenary decides which nodes rest, so that rounding of the gap does not.
@@ -464,6 +470,7 @@ def _catenary_mesh(
         line=line,
         arc=fraction * system.length[line],
         position=np.concatenate([position, connectors]),
+        # The connect points take the plane of the first line.
         across=spans.basis[np.r_[line, np.full(len(points), lines[0])], :, 2],
         axis=point_axes(system, state.point_position)[points],
         tension=np.maximum(element_tension, MIN_TENSION * line_weight[line[first]]),
@@ -500,8 +507,8 @@ def _coordinates(
 
     # Each triple of coordinates is (point, whether it is a rotation).
     triples = [(point, False) for point in np.unique(owner)] + [(point, True) for point in joints]
-    free = [triple for triple in triples if triple[0] in mesh.points]
-    held = [triple for triple in triples if triple[0] not in mesh.points]
+    free = [(point, rotates) for point, rotates in triples if point in mesh.points]
+    held = [(point, rotates) for point, rotates in triples if point not in mesh.points]
 
     motions = np.zeros((node_count + len(joints), 3, len(inner) + len(triples), 3))
     motions[inner, :, np.arange(len(inner))] = axes
@@ -583,8 +590,9 @@ def _equilibrium(
 ) -> Mesh:
     """Return the equilibrium of a mesh by Newton's method.
 
-    The tensions are unknowns of their own, since those of the strain are far off after a step in
-    which stiff elements turn.
+    The tensions are separate unknowns, because those computed from the strain are far off after a
+    step in which stiff elements rotate. Without convergence, the result is the `start`, marked as
+    not converged.
     """
     motions = coordinates.motions[..., : coordinates.free]
     nodes, elements = len(start.position), len(start.first)
@@ -609,28 +617,32 @@ def _equilibrium(
         joint_rotation = deformation[sum(map(len, deflections)) :] @ total_step
         spring_force = mesh.springs * np.concatenate([*deflections, joint_rotation])
 
-        drag, drag_gradient = _current_drag(system, mesh, motions, deformation[: 2 * elements])
+        drag, drag_gradient = _current_drag(
+            system, mesh, motions, sideways=deformation[: 2 * elements]
+        )
         stiffness = weighted_product(deformation, mesh.springs, deformation) - drag_gradient
         residual = load + drag - spring_force @ deformation
-        step = solve_combined(np.ones((1, 1)), stiffness[None], residual[None, :, None])[0, :, 0]
+        one_system = np.ones((1, 1))  # of a single matrix, with the factor 1
+        step = solve_combined(one_system, stiffness[None], residual[None, :, None])[0, :, 0]
 
         # The step is shortened so that no element rotates too far for the linearisation.
         change = (deformation[: 3 * elements] @ step).reshape(3, elements)
         transverse, axial = change[:2], change[2]
         share = _MAX_TURN / max(np.abs(transverse / mesh.stretched).max(), _MAX_TURN)
         tension = mesh.axial / mesh.unstretched * (stretch + axial)
-        moved = motions @ (share * step)
+        displacement = motions @ (share * step)
         total_step = total_step + share * step
 
+        clamp_rotation = rotation(displacement[nodes + mesh.clamp_joint])
         was_resting = mesh.gap <= 0
         mesh = replace(
             mesh,
-            position=mesh.position + moved[:nodes],
-            gap=mesh.gap + (mesh.seabed * moved[:nodes]).sum(axis=1),
+            position=mesh.position + displacement[:nodes],
+            gap=mesh.gap + (mesh.seabed * displacement[:nodes]).sum(axis=1),
             tension=np.maximum(mesh.tension + share * (tension - mesh.tension), min_tension),
-            clamp=(rotation(moved[nodes + mesh.clamp_joint]) @ mesh.clamp[..., None])[..., 0],
+            clamp=(clamp_rotation @ mesh.clamp[..., None])[..., 0],
         )
-        step_is_small = np.abs(moved[:nodes]).max() < _SHAPE_RTOL * rest_length.sum()
+        step_is_small = np.abs(displacement[:nodes]).max() < _SHAPE_RTOL * rest_length.sum()
         if step_is_small and np.array_equal(was_resting, mesh.gap <= 0):
             return mesh
     return replace(start, converged=False)
@@ -667,12 +679,12 @@ def _current_drag(
     middle_z = (mesh.position[first, 2] + mesh.position[first + 1, 2]) / 2
     middle_motion = (motions[first] + motions[first + 1]) / 2
     velocity = current_velocity(system.flow, middle_z)
-    tangent = mesh.element_axes[2]
+    transverse_axes, tangent = mesh.element_axes[:2], mesh.element_axes[2]
     drag = cylinder_drag(velocity, tangent, normal, axial)
 
     # The drag changes as an element tilts by the angle sideways / length; by forward differences.
     angle = 1e-6
-    tilted = tangent + angle * mesh.element_axes[:2]
+    tilted = tangent + angle * transverse_axes
     drag_per_angle = (cylinder_drag(velocity, tilted, normal, axial) - drag) / angle
     load_per_angle = (drag_per_angle[:, :, None] @ middle_motion).reshape(len(sideways), -1)
     jacobian = weighted_product(load_per_angle, np.tile(1 / mesh.stretched, 2), sideways)

@@ -89,6 +89,7 @@ class LineDynamics:
     __repr__ = brief_repr
 
     def __post_init__(self) -> None:
+        """Make the arrays read-only, with zeros for those that are not given."""
         for name, value in vars(self).items():
             if name != "in_waves":
                 shape = np.shape(self.drag)
@@ -114,13 +115,13 @@ def usual_dynamics(mass_per_length: NDArray, diameter: NDArray) -> LineDynamics:
         Mass in air [kg/m], and volume-equivalent diameter [m].
     """
     chain = mass_per_length > _CHAIN_DENSITY * np.pi / 4 * diameter**2
-    nothing = np.zeros(chain.shape)
+    zeros = np.zeros(chain.shape)
     return LineDynamics(
         drag=np.where(chain, 2.4 / 1.8, 1.6),
         axial_drag=np.where(chain, 1.15 / 1.8 / np.pi, 0.0),
-        added_mass=nothing + 1.0,
+        added_mass=zeros + 1.0,
         axial_added_mass=np.where(chain, 0.5, 0.0),
-        damping=nothing,
+        damping=zeros,
     )
 
 
@@ -376,6 +377,7 @@ class MooringSystem:
     @cached_property
     def reversed_lines(self) -> NDArray:
         """Which lines (lines,) have fewer lines between end b and an anchor than from end a."""
+        # Each pass extends the shortest paths from the anchors by one line (Bellman-Ford).
         count = np.where(np.array(self.point_kind) == "fixed", 0.0, np.inf)
         for _ in self.points["connect"]:
             np.minimum.at(count, self.ends, count[self.ends[:, ::-1]] + 1)
@@ -491,20 +493,23 @@ def _check_lines(system: MooringSystem) -> None:
 
 
 def _check_points(system: MooringSystem) -> None:
-    """Raise ValueError for anchors below the seabed and for connect points that nothing holds."""
+    """Raise ValueError for anchors below the seabed and for connect points that nothing holds.
+
+    The points of a free body must also be connect points.
+    """
 
     fixed, free = system.points["fixed"], system.points["connect"]
     depth = system.depth_at(system.position[..., fixed, :])
     allowed = SEABED_TOLERANCE if system.bathymetry is None else BATHYMETRY_TOLERANCE
     buried = system.position[..., fixed, 2] < -depth - allowed * system.length_scale
     if buried.any():
-        which = named_points(system, fixed[buried.nonzero()[-1]])
-        raise ValueError(f"{which} is below the seabed at z = {-depth[buried][0]:g} m: raise it")
+        names = named_points(system, fixed[buried.nonzero()[-1]])
+        raise ValueError(f"{names} is below the seabed at z = {-depth[buried][0]:g} m: raise it")
 
-    held = np.setdiff1d(np.flatnonzero(system.point_body), free)
-    if len(held):
+    not_free = np.setdiff1d(np.flatnonzero(system.point_body), free)
+    if len(not_free):
         raise ValueError(
-            f"{named_points(system, held)} belongs to a free body, so its kind must be connect"
+            f"{named_points(system, not_free)} belongs to a free body, so its kind must be connect"
         )
 
     if not len(free):  # every line then ends at anchors or floaters

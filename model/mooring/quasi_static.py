@@ -177,16 +177,18 @@ class QuasiStaticMooring(Force):
         )
 
     def with_unloaded_anchors(self, restoring: MeanRestoring) -> MeanRestoring:
-        """Return the mean and variance of anchor tensions that friction reduces to zero at times.
+        """Correct the mean and the gradient of anchor tensions that friction zeroes at times.
 
-        Three points do not resolve this kink, and the mean slope would give up to 15 % too little
-        standard deviation. Such a tension gets the slope that reproduces its variance.
+        The three Gauss-Hermite points of `averaged` do not resolve this kink, and the mean slope
+        would give up to 15 % too little standard deviation. Such a tension gets the slope that
+        reproduces its variance, and its table in `kinked`.
         """
         fairlead_gradient, anchor_gradient = np.split(restoring.gradient, 2, axis=1)
         fairlead_mean, anchor_mean = np.split(restoring.tension, 2, axis=1)
         cross_covariance = fairlead_gradient @ restoring.covariance  # of tension and motion
         fairlead_std = np.sqrt(np.abs((cross_covariance * fairlead_gradient).sum(axis=-1)))
         # The anchor tension varies up to 1.5 times as much as that at the fairlead.
+        # The limit is thus four of its standard deviations.
         near_zero = (self.system.seabed_friction > 0) & (anchor_mean < 6 * fairlead_std)
         lines = np.flatnonzero(near_zero.any(axis=0))
         if not len(lines):
@@ -224,20 +226,21 @@ class _Catenaries(NonlinearForce):
         position: np.ndarray,
         restoring: MeanRestoring,
     ):
+        """Solve the lines at the mean position, as the start for every block of instants."""
         self.system = force.system
         self.record = record
         self.position = position
         self.restoring = restoring
-        self.steady = force.static(position)[0]
+        self.steady, _ = force.static(position)
         self.linear_part = LinearTerms(stiffness=restoring.stiffness)
         if force.name == QuasiStaticMooring.name:  # other moorings have channels of their own
             self.names = tension_names(len(restoring.tension) // 2)
         self.point_jacobian = _point_jacobian(force, restoring.mean)
         # All instants of a block take as many Newton steps as its worst one. With one block for
         # the whole record, the time per instant would grow with the duration.
-        lines = len(record.time(_CATENARY_STEP)) * len(self.system.ends)
+        line_solutions = len(record.time(_CATENARY_STEP)) * len(self.system.ends)
         at_mean = mooring_forces(self.system, restoring.mean)
-        self.blocks = [at_mean] * math.ceil(lines / _LINES_PER_BLOCK)
+        self.blocks = [at_mean] * math.ceil(line_solutions / _LINES_PER_BLOCK)
 
     def _solved(self, offsets: np.ndarray, last: MooringForces) -> MooringForces:
         """Return the forces at the offsets (times, dofs) of one block."""
@@ -269,7 +272,7 @@ class _Catenaries(NonlinearForce):
 def _point_jacobian(force: QuasiStaticMooring, offset: np.ndarray) -> np.ndarray:
     """Return d(point positions) / d(offset) (dofs, points, 3), by central differences.
 
-    Those of free bodies are zero, because a linear change would deform them.
+    The points of free bodies get zeros, because a linear change would deform these bodies.
     """
     system = force.system
     steps = 1e-3 * force.max_step()
@@ -304,7 +307,13 @@ class _AveragedMooring(LinearisedForce):
 
     def initial(self) -> _Coefficients:
         radius = np.full(1, INITIAL_RADIUS)
-        return _Coefficients(self.rest, np.zeros((1, 2)), np.ones(1), np.zeros(1), radius)
+        return _Coefficients(
+            self.rest,
+            error=np.zeros((1, 2)),
+            relaxation=np.ones(1),
+            updates=np.zeros(1),
+            radius=radius,
+        )
 
     def terms(self, coefficients: _Coefficients) -> LinearTerms:
         restoring = coefficients.restoring.about(self.rest.mean)
@@ -326,7 +335,7 @@ class _AveragedMooring(LinearisedForce):
         error = new_std - old_std
         last_error = coefficients.error
 
-        # Aitken's factor is the secant through the last two errors.
+        # Aitken's factor is the secant through the last two errors, or 2 if that is unusable.
         change = last_error - error
         secant = ((last_error * change).sum(axis=1) + 1e-30) / ((change**2).sum(axis=1) + 1e-30)
         factor = np.where(last_error.any(axis=1) & (secant > 0), secant, 2.0)

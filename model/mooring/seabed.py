@@ -59,7 +59,8 @@ class Bathymetry:
 
     def at(self, position: NDArray) -> tuple[NDArray, NDArray]:
         """Return the depth (...) [m] and its gradient (..., 2) at positions (..., 2 or 3)."""
-        position = position[..., :2] @ self._to_grid.T + self.axes[:2]
+        origin = self.axes[:2]
+        position = position[..., :2] @ self._to_grid.T + origin
         i, weight_x, d_weight_x = _linear_weights(self.x, position[..., 0])
         j, weight_y, d_weight_y = _linear_weights(self.y, position[..., 1])
         corners = self.depth[j[..., :, None], i[..., None, :]]
@@ -87,6 +88,7 @@ def _linear_weights(grid: NDArray, at: NDArray) -> tuple[NDArray, NDArray, NDArr
     upper = np.searchsorted(grid, at, side="right")
     index = np.clip(np.stack([upper - 1, upper], axis=-1), 0, len(grid) - 1)
     width = np.diff(grid[index])
+    # Beyond the grid both indices are equal, and the value is constant.
     per_width = np.where(width > 0, 1 / np.where(width > 0, width, 1.0), 0.0)
     fraction = (at[..., None] - grid[index[..., :1]]) * per_width
     return index, np.concatenate([1 - fraction, fraction], axis=-1), per_width * [-1, 1]
@@ -143,16 +145,21 @@ def solve_contact(
     suspended : (2, ...) array
         Horizontal and vertical component of the tension at end a, without a seabed.
     """
-    h = np.maximum(suspended[0], _SLACK)
+    suspended_h, v = suspended
+    clearance_a, _ = clearance
+    h = np.maximum(suspended_h, _SLACK)
     # A line rests if, suspended, its point nearest to the seabed would lie below it.
-    lowest = h * np.tan(angle) - suspended[1]  # where the suspended line is parallel to the seabed
-    x, z, _ = _arc(h, suspended[1], np.clip(lowest, 0.0, 1.0), e)
-    rests = (lowest > 0) & (lowest < 1) & (clearance[0] + z * np.cos(angle) < x * np.sin(angle))
+    lowest = h * np.tan(angle) - v  # where the suspended line is parallel to the seabed
+    x, z, _ = _arc(h, v, np.clip(lowest, 0.0, 1.0), e)
+    rests = (lowest > 0) & (lowest < 1) & (clearance_a + z * np.cos(angle) < x * np.sin(angle))
 
+    # Hanging lengths that add up to more than 1 mark a line as clear of the seabed.
     tension, hanging = np.ones(clearance.shape), np.ones(clearance.shape)
     if rests.any():
-        given = (array[..., rests] for array in (distance, clearance, angle, e, friction, h))
-        tension[:, rests], hanging[:, rests] = _resting(*given)
+        resting_lines = (
+            array[..., rests] for array in (distance, clearance, angle, e, friction, h)
+        )
+        tension[:, rests], hanging[:, rests] = _resting(*resting_lines)
     return Contact(tension, hanging, angle)
 
 
@@ -170,14 +177,16 @@ def _resting(
     until the line spans the `distance`. Units and other arguments are as in `solve_contact`.
     """
     # The ends are ordered so that b is the higher above the seabed.
-    swapped = clearance[0] > clearance[1]
+    a, b = 0, 1
+    swapped = clearance[a] > clearance[b]
     heights = np.where(swapped, clearance[::-1], clearance)
     angle = np.where(swapped, -angle, angle)
     # Weight and friction lower the tension by this much per grounded length.
-    loss = np.sin(angle) + np.where(heights[0] > 0, 0.0, friction) * np.cos(angle)
+    loss = np.sin(angle) + np.where(heights[a] > 0, 0.0, friction) * np.cos(angle)
 
     low = np.full(distance.shape, _SLACK)
-    is_slack = _reach(low, heights, angle, e, loss)[0] >= distance
+    slack_reach, _, _ = _reach(low, heights, angle, e, loss)
+    is_slack = slack_reach >= distance
     high = np.where(is_slack, low, (distance + 1) / e + np.abs(loss) + 1)
     pull = np.minimum(guess, high)
 
@@ -207,17 +216,18 @@ def _reach(
     point, the tension falls by `loss` per grounded length. Also returns the touchdown tensions and
     the hanging lengths (2, ...) of ends a and b.
     """
-    hanging_b, reach_b = _hanging(tension_b, heights[1], angle, e)
+    height_a, height_b = heights
+    hanging_b, reach_b = _hanging(tension_b, height_b, angle, e)
 
     # Tension and hanging length at a depend on each other. Each pass cuts the error by the slope.
     hanging_a = reach_a = np.zeros(tension_b.shape)
     for _ in range(8):
         grounded = np.maximum(1 - hanging_b - hanging_a, 0.0)
         tension_a = np.maximum(tension_b - loss * grounded, _SLACK)
-        if not heights[0].any():
+        if not height_a.any():
             break
         previous = hanging_a
-        hanging_a, reach_a = _hanging(tension_a, heights[0], -angle, e)
+        hanging_a, reach_a = _hanging(tension_a, height_a, -angle, e)
         if np.abs(hanging_a - previous).max() < 1e-13:
             break
 
@@ -278,8 +288,8 @@ def contact_profile(
     # The straight part fills the space between them evenly.
     grounded = np.maximum(1 - hanging.sum(axis=0), 1e-12)
     share = np.clip((part - hanging[a]) / grounded, 0.0, 1.0)
-    span_a = _arc(h[a], v[a], hanging[a], e)[0]
-    span_b = _arc(h[b], touchdown_v, hanging[b], e)[0]
+    span_a, _, _ = _arc(h[a], v[a], hanging[a], e)
+    span_b, _, _ = _arc(h[b], touchdown_v, hanging[b], e)
     x_straight = share * (x[..., None] - span_a - span_b)
     return (
         x_a + x_straight + x_b,

@@ -90,8 +90,9 @@ class Spans:
 
         # Lines on a slope have their own solution, in units of their length and weight.
         weight = np.abs(self.lines.weight) * self.length
+        horizontal_span, _ = self.span
         scaled_x, scaled_z, scaled_tension = contact_profile(
-            self.contact, self.span[0] / self.length, weight / self.stiffness, part
+            self.contact, horizontal_span / self.length, weight / self.stiffness, part
         )
         sloping = self.sloping[..., None]
         return (
@@ -122,7 +123,7 @@ def solve_spans(
 def span_gradient(system: MooringSystem, spans: Spans) -> NDArray:
     """Return d(forces on both ends) / d(their positions) (..., lines, 6, 6) [N/m]."""
     if system.bathymetry is None and system.flow is None:
-        return _analytic_gradient(spans.lines, spans.basis, spans.span[1])
+        return _analytic_gradient(spans.lines, spans.basis, rise=spans.span[1])
     # The gradient of the catenary omits slope and current, so differences replace it.
     ends = spans.ends
     step = np.broadcast_to(_DIFFERENCE * system.length, ends.shape[:-2])[..., None, None]
@@ -159,9 +160,11 @@ def omitted_tension(system: MooringSystem, spans: Spans) -> NDArray:
     # Only the elements that are clear of the seabed count.
     touchdown_a, touchdown_b = spans.touchdown.T[..., None]
     hanging = (fraction[1:] <= touchdown_a) | (fraction[1:] > touchdown_b)
-    side_drag = (hanging * (drag @ spans.basis[..., 2:])[..., 0]).mean(axis=1) * spans.length
+    across = spans.basis[..., 2:]
+    side_drag = (hanging * (drag @ across)[..., 0]).mean(axis=1) * spans.length
     weight = np.abs(spans.lines.weight) * spans.length * hanging.mean(axis=1)
-    weight *= spans.span[0] / np.maximum(np.hypot(*spans.span), 1e-100)
+    x, z = spans.span
+    weight *= x / np.maximum(np.hypot(x, z), 1e-100)  # its part normal to the chord
     tension = np.maximum(tension.mean(axis=1), 1e-30)
     return side_drag**2 / (2 * weight**2 + 24 * tension**3 / spans.stiffness)
 
@@ -227,6 +230,7 @@ def _catenaries(
     """
     chord = ends[..., 1, :] - ends[..., 0, :]
     # Friction lowers the tension towards the lower end, which must be that nearer the anchor.
+    # On a reversed line that lies flat, end a is therefore lifted by a negligible height.
     lift = _LIFT * system.length * (system.reversed_lines & resting.all(axis=-1))
     x = np.sqrt(chord[..., 0] ** 2 + chord[..., 1] ** 2)
     z = chord[..., 2] - lift
@@ -271,6 +275,7 @@ def _analytic_gradient(lines: LineState, basis: NDArray, rise: NDArray) -> NDArr
     `basis` has the axes of the plane of each line, and `rise` is the height of end b above end a.
     """
     a, b = 0, 1
+    # The first two local axes lie in the plane of the line, and the third is across it.
     local = np.zeros(rise.shape + (2, 3, 3))
     local[..., a, :2, :2] = lines.anchor_stiffness
     local[..., a, 2, 2] = lines.anchor_lateral
@@ -360,7 +365,8 @@ def _in_current(system: MooringSystem, spans: Spans) -> Spans:
     redundant = np.linalg.solve(matrix, gap)[..., 0]
 
     change_a, change_b = redundant[..., [x, y, z_a]], redundant[..., [x, y, z_b]]
-    at_a = np.where(touchdown[..., 1:] > 0, change_a, change_b)
+    touches_seabed = touchdown[..., 1:] > 0
+    at_a = np.where(touches_seabed, change_a, change_b)
     at_b = earlier_drag[..., hanging_b, :] + part_drag[..., hanging_b, :] - change_b
     return replace(spans, force=spans.force + np.stack([at_a, at_b], axis=-2))
 

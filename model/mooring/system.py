@@ -164,7 +164,8 @@ def mooring_forces(
     is below `imbalance`, which is relative to the largest tension and must be below 1e-6.
     """
     start = near.point_position if near else None
-    return _solve_network(system, offset, start, near, imbalance)[0]
+    forces, *_ = _solve_network(system, offset, start, near, imbalance)
+    return forces
 
 
 def _solve_network(
@@ -431,6 +432,9 @@ def _point_equilibrium(
     The energy of lines, weights and seabed is convex in the free coordinates, except for friction,
     which is weak. Damped Newton steps therefore converge: the damping grows until a step goes
     downhill and decreases afterwards.
+
+    The search starts at `position` (..., points, 3), with the line forces of `near`. It ends when
+    the forces on the points are below the fraction `imbalance` of the line forces.
     """
     longest = system.length.max()
     trial = _Balance(system, position, near)
@@ -453,11 +457,11 @@ def _point_equilibrium(
 
         # Force times step is the downhill slope of the energy. A step may overshoot a little.
         new_force, new_stiffness = trial.force, trial.stiffness()
-        before, after = (force * step).sum(-1), (new_force * step).sum(-1)
-        downhill = after >= -0.3 * before
+        slope_before, slope_after = (force * step).sum(-1), (new_force * step).sum(-1)
+        downhill = slope_after >= -0.3 * slope_before
         accepted = searching & (downhill | (_max_norm(new_force) < _max_norm(force)))
         if system.bodies:  # their energy is not convex, and an upturned body must not attract
-            accepted &= before >= 0
+            accepted &= slope_before >= 0
         position = np.where(accepted[..., None, None], trial.position, position)
         force = np.where(accepted[..., None], new_force, force)
         stiffness = np.where(accepted[..., None, None], new_stiffness, stiffness)
@@ -473,7 +477,7 @@ def _point_equilibrium(
         typical = _mean_diagonal(new_stiffness)
         relaxed = np.where(damping > 1e-6 * typical, 0.1 * damping, 0.0)
         damping = np.where(accepted, relaxed, np.maximum(8 * damping, 1e-3 * typical))
-    return _Balance(system, position, None)
+    return _Balance(system, position, near=None)
 
 
 def _max_norm(vector: NDArray) -> NDArray:
@@ -497,10 +501,11 @@ def _damped_step(force: NDArray, stiffness: NDArray, damping: NDArray, limit: ND
 def _seabed_stiffness(system: MooringSystem) -> float:
     """Return the stiffness [N/m] of the seabed under connect points.
 
-    The lines are not affected by how far these points sink in.
+    It carries the weight of all lines and points at a penetration of 1 m. The value is not
+    critical, because the lines are solved with the points lifted onto the seabed.
     """
-    lines = np.abs(system.weight_per_length * system.length).sum(axis=-1).max()
-    return float(lines + np.abs(system.point_load).sum()) or 1.0
+    line_weight = np.abs(system.weight_per_length * system.length).sum(axis=-1).max()
+    return float(line_weight + np.abs(system.point_load).sum()) or 1.0
 
 
 class _Balance:
@@ -519,6 +524,7 @@ class _Balance:
     def __init__(
         self, system: MooringSystem, position: NDArray, near: LineState | EndForces | None
     ):
+        """Solve the lines, and sum the unbalanced forces on the free coordinates."""
         self.system = system
         self.position = position
         self.lifted, self.normal, sunk = _on_seabed(system, position)
@@ -592,12 +598,17 @@ def _free_stiffness(
 def _check_converged(
     system: MooringSystem, position: NDArray, force: NDArray, scale: NDArray
 ) -> None:
-    """Raise ValueError with the points out of equilibrium, or with bodies below the seabed."""
+    """Raise ValueError with the points out of equilibrium, or with bodies below the seabed.
+
+    `force` (..., free) is what remains on the free coordinates, and `scale` (...) the size of the
+    line forces [N].
+    """
 
     unbalanced = ~(np.abs(force) <= 1e-6 * scale[..., None])
     if unbalanced.any():
         affected = unbalanced[..., None, None, :] & (_free_motion(system, position) != 0)
-        which = named_points(system, affected.nonzero()[-3])
+        point_axis = -3  # of (..., points, 3, free)
+        which = named_points(system, affected.nonzero()[point_axis])
         raise ValueError(f"{which}: no equilibrium found; check its lines, mass, volume and force")
 
     sunk = (system.point_body > 0) & (position[..., 2] < -system.depth_at(position))
@@ -717,11 +728,12 @@ def _with_derivatives(
     tension = np.linalg.norm(spans.force, axis=-1, keepdims=True)
     tangent = spans.force / np.where(tension > 0, tension, 1.0)
     d_tension = (tangent[..., None, :] @ d_end_force)[..., 0, :]
+    anchor, fairlead = 0, 1
     return MooringState(
         **vars(loads),
         stiffness=_sum_on_floaters(system, force_stiffness, moment_stiffness),
-        tension_gradient=d_tension[..., 1, :],
-        anchor_tension_gradient=d_tension[..., 0, :],
+        tension_gradient=d_tension[..., fairlead, :],
+        anchor_tension_gradient=d_tension[..., anchor, :],
     )
 
 

@@ -187,6 +187,7 @@ def _soil_curve(soil: str, table: dict[str, _Curve], kind: str) -> _Curve:
 
 
 def _design_load(horizontal: float, vertical: float, safety: float) -> float:
+    """Return the resultant load [N] times the safety factor; raise ValueError unless positive."""
     load = safety * float(np.hypot(horizontal, vertical))
     if not (load > 0 and np.isfinite(load)):
         raise ValueError(

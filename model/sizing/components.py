@@ -88,5 +88,6 @@ def fatigue_curve(
         return mooring_stress_curve(component), mooring_area(component, diameter)
     if component == "polyester":
         # This curve is over tension / MBL, so one MBL takes the place of 1 MPa.
-        return tension_curve("DNV-OS-E301 polyester", 13.46, 0.259), breaking_load / MEGAPASCAL
+        curve = tension_curve("DNV-OS-E301 polyester", slope=13.46, constant=0.259)
+        return curve, breaking_load / MEGAPASCAL
     return None

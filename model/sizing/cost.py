@@ -97,8 +97,9 @@ class WeldTimes:
 def weld_times(plating: Sequence[Plating], layout: PlateLayout | None = None) -> WeldTimes:
     """Return the times of welding.
 
-    T1 = C1 Θ √(k ρ V) for the k plates of each part; T2 = Σ C2 a^m L with the weld's width a [mm]
-    that of the plate.
+    The preparation takes T1 = C1 Θ √(k ρ V) for each part, with the difficulty C1 Θ and k plates of
+    the total mass ρ V. The welding takes T2 = Σ C2 a^m L for seams of the length L, whose width a
+    [mm] is the plate thickness.
 
     References
     ----------

@@ -27,8 +27,8 @@ _HORIZONTAL = np.isin(PLATFORM_DOFS, HORIZONTAL)
 def power_cables(system: MooringSystem) -> np.ndarray:
     """Return which lines (lines,) are power cables, which do not hold a floater.
 
-    They have a bending stiffness, as have all lines in series with them. If that applies to every
-    line, the lines are moorings.
+    A cable has a bending stiffness or is named in `cable_names`, and the same holds for all lines
+    in series with it. If that applies to every line, the lines are moorings.
     """
     is_cable = system.cables | np.isin(system.line_names, system.cable_names)
     if is_cable.any():
@@ -46,8 +46,8 @@ def line_failures(system: MooringSystem) -> list[tuple[np.ndarray, np.ndarray]]:
     """
     moorings = np.flatnonzero(~power_cables(system))
     holding = _holding(system, moorings)
-    ballast = np.setdiff1d(_holding(system, moorings, {"vessel"}), holding)
-    is_dead_end = _connectors_of_degree(system, holding, 1)
+    ballast = np.setdiff1d(_holding(system, moorings, kinds={"vessel"}), holding)
+    is_dead_end = _connectors_of_degree(system, holding, count=1)
 
     failures = []
     for broken in _in_series(system, holding):
@@ -65,7 +65,8 @@ def steady_load(
 ) -> ConstantMatrices:
     """Return all loads but the moorings, which balance a mooring force (6,) at a position (6,).
 
-    They are taken at zero yaw and keep their direction, as under a nacelle that tracks the wind.
+    The loads are taken at zero yaw and keep their direction, as under a nacelle that tracks the
+    wind. The stiffness is therefore zero in the columns of surge, sway and yaw.
     """
     stiffness = reindex(system.stiffness, system.dofs, PLATFORM_DOFS, 0, 1)
     return ConstantMatrices(
@@ -128,7 +129,8 @@ def _connected_lines(
     side, line = np.nonzero(joins[ends])
     size = count + len(joins)
     graph = coo_array((np.ones(len(line)), (line, count + ends[side, line])), shape=(size, size))
-    labels = connected_components(graph, directed=False)[1][:count]
+    _, vertex_labels = connected_components(graph, directed=False)
+    labels = vertex_labels[:count]
     return [lines[labels == label] for label in dict.fromkeys(labels)]
 
 
@@ -141,8 +143,11 @@ def _connectors_of_degree(system: MooringSystem, lines: np.ndarray, count: int) 
 def _holding(
     system: MooringSystem, lines: np.ndarray, kinds: Set[str] = frozenset({"fixed", "vessel"})
 ) -> np.ndarray:
-    """Return those of some lines whose legs contain a point of each given kind."""
+    """Return the `lines` that belong to a leg with points of all the `kinds`.
+
+    By default these are the lines that join the floater to an anchor.
+    """
     kind = np.array(system.point_kind)
-    groups = _connected_lines(system, lines, kind == "connect")
-    held = [g for g in groups if kinds <= set(kind[_ends(system, g)].ravel())]
-    return np.sort(np.concatenate([lines[:0], *held]))
+    legs = _connected_lines(system, lines, kind == "connect")
+    holding_legs = [leg for leg in legs if kinds <= set(kind[_ends(system, leg)].ravel())]
+    return np.sort(np.concatenate([lines[:0], *holding_legs]))

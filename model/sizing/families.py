@@ -88,6 +88,7 @@ def semisubmersible(
     ValueError
         With all reasons why the members do not fit together, one per line.
     """
+    # At this point, the local variables are just the arguments.
     dimensions = {name: value for name, value in locals().items() if value is not None}
     if problems := list(_semisubmersible_problems(dimensions)):
         raise ValueError("\n".join(problems))
@@ -109,7 +110,8 @@ def semisubmersible(
 
     central = cylinder("central column", -draft, central_freeboard, central_diameter, CENTRAL_DRAG)
     members = [replace(central, part="Main column", wall=central_wall)]
-    axes = zip(*(around(radius, z) for z in (-draft, plate_top, column_freeboard)), strict=True)
+    keels, joints, tops = (around(radius, z) for z in (-draft, plate_top, column_freeboard))
+    axes = zip(keels, joints, tops, strict=True)
     for k, (keel, joint, top) in enumerate(axes, start=1):
         members.append(column(name=f"column {k}", start=joint, end=top))
         members.append(plate(name=f"heave plate {k}", start=keel, end=joint))
@@ -122,7 +124,10 @@ def semisubmersible(
 
 
 def _braces(size: dict[str, float]) -> Iterator[Member]:
-    """Yield the pontoons and braces of a semisubmersible; they end on the walls of the columns."""
+    """Yield the pontoons and braces of a semisubmersible; they end on the walls of the columns.
+
+    `size` holds the arguments of `semisubmersible` by name.
+    """
     around = partial(ring, count=int(size["columns"]))
     radius, draft = size["radius"], size["draft"]
     column_radius, central_radius = size["diameter"] / 2, size["central_diameter"] / 2
@@ -199,9 +204,9 @@ def oc4(power_ratio: float = 1.0, central_diameter: float = 6.5) -> Hull:
     """
     scale = float(np.sqrt(power_ratio))
     return semisubmersible(
-        12.0 * scale,
-        50.0 / 3**0.5 * scale,
-        20.0 * scale,
+        diameter=12.0 * scale,
+        radius=50.0 / 3**0.5 * scale,  # the columns are 50 m apart
+        draft=20.0 * scale,
         plate_height=6.0 * scale,
         column_freeboard=12.0 * scale,
         central_freeboard=10.0 * scale,
@@ -229,17 +234,22 @@ def spar(
         Depth of the three fairleads; by default 60 % of the draft.
     """
     # Each frustum is a pair of corners (radius, elevation). Horizontal steps need no member.
-    frusta = [(upper, lower) for upper, lower in pairwise(profile) if upper[1] > lower[1]]
+    elevation = 1
+    frusta = [
+        (upper, lower) for upper, lower in pairwise(profile) if upper[elevation] > lower[elevation]
+    ]
 
     # The top one is extended to the freeboard.
-    (waterline, _), below = frusta[0]
-    if waterline == below[0]:
-        frusta[0] = ((waterline, freeboard), below)
+    (waterline_radius, _), below = frusta[0]
+    radius_below, z_below = below
+    if waterline_radius == radius_below:
+        frusta[0] = ((waterline_radius, freeboard), below)
     else:  # The cone continues a little, so that no joint lies at still water.
-        slope = (below[0] - waterline) / below[1]
-        rise = 0.1 * min(freeboard, waterline / abs(slope))
-        joint = (waterline + slope * rise, rise)
-        frusta[:1] = [((joint[0], freeboard), joint), (joint, below)]
+        slope = (radius_below - waterline_radius) / z_below
+        rise = 0.1 * min(freeboard, waterline_radius / abs(slope))
+        joint_radius = waterline_radius + slope * rise
+        joint = (joint_radius, rise)
+        frusta[:1] = [((joint_radius, freeboard), joint), (joint, below)]
 
     members = []
     for k, ((top_radius, top), (bottom_radius, bottom)) in enumerate(frusta, start=1):
@@ -254,9 +264,9 @@ def spar(
         )
         members.append(member)
 
-    radii, elevations = np.array(profile, dtype=float)[::-1].T
+    radii, elevations = np.array(profile, dtype=float)[::-1].T  # from the keel up
     level = 0.6 * elevations[0] if fairlead_depth is None else -fairlead_depth
-    fairleads = ring(float(np.interp(level, elevations, radii)), level, 3)
+    fairleads = ring(float(np.interp(level, elevations, radii)), level, count=3)
     return Hull(members=tuple(members), fairleads=fairleads, family="spar")
 
 
@@ -287,7 +297,7 @@ def barge(
         end = box.end if moonpool_cap is None else np.array([0.0, 0.0, -moonpool_cap])
         opening = replace(box, name="moonpool", end=end, hole=True, plated=(0, 0))
         members.append(_rectangular(opening, moonpool, moonpool))
-    fairleads = ring(min(length, width) / 2, -draft, 3)
+    fairleads = ring(min(length, width) / 2, -draft, count=3)
     return Hull(members=tuple(members), fairleads=fairleads, family="barge")
 
 

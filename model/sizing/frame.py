@@ -83,6 +83,7 @@ def hull_with_frame(hull: Hull, mass: float, base_height: float) -> ElasticHull:
         for low, high in pairwise(sorted(stations[member])):
             sections = [_section(member, low + x * (high - low)) for x in (0, 0.25, 0.75, 1)]
             beams.append(beam(len(beams) + 1, member.points(low), member.points(high), sections))
+    # Each link that has a length is a massless, rigid beam of one element.
     for start, end in (link for link in links if not np.allclose(*link)):
         beams.append(beam(len(beams) + 1, start, end, [rigid_section(0.0)] * 3))
 
@@ -102,14 +103,17 @@ def _stations(member: Member) -> list[float]:
 
 
 def _ends_on(host: Member, point: NDArray, member: Member) -> bool:
-    """Return whether an end of a member lies within a thicker column, or on its wall."""
+    """Return whether `point`, an end of a brace `member`, is in or on the upright `host`."""
     *across, along = host.frame @ (point - host.start)
     inside = np.hypot(*across) < 0.51 * max(host.diameters) and -1e-6 < along < host.length + 1e-6
     return bool(inside and host.upright and not member.upright)
 
 
 def _station_near(host: Member, point: NDArray, stations: list[float]) -> float:
-    """Return the fraction of a member at which a point joins it, adding that to its stations."""
+    """Return the fraction of the length of `host` at which a point joins it.
+
+    This is one of the `stations` if any is close. Otherwise a new one is appended to that list.
+    """
     along = float(host.frame[2] @ (point - host.start)) / host.length
     nearest = min(stations, key=lambda station: abs(station - along))
     if abs(nearest - along) * host.length < _SAME_JOINT * host.diameter:
@@ -127,7 +131,7 @@ def _section(member: Member, along: float) -> BeamSection:
 
 def _plates_and_ballast(hull: Hull, ballast: float) -> Iterator[AttachedMass]:
     """Yield the end plates, and a mass of ballast [kg] from the keel up."""
-    level = hull.ballast(max(ballast, 0.0))[0]
+    level, _ = hull.ballast(max(ballast, 0.0))
     for member in hull.members:
         inside = member.resized(member.size - 2 * member.wall)
         # The area moments (2, 4, 4) of both end sections give the mass moments of their plates.
@@ -138,7 +142,7 @@ def _plates_and_ballast(hull: Hull, ballast: float) -> Iterator[AttachedMass]:
             filling = Filling(tanks=(inside,), level=level, density=None)
             bodies += ballast_slices([filling], hull.ballast_density)
         elif member.ballast:  # a pontoon fills across its axis: it is full, at a lower density
-            height = member.size[0, 1]
+            height = member.size[0, 1]  # side B, which is vertical
             filled_share = np.clip((level - member.start[2]) / height + 0.5, 0.0, 1.0)
             filling = Filling(tanks=(inside,), level=np.inf, density=None)
             bodies += ballast_slices([filling], filled_share * hull.ballast_density)

@@ -159,8 +159,8 @@ class Hull:
         shell = solids.moments() - solids.moments(inset=solids.wall)
         thickness = solids.wall / solids.length  # of a plate, as a fraction of the length
         start_share, end_share = np.array([m.plated for m in self.members]).T[..., None, None]
-        start_plate = start_share * solids.moments(0.0, thickness, solids.wall)
-        end_plate = end_share * solids.moments(1.0 - thickness, 1.0, solids.wall)
+        start_plate = start_share * solids.moments(first=0.0, last=thickness, inset=solids.wall)
+        end_plate = end_share * solids.moments(first=1.0 - thickness, last=1.0, inset=solids.wall)
         return STEEL_DENSITY * (shell + start_plate + end_plate)
 
     @property
@@ -172,7 +172,8 @@ class Hull:
     def plating(self) -> tuple[Plating, ...]:
         """The steel by part and thickness."""
         masses: dict[tuple[str, float], float] = defaultdict(float)
-        for m, mass in zip(self.members, self.steel[:, 3, 3].tolist(), strict=True):
+        member_masses = self.steel[:, 3, 3].tolist()  # this moment is ∫ 1 dm
+        for m, mass in zip(self.members, member_masses, strict=True):
             masses[m.part, m.wall] += mass
         return tuple(
             Plating(name=part, area=mass / (STEEL_DENSITY * wall), thickness=wall)
@@ -210,7 +211,7 @@ class Hull:
             # A translation S in homogeneous coordinates changes the moments M to S M Sᵀ.
             shift = np.tile(np.eye(4), (len(half_height), 1, 1))
             shift[:, 2, 3] = (fraction - 1) * half_height
-            moments = shift @ tanks.moments(0.0, along, tanks.sign * tanks.wall)
+            moments = shift @ tanks.moments(first=0.0, last=along, inset=tanks.sign * tanks.wall)
             return self.ballast_density * np.einsum(
                 "m,mij,mkj->ik", tanks.sign * across, moments, shift
             )

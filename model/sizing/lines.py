@@ -151,7 +151,8 @@ def length_for_stiffness(
 
     def excess(length: NDArray) -> NDArray:
         mooring = spread_mooring(fairleads, anchor_radius, length, depth=depth, **line_and_water)
-        return mooring_state(mooring, np.zeros((*short.shape, 6))).stiffness[..., 0, 0] - stiffness
+        surge_stiffness = mooring_state(mooring, np.zeros((*short.shape, 6))).stiffness[..., 0, 0]
+        return surge_stiffness - stiffness
 
     exists = (excess(short) > 0) & (excess(long) < 0)
     for _ in range(28):
@@ -194,4 +195,5 @@ def state_under_thrust(mooring: MooringSystem, thrust: float) -> MooringState:
             f"lines of {length:g} m cannot hold {thrust / 1e3:.0f} kN within 1 % of stretch; "
             "lengthen or strengthen them, or move the anchors in"
         )
+    # The bracket starts 1 m upwind, so that it also encloses the offset at zero thrust.
     return state(brentq(unbalanced, -1.0, furthest, xtol=1e-6))

@@ -122,6 +122,7 @@ def _peak(dof: str) -> Getter:
 
 
 def _slack(design: AnalysedDesign, _: str) -> float:
+    """Return the largest length of a leg over the distance from its anchor to its fairlead."""
     mooring = design.floater.mooring
     chord = mooring.position[mooring.points["fixed"]] - mooring.position[mooring.points["vessel"]]
     return (_by_leg(design, mooring.length) / np.linalg.norm(chord, axis=-1)).max()
@@ -133,6 +134,7 @@ def _by_leg(design: AnalysedDesign, values: np.ndarray) -> np.ndarray:
 
 
 def _grounded(design: AnalysedDesign, case: str) -> float:
+    """Return the smallest fraction of a leg's length that lies on the seabed."""
     lying = _by_leg(design, design.moorings(case).grounded_length)
     return (lying / _by_leg(design, design.floater.mooring.length)).min()
 

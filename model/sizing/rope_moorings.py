@@ -63,8 +63,13 @@ def polyester(diameter: float) -> tuple[LineType, float]:
 _LINES = {"chain": chain, "polyester": polyester}
 
 
+def _line_type(section: LineSection) -> LineType:
+    line, _ = _LINES[section.kind](section.diameter)
+    return line
+
+
 def _section(kind: str, diameter: float, length: float) -> LineSection:
-    strength = _LINES[kind](diameter)[1]
+    _, strength = _LINES[kind](diameter)
     return LineSection(kind=kind, diameter=diameter, length=length, breaking_load=strength)
 
 
@@ -85,13 +90,14 @@ def leg_mooring(
     points = anchors[:, None] + along * (fairleads - anchors)[:, None]
     end_a = np.arange(points[..., 0].size).reshape(count, -1)[:, :-1].ravel()
 
-    types = [_LINES[section.kind](section.diameter)[0] for section in sections] * count
+    types = [_line_type(section) for section in sections] * count
     mass, diameter, stiffness = (
         np.array([getattr(line, name) for line in types])
         for name in ("mass_per_length", "diameter", "axial_stiffness")
     )
     # The viscoelastic constants scale with the MBL of a rope, and are zero for chain.
     rope_mbl = np.tile([s.breaking_load * (s.kind == "polyester") for s in sections], count)
+    # Chain has 80 % of the critical damping of one segment.
     dynamics = replace(
         usual_dynamics(mass, diameter),
         damping=np.where(rope_mbl, _DAMPING * rope_mbl, 0.8 * SEGMENT * np.sqrt(stiffness * mass)),
@@ -147,21 +153,20 @@ class _Legs:
         height = water["depth"] + fairleads[0, 2]
         length = sum(section.length for section in sections)
         rope = [section.kind for section in sections].index("polyester")
-        is_semi_taut = len(sections) == 2
+        is_semi_taut = len(sections) == 2  # a taut leg has a second chain at the top
 
         # At the longest span, the leg is straight and stretched by Σ L MBL / EA.
         mbl = sections[rope].breaking_load
-        stretch = sum(
-            s.length * mbl / _LINES[s.kind](s.diameter)[0].axial_stiffness for s in sections
-        )
+        stretch = sum(s.length * mbl / _line_type(s).axial_stiffness for s in sections)
         longest = np.sqrt((length + stretch) ** 2 - height**2)
         shortest = max(length - height, 0.85 * longest) if is_semi_taut else 0.88 * longest
         span = np.linspace(shortest, longest, _POINTS)
 
         # One leg points towards -x, so that surge changes its span.
         leg = leg_mooring(np.array([[-1.0, 0.0, fairleads[0, 2]]]), longest, sections, water)
-        state = mooring_state(leg, (span - longest)[:, None] * np.eye(6)[0])
-        position, _ = line_profiles(leg, state, 21)
+        unit_surge = np.eye(6)[0]
+        state = mooring_state(leg, (span - longest)[:, None] * unit_surge)
+        position, _ = line_profiles(leg, state, n=21)
         rope_clearance = position[:, rope, :, 2].min(axis=1) + water["depth"]
         return cls(
             fairleads=fairleads,
@@ -186,7 +191,7 @@ class _Legs:
             spans, cosine = self.spans(span, surge)
             return load + np.interp(spans, self.span, self.horizontal) @ cosine
 
-        limit = np.copysign(0.4 * span, load)
+        limit = np.copysign(0.4 * span, load)  # the largest surge that is searched
         if unbalanced(limit) * load > 0:
             return float(np.copysign(np.inf, load))
         return brentq(unbalanced, -limit, limit, xtol=1e-4)
@@ -202,7 +207,8 @@ class _Legs:
             amplified = abs(self.offset(span, sign * DYNAMICS * load))
             in_waves = abs(self.offset(span, sign * load)) + WAVE_MOTION
             surge = np.clip(sign * max(amplified, in_waves), -span / 2, span / 2)
-            spans.append(self.spans(span, surge)[0])
+            leg_spans, _ = self.spans(span, surge)
+            spans.append(leg_spans)
         return np.concatenate(spans)
 
     def problem(self, span: float, load: float, max_offset: float) -> str:
@@ -218,7 +224,7 @@ class _Legs:
             return "the offset is too large"
         if np.interp(spans.min(), self.span, self.touches) > 0:
             return "a slack rope touches the seabed"
-        is_semi_taut = len(self.sections) == 2
+        is_semi_taut = len(self.sections) == 2  # a taut leg has a second chain at the top
         if is_semi_taut and np.interp(spans.max(), self.span, self.uplift) > 1e-3 * load:
             return "the chain lifts its anchor"
         return ""
@@ -265,7 +271,7 @@ def rope_mooring(
     Raises
     ------
     ValueError
-        No legs do. The message gives the reason.
+        No legs meet these criteria. The message gives the reason.
     """
     fairleads = np.asarray(fairleads, dtype=float)
     water = Water(depth=depth, density=density, gravity=gravity)
@@ -276,9 +282,10 @@ def rope_mooring(
 
     reason = "the lines are too weak"
     for rope_size in [diameter] if diameter else _rope_sizes(load):
-        strength = polyester(rope_size)[1]
+        _, strength = polyester(rope_size)
         if system == "taut":
-            span = given_span or max(_TAUT_SPAN[0] * height, _TAUT_SPAN[1])
+            span_per_height, shortest_span = _TAUT_SPAN
+            span = given_span or max(span_per_height * height, shortest_span)
             chain_size = chain_diameter or next(_chain_sizes(strength))
             legs = _taut_legs(fairleads, span, rope_size, chain_size, pretension * strength, water)
         else:
@@ -320,7 +327,8 @@ def _taut_legs(
         raise ValueError(f"taut legs of {chord:.0f} m are too short; move the anchors outwards")
 
     # The first guess is a straight leg with rigid chains.
-    stretch = 1 + tension / polyester(rope_size)[0].axial_stiffness
+    rope, _ = polyester(rope_size)
+    stretch = 1 + tension / rope.axial_stiffness
     length = (chord - 2 * END_CHAIN) / stretch
     trial = _Legs.of(
         fairleads, (end_chain, _section("polyester", rope_size, length), end_chain), water
@@ -345,7 +353,7 @@ def _semi_taut_sections(
     rope = _section("polyester", rope_size, round(_ROPE_FRACTION * height, 1))
     angle = np.linspace(0, 1.5, 301)  # of the straight rope above the horizontal [rad]
     for diameter in [chain_size] if chain_size else _chain_sizes(rope.breaking_load):
-        line = chain(diameter)[0]
+        line, _ = chain(diameter)
         wet_mass = line.mass_per_length - water["density"] * np.pi / 4 * line.diameter**2
 
         # A catenary with the top tension T at the angle θ rises by (T / w)(1 - cos θ) over the
@@ -382,9 +390,10 @@ def _summary(system: str, legs: _Legs, span: float, load: float, water: Water) -
     """Return the proposal of legs with a span at rest [m], solved under the steady load [N]."""
     mooring = leg_mooring(legs.fairleads, span, legs.sections, water)
     surge = legs.offset(span, load)
-    state = mooring_state(mooring, surge * np.eye(6)[0])
+    unit_surge = np.eye(6)[0]
+    state = mooring_state(mooring, surge * unit_surge)
     surge += (load + state.force[0]) / state.stiffness[0, 0]  # removes the error of interpolation
-    state = mooring_state(mooring, surge * np.eye(6)[0], state.point_position)
+    state = mooring_state(mooring, surge * unit_surge, start=state.point_position)
     return StationKeeping(
         mooring=mooring,
         kind=system,

@@ -98,8 +98,9 @@ LINES = {"chain": chain, "wire": strand}
 
 def line_section(line: LineType, kind: str, length: float) -> LineSection:
     """Return the section of one of LINES that has the mass per length of a line."""
-    diameter = float(np.sqrt(line.mass_per_length / LINES[kind](1.0)[0].mass_per_length))
-    strength = LINES[kind](diameter)[1]
+    unit_line, _ = LINES[kind](1.0)  # 1 m thick; the mass grows with the diameter squared
+    diameter = float(np.sqrt(line.mass_per_length / unit_line.mass_per_length))
+    _, strength = LINES[kind](diameter)
     return LineSection(kind=kind, diameter=diameter, length=length, breaking_load=strength)
 
 
@@ -112,7 +113,7 @@ def catenary_mooring(
     density: float = 1025.0,
     gravity: float = 9.80665,
 ) -> StationKeeping:
-    """Return chains that hold a steady load without lifting their anchors, even in its dynamics.
+    """Return the thinnest chains that hold `DYNAMICS` times a load without anchor uplift.
 
     Parameters
     ----------
@@ -195,7 +196,7 @@ def given_mooring(
         mooring = spread_mooring(fairleads, anchor_radius, length, line=line, **water)
         try:
             peak_tension = state_under_thrust(mooring, DYNAMICS * load).fairlead_tension.max()
-        except ValueError:
+        except ValueError:  # the lines would stretch too far
             continue
         if SAFETY * peak_tension <= strength:
             return _summary(kind, mooring, load, float(size), strength)
@@ -345,7 +346,8 @@ def yaw_stiffness_in_wind(mass: ArrayLike, damping: ArrayLike, stiffness: ArrayL
         return 0.0
 
     # The minimum is the first candidate that stays stable up to `YAW_MARGIN` times its value.
-    window = 1 + int(np.ceil(np.log(YAW_MARGIN) / np.log(added[2] / added[1])))
+    step_ratio = added[2] / added[1]
+    window = 1 + int(np.ceil(np.log(YAW_MARGIN) / np.log(step_ratio)))
     stays_stable = np.lib.stride_tricks.sliding_window_view(stable[1:], window).all(axis=1)
     if not stays_stable.any():
         raise ValueError("sway, roll and yaw are unstable in wind for any yaw stiffness")
@@ -356,7 +358,7 @@ def _summary(
     kind: str, mooring: MooringSystem, load: float, diameter: float, strength: float
 ) -> StationKeeping:
     """Return the proposal of single lines: catenaries under the steady load, tendons at rest."""
-    if kind in LINES:
+    if kind in LINES:  # catenaries of chain or wire
         state = state_under_thrust(mooring, load)
     else:
         state = mooring_state(mooring, np.zeros(6))

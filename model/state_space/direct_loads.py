@@ -51,7 +51,7 @@ def with_direct_loads(
     raos: NDArray,
     sea: NDArray,
 ) -> ExcitationFit:
-    """Extend a fit of the platform loads to the others, by least squares.
+    """Add the other wave loads as outputs to the filter of the platform loads, by least squares.
 
     The weights are the amplitudes in the sea of the load case, and those in a short sea, which fall
     as ω^-2.5 up to the end of the band.
@@ -77,7 +77,7 @@ def with_direct_loads(
     if fitted.resonant:
         waves = _with_missed_responses(fit, fitted, waves, column, raos, amplitude * inverse_std)
 
-    high = fitted.band[1]
+    _, high = fitted.band
     omega = np.union1d(np.linspace(0.0, 2 * high, _NODES)[1:], waves.omega[waves.omega < high])
     case_sea = _amplitudes(omega, interpolate(omega, waves.omega, sea))
     short_sea = _amplitudes(omega, np.clip(_SHORT_SEA * high / omega, _SHORT_SEA, 1.0) ** 5)
@@ -85,13 +85,14 @@ def with_direct_loads(
 
     # The delayed loads are to be combinations of the states of the filter.
     delay = fading(omega, high) * np.exp(-1j * omega * fit.shift)
-    loads = waves.at(omega, column)[:, 6:] * delay[:, None] * weight
+    loads = waves.at(omega, column)[:, 6:] * delay[:, None] * weight  # without the platform's six
     basis = frequency_response(fit.a, fit.b[:, None], np.eye(len(fit.a)), omega)[..., 0] * weight
 
     # Further poles are judged in the sea of the load case alone, relative to σ of each channel.
     per_load = reindex(inverse_std, tuple(channel_signals(fitted.outputs)), waves.others)
     in_sea = case_sea[:, None] / weight * per_load
-    poles = _added_poles(omega, orthogonal(basis)[0], loads, weight, in_sea, 2 * high / _NODES)
+    orthonormal, _ = orthogonal(basis)
+    poles = _added_poles(omega, orthonormal, loads, weight, in_sea, step=2 * high / _NODES)
 
     # In an orthonormal basis, the least-squares solution is a projection.
     basis, to_states = orthogonal(np.hstack([basis, partial_fractions(1j * omega, poles) * weight]))
@@ -124,18 +125,20 @@ def _with_missed_responses(
 ) -> WaveForce:
     """Add the error that the fit of the platform loads leaves in channels, as direct terms.
 
-    A line resonance amplifies it where the coefficients are not causal. It is added where it
-    exceeds the tolerance with the `weight` (frequencies, channels). The `raos` are the exact
-    responses to the heading with the index `column`.
+    A line resonance amplifies this error where the coefficients are not causal. A channel gets a
+    term if its error times the `weight` (frequencies, channels) exceeds the tolerance. The `raos`
+    are the exact responses to the heading with the index `column`.
     """
     omega = waves.omega
     loads = waves.at(omega, column)
+    # The six platform loads are replaced by those of the filter, without its delay.
     delayed = frequency_response(fit.a, fit.b[:, None], fit.c, omega)[..., 0]
     loads[:, :6] = delayed * np.exp(1j * omega * fit.shift)[:, None]
     _, gain = fitted.responses(omega)
     fitted_raos = (gain @ reindex(loads, waves.names, tuple(fitted.loads))[..., None])[..., 0]
 
-    in_band = omega[:, None] < fitted.band[1]
+    _, band_top = fitted.band
+    in_band = omega[:, None] < band_top
     missed = (raos - fitted_raos) * in_band
     matters = np.linalg.norm(missed * weight, axis=0) > _TOLERANCE
     names = tuple(compress(channel_signals(fitted.outputs), matters))
@@ -169,15 +172,17 @@ def _added_poles(
             break
 
         # The candidates surround the peak in the error spectrum of the worst load.
-        worst = variance.argmax()
-        centre = omega[(squared_error[:, worst] / np.gradient(omega)).argmax()]
+        worst_load = variance.argmax()
+        centre = omega[(squared_error[:, worst_load] / np.gradient(omega)).argmax()]
         candidates = 1j * centre + step * np.outer(_DECAYS, 1j * _DISTANCES - 1).ravel()
         candidates = candidates[candidates.imag > 0]
 
         # A candidate adds a pair of functions. Take the pair that explains most of the residual.
         functions = _residual(basis, partial_fractions(1j * omega, candidates) * weight)
-        pairs = [orthogonal(pair)[0] for pair in np.hsplit(functions, len(candidates))]
-        explained = [np.linalg.norm((pair.conj().T @ residual[:, worst]).real) for pair in pairs]
+        pairs = [pair for pair, _ in map(orthogonal, np.hsplit(functions, len(candidates)))]
+        explained = [
+            np.linalg.norm((pair.conj().T @ residual[:, worst_load]).real) for pair in pairs
+        ]
         best = np.argmax(explained)
         poles = np.append(poles, candidates[best])
         basis = np.hstack([basis, pairs[best]])

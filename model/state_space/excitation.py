@@ -185,7 +185,7 @@ class WaveForce:
             self,
             heading=np.append(self.heading, other.heading[list(columns)]),
             drag=np.concatenate([drag, other_drag[list(columns)]]),
-            others=all_names[6:],
+            others=all_names[6:],  # they follow the six platform loads
         )
 
     def at(self, omega: ArrayLike, column: int) -> NDArray:
@@ -205,8 +205,8 @@ class WaveForce:
 def wave_loads(equations: LinearEquations, response: Response, raos: NDArray) -> WaveForce:
     """Recover the wave loads of a load case from its solution.
 
-    They are what the motion leaves unexplained: in the balance of forces, whose sum is zero, and in
-    the `raos` (headings, frequencies, channels).
+    The total loads are known: the forces sum to zero, and the channels equal the `raos` (headings,
+    frequencies, channels). The wave loads are these totals less the loads due to the motion.
     """
     system = equations.system
     outputs = equations.outputs
@@ -287,14 +287,15 @@ def fit_wave_force(
     force_weight = by_frequency[:, None] * importance[acting] / peak[acting]
 
     # The constants of the fit hold at full scale, so the frequencies are scaled there and back.
-    poles, coefficients, shift, worst = fit_excitation(
+    long_enough = [(delay, order) for delay, order in _SHIFTS if delay >= min_shift * scale]
+    poles, coefficients, shift, worst_error = fit_excitation(
         omega / scale,
         force[:, acting],
         in_band,
         replace(targets, omega=targets.omega / scale),
         force_weight,
         acting,
-        shifts=[s for s in _SHIFTS if s[0] >= min_shift * scale] or [(LONG_SHIFT, _LONG_ORDER)],
+        shifts=long_enough or [(LONG_SHIFT, _LONG_ORDER)],
         robust=robust,
     )
     a, b = realisation(poles * scale)
@@ -303,13 +304,15 @@ def fit_wave_force(
     shift = shift / scale
 
     # The reported error is that at the frequencies of the data, with the delay removed.
-    data = omega[in_band][targets.data]
-    exact = waves.at(data, column)
-    delayed = frequency_response(a, b[:, None], c, data)[..., 0]
-    difference = delayed * np.exp(1j * data * shift)[:, None] - exact
+    data_omega = omega[in_band][targets.data]
+    exact = waves.at(data_omega, column)
+    delayed = frequency_response(a, b[:, None], c, data_omega)[..., 0]
+    difference = delayed * np.exp(1j * data_omega * shift)[:, None] - exact
     error = np.zeros(len(peak))
     error[acting] = np.abs(difference).max(axis=0)[acting] / np.abs(exact).max(axis=0)[acting]
-    return ExcitationFit(a=a, b=b, c=c, shift=shift, error=error, worst=worst, others=waves.others)
+    return ExcitationFit(
+        a=a, b=b, c=c, shift=shift, error=error, worst=worst_error, others=waves.others
+    )
 
 
 def _importance(force: NDArray, targets: ForceTargets, scale: float) -> NDArray:
@@ -385,6 +388,7 @@ def fit_excitation(
     worst : float
         Largest error of any response.
     """
+    # Fixed poles resolve the kinks at both ends of the data, and the fading above the band.
     first, last = targets.omega[targets.data][[0, -1]]
     kinks = np.concatenate(
         [first * _FIRST_KINK, last * _LAST_KINK, targets.omega[-1] * np.r_[_ABOVE, _BEYOND]]
@@ -395,7 +399,8 @@ def fit_excitation(
     for shift, order in shifts:
         poles = np.concatenate([_impulse_poles(omega, weighted, shift, order), kinks])
         fit = _ForceFit(omega, force, in_band, targets, force_weight, acting, poles, shift)
-        is_last = shift == shifts[-1][0]
+        last_shift, _ = shifts[-1]
+        is_last = shift == last_shift
         error, fit = _with_more_poles(fit, hopeless=np.inf if is_last else _HOPELESS * _TARGET)
         fits.append((error, fit))
         if error <= _TARGET:
@@ -465,7 +470,7 @@ def _impulse_poles(omega: NDArray, force: NDArray, shift: float, order: int) -> 
     u, singular_values, _ = np.linalg.svd(hankel, full_matrices=False)
     order = min(order, int(np.sum(singular_values > 1e-6 * singular_values[0])))
     observability = u[:, :order] * np.sqrt(singular_values[:order])
-    transition = np.linalg.lstsq(observability[:-loads], observability[loads:], rcond=None)[0]
+    transition, *_ = np.linalg.lstsq(observability[:-loads], observability[loads:], rcond=None)
     discrete = np.linalg.eigvals(transition).astype(complex)
 
     # Negative real eigenvalues alternate from sample to sample and have no continuous pole.
@@ -495,6 +500,7 @@ class _ForceFit:
         poles: NDArray,
         shift: float,
     ) -> None:
+        """Build the basis of the poles, and the weighted equations of the two aims of the fit."""
         self.arguments = omega, force, in_band, targets, force_weight, acting
         self.omega = targets.omega
         self.in_band = np.flatnonzero(in_band)
@@ -536,8 +542,8 @@ class _ForceFit:
             solutions.append((float(error.max()), x, float(self.omega[error.argmax()])))
             weight = self.weight * lawson_factor(error, error.max())
             self.weight = weight / weight.mean()
-        worst, x, worst_omega = min(solutions, key=lambda s: s[0])
-        return self.to_fractions @ x, worst, worst_omega
+        worst_error, x, worst_omega = min(solutions, key=lambda s: s[0])
+        return self.to_fractions @ x, worst_error, worst_omega
 
     def solve_robustly(self, rounds: int) -> tuple[NDArray, float]:
         """Return coefficients (states, loads) with Cauchy's weights, and the largest error."""

@@ -38,9 +38,10 @@ def drag_growth(waves: WaveForce, reference: WaveForce, spectrum: NDArray) -> ND
     the reference. The wave spectrum S (headings, frequencies) has the grid of `waves`; the
     reference begins with the same headings.
     """
-    base = interpolate(waves.omega, reference.omega, reference.drag[: len(spectrum), :, :6], 1)
+    headings, platform = slice(len(spectrum)), slice(6)
+    base = interpolate(waves.omega, reference.omega, reference.drag[headings, :, platform], axis=1)
     energy = (spectrum * integration_weights(waves.omega))[..., None]
-    change = waves.drag[: len(spectrum), :, :6] - base
+    change = waves.drag[headings, :, platform] - base
     product = (energy * base.conj() * change).real.sum(axis=(0, 1))
     square = (energy * np.abs(base) ** 2).sum(axis=(0, 1))
     # A force that vanishes by symmetry holds only rounding errors.

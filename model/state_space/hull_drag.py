@@ -145,7 +145,10 @@ def hull_drag(
     first_direction = np.array([[1.0], [0.0]])
     columns = quadratic.matrix.T @ quadratic.motion
     motion = np.vstack([motion, first_direction * quadratic.motion[:, None]])
-    squares = [_squares(*case, motion) for case in zip(problems, responses, strict=True)]
+    squares = [
+        _squares(problem, response, motion)
+        for problem, response in zip(problems, responses, strict=True)
+    ]
     return HullDrag(
         position=np.pad(drag.members.position, [(0, len(columns)), (0, 0)]),
         direction=np.pad(resisted_directions(drag.members), [(0, len(columns)), (0, 0), (0, 0)]),
@@ -188,19 +191,20 @@ def _platform_motion(response: Response) -> Motion:
 
 
 def _terms(force: Force, response: Response) -> LinearTerms:
-    """Return a force as it is linearised in a response; it has no terms if that lacks the force."""
+    """Return a force's linear terms in a response; they are empty if the force was left out."""
     if force.name not in response.forces:
         return LinearTerms()
     linearised = force.linearise(response.offset, response.excitation.batched())
     if not isinstance(linearised, LinearisedForce):
         return linearised
-    return linearised.terms(linearised.update(_platform_motion(response), None))
+    return linearised.terms(linearised.update(_platform_motion(response), coefficients=None))
 
 
 def _mean_drag(drag: MorisonDrag, response: Response) -> NDArray:
     """Return the mean drag (6,) of the random velocities, below and above still water."""
     submerged = _terms(MeanDrag(drag), response).mean_force
     mean = np.zeros(6) if submerged is None else submerged[0]
+    # The mean force is the last column of the coefficients of the splash zone.
     splash_zone = response.forces.get(SplashZoneDrag.name)
     return mean if splash_zone is None else mean + splash_zone[:, -1]
 
@@ -218,8 +222,9 @@ def exciting_drag(drag: MorisonDrag, response: Response) -> NDArray:
 def _squares(problem: DragProblem, response: Response, element_motion: NDArray) -> NDArray:
     """Return the squared velocities (elements, 3, 2) of the averaged drag in a load case [m²/s²].
 
-    They are b² of both directions and the limit L², each due to the waves and due to the
-    turbulence. `element_motion` (elements, 2, 6) gives the velocities of the elements.
+    They are the squared Borgman coefficients b² of both directions, and the limit L² of the
+    module's docstring, each due to the waves and due to the turbulence. `element_motion`
+    (elements, 2, 6) gives the velocities of the elements.
     """
 
     def squares_of(motion: Motion) -> NDArray:
@@ -275,7 +280,7 @@ def with_fewer_elements(drag: HullDrag) -> HullDrag:
     error = target
     while np.linalg.norm(error) > _TOLERANCE * np.linalg.norm(target) and len(chosen) < len(size):
         chosen.append(int(np.argmax(error @ directions)))
-        weights = nnls(directions[:, chosen], target)[0]
+        weights, _ = nnls(directions[:, chosen], target)
         error = target - directions[:, chosen] @ weights
 
     retained = np.array(chosen, dtype=int)[weights > 0]
@@ -308,7 +313,8 @@ def _sampled_forces(drag: HullDrag) -> NDArray:
     fastest = np.abs(drag.motion @ velocity.T).max(axis=(0, 1))
     velocity *= (np.geomspace(0.1, 2.0, _SAMPLES) / fastest)[:, None]  # m/s
 
-    in_load_case = drag.squares[:, :, :2].sum(axis=-1).mean(axis=0)
+    borgman_squares = drag.squares[:, :, :2].sum(axis=-1)  # of waves and turbulence together
+    in_load_case = borgman_squares.mean(axis=0)  # over the operating points
     forces = np.vstack(
         [
             drag.element_forces(velocity),

@@ -137,5 +137,5 @@ def _least_squares(basis: NDArray, gain: NDArray, force: NDArray) -> NDArray:
     normal, right = normal_equations([parts(basis, axis=1)] * loads, square, target)
 
     scale = np.sqrt(np.diag(normal))  # a unit diagonal improves the condition
-    scaled = np.linalg.lstsq(normal / np.outer(scale, scale), right / scale, rcond=1e-12)[0]
+    scaled, *_ = np.linalg.lstsq(normal / np.outer(scale, scale), right / scale, rcond=1e-12)
     return to_states @ (scaled / scale).reshape(loads, -1).T

@@ -67,7 +67,8 @@ class LineDrag:
         old_rates = np.hstack([space.a, np.zeros((space.order, added)), space.b])
         outputs = np.hstack([space.c, np.zeros((len(space.c), added)), space.d])
         outputs[tensions] /= np.sqrt(nonlinear_variance_factor(1 + self.growth))[:, None]
-        slow, lag = np.split(np.eye(added, outputs.shape[1], space.order), 2)
+        added_states = np.eye(added, outputs.shape[1], k=space.order)
+        slow, lag = np.split(added_states, 2)
         fast = outputs[tensions] - slow
         quadrature = fast - 2 * lag
         rates = np.vstack([old_rates, self.corner * fast, self.centre[:, None] * (fast - lag)])

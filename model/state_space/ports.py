@@ -97,8 +97,10 @@ def floater_space(
     equations = reduction.equations
     moving = equations.moving
     channels = equations.outputs
-    motions = motion_signals(moving, 0, 1, 2)
-    plant = reduction.connected(WINDS, equations.steady_wind_loads, None, motions, loaded=True)
+    motions = motion_signals(moving, 0, 1, 2)  # displacements, velocities and accelerations
+    plant = reduction.connected(
+        WINDS, equations.steady_wind_loads, rotor=None, sensors=motions, loaded=True
+    )
 
     # The last outputs of the plant are the motions, from which the kinematic outputs follow.
     matrices = np.stack([kinematic.position, kinematic.velocity, kinematic.acceleration])
@@ -110,7 +112,8 @@ def floater_space(
     # Each port drives a combination of the inputs of the plant.
     per_port = np.array([[port.acts.get(name, 0.0) for port in ports] for name in plant.inputs])
     shared = np.isin(list(plant.states), reduction.common_states)
-    settable = reduction.blocks()[0].states  # the displacements and velocities of the structure
+    structure, *_ = reduction.blocks()
+    settable = structure.states  # its displacements and velocities
     return StateSpace(
         a=plant.a,
         b=plant.b @ per_port,
@@ -148,8 +151,9 @@ def with_thrust_slope(space: StateSpace, tangent: Block) -> StateSpace:
     entry = list(tangent.outputs).index("rotor_thrust"), list(tangent.inputs).index("relative_wind")
     slope = tangent.d[entry]  # ∂T/∂U [N s/m]
     thrust = space.inputs.index("rotor_thrust")
+    sensed_wind = SENSED_ROWS[:1]
     return replace(
-        space.fed_back(["rotor_thrust"], SENSED_ROWS[:1], [[slope]]),
+        space.fed_back(["rotor_thrust"], sensed_wind, gain=[[slope]]),
         b=np.column_stack([space.b, -slope * space.b[:, thrust]]),
         d=np.column_stack([space.d, -slope * space.d[:, thrust]]),
         start=np.append(space.start, 0.0),
@@ -166,16 +170,16 @@ def linear_range(
 ) -> NDArray:
     """Return for each DOF the deviation from a mean position that keeps the model nearly linear.
 
-    Rotations of 15 deg; horizontal offsets at which the moorings' force differs by a quarter of its
-    change from the linear one; a heave of 10 m times `length_scale`, which is 1 at full scale.
+    Rotations may reach 15°, and heave 10 m times `length_scale`, which is 1 at full scale. Surge
+    and sway end where the change of the mooring force differs from the linear one by a quarter.
     """
     limits = np.full(len(dofs), np.inf)
     for k, dof in enumerate(dofs):
-        if dof in PLATFORM_DOFS[3:]:
+        if dof in ("roll", "pitch", "yaw"):
             limits[k] = _LINEAR_ANGLE
         elif dof == "heave":
             limits[k] = _LINEAR_HEAVE * length_scale
-        elif dof in PLATFORM_DOFS[:2] and mooring is not None and mean.mooring is not None:
+        elif dof in ("surge", "sway") and mooring is not None and mean.mooring is not None:
             limits[k] = _linear_offset(mooring, mean.mooring, PLATFORM_DOFS.index(dof))
     return limits
 
@@ -224,7 +228,7 @@ def shaft_torque(system: System, mean: MeanPosition, drivetrain: Drivetrain) -> 
     """
     speed = np.isin(system.dofs, "rotor_speed")
     torque = np.isin(system.dofs, "generator_torque")
-    slip_per_position, slip_per_velocity = system.sensed[:, -1]
+    slip_per_position, slip_per_velocity = system.sensed[:, -1]  # the last of the `SENSED`
     return make_outputs(
         ["LSShftTq"],
         ["N m"],
@@ -263,10 +267,10 @@ def force_ports(
 
     if "platform_force" in groups:
         motion = Frame(tuple(structure.reference_point)).motion(PLATFORM_DOFS, system.dofs)
-        add("platform_force", motion, np.zeros((6, len(channels.names))), [0.0] * 6)
+        add("platform_force", motion, direct=np.zeros((6, len(channels.names))), start=[0.0] * 6)
     if "tower_force" in groups:
         direct = _section_loads(system, structure, sections, channels, _tower_top(structure))
-        add("tower_force", _top_motion(system, structure), direct, [0.0] * 6)
+        add("tower_force", _top_motion(system, structure), direct, start=[0.0] * 6)
     for point in points:
         direct = _section_loads(system, structure, sections, channels, point.position)
         direct *= _on_tower(structure, point.position)  # a load on the hull passes no section
@@ -289,8 +293,9 @@ def _section_loads(
     """
     turbine = system.turbine
     # The mean deflection of the tower changes the lever, and the mean heel rotates the load.
-    bending = tower_bending(structure.tower, turbine.frame, turbine.dofs, position[2:])[0, :3]
-    deflected = position + bending @ turbine.point
+    bending = tower_bending(structure.tower, turbine.frame, turbine.dofs, position[2:])
+    translation = bending[0, :3]  # at this one height, per unit of each DOF
+    deflected = position + translation @ turbine.point
     about_origin = Frame(tuple(deflected)).motion(PLATFORM_DOFS)
     heel = attitude(reindex(turbine.point, turbine.dofs, PLATFORM_DOFS[3:]))
     rotated = about_origin @ np.kron(np.eye(2), heel.T)
@@ -338,19 +343,21 @@ def kinematic_outputs(
     They are the rates of platform and tower top, the relative wind at the hub, the fairlead forces,
     the motions of the connection points, and the inputs of the nonlinear parts.
     """
-    motions = tuple(MOTION_CHANNELS[d][0] for d in PLATFORM_DOFS)
-    motion = reindex(known.position, known.names, motions, 0)  # zero for locked motions
+    labels = [MOTION_CHANNELS[dof] for dof in PLATFORM_DOFS]
+    motion_names = tuple(name for name, _ in labels)
+    motion = reindex(known.position, known.names, motion_names, 0)  # zero for locked motions
 
     def channels(units: Mapping[str, str], **matrices: Any) -> LinearOutputs:
         return make_outputs(list(units), list(units.values()), system.dofs, **matrices)
 
-    top = _top_motion(system, structure)[:3]
+    top_translation = _top_motion(system, structure)[:3]
     outputs = [
         channels(motion_signals(PLATFORM_DOFS, 1), velocity=motion),
         channels(motion_signals(PLATFORM_DOFS, 2), acceleration=motion),
-        channels({f"tower_top_velocity_{a}": "m/s" for a in "xyz"}, velocity=top),
+        channels({f"tower_top_velocity_{a}": "m/s" for a in "xyz"}, velocity=top_translation),
     ]
     if system.turbine.wind_speed > 0:
+        # The first row is the fore-aft translation, and the first wind input is the wind speed.
         hub = nacelle_motion(structure, system.turbine.frame, system.dofs, structure.rotor.apex)[:1]
         relative_wind = channels(
             {"relative_wind": "m/s"},

@@ -85,7 +85,7 @@ class RationalBasis:
 
     def __init__(self, poles: NDArray, steep: bool = True) -> None:
         self.poles = poles
-        drive = realisation(poles)[1]
+        _, drive = realisation(poles)
         # At high frequency the partial fractions tend to drive / s, which steep functions cancel.
         self.space = null_space(drive[None]) if steep else np.eye(len(drive))
 
@@ -189,10 +189,10 @@ def starting_poles(order: int, low: float, high: float) -> NDArray:
     (poles,) array
         One of each conjugate pair [rad/s].
     """
-    real = 2 + order % 2
-    pairs = np.geomspace(low, high, (order - real) // 2)
+    real_count = 2 + order % 2
+    pairs = np.geomspace(low, high, (order - real_count) // 2)
     return np.concatenate(
-        [-np.geomspace(low / 5, 2 * low, real) + 0j, (1j - START_DAMPING) * pairs]
+        [-np.geomspace(low / 5, 2 * low, real_count) + 0j, (1j - START_DAMPING) * pairs]
     )
 
 
@@ -265,7 +265,7 @@ def fit_proper(
     error = np.abs(values) * weight
     leading = np.zeros(0, dtype=int)
     fits = []
-    for iteration in range(rounds if order else 2):
+    for iteration in range(rounds if order else 2):  # order 0 fits only a constant
         if order:
             # To save time, only the responses that have had the largest errors move the poles.
             count = _LEADING if iteration < 2 else 1
@@ -415,7 +415,10 @@ def normal_equations(
 def _least_squares(
     omega: NDArray, values: NDArray, weight: NDArray, basis: RationalBasis
 ) -> RationalFit:
-    """Return the weighted least-squares fit of values (frequencies, responses) with given poles."""
+    """Return the weighted least-squares fit of values (frequencies, responses) with given poles.
+
+    `weight` (2, frequencies, responses) applies to the real and the imaginary parts.
+    """
     functions = basis(1j * omega)
     coefficients = []
     for k in range(values.shape[1]):

@@ -126,9 +126,10 @@ class Reduction:
         blocks = [structure, self._instant_loads(inputs, loads)]
         if rotor is not None:
             # The rotor senses displacements and velocities; the wind adds to its first input.
-            matrix = np.hstack([*equations.system.sensed, np.eye(len(SENSED), 1)])
+            per_wind = np.eye(len(SENSED), 1)
+            matrix = np.hstack([*equations.system.sensed, per_wind])
             motions = motion_signals(equations.dofs, 0, 1) | {"wind": "m/s"}
-            blocks.append(Block.of(matrix, {}, motions, SENSED))
+            blocks.append(Block.of(matrix, states={}, inputs=motions, outputs=SENSED))
             blocks.append(_as_forces(rotor))
             blocks.append(generator_speed("force_rotor_speed"))
 
@@ -157,7 +158,8 @@ class Reduction:
 
         # A rotor signal has unit stiffness, so it equals its generalised force.
         names = [dof if dof in equations.moving else f"force_{dof}" for dof in equations.dofs]
-        return Block.of(matrix, {}, {**motion_signals(names, 0, 1, 2), **inputs}, equations.loads)
+        motions = motion_signals(names, 0, 1, 2)  # displacements, velocities and accelerations
+        return Block.of(matrix, states={}, inputs={**motions, **inputs}, outputs=equations.loads)
 
     def _structure(self) -> Block:
         """Return M x'' + B x' + K x = f as a block from the forces f to x, x' and x''."""
@@ -322,7 +324,8 @@ def _radiation_fit(
     omega = fitting_frequencies(equations, data, natural, RADIATION_STEP)
     loads = waves.loads(equations, omega, indices)[..., 0]
     sensitivity = response_sensitivity(equations, omega, loads, data, natural)
-    nodes = data[data < NEAR_BAND * equations.band[1]]
+    _, band_top = equations.band
+    nodes = data[data < NEAR_BAND * band_top]
     return fit_radiation(equations.system.hydro, sensitivity, data=nodes)
 
 
@@ -347,7 +350,11 @@ def _wave_fits(
     shift: float,
     robust: bool,
 ) -> dict[str, ExcitationFit]:
-    """Fit all elevations with the longest time shift that one of them needs, at least `shift`."""
+    """Fit all elevations with the longest time shift that one of them needs, at least `shift`.
+
+    `columns` and `targets` hold the index of the heading and the responses to reproduce, by the
+    name of each elevation input. For `robust`, see `fit_excitation`.
+    """
     fits: dict[str, ExcitationFit] = {}
     # A fit is repeated if a later one needs a longer shift. A shift of 0 means there is no force.
     while pending := [n for n in targets if n not in fits or 0 < fits[n].shift < shift]:

@@ -59,6 +59,7 @@ class RemainderFitter:
     """
 
     def __init__(self, equations: LinearEquations, omega: NDArray, wave_loads: NDArray) -> None:
+        """Solve the equations for all excitations, and weight each load by its effect on them."""
         self.equations = equations
         self.omega = omega
         self.first_wind = wave_loads.shape[2]
@@ -70,7 +71,8 @@ class RemainderFitter:
 
         # An error is relative to the response of a channel, or to a part of its peak if that is
         # larger. Channels that are not excited do not count.
-        in_band = omega <= equations.band[1]
+        _, band_top = equations.band
+        in_band = omega <= band_top
         weights = []
         for response in np.moveaxis(np.abs(gain @ loads), 2, 0):
             peak = response[in_band].max(axis=0)
@@ -106,6 +108,7 @@ class RemainderFitter:
         """Fit what unsteady aerodynamics adds to the loads per unit of the `WINDS`."""
         equations = self.equations
         assert equations.wind_lag is not None
+        # Each wind input has a unit amplitude in its own excitation, and is zero in the others.
         drive = np.eye(len(WINDS), self.motion.shape[2], self.first_wind)[None]
         return self._fit("lag", equations.wind_lag(self.omega), drive, WINDS, equations.loads)
 
@@ -121,9 +124,10 @@ class RemainderFitter:
         drive[:, 0, self.first_wind] += 1.0  # the wind itself is part of the relative wind
 
         speed, *others = SIGNALS
-        decay = _SPEED_DECAY * equations.band[1]
+        _, band_top = equations.band
+        decay = _SPEED_DECAY * band_top
         lead = np.ones((len(self.omega), len(SIGNALS), 1), dtype=complex)
-        lead[:, 0, 0] += 1j * self.omega / decay
+        lead[:, 0, 0] += 1j * self.omega / decay  # only the speed, which is the first signal
         values = equations.rotor(self.omega) * lead
         signals = [equations.dofs.index(name) for name in SIGNALS]
         per_load = self.per_load[:, signals] / np.abs(lead)
@@ -140,6 +144,8 @@ class RemainderFitter:
 
         Interpolated or simulated frequency responses are not exactly causal, so no stable fit
         follows them. The wave filter can supply the difference, because its input is advanced.
+
+        `wave` is the index of the heading among the excitations.
         """
         error = self.equations.motion_loads(self.omega) - fitted.motion_loads(self.omega)
         loads = np.einsum("nlq,nq->nl", error, self.motion[..., wave])
@@ -249,5 +255,6 @@ def _resonant_poles(omega: NDArray, values: NDArray, weight: NDArray) -> Rationa
 
 
 def _first_sufficient(fits: list[tuple[RationalFit, float]]) -> RationalFit:
+    """Return the first of some (fit, error) whose error is close to the smallest."""
     enough = _IMPROVEMENT * min(error for _, error in fits)
     return next(fit for fit, error in fits if error <= enough)

@@ -211,7 +211,7 @@ def response_sensitivity(
     _, damped_gain = equations.responses(omega, _CHANNEL_LOSS)
     damped_motion, _ = equations.responses(omega, _PLATFORM_LOSS)
 
-    # The channels in waves, and in wind.
+    # The channels in waves, and under the wind speed, which is the first wind input.
     gains, motions, inverses = [], [], []
     for loads in (wave_loads[..., None], equations.wind_loads(omega)[..., :1]):
         exact = (gain @ loads)[..., 0]

@@ -59,6 +59,7 @@ class StateSpace:
     time_shift: float = 0.0
 
     def __post_init__(self) -> None:
+        """Fill in the defaults, make the arrays read-only, and check their shapes."""
         inputs = len(self.inputs)
         outputs = len(self.outputs)
         shared = np.shape(self.initial)[1]
@@ -235,7 +236,10 @@ def modal_form(system: StateSpace) -> ModalForm:
 
 
 def _eigenvectors(a: NDArray) -> tuple[NDArray, NDArray]:
-    """Return eigenvalues and well-conditioned eigenvectors of a matrix, changed if necessary."""
+    """Return eigenvalues and well-conditioned eigenvectors of a matrix, changed if necessary.
+
+    A nearly defective matrix gets the smallest random perturbation that separates its eigenvectors.
+    """
     noise = np.random.default_rng(0).standard_normal(a.shape) * np.abs(a).max()
     for perturbation in (0.0, 1e-15, 1e-14, 1e-13, 1e-12, 1e-11, 1e-10):
         values, vectors = np.linalg.eig(a + perturbation * noise)
@@ -320,6 +324,6 @@ def _root(gramian: NDArray) -> NDArray:
     symmetric = (gramian + gramian.T) / 2
     try:
         return cholesky(symmetric, lower=True)
-    except np.linalg.LinAlgError:
+    except np.linalg.LinAlgError:  # singular, or slightly indefinite by rounding
         values, vectors = np.linalg.eigh(symmetric)
         return vectors * np.sqrt(np.maximum(values, 0.0))

@@ -116,9 +116,9 @@ class TensionTable:
 
     def _tangent(self, at: NDArray) -> tuple[NDArray, NDArray]:
         """Return values (..., tensions) and slopes (..., tensions, 6) at offsets (..., 2) [m]."""
-        cells = len(self.coefficients) - 3
+        cells = len(self.coefficients) - 3  # a cubic spline has three further coefficients
         knots = np.arange(-3.0, cells + 4)
-        spline = NdBSpline((knots, knots), self.coefficients, 3)
+        spline = NdBSpline((knots, knots), self.coefficients, k=3)
         position = np.clip((at - self.first) / self.step, 0, cells)
         per_cell = np.stack([spline(position, nu=nu) for nu in ((1, 0), (0, 1))], axis=-1)
         return spline(position), per_cell / self.step @ self.motion

@@ -52,14 +52,15 @@ def fit_flow(
     """
     equations = reduction.equations
     waves = reduction.waves
-    omega = np.linspace(0.0, 2 * equations.band[1], _FREQUENCIES + 1)[1:]
+    _, band_top = equations.band
+    omega = np.linspace(0.0, 2 * band_top, _FREQUENCIES + 1)[1:]
     weight = np.sqrt(broad_spectrum(equations, omega) + _NOISE)[:, None]
     coefficients = []
     for name, fit in reduction.excitation.items():
         force = interpolate(omega, waves.omega, exciting[columns[name]])
         velocity = _water_velocity(equations.system, drag, omega, waves.heading[columns[name]])
         # The outputs have the same delay as the wave forces, and vanish above the band.
-        delay = np.exp(-1j * omega * fit.shift) * (omega <= equations.band[1])
+        delay = np.exp(-1j * omega * fit.shift) * (omega <= band_top)
         target = np.hstack([force, velocity]) * delay[:, None]
         states = frequency_response(fit.a, fit.b[:, None], np.eye(len(fit.a)), omega)[..., 0]
         coefficients.append(_real_least_squares(weight * states, weight * target))
@@ -71,7 +72,7 @@ def with_flow(space: StateSpace, drag: HullDrag, flow: NDArray, growth: NDArray)
     # The states of the wave filters are the last of the shared states.
     filter_states = space.shared[len(space.shared) - flow.shape[1] :]
     output_matrix = flow @ filter_states
-    output_matrix[:6] *= 1 + growth[:, None]
+    output_matrix[:6] *= 1 + growth[:, None]  # the drag forces, which precede the velocities
     units = ["N"] * 3 + ["N m"] * 3 + ["m/s"] * (len(output_matrix) - 6)
     return replace(
         space,

@@ -32,7 +32,7 @@ def rotor_gain(
     omega : (frequencies,) array
         Angular frequencies [rad/s].
     """
-    collective = rotor_spectra(wind, rotor, omega)[0]
+    collective, _, _ = rotor_spectra(wind, rotor, omega)
     return np.minimum(np.sqrt(collective / wind_spectrum(wind, omega)), 1.0)
 
 

@@ -163,9 +163,9 @@ class System:
         out[velocity, relative_wind] = -blades
         out[velocity, nacelle_velocity] = hub
         out[velocity, pitch_rate] = pitch
-        if nacelle.facing is not None:
+        if nacelle.facing is not None:  # turning the rotor changes the wind that it meets
             out[displacement, relative_wind] = reindex(nacelle.facing, nacelle.dofs, self.dofs)
-        if nacelle.slip is not None:
+        if nacelle.slip is not None:  # generator speed less rotor speed
             out[:, generator_slip] = reindex(nacelle.slip, nacelle.dofs, self.dofs)
         return out
 
@@ -289,7 +289,10 @@ def assemble(
 
 
 def _user_dofs(dofs: Sequence[str], forces: Sequence[Force]) -> tuple[str, ...]:
-    """Return the degrees of freedom of further bodies; raise ValueError for unknown ones."""
+    """Return the DOFs of further bodies, named BODY.NAME, that forces add to `dofs`.
+
+    Raises ValueError if any other DOF of a force is unknown to the floating turbine.
+    """
     known = dict.fromkeys((*PLATFORM_DOFS, *TOWER_MODES, *dofs))
     rotor = ROTOR_DOFS + ROTOR_SIGNALS
     for force in forces:
@@ -337,7 +340,7 @@ def equilibrium(system: System) -> MeanPosition:
                 f"the weight?{hint}"
             ) from None
 
-    stiffness = statics.static_terms(forces, system.dofs, offset)[1][0]
+    _, (stiffness,) = statics.static_terms(forces, system.dofs, offset)  # a batch of one
     if mooring and (slack := [system.dofs[k] for k in system.platform if stiffness[k, k] == 0]):
         raise ValueError(
             f"no mean offset found: the moorings have no stiffness in {', '.join(slack)}; "
@@ -356,10 +359,11 @@ def in_mean_position(system: System, mean: MeanPosition) -> System:
     The centre of mass of a spar that tilts by 3 degrees lies metres aside, which couples heave with
     pitch. HydroDyn's forces do not rotate.
     """
-    heel = attitude(to_platform(system, mean.offset)[3:])
+    angles = slice(3, 6)  # roll, pitch and yaw
+    heel = attitude(to_platform(system, mean.offset)[angles])
     parts = []
     for part in system.parts:
-        linearised_at = attitude(to_platform(system, part.point)[3:])  # already in its matrices
+        linearised_at = attitude(to_platform(system, part.point)[angles])  # already in its matrices
         rotation = platform_rotation(system.dofs, heel @ linearised_at.T)
         parts.append(replace(part, mass=rotation @ part.mass @ rotation.T))
     return replace(system, parts=tuple(parts))
@@ -373,8 +377,9 @@ def _unrestrained(system: System, stiffness: np.ndarray) -> list[str]:
 
 def check_restrained(system: System, stiffness: np.ndarray, force: np.ndarray) -> None:
     """Raise ValueError if a mean platform force (..., 6) makes a free floater drift away."""
+    # The largest static load is the scale against which a mean force is negligible.
     weight = max(np.abs(part.force).max() for part in system.parts)
-    for k, dof in enumerate(PLATFORM_DOFS[:2]):
+    for k, dof in enumerate(("surge", "sway")):
         largest = np.abs(force[..., k]).max()
         if dof in _unrestrained(system, stiffness) and largest > 1e-4 * weight:
             raise ValueError(
@@ -464,6 +469,7 @@ class FreeFloater:
         identity = np.eye(2 * size + len(rotor.states))
         displacement, velocity, rotor_state = np.split(identity, [size, 2 * size])
         sensed = np.hstack(list(reindex(self.system.sensed, self.system.dofs, self.dofs)))
+        # The inputs after the sensed motions are zero, and no input depends on a rotor state.
         rotor_input = np.pad(sensed, [(0, len(rotor.inputs) - len(sensed)), (0, len(rotor.states))])
         rotor_rate = rotor.a @ rotor_state + rotor.b @ rotor_input
         unknowns = np.vstack([displacement, rotor.c @ rotor_state + rotor.d @ rotor_input])
@@ -511,6 +517,10 @@ def natural_modes(
         mechanical = of_floater[:, motions, motions]
         return np.stack([mechanical, condensed - mechanical])
 
+    def feedback(omega: np.ndarray) -> np.ndarray:
+        _, of_lags_and_rotor = impedance_parts(omega)
+        return of_lags_and_rotor
+
     rotor = system.rotor.states if system.rotor else None
 
     def poles(omega: float) -> tuple[np.ndarray, np.ndarray]:
@@ -520,7 +530,7 @@ def natural_modes(
 
     mass, damping, stiffness = floater.constant[:, motions, motions]
     has_lag = system.linear_turbine.has_lag
-    scale = np.array([SHAPE_LEVER if d in PLATFORM_DOFS[3:] else 1.0 for d in dofs])
+    scale = np.array([SHAPE_LEVER if d in ("roll", "pitch", "yaw") else 1.0 for d in dofs])
     rotating_dofs = tuple(dof for dof in system.linear_turbine.turning_dofs if dof in dofs)
     modes = damped_modes(
         dofs,
@@ -530,16 +540,16 @@ def natural_modes(
         gyroscopic=bool(rotating_dofs),
         lagged=rotating_dofs if has_lag else (),
         rotor_speed=system.turbine.rotor_speed,
-        feedback=(lambda w: impedance_parts(w)[1]) if floater.signals or has_lag else None,
+        feedback=feedback if floater.signals or has_lag else None,
         constrained=tuple(system.constrained),
         poles=poles if rotor else None,
         slow=system.hydro.frequency_scale,
     )
 
     # The modes of a hull alone mix under a turbine, so they are numbered again.
-    of_hull = system.tower_base.modes if system.tower_base else ()
-    numbers = iter(of_hull)
-    names = tuple(next(numbers) if name in of_hull else name for name in modes.names)
+    hull_names = system.tower_base.modes if system.tower_base else ()
+    ascending_names = iter(hull_names)
+    names = tuple(next(ascending_names) if name in hull_names else name for name in modes.names)
     return replace(
         modes,
         names=tower_on_lower_branch(names, dofs, modes.participation),

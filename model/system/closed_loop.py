@@ -63,7 +63,10 @@ class ClosedLoopSolution:
         """Return the Fourier amplitudes (f, q, c) of all motions in the records."""
         identity = np.eye(len(self.response.dofs))
         residual = residual_thrust(self.sample, self.rotor)
-        return _motion(self.response, self.rotor, self.sample.records, residual, identity)[0]
+        motion, _ = _outputs_in_records(
+            self.response, self.rotor, self.sample.records, residual, identity
+        )
+        return motion
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -124,7 +127,7 @@ def summarise(solution: ClosedLoopSolution, exponent: int) -> RotorSimulation:
     winds = equivalent_winds(rotor, records, residual_thrust(sample, rotor))
     by_group = [records.by_group(values) for values in (*winds, records.within_group)]
     groups = zip(*by_group, strict=True)
-    slow = records.omega[:_NON_GAUSSIAN]
+    slow_omega = records.omega[:_NON_GAUSSIAN]
     to_wind = _spanning_transfers(response, rotor)
     return RotorSimulation(
         wind=solution.wind,
@@ -134,7 +137,7 @@ def summarise(solution: ClosedLoopSolution, exponent: int) -> RotorSimulation:
         exponent=exponent,
         omega=response.excitation.omega,
         linear_spectra=_signal_spectra(response),
-        cumulants=thrust_cumulants(slow, response.excitation.omega, to_wind, groups),
+        cumulants=thrust_cumulants(slow_omega, response.excitation.omega, to_wind, groups),
         passes=solution.passes,
         residual=solution.residual,
         std_error=relative_std_error(sample),
@@ -233,14 +236,15 @@ def solve_closed_loop(
         to_feedback = sample.to_feedback
 
         response = floater.with_rotor(rotor)
-        if _change(_monitored_std(response, rotor), linearised_std) > _SAME_DRAG:
+        if _relative_change(_monitored_std(response, rotor), linearised_std) > _SAME_DRAG:
             floater = _Floater(solve_with(rotor), rotor)
             response = floater.response
             linearised_std = _monitored_std(response, rotor)
 
         std_before, std = std, _monitored_std(response, rotor)
-        if passes > 1 and _change(std, std_before) < PASS_TOLERANCE:
+        if passes > 1 and _relative_change(std, std_before) < PASS_TOLERANCE:
             break
+        # The first pass takes the whole residual thrust, and later ones are under-relaxed.
         thrust += (residual_thrust(sample, rotor) - thrust) * (RELAXATION if passes > 1 else 1)
     return ClosedLoopSolution(
         wind=wind,
@@ -248,11 +252,11 @@ def solve_closed_loop(
         rotor=rotor,
         sample=sample,
         passes=passes,
-        residual=_change(std, std_before),
+        residual=_relative_change(std, std_before),
     )
 
 
-def _change(values: NDArray, before: NDArray) -> float:
+def _relative_change(values: NDArray, before: NDArray) -> float:
     """Return the largest relative change."""
     return float(np.max(np.abs(values - before) / np.where(before > 0, before, 1.0)))
 
@@ -271,7 +275,7 @@ def simulate_pass(
     `Sample.to_feedback` of an earlier pass, which hardly changes.
     """
     sensors = rotor.nacelle.sensors(records.omega, response.dofs)
-    velocity, linear_velocity = _motion(response, rotor, records, thrust, sensors)
+    velocity, linear_velocity = _outputs_in_records(response, rotor, records, thrust, sensors)
     blades = 2  # the sensor of the downwind velocity of the blades
     relative_wind = records.wind - linear_velocity[:, blades]
     return simulate_sample(wind, records, velocity, relative_wind, to_feedback)
@@ -290,12 +294,12 @@ def equivalent_winds(
         np.interp(records.omega, rotor.omega, gain[THRUST])[:, None].astype(np.complex64)
         for gain in (rotor.to_relative_wind, rotor.to_wind)
     )
-    if not np.isfinite(enlarged_gain).all():
+    if not np.isfinite(enlarged_gain).all():  # the closed-loop simulation has diverged
         raise ValueError("it diverges")
     return linear_gain / enlarged_gain * records.wind, 1 / enlarged_gain * thrust
 
 
-def _motion(
+def _outputs_in_records(
     response: Response,
     rotor: RotorResponse,
     records: RandomRecords,

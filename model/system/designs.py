@@ -34,9 +34,10 @@ def equilibria(systems: Sequence[System]) -> list[MeanPosition]:
     forces = _stacked(by_design)
     dofs = systems[0].dofs
     offset = statics.equilibrium(forces, dofs, np.zeros((len(systems), len(dofs))))
-    stiffness = statics.static_terms(forces, dofs, offset)[1]
-    assert isinstance(forces[0], QuasiStaticMooring)
-    state = mooring_state(forces[0].system, reindex(offset, dofs, PLATFORM_DOFS))
+    _, stiffness = statics.static_terms(forces, dofs, offset)
+    moorings = forces[0]
+    assert isinstance(moorings, QuasiStaticMooring)
+    state = mooring_state(moorings.system, reindex(offset, dofs, PLATFORM_DOFS))
     return [
         MeanPosition(offset=offset[k], mooring=batch.take(state, k), stiffness=stiffness[k])
         for k in range(len(systems))

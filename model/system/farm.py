@@ -77,14 +77,14 @@ def line_groups(system: MooringSystem | None, names: Sequence[str]) -> list[Line
     lines_by_floaters: dict[tuple[int, ...], list[int]] = {}
     for lines, _ in system.legs:
         fairleads = np.intersect1d(system.ends[lines], system.points["vessel"])
-        held = tuple(np.unique(system.point_floater[fairleads]))
-        lines_by_floaters.setdefault(held, []).extend(lines)
+        held_floaters = tuple(np.unique(system.point_floater[fairleads]))
+        lines_by_floaters.setdefault(held_floaters, []).extend(lines)
 
     groups = []
     for lines in map(np.sort, lines_by_floaters.values()):
-        of_group, floaters = subsystem(system, lines)
+        group_system, floaters = subsystem(system, lines)
         dofs = tuple(dof for k in floaters for dof in of_body(names[k], PLATFORM_DOFS))
-        groups.append(LineGroup(system=of_group, lines=lines, floaters=floaters, dofs=dofs))
+        groups.append(LineGroup(system=group_system, lines=lines, floaters=floaters, dofs=dofs))
     return groups
 
 
@@ -177,11 +177,12 @@ def farm_equilibrium(
 
     guess = None if start is None else reindex(start.offset, start.dofs, dofs)[None]
     offset = statics.equilibrium(forces, dofs, guess)
+    _, (stiffness,) = statics.static_terms(forces, dofs, offset)  # a batch of one
     position = FarmPosition(
         names=tuple(names),
         dofs=dofs,
         offset=offset[0],
-        stiffness=statics.static_terms(forces, dofs, offset)[1][0],
+        stiffness=stiffness,
         groups=tuple(groups),
         mooring=mooring_state(mooring, reindex(offset[0], dofs, moored)) if mooring else None,
     )
@@ -195,8 +196,9 @@ def _require_anchors(floaters: dict[str, System], groups: Sequence[LineGroup]) -
     seabed = len(floaters)
     joined = np.zeros((seabed + 1, seabed + 1), dtype=bool)
     for k, system in enumerate(floaters.values()):
-        springs = reindex(np.diag(system.stiffness), system.dofs, PLATFORM_DOFS[:2])
-        is_locked = set(PLATFORM_DOFS[:2]).isdisjoint(system.dofs)
+        springs = reindex(np.diag(system.stiffness), system.dofs, ("surge", "sway"))
+        is_locked = {"surge", "sway"}.isdisjoint(system.dofs)
+        # Anything else that may hold a floater in place counts as an anchor.
         joined[k, seabed] = bool(system.mooring or system.user_forces or springs.all() or is_locked)
     for group in groups:
         if len(group.system.points["vessel"]):
@@ -214,11 +216,11 @@ def _require_restoring(floaters: dict[str, System], position: FarmPosition) -> N
         f"{name}.{dof}": system.mass[k, k]
         for name, system in floaters.items()
         for k, dof in enumerate(system.dofs)
-        if dof in PLATFORM_DOFS[:2]
+        if dof in ("surge", "sway")
     }
     # The eigenvalues of the mass-normalised stiffness are the squared natural frequencies.
-    root = np.sqrt(list(mass.values()))
-    stiffness = position.stiffness_of(tuple(mass)) / np.outer(root, root)
+    sqrt_mass = np.sqrt(list(mass.values()))
+    stiffness = position.stiffness_of(tuple(mass)) / np.outer(sqrt_mass, sqrt_mass)
     values, shapes = np.linalg.eigh((stiffness + stiffness.T) / 2)
 
     # A floater drifts if it has more than half of an even share in the unrestrained modes.
@@ -240,38 +242,41 @@ def _drifting(names: Sequence[str], reason: str) -> str:
 def farm_modes(position: FarmPosition, systems: Sequence[System], alone: Sequence[Modes]) -> Modes:
     """Return the coupled modes of the platform motions, by component mode synthesis.
 
-    Each floater is replaced by the constant matrices that have its platform modes with the other
-    floaters held. Added mass and damping are thus those at the frequencies of these modes, and
-    the turbine follows as it does in them.
+    `alone` has the natural modes of each floater with the other floaters held. Each floater is
+    replaced by constant matrices that reproduce its platform modes. Added mass and damping are thus
+    those at the frequencies of these modes, and the turbine follows as it does in them.
 
     References
     ----------
     R. R. Craig and A. J. Kurdila, Fundamentals of Structural Dynamics, Wiley 2006, chapter 17.
     """
     dofs: Dofs = ()
-    masses, dampings, corrections = [], [], []
+    masses, dampings, stiffness_corrections = [], [], []
     for name, system, modes in zip(position.names, systems, alone, strict=True):
         platform = tuple(dof for dof in PLATFORM_DOFS if dof in modes.names)
         dofs += of_body(name, [dof for dof in system.dofs if dof in platform])
 
         # Condense the stiffness statically onto the platform motions.
-        whole = position.stiffness_of(of_body(name, system.dofs))
+        own_stiffness = position.stiffness_of(of_body(name, system.dofs))
         retained = np.isin(system.dofs, platform)
         others = ~retained
-        follow, *_ = np.linalg.lstsq(
-            whole[others][:, others], whole[others][:, retained], rcond=None
+        recovery, *_ = np.linalg.lstsq(
+            own_stiffness[others][:, others], own_stiffness[others][:, retained], rcond=None
         )
-        condensed = whole[retained][:, retained] - whole[retained][:, others] @ follow
-        corrections.append(condensed - whole[retained][:, retained])
+        condensed = (
+            own_stiffness[retained][:, retained] - own_stiffness[retained][:, others] @ recovery
+        )
+        stiffness_corrections.append(condensed - own_stiffness[retained][:, retained])
 
-        # With this stiffness, the modes determine mass and damping.
+        # With this stiffness, the modes determine mass and damping through -M⁻¹ K and -M⁻¹ B.
         d_position, d_velocity = _accelerations(modes, np.isin(modes.names, platform), retained)
         mass = -condensed @ np.linalg.inv(d_position)
         masses.append(mass)
         dampings.append(-mass @ d_velocity)
 
-    stiffness = position.stiffness_of(dofs) + block_diag(*corrections)
-    scale = np.array([SHAPE_LEVER if d.partition(".")[2] in PLATFORM_DOFS[3:] else 1 for d in dofs])
+    stiffness = position.stiffness_of(dofs) + block_diag(*stiffness_corrections)
+    motions = [dof.partition(".")[2] for dof in dofs]
+    scale = np.array([SHAPE_LEVER if m in ("roll", "pitch", "yaw") else 1 for m in motions])
     coupled = constant_modes(dofs, (block_diag(*masses), block_diag(*dampings), stiffness), scale)
     return replace(
         coupled,

@@ -37,26 +37,27 @@ def limit_amplitude(system: System, modes: Modes, mode: int) -> float:
         Amplitude of the degree of freedom that the mode is named after [m, rad]; zero for a mode
         that loses energy without drag, infinite for one that drag does not damp.
     """
-    ratio = modes.damping_ratio[mode]
+    damping_ratio = modes.damping_ratio[mode]
     omega = modes.frequency[mode]
     shape = modes.shape[:, mode]
-    if ratio >= 0:
+    if damping_ratio >= 0:
         return 0.0
 
     # Σ K U³ of the drag elements and of the additional quadratic damping, at unit amplitude.
     velocity = omega * to_platform(system, shape)
-    lost = 0.0
+    drag_cubes = 0.0
     if len(system.drag):
         speed = element_motion(system.drag, resisted_directions(system.drag)) @ velocity
         squares = system.drag.in_oscillation(omega).factors * np.abs(speed) ** 2
-        lost = float(squares.sum(axis=1) @ np.linalg.norm(speed, axis=1))
-    lost -= float((velocity.conj() @ system.quadratic.force(velocity)).real)
+        drag_cubes = float(squares.sum(axis=1) @ np.linalg.norm(speed, axis=1))
+    drag_cubes -= float((velocity.conj() @ system.quadratic.force(velocity)).real)
 
-    gained = -ratio * omega**3 * _modal_mass(system, omega, shape)
-    if not lost > 0:
+    power_gain = -damping_ratio * omega**3 * _modal_mass(system, omega, shape)
+    if not drag_cubes > 0:
         return np.inf
     leading = system.dofs.index(leading_dof(modes.names[mode]))
-    return gained / (_POWER * lost) * abs(shape[leading])
+    power_loss = _POWER * drag_cubes
+    return power_gain / power_loss * abs(shape[leading])
 
 
 def drag_damping_ratio(system: System, modes: Modes, mode: int, damping: np.ndarray) -> float:

@@ -121,6 +121,7 @@ class SpeedLoop:
         coupling = np.eye(sensed.shape[2]) - d_sensed @ sensed
         signals = np.linalg.solve(coupling, d_controls)
 
+        # The generator speed is the rotor speed plus the slip, which is the last sensed motion.
         sensors, slip = np.split(sensed @ signals, [-1], axis=1)
         rotor_speed = signals[:, :1]
         phase = np.linalg.slogdet(z_motion).sign * np.linalg.slogdet(coupling).sign
@@ -152,31 +153,37 @@ class SpeedLoop:
             new_omega = np.linspace(omega[:-1][coarse], omega[1:][coarse], 9)[1:-1].ravel()
 
         # An integrator adds a quarter of a turn, and each unstable pole takes half a turn.
-        stable = turns[0].sum() > -np.pi / 4
-        return Margins(omega=omega, gain=determinants[0] / determinants[1] - 1, stable=bool(stable))
+        closed_turns, _, _ = turns
+        stable = closed_turns.sum() > -np.pi / 4
+        closed, broken, _ = determinants
+        return Margins(omega=omega, gain=closed / broken - 1, stable=bool(stable))
 
 
 def speed_mode(floater: FreeFloater, modes: Modes) -> tuple[float, float]:
     """Return the frequency [rad/s] and the damping ratio of the mode of the rotor speed.
 
-    Beside the natural modes, it has the pole in which the pitch integrator participates most. If
-    that is real, the pole of the rotor speed completes it, and the damping ratio exceeds 1. An
-    unstable pole is returned alone.
+    Its pole is the one, apart from those of the natural `modes`, in which the pitch integrator
+    participates most. If that pole is nearly real, it forms an overdamped pair with the pole in
+    which the rotor speed participates most. An unstable pole is not paired.
     """
     rotor = floater.system.rotor.states if floater.system.rotor else None
     assert rotor is not None
-    typical = floater.system.hydro.frequency_scale / 3
-    poles, shapes = np.linalg.eig(floater.state_matrix(rotor, typical))
+    typical_omega = floater.system.hydro.frequency_scale / 3
+    poles, shapes = np.linalg.eig(floater.state_matrix(rotor, typical_omega))
 
     # Participation factors (states, poles) are the products of right and left eigenvectors.
     participation = np.abs(shapes * np.linalg.inv(shapes).T)
     share = (participation / participation.sum(axis=0))[-len(rotor.states) :]
 
     # The poles of the natural modes are no candidates.
-    known = modes.frequency * (np.sqrt(modes.damping_ratio**2 - 1 + 0j) - modes.damping_ratio)
-    is_known = np.abs(poles[:, None] / known - 1).min(axis=1) < _SAME_POLE
-    by_state = dict(zip(rotor.states, np.where(is_known, 0.0, share), strict=True))
-    slow, fast = (poles[by_state[name].argmax()] for name in ("pitch_integrator", "rotor_speed"))
+    natural_poles = modes.frequency * (
+        np.sqrt(modes.damping_ratio**2 - 1 + 0j) - modes.damping_ratio
+    )
+    is_natural = np.abs(poles[:, None] / natural_poles - 1).min(axis=1) < _SAME_POLE
+    share_by_state = dict(zip(rotor.states, np.where(is_natural, 0.0, share), strict=True))
+    slow, fast = (
+        poles[share_by_state[name].argmax()] for name in ("pitch_integrator", "rotor_speed")
+    )
     if abs(slow) < _RESTING:  # near rated wind speed the integrator can be at its limit
         slow = fast
 

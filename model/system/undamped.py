@@ -39,22 +39,24 @@ def finite_duration_damping(
     motion = element_motion(system.drag, resisted_directions(system.drag))
     quadratic = np.tensordot(system.drag.factors, motion**2)
     quadratic = quadratic + np.diag(system.quadratic.linear(np.ones(1)))
-    damped = drag & (quadratic > 1e-12 * quadratic.max())
-    if damped[np.isin(PLATFORM_DOFS, MOORED_MOTIONS)].all():
+    has_drag = drag & (quadratic > 1e-12 * quadratic.max())
+    if has_drag[np.isin(PLATFORM_DOFS, MOORED_MOTIONS)].all():
         return None
 
     # The half-width of a resonance is ζ ω = c / 2m.
     modes = natural_modes()
-    minimum = system.hydro.frequency_scale / SEA_STATE
-    added = {}
+    minimum_half_width = system.hydro.frequency_scale / SEA_STATE
+    added_damping = {}
     for name, omega, ratio in zip(modes.names, modes.frequency, modes.damping_ratio, strict=True):
         if (
             name in MOORED_MOTIONS
-            and not damped[PLATFORM_DOFS.index(name)]
-            and abs(ratio * omega) < minimum
+            and not has_drag[PLATFORM_DOFS.index(name)]
+            and abs(ratio * omega) < minimum_half_width
         ):
             mass = np.diag(mean.stiffness)[system.dofs.index(name)] / omega**2
-            added[name] = 2 * mass * (minimum - ratio * omega)
-    if not added:
+            added_damping[name] = 2 * mass * (minimum_half_width - ratio * omega)
+    if not added_damping:
         return None
-    return ConstantMatrices("finite duration", tuple(added), damping=np.diag(list(added.values())))
+    return ConstantMatrices(
+        "finite duration", tuple(added_damping), damping=np.diag(list(added_damping.values()))
+    )

@@ -110,6 +110,7 @@ class Decay:
             return "the oscillation grows again after the decay"
         if round(2 * np.ptp(self.time) / self.period) < MIN_HALF_CYCLES:
             return f"the decay has fewer than {MIN_HALF_CYCLES} free half cycles"
+        # A damping ratio is significant if it lies more than two standard errors from zero.
         significant = self.damping(self.levels) ** 2 > 4 * np.diag(self.level_covariance)
         if self.end > 0.99 * self.start or not significant.all():
             return "the amplitude does not decrease significantly"
@@ -185,7 +186,7 @@ def free_decay(time: ArrayLike, motion: ArrayLike, period: float) -> Decay:
         period=period,
         linear=linear,
         quadratic=quadratic,
-        covariance=covariance[1:3, 1:3],
+        covariance=covariance[1:3, 1:3],  # of `linear` and `quadratic`
         offset=offset,
         drift=drift,
         start=start,
@@ -218,6 +219,7 @@ def _free_runs(peak_times: np.ndarray, peaks: np.ndarray) -> list[slice]:
     free = np.abs(duration / np.median(duration[usual]) - 1) < 0.3
     free &= size < 1.25 * np.maximum(before[:-2], before[1:-1])
 
+    # Each run of free half cycles starts after its release, and stops before any new pull.
     runs = []
     limits = np.flatnonzero(np.diff(free, prepend=False, append=False)).reshape(-1, 2)
     for first, last in limits:
@@ -252,7 +254,9 @@ def _fit(
     omega = np.pi / np.mean(np.diff(peak_times))
     ratio = np.clip(np.log(start / amplitudes[-1]) / (np.pi * (len(amplitudes) - 1)), 1e-3, 0.3)
     phase = np.pi if peaks[0] < peaks[1] else 0.0
-    guess = [omega, ratio, 0, start, phase, peaks[-2:].mean(), 0, 0]
+    offset = peaks[-2:].mean()
+    quadratic = drift = hardening = 0
+    guess = [omega, ratio, quadratic, start, phase, offset, drift, hardening]
 
     # The unknowns are the parameters over their typical changes.
     scale = np.array([omega / 100, 0.01, 0.01 / start, start, 1, start, start * omega / 100, 0.01])
@@ -260,6 +264,7 @@ def _fit(
         lambda u: (_history(u * scale, time) - motion) / start, guess / scale, max_nfev=40
     )
 
+    # The noise is measured within 50 % of the natural frequency, in at least eight bins.
     cycles_per_sample, density = periodogram(fit.fun)
     detuning = np.abs(2 * np.pi * cycles_per_sample / (omega * (time[1] - time[0])) - 1)
     near = density[np.argsort(detuning)[: max(np.sum(detuning < 0.5), 8)]]
@@ -287,8 +292,11 @@ def _history(parameters: np.ndarray, time: np.ndarray) -> np.ndarray:
     amplitude = _envelope(time, omega, linear, quadratic, start)
 
     # The phase that the hardening adds. Without its trend, omega is the energy-weighted mean.
-    shift = np.cumsum(amplitude / start) * angle[1]
-    shift -= np.polyval(np.polyfit(angle, shift, 1, w=np.clip(amplitude / start, 1e-3, 1)), angle)
+    angle_step = angle[1]
+    shift = np.cumsum(amplitude / start) * angle_step
+    shift -= np.polyval(
+        np.polyfit(angle, shift, deg=1, w=np.clip(amplitude / start, 1e-3, 1)), angle
+    )
     return offset + drift * (time - time[0]) + amplitude * np.cos(angle + phase + hardening * shift)
 
 
@@ -332,21 +340,21 @@ def extremes(time: np.ndarray, motion: np.ndarray, period: float) -> tuple[np.nd
     The motion is smoothed for its approximate period [s]. Its first sample can be an extreme.
     """
     step = time[1] - time[0]
-    samples = period / step
+    samples = period / step  # per period
     motion = median_filter(motion, 3) if samples > 40 else motion  # removes single spikes
     smooth = _smoothed(time, motion, period)
+    # Fourth differences remove the smooth motion and leave the noise.
     noise = np.median(np.abs(np.diff(motion, 4))) / np.sqrt(samples) if len(time) > 4 else 0.0
     height = max(SMALLEST_RANGE * np.ptp(smooth), 3 * noise)  # about 6 σ of smoothed white noise
 
     # Mirroring the record about its first sample lets that sample be a peak.
     mirrored = np.concatenate([smooth[:0:-1], smooth])
     origin = len(smooth) - 1
-    peaks = sorted(
-        (k - origin, sign)
-        for sign in (1, -1)
-        for k in find_peaks(sign * mirrored, prominence=height)[0]
-        if k >= origin
-    )
+    peaks: list[tuple[int, int]] = []  # the index, and 1 for a maximum or -1 for a minimum
+    for sign in (1, -1):
+        positions, _ = find_peaks(sign * mirrored, prominence=height)
+        peaks += [(k - origin, sign) for k in positions if k >= origin]
+    peaks.sort()
 
     # Of successive maxima, or successive minima, only the most extreme counts.
     alternating = []
@@ -441,5 +449,7 @@ def _line_damping(system: System, mean: MeanPosition, w: float, platform: np.nda
         amplitude=amplitude,
         receptance=lambda: np.zeros((1, 6, 6, 2)),
     )
-    drag = lines.update(motion, lines.update(motion, None))
+    first_estimate = lines.update(motion, coefficients=None)
+    drag = lines.update(motion, first_estimate)  # a second pass refines the drag coefficients
+    # The damping is that of the only case, at the first frequency.
     return np.asarray(lines.terms(drag).dynamic_stiffness)[0, 0].imag / w

@@ -30,7 +30,7 @@ def rao_error(
     Parameters
     ----------
     model, reference : (frequencies, channels) array
-        Magnitudes of the RAOs of c channels.
+        Magnitudes of the RAOs of the channels.
     input_spectrum : (frequencies,) array
         PSD S of the input, such as the wave elevation.
     frequency : (frequencies,) array
@@ -59,7 +59,7 @@ def amplitude_error(
     Parameters
     ----------
     model, reference : (frequencies, channels) array
-        Roots of power spectra of c channels.
+        Roots of power spectra of the channels.
     frequency, band
         Frequencies of the values, and the lowest and highest that count [Hz].
 
@@ -114,7 +114,7 @@ def log_error(
     Parameters
     ----------
     model, reference : (frequencies, channels) array
-        Magnitudes of the RAOs of c channels; those that are not finite do not count.
+        Magnitudes of the RAOs of the channels; those that are not finite do not count.
     coherence : (frequencies, channels) array
         Coherence g of the reference with its input.
     frequency, band
@@ -169,8 +169,8 @@ def deviation_interval(
 ) -> np.ndarray:
     """Return the half width of the confidence interval of standard deviations, relative to them.
 
-    For records of a Gaussian process with the one-sided spectrum S, whose variance is estimated
-    with the variance ∫S² df / T.
+    For a Gaussian process with the one-sided spectrum S, the estimate of σ² from records of the
+    length T has the variance ∫S² df / T. The relative scatter of σ is half of that of σ².
 
     Parameters
     ----------

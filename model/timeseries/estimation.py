@@ -105,8 +105,8 @@ def choose_segment(
 ) -> float:
     """Return the length of the segments for spectra, one of 1, 2, 5, 10, ... s.
 
-    Four over the bandwidth of the narrowest peak, which the window then widens by a few per cent.
-    The shortest record holds at least 3.5 segments.
+    The length is at most 4 over the bandwidth of the narrowest peak, which the window then widens
+    by a few per cent. The shortest record must hold at least 3.5 segments.
 
     Parameters
     ----------
@@ -175,7 +175,7 @@ def estimate(
     count = np.array([(len(x) - length) // (length - length // 2) + 1 for x in inputs], dtype=float)
     weights = count / count.sum()
     records = list(zip(inputs, outputs, strict=True))
-    welch, csd = scipy.signal.welch, scipy.signal.csd
+    welch, csd = scipy.signal.welch, scipy.signal.csd  # both return (frequency, density)
     sxx = np.tensordot(weights, [welch(x, **options)[1] for x in inputs], axes=1)
     syy = np.tensordot(weights, [welch(y, axis=0, **options)[1] for y in outputs], axes=1)
     cross = [csd(x[:, None], y, axis=0, **options)[1] for x, y in records]

@@ -76,10 +76,13 @@ def wave_spectrum(records: Sequence[np.ndarray], step: float) -> tuple[np.ndarra
     length = round(PERIODS_PER_SEGMENT / median_frequency(records[0], step) / step)
     length = min(length, *map(len, records))
     options = {"nperseg": length, "noverlap": 3 * length // 4}
-    density = np.mean([scipy.signal.welch(r, **options)[1] for r in records], 0)
+    estimates = (scipy.signal.welch(record, **options) for record in records)
+    density = np.mean([psd for _, psd in estimates], axis=0)
     omega = fourier.harmonics(length, step)
-    density *= np.mean([r.var() for r in records]) / (density.sum() * omega[1])
+    d_omega = omega[1]
+    density *= np.mean([r.var() for r in records]) / (density.sum() * d_omega)
+
     first = np.flatnonzero(density > 1e-2 * density.max())[0]
     last = np.flatnonzero(density > 1e-4 * density.max())[-1]
-    band = slice(max(first - 1, 1), last + 2)
+    band = slice(max(first - 1, 1), last + 2)  # one more bin on each side, but not ω = 0
     return omega[band], density[band]

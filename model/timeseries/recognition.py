@@ -53,7 +53,8 @@ def sinusoid(elevation: NDArray, step: float) -> tuple[float, float] | None:
     lobe = slice(peak - 2, peak + 3)
     frequency = np.average(hertz[lobe], weights=density[lobe])
     amplitude = abs(harmonic_amplitudes(elevation, step, 2 * np.pi * np.array([frequency]))[0])
-    variance = density.sum() * hertz[1]
+    bin_width = hertz[1]
+    variance = density.sum() * bin_width
     if amplitude**2 / 2 < _IN_ONE_LINE * variance:
         return None
     return float(amplitude), float(1 / frequency)
@@ -71,6 +72,7 @@ def flat_band(elevation: NDArray, step: float) -> tuple[float, float] | None:
     share = np.cumsum(density[first : last + 1]) / density.sum()
     distance = np.abs(share - np.linspace(0, 1, len(share))).max()
     # A JONSWAP spectrum has a distance of more than 0.2, which a short record does not resolve.
+    # The band must also span at least an octave.
     if distance > min(1.63 / np.sqrt(0.85 * len(share)), 0.12) or last < 2 * first:
         return None
     return float(hertz[max(first, 1)]), float(hertz[last])
@@ -92,6 +94,7 @@ def turbulence_class(speed: float, std: float, duration: float) -> str | None:
     `speed` and `std` [m/s] are those of records of a duration [s]. A record lacks the slowest and
     fastest part of the Kaimal spectrum, unless its wind field was scaled to make up for that.
     """
+    # The Kaimal spectrum has the fraction (1 + 6 f L / U)^(-2/3) of its variance above f.
     hertz = np.array([0.5 / duration, _FASTEST_TURBULENCE])
     above_slowest, above_fastest = (1 + 6 * hertz * _KAIMAL_LENGTH / speed) ** (-2 / 3)
     whole_std = std / np.sqrt(above_slowest - above_fastest)
@@ -131,6 +134,7 @@ def wave_heading(
         Matrices of the whole floater without its moorings, about the origin.
     """
     missing = np.zeros_like(elevation)
+    # Column 0 is the elevation, and the six platform motions follow.
     series = np.column_stack([elevation, *(motions.get(k, missing) for k in range(6))])
     surges_and_sways = np.ptp(series[:, 1:3], axis=0).all()
     if not surges_and_sways or hydro.heading is None:
@@ -157,7 +161,10 @@ def wave_heading(
     force = excitation_at(hydro, omega, headings) * amplitudes[used, :1]
     free_body = np.einsum("nij,hnj->hni", np.linalg.pinv(impedance), force)
 
-    correlations = [_correlation(motion[:, :2], recorded[:, :2]) for motion in free_body]
+    horizontal = slice(2)  # surge and sway
+    correlations = [
+        _correlation(motion[:, horizontal], recorded[:, horizontal]) for motion in free_body
+    ]
     best = int(np.argmax(correlations))
     if correlations[best] < _EXPLAINED:
         return None
@@ -166,6 +173,7 @@ def wave_heading(
         floating = np.einsum("nij,nj->ni", np.linalg.pinv(impedance + stiffness), force[best])
         if any(_is_reversed(floating[:, k], recorded[:, k]) for k in (_HEAVE, _PITCH)):
             return None
+    # A small angle may come from the mean yaw or heel of the floater.
     return 0.0 if abs(heading) < _OBLIQUE and 0.0 in headings else heading
 
 

@@ -108,24 +108,25 @@ def farm_points(farm: Farm, cases: Sequence[LoadCase], settings: Settings) -> li
     ModelError
         A floater drifts free, is unstable, or has no turbine model for its wind.
     """
-    known: dict[tuple, FarmPoint] = {}
+    point_by_conditions: dict[tuple, FarmPoint] = {}
     for case in cases:
         if case.water_level:
             raise ModelError(f"{case_label(case)}: a farm takes no WaterLevel; remove that column")
         local_cases = [floater.own_case(case) for floater in farm.floaters]
         for floater, local in zip(farm.floaters, local_cases, strict=True):
             check_headings(floater.model, [replace(local, name=f"{case.name}, {floater.name}")])
-        if (key := _conditions(farm, case)) not in known:
+        if (key := _conditions(farm, case)) not in point_by_conditions:
             log.info(f"operating point of {len(local_cases)} floaters: {case.name}")
             try:
-                known[key] = _farm_point(farm, case, local_cases, settings)
+                point_by_conditions[key] = _farm_point(farm, case, local_cases, settings)
             except ValueError as error:
                 where = f"{farm.source.study.path}: " if farm.source else ""
                 raise ModelError(f"{where}{case_label(case)}: {error}") from None
-    return [known[_conditions(farm, case)] for case in cases]
+    return [point_by_conditions[_conditions(farm, case)] for case in cases]
 
 
 def _conditions(farm: Farm, case: LoadCase) -> tuple:
+    """Return the operating conditions of all floaters, which identify an operating point."""
     return tuple(floater.own_case(case).operation for floater in farm.floaters)
 
 
@@ -141,9 +142,11 @@ def _farm_point(
     positions: list[FarmPosition] = []
 
     def balance(systems: Sequence[System]) -> list[tuple[System, MeanPosition]]:
-        # Each equilibrium starts from the previous one, if there is one.
-        positions.append(farm_equilibrium(farm.names, systems, mooring, *positions[-1:]))
-        return list(map(positions[-1].alone, farm.names, systems))
+        """Append the farm's equilibrium to `positions`; return each floater, the others held."""
+        previous = positions[-1] if positions else None
+        position = farm_equilibrium(farm.names, systems, mooring, start=previous)
+        positions.append(position)
+        return list(map(position.alone, farm.names, systems))
 
     points = coupled_points(models, local_cases, settings, balance)
     for name, point in zip(farm.names, points, strict=True):
@@ -152,7 +155,7 @@ def _farm_point(
         except ValueError as error:
             raise ValueError(f"{name}: {error}") from None
     farm_point = FarmPoint(position=positions[-1], points=tuple(points))
-    _ = farm_point.modes
+    _ = farm_point.modes  # so that an error of the coupled modes is raised here
     return farm_point
 
 
@@ -169,25 +172,35 @@ def solve_farm_case(
         The iteration does not converge, or a line has no solution.
     """
     result = _solve_case(farm, case, point, settings)
+
+    # Locked rotors supply only extremes, so their rainflow cycles need not be counted.
     dirlik = replace(settings, del_method="dirlik")
-    locked = [
-        _solve_case(locked_farm, case, farm_points(locked_farm, [case], dirlik)[0], dirlik)
+    locked_results = [
+        _solve_case(locked_farm, case, locked_point, dirlik)
         for locked_farm in _locked_farms(farm, case, point)
+        for locked_point in farm_points(locked_farm, [case], dirlik)
     ]
-    if not locked:
+    if not locked_results:
         return result
 
+    # The extremes of the azimuth-averaged result are widened to those of the locked rotors.
     floaters = {}
     for name, averaged in result.floaters.items():
-        blades = [blade for position in locked for blade in of_each_blade(position.floaters[name])]
+        blades = [
+            blade for locked in locked_results for blade in of_each_blade(locked.floaters[name])
+        ]
         floaters[name] = replace(averaged, all_statistics=averaged.all_statistics.covering(blades))
-    locked_tensions = [position.tensions for position in locked if position.tensions]
+    locked_tensions = [locked.tensions for locked in locked_results if locked.tensions]
     tensions = result.tensions and result.tensions.covering(locked_tensions)
     return replace(result, floaters=floaters, tensions=tensions)
 
 
 def _locked_farms(farm: Farm, case: LoadCase, point: FarmPoint) -> Iterator[Farm]:
-    """Yield copies of a farm in which the rotors stand in one of their positions after another."""
+    """Yield a copy of the farm for each position of its `locked_rotors`.
+
+    In copy n, every rotor at an unknown azimuth is locked in its position n. The other turbines are
+    unchanged.
+    """
     for positions in zip_longest(*map(locked_rotors, point.points)):
         floaters = list(farm.floaters)
         for k, (floater, parked) in enumerate(zip(farm.floaters, positions, strict=True)):
@@ -203,7 +216,8 @@ def _solve_case(farm: Farm, case: LoadCase, point: FarmPoint, settings: Settings
     log.info(f"solving {case.name} for {len(floaters)} floaters")
     peaks: list[Peak] = []
     for _ in range(2):
-        omega = common_grid(point.points, *_resonances(point), case.seas, settings, peaks)
+        natural, damping = _resonances(point)
+        omega = common_grid(point.points, natural, damping, case.seas, settings, peaks)
         phases, responses, line_responses = _solve(farm, case, point, floaters, omega, settings)
         unresolved = list(map(_unresolved_peaks, point.points, responses, repeat(omega)))
         peaks = [peak for of_floater in unresolved for peak in of_floater]
@@ -218,9 +232,9 @@ def _solve_case(farm: Farm, case: LoadCase, point: FarmPoint, settings: Settings
             settings=settings,
             response=response,
             all_statistics=point_statistics(floater.point, response, settings, floater.rotor),
-            unresolved_peaks=tuple(remaining),
+            unresolved_peaks=tuple(floater_peaks),
         )
-        for name, floater, response, remaining in zip(
+        for name, floater, response, floater_peaks in zip(
             farm.names, floaters, responses, unresolved, strict=True
         )
     }
@@ -235,7 +249,7 @@ def _solve_case(farm: Farm, case: LoadCase, point: FarmPoint, settings: Settings
 
 def _unresolved_peaks(point: OperatingPoint, response: Response, omega: np.ndarray) -> list[Peak]:
     """Return the peaks in the channels of one floater whose error deserves an alert."""
-    peaks = response_peaks(point.outputs, omega, channel_spectra(point.outputs, response))[0]
+    (peaks,) = response_peaks(point.outputs, omega, channel_spectra(point.outputs, response))
     return [peak for peak in peaks if peak.error > ALERT_TOLERANCE]
 
 
@@ -294,20 +308,24 @@ def _solve(
     k = wavenumber(omega, water.depth, water.hydro.gravity)
     phases = [np.exp(-1j * np.outer(direction @ floater.position, k)) for floater in farm.floaters]
 
-    parts = []
+    floater_inputs = []
     for floater, local in zip(farm.floaters, floaters, strict=True):
         qtfs = local.drift, local.model.sum_forces
-        rotated = list(map(floater.turned, heading))
-        excitation = batch_excitation(local.point, [local.case], omega, qtfs, rotated).take(0)
+        local_headings = list(map(floater.turned, heading))
+        batch = batch_excitation(local.point, [local.case], omega, qtfs, local_headings)
+        excitation = batch.take(0)  # its only load case
         system = with_rotor(local.model, local.point, local.rotor)
-        parts.append((system, local.point.mean, excitation, local.model.options.drag_model))
+        floater_inputs.append(
+            (system, local.point.mean, excitation, local.model.options.drag_model)
+        )
 
     try:
-        solution = farm_response(point.position, parts, heading, phases, settings)
+        solution = farm_response(point.position, floater_inputs, heading, phases, settings)
         if any(response.unresolved_lines for responses in solution for response in responses):
             resolved = settings.with_resolved_lines()
-            solution = farm_response(point.position, parts, heading, phases, resolved)
-        return phases, *solution
+            solution = farm_response(point.position, floater_inputs, heading, phases, resolved)
+        floater_responses, line_responses = solution
+        return phases, floater_responses, line_responses
     except ValueError as error:
         raise ModelError(f"{case_label(case)} has no solution: {error}") from None
 
@@ -318,30 +336,35 @@ def _tensions(
     phases: Sequence[np.ndarray],
     settings: Settings,
 ) -> dict:
-    """Return the fields of `FarmCaseResult` with the tensions, in the order of the lines."""
+    """Return the fields of `FarmCaseResult` with the tensions, in the order of the lines.
+
+    There is one of the `responses` for each group of shared lines, and one of the wave `phases`
+    (headings, frequencies) for each floater.
+    """
     # The empty arrays give the shapes for a farm without shared lines.
     headings, frequencies = phases[0].shape
     transfers = [np.zeros((0, headings, frequencies))]
     spectra = [np.zeros((frequencies, 0))]
-    of_groups = []
+    group_statistics = []
     for group, state, response in zip(position.groups, position.states, responses, strict=True):
         stiffness = position.stiffness_of(group.dofs)
-        tensions = fairlead_channels(group.system, state, stiffness, group.lines + 1)
+        line_numbers = group.lines + 1
+        tensions = fairlead_channels(group.system, state, stiffness, line_numbers)
         curvature = np.array([tension.curvature for tension in tensions])
-        tensions += anchor_channels(state, curvature, group.lines + 1)
+        tensions += anchor_channels(state, curvature, line_numbers)
         outputs = force_outputs(tensions, group.dofs, group.dofs)
 
         channels = channel_response(outputs, response)
-        of_groups.append(
+        group_statistics.append(
             statistics(outputs, response, settings.duration, rainflow=settings.rainflow)
         )
         # The phases of a group refer to the wave at its first floater.
         transfers.append(channels.transfer * phases[group.floaters[0]])
         spectra.append(response_spectra(channels, response))
 
-    joined = join(of_groups) if of_groups else None
-    count = sum(len(group.lines) for group in position.groups)
-    names = tension_names(count)
+    joined = join(group_statistics) if group_statistics else None
+    line_count = sum(len(group.lines) for group in position.groups)
+    names = tension_names(line_count)
     order = list(map(joined.index, names)) if joined else []
     return {
         "tensions": joined and joined.select(names),

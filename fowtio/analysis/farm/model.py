@@ -91,6 +91,7 @@ class Farm:
     __repr__ = brief_repr
 
     def __post_init__(self) -> None:
+        """Check the names and the water of the floaters, and place the floaters in the moorings."""
         object.__setattr__(self, "floaters", tuple(self.floaters))
         repeated = len(set(self.names)) < len(self.names)
         has_separator = any("." in name or ":" in name for name in self.names)

@@ -44,31 +44,34 @@ def aeroelastic_turbine(
     `within` is the standard deviation of the wind within the disk [m/s]; by default the blades meet
     all of the turbulence. Without `inflow`, the wake is in equilibrium.
     """
-    in_air = operation.wind_speed > 0 and model.aerodynamics is not None
-    parked = operation.parked or (None if in_air else model.standstill)
-    idling = in_air and parked is not None and parked.idling
+    has_wind_loads = operation.wind_speed > 0 and model.aerodynamics is not None
+    parked = operation.parked or (None if has_wind_loads else model.standstill)
+    idling = has_wind_loads and parked is not None and parked.idling
 
     # The structure in its mean state.
     structure = model.yawed((parked or operation).yaw_error)
-    dofs = [dof for dof in structure.rotor_dofs if model.dofs == ALL_DOFS or dof in model.dofs]
+    rotor_dofs = [
+        dof for dof in structure.rotor_dofs if model.dofs == ALL_DOFS or dof in model.dofs
+    ]
     extras = model.options.extras
+    locked_azimuth = None if parked is None or idling else parked.azimuth
     kinematics = Kinematics(
         structure,
-        (*model.tower_modes, *dofs),
+        (*model.tower_modes, *rotor_dofs),
         operation.wind_heading,
-        rotor_azimuths(model.rotor.blades, None if parked is None or idling else parked.azimuth),
+        rotor_azimuths(model.rotor.blades, locked_azimuth),
         extras.tower_sections,
-        blade_channels=_blade_channels(model, dofs),
+        blade_channels=_blade_channels(model, rotor_dofs),
     )
     coordinates = np.array([position.get(name, 0.0) for name in COORDINATES])
     state = MeanState(kinematics, coordinates, position.get("rotor_speed", 0.0))
-    if not in_air or model.aerodynamics is None:
+    if not has_wind_loads or model.aerodynamics is None:
         return AeroelasticTurbine(state, all_components=extras.all_components)
 
     # The air that it meets.
     turbulence = turbulent_wind(operation, structure, model.options)
     grid = wind_grid(structure, settings)
-    std = 0.0 if turbulence is None else np.sqrt(grid.variance(turbulence, WIND_FREQUENCIES))
+    wind_std = 0.0 if turbulence is None else np.sqrt(grid.variance(turbulence, WIND_FREQUENCIES))
     air = Airflow(
         aerodynamics=model.aerodynamics,
         wind=MeanWind(
@@ -79,8 +82,8 @@ def aeroelastic_turbine(
             shear=model.shear if operation.shear is None else operation.shear,
         ),
         density=model.air_density,
-        turbulence=std,
-        within=std if within is None else within,
+        turbulence=wind_std,
+        within=wind_std if within is None else within,
         operating=parked is None,
         inflow=inflow,
     )
@@ -88,7 +91,7 @@ def aeroelastic_turbine(
         state,
         air,
         idling,
-        turbulence=turbulence if std else None,
+        turbulence=turbulence if wind_std else None,
         grid=grid,
         all_components=extras.all_components,
     )

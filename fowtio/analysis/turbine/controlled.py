@@ -152,7 +152,8 @@ class ControlledTurbine:
             known=self._from_table(model),
             inflow=self.inflow,
         )
-        return memory_cached("rotor", content_key(rotor), lambda: rotor, 4)  # with its tables
+        # An equal rotor from the cache has already computed its tables.
+        return memory_cached("rotor", content_key(rotor), lambda: rotor, count=4)
 
     def tuned(self, model: Model, schedule: RotorSchedule) -> RotorController:
         """Return the controller that follows a schedule with this rotor."""
@@ -179,7 +180,7 @@ class ControlledTurbine:
 
 
 def _rigid_performance(model: Model) -> RotorPerformance:
-    """Return the coefficients of the blade elements, which take longer than an operating point."""
+    """Return the performance of the rigid rotor from its blade elements, cached on disk."""
     aerodynamics = model.aerodynamics
     density = model.air_density
     assert aerodynamics is not None
@@ -196,21 +197,24 @@ def _at_fixed_hub(
     replicates (groups, signals) of the error of the means, and the relative errors of the standard
     deviations. All depend on the floater through its heel only.
     """
-    count = settings.realisations or FEWEST_RECORDS
+    record_count = settings.realisations or FEWEST_RECORDS
     seed = settings.seed
 
     def simulate() -> tuple[RotorResponse, np.ndarray, np.ndarray, np.ndarray, np.ndarray]:
-        sample = sample_at_rest(in_wind, in_wind.records(spectra, count, seed))
+        sample = sample_at_rest(in_wind, in_wind.records(spectra, record_count, seed))
         signals = rotor_statistics(sample)
-        errors = (sample.means - signals.mean) / np.sqrt(len(sample.means) - 1)
-        return identify(sample), signals.mean, signals.std, errors, relative_std_error(sample)
+        mean_errors = (sample.means - signals.mean) / np.sqrt(len(sample.means) - 1)
+        return identify(sample), signals.mean, signals.std, mean_errors, relative_std_error(sample)
 
-    key = content_key(in_wind, spectra, count, seed)
+    key = content_key(in_wind, spectra, record_count, seed)
     return disk_cached("fixed_hub", key, simulate, _WIND_CONDITIONS)
 
 
 def _needed_records(std_error: np.ndarray, settings: Settings) -> int:
-    """Return the number of records for the tolerance, given the errors (k,) of `FEWEST_RECORDS`.
+    """Return the number of random records that meets the sampling tolerance.
+
+    `std_error` is the relative error in σ of each of the `ROTOR_SIGNALS` with `FEWEST_RECORDS`. It
+    falls as 1 / √records.
 
     Rotor speed and thrust decide. The other signals can rest at a limit nearly all the time, and
     their small standard deviations then matter little.
@@ -227,6 +231,11 @@ class _ClosedLoop:
     def __init__(
         self, turbine: ControlledTurbine, model: Model, operation: Operation, settings: Settings
     ) -> None:
+        """Check the yaw error, and split the turbulence into two standard deviations [m/s].
+
+        `wind_std` is that of the rotor-effective wind, and `within` that of the rest, which varies
+        over the disk.
+        """
         self.turbine = turbine
         self.model = model
         self.operation = operation
@@ -250,8 +259,9 @@ class _ClosedLoop:
                 np.sqrt(np.trapezoid(self.spectra.wind_spectrum, self.spectra.omega))
             )
             # The part of the turbulence that the rotor averages out still changes its mean loads.
-            whole = wind_grid(model.structure, settings).variance(wind, self.spectra.omega)
-            self.within = float(np.sqrt(max(whole - self.wind_std**2, 0.0)))
+            total_variance = wind_grid(model.structure, settings).variance(wind, self.spectra.omega)
+            self.within = float(np.sqrt(max(total_variance - self.wind_std**2, 0.0)))
+
         inflow = ", dynamic inflow" if self.rotor.inflow else ""
         self.note = (
             f"turbine at {self.speed:g} m/s in closed loop (thrust and torque from "
@@ -260,12 +270,15 @@ class _ClosedLoop:
 
     def first_estimate(self) -> TurbinePoint:
         """Return the upright turbine with the steady operating curves averaged over the wind."""
+        # The Gaussian wind speed is averaged by Gauss-Hermite quadrature.
         nodes, weights = np.polynomial.hermite_e.hermegauss(9)
         winds = np.maximum(self.speed + self.wind_std * nodes, 0.1 * self.speed)
         speed, pitch, torque = self.rotor.approximate_state(winds)
-        thrust = mean_loads(self.rotor.performance, winds, speed, pitch, self.within)[0]
+        thrust, _ = mean_loads(self.rotor.performance, winds, speed, pitch, self.within)
+        # In the order of `ROTOR_SIGNALS`; torque × speed is the power.
         signals = [speed, pitch, torque / self.rotor.gear_ratio, torque * speed, thrust]
-        turbine = self._aeroelastic({}, np.array(signals) @ weights / weights.sum())
+        mean_signals = np.array(signals) @ weights / weights.sum()
+        turbine = self._aeroelastic(position={}, signals=mean_signals)
         return TurbinePoint(
             matrices=turbine.matrices,
             mounted=turbine,
@@ -290,16 +303,19 @@ class _ClosedLoop:
         signals = np.array([position[name] for name in ROTOR_SIGNALS])
         thrust, torque = self._aeroelastic(position, signals).hub_loads
         rigid = _rigid_performance(self.model)
-        speed, pitch = signals[:2]
+        speed, pitch, *_ = signals
         thrusts, torques = mean_loads(rigid, _WIND_FACTORS * self.speed, speed, pitch, self.within)
 
         # The rigid, upright rotor is simulated in the wind that gives it the same torque. A second
-        # factor then gives it the same thrust.
-        factor = float(np.interp(torque, np.maximum.accumulate(torques), _WIND_FACTORS))
-        thrust_factor = float(thrust / np.interp(factor, _WIND_FACTORS, thrusts))
-        point = self._simulate(factor, thrust_factor)
+        # factor then gives it the same thrust. The running maximum makes the torque invertible.
+        wind_factor = float(np.interp(torque, np.maximum.accumulate(torques), _WIND_FACTORS))
+        thrust_factor = float(thrust / np.interp(wind_factor, _WIND_FACTORS, thrusts))
+        point = self._simulate(wind_factor, thrust_factor)
 
-        controller = MeanController.about(self.rotor, point.in_wind.speed, self.wind_std, factor)
+        # The nacelle model also gets the linearised controller, averaged over the wind speed.
+        controller = MeanController.about(
+            self.rotor, point.in_wind.speed, self.wind_std, wind_factor
+        )
         nacelle = replace(point.response.nacelle, controller=controller)
         return replace(point, response=replace(point.response, nacelle=nacelle))
 
@@ -326,11 +342,12 @@ class _ClosedLoop:
         else:
             passive = remainder.at(self.model, self.operation, self.settings)
         notes = [*passive.notes, self.note]
-        rpm, tabulated = np.array([point.means[0], passive.matrices.rotor_speed]) * 30 / np.pi
-        if abs(rpm / tabulated - 1) > _SAME_ROTOR_SPEED:
+        mean_speed = point.means[ROTOR_SIGNALS.index("rotor_speed")]
+        rpm, table_rpm = np.array([mean_speed, passive.matrices.rotor_speed]) * 30 / np.pi
+        if abs(rpm / table_rpm - 1) > _SAME_ROTOR_SPEED:
             notes.append(
                 f"at {self.speed:g} m/s the controller holds {rpm:.3g} rpm, whereas the"
-                f" linearisations have {tabulated:.3g} rpm, so the mean loads differ from theirs"
+                f" linearisations have {table_rpm:.3g} rpm, so the mean loads differ from theirs"
             )
 
         turbine, nacelle = turbine_with_signals(
@@ -340,7 +357,11 @@ class _ClosedLoop:
         return replace(passive, matrices=turbine, notes=tuple(notes), controlled=point)
 
     def _on_structure(self, means: np.ndarray) -> TurbinePoint:
-        """Return the rigid rotor of the table on the structure, as `turbine_with_signals` needs."""
+        """Return the structure with the rigid rotor of the table, less its thrust and torque.
+
+        `means` are those of the `ROTOR_SIGNALS`, through which `turbine_with_signals` adds these
+        loads again.
+        """
         structure = self.model.structure
         mean = dict(zip(ROTOR_SIGNALS, means, strict=True))
         thrust = mean["rotor_thrust"]
@@ -349,14 +370,18 @@ class _ClosedLoop:
         turbine = operating_turbine(structure, self.model.tower_modes, loads, collective=False)
         hub = rotor_frame(structure, turbine.dofs, turbine.point)
         # The rotor turns freely, so its inertia about the shaft does not roll with the nacelle.
-        spinning = spinning_inertia(structure) * np.outer(hub.torque_row, hub.torque_row)
+        spinning_mass = spinning_inertia(structure) * np.outer(hub.torque_row, hub.torque_row)
         force = turbine.force - thrust * hub.thrust_row - torque * hub.torque_row
-        turbine = replace(turbine, mass=turbine.mass - spinning, force=force)
+        turbine = replace(turbine, mass=turbine.mass - spinning_mass, force=force)
         return TurbinePoint(matrices=with_idle_dofs(turbine, ROTOR_SIGNALS, means))
 
     def _simulate(self, wind_factor: float = 1.0, thrust_factor: float = 1.0) -> ControlledPoint:
-        """Return the rotor with the hub at rest: linearised in steady wind, or else simulated."""
+        """Return the rotor with the hub at rest: linearised in steady wind, or else simulated.
+
+        The factors on wind speed and thrust adapt the rigid, upright rotor to the actual one.
+        """
         in_wind = RotorInWind(
+            # Without blade data, the blade-passing thrust needs half the time step.
             refinement=1 if self.model.aerodynamics else 2,
             rotor=self.rotor,
             speed=wind_factor * self.speed,
@@ -364,13 +389,13 @@ class _ClosedLoop:
             wind_factor=wind_factor,
             thrust_factor=thrust_factor,
         )
-        if self.spectra is None:
+        if self.spectra is None:  # steady wind
             means, response = linear_rotor(in_wind, WIND_FREQUENCIES / self.rotor.time_scale)
             std = std_error = np.zeros_like(means)
-            errors = np.zeros((1, len(means)))
+            mean_errors = np.zeros((1, len(means)))
         else:
             estimates = _at_fixed_hub(in_wind, self.spectra, self.settings)
-            response, means, std, errors, std_error = estimates
+            response, means, std, mean_errors, std_error = estimates
         if not np.isfinite(means).all():
             raise ModelError(
                 f"the closed-loop simulation diverges at {self.speed:g} m/s. Check the controller "
@@ -383,7 +408,7 @@ class _ClosedLoop:
             means=means,
             wind_std=self.wind_std,
             speed_std=float(std[ROTOR_SIGNALS.index("rotor_speed")]),
-            mean_errors=errors,
+            mean_errors=mean_errors,
             realisations=_needed_records(std_error, self.settings),
         )
 
@@ -398,12 +423,18 @@ class _ClosedLoop:
 def _rotor_turbulence(
     model: Model, rotor: ControlledRotor, speed: float, wind: WindState
 ) -> Excitation:
-    """Return the rotor-effective wind spectra at the nominal rotor speed."""
-    blades = model.structure.rotor
-    torque = rotor.controller.torque
-    rotor_speed = torque.tip_speed_ratio * speed / rotor.performance.radius or torque.rated_speed
-    rotor_speed = float(np.clip(rotor_speed, torque.minimum_speed, torque.rated_speed))
-    sampling = rotor_sensitivity(blades.diameter, blades.blades, rotor_speed, speed)
+    """Return the rotor-effective wind spectra at a mean wind speed [m/s], without waves."""
+    geometry = model.structure.rotor
+    torque_control = rotor.controller.torque
+    # The rotor speed follows the controller's tip-speed ratio, or is rated if that ratio is zero.
+    rotor_speed = (
+        torque_control.tip_speed_ratio * speed / rotor.performance.radius
+        or torque_control.rated_speed
+    )
+    rotor_speed = float(
+        np.clip(rotor_speed, torque_control.minimum_speed, torque_control.rated_speed)
+    )
+    sampling = rotor_sensitivity(geometry.diameter, geometry.blades, rotor_speed, speed)
     omega = WIND_FREQUENCIES / rotor.time_scale
     axial, lateral, gradients = rotor_spectra(wind, sampling, omega)
     return Excitation(

@@ -46,17 +46,18 @@ class HeldTurbine:
 
     def at(self, model: Model, operation: Operation, settings: Settings) -> TurbinePoint:
         """Return the turbine in an operating condition that this model covers."""
-        speed, pitch, force = (
+        rotor_speed, pitch, force_of_files = (
             float(np.interp(operation.wind_speed, self.wind_speeds, values))
             for values in (self.rotor_speeds, self.blade_pitches, self.surge_forces)
         )
-        held = {"rotor_speed": speed, "blade_pitch": pitch}
+        held = {"rotor_speed": rotor_speed, "blade_pitch": pitch}
         # The blade data are checked by their surge force in the conditions of the linearisations.
         as_linearised = operation._replace(
             turbulence=None, wind_heading=0.0, yaw_error=0.0, shear=None
         )
-        of_blades = aeroelastic_turbine(model, as_linearised, settings, held).matrices.force[0]
-        alerts = _force_alerts(operation.wind_speed, of_blades, force)
+        turbine = aeroelastic_turbine(model, as_linearised, settings, held)
+        force_of_blades, *_ = turbine.matrices.force  # surge is the first DOF
+        alerts = _force_alerts(operation.wind_speed, force_of_blades, force_of_files)
         return held_point(model, operation, settings, held, self.inflow, alerts)
 
 
@@ -81,7 +82,10 @@ def held_point(
     alerts: tuple[Alert, ...] = (),
     position: Position | None = None,
 ) -> TurbinePoint:
-    """Return the turbine in a position, at a `held` rotor_speed [rad/s] and blade_pitch [rad]."""
+    """Return the turbine in a position, at a `held` rotor_speed [rad/s] and blade_pitch [rad].
+
+    `position` gives the other degrees of freedom, zero by default. The `alerts` join the notes.
+    """
     position = {**(position or {}), **held}
     turbine = aeroelastic_turbine(model, operation, settings, position, inflow=inflow)
     note = held_note("blades and aerofoils of AeroDyn", operation.wind_speed, **held)

@@ -46,13 +46,13 @@ class ParkedTurbine:
 def _at_position(
     model: Model, operation: Operation, settings: Settings, position: Position
 ) -> TurbinePoint:
-    """Linearise the parked turbine at a position, whose idling speed is limited."""
-    limit = _HIGHEST_RATIO * operation.wind_speed / (model.rotor.diameter / 2)
-    rotor = {
-        "rotor_speed": float(np.clip(position.get("rotor_speed", 0.0), -limit, limit)),
+    """Linearise the parked or idling turbine at a position, with a limited tip-speed ratio."""
+    top_speed = _HIGHEST_RATIO * operation.wind_speed / (model.rotor.diameter / 2)
+    rotor_state = {
+        "rotor_speed": float(np.clip(position.get("rotor_speed", 0.0), -top_speed, top_speed)),
         "blade_pitch": (operation.parked or model.standstill).blade_pitch,
     }
-    turbine = aeroelastic_turbine(model, operation, settings, {**position, **rotor})
+    turbine = aeroelastic_turbine(model, operation, settings, {**position, **rotor_state})
     note: str | Alert = "parked turbine in wind: loads of AeroDyn's polars on blades and tower"
     if turbine.air is None:
         note = (
@@ -69,7 +69,10 @@ def _at_position(
 
 
 def _in_calm_air(model: Model, operation: Operation, settings: Settings) -> TurbinePoint:
-    """Return the linearisation at 0 m/s in place of a structure whose stiffness is unknown."""
+    """Return the parked turbine from the linearisation at 0 m/s, and so without wind loads.
+
+    This serves a model whose structural stiffness is known from linearisations only.
+    """
     calm = operation._replace(wind_speed=0.0, parked=None)
     table = next((turbine for turbine in model.turbines if turbine.covers(calm)), None)
     if table is None:

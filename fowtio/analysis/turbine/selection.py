@@ -69,7 +69,11 @@ def underestimated_channels(model: Model, operation: Operation) -> tuple[str, ..
 
 
 def mounted_on_floater(model: Model, operation: Operation, point: TurbinePoint) -> TurbinePoint:
-    """Return upright matrices in the platform's frame, with their sampling of the wind."""
+    """Transform a turbine with constant matrices from its own frame to that of the platform.
+
+    The matrices of `point` hold at zero heel with the wind along x. They first get the loads of
+    turbulence, yaw error and wind gradients.
+    """
     structure = model.yawed(operation.parked.yaw_error if operation.parked else 0.0)
     controlled = point.controlled
     turbine = point.matrices
@@ -82,11 +86,12 @@ def mounted_on_floater(model: Model, operation: Operation, point: TurbinePoint) 
         turbine = with_yaw_error(point.matrices, operation.yaw_error)
         heading -= operation.yaw_error
 
+    # The sensitivity describes how the rotor averages and samples the turbulent wind field.
     if operation.wind_speed > 0:
-        turbine, rotor = with_gradients(turbine, structure, operation.wind_speed)
-        if controlled is not None and isinstance(rotor, RotorSensitivity):
-            rotor = replace(rotor, speed_std=controlled.speed_std)
-        turbine = replace(turbine, sampling=rotor)
+        turbine, sensitivity = with_gradients(turbine, structure, operation.wind_speed)
+        if controlled is not None and isinstance(sensitivity, RotorSensitivity):
+            sensitivity = replace(sensitivity, speed_std=controlled.speed_std)
+        turbine = replace(turbine, sampling=sensitivity)
 
     frame = structure.frame(heading)
     if controlled is not None:

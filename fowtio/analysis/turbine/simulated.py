@@ -31,15 +31,23 @@ def sampled_wind(
     start: float,
     rng: np.random.Generator,
 ) -> RecordedWind | None:
-    """Return a given or random field at a mean position (q,); None if no blades can sample one."""
+    """Return the turbulent wind that blades and tower meet in a simulation.
+
+    `position` (dofs,) is the static equilibrium of the turbine, and `azimuth` the rotor's angle
+    [rad]. `start` is the time in the `field` at which the record begins [s]; without a field, a
+    random one is drawn. The result is None in steady wind or without blade elements.
+    """
     position = reindex(position, turbine.dofs, _on_rigid_base(turbine).dofs)
     turbine = _on_rigid_base(turbine)
     if not (isinstance(turbine, AeroelasticTurbine) and turbine.turbulence and turbine.grid):
         return None
     if turbine.locked:
         azimuth = turbine.kinematics.azimuth[0]
+
     offset = position - turbine.point
-    hub = (turbine.state.pose.apex[0] + offset[:3]) @ turbine.aerodynamic.air.wind.axes
+    translation = offset[:3]
+    apex = turbine.state.pose.apex[0]  # the same at every azimuth
+    hub = (apex + translation) @ turbine.aerodynamic.air.wind.axes  # in the axes of the wind
     field = field or random_field(turbine.turbulence, turbine.grid, hub, record.period, rng)
     return WindOfField(turbine, record, azimuth, field, start, offset)
 
@@ -47,7 +55,9 @@ def sampled_wind(
 def turbine_residuals(
     turbine: LinearTurbine, wind: RecordedWind, model: Model, operation: Operation, variance: float
 ) -> list[Force]:
-    """Return the loads of the air and of large rotations, given the largest angular variance.
+    """Return the forces that a simulation adds to the linear turbine: wind and large rotations.
+
+    `variance` is the largest of those of roll, pitch and yaw [rad²].
 
     The blade elements stay linear without a wind field, and where their nonlinear loads would
     replace the thrust and torque that the study gives.
@@ -59,6 +69,7 @@ def turbine_residuals(
         weak = variance < _LARGE_ROTATION**2
         forces.append(LargeRotations(on_base, model.platform, wind.record, weak))
     if isinstance(turbine, TurbineOnHull):
+        # A force that is defined on a rigid base is extended to the modes of the hull.
         return [f if f.dofs == turbine.dofs else ResidualOnHull(f, turbine.base) for f in forces]
     return forces
 

@@ -117,27 +117,33 @@ class TabulatedTurbine:
         notes = point.notes
 
         # Only the changes that leave the aerodynamic terms as they are can be applied.
-        changed = differences(replace(self.structure, platform=model.platform), model.structure)
+        changed_names = differences(
+            replace(self.structure, platform=model.platform), model.structure
+        )
         if turbine.wind_speed > 0:
-            changed += differences(self.aerodynamics, model.aerodynamics, "aerodynamics")
-            changed += differences(self.air_density, model.air_density, "air_density")
+            changed_names += differences(self.aerodynamics, model.aerodynamics, "aerodynamics")
+            changed_names += differences(self.air_density, model.air_density, "air_density")
         adjustable = _POSITIONS if model.equivalent_structure else _ADJUSTABLE
-        if fixed := [name for name in changed if not name.startswith(adjustable)]:
+        if fixed := [name for name in changed_names if not name.startswith(adjustable)]:
             raise ModelError(
                 f"{', '.join(fixed)} cannot be changed, because the turbine's matrices come from "
                 f"{turbine.source}. Linearise the changed turbine, or use a study without "
                 "linearisations."
             )
-        if changed:
+        if changed_names:
             turbine = with_structure(turbine, self.structure, model.structure)
 
         # Unwanted DOFs are condensed, and missing ones are taken from the structure.
-        wanted = PLATFORM_DOFS if model.dofs == ALL_DOFS else model.dofs
+        wanted_dofs = PLATFORM_DOFS if model.dofs == ALL_DOFS else model.dofs
         if model.dofs != ALL_DOFS:
-            turbine = condense(turbine, (*PLATFORM_DOFS, *TOWER_MODES, *ROTOR_SIGNALS, *wanted))
-        turbine, added = with_locked_dofs(turbine, model.structure, (*PLATFORM_DOFS, *wanted))
-        missing = ", ".join(dof for dof in wanted if dof in (*point.locked, *added))
-        if model.equivalent_structure and set(added) & set(TOWER_MODES):
+            turbine = condense(
+                turbine, (*PLATFORM_DOFS, *TOWER_MODES, *ROTOR_SIGNALS, *wanted_dofs)
+            )
+        turbine, added_dofs = with_locked_dofs(
+            turbine, model.structure, (*PLATFORM_DOFS, *wanted_dofs)
+        )
+        missing = ", ".join(dof for dof in wanted_dofs if dof in (*point.locked, *added_dofs))
+        if model.equivalent_structure and set(added_dofs) & set(TOWER_MODES):
             raise ModelError(
                 f"{point.matrices.source} lacks {missing}; remove the tower modes among these from"
                 f" DOFs, or {NAME_ELASTODYN}"
@@ -163,28 +169,32 @@ def _missing_motions(turbine: TurbineMatrices, names: str) -> str | Alert:
 def with_structure(
     turbine: TurbineMatrices, old: TurbineStructure, new: TurbineStructure
 ) -> TurbineMatrices:
-    """Exchange the structural terms of a turbine, at its tower deflection and platform offset."""
+    """Return turbine matrices with the terms of the `old` structure replaced by the `new` one's.
+
+    Both structures are linearised at the tower deflection of the turbine.
+    """
     modes = [dof for dof in turbine.dofs if dof in TOWER_MODES]
     deflection = [turbine.point[turbine.dofs.index(mode)] for mode in modes]
     before, after = (
-        widen(turbine_contribution(structural_matrices(s, modes, deflection)), turbine.dofs)
-        for s in (old, new)
+        widen(turbine_contribution(structural_matrices(structure, modes, deflection)), turbine.dofs)
+        for structure in (old, new)
     )
-    stiffness = after.stiffness - before.stiffness
-    force = after.force - before.force - stiffness @ (turbine.point - before.point)
+    stiffness_change = after.stiffness - before.stiffness
+    # The structural forces hold at zero platform offset, and are extrapolated to the turbine's.
+    force_change = after.force - before.force - stiffness_change @ (turbine.point - before.point)
     return replace(
         turbine,
         mass=turbine.mass + after.mass - before.mass,
         damping=turbine.damping + after.damping - before.damping,
-        stiffness=turbine.stiffness + stiffness,
-        force=turbine.force + force,
+        stiffness=turbine.stiffness + stiffness_change,
+        force=turbine.force + force_change,
     )
 
 
 def with_locked_dofs(
     turbine: TurbineMatrices, structure: TurbineStructure, dofs: Sequence[str]
 ) -> tuple[TurbineMatrices, list[str]]:
-    """Turbine with platform motions and tower modes that its linearisation did not have.
+    """Add the platform motions and tower modes among `dofs` that a linearisation lacks.
 
     Their rows and columns are those of the parked turbine, so they have no aerodynamic damping.
 
@@ -192,6 +202,7 @@ def with_locked_dofs(
     -------
     turbine : TurbineMatrices
     missing : list of str
+        The degrees of freedom that were added.
     """
     structural_dofs = [d for d in PLATFORM_DOFS + TOWER_MODES if d in (*dofs, *turbine.dofs)]
     missing = [d for d in structural_dofs if d not in turbine.dofs]
@@ -200,11 +211,14 @@ def with_locked_dofs(
 
     # The tower keeps its known deflections; the missing modes bend under the weight alone.
     modes = tuple(d for d in structural_dofs if d in TOWER_MODES)
-    bent = dict(zip(turbine.dofs, turbine.point, strict=True))
+    deflections = dict(zip(turbine.dofs, turbine.point, strict=True))
     unloaded = structural_matrices(structure, modes)
     under_weight = dict(zip(unloaded.dofs, unloaded.point, strict=True))
-    parked = structural_matrices(structure, modes, [bent.get(m, under_weight[m]) for m in modes])
+    parked = structural_matrices(
+        structure, modes, [deflections.get(m, under_weight[m]) for m in modes]
+    )
 
+    # Terms among the linearised DOFs are kept; all others come from the parked structure.
     names = tuple(dict.fromkeys((*structural_dofs, *turbine.dofs)))
     structural = widen(turbine_contribution(parked), names)
     extended = turbine.with_dofs(names)

@@ -21,38 +21,38 @@ from model.turbine.structure.turbine import TurbineMatrices, TurbineStructure
 def with_gradients(
     turbine: TurbineMatrices, structure: TurbineStructure, speed: float
 ) -> tuple[TurbineMatrices, RotorSensitivity | ParkedSensitivity]:
-    """Turbine with the forces of the wind's gradients, and the sampling of its rotor.
+    """Return the turbine with the forces of wind gradients, and its sensitivity to turbulence.
 
-    Parameters
-    ----------
-    speed : float
-        Wind speed [m/s].
+    `speed` is the mean wind speed [m/s]. A turbine that already has these forces, or that is
+    parked, is returned unchanged.
     """
-    rotor = turbine.sampling or rotor_sensitivity(
+    sensitivity = turbine.sampling or rotor_sensitivity(
         structure.rotor.diameter, structure.rotor.blades, turbine.rotor_speed, speed
     )
-    if np.any(turbine.gradient_force) or not isinstance(rotor, RotorSensitivity):
-        return turbine, rotor
-    return replace(turbine, gradient_force=_gradient_forces(structure, turbine, rotor)), rotor
+    if np.any(turbine.gradient_force) or not isinstance(sensitivity, RotorSensitivity):
+        return turbine, sensitivity
+    forces = _gradient_forces(structure, turbine, sensitivity)
+    return replace(turbine, gradient_force=forces), sensitivity
 
 
 def _gradient_forces(
     structure: TurbineStructure, turbine: TurbineMatrices, rotor: RotorSensitivity
 ) -> np.ndarray:
-    """Forces (2, q) of the wind's gradients.
+    """Return the forces (2, dofs) per unit of the vertical and the lateral wind gradient.
 
     A blade at azimuth ψ meets the vertical gradient with cos ψ and the lateral one with -sin ψ. The
     cyclic blade modes therefore take the force of a uniform wind on the collective mode, times the
     mean radius of that force on a parabolic mode shape.
     """
+    vertical, lateral = range(2)
     forces = gradient_forces(structure, turbine, rotor.gradient_arm)
     modal_weight = rotor.weight * rotor.step * rotor.radius**2
     radius = modal_weight @ rotor.radius / modal_weight.sum()
     for dof, force in zip(turbine.dofs, turbine.wind_force, strict=True):
         if dof.endswith("_collective"):
             cosine, sine = (dof.replace("collective", part) for part in ("cosine", "sine"))
-            forces[0] += radius * force * (np.array(turbine.dofs) == cosine)
-            forces[1] -= radius * force * (np.array(turbine.dofs) == sine)
+            forces[vertical] += radius * force * (np.array(turbine.dofs) == cosine)
+            forces[lateral] -= radius * force * (np.array(turbine.dofs) == sine)
     return forces
 
 
@@ -81,17 +81,22 @@ def in_turbulence(model: Model, point: TurbinePoint, wind: WindState | None) -> 
     performance = rotor_performance(
         model.thrust_table, rotor.diameter / 2, model.air_density, speed
     )
-    mean = float(turbine.force[0] - turbine.tower_drag) / np.cos(rotor.tilt)
+
+    surge = 0
+    mean_thrust = float(turbine.force[surge] - turbine.tower_drag) / np.cos(rotor.tilt)
     try:
-        thrust = linearise_thrust(performance, speed, turbine.rotor_speed, mean, std)
+        thrust = linearise_thrust(performance, speed, turbine.rotor_speed, mean_thrust, std)
     except ValueError as error:
         raise ModelError(f"{path}: {error}") from None
+
     note = (
         f"thrust at {speed:g} m/s in turbulence of {std:.2f} m/s: slope {thrust.gain:.3f} of that "
         f"in steady wind, mean {thrust.change / 1e3:+.1f} kN "
         f"({path.name} at pitch {np.degrees(thrust.pitch):.2f} deg)"
     )
-    hub = tower_top_motion(model.structure, turbine.dofs, rotor.apex)[0]
+    hub_surge = tower_top_motion(model.structure, turbine.dofs, rotor.apex)[surge]
     return replace(
-        point, matrices=with_turbulent_thrust(turbine, thrust, hub), notes=(*point.notes, note)
+        point,
+        matrices=with_turbulent_thrust(turbine, thrust, hub_surge),
+        notes=(*point.notes, note),
     )

@@ -39,8 +39,9 @@ class Difference:
 def compare(hydro: HydroCoefficients, reference: HydroCoefficients) -> list[Difference]:
     """Return the differences from a reference, at the frequencies within its range.
 
-    Added mass of the diagonal is compared with its value there, coupling and excitation with the
-    largest value, damping at the reference's peaks with the peak.
+    Differences of the diagonal added mass are relative to the reference at the same frequency,
+    and those of couplings and excitation to its largest value. Damping is compared at the
+    reference's peaks.
 
     Returns
     -------
@@ -49,29 +50,36 @@ def compare(hydro: HydroCoefficients, reference: HydroCoefficients) -> list[Diff
     """
     omega = hydro.omega
     inside = (omega >= reference.omega[0]) & (omega <= reference.omega[-1])
-    omega, out = omega[inside], []
+    omega = omega[inside]
+    differences = []
+
     for i, j in ENTRIES:
-        value = np.interp(omega, reference.omega, reference.added_mass[:, i, j])
-        if not _negligible(value, reference.added_mass, (i, j)):
+        expected = np.interp(omega, reference.omega, reference.added_mass[:, i, j])
+        if not _negligible(expected, reference.added_mass, (i, j)):
             scale, share_of = (
-                (value, "its value") if i == j else (np.abs(value).max(), "its largest value")
+                (expected, "its value") if i == j else (np.abs(expected).max(), "its largest value")
             )
-            gap = (hydro.added_mass[inside, i, j] - value) / scale
-            out.append(_difference(f"A{i + 1}{j + 1}", omega, gap, share_of))
+            gap = (hydro.added_mass[inside, i, j] - expected) / scale
+            differences.append(_difference(f"A{i + 1}{j + 1}", omega, gap, share_of))
+
     for i in range(6):
-        value = np.interp(omega, reference.omega, reference.radiation_damping[:, i, i])
-        if not _negligible(value, reference.radiation_damping, (i, i)):
-            for peak in _peaks(value):
-                gap = hydro.radiation_damping[inside, i, i][peak] / value[peak] - 1
+        expected = np.interp(omega, reference.omega, reference.radiation_damping[:, i, i])
+        if not _negligible(expected, reference.radiation_damping, (i, i)):
+            for peak in _peaks(expected):
+                gap = hydro.radiation_damping[inside, i, i][peak] / expected[peak] - 1
                 name = f"B{i + 1}{i + 1}"
-                out.append(_difference(name, omega[[peak]], np.array([gap]), "the peak"))
+                differences.append(_difference(name, omega[[peak]], np.array([gap]), "the peak"))
+
     if hydro.heading is None or reference.heading is None:
-        return out
-    return out + _excitation(hydro, reference, omega, inside)
+        return differences
+    return differences + _excitation_differences(hydro, reference, omega, inside)
 
 
 def _difference(name: str, omega: np.ndarray, gap: np.ndarray, share_of: str) -> Difference:
-    """Return a difference from those (..., n) at all frequencies."""
+    """Return the mean and the largest of the relative differences `gap` (..., frequencies).
+
+    `name` is that of the coefficient, and `share_of` says what the differences are relative to.
+    """
     largest = np.unravel_index(np.abs(gap).argmax(), gap.shape)
     return Difference(
         name=name,
@@ -97,18 +105,23 @@ def _peaks(values: np.ndarray) -> np.ndarray:
     return np.unique(np.append(high, values.argmax()))
 
 
-def _excitation(
+def _excitation_differences(
     hydro: HydroCoefficients, reference: HydroCoefficients, omega: np.ndarray, inside: np.ndarray
 ) -> list[Difference]:
+    """Return the differences of the excitation in each motion, over the common headings.
+
+    The mask `inside` selects the frequencies `omega` [rad/s] from those of `hydro`. Forces and
+    moments that are negligible beside the largest of their kind are left out.
+    """
     assert hydro.heading is not None
     assert hydro.excitation is not None
     assert reference.heading is not None
     low = max(hydro.heading[0], reference.heading[0])
     high = min(hydro.heading[-1], reference.heading[-1])
     common = (hydro.heading >= low - 1e-9) & (hydro.heading <= high + 1e-9)
-    value = excitation_at(reference, omega, hydro.heading[common])
-    gap = np.abs(hydro.excitation[common][:, inside] - value)
-    scale = np.abs(value).max(axis=(0, 1))
+    expected = excitation_at(reference, omega, hydro.heading[common])
+    gap = np.abs(hydro.excitation[common][:, inside] - expected)
+    scale = np.abs(expected).max(axis=(0, 1))
     return [
         _difference(f"X{k + 1}", omega, gap[..., k] / scale[k], "its largest value, all headings")
         for k in range(6)

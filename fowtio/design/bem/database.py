@@ -29,7 +29,11 @@ def write_database(database: HydroDatabase, path: str | Path, plan: DatabasePlan
     Finite depths are kept as differences from deep water. Numbers are rounded to 4 parts in a
     million, for a file of half the size.
     """
-    path, values = Path(path), np.asarray(database.values)
+    path = Path(path)
+    values = np.asarray(database.values)
+
+    # The axes are depth (deep water first), diameter, radius, draft, frequency and quantity. The
+    # change from deep water is stored only up to the last frequency that it affects.
     change = values[1:] - values[0]
     affected = np.flatnonzero(np.any(change != 0, axis=(0, 1, 2, 3, 5)))
     low = change[..., : int(affected.max()) + 1 if len(affected) else 0, :]
@@ -87,6 +91,7 @@ def read_database(path: str | Path | None = None) -> HydroDatabase:
     """
     data = _read(path)
     deep, change = data["deep"].values, data["change"].values
+    # Deep water comes first. Finite depths differ from it only at the lowest frequencies.
     values = np.repeat(deep[None], 1 + data.sizes["finite_depth"], axis=0)
     values[1:, ..., : change.shape[-2], :] += change
     return HydroDatabase(
@@ -166,6 +171,7 @@ def read_plan(path: str | Path) -> DatabasePlan:
         if name not in known:
             raise FormatError(path, expected=f"fields of a plan: {', '.join(known)}", found=name)
         default = known[name]
+        # A value must be a list exactly if its default is a tuple; some lengths are fixed too.
         if isinstance(value, list) != isinstance(default, tuple) or (
             name in _FIXED_LENGTH and isinstance(default, tuple) and len(value) != len(default)
         ):

@@ -148,8 +148,9 @@ def plan_frequencies(plan: DatabasePlan, size: np.ndarray) -> np.ndarray:
     (n) array
         [rad/s]
     """
+    diameter, radius = size[0], size[1]
     return hull_frequency(
-        np.array(plan.scaled_frequency), size[0], size[1], plan.stretch, STANDARD_GRAVITY
+        np.array(plan.scaled_frequency), diameter, radius, plan.stretch, STANDARD_GRAVITY
     )
 
 
@@ -192,6 +193,9 @@ def solve_plan(
     folder = Path(folder)
     text = json.dumps({"fingerprint": fingerprint(plan), **asdict(plan)}, indent=1, default=str)
     claim_folder(folder, "plan.json", text + "\n")
+
+    # A task is its kind and number, then size, depth and rows of `solve_size`. All hulls are solved
+    # in deep water, and a coarser grid at the lowest frequencies in each finite depth.
     tasks: list[tuple] = [
         ("hull", k, size, np.inf, None) for k, size in enumerate(plan_sizes(plan))
     ]
@@ -201,16 +205,17 @@ def solve_plan(
         for k, size in enumerate(plan_sizes(plan, plan.depth_points))
     ]
     files = [folder / f"{kind}{k:04d}_depth{depth:g}.npz" for kind, k, _, depth, _ in tasks]
-    green_function()
+    green_function()  # computes its table once, before the workers need it
     with workers(jobs, dask) as run:
         solved = run(partial(_solve_task, plan), [p[2:] for p in tasks], files, "hull %d of %d")
-    count, coarse = len(plan_sizes(plan)), int(np.prod(plan.depth_points))
+
+    deep_count, hulls_per_depth = len(plan_sizes(plan)), int(np.prod(plan.depth_points))
     shallow = [
-        np.array([s["values"] for s in solved[k : k + coarse]])
-        for k in range(count, len(solved), coarse)
+        np.array([s["values"] for s in solved[k : k + hulls_per_depth]])
+        for k in range(deep_count, len(solved), hulls_per_depth)
     ]
-    spent = float(sum(s["processor_time"] for s in solved))
-    return assemble_database(plan, solved[:count], shallow), spent
+    processor_time = float(sum(s["processor_time"] for s in solved))
+    return assemble_database(plan, solved[:deep_count], shallow), processor_time
 
 
 def _solve_task(plan: DatabasePlan, task: tuple) -> dict[str, np.ndarray]:
@@ -235,9 +240,10 @@ def solve_size(
     Returns
     -------
     dict
-        omega (n) [rad/s]; values (n, quantity): added mass 11, 33, 55, 66, 15, damping alike, real
-        and imaginary excitation (heading, 6); with all rows zero (5) and infinite (5), the added
-        mass at these frequencies in deep water.
+        "omega" (frequencies,) [rad/s], and "values" (frequencies, quantities): the added mass 11,
+        33, 55, 66 and 15, the same entries of the damping, then the real and the imaginary
+        excitation (headings, 6), flattened. Without `rows`, "zero" and "infinite" (5,) hold the
+        added mass in deep water at these two frequencies.
     """
     settings = BemSettings(
         depth=depth,
@@ -259,9 +265,9 @@ def solve_size(
     bodies = [capytaine_body(mesh) for mesh in meshes]
 
     def solution(omega: float) -> dict[str, np.ndarray]:
-        on_meshes = [solve_frequency(body, omega, settings) for body in bodies]
+        coarse, fine = [solve_frequency(body, omega, settings) for body in bodies]
         return {
-            name: extrapolated(on_meshes[0][name], on_meshes[-1][name])
+            name: extrapolated(coarse[name], fine[name])
             for name in ("added_mass", "excitation", "circle")
         }
 
@@ -295,8 +301,10 @@ def reduced(matrix: np.ndarray) -> np.ndarray:
     """
     m = np.moveaxis(matrix, (-2, -1), (0, 1))
     coupling = (m[0, 4] + m[4, 0] - m[1, 3] - m[3, 1]) / 4
-    both = (m[0, 0] + m[1, 1]) / 2, (m[3, 3] + m[4, 4]) / 2
-    return np.stack([both[0], m[2, 2], both[1], m[5, 5], coupling], axis=-1)
+    surge = (m[0, 0] + m[1, 1]) / 2
+    pitch = (m[3, 3] + m[4, 4]) / 2
+    heave, yaw = m[2, 2], m[5, 5]
+    return np.stack([surge, heave, pitch, yaw, coupling], axis=-1)
 
 
 def assemble_database(
@@ -347,7 +355,10 @@ def assemble_database(
 def _between_grids(
     values: np.ndarray, known: list[np.ndarray], wanted: list[np.ndarray]
 ) -> np.ndarray:
-    """Interpolate values (hull, ...) to another hull grid, as polynomials of value / diameter²."""
+    """Interpolate values (hull, ...) to another hull grid, as polynomials of value / diameter².
+
+    `known` and `wanted` hold the diameters, radii and drafts of the two grids, in this order.
+    """
     weights = [lagrange(k, w) for k, w in zip(known, wanted, strict=True)]
     tail = values.shape[1:]
     values = values.reshape(*map(len, known), -1) / known[0][:, None, None, None] ** 2

@@ -41,20 +41,26 @@ def quick_coefficients(
 
     They reach 3 rad/s and cover all headings. Pontoons and braces have Morison's inertia.
     """
-    meshes, columns = _meshes(hull), hull.waterline_circles
+    meshes = _meshes(hull)
+    columns = hull.waterline_circles
     water = {"depth": depth, "density": density, "gravity": gravity}
+
+    # Solve the coarse and the fine mesh, and extrapolate. At infinite frequency, a deck that closes
+    # a moonpool at still water must be lowered; see `panel_mesh`.
     capped = any(m.hole and m.end[2] == 0 for m in hull.members)
-    sunk = _meshes(hull, np.inf) if capped else (None, None)
+    sunk = _meshes(hull, omega=np.inf) if capped else (None, None)
     flows = [
         hull_flow(whole(mesh), None if deck is None else whole(deck))
         for mesh, deck in zip(meshes, sunk, strict=True)
     ]
     force = extrapolated(*(_wave_force(hull, flow, columns, water) for flow in flows))
-    added = (still_added_mass(flow, density) for flow in flows)
-    zero, infinite = (extrapolated(*pair) for pair in zip(*added, strict=True))
+    coarse, fine = (still_added_mass(flow, density) for flow in flows)
+    zero, infinite = (extrapolated(*pair) for pair in zip(coarse, fine, strict=True))
     if (slender := slender_elements(hull.members, density)) is not None:
         force = force + wave_force_on(slender, OMEGA, HEADING, None, **water)
         zero, infinite = (matrix + added_mass_of(slender) for matrix in (zero, infinite))
+
+    # The damping follows from the excitation by Haskind's relation.
     damping = [far_field_damping(force[:, n], "xz", w, **water) for n, w in enumerate(OMEGA)]
     heading, force = full_circle(HEADING, force, "xz")
     hydro = HydroCoefficients(
@@ -71,6 +77,9 @@ def quick_coefficients(
         density=density,
         gravity=gravity,
     )
+
+    # The damping gives the change of the added mass with frequency (Kramers-Kronig). Heave keeps
+    # its computed value at infinite frequency, and the other motions that at zero.
     heave = np.arange(6) == 2  # its force has the flow of infinite frequency
     infinite = np.where(heave | heave[:, None], infinite, zero - zero_added_mass_of_damping(hydro))
     added_mass = infinite + added_mass_of_damping(hydro, OMEGA)
@@ -80,17 +89,18 @@ def quick_coefficients(
 def _wave_force(
     hull: Hull, flow: HullFlow, columns: Sequence[tuple[float, float, float]], water: dict
 ) -> np.ndarray:
-    """Return the wave force at OMEGA and HEADING, falling as ω⁻³ beyond the shortest waves.
+    """Return the wave force (headings, frequencies, 6) at HEADING and OMEGA.
 
-    So does MacCamy and Fuchs's force on a column.
+    Above the frequency limit of the long-wave approximation it falls as ω⁻³, like MacCamy and
+    Fuchs's force on a column. `columns` holds x, y and radius [m] of each waterline circle.
     """
     widest = max(radius for *_, radius in columns)
-    shortest = np.sqrt(water["gravity"] * SHORTEST / widest)
-    omega = OMEGA[shortest >= OMEGA]
-    radius = panel_radius(flow.centre, columns) * (hull.family != "barge")
+    omega_limit = np.sqrt(water["gravity"] * SHORTEST / widest)
+    omega = OMEGA[omega_limit >= OMEGA]
+    radius = panel_radius(flow.centre, columns) * (hull.family != "barge")  # 0: no round column
     force = wave_force(flow, omega, HEADING, radius, **water)
-    beyond = (omega[-1] / OMEGA[len(omega) :])[:, None] ** 3
-    return np.concatenate([force, force[:, -1:] * beyond], axis=1)
+    decay = (omega[-1] / OMEGA[len(omega) :])[:, None] ** 3
+    return np.concatenate([force, force[:, -1:] * decay], axis=1)
 
 
 def slender_elements(members: Sequence[Member], density: float) -> InertiaElements | None:

@@ -77,10 +77,13 @@ def _reference_hydro(hull: HullFile, path: Path) -> HydroCoefficients:
 
 
 def _document(solution: BemSolution, reference: HydroCoefficients | None) -> Document:
+    """Return the report of a solved hull, compared with `reference` if there is one."""
     hull, hydro = solution.hull, solution.hydro
     differences = [] if reference is None else compare(hydro, reference)
-    hydrostatics, convergence = _hydrostatic_table(solution), _convergence_table(solution)
-    compared, checks = _difference_table(differences), Rows("Numerical checks", _checks(solution))
+    hydrostatics = _hydrostatic_table(solution)
+    convergence = _convergence_table(solution)
+    compared = _difference_table(differences)
+    checks = Rows("Numerical checks", _checks(solution))
     return Document(
         name="bem",
         title=hull.title,
@@ -104,6 +107,7 @@ def _document(solution: BemSolution, reference: HydroCoefficients | None) -> Doc
 
 
 def _data(solution: BemSolution) -> dict:
+    """Return the hydrostatics and the measures of accuracy, for the JSON file."""
     stiffness = solution.hydro.hydrostatic_stiffness
     assert stiffness is not None  # `solve_hull` computes it
     return {
@@ -118,7 +122,9 @@ def _data(solution: BemSolution) -> dict:
 
 
 def _cards(solution: BemSolution) -> list[Card]:
-    hydro, (*coarse, fine) = solution.hydro, solution.quality["panels"]
+    """Return the key figures on the cover of the report."""
+    hydro = solution.hydro
+    *coarse, fine = solution.quality["panels"]  # a mesh file has no coarse mesh
     depth = float(solution.hull.bem["depth"])
     return [
         Card(
@@ -141,8 +147,9 @@ def _cards(solution: BemSolution) -> list[Card]:
 
 
 def _hydrostatic_table(solution: BemSolution) -> Table:
+    """Return volume and stiffness of the mesh, beside their exact values if these are known."""
     data, exact = _data(solution), closed_form(solution.hull)
-    factors = np.array([1.0, 1e-3, 1e-6])
+    factors = np.array([1.0, 1e-3, 1e-6])  # from SI to the units below
     of_mesh = [data["volume"], data["heave_stiffness"], data["pitch_stiffness"]]
     cells = {
         "Quantity": ["Displaced volume", "Heave stiffness", "Pitch stiffness"],
@@ -157,6 +164,7 @@ def _hydrostatic_table(solution: BemSolution) -> Table:
 
 
 def _convergence_table(solution: BemSolution) -> Table | None:
+    """Return coefficients on both meshes and their extrapolation; None for a single mesh."""
     if not (change := solution.quality.get("mesh_change")):
         return None
     rows = []
@@ -176,6 +184,7 @@ def _convergence_table(solution: BemSolution) -> Table | None:
 
 
 def _checks(solution: BemSolution) -> list[tuple[str, str]]:
+    """Return label and result of each numerical check of a solution."""
     quality = solution.quality
     zero, pressure = quality["zero_frequency_gap"], quality["pressure_damping_gap"]
     damping = ", ".join(f"{100 * pressure[k]:.1f} % in B{k + 1}{k + 1}" for k in (0, 2, 4))
@@ -194,6 +203,7 @@ def _checks(solution: BemSolution) -> list[tuple[str, str]]:
 
 
 def _difference_table(differences: Sequence[Difference]) -> Table | None:
+    """Return the table of differences from the reference; None without any."""
     cells: dict[str, list] = {
         "Coefficient": [d.name for d in differences],
         "Largest difference [%]": [100 * d.largest for d in differences],
@@ -207,6 +217,7 @@ def _difference_table(differences: Sequence[Difference]) -> Table | None:
 
 
 def _limits(solution: BemSolution) -> list[str]:
+    """Return the assumptions and limits of a solution, as sentences for the report."""
     bem, extrapolated = solution.hull.bem, "mesh_change" in solution.quality
     return [
         "The coefficients are those of linear potential flow about a rigid hull, solved with "
@@ -228,13 +239,15 @@ def _limits(solution: BemSolution) -> list[str]:
 
 def _mesh_drawing(hull: HullFile) -> Drawing:
     """Draw the finest mesh of a hull in three parallel projections."""
-    panels, figure = whole(hull_meshes(hull)[-1]), Figure(figsize=(9.0, 3.4), layout="constrained")
+    panels = whole(hull_meshes(hull)[-1])
+    figure = Figure(figsize=(9.0, 3.4), layout="constrained")
     views = (
         ("Oblique view from below", view_axes(-28.0, -20.0), ""),
         ("Side view", view_axes(-90.0, 0.0), "z [m]"),
         ("Plan view", np.eye(3), "y [m]"),
     )
     for axes, (title, view, label) in zip(figure.subplots(1, 3), views, strict=True):
+        # The third coordinate points to the viewer; the farthest panels are drawn first.
         seen = panels @ view
         from_back = seen[np.argsort(seen[..., 2].mean(axis=1)), :, :2]
         faces = PolyCollection(from_back, facecolors=HULL, edgecolors=INK, linewidths=0.2)

@@ -73,10 +73,11 @@ def solve_hull(hull: HullFile, folder: str | Path, *, jobs: int = 1) -> BemSolut
     ModelError
         When Capytaine is not installed, or the folder holds solutions of another hull.
     """
-    solved, omega = inside(folder, "solved"), _frequencies(hull.bem)
+    solved = inside(folder, "solved")
+    omega = _frequencies(hull.bem)
     claim_folder(solved, "hull.json", _description(hull))
     log.info("loading the Green function (its table is computed once, for a minute or more)")
-    green_function()
+    green_function()  # caches the table before the workers need it
     with workers(jobs) as run:
         rows = run(
             partial(_solve_meshes, hull),
@@ -194,25 +195,31 @@ def _assembled(hull: HullFile, omega: np.ndarray, rows: Sequence[dict]) -> BemSo
 
 
 def _drift(kochin: np.ndarray, hydro: HydroCoefficients, bem: dict) -> np.ndarray:
-    """Return the mean drift force (m, n, 6) at the headings that were solved, surge and sway alone.
+    """Return the mean drift force (headings, frequencies, 6); only surge and sway are non-zero.
 
-    Of a hull that floats freely with its displaced mass, or is held.
+    `kochin` has the Kochin functions of `solve_frequency` at each frequency. The hull floats freely
+    if the table `bem` gives its radii of gyration, and is held otherwise.
     """
     heading = np.radians(bem["headings"])
     water = {name: getattr(hydro, name) for name in ("depth", "density", "gravity")}
     velocity = np.zeros((len(hydro.omega), len(heading), 6), dtype=complex)
     if bem["gyration"] is not None:
         velocity = _free_velocity(hydro, heading, bem["centre_of_mass"], bem["gyration"])
-    out = np.zeros((len(heading), len(hydro.omega), 6))
+    drift = np.zeros((len(heading), len(hydro.omega), 6))
     for n, omega in enumerate(hydro.omega):
-        out[:, n, :2] = far_field_drift(kochin[n], FAR_FIELD, velocity[n], heading, omega, **water)
-    return out
+        drift[:, n, :2] = far_field_drift(
+            kochin[n], FAR_FIELD, velocity[n], heading, omega, **water
+        )
+    return drift
 
 
 def _free_velocity(
     hydro: HydroCoefficients, heading: np.ndarray, height: float, gyration: Sequence[float]
 ) -> np.ndarray:
-    """Return the velocity (n, m, 6) of a hull that floats freely, per metre of wave amplitude."""
+    """Return the velocity (frequencies, headings, 6) of a free hull per metre of wave amplitude.
+
+    The hull has its displaced mass, centred at `height` [m], with three radii of `gyration` [m].
+    """
     assert hydro.volume is not None
     assert hydro.centre_of_buoyancy is not None
     mass = hydro.density * hydro.volume
@@ -229,8 +236,8 @@ def _free_velocity(
 def _bottom_fraction(added: float, volume: float, depth: float) -> float:
     """Return the relative seabed effect on the deep-water heave added mass at infinite frequency.
 
-    added is the added mass over the density [m³]. Hull and image above still water are a dipole,
-    its images below the bottom lie 2 depth away.
+    `added` is the added mass over the density [m³]. The hull and its image above still water form
+    a dipole, whose image in the seabed lies twice the depth away.
     """
     return float((added + volume) ** 2 / (4 * np.pi * depth**3 * added))
 
@@ -264,6 +271,7 @@ def full_circle(
     heading, force = heading[order], force[order]
     if symmetry == "none" or heading[0] < -1e-9:
         return heading, force
-    inner = (heading > 1e-9) & (heading <= np.pi + 1e-9)
-    mirrored = force[inner][::-1] * np.array([1.0, -1, 1, -1, 1, -1])
-    return np.concatenate([-heading[inner][::-1], heading]), np.concatenate([mirrored, force])
+    has_image = (heading > 1e-9) & (heading <= np.pi + 1e-9)
+    # At the opposite heading, sway, roll and yaw change their signs.
+    mirrored = force[has_image][::-1] * np.array([1.0, -1, 1, -1, 1, -1])
+    return np.concatenate([-heading[has_image][::-1], heading]), np.concatenate([mirrored, force])

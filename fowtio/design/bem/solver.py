@@ -78,18 +78,19 @@ def green_function(**table: Any) -> Any:
     from capytaine.tools.cache_on_disk import cache_directory
 
     folder = Path(cache_directory()).resolve()
+    # Capytaine works on private copies of the tables, which are then moved into its cache.
     with TemporaryDirectory(dir=folder, prefix=".") as private:
         for file in folder.glob("tabulation_*.npz"):
             copy_path(file, Path(private, file.name))
         try:
-            out = cpt.Delhommeau(tabulation_cache_dir=private, **table)
+            function = cpt.Delhommeau(tabulation_cache_dir=private, **table)
         except (zipfile.BadZipFile, zlib.error):
             for file in Path(private).iterdir():
                 remove_file(file.parent, file.name)
-            out = cpt.Delhommeau(tabulation_cache_dir=private, **table)
+            function = cpt.Delhommeau(tabulation_cache_dir=private, **table)
         for file in Path(private).iterdir():
             move_file(folder, file.relative_to(folder), file.name)
-    return out
+    return function
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -111,6 +112,7 @@ def capytaine_body(mesh: HullMesh, *, lid: bool = True) -> BemBody:
     cpt = load_capytaine()
 
     def symmetric(panels: np.ndarray) -> Any:
+        """Return Capytaine's mesh of panels (panels, 4, 3) with their copies by symmetry."""
         from capytaine.meshes.symmetric_meshes import ReflectionSymmetricMesh, RotationSymmetricMesh
 
         part = cpt.Mesh(
@@ -173,7 +175,8 @@ def solve_frequency(body: BemBody, omega: float, settings: BemSettings) -> dict[
     """
     cpt = load_capytaine()
     solver = cpt.BEMSolver(method=settings.method, green_function=green_function())
-    floating, depth = body.floating, _effective_depth(omega, settings)
+    floating = body.floating
+    depth = _effective_depth(omega, settings)
     common = {
         "body": floating,
         "omega": omega,
@@ -181,13 +184,16 @@ def solve_frequency(body: BemBody, omega: float, settings: BemSettings) -> dict[
         "rho": settings.density,
         "g": settings.gravity,
     }
+
     if omega == 0 or np.isinf(omega):
         results = [
             solver.solve(cpt.RadiationProblem(radiating_dof=d, **common), keep_details=False)
             for d in DOFS
         ]
         added = np.array([[r.added_mass[dof] for r in results] for dof in DOFS])
-        damping, force, headings = np.zeros((6, 6)), np.zeros((0, 6)), tuple[float, ...]()
+        damping = np.zeros((6, 6))
+        force = np.zeros((0, 6))
+        headings = tuple[float, ...]()
         kochin = np.zeros((len(FAR_FIELD), 6 + len(settings.headings)))
     else:
         headings = settings.headings
@@ -196,6 +202,8 @@ def solve_frequency(body: BemBody, omega: float, settings: BemSettings) -> dict[
         added, damping, force, kochin = _radiation_and_diffraction(
             floating, waves, omega, depth, settings, solver
         )
+
+    # The conjugate converts from Capytaine's time factor e^{-iωt}.
     return {
         "added_mass": (added + added.T) / 2,
         "pressure_damping": (damping + damping.T) / 2,
@@ -290,20 +298,22 @@ def _radiation_and_diffraction(
 def _kochin(
     mesh: Any, potential: np.ndarray, velocity: np.ndarray, k: float, depth: float
 ) -> np.ndarray:
-    """Return the Kochin functions (t, w) of potentials (p, w) with normal velocities (p, w).
+    """Return the Kochin functions (directions, problems) at the directions θ of FAR_FIELD.
+
+    The potentials φ and normal velocities ∂φ/∂n are (panels, problems); k is the wavenumber.
 
     Integral of ψ ∂φ/∂n - φ ∂ψ/∂n over the hull, with ψ = cosh k(z + h) / cosh kh exp(-ik (x cos θ +
     y sin θ)); J. N. Newman, J. Ship Research 11 (1967) 51.
     """
     x, y, z = mesh.faces_centers.T
     nx, ny, nz = mesh.faces_normals.T
-    deep = np.exp(-2 * k * (z + depth)) if np.isfinite(depth) else 0.0
-    height = np.exp(k * z) * (1 + deep) / (1 + np.exp(-2 * k * depth))
-    steepness = (1 - deep) / (1 + deep)
+    seabed_term = np.exp(-2 * k * (z + depth)) if np.isfinite(depth) else 0.0
+    cosh_ratio = np.exp(k * z) * (1 + seabed_term) / (1 + np.exp(-2 * k * depth))
+    tanh = (1 - seabed_term) / (1 + seabed_term)
     cos, sin = np.cos(FAR_FIELD)[:, None], np.sin(FAR_FIELD)[:, None]
-    wave = height * np.exp(-1j * k * (x * cos + y * sin)) * mesh.faces_areas
-    slope = k * (steepness * nz - 1j * (nx * cos + ny * sin))
-    return wave @ velocity - (wave * slope) @ potential
+    psi_area = cosh_ratio * np.exp(-1j * k * (x * cos + y * sin)) * mesh.faces_areas
+    slope = k * (tanh * nz - 1j * (nx * cos + ny * sin))  # (∂ψ/∂n) / ψ
+    return psi_area @ velocity - (psi_area * slope) @ potential
 
 
 def _motion(body: Any, dof: str) -> np.ndarray:
@@ -381,12 +391,12 @@ def _three_fold(
 
     # With its two halves exchanged, harmonic 2 has the matrices of harmonic 1.
     mirror = np.roll(harmonics[2], n, axis=0)
-    both = _solved(single_1, double_1, np.concatenate([harmonics[1], mirror], axis=1), method)
+    rotating = _solved(single_1, double_1, np.concatenate([harmonics[1], mirror], axis=1), method)
     potential = np.stack(
         [
             np.concatenate([even + odd, even - odd]),
-            both[:, :count],
-            np.roll(both[:, count:], n, axis=0),
+            rotating[:, :count],
+            np.roll(rotating[:, count:], n, axis=0),
         ]
     )
     return np.fft.ifft(potential, axis=0).reshape(condition.shape)

@@ -65,12 +65,15 @@ def database_coefficients(
                 f"{name} is {dimension:g}, the database holds hulls with {value:g}; solve this one "
                 "with fowtio bem"
             )
-    database, size = database or read_database(), [hull.dimensions[name] for name in DIMENSIONS]
+
+    database = database or read_database()
+    size = [hull.dimensions[name] for name in DIMENSIONS]
     try:
         batch = interpolate(database, size, omega, heading, depth=depth)
     except ValueError as error:
         raise ModelError(str(error)) from None
     scale = density / database.density
+    # The batch holds this one hull.
     return HydroCoefficients(
         omega=batch.omega,
         added_mass=scale * batch.added_mass[0],

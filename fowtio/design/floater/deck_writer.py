@@ -68,7 +68,8 @@ def write_study(
     values : mapping
         Of the study file, by key. A load case in white noise is added to its "cases".
     """
-    title = f"{TURBINES[turbine][1]} on {title}"
+    _, turbine_title = TURBINES[turbine]
+    title = f"{turbine_title} on {title}"
     deck = Path("input", f"{path.stem}.fst")
     write_deck(model, hull, turbine, inside(path.parent, "input") / deck.name, title)
     cases = values["cases"]
@@ -103,13 +104,14 @@ def write_deck(model: Model, hull: Hull, turbine: str, path: Path, title: str) -
     """
     folder = path.parent
     write_wamit(model.hydro, inside(folder, "hydro", path.stem))
-    form = case_folder("oc4_deepcwind") / "input"
-    of_turbine = case_folder(TURBINES[turbine][0]) / "input"
+    templates = case_folder("oc4_deepcwind") / "input"
+    turbine_case, _ = TURBINES[turbine]
+    of_turbine = case_folder(turbine_case) / "input"
     for pattern in _TURBINE_FILES:
         for file in of_turbine.glob(pattern):
             copy_path(file, folder / file.name)
     for name in ("SeaState.dat", "InflowWind.dat"):
-        copy_path(form / name, folder / name)
+        copy_path(templates / name, folder / name)
 
     tower = (of_turbine / "ElastoDyn_Tower.dat").read_text(encoding="utf-8")
     write_file(folder / "ElastoDyn_Tower.dat", _with_modes(tower, model.tower.modes))
@@ -118,7 +120,7 @@ def write_deck(model: Model, hull: Hull, turbine: str, path: Path, title: str) -
     )
     write_file(folder / "ElastoDyn.dat", _titled(elastodyn, f"{title}, in operation"))
     hydrodyn = _hydrodyn(
-        model, hull, path.stem, (form / "HydroDyn.dat").read_text(encoding="utf-8")
+        model, hull, path.stem, (templates / "HydroDyn.dat").read_text(encoding="utf-8")
     )
     write_file(folder / "HydroDyn.dat", _titled(hydrodyn, f"{title}: potential flow and drag"))
 
@@ -130,7 +132,7 @@ def write_deck(model: Model, hull: Hull, turbine: str, path: Path, title: str) -
         "EDFile": '"ElastoDyn.dat"',
         **_write_moorings(model.mooring, folder),
     }
-    main = set_values((form / "operating.fst").read_text(encoding="utf-8"), values)
+    main = set_values((templates / "operating.fst").read_text(encoding="utf-8"), values)
     write_file(path, _titled(main, f"{title}, with its controller, JONSWAP sea"))
 
 
@@ -173,7 +175,7 @@ def _with_modes(text: str, modes: np.ndarray) -> str:
 
 
 def _elastodyn(body: RigidBody, turbine: str, text: str) -> str:
-    """Return ElastoDyn's file of a parked turbine with another platform, and at rated speed."""
+    """Return ElastoDyn's `text` with the platform `body`, for operation at rated rotor speed."""
     rated = read_turbine(turbine).schedule.rotor_speed.max()
     values = {
         "PtfmMass": _digits(body.mass),
@@ -216,11 +218,13 @@ def _hydrodyn(model: Model, hull: Hull, name: str, text: str) -> str:
 
 def _member_tables(cylinders: Sequence[Member]) -> tuple[list[str], ...]:
     """Return HydroDyn's rows of joints, members, transverse drag, sections and axial drag."""
+    # Joints and members refer to these distinct values by their positions, counted from 1.
     axial_values = sorted({m.axial_drag for m in cylinders} | {0.0})
     ends = [m.diameters for m in cylinders]
     diameters = sorted({diameter for pair in ends for diameter in pair})
     joints, members, coefficients = [], [], []
     for k, m in enumerate(cylinders, start=1):
+        # Member k has the joints 2k - 1 and 2k. Only the first has axial drag.
         for end, (point, coefficient) in enumerate(((m.start, m.axial_drag), (m.end, 0.0))):
             number = 2 * k - 1 + end
             location = " ".join(f"{_digits(v):>12}" for v in point)
@@ -232,6 +236,7 @@ def _member_tables(cylinders: Sequence[Member]) -> tuple[list[str], ...]:
             f"{k:8d} {2 * k - 1:9d} {2 * k:9d} {sizes}        1         0.0"
             f" {max(2.0, m.diameter / 4):8.2f}        3        1    TRUE   ! {m.name}"
         )
+        # Cd at both ends; the other coefficients are 0, except for the four buoyancy factors.
         coefficients.append(
             f"{k:5d} {_digits(m.drag)} {_digits(m.drag)}" + " 0.00" * 22 + " 1.00" * 4
         )

@@ -96,6 +96,8 @@ def _copy_example(name: str, folder: Path) -> Path:
         for path in study.parent.glob(pattern):
             relative = path.relative_to(study.parent).as_posix()
             copy_path(path, folder / _OTHER_EXAMPLE.sub("", relative))
+
+    # The files of other examples are now the study's own, so the paths to them change.
     for path in list(folder.glob("input/*.fst")):
         write_file(path, _OTHER_EXAMPLE.sub("../", path.read_text(encoding="utf-8")))
     for path in list(folder.glob("*.fowt")):

@@ -110,7 +110,9 @@ class NewStudy:
     @property
     def notes(self) -> tuple[str, ...]:
         """What a designer should check."""
-        notes, file, needed = [], self.hull, self._missing_yaw_stiffness
+        notes = []
+        file = self.hull
+        needed_stiffness = self._missing_yaw_stiffness
         if self.heel > _MAX_HEEL:
             notes.append(
                 f"the maximum thrust heels the floater by {np.degrees(self.heel):.1f} deg; designs "
@@ -123,12 +125,15 @@ class NewStudy:
                 f"the hydrodynamic coefficients are approximate: in waves longer than 9 s, the"
                 f" excitation errs by up to {error} %; use --coefficients bem for a final design"
             )
-        given = file.mooring["delta"]
-        if given and leg_stiffness(self.moorings, given)[5, 5] * YAW_MARGIN < needed:
-            free = replace(file, mooring=file.mooring | {"delta": None})
+        given_legs = file.mooring["delta"]
+        if (
+            given_legs
+            and leg_stiffness(self.moorings, given_legs)[5, 5] * YAW_MARGIN < needed_stiffness
+        ):
+            without_legs = replace(file, mooring=file.mooring | {"delta": None})
             notes.append(
-                f"in wind, roll and yaw are unstable with legs (delta) of {given:g} m; "
-                f"{leg_length(free, self.moorings, needed):g} m suffice"
+                f"in wind, roll and yaw are unstable with legs (delta) of {given_legs:g} m; "
+                f"{leg_length(without_legs, self.moorings, needed_stiffness):g} m suffice"
             )
         return (*notes, *self.tuning)
 
@@ -156,12 +161,13 @@ class NewStudy:
     @cached_property
     def _missing_yaw_stiffness(self) -> float:
         """Yaw stiffness that the lines lack for stability in wind [N m/rad]."""
-        mass, stiffness, winds = self._mass, self.platform.stiffness, self.turbine.in_wind
+        mass, stiffness = self._mass, self.platform.stiffness
+        turbines = self.turbine.in_wind  # one for each wind speed
         try:
             return yaw_stiffness_in_wind(
-                [mass + t.mass for t in winds],
-                [t.damping for t in winds],
-                [stiffness + t.stiffness for t in winds],
+                [mass + t.mass for t in turbines],
+                [t.damping for t in turbines],
+                [stiffness + t.stiffness for t in turbines],
             )
         except ValueError as error:
             raise ModelError(f"{self.hull.path}: {error}") from None
@@ -226,12 +232,15 @@ def new_study(
     resumable = {folder / "solved"}  # of an interrupted run with Capytaine
     if folder.exists() and (not folder.is_dir() or set(folder.iterdir()) - resumable):
         raise FowtioError(f"{folder} exists and is not empty; name a new folder")
-    location, machine = None if site is None else load_site(site), read_turbine(turbine)
+
+    location = None if site is None else load_site(site)
+    machine = read_turbine(turbine)
     cases = initial_cases(machine, location)
     if depth is None and location is not None:
         depth = location.depth
     log.info("ballast and moorings")
-    new = propose_study(path, machine, depth, cases[1]["significant_height"], current=current)
+    _, rated_case, *_ = cases
+    new = propose_study(path, machine, depth, rated_case["significant_height"], current=current)
     new = replace(new, study=folder / new.study)
     if coefficients == "bem":
         new = replace(
@@ -239,6 +248,7 @@ def new_study(
         )
     elif coefficients == "database":
         new = replace(new, source=partial(database_coefficients, **new.hull.water))
+
     with atomic_folder(folder) as temporary:
         log.info("hydrodynamic coefficients")
         write_study(
@@ -285,7 +295,8 @@ def propose_study(
         See `read_hull`.
     """
     file = read_hull(path, tower_base=turbine.structure.tower.base_height, changes=changes)
-    hull, depth = file.hull, float(file.bem["depth"] if depth is None else depth)
+    hull = file.hull
+    depth = float(file.bem["depth"] if depth is None else depth)
     if hull is None:
         raise ModelError(
             f"{path}: a mesh has no walls and ballast; describe the hull by its dimensions "
@@ -298,6 +309,7 @@ def propose_study(
         )
     if not np.isfinite(depth):
         raise ModelError(f"{path}: moorings need a water depth; give --depth")
+
     file = replace(file, bem=file.bem | {"depth": depth})
     load = turbine.thrust + water_load(file, hull, current, wave_height)
     try:
@@ -305,6 +317,8 @@ def propose_study(
         floater = float_hull(hull, turbine.mass, moorings.mooring)
     except ValueError as error:
         raise ModelError(f"{path}: {error}") from None
+
+    # A centre of mass or an inertia in the hull file replaces the computed one.
     body, known = floater.body, file.platform
     if known["centre_of_mass"] is not None:
         body = replace(body, centre=np.append(body.centre[:2], known["centre_of_mass"]))
@@ -334,22 +348,29 @@ def initial_cases(turbine: Turbine, site: Site | None) -> list[dict]:
         Rows of a study file by key.
     """
     speeds = np.round(turbine.rated_wind * np.array(list(_OPERATION.values())), 1)
-    seas, storm, turbulence = list(_SEAS), list(_STORM), site.turbulence if site else "B"
+    seas = list(_SEAS)
+    storm = list(_STORM)
+    turbulence = site.turbulence if site else "B"
     if site is not None:
         to_hub = replace(site, hub_height=turbine.structure.hub_height).to_hub
         seas = list(zip(*expected_sea(site.model, to_hub, speeds), strict=True))
         beta = reliability_index(RETURN_PERIOD, site.state_duration)
-        wind = level_range(site.model, beta)[1] * to_hub
-        storm = [wind, *highest_sea(site.model, beta)[1:]]
+        _, highest_wind = level_range(site.model, beta)
+        _, *extreme_sea = highest_sea(site.model, beta)
+        storm = [highest_wind * to_hub, *extreme_sea]
     rows = [
         _row(name, speed, sea, turbulence=turbulence)
         for name, speed, sea in zip(_OPERATION, speeds, seas, strict=True)
     ]
-    return [*rows, _row("storm", storm[0], storm[1:], turbulence=0.11, turbine="parked")]
+    storm_wind, *storm_sea = storm
+    return [*rows, _row("storm", storm_wind, storm_sea, turbulence=0.11, turbine="parked")]
 
 
 def _row(name: str, speed: float, sea: Sequence[float] | np.ndarray, **further: Any) -> dict:
-    """Return a load case; fitted distributions also give seas that would break."""
+    """Return a row of table LOAD CASES for a wind speed [m/s] and a sea of Hs [m] and Tp [s].
+
+    Tp is raised if the waves would break, as those of a fitted distribution can.
+    """
     height = round(float(sea[0]), 2)
     period = max(float(sea[1]), 1.01 * shortest_period(height))
     return {

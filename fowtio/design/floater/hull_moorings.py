@@ -24,7 +24,9 @@ def water_load(file: HullFile, hull: Hull, current: float, height: float) -> flo
     The waves are taken as short, so that each column reflects them: 2/3 ρ g a ζ² (Havelock 1940).
     """
     density, gravity = file.bem["density"], file.bem["gravity"]
+    # Cd times the area that a member projects across a current along x
     drag = sum(m.drag * m.diameter * np.hypot(*(m.end - m.start)[1:]) for m in hull.wetted)
+    # The mean square of the wave amplitude ζ is Hs² / 8.
     drift = sum(
         density * gravity * radius * height**2 / 12 for *_, radius in hull.waterline_circles
     )
@@ -33,11 +35,11 @@ def water_load(file: HullFile, hull: Hull, current: float, height: float) -> flo
 
 def propose_moorings(file: HullFile, hull: Hull, turbine: Turbine, load: float) -> StationKeeping:
     """Return lines or tendons that hold a steady load [N]; raise ValueError if none do."""
-    water, points, settings = file.water, hull.fairleads, file.mooring
+    water, fairleads, settings = file.water, hull.fairleads, file.mooring
     _require_applicable(settings, hull)
     if settings["system"] != "catenary":
         return rope_mooring(
-            points,
+            fairleads,
             load,
             settings["system"],
             offset=settings["offset"] * water["depth"],
@@ -49,13 +51,15 @@ def propose_moorings(file: HullFile, hull: Hull, turbine: Turbine, load: float) 
         )
     if hull.family == "tlp":
         weight = water["density"] * water["gravity"] * hull.volume
-        arm = turbine.structure.hub_height - points[0, 2]
-        return tendon_mooring(points, load, arm, settings["pretension"] * weight, **water)
-    given = {"anchor_radius": settings["anchor_radius"], "length": settings["line_length"]}
-    if None in given.values():
-        return catenary_mooring(points, load, offset=settings["offset"] * water["depth"], **water)
+        arm = turbine.structure.hub_height - fairleads[0, 2]
+        return tendon_mooring(fairleads, load, arm, settings["pretension"] * weight, **water)
+    layout = {"anchor_radius": settings["anchor_radius"], "length": settings["line_length"]}
+    if None in layout.values():
+        return catenary_mooring(
+            fairleads, load, offset=settings["offset"] * water["depth"], **water
+        )
     line = {"kind": settings["line"], "diameter": settings["line_diameter"]}
-    return given_mooring(points, load, **given, **line, **water)
+    return given_mooring(fairleads, load, **layout, **line, **water)
 
 
 def _require_applicable(settings: dict, hull: Hull) -> None:
@@ -63,6 +67,7 @@ def _require_applicable(settings: dict, hull: Hull) -> None:
     system = settings["system"]
     if hull.family == "tlp" and system != "catenary":
         raise ValueError("a tension-leg platform has tendons; remove system from [mooring]")
+    # Each entry is true if the file gives the value, but the system does not use it.
     ignored = {
         "line_length": system != "catenary" and settings["line_length"],
         "line": system != "catenary" and settings["line"] != "chain",
@@ -81,7 +86,7 @@ def leg_length(hull: HullFile, moorings: StationKeeping, stiffness: float) -> fl
     Parameters
     ----------
     hull : HullFile
-        Its own length counts, if it has one.
+        If its table [mooring] gives the length (delta), that is returned.
     stiffness : float
         Yaw stiffness that the legs have to add [N m/rad].
 
@@ -98,7 +103,8 @@ def leg_length(hull: HullFile, moorings: StationKeeping, stiffness: float) -> fl
     given = hull.mooring["delta"]
     if given is not None or not stiffness:
         return given or 0.0
-    length, hanging = 0.0, _hanging_span(moorings)
+    length = 0.0
+    hanging = _hanging_span(moorings)
     while leg_stiffness(moorings, length)[5, 5] < stiffness:
         length += 5.0
         if length > hanging:
@@ -122,8 +128,9 @@ def _hanging_span(moorings: StationKeeping) -> float:
 def leg_stiffness(moorings: StationKeeping, length: float) -> np.ndarray:
     """Return the yaw stiffness (6, 6) of the legs that join lines to the hull.
 
-    Both legs stay taut and turn with the hull, so that a line pulls where they meet, H r (1 + r/s)
-    with r its distance from the tower axis and s the span of the line.
+    Both legs stay taut and turn with the hull, so that a line pulls where they meet. Its yaw
+    stiffness is H r (1 + r/s), with the horizontal tension H, the distance r from the tower axis
+    and the span s. The result is the increase over lines without legs.
 
     Parameters
     ----------
@@ -135,15 +142,15 @@ def leg_stiffness(moorings: StationKeeping, length: float) -> np.ndarray:
     (6, 6) array
         [N m/rad]
     """
-    out = np.zeros((6, 6))
+    stiffness = np.zeros((6, 6))
     if not length:
-        return out
+        return stiffness
     anchor, fairlead = (np.hypot(*moorings.ends(kind)[:, :2].T) for kind in ("fixed", "vessel"))
     pull = mooring_state(moorings.mooring, np.zeros(6)).fairlead_horizontal
-    pull = pull.reshape(len(anchor), -1)[:, -1]
+    pull = pull.reshape(len(anchor), -1)[:, -1]  # the top section of each line
 
     def yaw(radius: np.ndarray) -> float:
         return float(np.sum(pull * radius * (1 + radius / (anchor - radius))))
 
-    out[5, 5] = yaw(fairlead + length) - yaw(fairlead)
-    return out
+    stiffness[5, 5] = yaw(fairlead + length) - yaw(fairlead)
+    return stiffness

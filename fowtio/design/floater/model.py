@@ -44,7 +44,8 @@ def model_of(
     mooring, _ = with_line_dynamics(floater.mooring, options.line_dynamics)
     additional = None
     if legs is not None and legs.any():
-        additional = additional_contribution(np.zeros(6), legs, 0 * legs, "mooring legs")
+        no_force, no_damping = np.zeros(6), 0 * legs
+        additional = additional_contribution(no_force, legs, no_damping, "mooring legs")
     surface = None
     if has_surface_drag(options):
         surface = surface_drag(members, hydro.density, hydro.gravity, hydro.depth)

@@ -41,8 +41,9 @@ def new_document(new: NewStudy) -> Document:
         "Total": total_cost(new.cost_items)
     }
     cost_rows = [(name, f"{cost / 1e6:.3f} M€") for name, cost in costs.items()]
+    _, turbine_title = TURBINES[new.turbine.name]
     return Document(
-        title=f"{TURBINES[new.turbine.name][1]} on {new.hull.title}, {new.hull.bem['depth']:g} m",
+        title=f"{turbine_title} on {new.hull.title}, {new.hull.bem['depth']:g} m",
         summary=[rows, Rows("Cost at the default prices", cost_rows), Bullets("Notes", new.notes)],
         closing=[Verbatim(f"{new.study}\nnext: fowtio run {new.study}")],
         data={
@@ -57,15 +58,17 @@ def new_document(new: NewStudy) -> Document:
 def _quantities(new: NewStudy) -> list[tuple[str, str, float, str]]:
     """Return key, label, value and unit of the quantities of a new study."""
     p, m = new.platform, new.moorings
-    anchors, main = m.ends("fixed"), m.sections[-1 if m.kind != "taut" else 1]
-    lines = {
+    anchors = m.ends("fixed")
+    # The main section is the top one, except that a taut rope lies between two chains.
+    main = m.sections[-1 if m.kind != "taut" else 1]
+    line_label = {
         "chain": "chain (R4, studless)",
         "wire": "wire (spiral strand)",
         "tendon": "tendons (spiral strand)",
         "taut": "polyester rope, taut",
         "semi_taut": "polyester rope, semi-taut",
     }[m.kind]
-    chain = [
+    chain_rows = [
         ("chain_diameter", "chain (R4, studless)", m.sections[0].diameter * 1e3, "mm"),
         (
             "chain_length",
@@ -88,9 +91,9 @@ def _quantities(new: NewStudy) -> list[tuple[str, str, float, str]]:
         ("heel", "heel at maximum thrust", np.degrees(new.heel), "deg"),
         ("load", "design load (thrust, current, drift)", new.load / 1e3, "kN"),
         ("lines", "number of lines", len(anchors), ""),
-        ("line_diameter", lines, main.diameter * 1e3, "mm"),
+        ("line_diameter", line_label, main.diameter * 1e3, "mm"),
         ("line_length", "line length", main.length, "m"),
-        *(chain if len(m.sections) > 1 else ()),
+        *(chain_rows if len(m.sections) > 1 else ()),
         ("anchor_radius", "anchor radius", np.hypot(*anchors[0, :2]), "m"),
         ("legs", "length of the bridle legs", new.legs, "m"),
         ("steady_tension", "maximum steady tension", m.steady_tension / 1e3, "kN"),

@@ -99,6 +99,7 @@ class Turbine:
     def in_wind(self) -> list[TurbineMatrices]:
         """The turbine in steady operation, without its tower's bending, at winds 1 m/s apart."""
         s = self.schedule
+        # The schedule has steps of 0.1 m/s.
         points = zip(*(a[::10] for a in (s.wind_speed, s.rotor_speed, s.pitch)), strict=True)
         return [
             operating_turbine(self.structure, (), rotor_derivatives(self.rotor, *map(float, point)))
@@ -117,14 +118,18 @@ def read_turbine(name: str) -> Turbine:
     """
     if name not in TURBINES:
         raise ModelError(f"no turbine {name!r}; there are {', '.join(TURBINES)}")
-    folder = case_folder(TURBINES[name][0]) / "input"
+    case, _ = TURBINES[name]
+    folder = case_folder(case) / "input"
     structure = read_elastodyn(folder / "ElastoDyn.dat").structure
+
+    # The mass of tower, nacelle and rotor, and the height of its centre
     tower, top = structure.tower, rotor_nacelle(structure)
     height = tower.base_height + tower.station * tower.length
     tower_mass = np.trapezoid(tower.mass_density, height)
     moment = np.trapezoid(tower.mass_density * height, height)
     mass = float(top.mass + tower_mass)
     centre = (moment + top.mass * (tower.top_height + top.centre[2])) / mass
+
     discon = read_discon(folder / "DISCON.IN")
     assert discon.performance_file is not None  # true of the bundled controllers
     table = read_rotor_table(discon.performance_file)
@@ -159,15 +164,18 @@ def _schedule(discon: Discon, rotor: RotorPerformance) -> OperatingSchedule:
     )
     if not len(pitch.minimum_wind):
         return schedule
-    wind, ratio = schedule.wind_speed, schedule.rotor_speed * rotor.radius / schedule.wind_speed
+
+    # Peak shaving sets a minimum pitch at each wind speed, which changes power and thrust.
+    wind = schedule.wind_speed
+    tip_speed_ratio = schedule.rotor_speed * rotor.radius / schedule.wind_speed
     minimum = np.interp(wind, pitch.minimum_wind, pitch.minimum_pitch)
     shaved = np.maximum(schedule.pitch, minimum)
     force = rotor.pressure_area * wind**2
     return replace(
         schedule,
         pitch=shaved,
-        power=force * wind * ratio * rotor.torque_spline.ev(ratio, shaved),
-        thrust=force * rotor.thrust_spline.ev(ratio, shaved),
+        power=force * wind * tip_speed_ratio * rotor.torque_spline.ev(tip_speed_ratio, shaved),
+        thrust=force * rotor.thrust_spline.ev(tip_speed_ratio, shaved),
     )
 
 

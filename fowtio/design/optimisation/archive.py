@@ -117,6 +117,7 @@ class Archive:
         return int(rows[np.argmin(self.value(name, rows))]) if len(rows) else None
 
     def _add(self, indices: np.ndarray, designs: np.ndarray, evaluation: Evaluation) -> None:
+        """Append evaluated designs, given by their grid indices and their dimensions."""
         for row, index in enumerate(indices, start=len(self.violation)):
             self.known[index.tobytes()] = row
         columns = [evaluation.names.index(n) for n in self.names]
@@ -159,6 +160,7 @@ class Archive:
             ) from None
 
     def _load(self, path: Path) -> None:
+        """Add the designs of a history file; raise ModelError if it is unreadable or outdated."""
         try:
             data = xr.load_dataset(path, engine="h5netcdf")
         except (OSError, ValueError) as error:
@@ -188,14 +190,16 @@ def constraint_text(constraint: Constraint) -> str:
 def failed_constraints(
     archive: Archive, constraints: Sequence[Constraint]
 ) -> list[tuple[str, int]]:
-    """Count the designs by their first failure, most frequent first; constraints show limits."""
+    """Return each reason of failure with its number of designs, the most frequent first."""
     known = set(map(constraint_text, constraints))
     counts: Counter[str] = Counter()
     for text in filter(None, archive.reason):
+        # A violated constraint reads "QUANTITY ... is not RELATION LIMIT ...".
         quantity = text.split(" ")[0]
         if bound := " ".join(text.partition(" is not ")[2].split(" ")[:2]):
             constraint = f"{quantity} {bound}"
             counts[constraint if constraint in known else quantity] += 1
         else:
+            # Other reasons are counted together if they differ only in their numbers.
             counts[re.sub(r"-?\d[\d.e+-]*", "..", text)] += 1
     return counts.most_common()

@@ -133,6 +133,7 @@ class Design:
         if not ropes:
             return self.floater.mooring.depth
         result = self.result(case)
+        # Ask for the extremes alone: no hours for fatigue, and no safety factor.
         line_loads = mooring_loads(
             replace(result, case=replace(result.case, hours=0, safety=1)), ropes
         )
@@ -156,11 +157,13 @@ class Design:
 
     def rao_peak(self, case: str, dof: str) -> float:
         """Return the resonance peak of the RAO at the wave heading with the most energy."""
-        result, natural = self.result(case), np.array([self.natural_frequency(case, dof)])
+        result = self.result(case)
+        natural = np.array([self.natural_frequency(case, dof)])
         response = result.response
         heading = response.excitation.wave_spectrum.sum(axis=-1).argmax()
         rao = np.abs(response.to_wave[heading, :, response.dofs.index(dof)])
-        return float(resonance_peak(result.omega, rao[None], natural)[0][0])
+        peaks, _ = resonance_peak(result.omega, rao[None], natural)  # a batch of one RAO
+        return float(peaks[0])
 
     @property
     def anchor_design_load(self) -> float:
@@ -186,7 +189,7 @@ class Design:
 
     @cached_property
     def loads(self) -> LoadTable:
-        """Statistics of the load cases that have a Fraction of the time."""
+        """Statistics of the load cases that have a Share of the time."""
         cases = self.study.fatigue_cases
         statistics = stack([result.all_statistics for result in self.analyse(cases)])
         return LoadTable(
@@ -205,7 +208,8 @@ class Design:
 
     def energy_cost(self) -> float:
         """Return the levelised cost of energy, with the power curve of steady operation."""
-        turbine, loads = read_turbine(self.study.turbine), self.loads
+        turbine = read_turbine(self.study.turbine)
+        loads = self.loads
         power = turbine.efficiency * turbine.schedule.power
         energy = yearly_energy(
             PowerCurve(wind_speed=turbine.schedule.wind_speed, power=power),
@@ -213,8 +217,8 @@ class Design:
             loads.probability * [case.parked is None for case in loads.cases],
             loads.statistics.mean[:, loads.statistics.index(HEEL)],
         )
-        cost, study = total_cost(self.cost_items), self.study
-        return float(levelised_cost(cost, energy, study.cost.finance, study.years))
+        cost = total_cost(self.cost_items)
+        return float(levelised_cost(cost, energy, self.study.cost.finance, self.study.years))
 
 
 def analyse_together(designs: Sequence[Design], case: LoadCase) -> None:

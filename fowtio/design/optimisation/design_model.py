@@ -110,6 +110,7 @@ class DesignModel(ABC):
                 self.settings,
                 fatigue_settings(study),
             ),
+            # Line numbers, and the path, title and designs of the cost file, change no result.
             [replace(case, line=0) for case in study.named_cases.values()],
             replace(study.cost, path=Path(), title="", designs=()),
             (self.names, study.cost_case, study.reference),
@@ -132,6 +133,7 @@ class DesignModel(ABC):
     def export(self, name: str, dimensions: np.ndarray, folder: Path) -> Path:
         """Write a design as hull file, deck and study with the load cases; return the study."""
         name = safe_name(name)
+        # The deck has wave headings every 30°, and those of the load cases.
         foundation = self._foundation(dimensions, np.union1d(HEADINGS[::3], self._headings))
         hull = foundation.floater.hull
         title = f"{name}, found by fowtio optimise {APPROXIMATE}"
@@ -233,6 +235,7 @@ def _rows(cases: Sequence[LoadCase], folder: Path) -> list[dict[str, Any]]:
             row = load_case_row(replace(case, sea=sea))
             if sea.omega is not None and sea.spectrum is not None:
                 row["spectrum"] = f"input/spectrum{len(rows) + 1}.txt"
+                # The file is in Hz and m²/Hz.
                 pairs = zip(sea.omega / (2 * np.pi), 2 * np.pi * sea.spectrum, strict=True)
                 write_file(folder / row["spectrum"], "".join(f"{f} {s}\n" for f, s in pairs))
             rows.append(row | {"spreading": sea.spreading, "hours": case.hours})

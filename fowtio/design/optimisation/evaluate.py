@@ -28,7 +28,7 @@ def evaluate(
     constraints: Sequence[Constraint] = (),
     mapper: Callable = map,
 ) -> Evaluation:
-    """Return the named quantities of designs (N, d), and those of the constraints.
+    """Return the named and the constrained quantities of `designs` (designs, dimensions).
 
     `mapper` applies a function to chunks of designs, possibly in other processes.
     """
@@ -76,14 +76,21 @@ class _DesignOutcome:
 def _evaluate_chunk(
     model: DesignModel, names: Sequence[str], constraints: Sequence[Constraint], chunk: np.ndarray
 ) -> list[_DesignOutcome]:
-    outcomes, feasible = [_DesignOutcome() for _ in chunk], dict[_DesignOutcome, Design]()
+    """Return the quantities and the violation of each design of a chunk (designs, dimensions).
+
+    The cheapest quantities come first, and a design is dropped as soon as it fails.
+    """
+    outcomes = [_DesignOutcome() for _ in chunk]
+    feasible = dict[_DesignOutcome, Design]()
     for outcome, dimensions in zip(outcomes, chunk, strict=True):
         with outcome.recording_errors():
             feasible[outcome] = model.design(dimensions)
-    constrained = needed_cases(model.study, [c.quantity for c in constraints])
+    constraint_cases = needed_cases(model.study, [c.quantity for c in constraints])
 
     def effort(name: str) -> tuple[int, bool]:
-        return level_of(name), any(c not in constrained for c in needed_cases(model.study, [name]))
+        """Return a quantity's level of analysis, and whether it needs further load cases."""
+        cases = needed_cases(model.study, [name])
+        return level_of(name), any(case not in constraint_cases for case in cases)
 
     for (level, _), group in groupby(sorted(names, key=effort), key=effort):
         quantities = list(group)
@@ -94,13 +101,18 @@ def _evaluate_chunk(
             with outcome.recording_errors():
                 design.analyse(cases)
                 outcome.values |= {name: design.value(name) for name in quantities}
-                outcome.check(constraints, 10.0 ** (LIFE - level))
+                # A design that fails at an earlier level gets a larger violation.
+                outcome.check(constraints, weight=10.0 ** (LIFE - level))
         feasible = {outcome: design for outcome, design in feasible.items() if not outcome.reason}
     return outcomes
 
 
 def needed_cases(study: OptimisationStudy, quantities: Sequence[str]) -> list[LoadCase]:
-    """Return the load cases that quantities need."""
+    """Return the load cases that quantities need.
+
+    Responses need the load case in their name, "quantity:case", or else that of the cost. Lifetime
+    quantities need all load cases with hours.
+    """
     named = {split_name(q)[1] or study.cost_case for q in quantities if level_of(q) == RESPONSE}
     lifetime = any(level_of(q) == LIFE for q in quantities)
     return [

@@ -61,6 +61,7 @@ def evolution(result: OptimisationResult, name: str) -> Drawing:
         for title, values in histories.items():
             line = Curve(x=generations, y=values, label=f"least {said(objective)}", **line_style(k))
             curves[title] += [line, replace(line, marker="circle", width=4)]
+
     count = max(len(archive.generations), 2)
     x = Axis(low=0.7, high=count + 0.3, step=1 + count // 6, label="Generation")
     panels = [
@@ -122,6 +123,7 @@ def hulls(findings: Findings) -> Drawing:
     for k, design in enumerate(findings.designs):
         members = design.analysed.floater.hull.members
         from_above, from_side = zip(*map(_outlines, members), strict=True)
+        # The first design is the reference.
         style = line_style(k - 1) if k else {"colour": GREY, "dash": DASHED}
         plans.append(paths(from_above, label=design.label, width=1.2, **style))
         sides.append(paths(from_side, width=1.2, **style))
@@ -140,8 +142,9 @@ def hulls(findings: Findings) -> Drawing:
 
 
 def _outlines(member: Member) -> tuple[np.ndarray, np.ndarray]:
-    """Return the outlines (n, 2) of a member from above and from the side."""
+    """Return the outlines (points, 2) of a member from above and from the side."""
     ends = np.stack([member.start, member.end])
+    # A member that is not upright is drawn as its axis, in (x, y) and in (x, z).
     if not np.allclose(ends[0, :2], ends[1, :2]):
         return ends[:, :2], ends[:, ::2]
     if member.sides is None:
@@ -151,6 +154,8 @@ def _outlines(member: Member) -> tuple[np.ndarray, np.ndarray]:
     else:
         half_widths = np.full(2, member.sides[0] / 2)
         section = _SQUARE * member.sides / 2
+
+    # The side view is a trapezium, with two corners at each end.
     end = (_SQUARE[:, 1] > 0).astype(int)  # to which each corner belongs
     side = np.column_stack([ends[end, 0] + _SQUARE[:, 0] * half_widths[end], ends[end, 2]])
     return ends[0, :2] + section, side

@@ -35,6 +35,7 @@ class Redraw(Mutation):
         random_state: np.random.Generator,
         **kwargs: Any,
     ) -> np.ndarray:
+        """Return the grid indices X (designs, variables) with some of them drawn anew."""
         x = X.astype(int)
         change = chosen(x.shape, REDRAW_CHANCE, random_state)
         bounds = zip(problem.xl.astype(int), problem.xu.astype(int), strict=True)
@@ -55,8 +56,9 @@ class Step(Mutation):
         random_state: np.random.Generator,
         **kwargs: Any,
     ) -> np.ndarray:
+        """Return the grid indices X (designs, variables) after random steps within the bounds."""
         x = X.astype(int)
-        change = chosen(x.shape, 0.5, random_state)
+        change = chosen(x.shape, chance=0.5, random_state=random_state)
         step = np.round(random_state.normal(size=x.shape) * STEP_SIZE * (problem.xu - problem.xl))
         return np.where(change, np.clip(x + step, problem.xl, problem.xu).astype(int), x)
 
@@ -79,11 +81,13 @@ class Breeding(Mating):
         random_state: np.random.Generator | None = None,
         **kwargs: Any,
     ) -> Population:
+        """Return the children of a population: first by crossover, then as mutated copies."""
         crossed = round(self.fraction * n_offsprings)
         children, copies = Population.create(), Population.create()
         if crossed:
+            pair_count = -(-crossed // 2)  # rounded up; a pair has two children
             pairs = self.selection(
-                problem, pop, -(-crossed // 2), n_parents=2, random_state=random_state, **kwargs
+                problem, pop, pair_count, n_parents=2, random_state=random_state, **kwargs
             )
             children = self.crossover(problem, pairs, random_state=random_state, **kwargs)[:crossed]
         if crossed < n_offsprings:
@@ -106,6 +110,7 @@ class Generational(GeneticAlgorithm):
     pop: Population
 
     def __init__(self, population: int, fraction: float, elite: int) -> None:
+        """Keep the `elite` best designs, and breed a `fraction` of the others by crossover."""
         super().__init__(
             pop_size=population,
             sampling=IntegerRandomSampling(),
@@ -138,7 +143,10 @@ def fittest(pop: Population, groups: np.ndarray, **_: Any) -> np.ndarray:
 
 
 def algorithm_of(method: str, population: int, fraction: float, elite: int) -> Algorithm:
-    """Return the algorithm "ga" or "nsga2" (Deb et al. 2002; it has no elite count)."""
+    """Return the algorithm "ga" or "nsga2" (Deb et al. 2002; it has no elite count).
+
+    `fraction` is the share of children by crossover, and `elite` the number of best designs kept.
+    """
     if method == "ga":
         return Generational(population, fraction, elite)
     return NSGA2(
@@ -159,11 +167,11 @@ def evolve(
     closed: Callable[[np.ndarray], None],
     start: np.ndarray | None = None,
 ) -> None:
-    """Run an algorithm over indices on a grid with `counts` (v) values a variable.
+    """Run a genetic algorithm on a grid whose variables have `counts` values each.
 
-    evaluate gives objectives (N, objectives) and violation (N) of indices (N, v); closed is told
-    the members of every generation. The first generation is drawn at random, with the design
-    `start` (v) in it if there is one.
+    `evaluate` takes grid indices (designs, variables), and returns the objectives (designs,
+    objectives) and the violation (designs,). `closed` receives the indices of each finished
+    generation. The first generation is random, but includes the indices `start` if they are given.
     """
     problem = Problem(
         n_var=len(counts),
@@ -177,7 +185,8 @@ def evolve(
     while algorithm.has_next():
         asked = algorithm.ask()
         if start is not None:
-            asked[0].X, start = np.asarray(start), None
+            asked[0].X = np.asarray(start)
+            start = None  # only in the first generation
         values, violation = evaluate(asked.get("X").astype(int))
         evaluated = StaticProblem(
             problem, F=np.where(violation[:, None] > 0, WORST, values), G=violation[:, None]

@@ -79,6 +79,7 @@ class HullFileDesigns(DesignModel):
         return propose_study(self.hull_file, turbine, depth, self._rated_height, changes=dimensions)
 
     def _foundation(self, dimensions: np.ndarray, headings: np.ndarray) -> Foundation:
+        """Return the floater of these dimensions; its coefficients always cover all headings."""
         new = self.proposal(self._named(dimensions))
         return Foundation(
             floater=new.platform,

@@ -109,6 +109,7 @@ class ParametricDesigns(DesignModel):
         return designs[:, 4] / straight
 
     def _foundation(self, dimensions: np.ndarray, headings: np.ndarray) -> Foundation:
+        """Return the floater of diameter, radius, draft, anchor radius and line length [m]."""
         try:
             hull = self.study.cost.semisubmersible(*dimensions[:3])
         except ValueError as error:
@@ -128,10 +129,11 @@ class ParametricDesigns(DesignModel):
         )
         if self.options.wave_drift == "members":  # their QTF needs other frequencies too
             return hydro
+        # The same coefficients, in the class that skips the refinement of their frequencies
         return _OnGrid(**{f.name: getattr(hydro, f.name) for f in fields(hydro) if f.init})
 
     def _moored(self, hull: Hull, source: HydroSource, radius: float, length: float) -> Foundation:
-        """Return a hull on the lines of the cost file."""
+        """Return a hull on the cost file's lines, given anchor `radius` and line `length` [m]."""
         cost = self.study.cost
         turbine = tabulated_turbine(cost.gravity)
         floater = ten_megawatt_floater(hull, radius, length, line=cost.line, **cost.water)
@@ -144,8 +146,10 @@ class ParametricDesigns(DesignModel):
 
     @cached_property
     def _reference(self) -> tuple[np.ndarray, Foundation]:
+        """The dimensions and the floater of OC4's semisubmersible, scaled from 5 to 10 MW."""
         study, cost = self.study, self.study.cost
-        hull, (radius, length) = oc4(2.0, DATABASE_LAYOUT["central_diameter"]), study.reference
+        hull = oc4(power_ratio=2.0, central_diameter=DATABASE_LAYOUT["central_diameter"])
+        radius, length = study.reference  # of the anchors, and of a line
         assert radius is not None  # required by `load_optimisation`
         if length is None:
             length = float(self._lengths(hull.fairleads, radius, OC4_SURGE_STIFFNESS))
@@ -191,7 +195,9 @@ class ParametricDesigns(DesignModel):
         return dict(zip(DATABASE_LAYOUT, values, strict=True))
 
     def _check_database(self, space: str) -> None:
-        cost, problems = self.study.cost, []
+        """Raise ModelError if a space has another hull layout than the database, or exceeds it."""
+        cost = self.study.cost
+        problems = []
         layout = {name: cost.hull.get(name, value) for name, value in DATABASE_LAYOUT.items()}
         if cost.plate_diameter is not None or layout != self._layout:
             expected = ", ".join(f"{name} {value:g}" for name, value in self._layout.items())
@@ -200,9 +206,11 @@ class ParametricDesigns(DesignModel):
                 f"PlateHeight and MainDiameter in {cost.path.name} and leave PlateDiameter at "
                 "DEFAULT, or use a HullFile"
             )
+
         variables = {v.name: v for v in self.study.spaces[space]}
-        for name in DIMENSIONS[:3]:
-            v, (low, *_, high) = variables.get(name), getattr(self._database, name)
+        for name in DIMENSIONS[:3]:  # diameter, radius and draft
+            v = variables.get(name)
+            low, *_, high = getattr(self._database, name)
             if v is None:
                 problems.append(f"space {space!r} lacks {name}; give equal bounds to hold it")
             elif v.lower < low - 1e-9 or v.upper > high + 1e-9:

@@ -53,8 +53,8 @@ _UNITS = {
 
 def optimisation_document(result: OptimisationResult, findings: Findings) -> Document:
     """Return the searches, optima and cost of an optimisation."""
-    shown = _report_tables(result, findings)
-    optima, searches, *_ = shown["Optima"]
+    sheets = _report_tables(result, findings)
+    optima, searches, *_ = sheets["Optima"]
     return Document(
         name="optimisation",
         title=result.study.title,
@@ -65,15 +65,18 @@ def optimisation_document(result: OptimisationResult, findings: Findings) -> Doc
         ),
         alerts=_alerts(result, findings),
         summary=[replace(optima, whole=True), searches],
-        sections=_sections(result, findings, shown),
-        sheets=list(shown.items()),
+        sections=_sections(result, findings, sheets),
+        sheets=list(sheets.items()),
         drawings=lambda: _drawings(result, findings),
         data=_data(result, findings),
     )
 
 
 def _alerts(result: OptimisationResult, findings: Findings) -> list[Alert]:
-    """Return the objections of `loads` to the fatigue table, and those of `run` to the optima."""
+    """Return the alerts about the fatigue load cases, and about the design of each stage.
+
+    They are those of `fowtio loads` and `fowtio run`, with remedies for an optimisation file.
+    """
     alerts: list[Alert] = []
     if any(level_of(n) == LIFE for stage in result.stages.values() for n in stage.archive.names):
         for alert in basis_alerts(result.study.fatigue_cases):
@@ -83,11 +86,10 @@ def _alerts(result: OptimisationResult, findings: Findings) -> list[Alert]:
                     "Use the lifetime quantities to rank designs only, or let Share add up to 1."
                 )
             alerts.append(replace(alert, remedy=remedy))
+
     for name, shown in findings.shown.items():
-        design, cases = (
-            shown.analysed,
-            needed_cases(result.study, result.stages[name].archive.names),
-        )
+        design = shown.analysed
+        cases = needed_cases(result.study, result.stages[name].archive.names)
         of_run = all_alerts(design.model, design.analyse(cases))
         for alert in (*of_run, *_overloaded_anchors(design, cases)):
             remedy = alert.remedy
@@ -97,6 +99,7 @@ def _alerts(result: OptimisationResult, findings: Findings) -> list[Alert]:
                 alerts.append(
                     replace(alert, message=f"Stage {name!r}: {alert.message}", remedy=remedy)
                 )
+
     # The terminal has room for few alerts, so faults of the designs lead among those of one rank.
     alerts.sort(key=lambda alert: alert.code not in ("tower_resonance", "anchor_load"))
     return by_severity(alerts)
@@ -104,15 +107,16 @@ def _alerts(result: OptimisationResult, findings: Findings) -> list[Alert]:
 
 def _overloaded_anchors(design: Design, cases: Sequence[LoadCase]) -> Iterator[Alert]:
     """Yield a warning if the anchors, which are sized by a mean load, do not hold a maximum."""
-    use = {case.name: design.value(f"anchor_use:{case.name}") for case in cases}
-    if overloaded := tuple(name for name in use if use[name] > 1):
-        worst = max(overloaded, key=use.__getitem__)
+    ratios = {case.name: design.value(f"anchor_use:{case.name}") for case in cases}
+    if overloaded := tuple(name for name in ratios if ratios[name] > 1):
+        worst = max(overloaded, key=ratios.__getitem__)
         design_load = design.anchor_design_load / 1e3
         yield Alert(
             severity=WARNING,
             code="anchor_load",
-            message=f"The expected maximum anchor tension in {worst!r} is {use[worst]:.2f} times "
-            f"the design load of {design_load:.0f} kN, so the anchors are too small and too cheap.",
+            message=f"The expected maximum anchor tension in {worst!r} is {ratios[worst]:.2f} "
+            f"times the design load of {design_load:.0f} kN, so the anchors are too small and too "
+            "cheap.",
             remedy="Raise the anchors' safety factor in the cost file, or add the constraint "
             f"anchor_use:{worst} <= 1.",
             states=overloaded,
@@ -138,7 +142,7 @@ def _stage_tables(result: OptimisationResult, findings: Findings, name: str) -> 
     stage = result.stages[name]
     limits = [tables.constraint_table(result, findings, name)] if stage.constraints else []
     failures = tables.failure_table(stage)
-    if stage.best is not None:
+    if stage.best is not None:  # one objective, and so no Pareto front
         return [*limits, failures]
     picks, front = (tables.front_table(result, name, picked=p) for p in (True, False))
     return [picks, *limits, front, failures]
@@ -151,58 +155,60 @@ def _drawings(result: OptimisationResult, findings: Findings) -> Iterable[Drawin
 
 
 def _sections(
-    result: OptimisationResult, findings: Findings, shown: dict[str, list[Table]]
+    result: OptimisationResult, findings: Findings, sheets: dict[str, list[Table]]
 ) -> list[Section]:
-    """Return the sections of the report."""
-    optima, searches, *checked = shown["Optima"]
+    """Return the sections of the report; `sheets` has its tables, as from `_report_tables`."""
+    optima, searches, *site_loads = sheets["Optima"]
     title = "Optima and reference design"
-    out = [Section(title, (optima, *checked, Figures(["hulls"]), searches))]
+    sections = [Section(title, (optima, *site_loads, Figures(["hulls"]), searches))]
     for name, stage in result.stages.items():
-        group = shown[f"Stage {name}"]
-        open_ones = len(group) - (1 if stage.best is not None else 2)
+        group = sheets[f"Stage {name}"]
+        # The last tables are folded away: the failures and, if there is one, the Pareto front.
+        unfolded = len(group) - (1 if stage.best is not None else 2)
         figures = Figures(group=name)
-        out.append(
-            Section(f"Stage {name}", [*group[:open_ones], figures], fold=tuple(group[open_ones:]))
+        sections.append(
+            Section(f"Stage {name}", [*group[:unfolded], figures], fold=tuple(group[unfolded:]))
         )
-    words = [sensitivity_statement(result, findings, n) for n in findings.sensitivities]
+    statements = [sensitivity_statement(result, findings, n) for n in findings.sensitivities]
     return [
-        *out,
-        Section("Sensitivity of the optima", [Bullets("", words)] if words else []),
-        Section("Cost", shown["Cost"]),
+        *sections,
+        Section("Sensitivity of the optima", [Bullets("", statements)] if statements else []),
+        Section("Cost", sheets["Cost"]),
         Section("Assumptions", (Bullets("", assumptions(result)),)),
     ]
 
 
 def _cards(result: OptimisationResult) -> list[Card]:
     """Return the key figures: optimum or selected range of each stage, and evaluation count."""
-    out = []
+    cards = []
     for name, stage in result.stages.items():
         for objective in stage.stage.objectives:
-            base = result.reference_values.get(objective)
+            reference = result.reference_values.get(objective)
             values = stage.archive.value(objective, stage.selected)
             ends = values.min(), values.max()
-            change = " to ".join(dict.fromkeys(signed(percent(v, base)) for v in ends))
-            shown = " to ".join(dict.fromkeys(map(number, ends)))
+            # Equal ends of a range are written once.
+            change = " to ".join(dict.fromkeys(signed(percent(v, reference)) for v in ends))
+            value_range = " to ".join(dict.fromkeys(map(number, ends)))
             kind = "optimum" if stage.best is not None else f"{len(values)} picks"
-            out.append(
+            cards.append(
                 Card(
-                    label=f"{label(objective, False)} ({name})",
-                    value=f"{shown} {unit(objective)}".strip(),
+                    label=f"{label(objective, case=False)} ({name})",
+                    value=f"{value_range} {unit(objective)}".strip(),
                     note=f"{kind}, {change} from the reference",
                 )
             )
     total = sum(len(s.archive.violation) for s in result.stages.values())
-    out.append(
+    cards.append(
         Card(
             label="Designs evaluated",
-            value=number(total, "", 0),
+            value=number(total, "", decimals=0),
             note=(
                 f"in {sum(s.seconds for s in result.stages.values()):.0f} s, including designs"
                 " of earlier runs"
             ),
         )
     )
-    return out
+    return cards
 
 
 def _data(result: OptimisationResult, findings: Findings) -> dict:
@@ -308,6 +314,7 @@ def _stage(result: OptimisationResult, findings: Findings, name: str) -> dict:
 
 
 def _constraint(constraint: Constraint, shown: Shown) -> dict:
+    """Return a constraint with the value and the margin of a design, in SI for the JSON file."""
     name, value = constraint.quantity, shown.analysed.value(constraint.quantity)
     return {
         "quantity": name,
@@ -318,12 +325,13 @@ def _constraint(constraint: Constraint, shown: Shown) -> dict:
     }
 
 
-def _sensitivity(objective: str, moved: Sensitivity) -> dict:
+def _sensitivity(objective: str, sensitivity: Sensitivity) -> dict:
+    """Return the objective over the steps of one variable, as data for the JSON file."""
     return {
-        "variable": moved.variable.name,
-        "relative_to": moved.variable.relative_to,
-        "step": moved.step,
-        "variable_value": moved.value,
-        "objective": [_si(objective, value) for value in moved.of(objective)],
-        "not_allowed": [tables.why(broken) for broken in moved.broken],
+        "variable": sensitivity.variable.name,
+        "relative_to": sensitivity.variable.relative_to,
+        "step": sensitivity.step,
+        "variable_value": sensitivity.value,
+        "objective": [_si(objective, value) for value in sensitivity.of(objective)],
+        "not_allowed": [tables.why(broken) for broken in sensitivity.broken],
     }

@@ -151,17 +151,20 @@ def optimise_study(
     used = {stage.space for stage in study.stages if stage.name in wanted}
     spaces = {name: model.space(name) for name in study.spaces if name in used}
     reference = model.reference()
-    values = {name: reference.value(name) for name in _reference_names(study)}
+    reference_values = {name: reference.value(name) for name in _reference_names(study)}
+
     done: dict[str, StageResult] = {}
     for stage in (s for s in study.stages if s.name in wanted):
         start = time.perf_counter()
         constraints = tuple(
-            _resolved(c, study, values, done)
+            _resolved(c, study, reference_values, done)
             for c in study.constraints
             if c.stage in ("all", stage.name)
         )
         if (space := spaces.get(stage.space)) is None:
-            base = done[stage.space.partition(":")[2]]
+            # The space "reduced:STAGE" surrounds the designs that this earlier stage selected.
+            _, _, base_name = stage.space.partition(":")
+            base = done[base_name]
             space = base.space.reduced(base.archive.designs[base.selected])
         shown = [n.format(study.cost_case) for n in SHOWN]
         names = tuple(
@@ -177,16 +180,21 @@ def optimise_study(
             digest=f"{model.digest} {stage_digest(stage, space, constraints)}",
             path=_history(folder, stage, fresh),
         )
-        first = None
+
+        start_indices = None
         if model.effort.starts_at_reference:
-            first = space.indices(list(reference.dimensions.values()))[0]
+            start_indices = space.indices(list(reference.dimensions.values()))[0]
         with prefixed(f"stage {stage.name}"):
-            _search(stage, archive, first)
+            _search(stage, archive, start_indices)
             done[stage.name] = _result(
                 stage, constraints, archive, study, done, start, model.effort.changed
             )
     return OptimisationResult(
-        study=study, model=model, reference=reference, reference_values=values, stages=done
+        study=study,
+        model=model,
+        reference=reference,
+        reference_values=reference_values,
+        stages=done,
     )
 
 
@@ -201,7 +209,7 @@ def _history(folder: Path | None, stage: Stage, fresh: bool) -> Path | None:
 
 
 def _search(stage: Stage, archive: Archive, start: np.ndarray | None) -> None:
-    """Search the space of a stage from grid indices (v), if given; results go to its archive."""
+    """Search the space of a stage, from the grid indices `start` if given, into its archive."""
     known = f", {len(archive.violation)} designs known" if len(archive.violation) else ""
     log.info(f"{archive.space.size:,} designs in its space{known}")
     search(
@@ -233,7 +241,9 @@ def check_optimisation(study: OptimisationStudy) -> dict[str, int]:
     model = designs_of(study)
     reference = model.reference()
     for name in _reference_names(study):
-        reference.value(name)
+        reference.value(name)  # raises if the quantity cannot be computed
+
+    # A limit may refer only to the reference or to an earlier stage.
     sizes: dict[str, int] = {}
     done: list[str] = []
     for stage in study.stages:
@@ -258,6 +268,12 @@ def _result(
     start: float,
     changed: int,
 ) -> StageResult:
+    """Return the optimum or the Pareto front of a searched stage, after any local search.
+
+    `done` has the earlier stages, and `start` is the `perf_counter` at the start of this one.
+    Neighbours of an optimum differ in up to `changed` variables. Raises ModelError if no design is
+    feasible.
+    """
     objective = stage.objectives[0]
     members = np.unique(np.concatenate(archive.generations))
     if not archive.feasible[members].any():
@@ -268,6 +284,7 @@ def _result(
                 f"{n} fail at {what}" for what, n in failed_constraints(archive, constraints)[:4]
             )
         )
+
     search_best = best = None
     front = picks = np.zeros(0, dtype=int)
     if len(stage.objectives) == 1:
@@ -275,7 +292,7 @@ def _result(
         if search_best is not None and study.polish and stage.method != "grid":
             best = polish(archive, objective, search_best, changed)
     else:
-        # a history may hold more: what came after
+        # Only designs of this run count; a resumed history may also hold later ones.
         front = pareto_front(archive, stage.objectives, sorted(archive.visited))
         if study.polish:
             front = polish_front(archive, stage.objectives, front)
@@ -296,17 +313,19 @@ def _result(
 def _picks(
     stage: Stage, archive: Archive, front: np.ndarray, done: dict[str, StageResult]
 ) -> np.ndarray:
-    """Return the designs of the front within the bounds relative to the previous optimum.
+    """Return the rows of the front whose relative objectives are within the stage's Picks.
 
-    Many are thinned evenly. If there are none, the five nearest to the ideal point are returned.
+    They are thinned evenly to MAX_PICKS. If there are none, the five nearest to the ideal point are
+    returned. `done` has the earlier stages, to one of which the objectives may be relative.
     """
     values = relative_values(stage, archive, front, done)
     if stage.picks is not None:
         inside = np.all(values <= np.array(stage.picks), axis=1)
         if inside.any():
-            few = front[inside]
-            return few[np.unique(np.round(np.linspace(0, len(few) - 1, MAX_PICKS)).astype(int))]
-    return front[np.argsort(ideal_distance(values, values), kind="stable")[:5]]
+            allowed = front[inside]
+            positions = np.round(np.linspace(0, len(allowed) - 1, MAX_PICKS)).astype(int)
+            return allowed[np.unique(positions)]
+    return front[np.argsort(ideal_distance(values, front=values), kind="stable")[:5]]
 
 
 def ideal_distance(values: np.ndarray, front: np.ndarray) -> np.ndarray:
@@ -318,9 +337,10 @@ def ideal_distance(values: np.ndarray, front: np.ndarray) -> np.ndarray:
 def relative_values(
     stage: Stage, archive: Archive, rows: np.ndarray, done: dict[str, StageResult]
 ) -> np.ndarray:
-    """Return the objectives (N, k) of rows divided by those of the stage's base optimum.
+    """Return the objectives (rows, objectives) over those of the optimum that RelativeTo names.
 
-    Without such an optimum they are not divided; they are NaN where it lacks the quantity.
+    `done` has the finished stages. Without such an optimum, the objectives are not divided. A
+    quantity that was not computed for the optimum gives NaN.
     """
     values = archive.values_of(stage.objectives, rows)
     base = done.get(stage.relative_to or "")
@@ -337,14 +357,17 @@ def relative_values(
 def _resolved(
     entry: ConstraintEntry,
     study: OptimisationStudy,
-    values: Mapping[str, float],
+    reference_values: Mapping[str, float],
     done: dict[str, StageResult],
 ) -> Constraint:
-    """Return a constraint with its limit as a number."""
+    """Return a constraint with its limit as a number.
+
+    The limit may be a factor on the value of the reference, or of the optimum of a stage in `done`.
+    """
     if entry.of is None:
         base = 1.0
     elif entry.of == "reference":
-        base = values[entry.quantity]
+        base = reference_values[entry.quantity]
     else:
         result = done.get(entry.of)
         if result is None or result.best is None or entry.quantity not in result.archive.names:
@@ -358,6 +381,10 @@ def _resolved(
 
 
 def _reference_names(study: OptimisationStudy) -> list[str]:
+    """Return the quantities to compute for the reference design, each once.
+
+    Lifetime quantities are left out unless some load case has a probability.
+    """
     names = (
         [n for s in study.stages for n in s.objectives]
         + [c.quantity for c in study.constraints]
@@ -384,7 +411,8 @@ def _with_their_bases(study: OptimisationStudy, stages: Sequence[str] | None) ->
     wanted = list(stages)
     for name in wanted:  # the list grows by the bases
         stage = study.stage(name)
-        bases = [stage.space.partition(":")[2], stage.relative_to]
+        _, _, reduced_from = stage.space.partition(":")
+        bases = [reduced_from, stage.relative_to]
         bases += [c.of for c in study.constraints if c.stage in ("all", name)]
         wanted += [base for base in known if base in bases and base not in wanted]
     return set(wanted)

@@ -28,7 +28,7 @@ def search(
 ) -> None:
     """Run a search by the method "ga", "nsga2" or "grid", and archive every generation.
 
-    The genetic algorithms have the design `start` (v) in their first generation, if there is one.
+    The keywords are as in `Stage`. The first generation includes the grid indices `start`, if any.
 
     Raises ModelError when the library of the genetic algorithms is not installed.
     """
@@ -64,6 +64,7 @@ def search(
 def _progress_text(
     archive: Archive, total: int, objectives: Sequence[str], members: np.ndarray
 ) -> str:
+    """Return a line on the latest of `total` generations, whose archive rows are `members`."""
     feasible = members[archive.feasible[members]]
     best = (
         ", ".join(f"{n} {archive.value(n, feasible).min():.4g}" for n in objectives)
@@ -86,7 +87,7 @@ def every_design(archive: Archive) -> None:
 
 
 def polish(archive: Archive, objective: str, row: int, changed: int = 2) -> int:
-    """Return the row of the design that no neighbour on the grid betters, downhill from a row.
+    """Descend on the grid from a row of the archive, and return the row of the local minimum.
 
     Neighbours differ by one step in at most `changed` variables.
     """
@@ -105,9 +106,11 @@ def polish_front(
 ) -> np.ndarray:
     """Return the rows of the Pareto front after a local search around its members.
 
-    Neighbours differ by one step in one variable; at most so many rounds.
+    Neighbours differ by one step in one variable. The search ends after `rounds` rounds, or
+    when the neighbours of all members have been tried.
     """
-    front, tried = pareto_front(archive, objectives, rows), set()
+    front = pareto_front(archive, objectives, rows)
+    tried = set()
     forward = np.eye(len(archive.space.variables), dtype=int)
     moves = np.concatenate([forward, -forward])
     for _ in range(rounds):
@@ -142,7 +145,8 @@ def pareto_front(
     rows = np.unique(rows)
     rows = rows[archive.feasible[rows]]
     values = archive.values_of(objectives, rows)
-    at_most = np.all(values[:, None] <= values, axis=2)
-    better = at_most & ~at_most.T
-    front = rows[~better.any(axis=0)]
+    # Entry [i, j] compares design i with design j in all objectives.
+    no_worse = np.all(values[:, None] <= values, axis=2)
+    dominates = no_worse & ~no_worse.T
+    front = rows[~dominates.any(axis=0)]
     return front[np.argsort(archive.value(objectives[0], front), kind="stable")]

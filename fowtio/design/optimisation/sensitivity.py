@@ -103,14 +103,14 @@ class Findings:
 
 
 def findings_of(result: OptimisationResult) -> Findings:
-    """Return what a report needs beside the result of an optimisation."""
+    """Analyse the reference and one design of each stage, and vary each optimum, for a report."""
 
     def show(label: str, design: Design) -> Shown:
         loads = result.model.site_loads(design)
         return Shown(label=label, analysed=design, site_loads=loads)
 
     reference = show("Reference", result.reference)
-    shown, moved = {}, {}
+    shown, stage_sensitivities = {}, {}
     for name, stage in result.stages.items():
         design = stage.archive.designs[shown_row(stage)]
         label = (
@@ -121,8 +121,8 @@ def findings_of(result: OptimisationResult) -> Findings:
         shown[name] = show(label, result.model.design(design))
         if stage.best is not None:
             log.info(f"varying each variable about the optimum of stage {name}")
-            moved[name] = sensitivities(result, name)
-    return Findings(reference=reference, shown=shown, sensitivities=moved)
+            stage_sensitivities[name] = sensitivities(result, name)
+    return Findings(reference=reference, shown=shown, sensitivities=stage_sensitivities)
 
 
 def shown_row(stage: StageResult) -> int:
@@ -155,9 +155,9 @@ def broken(
 def sensitivities(result: OptimisationResult, name: str) -> tuple[Sensitivity, ...]:
     """Vary each variable of a stage alone, by some grid steps to either side of the optimum.
 
-    Others keep their values; a dimension relative to the one that moves keeps its own difference to
-    it. Designs outside the stage's reduced space, where the space it came from has them, are
-    evaluated and marked.
+    The other variables keep their values, so a dimension that is relative to the varied one moves
+    with it. If the stage has a reduced space, the steps may leave it up to the bounds of the
+    original space; such designs are marked as OUTSIDE.
     """
     stage = result.stages[name]
     space = widest_space(result, name)
@@ -209,13 +209,16 @@ def sensitivities(result: OptimisationResult, name: str) -> tuple[Sensitivity, .
 
 
 def binding(stage: StageResult, moved: Sequence[Sensitivity]) -> tuple[Constraint, ...]:
-    """Return the active constraints: within 2 % of their limit, or violated by a neighbour."""
+    """Return the active constraints: within 2 % of their limit, or violated by a neighbour.
+
+    `moved` holds the neighbours of the optimum, from `sensitivities`.
+    """
 
     def binds(c: Constraint) -> bool:
         values = np.concatenate([s.of(c.quantity) for s in moved])
         assert stage.best is not None
-        at = stage.archive.value(c.quantity, stage.best)
-        is_near = abs(at - c.limit) <= NEAR * abs(c.limit)
+        at_optimum = stage.archive.value(c.quantity, stage.best)
+        is_near = abs(at_optimum - c.limit) <= NEAR * abs(c.limit)
         return bool(is_near or np.any(c.excess(values[np.isfinite(values)]) > 0))
 
     return tuple(filter(binds, stage.constraints))

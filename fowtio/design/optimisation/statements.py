@@ -16,7 +16,7 @@ SLIGHT = 0.5  # per cent of the objective: smaller changes are reported as sligh
 
 
 def sensitivity_statement(result: OptimisationResult, findings: Findings, name: str) -> str:
-    """Return what moving each variable alone shows, in a sentence."""
+    """Return sentences on how the objective of the stage `name` changes with each variable."""
     objective = result.stages[name].stage.objectives[0]
     sensitivities = findings.sensitivities[name]
     spans = {}  # changes of the objective [%] by the description of the variable
@@ -26,7 +26,9 @@ def sensitivity_statement(result: OptimisationResult, findings: Findings, name: 
         spans[variable] = 100 * change[np.isfinite(change)]
 
     much = [f"{_span(v)} with {text}" for text, v in spans.items() if np.abs(v).max() >= SLIGHT]
-    little = [f"{text} ({_span(v, 2)})" for text, v in spans.items() if np.abs(v).max() < SLIGHT]
+    little = [
+        f"{text} ({_span(v, decimals=2)})" for text, v in spans.items() if np.abs(v).max() < SLIGHT
+    ]
     parts = []
     if much:
         parts.append(f"by {'; '.join(much)}")

@@ -88,7 +88,7 @@ def _load_cases(names: Sequence[str]) -> set[str]:
 
 
 def case_note(names: Sequence[str]) -> str:
-    """Return which load case quantities are of, when it is one and their labels do not say it."""
+    """Return a note that names the load case of some quantities; empty unless there is just one."""
     cases = _load_cases(names)
     return (
         f"Quantities of a sea and wind are those of load case {cases.pop()}."
@@ -156,8 +156,12 @@ def optima_table(result: OptimisationResult, findings: Findings) -> Table:
         "Line length ratio [:.3f]": values("line_slack"),
         **quantity_cells(names, values),
     }
-    several = ", ".join(n for n, s in result.stages.items() if s.best is None)
-    note = f"Stage {several} has one selected design for each objective. " if several else ""
+    pareto_stages = ", ".join(n for n, s in result.stages.items() if s.best is None)
+    note = (
+        f"Stage {pareto_stages} has one selected design for each objective. "
+        if pareto_stages
+        else ""
+    )
     title = "Optima and reference design"
     return table_of("optima", title, cells, note + case_note(names))
 
@@ -168,23 +172,26 @@ def front_table(result: OptimisationResult, name: str, *, picked: bool) -> Table
     With dimensions, relative objectives and quantities.
     """
     stage = result.stages[name]
-    of, a, names = stage.stage, stage.archive, stage.stage.objectives
+    definition, archive = stage.stage, stage.archive
+    objectives = definition.objectives
     rows = stage.picks if picked else stage.front
-    base = of.relative_to if of.relative_to in result.stages else None
-    relative = relative_values(of, a, rows, result.stages)
-    ratios = [f"f{k + 1}" for k in range(len(names) if base else 0)]
+    base = definition.relative_to if definition.relative_to in result.stages else None
+    relative = relative_values(definition, archive, rows, result.stages)
+    # Columns f1, f2, ... hold the objectives over those of the optimum of the base stage.
+    ratios = [f"f{k + 1}" for k in range(len(objectives) if base else 0)]
     cells: Cells = {
         "Design [:.0f]": np.arange(len(rows)) + 1.0,
-        **dimension_cells(a.designs[rows], result.dimensions),
+        **dimension_cells(archive.designs[rows], result.dimensions),
         **{f"{f} [:.3f]": relative[:, j] for j, f in enumerate(ratios)},
-        **quantity_cells(a.names, lambda n: a.value(n, rows)),
+        **quantity_cells(archive.names, lambda n: archive.value(n, rows)),
     }
-    what = "; ".join(
+
+    legend = "; ".join(
         f"{f}: {said(n)} over that of the optimum of stage {base}"
-        for f, n in zip(ratios, names, strict=False)
+        for f, n in zip(ratios, objectives, strict=False)
     )
     kind, title = ("picks", "picked designs") if picked else ("front", "Pareto front")
-    note = ". ".join(filter(None, (what, case_note(a.names).rstrip("."))))
+    note = ". ".join(filter(None, (legend, case_note(archive.names).rstrip("."))))
     title = f"Stage {name}: {title}"
     return table_of(f"{kind}_{name}", title, cells, note and f"{note}.")
 
@@ -233,15 +240,16 @@ def load_case_table(result: OptimisationResult, findings: Findings) -> Table | N
     studies = [d.site_loads for d in findings.designs if d.site_loads]
     if not studies or result.study.site is None:
         return None
+    # A row has the largest load of each design, and the change of the last from the reference.
     rows = []
-    for text, channel, kind, shown, factor in _DESIGN_LOADS:
+    for text, channel, attribute, load_unit, factor in _DESIGN_LOADS:
         values = []
         for study in studies:
             load = study.design
             columns_of = [k for k, c in enumerate(load.channels) if c.startswith(channel)]
-            channel_loads = getattr(load, kind)[..., columns_of]
+            channel_loads = getattr(load, attribute)[..., columns_of]
             values.append(float(np.abs(channel_loads).max()) * factor)
-        rows.append((text, shown, *values, percent(values[-1], values[0])))
+        rows.append((text, load_unit, *values, percent(values[-1], values[0])))
     if all(study.has_verdict for study in studies):
         years = [fatigue_life(study.tower, study.settings.design_factor) for study in studies]
         rows.append(("Tower base, fatigue life", "years", *years, percent(years[-1], years[0])))
@@ -288,27 +296,30 @@ def search_table(result: OptimisationResult) -> Table:
 def search_gap(result: OptimisationResult, name: str) -> float | None:
     """Return the relative gap between the genetic algorithm's best and the best known design.
 
-    None for other methods, and where neither a stage tried every design of the same space nor the
-    search went downhill.
+    The best known design comes from the local search, or from a grid search of the same problem.
+    The gap is None without either, and for methods other than "ga".
     """
     stage = result.stages[name]
-    same = (stage.stage.space, stage.stage.objectives, stage.constraints)
-    tried = [
+    problem = (stage.stage.space, stage.stage.objectives, stage.constraints)
+    grid_searches = [
         o
         for o in result.stages.values()
-        if o.stage.method == "grid" and (o.stage.space, o.stage.objectives, o.constraints) == same
+        if o.stage.method == "grid"
+        and (o.stage.space, o.stage.objectives, o.constraints) == problem
     ]
-    if stage.stage.method != "ga" or not (tried or result.study.polish):
+    if stage.stage.method != "ga" or not (grid_searches or result.study.polish):
         return None
     objective = stage.stage.objectives[0]
     assert stage.found is not None
-    optima = [o.archive.value(objective, o.best) for o in (stage, *tried) if o.best is not None]
+    optima = [
+        o.archive.value(objective, o.best) for o in (stage, *grid_searches) if o.best is not None
+    ]
     best = float(min(optima))
     return float(stage.archive.value(objective, stage.found) - best) / abs(best)
 
 
 def cost_table(findings: Findings) -> Table:
-    """Return the account of every design, item by item."""
+    """Return the cost of every design, item by item."""
     accounts = {d.label: d.analysed.cost_items for d in findings.designs}
     rows = [
         (items[0].name, "M€", *(i.cost * 1e-6 for i in items))

@@ -65,10 +65,12 @@ def _strongest_turbulence(model: Model, given: Sequence[LoadCase], speed: float)
     """Return the largest intensity of some load cases at another wind speed [m/s].
 
     An intensity that is given as a number changes as in the normal model of IEC 61400-1.
+
+    The result is at least that of class C. Without a turbulent load case, it is that of class B.
     """
 
     def normal(wind: float, category: str = _DEFAULT_TURBULENCE) -> float:
-        full_scale = wind / model.time_scale
+        full_scale = wind / model.time_scale  # by Froude's law, speeds scale as times do
         return turbulence_sigma(category, "NTM", full_scale) / full_scale
 
     intensities = []
@@ -81,8 +83,11 @@ def _strongest_turbulence(model: Model, given: Sequence[LoadCase], speed: float)
 
 
 def _in_normal_sea_or_higher(model: Model, case: LoadCase) -> LoadCase:
+    """Return the load case with the normal sea of its wind speed, if its own waves are lower."""
     hydro = model.hydro
-    scale = model.time_scale  # by Froude's law, that of speeds too, and the root of that of lengths
+    # The normal seas are at full scale. By Froude's law, speeds scale as times, and lengths as
+    # the square of times.
+    scale = model.time_scale
     height = scale**2 * float(np.interp(case.wind_speed / scale, _NORMAL_WIND, _NORMAL_HEIGHT))
     period = scale * float(np.interp(case.wind_speed / scale, _NORMAL_WIND, _NORMAL_PERIOD))
     has_wave_forces = hydro.members is not None or np.asarray(hydro.excitation).any()

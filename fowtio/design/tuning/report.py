@@ -63,12 +63,14 @@ class LoopAtWind:
 
 
 def _loops(trial: Trial) -> Iterator[LoopAtWind]:
+    """Yield the margins and the closed-loop modes of a trial at each of its wind speeds."""
     for speed, margins, poles in zip(trial.wind_speeds, trial.margins, trial.poles, strict=True):
+        modulus_margin, modulus_frequency = margins.modulus
         yield LoopAtWind(
             wind_speed=speed,
             stable=bool(margins.stable),
-            modulus_margin=margins.modulus[0],
-            modulus_frequency=margins.modulus[1],
+            modulus_margin=modulus_margin,
+            modulus_frequency=modulus_frequency,
             gain_margin=margins.gain_margin,
             phase_margin=margins.phase_margin,
             critical_gains=[{"factor": f, "omega": w} for f, w in margins.critical_factors],
@@ -84,6 +86,7 @@ def _by_wind_speed(trial: Trial) -> list[LoadCase]:
 
 
 def _trial_data(trial: Trial) -> dict:
+    """Return the targets and the main results of a trial, for the JSON document."""
     return {
         "targets": trial.targets and trial.targets._asdict(),
         "modulus_margin": trial.margin,
@@ -97,16 +100,19 @@ def _trial_data(trial: Trial) -> dict:
 
 
 def _margin_table(trials: dict[str, Trial]) -> Table:
+    """Return the closed-loop modes and margins, with a row for each trial and wind speed."""
     names = [name for name in _MODES if all(name in t.poles[0] for t in trials.values())]
     rows = []
     for label, trial in trials.items():
         for speed, loop, poles in zip(trial.wind_speeds, trial.margins, trial.poles, strict=True):
             row: list = [label, speed]
             for name in names:
-                row += [2 * np.pi / poles[name][0], damping_cell(poles[name][1])]
+                omega, damping_ratio = poles[name]
+                row += [2 * np.pi / omega, damping_cell(damping_ratio)]
             classical = loop.gain_margin, np.degrees(loop.phase_margin)
             row += [value if np.isfinite(value) else None for value in classical]
-            rows.append((*row, loop.modulus[0]))
+            modulus_margin, _ = loop.modulus
+            rows.append((*row, modulus_margin))
     return Table(
         name="margins",
         title="Closed-loop modes and margins in steady wind",
@@ -124,8 +130,13 @@ def _margin_table(trials: dict[str, Trial]) -> Table:
 
 
 def _response_cells(trial: Trial, case: LoadCase) -> tuple[float | None, ...]:
+    """Return the cells of a load case in the table of responses.
+
+    They are the fore-aft tower-base DEL [MN m], the maximum rotor speed [rpm], σ of the blade pitch
+    [deg], and mean and σ of the power [MW].
+    """
     statistics = trial.responses[case]
-    if isinstance(statistics, str):
+    if isinstance(statistics, str):  # the reason why there is no solution
         return (None,) * 5
     return (
         statistics[trial.model.base_moment_channels[0]].equivalent_range / 1e6,
@@ -137,6 +148,7 @@ def _response_cells(trial: Trial, case: LoadCase) -> tuple[float | None, ...]:
 
 
 def _response_table(tuning: Tuning, trials: dict[str, Trial]) -> Table:
+    """Return the responses, with a row for each load case and trial."""
     rows = []
     for case in _by_wind_speed(tuning.before):
         intensity = turbulence_intensity(case, tuning.model.options)
@@ -158,6 +170,7 @@ def _response_table(tuning: Tuning, trials: dict[str, Trial]) -> Table:
 
 
 def _gain_table(trials: dict[str, Trial]) -> Table:
+    """Return the ends of the gain schedules and the floating feedback of each trial."""
     rows = []
     for label, trial in trials.items():
         gains = trial.model.gains
@@ -187,7 +200,7 @@ def outcome(tuning: Tuning) -> str:
         f"The least modulus margin {_wind_range(trial.wind_speeds)} is {trial.margin:.2f}, "
         f"and {_wind_range(winds)} {_rotor_speed(trial)}."
     )
-    if trial.targets is None:
+    if trial.targets is None:  # the controller as it was given
         return f"{text} No trial was better than this controller." if tuning.after else text
     targets = trial.targets._asdict().items()
     options = " ".join(f"--{name.replace('_', '-')} {value:.3g}" for name, value in targets)
@@ -197,17 +210,20 @@ def outcome(tuning: Tuning) -> str:
 
 
 def tuning_alerts(tuning: Tuning) -> Iterator[Alert]:
-    """Yield the limits that the final controller misses."""
+    """Yield warnings if the final controller misses a limit, or PC_GS_KP changes its sign."""
     trial = tuning.after or tuning.before
     low_margin, too_fast = tuning.shortfalls(trial) > 0
     if low_margin:
-        worst = int(np.argmin([margins.modulus[0] for margins in trial.margins]))
-        _, critical_omega = trial.margins[worst].modulus
+        moduli = [margins.modulus for margins in trial.margins]
+        worst = int(np.argmin([margin for margin, _ in moduli]))
+        _, critical_omega = moduli[worst]
         period = 2 * np.pi / critical_omega
         state = f"has a modulus margin of {trial.margin:.2f}, at a period of {period:.0f} s"
         if trial.margin < 0:
-            # A pole is (frequency, damping ratio); the least damped one is named.
-            name, (omega, _) = min(trial.poles[worst].items(), key=lambda mode: mode[1][1])
+            poles = trial.poles[worst]
+            damping_ratios = {mode: ratio for mode, (_, ratio) in poles.items()}
+            name = min(damping_ratios, key=lambda mode: damping_ratios[mode])
+            omega, _ = poles[name]
             state = f"is unstable in {name.replace('_', ' ')}, at {2 * np.pi / omega:.0f} s"
         yield Alert(
             severity=WARNING,
@@ -249,6 +265,7 @@ def tuning_alerts(tuning: Tuning) -> Iterator[Alert]:
 
 
 def _schedule_chart(trials: dict[str, Trial]) -> Chart:
+    """Return the proportional and the integral gain of each trial over the blade pitch."""
     panels = []
     for name, unit in _SCHEDULES.items():
         curves = []
@@ -260,6 +277,7 @@ def _schedule_chart(trials: dict[str, Trial]) -> Chart:
 
 
 def _overspeed_chart(tuning: Tuning, trials: dict[str, Trial]) -> Chart:
+    """Return the overspeed of each trial over the wind speed, with gaps for unsolved load cases."""
     cases = _by_wind_speed(tuning.before)
     winds = [case.wind_speed for case in cases]
     limit = [[winds[0], tuning.overspeed], [winds[-1], tuning.overspeed]]
@@ -295,23 +313,30 @@ def _over_wind(title: str, trials: dict[str, Trial], values: dict[str, list[floa
 
 
 def _nyquist_chart(trials: dict[str, Trial], margin: float) -> Chart:
+    """Return a Nyquist plot of each trial, with a circle of the required `margin` about -1."""
+
     def curve(number: int, speed: float, margins: Margins) -> Curve:
         gain = margins.gain
         return Curve(x=gain.real, y=gain.imag, label=f"{speed:g} m/s", **line_style(number))
 
     required = paths([circle(margin) - [1, 0]], colour=INK, label="required margin")
-    unit = paths([circle(1.0)], colour=GREY, dash=DASHED, width=1.0)
-    x, panels = Axis(low=_NYQUIST.low, high=_NYQUIST.high, label="Real part [-]"), []
+    unit_circle = paths([circle(1.0)], colour=GREY, dash=DASHED, width=1.0)
+    x = Axis(low=_NYQUIST.low, high=_NYQUIST.high, label="Real part [-]")
+    panels = []
     for label, trial in trials.items():
         curves = map(curve, range(len(trial.margins)), trial.wind_speeds, trial.margins)
         title = f"{label}, imaginary part [-]"
         panels.append(
-            single_panel(title, [unit, *curves, required], x, _NYQUIST, width=HALF, height=324)
+            single_panel(
+                title, [unit_circle, *curves, required], x, _NYQUIST, width=HALF, height=324
+            )
         )
     return Chart(panels=panels)
 
 
 def _trade_off_chart(tuning: Tuning) -> Chart:
+    """Return the tower-base DEL of all solved trials over their overspeed, with its limit."""
+
     def markers(trials: list[Trial], label: str, **style: Any) -> Curve:
         trials = [trial for trial in trials if np.isfinite(trial.overspeed)]
         overspeed = np.array([trial.overspeed for trial in trials])
@@ -345,6 +370,7 @@ def _trade_off_chart(tuning: Tuning) -> Chart:
 
 
 def _drawings(tuning: Tuning, trials: dict[str, Trial]) -> Iterator[Drawing]:
+    """Yield the figures of the report; `trials` are the controllers to compare, by label."""
     yield Drawing(
         name="schedules",
         group="gains",
@@ -388,7 +414,8 @@ def tuning_document(tuning: Tuning) -> Document:
     model, after = tuning.before.model, tuning.after
     trials = {"Before": tuning.before}
     alerts = list(tuning_alerts(tuning))
-    attachments, closing = {}, [outcome(tuning)]
+    attachments = {}
+    closing = [outcome(tuning)]
     if after is not None and after.gains:
         trials["After"] = after
         if path := discon_path(model):
@@ -397,9 +424,11 @@ def tuning_document(tuning: Tuning) -> Document:
                 closing.append(f"To use the gains, copy the new DISCON.IN over {path}.")
         else:
             closing.append("The controller has no DISCON.IN; --json prints all gains.")
+
     final = {"After": trials["After"]} if "After" in trials else trials
     margins = _margin_table(trials)
-    changes = [_response_table(tuning, trials), _gain_table(trials)]
+    responses = _response_table(tuning, trials)
+    changes = [responses, _gain_table(trials)]
     data = {
         label.lower(): _trial_data(t) | {"gains": t.model.gains, "wind_speeds": list(_loops(t))}
         for label, t in trials.items()
@@ -409,7 +438,7 @@ def tuning_document(tuning: Tuning) -> Document:
         title=origin(model)["title"],
         alerts=[*alerts, *substitute_alerts(tuning.before.model, tuning.before.points[0])],
         summary=[_margin_table(final), _response_table(tuning, final), _gain_table(trials)],
-        details=[margins, changes[0]] if final != trials else (),
+        details=[margins, responses] if final != trials else (),
         closing=closing,
         cover=Cover(
             kind="Tuning of the controller",

@@ -169,6 +169,7 @@ def discon_path(model: Model) -> Path | None:
 
 
 def _generic_tuning(model: Model, cut_out: float | None) -> GenericTuning:
+    """Return ROSCO's generic tuning of the model's rotor; raise ModelError without a controller."""
     turbine = model.turbines[-1] if model.closed_loop else None
     if not isinstance(turbine, ControlledTurbine):
         raise ModelError(
@@ -194,6 +195,7 @@ class _Evaluator:
         cases: Sequence[LoadCase],
         speeds: Sequence[float],
     ) -> None:
+        """Linearise the speed loop at those wind `speeds` [m/s] at which the blades pitch."""
         self.model = model
         self.generic = generic
         self.cases = cases
@@ -232,12 +234,15 @@ class _Evaluator:
                 f"{discon_path(self.model)} is for an early version of ROSCO, whose floating "
                 "feedback needs Fl_Mode and excludes F_NotchType 1; use a feedback of 0"
             )
+
+        # Fl_Kp has the opposite sign in ROSCO. It is also set to switch an old feedback off.
         old = self.model.gains
         gains = {"PC_GS_KP": proportional, "PC_GS_KI": integral}
         if floating or old["Fl_Kp"].any():
             gains["Fl_Kp"] = np.full_like(old["Fl_Kp"], -floating)
         if floating:
-            gains["F_FlCornerFreq"] = np.array([targets.corner, old["F_FlCornerFreq"][1] or 1.0])
+            filter_damping = old["F_FlCornerFreq"][1] or 1.0
+            gains["F_FlCornerFreq"] = np.array([targets.corner, filter_damping])
         return gains
 
     def trial(self, targets: Targets | None) -> Trial:
@@ -328,7 +333,12 @@ def _search(evaluator: _Evaluator, limits: Tuning, critical: Sequence[LoadCase])
 
     @cache
     def outcome(*changes: float) -> np.ndarray:
-        """Return the logarithm of the DEL, and by how much both limits are kept."""
+        """Return the logarithm of the DEL, and by how much both limits are kept.
+
+        `changes` are those from the first guess, in the logarithms of ω, of ζ ω at rated and at
+        cut-out wind speed and of the corner frequency, and in the factor on the feedback. A solved
+        trial is appended to `trials`.
+        """
         of_omega, *of_damping, of_corner, of_feedback = np.clip(changes, -_FARTHEST, _FARTHEST)
         frequency = omega * np.exp(of_omega)
         decay = np.maximum(first_decay * np.exp(of_damping), least_decay)
@@ -345,6 +355,7 @@ def _search(evaluator: _Evaluator, limits: Tuning, critical: Sequence[LoadCase])
             if np.isfinite(trial.overspeed):
                 trials.append(trial)
                 return np.array([np.log(trial.fatigue), *(-limits.shortfalls(trial) - _RESERVE)])
+        # A trial without a solution gets twice the largest DEL so far, and misses both limits.
         fatigues = [t.fatigue for t in (limits.before, *trials) if np.isfinite(t.fatigue)]
         return np.array([np.log(2 * max(fatigues, default=_HUGE_DEL)), -1.0, -1.0])
 
@@ -360,7 +371,7 @@ def _search(evaluator: _Evaluator, limits: Tuning, critical: Sequence[LoadCase])
 
 
 def _with_best_trial(evaluator: _Evaluator, tuning: Tuning) -> Tuning:
-    """Search for gains, and choose the best trial by all load cases of the given controller."""
+    """Search for gains, and return the tuning with the trial that is best in all load cases."""
     before = tuning.before
     cases = list(before.responses)
     # The rotor is usually fastest at cut-out, or where it is with the given controller.
@@ -459,18 +470,21 @@ def tune(
     search = search and omega is None
     gives_gains = search or omega is not None
 
+    # A few load cases give the DEL, and more of them are checked for overspeed.
     of_study = model.source.load_cases if model.source else ()
-    named = [named_case(of_study, name) for name in cases]
-    if parked := [case.name for case in named if case.parked or not case.wind_speed]:
+    named_cases = [named_case(of_study, name) for name in cases]
+    if parked := [case.name for case in named_cases if case.parked or not case.wind_speed]:
         raise ModelError(f"the turbine is parked in {', '.join(parked)}; name operating load cases")
     pitching = pitching_cases(of_study, generic.rated_wind)
-    given = named or pitching
+    given = named_cases or pitching
     operating = pitching or pitching_cases(of_study, 0.0)
     added = cases_to_cut_out(model, operating, generic.rated_wind, generic.cut_out)
-    fatigue_cases = named or evenly_spread(given)
+    fatigue_cases = named_cases or evenly_spread(given)
     if not given or (search and not any(case.turbulence for case in fatigue_cases)):
         fatigue_cases = evenly_spread(added)
-    checked_cases = [*named, *pitching, *added] if gives_gains or not named else named
+    checked_cases = (
+        [*named_cases, *pitching, *added] if gives_gains or not named_cases else named_cases
+    )
 
     speeds = list(wind_speeds)
     if gives_gains or not speeds:

@@ -112,7 +112,9 @@ def channel_errors(linearised: Linearised) -> list[ChannelError]:
         ways.remove("elevation")  # see `lead_errors`
     ways = ways or ["wave_force"]
     return [
-        error for k in range(len(linearised.solved)) for error in _at_point(linearised, k, ways)
+        error
+        for k in range(len(linearised.solved))
+        for error in _errors_at_point(linearised, k, ways)
     ]
 
 
@@ -137,12 +139,13 @@ def accuracy_alerts(errors: list[ChannelError]) -> Iterator[Alert]:
         )
 
     for part, (what, remedy) in _NOT_COMPARED.items():
-        parts = dict(sorted(((e.channel, getattr(e, part)) for e in errors), key=lambda p: p[1]))
-        if names := sorted((n for n in parts if parts[n] > TOLERANCE), key=lambda n: -parts[n]):
-            listed = ", ".join(f"{name} {100 * parts[name]:.0f} %" for name in names[:_LISTED])
+        ascending = sorted(errors, key=lambda e: getattr(e, part))
+        shares = {e.channel: getattr(e, part) for e in ascending}
+        if names := sorted((n for n in shares if shares[n] > TOLERANCE), key=lambda n: -shares[n]):
+            listed = ", ".join(f"{name} {100 * shares[name]:.0f} %" for name in names[:_LISTED])
             yield Alert(
-                severity=severity_of(parts[names[0]]),
-                effect=parts[names[0]],
+                severity=severity_of(shares[names[0]]),
+                effect=shares[names[0]],
                 code="fmu_omission",
                 message=f"The FMU and its check omit {what}. In fowtio run, this part exceeds "
                 f"{100 * TOLERANCE:g} % of σ or the DEL in {len(names)} channels: {listed}.",
@@ -169,28 +172,29 @@ def lead_errors(linearised: Linearised) -> list[ChannelError]:
     damped = beside_resonances(omega, undamped_frequencies(space.a, omega[[0, -1]]))
     weights = _variance_weights(omega, channels.names) * spectrum[:, None]
 
-    def size(raos: np.ndarray) -> np.ndarray:
+    def rms(raos: np.ndarray) -> np.ndarray:
         """Return the root mean squares (2, channels): plain, and weighted for fatigue."""
         return np.sqrt((weights * np.abs(raos) ** 2)[:, damped].sum(axis=1))
 
     advance = np.exp(1j * omega * space.time_shift)[:, None, None]
     per_input = advance * _closed_loop(space, solved)[:, : len(channels.names)]
-    per_load = equations.responses(omega)[1]
+    _, per_load = equations.responses(omega)
+    plain, fatigue = range(2)  # the rows of `rms`
     errors = []
     for name, column in linearised.columns.items():
         exact = (per_load @ linearised.exact_waves.loads(equations, omega, [column]))[..., 0]
         fitted = per_input[..., space.inputs.index(name)]
-        exact_size, fitted_size, difference = size(exact), size(fitted), size(fitted - exact)
+        exact_rms, fitted_rms, difference = rms(exact), rms(fitted), rms(fitted - exact)
         errors += [
             ChannelError(
                 wind_speed=linearised.case.wind_speed,
                 waves=name,
                 channel=channels.names[c],
-                std=float(fitted_size[0, c] / exact_size[0, c] - 1),
-                error=float(difference[0, c] / exact_size[0, c]),
-                fatigue_error=float(difference[1, c] / exact_size[1, c]),
+                std=float(fitted_rms[plain, c] / exact_rms[plain, c] - 1),
+                error=float(difference[plain, c] / exact_rms[plain, c]),
+                fatigue_error=float(difference[fatigue, c] / exact_rms[fatigue, c]),
             )
-            for c in compared_channels(channels.names, channels.units, exact_size[0])
+            for c in compared_channels(channels.names, channels.units, exact_rms[plain])
         ]
     return errors
 
@@ -249,28 +253,35 @@ def _uncorrelated_inputs(
     solved = linearised.solved[k]
     response = solved.result.response
     omega = solved.result.omega
-    headings = solved.channels.headings
+    heading_count = solved.channels.headings
 
     psd = response.excitation.stacked(solved.channels.transfer.shape[1]).copy()
     if "turbulence" not in linearised.groups:
-        psd[headings:] = 0.0
+        psd[heading_count:] = 0.0
     if not psd.any():
-        top = solved.equations.band[1]
-        psd[:headings] = (omega > _LONGEST_WAVES * top) & (omega < top)
+        _, top = solved.equations.band
+        psd[:heading_count] = (omega > _LONGEST_WAVES * top) & (omega < top)
     amplitude = np.sqrt(psd).T[:, None]
     forces = spectral_factor(incoherent_forces(response))
 
     coherent = np.moveaxis(solved.channels.transfer, -1, 0) * amplitude
-    per_force = solved.equations.responses(omega)[1][..., : len(response.dofs)]
+    _, per_load = solved.equations.responses(omega)
+    per_force = per_load[..., : len(response.dofs)]
     incoherent = per_force @ unit_platform_forces(response.dofs) @ forces
 
-    winds = _wind_columns(linearised, k)[..., : len(psd) - headings] * amplitude[..., headings:]
+    winds = (
+        _wind_columns(linearised, k)[..., : len(psd) - heading_count]
+        * amplitude[..., heading_count:]
+    )
     others = np.dstack([winds, reindex(forces, WAVE_FORCES, linearised.linear[k].inputs, 1)])
-    return np.dstack([coherent, incoherent]), amplitude[..., :headings], others
+    return np.dstack([coherent, incoherent]), amplitude[..., :heading_count], others
 
 
-def _at_point(linearised: Linearised, k: int, ways: list[str]) -> Iterator[ChannelError]:
-    """Yield the errors of all excited channels at operating point k, for each way of the waves."""
+def _errors_at_point(linearised: Linearised, k: int, ways: list[str]) -> Iterator[ChannelError]:
+    """Yield the errors of all excited channels at operating point k.
+
+    `ways` are the groups of inputs that bring the waves: "sea", "elevation" or "wave_force".
+    """
     solved = linearised.solved[k]
     space = linearised.linear[k]
     omega = solved.result.omega
@@ -285,10 +296,11 @@ def _at_point(linearised: Linearised, k: int, ways: list[str]) -> Iterator[Chann
         """Return the root mean squares (2, channels): plain, and weighted for fatigue."""
         return np.sqrt((weights * (np.abs(amplitudes) ** 2).sum(axis=2))[:, at].sum(axis=1))
 
+    plain = 0  # the row of `rms` that holds σ
     damped_rms = rms(exact)
     total_rms = rms(exact, slice(None))
-    checked = compared_channels(channels.names, channels.units, damped_rms[0])
-    listed = compared_channels(channels.names, channels.units, total_rms[0])
+    moving_if_damped = compared_channels(channels.names, channels.units, damped_rms[plain])
+    moving = compared_channels(channels.names, channels.units, total_rms[plain])
     in_waves = has_waves(solved.result.case)
     for way in ways:
         # Waves above the band, and from headings that cannot enter, cause no error.
@@ -302,15 +314,15 @@ def _at_point(linearised: Linearised, k: int, ways: list[str]) -> Iterator[Chann
         fmu_rms = rms(fmu)
         reference_rms = rms(reference)
         difference = rms(fmu - reference)
-        for c in sorted({*checked, *listed}):
+        for c in sorted({*moving_if_damped, *moving}):
             # A channel that has nothing but an undamped resonance is relative to that.
-            scale = (damped_rms if c in checked else total_rms)[:, c]
+            scale = (damped_rms if c in moving_if_damped else total_rms)[:, c]
             error, fatigue_error = (difference[:, c] / scale).tolist()
             yield ChannelError(
                 wind_speed=solved.result.case.wind_speed,
                 waves=way,
                 channel=channels.names[c],
-                std=float((fmu_rms[0, c] - reference_rms[0, c]) / scale[0]),
+                std=float((fmu_rms[plain, c] - reference_rms[plain, c]) / scale[plain]),
                 error=error,
                 fatigue_error=fatigue_error,
                 undamped=float(1 - np.min(damped_rms[:, c] / total_rms[:, c])) if in_waves else 0.0,
@@ -336,15 +348,19 @@ def _closed_loop(space: StateSpace, solved: SolvedCase) -> np.ndarray:
     speed = signals[:, ROTOR_SIGNALS.index("rotor_speed")]
     torque = controlled.rotor.inertia * 1j * omega[:, None] * speed
     torque += controlled.rotor.torque_ratio * signals[:, ROTOR_SIGNALS.index("generator_torque")]
-    sensed_wind = np.tile(np.eye(1, 5), (len(omega), 1, 1))
-    written = np.hstack([signals, torque[:, None], sensed_wind])
-    via_rotor = reindex(gain, space.inputs, (*ROTOR_SIGNALS, "RtAeroMxh", SENSED_BLEND)) @ written
+    relative_wind_only = np.array([[1.0, 0.0, 0.0, 0.0, 0.0]])  # over the five columns above
+    sensed_wind = np.tile(relative_wind_only, (len(omega), 1, 1))
+    rotor_outputs = np.hstack([signals, torque[:, None], sensed_wind])
+    via_rotor = (
+        reindex(gain, space.inputs, (*ROTOR_SIGNALS, "RtAeroMxh", SENSED_BLEND)) @ rotor_outputs
+    )
     per_sensed, per_wind = via_rotor[..., :-1], via_rotor[..., -1]
     gain[..., space.inputs.index("wind")] += per_wind
 
     # The sensed motions are outputs themselves, which closes the loop.
     sensed = [space.outputs.index(name) for name in SENSED_ROWS]
-    return gain + per_sensed @ np.linalg.solve(np.eye(4) - per_sensed[:, sensed], gain[:, sensed])
+    loop_matrix = np.eye(len(sensed)) - per_sensed[:, sensed]
+    return gain + per_sensed @ np.linalg.solve(loop_matrix, gain[:, sensed])
 
 
 def _wind_columns(linearised: Linearised, k: int) -> np.ndarray:
@@ -377,10 +393,10 @@ def _wave_columns(linearised: Linearised, k: int, way: str) -> tuple[np.ndarray,
     omega = solved.result.omega
     headings = solved.result.response.excitation.heading
     if way == "elevation":  # each such input takes the waves of one heading, ahead in time
-        same = separation(linearised.headings, headings) < 1e-9
+        same_heading = separation(linearised.headings, headings) < 1e-9
         advance = np.exp(1j * omega * space.time_shift)[:, None, None]
-        entering = np.ravel(same.any(axis=0))
-        return reindex(advance * same, tuple(linearised.columns), space.inputs, 1), entering
+        entering = np.ravel(same_heading.any(axis=0))
+        return reindex(advance * same_heading, tuple(linearised.columns), space.inputs, 1), entering
 
     if way == "sea" and sea is not None:  # the FMU interpolates its table
         wrapped = sea.heading[0] + (headings - sea.heading[0] + 1e-9) % (2 * np.pi)

@@ -101,7 +101,7 @@ def _text_files(d: Description, version: str) -> dict[str, bytes]:
         "source": sources[0],
         "connections": connections,
         "variables": _documented(d),
-        **_structure(d),
+        **_model_structure(d),
     }
 
     # Both dictionaries map a member of the archive to its file among the templates.
@@ -144,29 +144,31 @@ def _documented(d: Description) -> list[tuple[str, list[FmuVariable]]]:
     return [(title, members) for title, members in groups.items() if members]
 
 
-def _structure(d: Description) -> dict:
+def _model_structure(d: Description) -> dict:
     """Return the units and FMI's ModelStructure, in which a variable is given by its position."""
     index = {v.name: k for k, v in enumerate(d.variables)}
     states = [index[v.name] for v in d.of_kind("state")]
-    used = {v.unit for v in d.variables}
+    used_units = {v.unit for v in d.variables}
     dependencies_known = d.linear or not d.model_exchange
 
-    def unknowns(kind: str, of_states: Callable[[FmuVariable], list[int]]) -> list:
-        """Index of each variable, and the indices of what it depends on (None: everything)."""
+    def unknowns(kind: str, state_dependencies: Callable[[FmuVariable], list[int]]) -> list:
+        """Pair each variable of a kind with the states and inputs it depends on; None is all."""
         return [
             (
                 index[v.name],
-                sorted(of_states(v) + [index[n] for n in v.feeds]) if dependencies_known else None,
+                sorted(state_dependencies(v) + [index[n] for n in v.feeds])
+                if dependencies_known
+                else None,
             )
             for v in d.of_kind(kind)
         ]
 
     outputs = unknowns("output", lambda v: states)
     constants: list[tuple[int, list[int]]] = [(index[v.name], []) for v in d.of_kind("constant")]
-    derivatives = unknowns("derivative", lambda v: _block(d, v.index, states))
+    derivatives = unknowns("derivative", lambda v: _coupled_states(d, v.index, states))
     initial = sorted([p for p, _ in outputs] + states + [p for p, _ in derivatives])
     return {
-        "units": [(name, UNITS[name]) for name in UNITS if name in used and name != "1"],
+        "units": [(name, UNITS[name]) for name in UNITS if name in used_units and name != "1"],
         "outputs": constants + outputs,
         "derivatives": derivatives,
         "initial": initial,
@@ -174,14 +176,18 @@ def _structure(d: Description) -> dict:
     }
 
 
-def _block(d: Description, index: int, states: list[int]) -> list[int]:
-    """Return the positions of the states on which the rate of the state `index` depends."""
+def _coupled_states(d: Description, index: int, states: list[int]) -> list[int]:
+    """Return the positions of the states on which the rate of the state `index` depends.
+
+    `states` holds the positions of all states among the variables. The state of a real pole is
+    independent, and the two states of a complex pair, which follow, depend on each other.
+    """
     if d.inside.drag is not None:  # the nonlinear drag couples all modes
         return states
-    real = len(d.points[0].real)
-    if index < real:
+    real_poles = len(d.points[0].real)
+    if index < real_poles:
         return states[index : index + 1]
-    first_of_pair = real + 2 * ((index - real) // 2)
+    first_of_pair = real_poles + 2 * ((index - real_poles) // 2)
     return states[first_of_pair : first_of_pair + 2]
 
 
@@ -195,7 +201,7 @@ def _connections(d: Description) -> list[tuple[str, str, dict[str, str]]]:
 
     The roles are the same everywhere, so that two models connect by them.
     """
-    known = {v.name for v in d.variables if v.causality in ("input", "output")}
+    signal_names = {v.name for v in d.variables if v.causality in ("input", "output")}
     forces = _along_axes("Force", "Moment")
     motions = ("Surge", "Sway", "Heave", "Roll", "Pitch", "Yaw")
     roles, rates = _along_axes("Position", "Rotation"), _along_axes("Velocity", "RotationRate")
@@ -213,13 +219,17 @@ def _connections(d: Description) -> list[tuple[str, str, dict[str, str]]]:
         "Nacelle.AccelerationFA",
         "Wind.RelativeSpeed",
     )
+
     groups = [
         ("PlatformPoint", "platform reference point", platform),
         ("TowerTop", "tower top", top),
         ("WaveLoad", "wave forces about the origin", {f: f"Wave.{f}" for f in forces}),
         ("Controller", "turbine controller", {n.replace(".", ""): n for n in controller}),
     ]
-    for name in dict.fromkeys(n.split(".")[1] for n in sorted(known) if n.startswith("Point.")):
+    # Each connection point has the variables Point.<name>.<role>.
+    for name in dict.fromkeys(
+        n.split(".")[1] for n in sorted(signal_names) if n.startswith("Point.")
+    ):
         roles = _along_axes("Force", "Position", "Velocity", "Acceleration")
         members = {role: f"Point.{name}.{role}" for role in roles}
         groups.append((name, f"point {name}", members))
@@ -227,7 +237,7 @@ def _connections(d: Description) -> list[tuple[str, str, dict[str, str]]]:
     # A terminal is offered only if the FMU has one of its inputs.
     terminals = []
     for name, text, members in groups:
-        present = {role: variable for role, variable in members.items() if variable in known}
+        present = {role: variable for role, variable in members.items() if variable in signal_names}
         if any(v.name in present.values() for v in d.of_kind("input")):
             terminals.append((name, text, present))
     return terminals

@@ -123,7 +123,11 @@ def check_fmu(exported: Exported) -> list[Finding]:
     out = []
     for version, path in exported.files.items():
         log.info(f"checking FMI {version}")
-        out += [*check_file(path), check_releases(exported, path), *_simulations(exported, path)]
+        out += [
+            *check_file(path),
+            check_releases(exported, path),
+            *_simulation_findings(exported, path),
+        ]
     return out
 
 
@@ -151,7 +155,7 @@ def check_file(path: str | Path) -> list[Finding]:
     return [Finding(name=name, passed=not problems, text="; ".join(problems) or "no finding")]
 
 
-def _simulations(exported: Exported, path: Path) -> Iterator[Finding]:
+def _simulation_findings(exported: Exported, path: Path) -> Iterator[Finding]:
     """Compare the RAOs of an FMU without a nonlinear rotor, and inputs and load case of any FMU."""
     linearised = exported.linearised
     groups = linearised.groups
@@ -162,6 +166,7 @@ def _simulations(exported: Exported, path: Path) -> Iterator[Finding]:
             yield _evaluated(name, compare_responses(exported, path, drive))
     if exported.description.of_kind("input"):
         yield check_inputs(exported, path)
+
     name = f"{path.name}: load case"
     if reason := _not_simulated(exported):
         yield Finding(name=name, passed=None, text=f"it is not simulated, because {reason}")
@@ -210,9 +215,9 @@ def _resonant_channels(exported: Exported) -> list[str]:
     """
     result, names = exported.linearised.result, _moving_channels(exported)
     spectra = result.spectra[:, [result.channels.index(name) for name in names]].T
-    variance, square = np.trapezoid([spectra, spectra**2], result.omega)
+    variance, integral_of_square = np.trapezoid([spectra, spectra**2], result.omega)
     # For a single mode this is 1 / (ζ ω), the time in which its response builds up.
-    build_up = 2 * np.pi * square / variance**2
+    build_up = 2 * np.pi * integral_of_square / variance**2
     return list(compress(names, build_up > 2 * _transient(exported)))
 
 
@@ -256,12 +261,13 @@ def _decay_of_excited_modes(exported: Exported) -> np.ndarray:
     same_unit = np.equal.outer(statistics.units, statistics.units)
     std = np.maximum(statistics.std, _AT_REST * (same_unit * statistics.std).max(axis=1))
 
+    # The output matrix has two columns for each oscillating mode, after those of the real poles.
     pairs = modes.c[[outputs.index(name) for name in statistics.names], len(modes.real) :]
     shapes = np.hypot(pairs[:, ::2], pairs[:, 1::2])  # (channels, modes)
-    per_std = shapes / np.where(std > 0, std, np.inf)[:, None]
+    shape_over_std = shapes / np.where(std > 0, std, np.inf)[:, None]
     is_compared = np.isin(statistics.names, _moving_channels(exported))
-    in_compared = per_std[is_compared].max(axis=0, initial=0.0)
-    return modes.decay[in_compared > _LEAST_SHARE * per_std.max(axis=0)]
+    largest_in_compared = shape_over_std[is_compared].max(axis=0, initial=0.0)
+    return modes.decay[largest_in_compared > _LEAST_SHARE * shape_over_std.max(axis=0)]
 
 
 def simulate_load_case(
@@ -269,13 +275,16 @@ def simulate_load_case(
 ) -> list[SimulatedStatistic]:
     """Simulate one period of the internal sea and wind per seed, and compare it with `analyse`."""
     result = exported.linearised.result
+    # The analysis simulates a controlled rotor, so it has a sampling error too.
     if result.rotor is not None:
         settings = replace(result.settings, standard_errors=True)
         (result,) = analyse(result.model, [result.case], settings)
-    known = result.statistics
+    reference = result.statistics
     outputs = {v.channel: v.name for v in exported.description.of_kind("output")}
     left_out = _resonant_channels(exported)
-    known = known.select([name for name in _moving_channels(exported) if name not in left_out])
+    reference = reference.select(
+        [name for name in _moving_channels(exported) if name not in left_out]
+    )
     step = min(2 * exported.description.part, STEP)  # an elastic rotor needs 20 samples a second
 
     # Each record gives a variance and a rate of damage, both relative to those of `analyse`.
@@ -283,25 +292,27 @@ def simulate_load_case(
     means = []
     moments = []
     with Runner(path) as runner:
-        for seed, lead in enumerate(_record_starts(exported, seeds), start=1):
+        for seed, start_time in enumerate(_record_starts(exported, seeds), start=1):
             start = {name: seed for name in ("Sea.Seed", "Wind.Seed") if name in runner.variables}
-            steps = round(lead / step) + count
-            values = runner.run(steps, step, {}, [outputs[n] for n in known.names], start)[-count:]
-            records = np.ascontiguousarray(values.T / known.equivalent_range[:, None])
+            steps = round(start_time / step) + count
+            names = [outputs[n] for n in reference.names]
+            values = runner.run(steps, step, {}, names, start)[-count:]
+            records = np.ascontiguousarray(values.T / reference.equivalent_range[:, None])
             refine_peaks(records)
-            channels = zip(records[:, None], known.exponent.astype(float), strict=True)
+            channels = zip(records[:, None], reference.exponent.astype(float), strict=True)
             damage = np.concatenate([record_damage(*pair) for pair in channels]) / REPEAT_PERIOD
             means.append(values.mean(axis=0))
-            moments.append([values.var(axis=0) / known.std**2, damage])
-    powers = np.array(moments)  # (seeds, 2, channels)
-    powers[:, 0] += ((means - np.mean(means, axis=0)) / known.std) ** 2  # the scatter of the means
+            moments.append([values.var(axis=0) / reference.std**2, damage])
+    powers = np.array(moments)  # (seeds, variance and damage, channels)
+    powers[:, 0] += ((means - np.mean(means, axis=0)) / reference.std) ** 2  # scatter of the means
 
     # σ is the square root of the mean variance, and the DEL the m-th root of the mean damage.
-    exponent = np.stack([np.full_like(known.exponent, 2), known.exponent])
+    exponent = np.stack([np.full_like(reference.exponent, 2), reference.exponent])
     mean = np.mean(powers, axis=0)
     ratio = mean ** (1 / exponent)
     fmu_error = ratio * np.std(powers, axis=0, ddof=1) / np.sqrt(seeds) / (exponent * mean + 1e-300)
-    analysis_error = known.standard_error.T[1:3] / [known.std, known.equivalent_range]
+    _, std_error, del_error, _, _ = reference.standard_error.T
+    analysis_error = np.array([std_error, del_error]) / [reference.std, reference.equivalent_range]
     spread = np.hypot(fmu_error, analysis_error)
     return [
         SimulatedStatistic(
@@ -311,7 +322,7 @@ def simulate_load_case(
             standard_error=float(spread[i, k]),
         )
         for i, statistic in enumerate(("σ", "DEL"))
-        for k, name in enumerate(known.names)
+        for k, name in enumerate(reference.names)
     ]
 
 
@@ -343,6 +354,7 @@ def compare_responses(
     space = linearised.spaces[linearised.case_index]
     harmonics = np.arange(int(np.ceil(low * REPEAT)), int(high * REPEAT) + 1)
     omega = 2 * np.pi * harmonics / REPEAT
+    # The complex amplitude of each driven input, per metre of wave.
     columns = {drive: np.exp(1j * omega * space.time_shift)}
     if drive == "wave_force":
         force = linearised.solved[linearised.case_index].waves.at(
@@ -352,14 +364,15 @@ def compare_responses(
     inputs = {input_name(column)[0]: amplitude for column, amplitude in columns.items()}
     channels = _linear_channels(exported)
 
-    slowest = -np.linalg.eigvals(space.a).real.max()
+    slowest_decay = -np.linalg.eigvals(space.a).real.max()
     with Runner(path, silent=True) as runner:
-        if slowest * LONGEST_START > DECAY or not exported.description.linear:
-            periods = int(np.ceil(DECAY / max(slowest, DECAY / LONGEST_START) / REPEAT))
+        if slowest_decay * LONGEST_START > DECAY or not exported.description.linear:
+            periods = int(np.ceil(DECAY / max(slowest_decay, DECAY / LONGEST_START) / REPEAT))
             fmu = _simulated_raos(runner, inputs, list(channels.values()), harmonics, periods)
         else:
             fmu = _derived_raos(runner, inputs, list(channels.values()), omega)
 
+    # The RAOs of the state space are the sum of the responses to these inputs.
     rows = [space.outputs.index(name) for name in channels]
     modes = exported.description.points[linearised.case_index]
     gain = (modes.d + modes.state_response(omega))[:, rows]
@@ -419,7 +432,11 @@ def _simulated_raos(
 def _derived_raos(
     runner: Runner, inputs: dict[str, np.ndarray], outputs: Sequence[str], omega: np.ndarray
 ) -> np.ndarray:
-    """RAOs (n, c) that follow from the directional derivatives."""
+    """Return the RAOs C (iω − A)⁻¹ B u + D u, with the FMU's directional derivatives as matrices.
+
+    `inputs` holds the complex amplitudes u per metre of wave. The result has the shape
+    (frequencies, outputs).
+    """
     a, b, c, d = runner.matrices(list(inputs), outputs)
     drive = np.stack(list(inputs.values()), axis=1)
     dynamic = 1j * omega[:, None, None] * np.eye(len(a)) - a

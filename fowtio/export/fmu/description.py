@@ -181,7 +181,7 @@ class Description:
 
 
 def _contents(value: object) -> Iterator[bytes]:
-    """All numbers and texts that a value is made of."""
+    """Yield the bytes of all numbers and texts in a nested value, for its hash."""
     if isinstance(value, (np.ndarray, np.generic)):
         yield np.ascontiguousarray(value).tobytes()
     elif isinstance(value, dict):
@@ -232,11 +232,13 @@ def describe(
         fmu_inputs.append(MEASURED_WIND)
     if inside.controlled:
         fmu_inputs += COMMANDS
-    signals = _signals(spaces[case_index], inside, reach is not None)
+
+    # Every state space gets columns and rows for the signals that the FMU computes itself.
+    signals = _signals(spaces[case_index], inside, has_range=reach is not None)
     spaces = tuple(_with_signals(space, signals) for space in spaces)
     space = spaces[case_index]
     points = tuple(map(modal_form, spaces))
-    extra = _extra_states(len(points) > 1, inside)
+    extra = _extra_states(scheduled=len(points) > 1, inside=inside)
     starts = zip(space.inputs, space.start, strict=True)
     return Description(
         identifier=identifier,
@@ -268,13 +270,16 @@ def describe(
 
 
 def _extra_states(scheduled: bool, inside: FmuTables) -> tuple[str, ...]:
-    """Names of the states after the modes: slow wind, filter of the measured wind, rotor, wake."""
-    rotor = inside.rotor is not None
+    """Names of the states after the modes: slow wind, filter of the measured wind, rotor, wake.
+
+    A `scheduled` FMU has several operating points, between which the slow wind interpolates.
+    """
+    has_rotor = inside.rotor is not None
     present = {
         ("Wind",): scheduled,
         ("PointWind1", "PointWind2"): inside.wind_filter is not None,
-        ("RotorSpeed",): rotor,
-        ("Azimuth",): rotor or inside.periodic is not None,
+        ("RotorSpeed",): has_rotor,
+        ("Azimuth",): has_rotor or inside.periodic is not None,
         ("Wake1", "Wake2"): inside.rotor is not None and inside.rotor.wake is not None,
     }
     return tuple(name for names, exists in present.items() if exists for name in names)
@@ -287,11 +292,12 @@ def _stable_step(modal: ModalForm) -> float:
     leaves nothing, so any mode may double within the default experiment.
     """
     decay = np.maximum(modal.decay, np.log(2) / DEFAULT_STOP)
-    pairs = 2 * decay / (modal.decay**2 + modal.frequency**2)
-    limits = np.concatenate([pairs, 2 / np.maximum(-modal.real, 1e-9)])
+    limits_of_pairs = 2 * decay / (modal.decay**2 + modal.frequency**2)
+    limits = np.concatenate([limits_of_pairs, 2 / np.maximum(-modal.real, 1e-9)])
     largest = 0.9 * float(limits.min(initial=np.inf))
     if largest >= LARGEST_PART:
         return LARGEST_PART
+    # Round down to one significant digit.
     digit = 10.0 ** np.floor(np.log10(largest))
     return float(f"{np.floor(largest / digit) * digit:.1g}")
 
@@ -307,44 +313,47 @@ class _Signal:
 
 
 def _signals(space: StateSpace, inside: FmuTables, has_range: bool) -> list[_Signal]:
-    """Signals inside the FMU, in columns of their own unless there is one."""
+    """Return the signals that the runtime computes or reads, for the parts that the FMU contains.
+
+    `has_range` says whether the FMU reports that it has left its range of validity.
+    """
     added = []
     if inside.sea is not None:
-        added.append(_Signal("sea_elevation", "m", "sea_elevation"))
+        added.append(_Signal("sea_elevation", "m", output="sea_elevation"))
     if "wind" in space.inputs:
-        added.append(_Signal("wind", "m/s", "hub_wind"))
+        added.append(_Signal("wind", "m/s", output="hub_wind"))
     if inside.wind_filter is not None:
         added.append(_Signal(MEASURED_WIND, "m/s"))
     if inside.rotor is not None:
         units = {"RtAeroMxh": "N m", "GenSpeed": "rad/s", "Azimuth": "rad"}
-        added += [_Signal(name, unit, name) for name, unit in units.items()]
+        added += [_Signal(name, unit, output=name) for name, unit in units.items()]
     if inside.controlled:
         added += [_Signal(name, unit) for name, unit in COMMANDS.items()]
     if has_range:
-        added.append(_Signal("in_range", "1", "in_range", 1.0))
+        added.append(_Signal("in_range", "1", output="in_range", start=1.0))
     return added
 
 
 def _with_signals(space: StateSpace, signals: Sequence[_Signal]) -> StateSpace:
-    """Add signals as further outputs, and as further inputs where they are none yet."""
-    new = [s for s in signals if s.column not in space.inputs]
-    shown = [s for s in signals if s.output]
-    columns = (*space.inputs, *(s.column for s in new))
-    new_columns = (0, 0), (0, len(new))
-    start = np.append(space.start, [s.start for s in new])
+    """Return the state space with an input for every signal, and with the outputs they name."""
+    new_inputs = [s for s in signals if s.column not in space.inputs]
+    new_outputs = [s for s in signals if s.output]
+    columns = (*space.inputs, *(s.column for s in new_inputs))
+    column_padding = (0, 0), (0, len(new_inputs))
+    start = np.append(space.start, [s.start for s in new_inputs])
     # Each new output repeats the input of its signal.
     feedthrough = np.reshape(
-        [[float(c == s.column) for c in columns] for s in shown], (-1, len(columns))
+        [[float(c == s.column) for c in columns] for s in new_outputs], (-1, len(columns))
     )
     return replace(
         space,
         inputs=columns,
-        input_units=(*space.input_units, *(s.unit for s in new)),
-        outputs=(*space.outputs, *(s.output for s in shown)),
-        output_units=(*space.output_units, *(s.unit for s in shown)),
-        b=np.pad(space.b, new_columns),
-        c=np.pad(space.c, ((0, len(shown)), (0, 0))),
-        d=np.vstack([np.pad(space.d, new_columns), feedthrough]),
+        input_units=(*space.input_units, *(s.unit for s in new_inputs)),
+        outputs=(*space.outputs, *(s.output for s in new_outputs)),
+        output_units=(*space.output_units, *(s.unit for s in new_outputs)),
+        b=np.pad(space.b, column_padding),
+        c=np.pad(space.c, ((0, len(new_outputs)), (0, 0))),
+        d=np.vstack([np.pad(space.d, column_padding), feedthrough]),
         mean=np.append(space.mean, feedthrough @ start),
         start=start,
     )
@@ -370,6 +379,7 @@ def _inputs(space: StateSpace, fmu_inputs: Sequence[str]) -> list[FmuVariable]:
 
 
 def _constants(space: StateSpace) -> list[FmuVariable]:
+    """Return the constant Wave.TimeShift if the wave elevation is an input."""
     if "elevation" not in space.inputs:
         return []
     text = "delay of the response to Wave.Elevation; advance the elevation by this time"
@@ -392,12 +402,12 @@ def _outputs(
     hidden: Collection[str],
 ) -> list[FmuVariable]:
     """Return the output variables, each with the inputs that it follows at any operating point."""
-    direct = np.any([point.d for point in points], axis=0)
-    taken = {input_name(name)[0] for name in fmu_inputs}
+    has_feedthrough = np.any([point.d for point in points], axis=0)
+    input_names = {input_name(name)[0] for name in fmu_inputs}
     variables = []
     for k, output in enumerate(space.outputs):
         name, text, channel = output_name(output)
-        if output in hidden or name in taken:  # a taken name is the input itself
+        if output in hidden or name in input_names:  # the latter only repeats an input
             continue
         variables.append(
             FmuVariable(
@@ -406,7 +416,7 @@ def _outputs(
                 index=k,
                 unit=si_unit(space.output_units[k]),
                 description=text,
-                feeds=_feeds(space, direct[k], fmu_inputs),
+                feeds=_feeds(space, has_feedthrough[k], fmu_inputs),
                 channel=channel,
             )
         )
@@ -453,7 +463,7 @@ def _feeds(space: StateSpace, row: np.ndarray, fmu_inputs: Sequence[str]) -> tup
 def _parameters(
     space: StateSpace, inside: FmuTables, has_inputs: bool, case_index: int
 ) -> list[FmuVariable]:
-    """Parameters: real ones, then integers."""
+    """Return all parameters of the FMU: first the real ones, then the integers."""
     variables = []
     if inside.sea is not None:
         variables += _sea_parameters(inside.sea)
@@ -461,14 +471,14 @@ def _parameters(
         variables += _wind_parameters(inside.turbulence)
     if inside.periodic is not None:
         text = "factor on the loads that repeat with the azimuth (1P, 3P, ...)"
-        variables.append(_real("Rotor.PeriodicLoads", "1", 1.0, text, 0.0, 1.0))
+        variables.append(_real("Rotor.PeriodicLoads", "1", start=1.0, text=text, low=0.0, high=1.0))
     variables += _initial_parameters(space)
     if has_inputs:
         text = (
             "co-simulation inputs within a step: 0 held (or along the derivatives given), 1 linear "
             "from their values at the last communication point"
         )
-        variables.append(_integer("Settings.InputInterpolation", 0, 1, text))
+        variables.append(_integer("Settings.InputInterpolation", start=0, high=1, text=text))
     if inside.drag is not None:
         variables.append(_linear_drag_parameter(inside.drag.equivalent_velocities(case_index)))
 
@@ -478,7 +488,10 @@ def _parameters(
 
 
 def _linear_drag_parameter(velocities: np.ndarray) -> FmuVariable:
-    """The switch to linear drag, which names the velocity amplitudes (6,) at which that holds."""
+    """Return the parameter that switches from quadratic to linear drag.
+
+    Its description lists the velocity amplitudes of the six platform DOFs at which both agree.
+    """
     amplitudes = ", ".join(
         f"{velocity:.2g} {dof_unit(dof)}/s in {dof}"
         for dof, velocity in zip(PLATFORM_DOFS, velocities, strict=True)
@@ -487,7 +500,7 @@ def _linear_drag_parameter(velocities: np.ndarray) -> FmuVariable:
     text = "drag of the hull: 0 quadratic, 1 linear, which holds in the exported load case"
     if amplitudes:
         text += f", and in still water at velocity amplitudes of {amplitudes}"
-    return _integer("Settings.LinearDrag", 0, 1, text)
+    return _integer("Settings.LinearDrag", start=0, high=1, text=text)
 
 
 def _real(name: str, unit: str, start: float, text: str, low: float, high: float) -> FmuVariable:
@@ -495,7 +508,7 @@ def _real(name: str, unit: str, start: float, text: str, low: float, high: float
     return FmuVariable(
         name=name,
         kind="parameter",
-        index=0,
+        index=0,  # `_parameters` numbers them
         unit=unit,
         description=text,
         start=start,
@@ -514,10 +527,12 @@ def _integer(name: str, start: int, high: int, text: str) -> FmuVariable:
 def _sea_parameters(table: SeaTable) -> list[FmuVariable]:
     """Parameters of every internal sea, in the order of sea.h, and the seed of all."""
     low, high = float(table.heading[0]), float(table.heading[-1])
-    narrowest = NARROWEST if high - low > ROUND else 0.0  # waves from all sides need their forces
-    if high - low > ROUND:
+    is_full_turn = high - low > ROUND
+    max_spreading = NARROWEST if is_full_turn else 0.0  # spreading needs the forces of all headings
+    if is_full_turn:
         low, high = -2 * np.pi, 2 * np.pi
-    out = []
+
+    parameters = []
     for (name, text), sea in zip(SEAS.items(), table.start, strict=True):
         height = sea.significant_height or 0.0
         period = sea.peak_period or 10.0
@@ -526,15 +541,16 @@ def _sea_parameters(table: SeaTable) -> list[FmuVariable]:
         top = 2 * np.pi * SEA_TOP
         band = f"frequency of the {text}"
         heading = float(np.clip(sea.heading, low, high))
-        spreading = min(sea.equivalent_spreading or 0.0, narrowest)
-        side = f"propagation direction of the {text}, counter-clockwise from downwind"
-        directions = f"exponent s of the cos^2s spreading of the {text}, 0: long-crested"
-        out += [
+        spreading = min(sea.equivalent_spreading or 0.0, max_spreading)
+        heading_text = f"propagation direction of the {text}, counter-clockwise from downwind"
+        spreading_text = f"exponent s of the cos^2s spreading of the {text}, 0: long-crested"
+        # Each has a name, a unit, a start value, a description, and a lower and an upper limit.
+        parameters += [
             _real(f"{name}.Hs", "m", height, f"significant wave height of the {text}", 0.0, 30.0),
             _real(f"{name}.Tp", "s", period, f"peak period of the {text}", 1.0, 60.0),
             _real(f"{name}.Gamma", "1", gamma, f"JONSWAP peak factor of the {text}", 1.0, 7.0),
-            _real(f"{name}.Heading", "rad", heading, side, low, high),
-            _real(f"{name}.Spreading", "1", spreading, directions, 0.0, narrowest),
+            _real(f"{name}.Heading", "rad", heading, heading_text, low, high),
+            _real(f"{name}.Spreading", "1", spreading, spreading_text, 0.0, max_spreading),
             _real(
                 f"{name}.LowCutoff", "rad/s", min(sea.low_cutoff, top), f"lowest {band}", 0.0, top
             ),
@@ -547,26 +563,29 @@ def _sea_parameters(table: SeaTable) -> list[FmuVariable]:
                 top,
             ),
         ]
-    return [*out, _integer("Sea.Seed", 1, MAX_SEED, "seed of the phases of the internal seas")]
+    return [
+        *parameters,
+        _integer("Sea.Seed", 1, MAX_SEED, "seed of the phases of the internal seas"),
+    ]
 
 
 def _wind_parameters(table: TurbulenceTable) -> list[FmuVariable]:
     """Parameters of the internal wind."""
-    offset, intensity, gradient = (
-        "added to the wind speed",
-        "of the internal wind; 0: steady; its start value ends when a wind input changes",
-        "adds such a turbulence without its rotor-effective wind speed, for a wind from outside",
+    offset = "added to the wind speed"
+    intensity = "of the internal wind; 0: steady; its start value ends when a wind input changes"
+    gradient = (
+        "adds such a turbulence without its rotor-effective wind speed, for a wind from outside"
     )
     return [
-        _real("Wind.MeanOffset", "m/s", 0.0, offset, -30.0, 30.0),
-        _real("Wind.TurbulenceIntensity", "1", table.intensity, intensity, 0.0, 1.0),
-        _real("Wind.GradientIntensity", "1", 0.0, gradient, 0.0, 1.0),
-        _integer("Wind.Seed", 1, MAX_SEED, "seed of the internal wind's phases"),
+        _real("Wind.MeanOffset", "m/s", start=0.0, text=offset, low=-30.0, high=30.0),
+        _real("Wind.TurbulenceIntensity", "1", table.intensity, text=intensity, low=0.0, high=1.0),
+        _real("Wind.GradientIntensity", "1", start=0.0, text=gradient, low=0.0, high=1.0),
+        _integer("Wind.Seed", start=1, high=MAX_SEED, text="seed of the internal wind's phases"),
     ]
 
 
 def _initial_parameters(space: StateSpace) -> list[FmuVariable]:
-    """Deviations at the start."""
+    """Return the parameters Initial.*, the deviations of the states from their mean at time 0."""
     return [
         FmuVariable(
             name=initial_name(state),

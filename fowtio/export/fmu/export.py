@@ -164,6 +164,7 @@ def export_fmu(
     _check_names("controller", [controller], CONTROLLERS)
     for name, version in product(target_platforms(platform), versions):
         runtime_binary(name, version)  # a missing compiler is reported before the work
+
     operating_points = as_operating_points(model)
     source = operating_points.model.source
     path = _target(Path(path), source.study.path.stem if source else "model")
@@ -180,22 +181,23 @@ def export_fmu(
         order=order,
         allow_unstable=allow_unstable,
     )
+
     log.info("comparing with the frequency-domain model")
     result = linearised.result
     errors = channel_errors(linearised)
     errors_of_lead = lead_errors(linearised)
-    omitted = [
+    fmu_alerts = [
         *accuracy_alerts(errors),
         *lead_alerts(errors_of_lead, linearised.reduction.time_advance),
         *stability_alerts(*(space.a for space in linearised.linear)),
         *omission_alerts(operating_points.model, result, linearised.groups),
     ]
-    doubts = concerning(all_alerts(operating_points.model, [result]), [result.case.name])
-    alerts = tuple(by_severity([*doubts, *omitted]))
-    substitutes = substitute_alerts(
-        operating_points.model, result.point
-    )  # for those with only the FMU
-    description = _describe(linearised, path, model_exchange, [*substitutes, *omitted])
+    model_alerts = concerning(all_alerts(operating_points.model, [result]), [result.case.name])
+    alerts = tuple(by_severity([*model_alerts, *fmu_alerts]))
+
+    # These alerts are written into the FMU, for users who receive nothing else.
+    substitutes = substitute_alerts(operating_points.model, result.point)
+    description = _describe(linearised, path, model_exchange, [*substitutes, *fmu_alerts])
     files = {}
     with atomic_folder(path.parent) as temporary:
         for version in versions:
@@ -299,13 +301,14 @@ def _describe(
     flow = flow_rows(inside.drag) if inside.drag else ()
     return describe(
         *linearised.spaces,
+        # A C identifier has only word characters and does not begin with a digit.
         identifier=re.sub(r"\W|^(?=\d)", "_", path.stem),
         title=_title(model, linearised),
         wind_speed=[point.wind_speed for point in linearised.points],
         case_index=linearised.case_index,
         reach=linearised.reach,
         inside=inside,
-        inputs=[name for name in linearised.spaces[0].inputs if _group(name) in input_groups],
+        inputs=[name for name in linearised.spaces[0].inputs if _input_group(name) in input_groups],
         hidden=(
             *DEVIATIONS,
             *DRAG_VELOCITIES,
@@ -333,11 +336,12 @@ def _title(model: Model, linearised: Linearised) -> str:
 
 
 def _notes(model: Model, linearised: Linearised) -> dict:
-    """What the FMU says of its origin and of the errors of its fits."""
+    """Return the origin of the FMU, the errors of its fits and its rotor data, as JSON data."""
     case, radiation = linearised.case, linearised.reduction.radiation
     excitation = linearised.reduction.excitation.get("elevation")
     names = linearised.point.outputs.names
-    hub = linearised.point.hub_displacement(linearised.point.structure, names).round(9)
+    hub_per_channel = linearised.point.hub_displacement(linearised.point.structure, names).round(9)
+    _, passive_damping = radiation.min_damping  # before and after passivity was enforced
     return {
         "study": _study_title(model),
         "state": case.name,
@@ -346,7 +350,7 @@ def _notes(model: Model, linearised: Linearised) -> dict:
         "radiation_error_of_peak": radiation.largest_error,
         "radiation_blocks": [list(b) for b in radiation.blocks],
         "radiation_orders": list(radiation.orders),
-        "radiation_least_damping": radiation.min_damping[1],
+        "radiation_least_damping": passive_damping,
         "excitation_error_of_peak": None
         if excitation is None
         else float(excitation.error[:6].max()),
@@ -355,14 +359,16 @@ def _notes(model: Model, linearised: Linearised) -> dict:
         "wave_heading_rad": linearised.headings,
         "froude_factor": froude_factor(model.hydro),
         "hub_height_m": model.structure.hub_height,
-        "hub_displacement": {n: float(arm) for n, arm in zip(names, hub, strict=True) if arm},
+        "hub_displacement": {
+            n: float(arm) for n, arm in zip(names, hub_per_channel, strict=True) if arm
+        },
         **_rotor_gain(model, linearised),
         **_coefficients(linearised),
     }
 
 
-def _group(column: str) -> str:
-    """Group that an input of the state space belongs to; none for signals of the rotor."""
+def _input_group(column: str) -> str:
+    """Return the group of an input of the state space; empty for a signal inside the FMU."""
     if column in ("blade_pitch", "generator_torque"):
         return "rotor"
     if column in WINDS:
@@ -372,20 +378,24 @@ def _group(column: str) -> str:
 
 
 def _coefficients(linearised: Linearised) -> dict:
-    """Coefficients of a controlled rotor, and the factor on their wind over the wind speed."""
+    """Return the performance table of a controlled rotor and its wind factors, as JSON data.
+
+    With them, a simulation recovers the wind from the rotor torque in a record.
+    """
     if (controlled := linearised.point.controlled) is None:
         return {}
-    values = {k: np.asarray(v) for k, v in vars(controlled.performance(controlled.within)).items()}
-    written = ("pitch", "tip_speed_ratio", "power", "thrust", "radius", "air_density")
+    performance = controlled.performance(controlled.within)  # averaged over the turbulent disk
+    values = {k: np.asarray(v) for k, v in vars(performance).items()}
+    table_keys = ("pitch", "tip_speed_ratio", "power", "thrust", "radius", "air_density")
     factors = [(p.wind_speed, round(p.rotor_in_wind.wind_factor, 6)) for p in linearised.points]
     return {
-        "rotor": {name: values[name].round(6).tolist() for name in written},
+        "rotor": {name: values[name].round(6).tolist() for name in table_keys},
         "wind_factor": np.transpose(factors).tolist(),
     }
 
 
 def _rotor_gain(model: Model, linearised: Linearised) -> dict:
-    """Amplitude of the wind over the rotor for that at the hub, by frequency."""
+    """Return the ratio of rotor-averaged to hub wind amplitudes by frequency, as JSON data."""
     speed, rotor = linearised.case.wind_speed, linearised.point.rotor
     if speed == 0 or rotor is None:
         return {}

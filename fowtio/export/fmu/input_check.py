@@ -73,41 +73,46 @@ def input_responses(
     start = {n: value for n, value in {**steady, **_NO_WAVES}.items() if n in runner.variables}
     columns = [description.columns[k] for k in description.input_column]
     driven = [column for column in columns if column not in COMMANDS]
-    responses = _oscillations(exported, runner, driven, channels, start) if driven else []
+    responses = _oscillation_errors(exported, runner, driven, channels, start) if driven else []
     if description.inside.controlled:
-        responses += _commands(exported.linearised, runner, start)
+        responses += _command_errors(exported.linearised, runner, start)
     return responses
 
 
-def _oscillations(
+def _oscillation_errors(
     exported: Exported,
     runner: Runner,
     columns: list[str],
     channels: Mapping[str, str],
     start: Mapping[str, float],
 ) -> list[InputResponse]:
-    """Oscillate the inputs `columns` one by one, and return the worst output of each."""
+    """Oscillate the inputs `columns` one by one, and return the worst output of each.
+
+    `channels` gives the FMU's output for each channel, and `start` holds its parameters.
+    """
     linearised = exported.linearised
     names = [input_name(column)[0] for column in columns]
     amplitudes = {name: _amplitude(linearised, runner, name) for name in names}
     outputs = list(channels.values())
     rotor = _tangent(linearised)
-    omega, simulated = _simulated(linearised, rotor, runner, amplitudes, outputs, start)
+    omega, simulated = _simulated_responses(linearised, rotor, runner, amplitudes, outputs, start)
 
     equations = _open_loop(linearised, rotor)
     rows = [equations.outputs.names.index(channel) for channel in channels]
-    gain = equations.responses(omega)[1][:, rows]
+    _, per_load = equations.responses(omega)
+    gain = per_load[:, rows]
     per_unit = _input_loads(linearised, equations, omega)
     loads = np.stack([per_unit[c] * amplitudes[n] for c, n in zip(columns, names, strict=True)])
     if linearised.inside.controlled:  # the controls that the FMU had are further loads
         for control in CONTROLS:
             loads += per_unit[control] * simulated[..., [outputs.index(input_name(control)[0])]]
-    expected = np.einsum("ncl,inl->inc", gain, loads)
+    expected = np.einsum("ncl,inl->inc", gain, loads)  # (inputs, frequencies, channels)
 
     # Channels of different units become comparable through their largest response to any input.
     size = np.linalg.norm(expected, axis=1)
     largest = largest_of_unit(size.max(axis=0), [equations.outputs.units[k] for k in rows])
     largest = np.where(largest > 0, largest, np.inf)
+    # The error of a weak response refers to a part of the strongest response to the same input.
     strongest = (size / largest).max(axis=1, keepdims=True, initial=1e-6)
     reference = np.maximum(size, _MINOR * strongest * largest)
     errors = np.linalg.norm(simulated - expected, axis=1) / reference
@@ -144,7 +149,7 @@ def _steady_input(runner: Runner, name: str, rotor: TangentRotor | None) -> floa
     return runner.constant(name)
 
 
-def _simulated(
+def _simulated_responses(
     linearised: Linearised,
     rotor: TangentRotor | None,
     runner: Runner,
@@ -152,7 +157,11 @@ def _simulated(
     outputs: list[str],
     start: Mapping[str, float],
 ) -> tuple[NDArray, NDArray]:
-    """Return frequencies [rad/s], and the simulated amplitudes (inputs, frequencies, outputs)."""
+    """Return frequencies [rad/s], and the simulated amplitudes (inputs, frequencies, outputs).
+
+    Each input in turn oscillates about its steady value with its entry of `amplitudes`. The
+    response is the difference from a simulation in which all inputs are steady.
+    """
     # Take the harmonics that are furthest from all natural frequencies.
     step = _STEP / froude_factor(linearised.result.model.hydro)
     candidates = 2 * np.pi * _HARMONICS / (_RECORD * step)
@@ -168,17 +177,17 @@ def _simulated(
     window = np.hanning(_RECORD + 1)[1:]
     transform = 2 * phasors[:, -_RECORD:].conj() * window / window.sum()
 
-    held = {name: np.full(steps + 1, _steady_input(runner, name, rotor)) for name in amplitudes}
-    if rotor and "Generator.Torque" in held:
+    steady = {name: np.full(steps + 1, _steady_input(runner, name, rotor)) for name in amplitudes}
+    if rotor and "Generator.Torque" in steady:
         # The steady thrust heels the floater differently, which changes the aerodynamic power.
         # Without a controller, the torque must follow it to keep the speed of the tangent.
-        speed = runner.run(steps, step, held, ["Rotor.Speed"], start)[-_RECORD:].mean()
-        held["Generator.Torque"] *= speed / rotor.steady[list(SIGNALS).index("rotor_speed")]
-    undisturbed = runner.run(steps, step, held, outputs, start)
+        speed = runner.run(steps, step, steady, ["Rotor.Speed"], start)[-_RECORD:].mean()
+        steady["Generator.Torque"] *= speed / rotor.steady[list(SIGNALS).index("rotor_speed")]
+    undisturbed = runner.run(steps, step, steady, outputs, start)
     responses = []
     for name, amplitude in amplitudes.items():
-        mean = linearised.case.wind_speed if name == "Wind.PointSpeed" else held[name]
-        series = runner.run(steps, step, held | {name: mean + amplitude * signal}, outputs, start)
+        mean = linearised.case.wind_speed if name == "Wind.PointSpeed" else steady[name]
+        series = runner.run(steps, step, steady | {name: mean + amplitude * signal}, outputs, start)
         responses.append(transform @ (series - undisturbed)[-_RECORD:])
     return omega, np.array(responses)
 
@@ -189,12 +198,14 @@ def _open_loop(linearised: Linearised, rotor: TangentRotor | None) -> LinearEqua
     point = linearised.point
     if rotor is not None:
         equations = replace(equations, rotor=rotor.loop(closed=False))
-    mooring, static = point.system.mooring, point.mean.mooring
+
+    mooring, static_state = point.system.mooring, point.mean.mooring
     averaged = linearised.result.response.restoring
-    if linearised.inside.tension or mooring is None or static is None or averaged is None:
+    if linearised.inside.tension or mooring is None or static_state is None or averaged is None:
         return equations
-    lines = averaged.stiffness - ports.lever_stiffness(mooring, static)
-    stiffness = equations.stiffness - platform_matrix(equations.dofs, lines)
+    # The mean line forces still act at the fairleads, so the stiffness of their levers remains.
+    line_stiffness = averaged.stiffness - ports.lever_stiffness(mooring, static_state)
+    stiffness = equations.stiffness - platform_matrix(equations.dofs, line_stiffness)
     return replace(equations, stiffness=stiffness)
 
 
@@ -204,6 +215,7 @@ def _input_loads(
     """Return the loads (frequencies, loads) per unit of each input, by its column."""
     point, names = linearised.point, tuple(equations.loads)
     constant = np.ones((len(omega), 1), dtype=complex)
+    # Forces act equally at all frequencies.
     load_ports = [ports.load_port(name) for name in names]
     loads = {force: constant * np.isin(load_ports, force) for force in ports.WAVE_FORCES}
     for port in ports.force_ports(
@@ -211,6 +223,7 @@ def _input_loads(
     ):
         loads[port.name] = constant * [port.acts[name] for name in names]
 
+    # Wave elevations.
     waves = linearised.exact_waves
     for name, fit in linearised.reduction.excitation.items():
         if linearised.lead_time is None:
@@ -220,6 +233,7 @@ def _input_loads(
             filtered = frequency_response(fit.a, fit.b[:, None], fit.c, omega)[..., 0]
             loads[name] = reindex(filtered, (*waves.names[:6], *fit.others), names)
 
+    # Wind inputs, then blade pitch and generator torque.
     loads.update(zip(WINDS, np.moveaxis(equations.wind_loads(omega), -1, 0), strict=True))
     if linearised.inside.wind_filter is not None:
         averaging = filter_response(linearised.inside.wind_filter[linearised.case_index], omega)
@@ -230,7 +244,7 @@ def _input_loads(
     return loads
 
 
-def _commands(
+def _command_errors(
     linearised: Linearised, runner: Runner, start: Mapping[str, float]
 ) -> list[InputResponse]:
     """Lower the commands of torque and power by a fifth; the generator must follow them."""
@@ -238,6 +252,7 @@ def _commands(
     responses = []
     for mode, output in enumerate(("Generator.Torque", "Generator.Power"), start=1):
         name = f"{output}Command"
+        # A run of no steps gives the output at the start.
         initial = runner.run(0, step, {}, [output], start).item()
         command = initial * np.linspace(1.0, 0.8, _SETTLING + 1)
         inputs = {"Generator.CommandMode": np.full(len(command), mode), name: command}

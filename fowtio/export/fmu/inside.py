@@ -120,11 +120,12 @@ def inside_of(
 
     `case_index` is the exported load case among the operating points. The table of tensions covers
     the platform motions `reach` (6,); None omits it. `dynamic_lines` says whether the study has
-    such lines, even if still water leaves them out.
+    such lines, even if still water leaves them out. `groups` are the groups of inputs, and
+    `controller` says whether the controller acts inside the FMU.
     """
     result = solved[case_index].result
     points = [case.result.point for case in solved]
-    sea = _sea(solved[case_index]) if "sea" in groups else None
+    sea = _sea_table(solved[case_index]) if "sea" in groups else None
     rotor = _rotor(result.model, points, case_index, controller)
     wind_filter = None
     if "wind" in groups and result.point.rotor and (rotor is not None or len(points) > 1):
@@ -136,9 +137,11 @@ def inside_of(
         sea=sea,
         sea_noise=_sea_noise(result) if sea else None,
         drag=drag,
-        morison=_morison(solved[case_index], sea, drag) if sea and drag else None,
-        turbulence=_turbulence(solved, reductions, case_index) if "turbulence" in groups else None,
-        periodic=_periodic(solved),
+        morison=_morison_table(solved[case_index], sea, drag) if sea and drag else None,
+        turbulence=_turbulence_table(solved, reductions, case_index)
+        if "turbulence" in groups
+        else None,
+        periodic=_periodic_table(solved),
         rotor=rotor,
         tension=None if reach is None else _tensions(points, case_index, reach),
         line_drag=tuple(map(_line_drag, solved)) if result.response.lines is not None else None,
@@ -158,29 +161,35 @@ def load_columns(inside: FmuTables, equations: LinearEquations) -> dict[str, str
     tables = (
         inside.sea,
         inside.periodic,
-        *(inside.turbulence.points[:1] if inside.turbulence else ()),
+        *(inside.turbulence.points[:1] if inside.turbulence else ()),  # all have equal columns
     )
-    written = {column for table in tables if table is not None for column in table.columns}
-    others = {name: unit for name, unit in equations.loads.items() if name in written}
-    return force_signals(PLATFORM_DOFS) | others
+    table_columns = {column for table in tables if table is not None for column in table.columns}
+    table_loads = {name: unit for name, unit in equations.loads.items() if name in table_columns}
+    return force_signals(PLATFORM_DOFS) | table_loads
 
 
 def with_sea_headings(solved: SolvedCase, headings: Sequence[float], *, sea: bool) -> SolvedCase:
-    """Append the wave loads of further headings [rad], and for an internal sea those of the data.
+    """Return the solved case with the wave loads of further headings [rad].
 
-    These loads lack the third-order part of the drag, which belongs to the waves of the load case.
+    With `sea`, the headings that the internal sea needs are added too. The new loads lack the
+    third-order part of the drag, which belongs to the waves of the load case.
     """
     result = solved.result
-    known = solved.waves.heading
-    added = np.union1d(headings, _sea_headings(result.model.hydro, result.case) if sea else [])
-    added = added[separation(added, known).min(axis=1) > 1e-9]
-    if not len(added):
+    old_headings = solved.waves.heading
+    new_headings = np.union1d(
+        headings, _sea_headings(result.model.hydro, result.case) if sea else []
+    )
+    new_headings = new_headings[separation(new_headings, old_headings).min(axis=1) > 1e-9]
+    if not len(new_headings):
         return solved
-    spectra = with_headings(_first_order(result.response.excitation), added)
-    wide = _with_linear_drag(result, with_rotor(result.model, result.point, result.rotor), spectra)
-    waves = solved_case(result, solved.equations.outputs, wide).waves
-    joined = solved.waves.joined(waves, range(len(known), len(waves.heading)))
-    return replace(solved, waves=joined, widened=wide)
+
+    spectra = with_headings(_first_order(result.response.excitation), new_headings)
+    response = _with_linear_drag(
+        result, with_rotor(result.model, result.point, result.rotor), spectra
+    )
+    waves = solved_case(result, solved.equations.outputs, response).waves
+    joined = solved.waves.joined(waves, range(len(old_headings), len(waves.heading)))
+    return replace(solved, waves=joined, widened=response)
 
 
 def _first_order(spectra: Excitation) -> Excitation:
@@ -204,22 +213,28 @@ def _subdivided(nodes: np.ndarray, step: float) -> np.ndarray:
 
 
 def _sea_headings(hydro: HydroCoefficients, case: LoadCase) -> np.ndarray:
-    """Headings [rad] of the data and of the seas, closed to a full turn if they cover it."""
+    """Return the ascending headings [rad] at which the internal sea tabulates its wave loads.
+
+    They subdivide the headings of the hydrodynamic data. If these cover all directions, the table
+    ends one full turn after its start.
+    """
     heading = hydro.heading
     assert heading is not None  # a Model always has wave excitation
-    closed = len(heading) > 2 and np.all(headings_cover(hydro, np.linspace(-np.pi, np.pi, 73)))
-    if closed and heading[-1] - heading[0] < 2 * np.pi - 1e-6:
+    covers_full_turn = len(heading) > 2 and np.all(
+        headings_cover(hydro, np.linspace(-np.pi, np.pi, 73))
+    )
+    if covers_full_turn and heading[-1] - heading[0] < 2 * np.pi - 1e-6:
         heading = np.append(heading, heading[0] + 2 * np.pi)
     finer = _subdivided(heading, HEADING_STEP)
     heading = finer[np.isin(finer, heading) | headings_cover(hydro, finer)]
 
     # The headings of the seas become nodes too, so that their forces need no interpolation.
     wrapped = heading[0] + (np.array([sea.heading for sea in case.seas]) - heading[0]) % (2 * np.pi)
-    between = (separation(wrapped, heading).min(axis=1) > 1e-6) & (wrapped < heading[-1])
-    return np.union1d(heading, wrapped[between])
+    is_new_node = (separation(wrapped, heading).min(axis=1) > 1e-6) & (wrapped < heading[-1])
+    return np.union1d(heading, wrapped[is_new_node])
 
 
-def _sea(solved: SolvedCase) -> SeaTable:
+def _sea_table(solved: SolvedCase) -> SeaTable:
     """Return the wave loads of the internal sea, which starts as the load case's JONSWAP seas."""
     result = solved.result
     waves = solved.waves
@@ -227,8 +242,9 @@ def _sea(solved: SolvedCase) -> SeaTable:
     no_swell = SeaState(significant_height=0.0, peak_period=15.0, heading=first.heading)
     second = others[0] if others else no_swell
 
-    data = result.model.hydro.omega
-    nodes = np.union1d(data[data < 2 * np.pi * SEA_TOP], [0.0, 2 * np.pi * SEA_TOP])
+    # The table subdivides the frequencies of the hydrodynamic data, within the solved range.
+    hydro_omega = result.model.hydro.omega
+    nodes = np.union1d(hydro_omega[hydro_omega < 2 * np.pi * SEA_TOP], [0.0, 2 * np.pi * SEA_TOP])
     if result.response.lines is not None:  # the grid of the load case resolves their resonances
         nodes = np.union1d(nodes, waves.omega[waves.omega < nodes[-1]])
     omega = np.unique(np.clip(_subdivided(nodes, SEA_STEP), *waves.omega[[0, -1]]))
@@ -256,7 +272,7 @@ def hull_exciting_drag(solved: SolvedCase) -> np.ndarray:
     return np.vstack([in_load_case, exciting_drag(drag, solved.widened)[len(in_load_case) :]])
 
 
-def _morison(solved: SolvedCase, sea: SeaTable, drag: HullDrag) -> MorisonTable | None:
+def _morison_table(solved: SolvedCase, sea: SeaTable, drag: HullDrag) -> MorisonTable | None:
     """Table for drag in the actual flow; None if the FMU lacks the kinematics of the model."""
     result = solved.result
     model = result.model
@@ -267,14 +283,15 @@ def _morison(solved: SolvedCase, sea: SeaTable, drag: HullDrag) -> MorisonTable 
     exciting = hull_exciting_drag(solved)
     columns = separation(sea.heading, solved.waves.heading).argmin(axis=1)
     k = wavenumber(sea.omega, hydro.depth, hydro.gravity)
+    # The FMU then computes the drag itself, so only the sum-frequency forces remain as noise.
     sum_forces = batch_excitation(result.point, [result.case], result.omega, [model.sum_forces])
-    spectra = sum_forces.added_force
+    sum_spectra = sum_forces.added_force
     return MorisonTable(
         wavenumber=k,
         profile=np.transpose(depth_profiles(sea.omega, k, hydro.depth, drag.position[:, 2])),
         exciting=interpolate(sea.omega, result.omega, exciting[columns], 1),
         drift=drift_table(result.drift, result.case.sea.heading),
-        noise=None if spectra is None else _force_noise(result, spectra[0]),
+        noise=None if sum_spectra is None else _force_noise(result, sum_spectra[0]),
     )
 
 
@@ -307,14 +324,18 @@ def _sea_noise(result: LoadCaseResult) -> NoiseTable | None:
 
 
 def _force_noise(result: LoadCaseResult, spectra: np.ndarray) -> NoiseTable | None:
-    """Table of platform forces with the cross spectra (n, 6, 6) in the sea of a load case."""
+    """Return a table of random platform forces; None without waves or forces.
+
+    `spectra` (frequencies, 6, 6) are their cross spectra per rad/s in the sea of the load case.
+    """
     height = _height(result.case)
     if not (height and spectra.any()):
         return None
     edges = band_edges(result.omega) / (2 * np.pi)
-    count = np.searchsorted(edges[1:], NOISE_TOP)
-    factor = np.sqrt(2 * np.pi) * spectral_factor(spectra[:count]).swapaxes(1, 2)
-    return NoiseTable(columns=WAVE_FORCES, edges=edges[: count + 1], factor=factor, scale=height)
+    bands = np.searchsorted(edges[1:], NOISE_TOP)
+    # The factor √(2π) converts from spectra per rad/s to spectra per Hz.
+    factor = np.sqrt(2 * np.pi) * spectral_factor(spectra[:bands]).swapaxes(1, 2)
+    return NoiseTable(columns=WAVE_FORCES, edges=edges[: bands + 1], factor=factor, scale=height)
 
 
 def _height(case: LoadCase) -> float:
@@ -324,7 +345,10 @@ def _height(case: LoadCase) -> float:
 
 
 def drag_of(results: Sequence[LoadCaseResult]) -> HullDrag | None:
-    """Return all unfiltered drag of the hull in load cases with one sea; None if there is none."""
+    """Return the drag of the hull in load cases that share one sea; None if it has no drag.
+
+    Drag with a high-pass filter is not included.
+    """
     options = results[0].model.options
     system = results[0].point.system
     drag = platform_drag(system, linear_drag_model(options.drag_model))
@@ -364,8 +388,8 @@ def turbulent_loads(reduction: Reduction, spectra: Excitation) -> np.ndarray:
     """Return the loads (frequencies, loads, wind inputs) that the table of turbulence must add."""
     equations = reduction.equations
     omega = spectra.omega
-    uniform = np.tile(equations.steady_wind_loads + 0j, (len(omega), 1, 1))
-    loads = uniform.copy()
+    uniform_wind_loads = np.tile(equations.steady_wind_loads + 0j, (len(omega), 1, 1))
+    loads = uniform_wind_loads.copy()
     if spectra.wind_loads is not None:  # blade elements sample the wind field
         turbine = equations.system.linear_turbine
         forces = reindex(
@@ -375,18 +399,18 @@ def turbulent_loads(reduction: Reduction, spectra: Excitation) -> np.ndarray:
 
     # The table also supplies what the fit of dynamic lines misses in the resulting motion.
     if reduction.remainder is not None and line_loads(equations).any():
-        acting = loads.copy()
-        acting[..., 0] += equations.rotor_loads(omega)[..., 0] if equations.rotor else 0.0
-        loads = loads + missed_line_loads(equations, reduction.remainder, omega, acting)
+        total_loads = loads.copy()
+        total_loads[..., 0] += equations.rotor_loads(omega)[..., 0] if equations.rotor else 0.0
+        loads = loads + missed_line_loads(equations, reduction.remainder, omega, total_loads)
 
     # The first wind input drives the input "wind" of the state space, which has its own loads.
     if reduction.wind_lag is not None:
-        uniform += reduction.wind_lag(omega)
-    loads[..., 0] -= uniform[..., 0]
+        uniform_wind_loads += reduction.wind_lag(omega)
+    loads[..., 0] -= uniform_wind_loads[..., 0]
     return loads
 
 
-def _turbulence(
+def _turbulence_table(
     solved: Sequence[SolvedCase], reductions: Sequence[Reduction], case_index: int
 ) -> TurbulenceTable:
     """Return the spectra of wind speed and turbulent loads at each operating point, in bands."""
@@ -394,6 +418,7 @@ def _turbulence(
     omega = solved[case_index].result.omega
     top = min(NOISE_TOP, omega[-1] / (2 * np.pi)) * REPEAT_PERIOD
     modes = solved[case_index].result.point.modes
+    # Lightly damped modes get narrow bands of their own.
     sharp = modes.frequency[modes.damping_ratio < _SHARP] / (2 * np.pi) * REPEAT_PERIOD
     harmonics = np.r_[np.geomspace(1, top, WIND_BANDS), np.outer(sharp, _AROUND_SHARP).ravel()]
     harmonics = np.unique(np.round(np.clip(harmonics, 1, top)))
@@ -409,10 +434,12 @@ def _turbulence(
         point, intensity = _in_turbulence(case.result)
         spectra = point.excitation(grid, [SeaState(kind="still")])
         loads = turbulent_loads(reduction, spectra).swapaxes(1, 2)
-        wind = np.tile(np.eye(loads.shape[1], 1), (len(grid), 1, 1))
-        size = np.sqrt(spectra.stacked()[len(spectra.heading) :] * density).T
-        size *= emphasis(grid, point)[:, None]
-        factors.append(np.dstack([wind, loads]) * size[..., None])
+        first_input_only = np.eye(loads.shape[1], 1)
+        wind = np.tile(first_input_only, (len(grid), 1, 1))
+        wind_spectra = spectra.stacked()[len(spectra.heading) :]
+        amplitude = np.sqrt(wind_spectra * density).T
+        amplitude *= emphasis(grid, point)[:, None]
+        factors.append(np.dstack([wind, loads]) * amplitude[..., None])
         scales.append(intensity * point.wind_speed)
 
     # All operating points get the same columns and the same number of sources.
@@ -448,7 +475,7 @@ def _in_turbulence(result: LoadCaseResult) -> tuple[OperatingPoint, float]:
     return replace(point, wind=wind, system=system), _NOMINAL_INTENSITY
 
 
-def _periodic(solved: Sequence[SolvedCase]) -> PeriodicTable | None:
+def _periodic_table(solved: Sequence[SolvedCase]) -> PeriodicTable | None:
     """Table of the periodic loads of a rotor that turns, up to `NOISE_TOP`."""
     turbines = [case.equations.system.linear_turbine for case in solved]
     speed = np.array([turbine.matrices.rotor_speed for turbine in turbines])
@@ -459,7 +486,8 @@ def _periodic(solved: Sequence[SolvedCase]) -> PeriodicTable | None:
     amplitudes = []
     for case, turbine, rotor_speed in zip(solved, turbines, speed, strict=True):
         equations = case.equations
-        turbine_loads = turbine.periodic[1].T
+        _, loads_by_order = turbine.periodic
+        turbine_loads = loads_by_order.T  # (dofs + channels, orders)
         forces = reindex(turbine_loads[: len(turbine.dofs)], turbine.dofs, equations.dofs, 0)
         loads = np.vstack([forces, equations.outputs.of_turbine(turbine_loads)]).T
         if "rotor_speed" not in equations.moving and "rotor_speed" in equations.dofs:
@@ -475,7 +503,7 @@ def _periodic(solved: Sequence[SolvedCase]) -> PeriodicTable | None:
     amplitude = np.stack(amplitudes)  # (operating points, orders, loads)
     resolved = orders * np.abs(speed).max() < 2 * np.pi * NOISE_TOP
     used = np.ravel(amplitude.any(axis=(0, 1)))
-    cyclic = solved[0].result.point.cyclic.names
+    cyclic = solved[0].result.point.cyclic.names  # the cosine and the sine part of each in turn
     return PeriodicTable(
         columns=tuple(compress(map(load_port, solved[0].equations.loads), used)),
         orders=orders[resolved],
@@ -488,7 +516,10 @@ def _periodic(solved: Sequence[SolvedCase]) -> PeriodicTable | None:
 def _rotor(
     model: Model, points: Sequence[OperatingPoint], case_index: int, controller: bool
 ) -> FmuRotor | None:
-    """Rotor of a turbine whose deck has a controller; None for another."""
+    """Return the rotor tables of a turbine with a controller; None for any other turbine.
+
+    `controller` says whether the controller acts inside the FMU too.
+    """
     if (controlled := points[case_index].controlled) is None:
         return None
     performance = controlled.performance(controlled.within)
@@ -507,9 +538,12 @@ def _rotor(
 
 
 def _tensions(points: Sequence[OperatingPoint], case_index: int, reach: np.ndarray) -> TensionTable:
-    """Return the widest table of tensions around the mean positions that the lines allow."""
+    """Return the widest table of tensions around the mean positions that the lines allow.
+
+    `reach` (6,) holds the largest platform motions for which the model is nearly linear.
+    """
     means = np.array([to_platform(point.system, point.mean.offset) for point in points])
-    beyond = np.minimum(_BEYOND_REACH * reach[:2], _WIDEST)
+    extent = np.minimum(_BEYOND_REACH * reach[:2], _WIDEST)  # in surge and sway
     table = partial(
         tension_table,
         points[case_index].system,
@@ -518,19 +552,19 @@ def _tensions(points: Sequence[OperatingPoint], case_index: int, reach: np.ndarr
     )
     for fraction in _FRACTIONS[:-1]:
         with suppress(ValueError):  # short lines do not reach its corners
-            return table(fraction * beyond)
-    return table(_FRACTIONS[-1] * beyond)
+            return table(fraction * extent)
+    return table(_FRACTIONS[-1] * extent)
 
 
 def _line_drag(solved: SolvedCase) -> LineDrag:
     """Return the amplitude nonlinearity of the dynamic line tensions in a load case."""
     channels = solved.channels
     result = solved.result
-    moored = is_tension(solved.equations.outputs.names)
+    tensions = is_tension(solved.equations.outputs.names)
     return line_drag(
-        tuple(compress(channels.names, moored)),
-        channels.nonlinearity[moored],
+        tuple(compress(channels.names, tensions)),
+        channels.nonlinearity[tensions],
         result.omega,
-        np.maximum(response_spectra(channels, result.response)[:, moored], 0.0),
+        np.maximum(response_spectra(channels, result.response)[:, tensions], 0.0),
         HIGH_PASS * froude_factor(result.model.hydro),
     )

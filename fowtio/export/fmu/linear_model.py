@@ -146,7 +146,7 @@ def linearise(
     if order is not None and order < 1:
         raise ModelError(f"the order is {order}; expected 1 or more states")
     attached = [_connection(name, position) for name, position in (points or {}).items()]
-    groups = _groups(operating_points.point_of(case), case, inputs, controller)
+    groups = _input_groups(operating_points.point_of(case), case, inputs, controller)
     if not (groups or attached or not moorings):
         raise ModelError(f"nothing would act on the FMU; the inputs are {', '.join(GROUPS)}")
     headings = tuple(headings) or (case.sea.heading,)
@@ -158,7 +158,7 @@ def linearise(
     require_plausible(operating_point_alerts(operating_points), case.name)
 
     # Solve the load case at every wind speed.
-    cases = _cases(operating_points, case, groups, wind_speeds)
+    cases = _cases_at_wind_speeds(operating_points, case, groups, wind_speeds)
     lines = operating_points.model.mooring
     dynamic_lines = moorings and lines is not None and lines.dynamics is not None
     solved = _solved(operating_points, cases, dynamic_lines and has_waves(case), allow_unstable)
@@ -181,6 +181,7 @@ def linearise(
     # Tabulate the sea, the turbulence and the nonlinear parts.
     point = solved[case_index].result.point
     held = point.system.mooring if moorings else None
+    # Under Froude scaling, frequencies vary as 1/√length.
     length_scale = froude_factor(operating_points.model.hydro) ** -2
     reach = ports.linear_range(held, point.mean, PLATFORM_DOFS, length_scale)
     inside = inside_of(
@@ -194,7 +195,7 @@ def linearise(
     for at_speed, fits, factors in zip(solved, reductions, growth, strict=True):
         drag_ports = growth_ports(factors) if inside.sea and len(cases) > 1 else []
         load_inputs = [*load_ports, *drag_ports]
-        space = _space(at_speed.result, fits, point, groups, load_inputs, attached, moorings)
+        space = _state_space(at_speed.result, fits, point, groups, load_inputs, attached, moorings)
         reduced.append(_reduced(space, order))
     linear, bounds = zip(*reduced, strict=True)
 
@@ -241,11 +242,11 @@ def _default_case(cases: Sequence[LoadCase]) -> LoadCase:
     return max(cases, key=lambda case: (operates(case), case.wind_speed > 0))
 
 
-def _groups(
+def _input_groups(
     point: OperatingPoint, case: LoadCase, inputs: Sequence[str] | None, controller: bool
 ) -> tuple[str, ...]:
     """Return the groups of inputs; raise ModelError for a requested one that cannot be given."""
-    reasons = {}
+    reasons = {}  # why a group is not available
     if point.controlled is None:
         reasons["rotor"] = "has no controlled rotor; that needs a deck with its controller"
     elif controller:
@@ -264,15 +265,15 @@ def _groups(
     return tuple(group for group in GROUPS if group in wanted and group not in reasons)
 
 
-def _cases(
+def _cases_at_wind_speeds(
     operating_points: OperatingPoints,
     exported: LoadCase,
     groups: Collection[str],
     speeds: Sequence[float] | None,
 ) -> list[LoadCase]:
     """Return the load case at each wind speed, with the study's turbulence at that speed."""
-    varies = operates(exported) and ("wind" in groups or "turbulence" in groups)
-    if speeds and not varies:
+    wind_varies = operates(exported) and ("wind" in groups or "turbulence" in groups)
+    if speeds and not wind_varies:
         raise ModelError(
             "wind speeds need a load case in operation and the inputs wind or turbulence; the load "
             f"case is {exported.name!r} and the inputs are {', '.join(groups)}"
@@ -286,7 +287,7 @@ def _cases(
     }
     speeds = [*turbulence_at, *operating_points.model.wind_speeds] if speeds is None else speeds
     cases = [exported]
-    for speed in speeds if varies else ():
+    for speed in speeds if wind_varies else ():
         if speed > 0 and all(abs(speed - case.wind_speed) >= SAME_SPEED for case in cases):
             turbulence = turbulence_at.get(speed, exported.turbulence)
             cases.append(
@@ -301,17 +302,17 @@ def _solved(
     dynamic_lines: bool,
     allow_unstable: bool,
 ) -> list[SolvedCase]:
-    """Analyse the load cases, with the lines as they are or else as quasi-static."""
+    """Analyse the load cases; without `dynamic_lines`, the moorings are made quasi-static."""
     model, settings = operating_points.model, fitting_settings(operating_points.settings)
     if not dynamic_lines and model.mooring is not None and model.mooring.dynamics is not None:
         model = replace(model, mooring=replace(model.mooring, dynamics=None))
         operating_points = assemble_model(model, cases, settings)
-    out = []
+    solved = []
     for result in solve_cases(replace(operating_points, settings=settings), cases):
         if not allow_unstable:
             require_stable(result.point, result.response, result.case.name)
-        out.append(solved_case(result, fitted_channels(result.point), result.response))
-    return out
+        solved.append(solved_case(result, fitted_channels(result.point), result.response))
+    return solved
 
 
 def fitted_channels(point: OperatingPoint) -> LinearOutputs:
@@ -339,17 +340,25 @@ def _reductions(
     elevations: bool,
     lead_time: float | None,
 ) -> list[Reduction]:
-    """Fit radiation and wave loads in the load case, and all other forces at each wind speed."""
-    first = solved[case_index].reduced(
+    """Fit radiation and wave loads in the load case, and all other forces at each wind speed.
+
+    `columns` gives the index of the heading of each elevation input. `growth` holds, for each wind
+    speed, the relative growth of the exciting drag from that of the exported load case.
+    """
+    exported_fits = solved[case_index].reduced(
         columns, elevations=elevations, lead_time=lead_time, jointly=False
     )
     reductions = []
     for k, case in enumerate(solved):
         main_heading = int(case.result.response.excitation.wave_spectrum.sum(axis=1).argmax())
-        filters = {name: grown_filter(fit, growth[k]) for name, fit in first.excitation.items()}
-        like = replace(first, excitation=filters)
+        filters = {
+            name: grown_filter(fit, growth[k]) for name, fit in exported_fits.excitation.items()
+        }
+        shared_fits = replace(exported_fits, excitation=filters)
         reductions.append(
-            like if k == case_index else case.reduced({"elevation": main_heading}, like=like)
+            shared_fits
+            if k == case_index
+            else case.reduced({"elevation": main_heading}, like=shared_fits)
         )
     return reductions
 
@@ -363,7 +372,7 @@ def _with_fairleads(
     return (*attached, *ports.fairlead_points(point.system.mooring, point.mean.mooring))
 
 
-def _space(
+def _state_space(
     result: LoadCaseResult,
     reduction: Reduction,
     reference: OperatingPoint,
@@ -372,7 +381,11 @@ def _space(
     attached: Sequence[ConnectionPoint],
     moorings: bool,
 ) -> StateSpace:
-    """Return the state space of one operating point, whose inputs include given loads."""
+    """Return the state space of one operating point, with all inputs and outputs of the FMU.
+
+    `reference` is the operating point of the exported load case, `loads` are the inputs that the
+    FMU's tables drive, and `attached` are the points at which external forces act.
+    """
     point = result.point
     equations = reduction.equations
     system = point.system
@@ -412,22 +425,26 @@ def _reduced(space: StateSpace, order: int | None) -> tuple[StateSpace, float]:
 def _with_moorings(
     space: StateSpace, result: LoadCaseResult, reference: OperatingPoint, inside: FmuTables, k: int
 ) -> StateSpace:
-    """Leave the nonlinear tensions of point k to their tables, or else remove the moorings."""
+    """Return the state space of operating point k, adapted to the moorings of the FMU.
+
+    With a table of tensions, the outputs lose the linear part that the table supplies. The table's
+    origin is the mean position of `reference`. Without one, the mooring stiffness is removed.
+    """
     point = result.point
-    averaged = result.response.restoring
+    restoring = result.response.restoring
     mooring = point.system.mooring
-    static = point.mean.mooring
-    if averaged is None or mooring is None or static is None:
+    static_state = point.mean.mooring
+    if restoring is None or mooring is None or static_state is None:
         return space
     if inside.tension is None:
         # A feedback cancels the stiffness of the lines, except that of their rotating levers.
-        levers = ports.lever_stiffness(mooring, static)
-        return space.fed_back(WAVE_FORCES, DEVIATIONS, averaged.stiffness - levers)
+        levers = ports.lever_stiffness(mooring, static_state)
+        return space.fed_back(WAVE_FORCES, DEVIATIONS, restoring.stiffness - levers)
 
     space = inside.line_drag[k].filtered(space) if inside.line_drag else space
-    here, origin = (to_platform(p.system, p.mean.offset) for p in (point, reference))
-    drift = averaged.mean - here
-    return inside.tension.complement(space, here - origin, drift, averaged.covariance)
+    position, origin = (to_platform(p.system, p.mean.offset) for p in (point, reference))
+    drift = restoring.mean - position
+    return inside.tension.complement(space, position - origin, drift, restoring.covariance)
 
 
 def _connection(name: str, position: Sequence[float]) -> ConnectionPoint:

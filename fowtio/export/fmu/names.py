@@ -131,7 +131,8 @@ def input_name(name: str) -> tuple[str, str]:
         load = f"force along {axis}" if len(axis) == 1 else f"moment about {axis[0]}"
         return prefix + _AXES[axis], text.format(load)
     if name.startswith("point_"):
-        return f"Point.{stem[6:]}.{_AXES[axis]}", f"external force at the point {stem[6:]}"
+        point = stem[len("point_") :]
+        return f"Point.{point}.{_AXES[axis]}", f"external force at the point {point}"
     return name, name
 
 
@@ -139,7 +140,7 @@ def output_name(name: str) -> tuple[str, str, str]:
     """Name and description of an output in the FMU, and its channel in OpenFAST."""
     if name in _CHANNELS:
         label, text = _CHANNELS[name]
-        channel = name if name[0].isupper() else ""
+        channel = name if name[0].isupper() else ""  # internal signals are in lower case
         return label, text + (f" (OpenFAST's {channel})" if channel else ""), channel
     if name.startswith(("T[", "T_a[")):
         end = "anchor" if name.startswith("T_a") else "fairlead"
@@ -149,6 +150,7 @@ def output_name(name: str) -> tuple[str, str, str]:
     if MEMBER_CHANNEL.fullmatch(name):
         return f"Hull.{name}", f"section load of a member (SubDyn's {name})", name
     if name.startswith(("fairlead_", "point_", "tower_top_velocity")):
+        # Such as fairlead_<line>_x, tower_top_velocity_x or point_<name>_<quantity>_x.
         *words, axis = name.split("_")
         if words[0] == "fairlead":
             text = f"force of line {words[1]} on its fairlead"

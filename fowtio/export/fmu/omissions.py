@@ -42,14 +42,17 @@ def omission_alerts(
 ) -> Iterator[Alert]:
     """Yield what an FMU with some groups of inputs omits; its check does not measure this."""
     if not has_waves(result.case):
-        yield from _still_water(model, result, groups)
+        yield from _still_water_alerts(model, result, groups)
     for severity, text in (*_in_waves(result, groups), *_in_forces(result, groups)):
         remedy = "Take design loads from fowtio run." if severity == WARNING else ""
         message = f"The FMU {text}."
         yield Alert(severity=severity, code="fmu_omission", message=message, remedy=remedy)
 
 
-def _still_water(model: Model, result: LoadCaseResult, groups: Collection[str]) -> Iterator[Alert]:
+def _still_water_alerts(
+    model: Model, result: LoadCaseResult, groups: Collection[str]
+) -> Iterator[Alert]:
+    """Warn of the drag and the line dynamics that an FMU lacks if its load case has no waves."""
     viscous = result.point.system.drag.factor.any() or result.point.system.quadratic_damping.any()
     lacks = []
     if viscous and "wave_force" in groups:  # forces do not tell the velocity of the water

@@ -51,16 +51,18 @@ def reference_files(
         The binary for this computer, and the folder of the data file.
     """
     inputs = d.of_kind("input")[:1] if d.inside.sea is None else ()
-    values = {d.reference(v.name): (v.start or 0.0) + _drive(d, v.unit) for v in inputs}
+    input_values = {d.reference(v.name): (v.start or 0.0) + _drive(d, v.unit) for v in inputs}
     outputs = d.of_kind("output")
     fmu = _Instance(library, resources, version, d.token)
-    table = _simulate(fmu, values, [d.reference(v.name) for v in outputs])
+    table = _simulate(fmu, input_values, [d.reference(v.name) for v in outputs])
+
+    # The reference holds the first outputs that are not constant.
     moving = np.flatnonzero(np.ptp(table, axis=0) > 1e-9 * np.abs(table).max(axis=0, initial=0.0))
     names = [outputs[k].name for k in moving[:COLUMNS]]
     time = np.arange(len(table)) * INTERVAL
     files = {"ref.csv": _csv(names, time, table[:, moving[:COLUMNS]]), "ref.opt": OPTIONS.encode()}
     if inputs:
-        drive = np.tile(list(values.values()), (2, 1))
+        drive = np.tile(list(input_values.values()), (2, 1))
         files["in.csv"] = _csv([inputs[0].name], [0.0, DEFAULT_STOP], drive)
     return {f"documentation/{d.identifier}_{name}": text for name, text in files.items()}
 
@@ -81,7 +83,10 @@ def _csv(names: list[str], time: np.ndarray | list[float], values: np.ndarray) -
 
 
 def _simulate(fmu: _Instance, inputs: dict[int, float], outputs: Sequence[int]) -> np.ndarray:
-    """Outputs (t, c) every INTERVAL, by value references, with constant inputs."""
+    """Run the default experiment, and return the values (times, outputs) every `INTERVAL`.
+
+    The constant `inputs` and the `outputs` are identified by their value references.
+    """
     rows = []
     try:
         fmu.initialise(inputs)
@@ -134,6 +139,7 @@ class _Instance:
     def initialise(self, inputs: dict[int, float]) -> None:
         """Initialise at time zero with values of inputs."""
         zero, off = c_double(0), c_bool(False)
+        # The arguments are toleranceDefined, tolerance, startTime, stopTimeDefined and stopTime.
         if self.is_fmi2:
             self.call("SetupExperiment", 0, zero, zero, 0, zero)
             self.call("EnterInitializationMode")

@@ -51,6 +51,7 @@ def release_errors(exported: Exported, runner: Runner) -> dict[str, float]:
 
 class _Releases:
     def __init__(self, exported: Exported, runner: Runner) -> None:
+        """Prepare releases in still water, with step and sizes scaled to the model by Froude."""
         linearised = exported.linearised
         scale = froude_factor(linearised.result.model.hydro)
         self.runner = runner
@@ -72,11 +73,16 @@ class _Releases:
         return self._largest(change - self.space.c[rows] @ state, rows)
 
     def decay_error(self, release: dict[str, float]) -> float:
-        """Compare the decay with that under the drag of all members."""
+        """Return the relative error of the platform velocities in the decay after a release.
+
+        The decay is repeated with linear drag and with force inputs that replace that drag by
+        Morison's drag of all members. Both decays should be equal.
+        """
         assert self.drag is not None
         space = self.space
-        rows = [space.outputs.index(name) for name in motion_signals(PLATFORM_DOFS, 1)]
-        decay = self._run(_STEPS, rows, release, {})
+        velocity_names = motion_signals(PLATFORM_DOFS, 1)
+        rows = [space.outputs.index(name) for name in velocity_names]
+        decay = self._run(_STEPS, rows, release, inputs={})
 
         # The outputs belong to the reference point of the platform, and the drag to the origin.
         at_origin = space.c[[space.outputs.index(name) for name in DRAG_VELOCITIES]]

@@ -19,7 +19,7 @@ _ERRORS = "Error of σ [%:.1f] | Error of time series [%:.1f] | Weighted for fat
 
 def export_document(exported: Exported, findings: Sequence[Finding] = ()) -> Document:
     """Return the files, inputs and fits of an exported FMU, and the results of its checks."""
-    description, complete = exported.description, exported.linearised.result
+    description, result = exported.description, exported.linearised.result
     names = {
         kind: [v.name for v in description.of_kind(kind)]
         for kind in ("input", "output", "parameter", "integer")
@@ -32,11 +32,11 @@ def export_document(exported: Exported, findings: Sequence[Finding] = ()) -> Doc
         "parameters": names["parameter"] + names["integer"],
         "time_shift": description.time_shift,
         "notes": description.notes,
-        "statistics": complete.statistics.by_channel(),
+        "statistics": result.statistics.by_channel(),
         "errors": exported.errors,
         "lead_errors": exported.lead_errors,
         "platforms": exported.platforms,
-        "settings": complete.settings,
+        "settings": result.settings,
         "checks": findings,
         "units": {
             "time_shift": "s",
@@ -105,7 +105,7 @@ def _export_rows(exported: Exported) -> Iterator[tuple[str, str]]:
     if "elevation" in exported.linearised.groups:
         yield "lead time", _lead_time(exported)
     if exported.errors:
-        yield "accuracy", _accuracy(exported)
+        yield "accuracy", _accuracy_text(exported)
 
 
 def _lead_time(exported: Exported) -> str:
@@ -116,7 +116,8 @@ def _lead_time(exported: Exported) -> str:
     return f"{text}. This leaves errors of up to {largest_errors(exported.lead_errors)}."
 
 
-def _accuracy(exported: Exported) -> str:
+def _accuracy_text(exported: Exported) -> str:
+    """Return in words the largest errors of the FMU against `fowtio run`, and their limits."""
     subject = "Without Wave.Elevation, the" if exported.lead_errors else "The"
     fatigue_error = max(e.fatigue_error for e in exported.errors)
     return (
@@ -137,10 +138,11 @@ def _fit_rows(exported: Exported) -> Iterator[tuple[str, str]]:
     radiation = linearised.reduction.radiation
     blocks = zip(radiation.blocks, radiation.orders, strict=True)
     yield "radiation", "; ".join(f"{' and '.join(b)}: {order} poles" for b, order in blocks)
+    _, passive_damping = radiation.min_damping  # before and after passivity was enforced
     yield (
         "radiation fit",
         f"largest error {100 * radiation.largest_error:.2f} % of a pair's peak; "
-        f"minimum damping {radiation.min_damping[1]:.1e} of the peak",
+        f"minimum damping {passive_damping:.1e} of the peak",
     )
     if excitation := linearised.reduction.excitation.get("elevation"):
         yield "excitation", f"{len(excitation.a)} states"

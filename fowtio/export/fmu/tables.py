@@ -270,8 +270,8 @@ def rotor_table(
         Continues the coefficients to feather and standstill.
     """
     rotor = winds[0].rotor
-    states = steady_state(rotor, [wind.speed for wind in winds], step)[0].T
-    known = rotor.known or performance
+    states, _ = steady_state(rotor, [wind.speed for wind in winds], step)
+    known = rotor.known or performance  # the coefficients in the controller's wind estimator
     control = RotorStep(rotor, step)
     factors = [
         (wind.wind_factor, wind.thrust_factor, wind.speed - wind.wind_factor * speed)
@@ -284,7 +284,7 @@ def rotor_table(
     known_torque = known.torque_spline(
         np.clip(ratio, *known.tip_speed_ratio[[0, -1]]), np.clip(pitch, *known.pitch[[0, -1]])
     )
-    wake = control.wake if control.wake.row else None
+    wake = control.wake if control.wake.row else None  # a wake in equilibrium has no state
     if stopping is not None:
         thrust = continued(thrust, stopping.thrust)
         torque = continued(torque, stopping.torque)
@@ -303,6 +303,6 @@ def rotor_table(
         factors=np.array(factors),
         wake=wake,
         control=control if controller else None,
-        control_start=states,
+        control_start=states.T,
         blade=None if stopping is None else stopping.blade,
     )

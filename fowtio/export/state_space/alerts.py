@@ -82,7 +82,10 @@ def input_alerts(model: LinearModel, result: LoadCaseResult) -> Iterator[Alert]:
 
 
 def omission_alerts(model: LinearModel, result: LoadCaseResult, waves: bool) -> Iterator[Alert]:
-    """Yield what no linear model contains, with its effect where the loop is that of the result."""
+    """Yield an alert that lists what the state space omits from the load case.
+
+    `waves` says whether every sea of the load case has a wave input.
+    """
     spectra = result.response.excitation
     terms = ["the nonlinear part of drag and mooring forces"]
     if waves:
@@ -120,6 +123,7 @@ def _std_changes(model: LinearModel, result: LoadCaseResult) -> dict[str, float]
     wind_inputs = sum(name not in CONTROLS for name in model.inputs[wave_inputs:])
     nearest = separation(model.headings, spectra.heading).argmin(axis=0)
     wave_psd = np.eye(wave_inputs)[:, nearest] @ spectra.wave_spectrum
+    # The spectra of the four wind inputs (two speeds, two gradients) follow those of the waves.
     wind_psd = spectra.stacked(len(spectra.heading) + 4)[-4:][:wind_inputs]
     psd = np.vstack([wave_psd, wind_psd])
 
@@ -127,7 +131,7 @@ def _std_changes(model: LinearModel, result: LoadCaseResult) -> dict[str, float]
     std = np.sqrt(moments(np.einsum("ncm,mn->cn", gain, psd), result.omega, 0))
 
     # Blade channels have other names in the state space, where they are collective.
-    known = result.statistics.select(result.point.outputs.names)
-    moving = compared_channels(known.names, known.units, known.std)
-    same = (k for k in moving if known.names[k] == model.outputs[k])
-    return {known.names[k]: std[k] / known.std[k] - 1 for k in same}
+    reference = result.statistics.select(result.point.outputs.names)
+    moving = compared_channels(reference.names, reference.units, reference.std)
+    same_name = (k for k in moving if reference.names[k] == model.outputs[k])
+    return {reference.names[k]: std[k] / reference.std[k] - 1 for k in same_name}

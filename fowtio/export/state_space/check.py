@@ -59,16 +59,17 @@ class ResponseCheck:
 
     @cached_property
     def errors(self) -> dict[str, np.ndarray]:
-        """The columns (c, m) of `to_pandas`; NaN where an input does not excite a channel."""
-        size, difference = np.abs(self.reference), np.abs(self.exported - self.reference)
+        """The errors (channels, inputs) that `to_pandas` explains; NaN without a response."""
+        magnitude, difference = np.abs(self.reference), np.abs(self.exported - self.reference)
         units = list(self.channels.values())
-        responds = np.transpose([excited(s, units).any(axis=0) for s in np.moveaxis(size, 2, 0)])
-        peak = np.where(responds, size.max(axis=0), np.nan)
-        relative = difference / np.maximum(size, SMALL * peak)
-        worst = self.omega[relative.argmax(axis=0)] / (2 * np.pi)
+        by_input = np.moveaxis(magnitude, 2, 0)
+        responds = np.transpose([excited(of_input, units).any(axis=0) for of_input in by_input])
+        peak = np.where(responds, magnitude.max(axis=0), np.nan)
+        relative = difference / np.maximum(magnitude, SMALL * peak)
+        worst_hertz = self.omega[relative.argmax(axis=0)] / (2 * np.pi)
         return {
             "error": relative.max(axis=0),
-            "frequency_hz": np.where(responds, worst, np.nan),
+            "frequency_hz": np.where(responds, worst_hertz, np.nan),
             "error_of_peak": difference.max(axis=0) / peak,
         }
 

@@ -100,6 +100,7 @@ def state_space(
     require_type("settings", settings, Settings | None, "fowtio.Settings")
     if headings is not None and (np.ndim(headings) != 1 or not np.isfinite(headings).all()):
         raise ModelError(f"headings is {headings!r}, expected a list of finite angles")
+
     model = model if isinstance(model, Model) else build(model)
     case = _load_case(model, case)
     if steady_wind or (loop == "open" and model.controller is not None and case.parked is None):
@@ -107,7 +108,7 @@ def state_space(
     settings = settings or model.settings
     # The wave loads on members are interpolated, and their phases turn fast in short waves.
     operating_points = assemble_model(
-        model, [case], fitting_settings(settings, 6 if model.hull else 1)
+        model, [case], fitting_settings(settings, refinement=6 if model.hull else 1)
     )
     require_plausible(operating_point_alerts(operating_points), case.name)
     results = StudyResults.of(operating_points, solve_cases(operating_points))
@@ -128,13 +129,16 @@ def _load_case(model: Model, case: LoadCase | str | None) -> LoadCase:
 def _best_fit(
     result: LoadCaseResult, headings: Sequence[float] | None, closed: bool
 ) -> LinearModel:
-    """Return the first fit, or a refined one if fewer of its responses exceed the tolerance."""
-    first = _of_result(result, headings, closed)
-    failed = _failed(first)
+    """Fit the state space, and retry with a longer time advance if a response to waves fails.
+
+    The second fit is returned if fewer of its responses exceed the tolerance.
+    """
+    first = _fitted_model(result, headings, closed)
+    failed = _failed(first)  # (channels, inputs), with the wave inputs first
     # In turbulence the fit of the rotor, which is not refined, determines the error.
     if result.rotor is not None or not failed[:, : len(first.headings)].any():
         return first
-    second = _of_result(result, headings, closed, long_shift=True)
+    second = _fitted_model(result, headings, closed, long_shift=True)
     return second if _failed(second).sum() < failed.sum() else first
 
 
@@ -143,10 +147,14 @@ def _failed(model: LinearModel) -> np.ndarray:
     return model.check.errors["error"] > TOLERANCE
 
 
-def _of_result(
+def _fitted_model(
     result: LoadCaseResult, headings: Sequence[float] | None, closed: bool, long_shift: bool = False
 ) -> LinearModel:
-    """Fit the state space of a solved load case, and check it against the frequency domain."""
+    """Fit the state space of a solved load case, and check it against the frequency domain.
+
+    `closed` keeps the controller in the loop. `long_shift` fits the wave loads with a longer time
+    advance, which needs more states.
+    """
     point = result.point
     sea_headings = tuple(dict.fromkeys(sea.heading for sea in result.case.seas))
     headings = sea_headings if headings is None else tuple(map(float, headings))
@@ -158,13 +166,14 @@ def _of_result(
     solved = solved_case(result, _outputs(result), response)
     equations, waves, channels = solved.equations, solved.waves, solved.channels
     fit_rotor = result.rotor is not None
+    _, band_top = equations.band
     reduction = solved.reduced(
         columns,
         elevations=bool(headings),
         fit_rotor=fit_rotor,
         long_shift=long_shift,
         jointly=result.model.hull is None,  # the loads on all modes and members would take minutes
-        sea=1.0 * (waves.omega < equations.band[1]),  # a state space must suit any sea
+        sea=1.0 * (waves.omega < band_top),  # a flat spectrum, because the fit must suit any sea
     )
     loads = waves.loads(equations, result.omega, indices)
     loop = rotor_loop(result, reduction, closed=closed)
@@ -218,8 +227,8 @@ def _assembled(result: LoadCaseResult, reduction: Reduction, loop: Loop) -> Line
     point = result.point
     winds = _wind_inputs(result)
     inputs = winds | {name: CONTROLS[name] for name in loop.controls}
-    direct = [loop.loads.get(name, np.zeros(len(equations.loads))) for name in loop.controls]
-    loads = np.column_stack([equations.steady_wind_loads[:, : len(winds)], *direct])
+    control_loads = [loop.loads.get(name, np.zeros(len(equations.loads))) for name in loop.controls]
+    loads = np.column_stack([equations.steady_wind_loads[:, : len(winds)], *control_loads])
     block = replace(reduction, equations=equations).connected(
         inputs, loads, loop.rotor, loop.sensors
     )
@@ -233,9 +242,9 @@ def _assembled(result: LoadCaseResult, reduction: Reduction, loop: Loop) -> Line
     }
 
     forces = [*point.system.linear_forces, *point.system.user_forces]
-    names = dict.fromkeys([*(force.name for force in forces), *result.response.forces])
+    force_names = dict.fromkeys([*(force.name for force in forces), *result.response.forces])
     where = f"load case {result.case.name!r} at {point.wind_speed:g} m/s"
-    text = f"Model of {where}: {loop.description}. Linearised forces: {'; '.join(names)}."
+    text = f"Model of {where}: {loop.description}. Linearised forces: {'; '.join(force_names)}."
     title = f"Controller of {where}."
     controller = about_point(loop.controller, means, title) if loop.controller else None
     model = about_point(block, means, text)
@@ -256,20 +265,22 @@ def _reference(
     """
     equations = loop.equations
     omega = result.omega
-    waves = wave_loads.shape[2]
-    winds = len(_wind_inputs(result))
-    loads = [wave_loads, equations.wind_loads(omega)[..., :winds]]
+    wave_count = wave_loads.shape[2]
+    wind_count = len(_wind_inputs(result))
+    loads = [wave_loads, equations.wind_loads(omega)[..., :wind_count]]
     loads += [np.tile(load[:, None], (len(omega), 1, 1)) for load in loop.loads.values()]
     if loop.rotor is not None:
         loads.append(equations.rotor_loads(omega)[..., len(SENSED) :])
-    reference = equations.responses(omega)[1] @ np.concatenate(loads, axis=2)
+    _, per_load = equations.responses(omega)
+    reference = per_load @ np.concatenate(loads, axis=2)
 
-    if loop.controller is None:
+    if loop.controller is None:  # no controller was taken out, so the loop is that of `analyse`
         solved = np.moveaxis(channels.transfer, -1, 0)
-        reference[..., :waves] = solved[..., columns[:waves]]
-        first = int(result.rotor is not None)  # see RotorResponse.to_wind, which is not linear
+        reference[..., :wave_count] = solved[..., columns[:wave_count]]
+        # Skip the first wind input of a simulated rotor, whose `to_wind` is not linear.
+        first = int(result.rotor is not None)
         if result.point.system.linear_turbine.turbulence is not None:
-            winds = 0  # the inputs of `analyse` include the turbulence that is correlated with them
-        for k in range(first, min(winds, solved.shape[2] - channels.headings)):
-            reference[..., waves + k] = solved[..., channels.headings + k]
+            wind_count = 0  # the inputs of `analyse` include the turbulence correlated with them
+        for k in range(first, min(wind_count, solved.shape[2] - channels.headings)):
+            reference[..., wave_count + k] = solved[..., channels.headings + k]
     return reference

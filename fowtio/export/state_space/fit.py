@@ -107,10 +107,10 @@ def response_to(
     """Return a response that has the headings [rad], and their indices by the name of the input."""
     check_headings(result.model.hydro, headings)
     response = result.response
-    known = (separation(headings, response.excitation.heading) < 1e-9).any(axis=1)
-    if not known.all():
-        wide = with_headings(response.excitation, np.array(headings)[~known])
+    is_solved = (separation(headings, response.excitation.heading) < 1e-9).any(axis=1)
+    if not is_solved.all():
+        excitation = with_headings(response.excitation, np.array(headings)[~is_solved])
         response = point_response(
-            result.model, result.point, wide, result.solver_settings, result.rotor
+            result.model, result.point, excitation, result.solver_settings, result.rotor
         )
     return response, heading_columns("wave", headings, response.excitation.heading)

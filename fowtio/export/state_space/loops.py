@@ -50,14 +50,17 @@ def with_closed_loop(result: LoadCaseResult, equations: LinearEquations) -> Line
 
 
 def rotor_loop(result: LoadCaseResult, reduction: Reduction, *, closed: bool) -> Loop:
-    """Return the rotor of a load case, whose reduction is that of the closed loop."""
+    """Return the rotor and controller of a load case, in closed or open loop.
+
+    The `reduction` must have been fitted in closed loop.
+    """
     point, equations = result.point, reduction.equations
     if point.controlled is None:
         if operates(result.case) and point.turbine.controls is not None:
             return _with_pitch_input(result, equations)
         text = "constant rotor speed and blade pitch" if operates(result.case) else "parked rotor"
         return Loop(equations=equations, description=text)
-    if rotor := reduction.rotor:
+    if rotor := reduction.rotor:  # only a rotor in turbulence is fitted
         text = "closed loop, best linear approximation in the turbulence"
         return Loop(equations=equations, description=text, rotor=rotor, sensors=MEASURED)
     tangent = point.controlled.in_wind.tangent

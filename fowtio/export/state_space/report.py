@@ -64,6 +64,7 @@ def state_space_document(model: LinearModel, study: Path) -> Document:
 
 
 def _error_table(check: ResponseCheck) -> Table:
+    """Return the largest error [%] of each channel (rows) for each input (columns)."""
     errors = zip(check.channels, (100 * check.errors["error"]).tolist(), strict=True)
     low, high = check.omega[[0, -1]] / (2 * np.pi)
     return Table(
@@ -85,6 +86,7 @@ def _signal_table(
 
 
 def _drawings(check: ResponseCheck) -> Iterator[Drawing]:
+    """Yield for each input the Bode plots of the main channels that it excites."""
     names, units = tuple(check.channels), tuple(check.channels.values())
     sources = {"Frequency domain": check.reference, "State space": check.exported}
     for k, (name, unit) in enumerate(check.inputs.items()):

@@ -108,32 +108,34 @@ def dynamic_inflow_of(source: InputFile) -> DynamicInflow | None:
     if is_aerodyn14(source):
         return DynamicInflow() if keyword(source, "InfModel") == "DYNIN" else None
     model = source.integer("DBEMT_Mod", 0)
-    old, new = source.integer("WakeMod", 2), source.integer("Wake_Mod", 1)
-    if model <= 0 or old % 10 != 2 or new == 0:
+    old_mode_allows = source.integer("WakeMod", 2) % 10 == 2
+    has_induction = source.integer("Wake_Mod", 1) != 0
+    if model <= 0 or not old_mode_allows or not has_induction:
         return None
+    # With DBEMT_Mod 2, the time constant follows from the operating point.
     return DynamicInflow(time_constant=None if model == 2 else source.positive("tau1_const"))
 
 
-def _blade(source: InputFile, hub: float) -> BladeSections:
+def _blade(source: InputFile, hub_radius: float) -> BladeSections:
     """Sections of the first blade."""
     blade = read_input(source.file("ADBlFile(1)")).table("NumBlNds")
-    section = blade.integers("BlAFID") - 1
+    aerofoil_index = blade.integers("BlAFID") - 1
     names = source.files("AFNames", "NumAFfiles")
-    if section.min() < 0 or section.max() >= len(names):
+    if aerofoil_index.min() < 0 or aerofoil_index.max() >= len(names):
         raise blade.error(
             0,
             expected=f"BlAFID from 1 to {len(names)}, the number of airfoil files",
-            actual=f"{section.min() + 1} to {section.max() + 1}",
+            actual=f"{aerofoil_index.min() + 1} to {aerofoil_index.max() + 1}",
         )
     columns = polar_columns(source)
     lift, drag = np.stack([resampled_polar(*polar_table(path, columns)) for path in names], axis=1)
     return BladeSections(
-        radius=hub + blade.numbers("BlSpn"),
+        radius=hub_radius + blade.numbers("BlSpn"),
         chord=blade.numbers("BlChord"),
         twist=np.radians(blade.numbers("BlTwist")),
         angle=POLAR_ANGLES,
-        lift=lift[section],
-        drag=drag[section],
+        lift=lift[aerofoil_index],
+        drag=drag[aerofoil_index],
         prebend=blade.numbers("BlCrvAC"),
         curve_angle=np.radians(blade.numbers("BlCrvAng")),
     )

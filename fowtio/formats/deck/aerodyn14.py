@@ -136,9 +136,11 @@ def _element_aerofoils(source: InputFile, elements: InputTable) -> list[_Aerofoi
 
 
 def _read_aerofoil(path: Path) -> _Aerofoil:
+    """Read an aerofoil file of AeroDyn 13 or 14, whose values are known by their line numbers."""
     lines = read_lines(path)
 
     def leading(line: int, count: int, meaning: str) -> list[float]:
+        """Return the first `count` numbers of a line; `meaning` describes them in an error."""
         text = lines[line - 1] if line <= len(lines) else "the end of the file"
         values = plain_numbers(" ".join(tokens(text)[:count]))
         if len(values) < count:
@@ -154,6 +156,8 @@ def _read_aerofoil(path: Path) -> _Aerofoil:
         "slope": leading(_NORMAL_SLOPE, 1, "the slope of the normal force")[0],
         "zero_lift_drag": leading(_MINIMUM_DRAG, 1, "the minimum drag coefficient")[0],
     }
+
+    # The polar has no row count. It ends with the row whose angle reaches 180°.
     rows: list[list[float]] = []
     while not rows or rows[-1][0] < 180:
         rows.append(leading(_FIRST_ROW + len(rows), 3, "angle, lift and drag, up to 180°"))

@@ -70,20 +70,25 @@ def _first_table(path: Path, columns: tuple[int, ...]) -> tuple[InputFile, np.nd
 def _parsed_table(
     path: Path, lines: tuple[str, ...], columns: tuple[int, ...]
 ) -> tuple[InputFile, np.ndarray]:
+    """Return the inputs above the first polar, and its angle [rad], lift and drag (3, angles).
+
+    `columns` are the indices of these three in the file's table.
+    """
     header = input_of_lines(path, list(map(usual_form, header_lines(lines))))
-    source = replace(header, repeated={})
-    count, first = int(source.positive("NumAlf")), source.line("NumAlf")
-    below = enumerate(lines[first:], first + 1)
+    source = replace(header, repeated={})  # the first value of a repeated name counts
+    count = int(source.positive("NumAlf"))
+    count_line = source.line("NumAlf")
+    below = enumerate(lines[count_line:], count_line + 1)
     filled = ((line, text) for line, text in below if text.strip() and not is_comment(text))
     rows = dict(islice(filled, min(count, len(lines))))
     if len(rows) < count:
-        raise FormatError(path, first, f"{count} rows in the polar", f"{len(rows)} rows")
+        raise FormatError(path, count_line, f"{count} rows in the polar", f"{len(rows)} rows")
     angle, lift, drag = _polar_numbers(path, rows, columns).T
     return source, np.stack([np.radians(angle), lift, drag])
 
 
 def _polar_numbers(path: Path, rows: dict[int, str], columns: tuple[int, ...]) -> np.ndarray:
-    """Return the columns (a, 3) of rows that are given by their line number."""
+    """Return angle [deg], lift and drag (rows, 3); `rows` maps line numbers to their texts."""
     with suppress(ValueError, IndexError):
         table = np.loadtxt(list(rows.values()), comments="!", ndmin=2)[:, columns]
         if np.all(np.abs(table) < LARGEST):
@@ -111,6 +116,7 @@ def unsteady_aerofoils(
 
     `sound_speed` [m/s] applies unless AeroDyn's file has its own.
     """
+    # Older files need AFAeroMod 2 for UAMod to apply. The empty name gives model 0, steady polars.
     if aerodyn.has("AFAeroMod"):
         name = "UAMod" if aerodyn.integer("AFAeroMod") == 2 else ""
     else:
@@ -141,23 +147,31 @@ def unsteady_aerofoils(
 
 
 def aerofoil_constants(path: Path, model: int, columns: tuple[int, ...]) -> dict[str, Any]:
-    """Return the fields of `UnsteadyAerofoils` for one aerofoil, with AeroDyn's defaults."""
+    """Return the fields of `UnsteadyAerofoils` for one aerofoil, with AeroDyn's defaults.
+
+    `model` is UA_Mod, and `columns` are the indices of angle, lift and drag in the polar.
+    """
     source, (angle, lift, drag) = _first_table(path, columns)
     if not source.flag("InclUAdata", True):
-        source = replace(source, entries={})
-    near = np.flatnonzero(np.abs(angle) <= _SEARCH_RANGE)
-    zero_lift_drag = source.number("Cd0", drag[near].min() if len(near) else drag.min())
+        source = replace(source, entries={})  # every constant takes its default
+    near_zero = np.flatnonzero(np.abs(angle) <= _SEARCH_RANGE)
+    zero_lift_drag = source.number("Cd0", drag[near_zero].min() if len(near_zero) else drag.min())
+
+    # The defaults are straight-line fits in attached flow. They stay zero for a cylinder.
     normal_slope = lift_slope = zero_lift_angle = 0.0
-    if len(near) > 1 and np.ptp(drag[near]) > 0 and lift[near].max() >= _MIN_LIFT:
+    if len(near_zero) > 1 and np.ptp(drag[near_zero]) > 0 and lift[near_zero].max() >= _MIN_LIFT:
         normal = lift * np.cos(angle) + (drag - zero_lift_drag) * np.sin(angle)
-        rows = _linear_rows(source, angle, normal, near[np.argmin(drag[near])])
+        rows = _linear_rows(source, angle, normal, near_zero[np.argmin(drag[near_zero])])
         normal_slope, intercept = np.polyfit(angle[rows], normal[rows], 1)
         lift_slope = np.polyfit(angle[rows], lift[rows], 1)[0]
         zero_lift_angle = -intercept / normal_slope if normal_slope else 0.0
-    slope = ("C_lalpha", lift_slope) if model in (HGM, OYE) else ("C_nalpha", normal_slope)
-    constant = np.ptp(lift) == 0 and np.ptp(drag) == 0
+
+    slope_name, default_slope = (
+        ("C_lalpha", lift_slope) if model in (HGM, OYE) else ("C_nalpha", normal_slope)
+    )
+    is_flat_polar = np.ptp(lift) == 0 and np.ptp(drag) == 0
     return {
-        "slope": source.number(*slope) * (not constant),
+        "slope": source.number(slope_name, default_slope) * (not is_flat_polar),
         "zero_lift_angle": _angle(source, "alpha0", zero_lift_angle),
         "zero_lift_drag": zero_lift_drag,
         **lag_constants(source),
@@ -188,7 +202,12 @@ def _positive(source: InputFile, name: str, default: float) -> float:
 
 
 def _linear_rows(source: InputFile, angle: np.ndarray, normal: np.ndarray, start: int) -> slice:
-    """Rows in the middle of the attached range, which extends from the row of minimum drag."""
+    """Return the rows of a polar in the middle of the range of attached flow.
+
+    `normal` is the normal force coefficient at each `angle` [rad]. Unless the file gives alphaLower
+    and alphaUpper, the range extends both ways from `start`, the row of minimum drag.
+    """
+    # The slope between adjacent rows is smoothed with a triweight kernel.
     centre = midpoints(angle)
     kernel = np.maximum(1 - ((centre[:, None] - centre) / _SMOOTHING_RADIUS) ** 2, 0) ** 3
     slope = kernel @ _ratio(np.diff(normal), np.diff(angle)) / kernel.sum(axis=1)
@@ -197,17 +216,18 @@ def _linear_rows(source: InputFile, angle: np.ndarray, normal: np.ndarray, start
     start = min(max(start, first), last)
 
     def end(direction: int, limit: int) -> float:
+        """Return the last angle before the slope falls clearly below the steepest one so far."""
         rows = np.arange(start, limit + direction, direction)
         steepest = np.maximum.accumulate(slope[rows]).clip(np.interp(angle[start], centre, slope))
         stop = next(iter(rows[slope[rows] < _SLOPE_FRACTION * steepest]), limit)
         return angle[start] if stop == start else centre[stop - direction]
 
-    lower = _angle(source, "alphaLower", end(-1, first))
-    upper = _angle(source, "alphaUpper", end(1, last))
+    lower = _angle(source, "alphaLower", end(direction=-1, limit=first))
+    upper = _angle(source, "alphaUpper", end(direction=1, limit=last))
     margin = _FIT_MARGIN * (upper - lower)
     low = max(first, min(int(np.searchsorted(angle, lower + margin)), last - 1))
     high = min(int(np.searchsorted(angle, upper - margin, "right")) - 1, last)
-    return slice(low, max(high, low + 1) + 1)
+    return slice(low, max(high, low + 1) + 1)  # a fit needs two rows
 
 
 def _ratio(rise: np.ndarray, step: np.ndarray) -> np.ndarray:

@@ -198,6 +198,7 @@ class Deck:
         if self.servodyn is None:
             return None
         structure = self.elastodyn.structure
+        # The NREL 5 MW turbine has a rotor diameter of 126 m and a gear ratio of 97.
         ratios = structure.rotor.diameter / 126.0, structure.drivetrain.gear_ratio / 97.0
         is_5mw = all(abs(ratio - 1) <= 0.01 for ratio in ratios)
         return self.servodyn.discon if is_5mw or not self.servodyn.names_baseline else None
@@ -307,12 +308,12 @@ def read_deck(path: str | Path) -> Deck:
 
     # The masses of structural controls belong to the structure.
     if servodyn is not None and servodyn.controls:
-        moved = from_origin(servodyn.controls, elastodyn.structure.reference_point)
-        servodyn = replace(servodyn, controls=moved)
+        controls = from_origin(servodyn.controls, elastodyn.structure.reference_point)
+        servodyn = replace(servodyn, controls=controls)
         structure = with_controls(elastodyn.structure, servodyn.controls)
         elastodyn = replace(elastodyn, structure=structure)
 
-    carried: list[RigidBody] = []
+    carried: list[RigidBody] = []  # marine growth and ballast
     if hydrodyn is not None:
         hydrodyn = _with_diffraction(hydrodyn, sea)
         sea = on_current(sea, depth, gravity)
@@ -325,6 +326,7 @@ def read_deck(path: str | Path) -> Deck:
     if len(bodies) > 1:
         elastodyn = changed(elastodyn, "structure.platform", lambda _: joined(bodies))
 
+    # Collect the notes and the files of the modules that are present.
     modules = [elastodyn, servodyn, hydrodyn and hydrodyn.input, sea, sea and sea.input]
     water_files = [hydrodyn.path, sea.input.path] if hydrodyn is not None else []
     control_files = [c.path for c in servodyn.controls] if servodyn is not None else []
@@ -338,6 +340,7 @@ def read_deck(path: str | Path) -> Deck:
     ]
     if servodyn is not None and servodyn.discon is not None:
         files += [servodyn.discon.path, servodyn.discon.performance_file]
+    elastodyn_file, tower_file = elastodyn.files[:2]
     return Deck(
         path=path,
         title=primary.title,
@@ -359,7 +362,7 @@ def read_deck(path: str | Path) -> Deck:
         blades=_blades(primary),
         files=tuple(dict.fromkeys(f for f in files if f)),
         notes=tuple(dict.fromkeys([*notes, *(n for m in modules if m for n in m.notes)])),
-        misplaced=tuple(_misplaced(path, *elastodyn.files[:2])),
+        misplaced=tuple(_misplaced(path, elastodyn_file, tower_file)),
     )
 
 
@@ -374,13 +377,15 @@ def read_deck_sea(path: Path) -> DeckSea:
     primary = read_input(path, PRIMARY)
     if primary.integer("CompSeaSt", 0) == 1:
         sea = read_seastate(primary.file("SeaStFile"))
-    elif (of_hydrodyn := _water_modules(primary)[1]) is not None:
-        sea = of_hydrodyn
     else:
-        raise primary.error("CompHydro", "a deck with waves")
+        _, hydrodyn_sea = _water_modules(primary)
+        if hydrodyn_sea is None:
+            raise primary.error("CompHydro", "a deck with waves")
+        sea = hydrodyn_sea
     if not sea.interaction:
         return sea
-    return on_current(sea, _water(primary, sea)[0], primary.positive("Gravity"))
+    depth, _ = _water(primary, sea)
+    return on_current(sea, depth, primary.positive("Gravity"))
 
 
 def read_deck_condition(path: Path) -> Condition:
@@ -432,7 +437,7 @@ def _turbine(primary: InputFile) -> tuple[float, ElastoDyn]:
     source = primary if primary.has("Gravity") else read_input(path, ELASTODYN_MAIN)
     gravity = source.positive("Gravity")
     beams = []
-    if primary.integer("CompElast", 1) == 2:
+    if primary.integer("CompElast", 1) == 2:  # BeamDyn models the blades
         names = [f"BDBldFile({k})" for k in (1, 2, 3)]
         beams = [primary.file(n) for n in names if primary.text(n).lower() != "unused"]
     return gravity, read_elastodyn(path, gravity, beams, of_deck=True)
@@ -484,6 +489,7 @@ def _with_water_level(
     if not level or hydrodyn.potential_flow:  # OpenFAST refuses the combination
         return hydrodyn
     members = inertia_elements(hydrodyn.members, density, gravity)
+    # A rise of the water acts like a downward heave, so the heave column gives the load.
     lift = level * members.stiffness[:, 2] if members else 0.0
     return replace(hydrodyn, preload=hydrodyn.preload + lift)
 
@@ -491,9 +497,10 @@ def _with_water_level(
 def _carried_masses(
     hydrodyn: HydroDyn, density: float, gravity: float, notes: list[Problem]
 ) -> tuple[list[RigidBody], HydroDyn]:
-    """Return marine growth and the fluid in filled members, in slices.
+    """Return slices of marine growth and ballast as rigid bodies, and the adjusted HydroDyn.
 
-    Where AddCLin holds the restoring moment of the ballast, it is taken out there.
+    Old files have the restoring moment of the ballast in AddCLin. It is subtracted there, so that
+    it does not count twice. The masses are reported in `notes`.
     """
     if growth := growth_slices(hydrodyn.members):
         text = f"marine growth of {joined(growth).mass:.6g} kg is part of the platform"
@@ -533,9 +540,10 @@ def _water(primary: InputFile, sea: DeckSea | None) -> tuple[float, float]:
 def _mooring(
     primary: InputFile, water: dict[str, float] | None
 ) -> tuple[MooringSystem | None, Path | None]:
-    """Return the mooring system and its file.
+    """Return the mooring system and its file; both are None without moorings.
 
-    Without the water, which an error in another file hides, only its form is checked.
+    `water` has depth, gravity and density. It is None after an error in another file; the mooring
+    file is then only parsed for errors, and the system is None.
     """
     kind = primary.integer("CompMooring", 0)
     if kind == 0:

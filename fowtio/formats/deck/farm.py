@@ -65,6 +65,7 @@ def read_farm_deck(path: str | Path) -> FarmDeck:
 
 
 def _turbines(source: InputFile) -> tuple[np.ndarray, tuple[Path, ...]]:
+    """Return the positions (turbines, 2) [m] and the OpenFAST primary files of the turbines."""
     table, decks = source.table("NumTurbines"), []
     if not len(table):
         raise source.error("NumTurbines", "at least one turbine", "0")

@@ -80,15 +80,16 @@ def _water(deck: Deck) -> dict[str, float]:
 
 
 def deck_bodies(deck: Deck, **options: Any) -> tuple[PotentialBody, ...]:
-    """Return the potential-flow bodies of a deck, each without the others."""
+    """Return each potential-flow body with its own coefficients, without coupling terms."""
     hydrodyn = deck.hydrodyn
     assert hydrodyn is not None
     options |= _water(deck)
-    every = [(file, k) for file in hydrodyn.files for k in range(len(file.bodies))]
+    files_and_indices = [(file, k) for file in hydrodyn.files for k in range(len(file.bodies))]
     bodies = []
-    for file, k in every:
+    for file, k in files_and_indices:
         body = file.bodies[k]
-        alone = _of_file(replace(file, bodies=(body,)), hydrodyn.yaw, options, first=k + 1)
+        alone = _of_file(replace(file, bodies=(body,)), hydrodyn.yaw, options, body_number=k + 1)
+        # Refer the wave phases to the origin, and the headings to the global axes.
         hydro = _headings_turned(superposed([alone], file.waves.position[None]), hydrodyn.yaw)
         hydro = replace(hydro, centre_of_buoyancy=body.centre_of_buoyancy)
         bodies.append(PotentialBody(body.position, _switched(deck, hydrodyn, hydro)))
@@ -98,12 +99,16 @@ def deck_bodies(deck: Deck, **options: Any) -> tuple[PotentialBody, ...]:
 def _potential_hydro(
     deck: Deck, path: Path | None, water: dict[str, float], options: dict
 ) -> HydroCoefficients:
-    """Return the coefficients of the potential flow."""
+    """Return the potential-flow coefficients of `path`, or of HydroDyn's PotFile if it is None.
+
+    HydroDyn supplies the displaced volume and the centre of buoyancy if the file lacks them.
+    """
     assert deck.hydrodyn is not None
     if path is None:
         hydro = _switched(deck, deck.hydrodyn, _all_bodies(deck.hydrodyn, water | options))
     else:
-        if {"length", "volume"} <= set(hydro_options(path)) and options.get("body") is None:
+        has_wamit_layout = {"length", "volume"} <= set(hydro_options(path))
+        if has_wamit_layout and options.get("body") is None:
             options = {"volume": deck.hydrodyn.volume or None} | options
         hydro = file_hydro(Path(path), water, options)
     centre = hydro.centre_of_buoyancy
@@ -115,33 +120,39 @@ def _potential_hydro(
 def _all_bodies(hydrodyn: HydroDyn, options: dict[str, Any]) -> HydroCoefficients:
     """Return the coefficients of all potential-flow bodies about the origin."""
     parts = [_of_file(file, hydrodyn.yaw, options) for file in hydrodyn.files]
-    crests = np.array([file.waves.position for file in hydrodyn.files])
+    phase_origins = np.array([file.waves.position for file in hydrodyn.files])
     try:
-        hydro = superposed(parts, crests) if len(parts) > 1 or crests.any() else parts[0]
+        hydro = (
+            superposed(parts, phase_origins) if len(parts) > 1 or phase_origins.any() else parts[0]
+        )
     except ValueError as error:
         hint = "Compute the excitation for a full turn"
         raise hydrodyn.input.error("PotFile", "common wave headings", str(error), hint) from None
     if hydro.hydrostatic_stiffness is not None:  # HydroDyn takes the yaw column from PtfmCOBxt, yt
-        stiffness, lift = hydro.hydrostatic_stiffness.copy(), hydro.density * hydro.gravity
-        stiffness[3:5, 5] = -lift * hydrodyn.volume * hydrodyn.centre_of_buoyancy
+        stiffness = hydro.hydrostatic_stiffness.copy()
+        specific_weight = hydro.density * hydro.gravity
+        stiffness[3:5, 5] = -specific_weight * hydrodyn.volume * hydrodyn.centre_of_buoyancy
         hydro = replace(hydro, hydrostatic_stiffness=stiffness)
     return _headings_turned(hydro, hydrodyn.yaw)
 
 
 def _of_file(
-    file: PotentialFile, yaw: float, options: dict[str, Any], first: int = 0
+    file: PotentialFile, yaw: float, options: dict[str, Any], body_number: int = 0
 ) -> HydroCoefficients:
-    """Return a set of files about the origin, or their body with the number `first` alone.
+    """Return the coefficients of a set of WAMIT files about the origin.
 
-    The yaw [rad] does not rotate the hydrostatics.
+    `body_number` selects one body, counted from 1; 0 joins all bodies. The platform's `yaw` [rad]
+    rotates all loads but the hydrostatics. `options` are passed to `read_wamit`.
     """
-    numbers = ",".join(str(k + 1) for k in range(len(file.bodies))) if file.bodies[1:] else None
+    all_numbers = (
+        ",".join(str(k + 1) for k in range(len(file.bodies))) if len(file.bodies) > 1 else None
+    )
 
     def read(angle: float) -> HydroCoefficients:
         return read_wamit(
             file.coefficients,
             length=file.length_scale,
-            body=str(first) if first else numbers,
+            body=str(body_number) if body_number else all_numbers,
             point=[body.position for body in file.bodies],
             rotation=[body.rotation + angle for body in file.bodies],
             volume=[body.volume or 0.0 for body in file.bodies],
@@ -191,9 +202,10 @@ def file_hydro(
     that lacks them, and must otherwise agree with the file. The file needs a hydrostatic stiffness.
     Raises FormatError.
     """
-    given, known = {k: v for k, v in water.items() if v is not None}, hydro_options(path)
-    hydro = read_hydro(path, **{k: v for k, v in given.items() if k in known}, **options)
-    for name, wanted in given.items():
+    known_water = {k: v for k, v in water.items() if v is not None}
+    accepted = hydro_options(path)
+    hydro = read_hydro(path, **{k: v for k, v in known_water.items() if k in accepted}, **options)
+    for name, wanted in known_water.items():
         in_file, unit = getattr(hydro, name), _UNITS[name]
         if in_file != wanted and not abs(in_file - wanted) <= SAME_WATER * wanted:
             expected = f"coefficients for the model's {name}, {wanted:g} {unit}"

@@ -217,18 +217,20 @@ def _stem(deck: InputFile, text: str) -> Path:
 
 
 def additional_arrays(deck: InputFile, files: Sequence[PotentialFile]) -> dict[str, np.ndarray]:
-    """Return AddF0 (r, f) and the three matrices (r, r f) as they are written.
+    """Return AddCLin, AddBLin, AddBQuad and AddF0 by name, in the layout of the file.
 
-    Each of the f sets of coefficient files has a block of r rows, six for each of its bodies. The
-    AddF0 of a single body may stand on one line.
+    There are six rows for each body of a set of coefficient files. Each set has a square block of
+    the matrices, side by side, and a column of AddF0. The AddF0 of a single body may stand on one
+    line.
     """
-    blocks, rows = max(len(files), 1), 6 * len(files[0].bodies) if files else 6
-    out = {
+    blocks = max(len(files), 1)
+    rows = 6 * len(files[0].bodies) if files else 6
+    matrices = {
         name: deck.array(name, rows, rows * blocks) for name in ("AddCLin", "AddBLin", "AddBQuad")
     }
-    line = rows * blocks == 6 and len(deck.values("AddF0")) >= 6
-    return out | {
-        "AddF0": deck.array("AddF0", 1, 6).T if line else deck.array("AddF0", rows, blocks)
+    on_one_line = rows * blocks == 6 and len(deck.values("AddF0")) >= 6
+    return matrices | {
+        "AddF0": deck.array("AddF0", 1, 6).T if on_one_line else deck.array("AddF0", rows, blocks)
     }
 
 
@@ -238,15 +240,20 @@ def _additional_loads(deck: InputFile, files: Sequence[PotentialFile]) -> dict[s
     They act at the reference points of the bodies, in the platform's axes. A preload off the origin
     has a restoring moment. Since OpenFAST 2.6, there are none without potential flow.
     """
-    arrays, active = additional_arrays(deck, files), bool(files) or not deck.has("NBody")
+    arrays = additional_arrays(deck, files)
+    active = bool(files) or not deck.has("NBody")  # NBody came with OpenFAST 2.6
     points = [body.position for file in files for body in file.bodies] or [np.zeros(3)]
+    # This matrix (6 × bodies, 6) gives the motions of the bodies from those of the platform.
     motion = body_motions([HydroBody(position=point) for point in points])
     preload = active * arrays.pop("AddF0").T.ravel()
+    # AddCLin, AddBLin and AddBQuad have the blocks of uncoupled bodies side by side.
     linear, damping, quadratic = (
         active * block_diag(*np.hsplit(v, max(len(files), 1))) for v in arrays.values()
     )
+
     stiffness = motion.T @ linear @ motion
-    stiffness[3:, 3:] -= (skew(preload.reshape(-1, 6)[:, :3]) @ skew(points)).sum(axis=0)
+    preload_forces = preload.reshape(-1, 6)[:, :3]
+    stiffness[3:, 3:] -= (skew(preload_forces) @ skew(points)).sum(axis=0)
     return {
         "preload": preload @ motion,
         "stiffness": stiffness,

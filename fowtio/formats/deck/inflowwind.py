@@ -97,36 +97,48 @@ def _steady(source: InputFile, height: float, duration: float) -> HubWind:
 
 
 def _uniform(source: InputFile, height: float, duration: float) -> HubWind:
-    """Return the mean over the run. The first and last rows apply beyond the times of the file."""
-    time, *columns = wind_files.read_uniform_wind(source.file("FileName_Uni"))
-    columns[1] = np.unwrap(np.radians(columns[1]))
+    """Return the mean of a uniform wind file at the hub height [m] over a run's duration [s].
+
+    The first and last rows apply beyond the times of the file.
+    """
+    table = wind_files.read_uniform_wind(source.file("FileName_Uni"))
+    time, *columns = table._replace(direction=np.unwrap(np.radians(table.direction)))
     samples = np.linspace(0.0, duration, 10_001)
-    speed, direction, vertical, lateral, exponent, linear, gust, upflow = (
+    speed, direction, vertical, lateral_shear, exponent, linear_shear, gust, upflow = (
         np.interp(samples, time, column) for column in columns
     )
+
+    # The speed at the hub is the sum of a power law, a linear vertical shear and the gust.
     reference = source.positive("RefHt_Uni")
-    slope = speed * linear / source.positive("RefLength") if linear.any() else 0.0
+    slope = speed * linear_shear / source.positive("RefLength") if linear_shear.any() else 0.0
     profile = speed * (height / reference) ** exponent
     hub = profile + slope * (height - reference) + gust
     if not (mean := float(hub.mean())):
         return HubWind()
-    others: dict[str, ArrayLike] = {
+
+    # A stationary wind lacks these features. Their sizes are relative or in radians.
+    omitted_sizes: dict[str, ArrayLike] = {
         f"variation of the speed ({hub.min():.3g} to {hub.max():.3g} m/s)": np.ptp(hub) / mean,
         "variation of the direction": np.ptp(direction),
         "upflow": vertical / mean + np.radians(upflow),
-        "horizontal shear": lateral,
+        "horizontal shear": lateral_shear,
     }
     return HubWind(
         speed=abs(mean),
         heading=_heading(source) - float(direction.mean()) + np.pi * (mean < 0),
+        # The equivalent exponent is (z / U) dU/dz at the hub.
         shear=float(np.mean(exponent * profile + slope * height) / mean),
-        omitted=tuple(name for name, size in others.items() if np.abs(size).max() > _NEGLIGIBLE),
+        omitted=tuple(
+            name for name, size in omitted_sizes.items() if np.abs(size).max() > _NEGLIGIBLE
+        ),
     )
 
 
 def _of_field(source: InputFile, height: float, duration: float) -> HubWind:
+    """Return the statistics of a whole TurbSim or Bladed wind field at the hub height [m]."""
     field = wind_files.read_wind_field(_field_path(source), height)
     u, v, w = hub_wind(field).T.astype(float)
+    # The direction of the mean wind is rounded to 0.1 degrees.
     angle = float(np.radians(np.degrees(np.arctan2(v.mean(), u.mean())).round(1)))
     along = u * np.cos(angle) + v * np.sin(angle)
     return HubWind(
@@ -180,7 +192,10 @@ def _user(source: InputFile, height: float, duration: float) -> HubWind:
 
 
 def _bladed_native(source: InputFile, height: float, duration: float) -> HubWind:
-    """The direction of the scaling file replaces PropagationDir."""
+    """Return the wind of a native Bladed scaling file (WindType 7) at the hub height [m].
+
+    The file's direction, which is positive clockwise, replaces PropagationDir.
+    """
     scaling = wind_files.read_bladed_scaling(source.file("FileNameRoot"))
     speed, reference, intensity, direction, upflow, shear = scaling
     if reference <= 0:

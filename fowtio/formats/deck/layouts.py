@@ -82,7 +82,10 @@ _COEFFICIENTS = ("Cp", "AxCd?", "AxCa", "AxCp", "Cb?")
 
 
 def coefficient_columns(prefix: str, ends: bool = False, rectangular: bool = False) -> str:
-    """Return the columns of a table of hydrodynamic coefficients.
+    """Return the column names of a HydroDyn table of coefficients, separated by blanks.
+
+    Each coefficient has a second version for marine growth (MG). A question mark follows the
+    columns that only some versions of HydroDyn have.
 
     Parameters
     ----------
@@ -116,14 +119,19 @@ _REPEATED = {  # SubDyn, and InflowWind before OpenFAST 2.5, may use one name in
 
 
 def with_distinct_names(source: InputFile) -> InputFile:
-    """Return a file with repeated names as in OpenFAST 5, and a blank after every name."""
+    """Return a file in which inputs that share a name have the distinct names of OpenFAST 5.
+
+    For example, the second RefHt becomes RefHt_Uni.
+    """
     seen: Counter[str] = Counter()
     lines = []
     for line in source.lines:
-        line = re.sub(r"^(\s*\S+\s+[A-Za-z]\w+)- ", r"\1 - ", line)
-        name = (named_value(tokens(line)) or ([], ""))[1]
-        for new in _REPEATED.get(name.lower(), ())[seen[name.lower()] :][:1]:
-            line = re.sub(rf"(?<=\s){name}\b", new, line, count=1)
+        line = re.sub(r"^(\s*\S+\s+[A-Za-z]\w+)- ", r"\1 - ", line)  # "Name- " to "Name - "
+        _, name = named_value(tokens(line)) or ([], "")
+        new_names = _REPEATED.get(name.lower(), ())
+        occurrence = seen[name.lower()]
+        if occurrence < len(new_names):
+            line = re.sub(rf"(?<=\s){name}\b", new_names[occurrence], line, count=1)
         seen[name.lower()] += 1
         lines.append(line)
     return source if lines == source.lines else input_of_lines(source.path, lines)

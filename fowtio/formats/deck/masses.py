@@ -41,19 +41,19 @@ def with_controls(
 
 
 def _with_tower_mass(tower: Tower, control: StructuralControl) -> Tower:
-    """Return a tower with a mass on the element of its height.
+    """Return a tower with the mass of a structural control added to the element at its height.
 
-    The density rises to a peak as wide as two elements, whose integral is the mass and which is
-    zero in the middle of the neighbours.
+    The added mass per length is a triangle whose area is the mass. It peaks at the centre of that
+    element and is zero at the centres of the adjacent ones.
     """
-    step = 1 / tower.nodes
+    step = 1 / tower.nodes  # positions are fractions of the tower's length
     element = np.clip(control.position[2] / tower.length // step, 0, tower.nodes - 1)
-    peak = (element + 0.5 + np.array([-1, 0, 1])) * step
-    inside = peak[(peak >= 0) & (peak <= 1)]
+    corners = (element + 0.5 + np.array([-1, 0, 1])) * step
+    inside = corners[(corners >= 0) & (corners <= 1)]
     station = np.union1d(tower.station, inside)
-    height = control.mass / (tower.length * step)
+    peak_density = control.mass / (tower.length * step)
     density = np.interp(station, tower.station, tower.mass_density)
-    density += np.interp(station, peak, [0.0, height, 0.0], left=0.0, right=0.0)
+    density += np.interp(station, corners, [0.0, peak_density, 0.0], left=0.0, right=0.0)
     return replace(
         tower,
         station=station,
@@ -65,8 +65,9 @@ def _with_tower_mass(tower: Tower, control: StructuralControl) -> Tower:
 
 def _with_blade_mass(rotor: Rotor, control: StructuralControl) -> Rotor:
     """Return a rotor with a mass on each blade; the position counts from the blade's root."""
-    radius = rotor.node_radius[0] - (rotor.node_radius[1] - rotor.node_radius[0]) / 2
-    radius = radius + control.position[2]
+    # The first node lies half an element from the root.
+    root_radius = rotor.node_radius[0] - (rotor.node_radius[1] - rotor.node_radius[0]) / 2
+    radius = root_radius + control.position[2]
     index = int(np.searchsorted(rotor.node_radius, radius))
     return replace(
         rotor,

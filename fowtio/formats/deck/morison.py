@@ -126,12 +126,16 @@ def read_members(deck: InputFile, potential_flow: bool) -> tuple[Members, tuple[
     segments: list[StripMember] = []
     ends: dict[str, list[tuple[StripMember, int]]] = {key: [] for key in tables.joints}
     tanks = {}
+
+    # Divide each member into segments, and collect at each joint the segments that end there.
     for name, row in _keyed(deck.table("NMembers", columns=MEMBERS), "MemberID", "PropPot").items():
         shape, tanks[name], order = _shape(tables, row)
         parts = list(_segments(tables, row, shape, order, potential_flow))
         segments += parts
-        for k, end in enumerate(order):
-            ends[row.key(f"MJointID{end}")].append((parts[-k], k))
+        lower, upper = order
+        ends[row.key(f"MJointID{lower}")].append((parts[0], 0))  # start of the first segment
+        ends[row.key(f"MJointID{upper}")].append((parts[-1], 1))  # end of the last segment
+
     axial = _keyed(deck.table("NAxCoef", columns=AXIAL), "AxCoefID", "AxCp")
     joints = [
         _joint(row.refers("JointAxID", axial, "an axial coefficient of the table"), ends[key])
@@ -175,7 +179,7 @@ class _Tables:
 
 def _shape(tables: _Tables, row: _Row) -> tuple[MemberShape, MemberShape, list[int]]:
     """Return the outside and inside of a member, and the numbers of its lower and upper end."""
-    rectangular = row.switch("MSecGeom", (1, 2), 1) == 2
+    rectangular = row.switch("MSecGeom", (1, 2), default=1) == 2
     sections = tables.rectangles if rectangular else tables.circles
     expected = f"a {'rectangular' if rectangular else 'cylindrical'} property set"
     points = {}
@@ -184,10 +188,12 @@ def _shape(tables: _Tables, row: _Row) -> tuple[MemberShape, MemberShape, list[i
         points[k] = np.array([joint.number(f"Joint{c}i") for c in "xyz"])
     if np.array_equal(points[1], points[2]):
         raise row.error("a member of some length", "two equal ends")
+
+    # HydroDyn orders the ends by z, then x, then y. Reversing a member reverses its spin.
     low, high = order = sorted(points, key=lambda k: tuple(points[k][[2, 0, 1]]))
     rows = [row.refers(f"MPropSetID{k}", sections, expected) for k in order]
     outer, inner = np.stack([_section(section, rectangular) for section in rows], axis=1)
-    unit = MemberShape(
+    unit_shape = MemberShape(
         name=row.key("MemberID"),
         start=points[low],
         end=points[high],
@@ -195,7 +201,7 @@ def _shape(tables: _Tables, row: _Row) -> tuple[MemberShape, MemberShape, list[i
         sides=(1.0, 1.0) if rectangular else None,
         spin=(high - low) * np.radians(row.number("MSpinOrient", 0.0)),
     )
-    return unit.resized(outer), unit.resized(inner), order
+    return unit_shape.resized(outer), unit_shape.resized(inner), order
 
 
 def _section(row: _Row, rectangular: bool) -> np.ndarray:
@@ -211,21 +217,29 @@ def _section(row: _Row, rectangular: bool) -> np.ndarray:
 def _segments(
     tables: _Tables, row: _Row, shape: MemberShape, order: list[int], potential_flow: bool
 ) -> Iterator[StripMember]:
-    """Divide a member at the elevations of the tables of coefficients and marine growth."""
-    source = _MemberCoefficients(tables, row, shape, order)
+    """Divide a member at the elevations of the tables of coefficients and marine growth.
+
+    `row` is the member's row, and `order` has the numbers (1, 2) of its lower and upper end.
+    """
+    coefficients = _MemberCoefficients(tables, row, shape, order)
     potential = row.text("PropPot").lower().strip(".")[:1] in ("t", "1") and potential_flow
     levels = _elevations(tables.growth, "MGDpth")
-    cuts = sorted({0.0, 1.0, *map(shape.fraction_below, [*levels, *source.levels])})
+    cuts = sorted({0.0, 1.0, *map(shape.fraction_below, [*levels, *coefficients.levels])})
+
+    # `along` has the fractions of the member's length at both ends of a segment.
     for along in map(np.array, pairwise(cuts)):
         start, end = (shape.end if f == 1 else shape.points(f) for f in along)
-        z, (growth, density) = np.array([start[2], end[2]]), np.zeros((2, 2))
+        z = np.array([start[2], end[2]])
+        growth, density = np.zeros((2, 2))
         if len(levels) and levels[-1] <= z.mean() <= levels[0]:
+            # The levels descend, but np.interp needs ascending ones.
             growth, density = (
                 np.interp(-z, -levels, [r.number(name) for r in tables.growth])
                 for name in ("MGThck", "MGDens")
             )
-        values = source.at(along, grown=bool(growth.any()))
-        values["buoyancy"] *= row.switch("MHstLMod", (0, 1, 2), 1) > 0
+        values = coefficients.at(along, grown=bool(growth.any()))
+        has_hydrostatics = row.switch("MHstLMod", (0, 1, 2), default=1) > 0
+        values["buoyancy"] *= has_hydrostatics
         size = between(shape.size, along) + 2 * growth[:, None]
         yield StripMember.of(
             replace(shape.resized(size), start=start, end=end),
@@ -233,7 +247,7 @@ def _segments(
             growth=growth,
             growth_density=density,
             potential=potential,
-            diffracts=source.diffracts and not potential,
+            diffracts=coefficients.diffracts and not potential,
             faces=_side_faces(row) if shape.sides else (),
         )
 
@@ -272,17 +286,21 @@ class _MemberCoefficients:
             raise self.cells[is_mcf.index(True)][0].error(expected, f"MCF for member {shape.name}")
 
     def at(self, along: np.ndarray, grown: bool) -> dict[str, np.ndarray]:
-        """Return the coefficients at fractions (2,) of the length, by field of `StripMember`."""
+        """Return the coefficients at fractions (2,) of the length, by field of `StripMember`.
+
+        `grown` selects the columns for members with marine growth.
+        """
 
         def column(name: str, default: float | None = None) -> np.ndarray:
+            """Return one coefficient, such as Cd, interpolated to both positions."""
             if name == "Cp" and self.diffracts:
                 return np.ones(2)
             title = self.prefix + (f"{name}MG" if grown else name)
             values = [row.number(title + end, default) for row, end in self.cells]
             if name == "Cb" and min(values) < 0:
-                row = self.cells[np.argmin(values)][0]
+                row, _ = self.cells[np.argmin(values)]
                 raise row.error(f"{title} of zero or more", f"{min(values):g}")
-            if len(self.levels):
+            if len(self.levels):  # coefficients by depth, listed from the top down
                 return np.interp(-self.shape.points(along)[:, 2], -self.levels, values)
             return between(values, along)
 
@@ -308,22 +326,32 @@ def _face(row: _Row, one_sided: bool, cutoff: str, fraction: str) -> FaceDrag:
 
 
 def _joint(row: _Row, ends: list[tuple[StripMember, int]]) -> Joint:
+    """Return a joint from its row of axial coefficients and the segment ends that meet there."""
     return Joint(
         ends=tuple(ends),
         drag=row.number("AxCd"),
         added_mass=row.number("AxCa"),
         pressure=row.number("AxCp"),
-        face=_face(row, row.switch("AxFDMod", (0, 1), 0) == 1, "AxVnCOff", "AxFDLoFSc"),
+        face=_face(
+            row,
+            one_sided=row.switch("AxFDMod", (0, 1), default=0) == 1,
+            cutoff="AxVnCOff",
+            fraction="AxFDLoFSc",
+        ),
     )
 
 
 def _fillings(deck: InputFile, tanks: Mapping[str, MemberShape]) -> Iterator[Filling]:
-    empty = dict(tanks)
+    """Yield the ballast of each fill group; `tanks` are the insides of the members by MemberID.
+
+    A row has the number of members, their IDs, the filling level and the density.
+    """
+    unfilled = dict(tanks)
     for row in _rows(deck.table("NFillGroups")) if deck.integer("NFillGroups", 0) else ():
         cells = row.table.rows[0]
         try:
             count = int(cells[0])
-            filled = tuple(empty.pop(str(int(name))) for name in cells[1 : 1 + count])
+            filled = tuple(unfilled.pop(str(int(name))) for name in cells[1 : 1 + count])
             level, density = (
                 None if unquote(text).lower() == "default" else number(text)
                 for text in cells[1 + count : 3 + count]

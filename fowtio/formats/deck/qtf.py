@@ -43,15 +43,16 @@ class NoSecondOrderFile(FormatError):
 def deck_drift(deck: Deck, use: str = "full") -> QTF | None:
     """Return the second-order forces at difference frequencies of a deck, None without any.
 
-    HydroDyn's rules hold: one of MnDrift, NewmanApp and DiffQTF names the kind of file beside the
-    coefficients; forces are zero outside its frequencies, and for modes that it lacks. `use` is the
-    most that is used of the data, one of DRIFT_USES. Raises FormatError.
+    As in HydroDyn, MnDrift, NewmanApp or DiffQTF selects a file beside the coefficients. Forces are
+    zero outside its frequencies, and for modes that it lacks. `use` is "full", "newman", "mean" or
+    "none"; the simpler of this model and the deck's applies. Raises FormatError.
     """
     if deck.hydrodyn is None or use == "none" or not (asked := _asked_file(deck.hydrodyn)):
         return None
     name, suffix = asked
-    use = max(use, _ASKED[name][0], key=DRIFT_USES.index)
-    return _limited(_of_bodies(deck, name, suffix, use), use, deck)
+    deck_use, _ = _ASKED[name]
+    use = max(use, deck_use, key=DRIFT_USES.index)  # simpler models come later
+    return _with_band(_of_bodies(deck, name, suffix, use), use, deck)
 
 
 def file_forces(
@@ -60,6 +61,8 @@ def file_forces(
     """Return the forces of a study's DriftFile at difference and, for AQWA, at sum frequencies.
 
     The options of the HydroFile apply: body, point, frequency and length. Raises FormatError.
+
+    `use` is the model of the forces: "full", "newman" or "mean". `hydro` supplies the water.
     """
     step = RELATIVE_STEP * hydro.frequency_scale
     sum_forces = None
@@ -73,16 +76,17 @@ def file_forces(
         body_forces = [body_forces[k] for k in chosen]
         points = options.get("point", np.zeros(3 * len(chosen)))
         bodies = [
-            HydroBody(position=p) for p in per_body(path, "a point", points, len(body_forces), 3)
+            HydroBody(position=p)
+            for p in per_body(path, "a point", points, len(body_forces), width=3)
         ]
         if use == "full" and body_forces[0].transfer is None:  # the file has mean drift forces only
             use = "newman"
         crests = np.zeros((len(body_forces), 3))  # WAMIT's phases refer to the origin
         drift = _joined(body_forces, bodies, crests, use, hydro)
-    return _limited(drift, use, deck), sum_forces if use == "full" else None
+    return _with_band(drift, use, deck), sum_forces if use == "full" else None
 
 
-def _limited(drift: QTF, use: str, deck: Deck | None) -> QTF:
+def _with_band(drift: QTF, use: str, deck: Deck | None) -> QTF:
     """Return difference-frequency forces with the band of a deck and of their use."""
     band = (0.0, 0.0 if use == "mean" else np.inf)
     if use == "full" and deck and (water := deck.sea or deck.hydrodyn):
@@ -101,7 +105,7 @@ def deck_sum_forces(deck: Deck, use: str = "full") -> QTF | None:
     Parameters
     ----------
     use : str
-        As of `deck_drift`; anything but "full" leaves them out.
+        Model of the second-order forces. Only "full" has sum frequencies.
 
     Raises
     ------
@@ -140,17 +144,17 @@ def _asked_file(module: HydroDyn) -> tuple[str, str] | None:
     names = [n for n in _ASKED if hydrodyn.has(n) and hydrodyn.integer(n) != 0]
     if not names or not module.potential_flow:
         return None
-    name, kind = names[0], hydrodyn.integer(names[0])
-    kinds = _ASKED[name][1]
-    if len(names) > 1 or kind not in kinds:
-        expected = f"{name} 0 or one of {', '.join(map(str, kinds))}, and 0 for the other two"
+    name, file_number = names[0], hydrodyn.integer(names[0])
+    _, allowed = _ASKED[name]
+    if len(names) > 1 or file_number not in allowed:
+        expected = f"{name} 0 or one of {', '.join(map(str, allowed))}, and 0 for the other two"
         switches = ", ".join(f"{n} {hydrodyn.text(n)}" for n in names)
         raise hydrodyn.error(name, expected, switches)
-    return name, f".{kind}d" if kind >= 10 else f".{kind}"
+    return name, f".{file_number}d" if file_number >= 10 else f".{file_number}"
 
 
 def _file_beside(module: HydroDyn, stem: Path, suffix: str, name: str) -> Path:
-    """Return the file with a suffix beside the coefficients that a name in HydroDyn asks for."""
+    """Return the second-order file `stem` + `suffix`, which HydroDyn's switch `name` asks for."""
     hydrodyn = module.input
     path = find_file(stem.parent, stem.name + suffix)
     if path is None:
@@ -164,18 +168,22 @@ def _file_beside(module: HydroDyn, stem: Path, suffix: str, name: str) -> Path:
 
 
 def _of_bodies(deck: Deck, name: str, suffix: str, use: str) -> QTF:
-    """Return the forces on all bodies of a deck about the origin."""
+    """Return the second-order forces on all bodies of a deck, summed about the origin.
+
+    HydroDyn's switch `name` asks for the files with this `suffix`. `use` is the model of the
+    forces: "full", "newman" or "mean".
+    """
     module = deck.hydrodyn
     assert module is not None
-    parts, bodies, crests = [], [], []
+    parts, bodies, phase_origins = [], [], []
     for file in module.files:
         path = _file_beside(module, file.coefficients, suffix, name)
         body_forces = _wamit(path, deck, _step(deck), file.length_scale)
         for part, body in zip(body_forces, file.bodies, strict=False):
             parts.append(replace(part, heading=part.heading + file.waves.rotation))
             bodies.append(replace(body, rotation=body.rotation + module.yaw))
-            crests.append(file.waves.position)
-    forces = _joined(parts, bodies, np.array(crests), use, deck)
+            phase_origins.append(file.waves.position)
+    forces = _joined(parts, bodies, np.array(phase_origins), use, deck)
     return replace(forces, heading=forces.heading + module.yaw)
 
 
@@ -186,33 +194,41 @@ def _joined(
     use: str,
     water: Deck | HydroCoefficients,
 ) -> QTF:
-    """Return the sum about the origin of forces in the axes of bodies; see `superposed_qtf`.
+    """Return the sum about the origin of `parts`, the QTFs of the bodies in their own axes.
 
-    Newman's approximation is not linear, so it is applied before the forces are moved.
+    `crests` (bodies, 3) are the points to which their wave phases refer [m]. `use` is "full",
+    "newman" or "mean". Newman's approximation is not linear, so it is applied before the forces are
+    moved.
     """
-    if np.array_equal(body_motions(bodies), np.eye(6)):
+    if np.array_equal(body_motions(bodies), np.eye(6)):  # one unrotated body at the origin
         return parts[0] if use == "full" else replace(parts[0], transfer=None)
-    moved = []
+    about_origin = []
     for part, body in zip(parts, bodies, strict=True):
-        motion, transfer = body_motions([body]), part.transfer if use == "full" else None
+        motion = body_motions([body])
+        transfer = part.transfer if use == "full" else None
         if use == "newman":
             transfer = np.array([newman_transfer(mean) for mean in part.mean])
         transfer = None if transfer is None else transfer @ motion
-        moved.append(replace(part, mean=part.mean @ motion, transfer=transfer))
-    return superposed_qtf(moved, crests, water.depth, water.gravity)
+        about_origin.append(replace(part, mean=part.mean @ motion, transfer=transfer))
+    return superposed_qtf(about_origin, crests, water.depth, water.gravity)
 
 
 def _per_body(path: Path, force: np.ndarray, sums: bool, **grid: Any) -> list[QTF]:
-    """Split transfer functions (p, n, n, 6 k) or mean forces (p, n, 6 k) into their bodies."""
-    whole = force.ndim == 4
-    mean = np.einsum("pnnk->pnk", force) if whole else force
+    """Split the second-order forces of a file into one QTF for each body.
+
+    `force` is (headings, frequencies, frequencies, 6 × bodies), or has one frequency axis if it is
+    the mean drift alone. `sums` marks sum-frequency forces, which have no mean. `grid` has the
+    fields omega, heading and step.
+    """
+    is_full_qtf = force.ndim == 4
+    mean = np.einsum("pnnk->pnk", force) if is_full_qtf else force
     if not len(mean) or np.any(np.isnan(mean)):
         expected = "forces of equal headings and equal periods for every period"
         raise FormatError(path, None, expected, "fewer", "Is the file complete?")
     return [
         QTF(
             mean=mean[..., k : k + 6].real * (not sums),
-            transfer=np.nan_to_num(force[..., k : k + 6]) if whole else None,
+            transfer=np.nan_to_num(force[..., k : k + 6]) if is_full_qtf else None,
             band=(0.0, np.inf),
             source=path.name,
             sums=sums,
@@ -257,24 +273,31 @@ def _wamit(
     # WAMIT divides forces by ρ g L and moments by ρ g L².
     powers = np.tile(np.repeat([1.0, 2.0], 3), body_count)
     force = force * (water.density * water.gravity * length**powers)
-    return _per_body(path, force, kind == "s", omega=omega, heading=heading, step=step)
+    return _per_body(path, force, sums=kind == "s", omega=omega, heading=heading, step=step)
 
 
 def _aqwa(
     path: Path, hydro: HydroCoefficients, step: float, use: str, body: str | None
 ) -> tuple[QTF, QTF]:
-    """Return AQWA's difference and sum forces, moved from the centres of gravity in its listing."""
+    """Return AQWA's difference and sum forces, moved from the centres of gravity in its listing.
+
+    `step` is the frequency step of the QTF [rad/s], and `use` is "full", "newman" or "mean".
+    """
     data = read_aqwa_qtf(path, body=body)
     listing = find_file(path.parent, f"{path.stem}.lis")
     if listing is None:
         hint = "Its centre of gravity is the reference point of the moments"
         raise FormatError(path, None, f"the listing {path.stem}.LIS beside it", "none", hint)
-    bodies, unit = read_aqwa_bodies(listing, body)
+    bodies, mass_unit = read_aqwa_bodies(listing, body)
     grid = {"omega": data.omega, "heading": np.radians(data.heading), "step": step}
-    crests = np.array([structure.position for structure in bodies])
+    phase_origins = np.array([structure.position for structure in bodies])
     drift, sums = (
         _joined(
-            _per_body(path, unit * force, force is data.sum, **grid), bodies, crests, use, hydro
+            _per_body(path, mass_unit * force, sums=force is data.sum, **grid),
+            bodies,
+            phase_origins,
+            use,
+            hydro,
         )
         for force in (data.difference, data.sum)
     )

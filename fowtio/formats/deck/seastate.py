@@ -74,7 +74,7 @@ def read_seastate(path: str | Path) -> DeckSea:
 
 
 def deck_sea(deck: InputFile) -> DeckSea:
-    """Return the water of an input file that has OpenFAST's waves section.
+    """Return waves, current, depth and density of a file that has OpenFAST's waves section.
 
     A regular wave becomes a narrow band with the same variance, a wave file its spectrum.
 
@@ -88,7 +88,7 @@ def deck_sea(deck: InputFile) -> DeckSea:
     FormatError
     """
     text = deck.text("WaveMod")
-    kind = re.match(r"\d+", text)
+    kind = re.match(r"\d+", text)  # a phase may follow, as in 1P30
     if kind is None:
         raise deck.error("WaveMod", "a number for WaveMod")
     notes: list[Problem] = []
@@ -112,10 +112,12 @@ def on_current(sea: DeckSea, depth: float, gravity: float) -> DeckSea:
     """Return the waves as the current of the deck changes them (WvCrntMod)."""
     if not (sea.interaction and sea.current and sea.sea):
         return sea
-    (x, y, _), seas = current_velocity(sea.current, 0.0), []
+    u, v, _ = current_velocity(sea.current, 0.0)  # at the still-water level
+    changes_amplitudes = sea.interaction == 2  # 1 is the Doppler shift alone
+    seas = []
     for waves in (sea.sea, *sea.more_seas):
-        speed = float(x * np.cos(waves.heading) + y * np.sin(waves.heading))
-        effect = WavesOnCurrent(speed, depth, gravity, scaled=sea.interaction == 2)
+        speed = float(u * np.cos(waves.heading) + v * np.sin(waves.heading))
+        effect = WavesOnCurrent(speed, depth, gravity, scaled=changes_amplitudes)
         seas.append(replace(waves, on_current=effect))
     return replace(sea, sea=seas[0], more_seas=tuple(seas[1:]))
 
@@ -125,7 +127,11 @@ def _still(deck: InputFile, notes: list[Problem]) -> list[SeaState]:
 
 
 def _regular(deck: InputFile, notes: list[Problem]) -> list[SeaState]:
-    """SeaState rounds the frequency, so that the wave repeats after WaveTMax."""
+    """Return the regular wave of WaveMod 1.
+
+    SeaState rounds the frequency, so that the wave repeats after WaveTMax. A noticeable change is
+    appended to `notes`.
+    """
     if deck.number("WaveHs") == 0:
         return _still(deck, notes)
     period, duration = deck.positive("WaveTp"), deck.number("WaveTMax", 0.0)
@@ -156,12 +162,13 @@ def _cutoffs(deck: InputFile) -> tuple[float, float]:
 
 
 def _elevation(deck: InputFile, notes: list[Problem]) -> list[SeaState]:
-    """Return the seas of a record of time [s] and elevation [m], up to WaveTMax."""
+    """Return the spectrum of the elevation record of WaveMod 5, up to WaveTMax, as sea states."""
     if (path := _wave_file(deck, ".Elev", notes)) is None:
         return []
     record = read_elevation(path)
     step = record.time[1] - record.time[0]
-    elevation = record.data[: max(round(deck.positive("WaveTMax") / step), 2), 0]
+    samples = max(round(deck.positive("WaveTMax") / step), 2)
+    elevation = record.data[:samples, 0]
     amplitude = 2 * np.abs(np.fft.rfft(elevation, norm="forward"))
     omega = 2 * np.pi * np.fft.rfftfreq(len(elevation), step)
     return _within_cutoffs(deck, omega, amplitude, np.full(len(omega), _heading(deck)))
@@ -230,6 +237,7 @@ def _spreading(deck: InputFile) -> dict[str, float]:
 
 
 def _sea(deck: InputFile, name: str, **values: Any) -> SeaState:
+    """Return a sea with the deck's height, heading and spreading; errors point to input `name`."""
     values |= {"significant_height": deck.number("WaveHs"), **_spreading(deck)}
     heading = _heading(deck)
     try:

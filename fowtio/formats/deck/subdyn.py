@@ -83,11 +83,16 @@ def read_subdyn(path: str | Path) -> SubDyn:
     index = {joint: k for k, joint in enumerate(position)}
     members = list(_members(deck, joints, index))
     masses = tuple(_joint_masses(deck, position))
-    nothing = RigidBody(mass=0.0, centre=np.zeros(3), inertia=np.zeros((3, 3)))
-    of_members = (body for kind, beam in members for body in _element_bodies(kind, beam, joints))
+    massless = RigidBody(mass=0.0, centre=np.zeros(3), inertia=np.zeros((3, 3)))
+    element_bodies = (
+        body for kind, beam in members for body in _element_bodies(kind, beam, joints)
+    )
+
+    # The interface joints carry the tower base.
     interface = _table(deck, "NInterf", f"IJointID TPID {_LOCKED}")
     if not _has(interface, "ItfRDZss"):  # before OpenFAST 5
         interface = _table(deck, "NInterf", f"IJointID {_LOCKED}")
+
     frame = BeamFrame(
         joints=joints,
         beams=tuple(beam for _, beam in members),
@@ -103,11 +108,11 @@ def read_subdyn(path: str | Path) -> SubDyn:
     hull = ElasticHull(
         frame=frame, masses=masses, modes=_mode_count(deck), outputs=_outputs(deck, frame)
     )
-    return SubDyn(joined([nothing, *of_members, *(mass.body for mass in masses)]), hull)
+    return SubDyn(joined([massless, *element_bodies, *(mass.body for mass in masses)]), hull)
 
 
 def _hinges(joints: InputTable) -> Iterator[Hinge]:
-    """Yield the joints that turn."""
+    """Yield the universal, pin and ball joints of SubDyn's table of joints."""
     if not _has(joints, "JointType"):
         return
     for k, kind in enumerate(joints.integers("JointType")):
@@ -115,7 +120,8 @@ def _hinges(joints: InputTable) -> Iterator[Hinge]:
             continue
         if kind not in _HINGES:
             raise joints.error(k, "JointType 1, 2, 3 or 4", str(kind))
-        *axis, stiffness = (joints.row(k).numbers(name)[0] for name in _JOINTS.split()[-4:])
+        columns = ("JointDirX", "JointDirY", "JointDirZ", "JointStiff")
+        *axis, stiffness = (joints.row(k).numbers(name)[0] for name in columns)
         if _HINGES[kind] == "pin" and not any(axis):
             raise joints.error(k, "the axis of the pin in JointDirX to JointDirZ", "0 0 0")
         if stiffness < 0:
@@ -140,7 +146,7 @@ def _damping_ratios(deck: InputFile) -> tuple[float, ...]:
 
 
 def _outputs(deck: InputFile, frame: BeamFrame) -> tuple[SectionLoad, ...]:
-    """Return the section loads of beams in the list of channels, and all with OutAll."""
+    """Return the section loads that SubDyn's channels ask for, and all end loads with OutAll."""
     ends = end_loads(frame)
     loads = {load.name: load for load in ends if deck.flag("OutAll", False)}
     if not deck.integer("NMOutputs", 0):
@@ -149,20 +155,26 @@ def _outputs(deck: InputFile, frame: BeamFrame) -> tuple[SectionLoad, ...]:
     divisions = max(deck.integer("NDiv", 1), 1)
     elements = {beam.name: len(beam.sections) for beam in frame.beams}
     components = [name.lower() for name in COMPONENTS]
+
+    # A channel such as M2N3FKxe means the third node that the second row of the table lists. A row
+    # has the member's ID, the number of nodes, and the nodes.
     for match in MEMBER_CHANNEL.finditer("\n".join(deck.lines[table.numbers_of_lines[-1] :])):
-        member, node, component = int(match[1]), int(match[3]), components.index(match[4].lower())
+        member, node = int(match[1]), int(match[3])
+        is_at_node = match[2] in "Nn"
+        component = components.index(match[4].lower())
         row = table.rows[member - 1] if 0 < member <= len(table) else []
         # SubDyn writes zeros for a channel without a member or node, and for rigid links.
         if (
-            match[2] in "Nn"
+            is_at_node
             and 0 < node < len(row) - 1
             and any((load.beam, load.component) == (row[0], component) for load in ends)
         ):
-            if not (row[1 + node].isdigit() and 0 < int(row[1 + node]) <= divisions + 1):
-                raise table.error(member - 1, "NodeCnt from 1 to NDiv + 1", row[1 + node])
+            member_id, node_text = row[0], row[1 + node]
+            if not (node_text.isdigit() and 0 < int(node_text) <= divisions + 1):
+                raise table.error(member - 1, "NodeCnt from 1 to NDiv + 1", node_text)
             name = f"M{member}N{node}{COMPONENTS[component]}"
-            along = min((int(row[1 + node]) - 1) / elements[row[0]], 1.0)  # a cable is not divided
-            loads[name] = SectionLoad(name, row[0], along, component)
+            along = min((int(node_text) - 1) / elements[member_id], 1.0)  # a cable is not divided
+            loads[name] = SectionLoad(name, member_id, along, component)
     return tuple(loads.values())
 
 
@@ -193,15 +205,18 @@ _SECTIONS = {
 def _members(
     deck: InputFile, joints: np.ndarray, index: dict[int, int]
 ) -> Iterator[tuple[str, Beam]]:
-    """Yield all members but springs with their MType. An element has the section of its middle."""
+    """Yield all members but springs with their MType. An element has the section of its middle.
+
+    `joints` (joints, 3) are the positions [m], and `index` maps a JointID to its row in them.
+    """
     members = _table(deck, "NMembers", f"{_MEMBERS} MType MSpin/COSMID")
     kinds = ["1"] * len(members)
     if deck.has("NCablePropSets") or _has(members, "MSpin/COSMID"):
         kinds = members.column("MType")
     else:  # member types came with the cables
         members = _table(deck, "NMembers", f"{_MEMBERS} COSMID")
-    kinds = [kind.lower().rstrip("c") for kind in kinds]
-    tables = {kind: _property_sets(deck, _SECTIONS[kind], kind in kinds) for kind in _SECTIONS}
+    kinds = [kind.lower().rstrip("c") for kind in kinds]  # 1c is the same as 1
+    tables = {kind: _property_sets(deck, _SECTIONS[kind], used=kind in kinds) for kind in _SECTIONS}
     numbers = np.transpose([members.integers(name) for name in _MEMBERS.split()[1:]])
     joint_ids = numbers[:, :2]
     property_ids = numbers[:, 2:]
@@ -255,15 +270,16 @@ def _checked_section(deck: InputFile, line: int, kind: str, properties: np.ndarr
 
 
 def _element_bodies(kind: str, beam: Beam, joints: np.ndarray) -> Iterator[RigidBody]:
-    """Yield the mass of each element of a member."""
+    """Yield each element of a member of the MType `kind` as a rigid body in global axes."""
     # The mass matrix of a cable or rigid link has the translations of a cubic beam without the
     # rotations, so its moment of inertia is 17/140 m L² instead of m L² / 12.
     gyration = np.array([1, 1, 0]) * (17 / 140 if kind in (_CABLE, _LINK) else 1 / 12)
     start, end = joints[list(beam.joints)]
-    points = np.linspace(start, end, 2 * len(beam.sections) + 1)
+    points = np.linspace(start, end, 2 * len(beam.sections) + 1)  # ends and centres in turn
     length = np.linalg.norm(points[2] - points[0])
     for centre, section in zip(points[1::2], beam.sections, strict=True):
         mass, *rotary = length * section.inertia
+        # Rᵀ diag(principal moments) R, where the rows of R are the axes of the beam.
         inertia = beam.axes.T * (mass * length**2 * gyration + rotary) @ beam.axes
         yield RigidBody(mass=mass, centre=centre, inertia=inertia)
 
@@ -309,12 +325,15 @@ def _look_up(rows: dict[int, _Row], label: int, key: str, deck: InputFile, line:
 
 
 def _property_sets(deck: InputFile, section: _Section, used: bool) -> dict[int, np.ndarray]:
-    """Return the properties by PropSetID. A table that is not used only gets its column names."""
-    count = next((name for name in section.counts.split() if deck.has(name)), "")
-    if not count:
+    """Return the section properties of a member type by PropSetID; none unless it is `used`.
+
+    The table is read in either case, so that the input coverage learns its column names.
+    """
+    count_name = next((name for name in section.counts.split() if deck.has(name)), "")
+    if not count_name:
         return {}
     columns = section.columns
-    table = _table(deck, count, f"PropSetID {columns} {section.further}")
+    table = _table(deck, count_name, f"PropSetID {columns} {section.further}")
     if "XsecJt" in columns and not _has(table, "XsecJt"):
         # Before OpenFAST 4.1, the polar moment gave the torsion.
         columns = columns.replace("XsecJt", "XsecJ0")
@@ -326,9 +345,10 @@ def _section_axes(deck: InputFile, row: InputTable, axes: np.ndarray) -> np.ndar
     if not _has(row, "MSpin/COSMID"):
         return axes
     (value,) = row.numbers("MSpin/COSMID")
+    # MSpin came with the table of rectangular sections (MType 1r).
     if any(deck.has(name) for name in _SECTIONS["1r"].counts.split()):
         return axes @ rotation([0.0, 0.0, np.radians(value)])
-    if value <= 0:
+    if value <= 0:  # no direction cosine matrix is given
         return axes
     cosines = _rows(_table(deck, "NCOSMs", _COSINES), "COSMID", _COSINES.split()[1:])
     return _look_up(cosines, int(value), "COSMID", deck, row.numbers_of_lines[0]).reshape(3, 3).T
@@ -340,6 +360,7 @@ def _joint_masses(deck: InputFile, position: dict[int, np.ndarray]) -> Iterator[
         return
     table = _table(deck, "NCmass", _MASSES)
     names = _MASSES.split()[1:]
+    # Older files end after JMZZ. Their products of inertia and offsets are zero.
     columns = [table.numbers(name) for name in (names if _has(table, "JMXY") else names[:4])]
     columns += [np.zeros(len(table))] * (len(names) - len(columns))
     rows = zip(table.numbers_of_lines, table.integers("CMJointID"), *columns, strict=True)

@@ -49,12 +49,15 @@ def read_aqwa_ah1(
     The file has five digits, and phases to a hundredth of a degree.
     """
     file = _Database(Path(path))
-    structures = [int(row[0]) for row in file.table("COG", (4,))[0]]
+    centres, _ = file.table("COG", widths=(4,))
+    structures = [int(structure) for structure, *_ in centres]
     chosen = [structures[k] for k in choose_bodies(path, body, structures, "structure")]
     grids = file.grids()
+    # Older files have one header for all structures.
     heading, omega = common_grid(path, [grids.get(s, grids[max(grids)]) for s in chosen])
     water = file.water()
     bodies, notes = _bodies(file, chosen, volume, water["density"])
+
     fields = {
         "added_mass": file.matrices("ADDEDMASS", chosen, len(omega)),
         "radiation_damping": file.matrices("DAMPING", chosen, len(omega)),
@@ -64,7 +67,10 @@ def read_aqwa_ah1(
         blocks, _ = file.blocks("HYDSTIFFNESS", [(s,) for s in chosen])
         fields["hydrostatic_stiffness"] = block_diag(*blocks)
     if "FIDD" in file.sections:  # frequency-independent diagonal damping
-        fields["damping"] = np.diag(file.blocks("FIDD", [(s,) for s in chosen], rows=1)[0].ravel())
+        diagonals, _ = file.blocks("FIDD", [(s,) for s in chosen], rows=1)
+        fields["damping"] = np.diag(diagonals.ravel())
+
+    # Each structure, heading and frequency has a row of amplitudes and a row of phase lags.
     keys = list(product(chosen, range(1, len(heading) + 1), range(1, len(omega) + 1)))
     polar, lines = file.blocks("FORCERAO", keys, rows=2)
     forces = from_lags(path, polar[:, 0], polar[:, 1], lines).reshape(
@@ -82,26 +88,34 @@ def _bodies(
     keys, notes = [(s,) for s in chosen], []
 
     def values(name: str, width: int) -> list:
+        """Return the row of each structure in a section; None for each without that section."""
         if name not in file.sections:
             return [None] * len(keys)
-        return list(file.blocks(name, keys, rows=1, width=width)[0][:, 0])
+        blocks, _ = file.blocks(name, keys, rows=1, width=width)
+        return list(blocks[:, 0])
 
     if volume is None and "DISPLACEMENT" in file.sections:
-        volume = values("DISPLACEMENT", 1)
+        volume = values("DISPLACEMENT", width=1)
     elif volume is None and "MASS" in file.sections:
-        volume = file.blocks("MASS", keys)[0][:, 0, 0] / density
+        mass_matrices, _ = file.blocks("MASS", keys)
+        volume = mass_matrices[:, 0, 0] / density
         notes.append(FLOATS_FREELY)
     volumes = per_body(file.path, "a volume", volume, len(keys))
-    rows = zip(values("COG", 3), volumes, values("COB", 3), strict=True)
+    rows = zip(values("COG", width=3), volumes, values("COB", width=3), strict=True)
     return [HydroBody(position=p, volume=v, centre_of_buoyancy=c) for p, v, c in rows], notes
 
 
 def read_header(path: str | Path, lines: list[str], k: int) -> tuple[int, Grid, int]:
-    """Return structure and grid of the header at the line index k, and the index after it."""
+    """Return structure and grid of the header at the line index k, and the index after it.
+
+    A header has the structure's number, the counts m and n, and then the grid of m headings [deg]
+    and n frequencies [rad/s]. It may span several lines.
+    """
     values = numbers_of(path, k, lines[k]) if k < len(lines) else []
     if len(values) < 3 or min(values[:3]) < 1:
         raise FormatError(path, k + 1, "structure, numbers of headings and frequencies", "fewer")
-    (structure, m, n), end = map(int, values[:3]), k + 1
+    structure, m, n = map(int, values[:3])
+    end = k + 1
     while len(values) < 3 + m + n and end < len(lines):
         values += numbers_of(path, end, lines[end])
         end += 1
@@ -121,11 +135,12 @@ class _Database:
         self.sections = {self.lines[a].strip().upper(): (a + 1, b) for a, b in pairwise(marks)}
 
     def grids(self) -> dict[int, Grid]:
-        """Return the grid of each header by its first number."""
+        """Return headings and frequencies by the structure number with which each header begins."""
         filled = [k for k, line in enumerate(self.header) if line.strip()[:1] not in ("", "*")]
         grids, end = {}, 0
+        # Without any header, reading beyond the last line raises the error.
         for k in filled or [len(self.header)]:
-            if k >= end:
+            if k >= end:  # not a continuation of the previous header
                 structure, grid, end = read_header(self.path, self.header, k)
                 grids[structure] = grid
         return grids
@@ -152,8 +167,9 @@ class _Database:
         width: int = 6,
         optional: Callable[[tuple], bool] = lambda key: False,
     ) -> tuple[np.ndarray, np.ndarray]:
-        """Return the blocks (keys, rows, width) with the given indices, and their line numbers.
+        """Return the blocks (keys, rows, width) of the section `name`, and their line numbers.
 
+        A key is the tuple of indices that begins a block, such as structure, heading and frequency.
         An `optional` block that the file lacks is zero.
         """
         key_length = len(keys[0])

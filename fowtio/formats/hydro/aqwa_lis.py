@@ -74,25 +74,28 @@ def read_aqwa_lis(
         hint = "To join interacting structures, give the .AH1 file of the run (option AHD1)"
         raise FormatError(path, None, "one structure", f"{len(chosen)} that interact", hint)
     heading, omega = common_grid(path, [_lis_grid(path, lines, pages, s) for s in chosen])
-    bodies, parts, forces = [], [], []
+
+    bodies, body_matrices, forces = [], [], []
     for structure in chosen:
         structure_pages = [page for page in pages if page.structure == structure]
         bodies.append(_lis_body(path, lines, structure_pages))
-        parts.append(
+        body_matrices.append(
             _lis_matrices(path, lines, structure_pages, omega)
             | _lis_buoyancy(path, lines, structure_pages)
         )
         forces.append(_lis_force(path, lines, structure_pages, heading, omega))
+
     matrices = {
-        name: _uncoupled([part[name] for part in parts])
+        name: _uncoupled([part[name] for part in body_matrices])
         for name in (*MATRICES, "buoyancy")
-        if all(name in part for part in parts)
+        if all(name in part for part in body_matrices)
     }
-    for name in ("mass", "damping"):
-        matrices[name] = _uncoupled([part.get(name, np.zeros((6, 6))) for part in parts])
+    for name in ("mass", "damping"):  # the user's additional matrices
+        matrices[name] = _uncoupled([part.get(name, np.zeros((6, 6))) for part in body_matrices])
     hydro = aqwa_coefficients(
         path, bodies, heading, omega, forces, repair=repair, **matrices, **water
     )
+
     if len({page.structure for page in pages if page.kind == "parameters"}) > 1:
         return hydro  # the RAOs are those of structures that move separately
     motions = _lis_motions(path, lines, structure_pages, bodies[0], (heading, omega), water)
@@ -172,26 +175,30 @@ def aqwa_coefficients(
     ------
     FormatError
     """
-    unit, angle = _mass_unit(path, fields["density"], fields["gravity"]), np.radians(heading)
+    mass_unit = _mass_unit(path, fields["density"], fields["gravity"])
+    angle = np.radians(heading)
     for name in fields.keys() & {"density", "buoyancy", *ADDITIONAL, *MATRICES}:
-        fields[name] = unit * fields[name]
+        fields[name] = mass_unit * fields[name]
     fields["contents"] = _separate_additional(bodies, fields)
     k = wave_number(path, omega, fields["depth"], fields["gravity"])
     parts = [phase_to_origin(f, angle, k, b.position) for f, b in zip(forces, bodies, strict=True)]
-    force = unit * np.concatenate(parts, axis=-1)
+    force = mass_unit * np.concatenate(parts, axis=-1)
     return coefficients(path, bodies, omega=omega, heading=angle, excitation=force, **fields)
 
 
 def _separate_additional(bodies: Sequence[HydroBody], fields: dict) -> HydroContents:
-    """Move the matrices that the user added from the fields to the contents."""
+    """Remove the AQWA user's additional matrices from `fields`, and return them as contents.
+
+    The additional stiffness is the total minus that of buoyancy, which alone remains in `fields`.
+    """
     matrices = {name: fields.pop(name) for name in ADDITIONAL if name in fields}
     total, buoyancy = fields.get("hydrostatic_stiffness"), fields.pop("buoyancy", None)
     contents = HydroContents(stiffness="buoyancy alone, from the page of hydrostatic properties")
     if total is not None:
         if buoyancy is None:
-            possible = np.zeros((6, 6))
-            possible[2:5, 2:] = 1.0  # buoyancy has no other entries
-            buoyancy = total * np.kron(np.eye(len(bodies)), possible)
+            buoyancy_mask = np.zeros((6, 6))
+            buoyancy_mask[2:5, 2:] = 1.0  # buoyancy has no other entries
+            buoyancy = total * np.kron(np.eye(len(bodies)), buoyancy_mask)
             text = "no weight; the file does not tell whether heave, roll and pitch include"
             contents = HydroContents(stiffness=f"{text} {SPRINGS}", may_include=SPRINGS)
         # The matrix has five digits, and the page of hydrostatic properties six.
@@ -302,19 +309,19 @@ def _lis_grid(
     """Return headings [deg] and frequencies [rad/s] of their table, which may span pages."""
     omega: dict[int, float] = {}
     heading: list[float] = []
-    current = 0  # a structure has its number only in the first of its rows
+    current_structure = 0  # a structure has its number only in the first of its rows
     for k in (k for p in pages if p.kind == "grid" for k in range(p.first, p.last)):
         if row := _GRID_ROW.match(lines[k]):
             structure_number, frequency_number, angular, hertz = row.groups()
-            current = int(structure_number or current)
+            current_structure = int(structure_number or current_structure)
             if not np.isclose(float(angular) / (2 * np.pi), float(hertz), rtol=1e-3, atol=1e-4):
                 raise FormatError(path, k + 1, "one frequency in rad/s and in Hz", lines[k])
-            if current == structure:
+            if current_structure == structure:
                 omega[int(frequency_number)] = float(angular)
-        elif "." in lines[k] and (values := _maybe(lines[k])):  # a row of headings
+        elif "." in lines[k] and (values := _numbers_or_none(lines[k])):  # a row of headings
             if lines[k].split()[0].isdigit():
-                current = int(values.pop(0))
-            if current == structure:
+                current_structure = int(values.pop(0))
+            if current_structure == structure:
                 heading += values
     if not omega or not heading:
         raise FormatError(
@@ -337,8 +344,10 @@ def _lis_body(path: str | Path, lines: list[str], pages: Sequence[_ListingPage])
     centre = values("GX", "GY", "GZ")
     buoyancy = values("BX", "BY", "BZ")
     volume = values("(?:MESH BASED|VOLUMETRIC) DISPLACEMENT")
-    if at := re.search(rf"CENTRE OF GRAVITY\s+AT \(\s*{_NUMBER},\s*{_NUMBER},\s*{_NUMBER}", text):
-        centre = np.array([number_at(path, None, value) for value in at.groups()])
+    if stated_centre := re.search(
+        rf"CENTRE OF GRAVITY\s+AT \(\s*{_NUMBER},\s*{_NUMBER},\s*{_NUMBER}", text
+    ):
+        centre = np.array([number_at(path, None, value) for value in stated_centre.groups()])
     if centre is None or (volume is None) != (buoyancy is None):
         expected = "THE CENTRE OF GRAVITY, MESH BASED DISPLACEMENT, BX, BY and BZ"
         raise FormatError(path, None, expected, "fewer", "Is the file complete?")
@@ -349,7 +358,10 @@ def _lis_body(path: str | Path, lines: list[str], pages: Sequence[_ListingPage])
 def _lis_matrices(
     path: str | Path, lines: list[str], pages: Sequence[_ListingPage], omega: np.ndarray
 ) -> dict[str, np.ndarray]:
-    """Return the matrices of a structure, without its coupling with others."""
+    """Return the matrices of a structure, without its coupling with others.
+
+    The keys are fields of `HydroCoefficients`, and "mass" and "damping" for additional matrices.
+    """
     by_frequency: dict[str, dict[float, np.ndarray]] = {"added_mass": {}, "radiation_damping": {}}
     matrices = {}
     frequency = 0.0
@@ -361,6 +373,7 @@ def _lis_matrices(
         name = _MATRIX_TITLES.get(constant[0] if constant else text.partition(" FOR FORCE")[0])
         if name is None:
             continue
+        # The title of a coupling matrix has the number of another structure after a #.
         is_coupling = any(int(s) != page.structure for s in re.findall(r"#\s*(\d+)", text))
         if is_coupling:
             continue
@@ -395,10 +408,11 @@ def _lis_buoyancy(
     rows = re.findall(r"(?:HEAVE|ROLL|PITCH) *\( *R?[XYZ]\) *=(.*)", text)[:3]
     if not rows:
         return {}
-    values = _maybe(" ".join(rows)) or []
+    values = _numbers_or_none(" ".join(rows)) or []
     if len(values) not in (9, 12):  # with or without the column of yaw
         raise FormatError(path, None, "three rows of TOTAL HYDROSTATIC STIFFNESS", " ".join(rows))
     stiffness = np.zeros((6, 6))
+    # The rows are heave, roll and pitch, and the columns begin with heave.
     stiffness[2:5, 2 : 2 + len(values) // 3] = np.reshape(values, (3, -1))
     return {"buoyancy": stiffness}
 
@@ -431,8 +445,10 @@ def _lis_motions(
     inertia = re.search("INERTIA MATRIX" + 9 * rf"\s+{_NUMBER}", text)
     if total and inertia:
         unit = _mass_unit(path, water["density"], water["gravity"])
-        values = [unit * number_at(path, None, word) for word in (total[1], *inertia.groups())]
-        mass = rigid_mass(values[0], np.zeros(3), np.reshape(values[1:], (3, 3)))
+        total_mass, *moments = [
+            unit * number_at(path, None, word) for word in (total[1], *inertia.groups())
+        ]
+        mass = rigid_mass(total_mass, np.zeros(3), np.reshape(moments, (3, 3)))
     motion = body_motions([body])
     return PrintedMotions(omega=omega, heading=heading, raos=raos, motion=motion, mass=mass)
 
@@ -442,7 +458,7 @@ def _matrix(path: str | Path, lines: list[str], start: int, last: int) -> np.nda
     rows: list[list[float]] = []
     for k in range(start, last):
         label, _, rest = lines[k].strip().partition(" ")
-        values = _maybe(rest) if label == _LABELS[len(rows)] else None
+        values = _numbers_or_none(rest) if label == _LABELS[len(rows)] else None
         if values is None:
             if rows and lines[k].strip():
                 raise FormatError(
@@ -470,7 +486,7 @@ def _lis_force(
     heading: np.ndarray,
     omega: np.ndarray,
 ) -> np.ndarray:
-    """Return the excitation (m, n, 6), checked against Froude-Krylov plus diffraction if given."""
+    """Return the excitation (headings, frequencies, 6), checked against its parts if given."""
     total = _lis_table(path, lines, pages, _TOTAL, heading, omega)
     if total is None:
         raise FormatError(
@@ -482,7 +498,8 @@ def _lis_force(
     if incident is not None and diffracted is not None:
         parts = [incident, diffracted]
         expected = "the sum of Froude-Krylov and diffraction forces"
-        return checked_sum(path, total, parts, 0.02, expected)  # three digits of each
+        # The listing has only three digits of each force.
+        return checked_sum(path, total, parts, tolerance=0.02, expected=expected)
     return total
 
 
@@ -504,7 +521,7 @@ def _lis_table(
     for k in (k for p in pages if p.kind == "parameters" for k in range(p.first, p.last)):
         if "VARIATION" in lines[k]:
             in_table = lines[k].replace(" ", "").startswith(title.replace(" ", ""))
-        elif in_table and (row := _maybe(lines[k])) and len(row) in (14, 15):
+        elif in_table and (row := _numbers_or_none(lines[k])) and len(row) in (14, 15):
             rows.append(row)
             line_indices.append(k)
     if not rows:
@@ -538,7 +555,7 @@ def _lis_table(
     return force.reshape(len(heading), len(omega), 6)
 
 
-def _maybe(text: str) -> list[float] | None:
+def _numbers_or_none(text: str) -> list[float] | None:
     """Return the numbers of a line, None when it holds anything else."""
     try:
         return numbers(mark_missing(text))

@@ -49,21 +49,29 @@ def read_aqwa_qtf(path: str | Path, *, body: BodyChoice = None) -> AqwaSecondOrd
     grids = _take_headers(path, lines)
     row_text = "a row of 6 forces, with 4 indices before the first"
     table, _ = coefficient_table(path, lines[1:], 2, (6, 10), row_text, gaps=False)
-    wide = np.isfinite(table).all(axis=1)
-    grids = {int(s): grids.get(s, grids[max(grids)]) for s in sorted({*table[::4, 0], *grids})}
+
+    # A block has four rows: real and imaginary part of the difference force, then of the sum force.
+    # Its first row begins with the indices of structure, heading and both frequencies.
+    has_indices = np.isfinite(table).all(axis=1)
+    block_structure = table[::4, 0]
+    # A structure without its own header has the grid of the highest-numbered one.
+    grids = {int(s): grids.get(s, grids[max(grids)]) for s in sorted({*block_structure, *grids})}
     count = sum(len(heading) * len(omega) ** 2 for heading, omega in grids.values())
-    whole = len(table) == 4 * count and np.array_equal(wide, np.arange(len(table)) % 4 == 0)
+    is_complete = len(table) == 4 * count and np.array_equal(
+        has_indices, np.arange(len(table)) % 4 == 0
+    )
     indices = (_indices(s, *map(len, grid)) for s, grid in grids.items())
-    if not whole or np.any(table[::4, :4] != np.concatenate(list(indices))):
+    if not is_complete or np.any(table[::4, :4] != np.concatenate(list(indices))):
         expected = f"{count} blocks of 4 rows in the order of structure, heading, frequencies"
         raise FormatError(
             path, None, expected, f"{len(table)} rows, or others", "Is the file complete?"
         )
+
     chosen = [list(grids)[k] for k in choose_bodies(path, body, list(grids), "structure")]
     heading, omega = common_grid(path, [grids[s] for s in chosen])
     blocks = table.reshape(-1, 4, 10)
-    rows = np.concatenate([blocks[:, :1, 4:], blocks[:, 1:, :6]], axis=1)
-    values = np.concatenate([rows[table[::4, 0] == s] for s in chosen], axis=-1)
+    rows = np.concatenate([blocks[:, :1, 4:], blocks[:, 1:, :6]], axis=1)  # without indices
+    values = np.concatenate([rows[block_structure == s] for s in chosen], axis=-1)
     values = values.reshape(len(heading), len(omega), len(omega), 4, -1)
     return AqwaSecondOrder(
         omega=omega,
@@ -74,12 +82,14 @@ def read_aqwa_qtf(path: str | Path, *, body: BodyChoice = None) -> AqwaSecondOrd
 
 
 def _take_headers(path: str | Path, lines: list[str]) -> dict[int, Grid]:
-    """Return the grid of each header by its first number, and blank the lines of the headers."""
+    """Return headings and frequencies by structure, and blank the headers in `lines`."""
     grids = {}
+    # A header must follow the title, so that line is read even if the file lacks it.
     for k in range(1, max(len(lines), 2)):
         if k == 1 or _HEADER.match(lines[k]):
             structure, grid, end = read_header(path, lines, k)
-            grids[structure], lines[k:end] = grid, [""] * (end - k)
+            grids[structure] = grid
+            lines[k:end] = [""] * (end - k)
     return grids
 
 

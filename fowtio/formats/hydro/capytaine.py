@@ -68,11 +68,11 @@ def read_capytaine(
     frequency_dim, omega = _omega(path, data)
     names = list(_bodies(data["radiating_dof"].values))
     chosen = choose_bodies(path, body, names)
-    points = per_body(path, "a point", point, len(chosen), 3)
+    points = per_body(path, "a point", point, len(chosen), width=3)
     volumes = per_body(path, "a volume", volume, len(chosen))
     weights = weights_per_body(path, weight, len(chosen))
 
-    bodies, blocks = [], []
+    bodies, blocks = [], []  # a block is the hydrostatic stiffness of one body
     notes: list[Note] = []
     for k, index in enumerate(chosen):
         body_data = _of_body(path, data, names[index], index)
@@ -108,7 +108,9 @@ def _rigid_motions(path: str | Path, data: xr.Dataset, names: list[str]) -> xr.D
     """Select surge to yaw of the named bodies, in this order."""
     for dim in ("radiating_dof", "influenced_dof"):
         known = _bodies(data[dim].values)
-        data = data.sel({dim: [d for name in names for d in _six(path, known.get(name, {}), name)]})
+        data = data.sel(
+            {dim: [d for name in names for d in _rigid_labels(path, known.get(name, {}), name)]}
+        )
     return data
 
 
@@ -131,14 +133,19 @@ def _body(
     volume: float | None,
     notes: list[Note],
 ) -> HydroBody:
-    """Return point and displacement of a body, as given or from the file; add to the notes."""
-    stated = _centre(path, data, "rotation_center")
-    if point is None and stated is None:
+    """Return a body with its reference point [m], displaced volume [m³] and centre of buoyancy.
+
+    `point` and `volume` replace those of the file. Assumptions are appended to `notes`.
+    """
+    file_point = _centre(path, data, "rotation_center")
+    if point is None and file_point is None:
         notes.append(_NO_CENTRE)
     if point is None:
-        point = np.zeros(3) if stated is None else stated
-    elif stated is not None and not np.allclose(point, stated, atol=1e-3):
-        notes.append(Note(f"the given point replaces the file's rotation centre {stated.tolist()}"))
+        point = np.zeros(3) if file_point is None else file_point
+    elif file_point is not None and not np.allclose(point, file_point, atol=1e-3):
+        notes.append(
+            Note(f"the given point replaces the file's rotation centre {file_point.tolist()}")
+        )
 
     # Without a volume, take the displaced mass, or else the mass of a body that floats freely.
     volume = volume or _scalar(data, "disp_volume")
@@ -216,9 +223,9 @@ def _omega(path: str | Path, data: xr.Dataset) -> tuple[str, np.ndarray]:
 
 
 def _bodies(labels: Iterable[str]) -> dict[str, dict[str, str]]:
-    """Return the labels of each body.
+    """Return Capytaine's labels of the degrees of freedom as {body: {dof: label}}.
 
-    {body: {dof: label}}; 'Body__Surge', or 'Surge' of a single body.
+    A label has the form 'Body__Surge', or 'Surge' in a file of a single body.
     """
     out: dict[str, dict[str, str]] = {}
     for label in labels:
@@ -227,7 +234,8 @@ def _bodies(labels: Iterable[str]) -> dict[str, dict[str, str]]:
     return out
 
 
-def _six(path: str | Path, labels: dict[str, str], name: str) -> list[str]:
+def _rigid_labels(path: str | Path, labels: dict[str, str], name: str) -> list[str]:
+    """Return the labels of surge to yaw of the body `name`; raise FormatError if one is absent."""
     lacking = [dof for dof in PLATFORM_DOFS if dof not in labels]
     if lacking:
         raise FormatError(
@@ -238,15 +246,20 @@ def _six(path: str | Path, labels: dict[str, str], name: str) -> list[str]:
     return [labels[dof] for dof in PLATFORM_DOFS]
 
 
-def _excitation(path: str | Path, data: xr.Dataset, frequency: str) -> np.ndarray | None:
-    """Return the excitation (m, n, d), e^{-i omega t}, or the sum of its parts."""
+def _excitation(path: str | Path, data: xr.Dataset, frequency_dim: str) -> np.ndarray | None:
+    """Return the excitation (headings, frequencies, modes) in the convention e^{-iωt}, or None.
+
+    The sum of the Froude-Krylov and diffraction forces checks the total, or replaces a missing one.
+    """
     names = ("Froude_Krylov_force", "diffraction_force")
-    parts = [_complex(data[name], frequency) for name in names if name in data]
+    parts = [_complex(data[name], frequency_dim) for name in names if name in data]
     if "excitation_force" not in data:
         return parts[0] + parts[1] if len(parts) == 2 else None
-    total = _complex(data["excitation_force"], frequency)
+    total = _complex(data["excitation_force"], frequency_dim)
     expected = f"excitation_force equal to {' + '.join(names)}"
-    return checked_sum(path, total, parts, 1e-4, expected) if len(parts) == 2 else total
+    if len(parts) < 2:
+        return total
+    return checked_sum(path, total, parts, tolerance=1e-4, expected=expected)
 
 
 def _complex(array: xr.DataArray, frequency: str) -> np.ndarray:
@@ -264,7 +277,11 @@ def _stiffness(
     point: np.ndarray,
     notes: list[Note],
 ) -> np.ndarray | None:
-    """Return the buoyancy stiffness (6, 6) about the rotation centre, None when unknown."""
+    """Return the buoyancy stiffness (6, 6) about the rotation centre, None when unknown.
+
+    `point` is the rotation centre [m]. `weight` is the mass [kg] and centre of mass [m] of the run,
+    if the user gives them. The reason for omitting a stiffness is appended to `notes`.
+    """
     if "hydrostatic_stiffness" not in data:
         return None
     matrix = _matrices(data["hydrostatic_stiffness"])
@@ -289,7 +306,7 @@ def _stiffness(
 
 
 def _contents(data: xr.Dataset, weight: tuple | None) -> HydroContents:
-    """Return what the result of `_stiffness` contains."""
+    """Return whether the weight was excluded from the stiffness, subtracted, or may remain."""
     stated = data.get("hydrostatic_stiffness", data).attrs.get("weight")
     if stated == "excluded":
         return HydroContents()
@@ -330,6 +347,8 @@ def write_capytaine(
     from fowtio.formats.netcdf import write_dataset
 
     path, hydro = Path(path), tabulated(hydro)
+
+    # Each limit of the added mass that exists adds a frequency at its end of the range.
     zero, infinite = (
         [] if a is None else [a] for a in (hydro.added_mass_zero, hydro.added_mass_infinite)
     )
@@ -337,10 +356,11 @@ def write_capytaine(
     omega = np.pad(hydro.omega, pad, constant_values=(0.0, np.inf))
     added = np.array([*zero, *hydro.added_mass, *infinite])
     damping = np.pad(hydro.radiation_damping, (pad, (0, 0), (0, 0)))
-    matrix = ("omega", "radiating_dof", "influenced_dof")
+
+    matrix_dims = ("omega", "radiating_dof", "influenced_dof")
     data: dict[str, tuple | float] = {
-        "added_mass": (matrix, added.mT),
-        "radiation_damping": (matrix, damping.mT),
+        "added_mass": (matrix_dims, added.mT),
+        "radiation_damping": (matrix_dims, damping.mT),
         "rotation_center": ("point_coordinates", np.zeros(3)),
     }
     motions = [dof.capitalize() for dof in PLATFORM_DOFS]
@@ -355,9 +375,10 @@ def write_capytaine(
         "forward_speed": 0.0,
     }
     finite = np.isfinite(omega)
-    number = np.full(len(omega), np.inf)
-    number[finite] = wavenumber(omega[finite], hydro.depth, hydro.gravity)
-    coordinates |= {"wavenumber": ("omega", number)}
+    wavenumbers = np.full(len(omega), np.inf)
+    wavenumbers[finite] = wavenumber(omega[finite], hydro.depth, hydro.gravity)
+    coordinates |= {"wavenumber": ("omega", wavenumbers)}
+
     if hydro.excitation is not None:
         data["excitation_force"] = _complex_force(hydro.excitation, pad)
         coordinates |= {"complex": ["re", "im"], "wave_direction": hydro.heading}
@@ -374,16 +395,14 @@ def write_capytaine(
 
 
 def _complex_force(excitation: np.ndarray, pad: tuple[int, int]) -> tuple:
-    """Return the excitation as Capytaine stores it.
+    """Return dimensions and values of the excitation in Capytaine's layout and convention.
 
-    (complex, omega, wave_direction, influenced_dof).
+    `pad` is the number of frequencies without excitation to add at the low and at the high end.
     """
-    force = np.pad(np.conj(excitation), ((0, 0), pad, (0, 0)), constant_values=np.nan).swapaxes(
-        0, 1
-    )
-    return ("complex", "omega", "wave_direction", "influenced_dof"), np.stack(
-        [force.real, force.imag]
-    )
+    padded = np.pad(np.conj(excitation), ((0, 0), pad, (0, 0)), constant_values=np.nan)
+    force = padded.swapaxes(0, 1)
+    dims = ("complex", "omega", "wave_direction", "influenced_dof")
+    return dims, np.stack([force.real, force.imag])
 
 
 def _recognises(path: Path, head: bytes) -> bool:

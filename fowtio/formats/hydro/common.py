@@ -68,9 +68,11 @@ def coefficient_table(
     *,
     gaps: bool = True,
 ) -> tuple[np.ndarray, np.ndarray]:
-    """Return a table of coefficients; parameters and values as of `text.number_table`.
+    """Return a table of coefficients (rows, columns) and the line number of each row.
 
-    With `gaps`, values that are not finite are accepted; see `mark_missing`.
+    `first` is the line number of `lines[0]`, `widths` are the allowed numbers of columns, and
+    `row_text` describes a row in messages. With `gaps`, NaN, Infinity and overflow asterisks are
+    accepted as missing values; see `mark_missing`.
 
     Raises
     ------
@@ -165,7 +167,8 @@ def stiffness_about(
     (6, 6) array
     """
     offset = np.subtract(point, centre)
-    return move_matrix(stiffness, offset) + weight_stiffness(displaced_weight, offset, 1.0)
+    # A weight is passed in place of a mass, so the gravity is 1.
+    return move_matrix(stiffness, offset) + weight_stiffness(displaced_weight, offset, gravity=1.0)
 
 
 def without_weight(
@@ -205,7 +208,10 @@ def choose_bodies(
 def per_body(
     path: str | Path, name: str, values: ArrayLike | None, count: int, width: int = 1
 ) -> list:
-    """Return the value of an option for each chosen body; None for each if it is not given."""
+    """Return the value of an option for each chosen body; None for each if it is not given.
+
+    `values` must have `width` numbers for each of `count` bodies. `name` is used in the error.
+    """
     if values is None:
         return [None] * count
     array = np.asarray(values, dtype=float).ravel()
@@ -266,8 +272,8 @@ def describe_hydro(hydro: HydroCoefficients) -> list[tuple[str, str]]:
     list of (str, str)
         Label and text.
     """
-    have = [("zero", hydro.added_mass_zero), ("infinite", hydro.added_mass_infinite)]
-    limits = " and ".join(name for name, value in have if value is not None) or "none"
+    added_mass_limits = [("zero", hydro.added_mass_zero), ("infinite", hydro.added_mass_infinite)]
+    limits = " and ".join(name for name, value in added_mass_limits if value is not None) or "none"
     stiffness, centre = hydro.hydrostatic_stiffness, hydro.centre_of_buoyancy
     c = None if stiffness is None else np.diagonal(stiffness)
     return [
@@ -363,30 +369,33 @@ def hydro_problems(hydro: HydroCoefficients) -> list[str]:
             "no infinite-frequency added mass; that of the highest frequency is taken",
         ),
     )
-    out = [note.text for note in hydro.notes]
-    out += [text for value, text in missing if value is None]
+    problems = [note.text for note in hydro.notes]
+    problems += [text for value, text in missing if value is None]
     if (errors := rao_errors(hydro)) is not None and errors.max() > _SAME_RAO:
-        out.append(
+        problems.append(
             f"the RAO in {PLATFORM_DOFS[errors.argmax()]} from the file's matrices differs from the"
             f" printed one by {100 * errors.max():.0f} %; the run may have had drag, moorings or"
             " matrices that were not read"
         )
+
+    # The lowest damping of each mode is compared with its largest, so that noise is not reported.
     diagonal = np.diagonal(hydro.radiation_damping, axis1=1, axis2=2)
     fraction = diagonal.min(axis=0) / np.maximum(diagonal.max(axis=0), repairs.magnitude(diagonal))
     for mode in np.flatnonzero(fraction < -1e-3):
         count = int(np.sum(diagonal[:, mode] < 0))
         at = "1 frequency" if count == 1 else f"{count} frequencies"
-        out.append(
+        problems.append(
             f"the radiation damping in {PLATFORM_DOFS[mode]} is negative at {at}, "
             f"down to {100 * fraction[mode]:.2g} % of its largest at "
             f"{hydro.omega[diagonal[:, mode].argmin()]:.4g} rad/s"
         )
+
     for name, values in (
         ("added mass", hydro.added_mass),
         ("radiation damping", hydro.radiation_damping),
     ):
-        out += _asymmetry(name, values)
-    return out
+        problems += _asymmetry(name, values)
+    return problems
 
 
 def _asymmetry(name: str, values: np.ndarray) -> list[str]:
@@ -416,7 +425,8 @@ def coefficients(
     repair : bool
         Whether unphysical values are replaced; missing ones always are.
     **fields
-        Of HydroCoefficients, with 6 k rows. Frequencies and headings may be in any order.
+        Fields of HydroCoefficients, with six modes for each body. Frequencies and headings may be
+        in any order.
 
     Raises
     ------
@@ -451,12 +461,13 @@ def checked_sum(
     tolerance: float,
     expected: str,
 ) -> np.ndarray:
-    """Return an excitation (m, n, d) with NaN where it is not the sum of its two parts.
+    """Return the `total` excitation with NaN where it is not the sum of its two `parts`.
 
-    The tolerance is relative to the largest force or moment of a part. A difference at most
-    frequencies raises FormatError.
+    The arrays are (headings, frequencies, modes). The tolerance is relative to the largest force or
+    moment of a part. A difference at most frequencies raises FormatError with the text `expected`.
     """
     total, parts = finite(total), finite(parts)
+    # The three forces of a body share one scale, and so do its three moments.
     size = np.nan_to_num(np.abs(parts)).max(axis=(0, 1, 2)).reshape(-1, 3).max(axis=1)
     wrong = np.abs(parts.sum(axis=0) - total) > tolerance * np.repeat(size, 3)
     if wrong.any(axis=(0, 2)).mean() >= 0.5:
@@ -466,7 +477,7 @@ def checked_sum(
 
 
 def _drop_unusable(bodies: Sequence[HydroBody], fields: dict) -> list[Note]:
-    """Remove the limits and the stiffness from the fields if they cannot be used."""
+    """Remove unusable added-mass limits and stiffness from `fields`, and return notes on them."""
     notes = []
     for limit in ("zero", "infinite"):
         gaps = np.isnan(finite(fields.get(f"added_mass_{limit}", 0.0)))
@@ -474,22 +485,27 @@ def _drop_unusable(bodies: Sequence[HydroBody], fields: dict) -> list[Note]:
             del fields[f"added_mass_{limit}"]
             text = f"the {limit}-frequency added mass has missing values and is left out"
             notes.append(Note(text, 0.0))
-    unknown = any(body.volume is None and np.any(body.position) for body in bodies)
-    if unknown and fields.pop("hydrostatic_stiffness", None) is not None:
+    lacks_volume = any(body.volume is None and np.any(body.position) for body in bodies)
+    if lacks_volume and fields.pop("hydrostatic_stiffness", None) is not None:
         text = "the hydrostatic stiffness is left out: moving it to the origin needs the displaced"
         notes.append(Note(f"{text} volume (--volume, HydroVolume)"))
     return notes
 
 
 def _repair(fields: dict, outliers: bool) -> list[Note]:
-    """Sort and repair the tables among the fields."""
+    """Sort and repair added mass, damping and excitation in `fields`; return notes on repairs.
+
+    Missing values are always replaced, and unphysical ones if `outliers` is true.
+    """
     for name in fields.keys() - {"depth"}:
         fields[name] = finite(fields[name]) if np.ndim(fields[name]) else fields[name]
     order = np.argsort(fields["omega"])
     omega, mass = fields["omega"][order], fields["added_mass"][order]
     if not (len(omega) and np.all(np.diff(omega, prepend=0.0) > 0)):
         raise ValueError("frequencies that are repeated or not positive")
-    force = np.zeros((0, *mass.shape[:2]))
+
+    # `Tables` is repaired in place. It has the frequency first, where `fields` has the heading.
+    force = np.zeros((0, *mass.shape[:2]))  # no headings
     if "excitation" in fields:
         force = fields["excitation"][np.argsort(fields["heading"])]
     damping = fields["radiation_damping"][order]

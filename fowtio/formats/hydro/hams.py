@@ -48,7 +48,8 @@ def read_hams(
     if control is None or len(files) != 1:
         expected = "Input/ControlFile.in and one file Output/Wamit_format/*.1"
         raise FormatError(path, None, expected, f"{len(files)} such files", "Did HAMS run?")
-    (depth,), (kind,) = _values(control, "Waterdepth"), _values(control, "Output_frequency_type")
+    (depth,) = _values(control, "Waterdepth")
+    (kind,) = _values(control, "Output_frequency_type")
     if kind not in _FREQUENCY_TYPES:
         raise FormatError(control, None, "Output_frequency_type 1 to 5", f"{kind:g}")
     hydro = read_wamit(
@@ -59,7 +60,7 @@ def read_hams(
         depth=depth if depth > 0 else np.inf,
         frequency=frequency or _FREQUENCY_TYPES[kind],
         body=body,
-        point=_values(control, "Reference_body_center", 3) if point is None else point,
+        point=_values(control, "Reference_body_center", count=3) if point is None else point,
         volume=volume,
         weight=weight,
         repair=repair,

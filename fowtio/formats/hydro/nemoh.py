@@ -103,7 +103,10 @@ class _Cal:
         self.path, self.lines, self.at = path, read_lines(path), 0
 
     def row(self, what: str, count: int | tuple[int, ...]) -> list[float]:
-        """Return the numbers of the next line; raise FormatError when there are not `count`."""
+        """Return the numbers of the next line, which `what` describes in an error.
+
+        `count` is how many are needed, or the least and the most. Further numbers are dropped.
+        """
         counts = (count,) if isinstance(count, int) else count
         text = self.next(what)
         tokens = text.split("!")[0].replace(",", " ").split()
@@ -149,23 +152,31 @@ def _read_cal(path: Path) -> dict:
     count = int(cal.row("number of bodies", 1)[0])
     case["bodies"] = [_body(cal) for _ in range(count)]
     cal.rule()
-    first = cal.row("number of frequencies, first, last", (3, 4))
-    kind = int(first.pop(0)) if len(first) == 4 else 1  # version 3 puts the unit before
-    convert = dict(zip((1, 2, 3), _UNITS.values(), strict=True)).get(kind)
-    if convert is None or first[0] < 1:
+
+    # The frequency unit is 1 for rad/s, 2 for Hz and 3 for periods.
+    frequency_row = cal.row("number of frequencies, first, last", (3, 4))
+    unit = int(frequency_row.pop(0)) if len(frequency_row) == 4 else 1  # only version 3 has it
+    frequency_count, *limits = frequency_row
+    to_omega = dict(zip((1, 2, 3), _UNITS.values(), strict=True)).get(unit)
+    if to_omega is None or frequency_count < 1:
         raise FormatError(
             path,
             cal.at,
             expected="frequency unit 1, 2 or 3 and a number of frequencies",
-            found=str(first),
+            found=str(frequency_row),
         )
-    case["frequencies"] = int(first[0])
-    case["range"] = sorted(convert(w) for w in first[1:] if w != 0)
+    case["frequencies"] = int(frequency_count)
+    case["range"] = sorted(to_omega(w) for w in limits if w != 0)
     case["headings"] = int(cal.row("number of wave directions, first, last", 3)[0])
     return case
 
 
 def _body(cal: _Cal) -> dict:
+    """Read the next body of Nemoh.cal; return its mode and force indices and reference point.
+
+    The row of a motion or force has its kind (1 translation, 2 rotation), its axis and its point.
+    """
+    # Skip the section's title and the two lines on the mesh.
     cal.rule()
     cal.next("name of the mesh file")
     cal.row("number of points and panels", 2)
@@ -178,6 +189,7 @@ def _body(cal: _Cal) -> dict:
     ]
     for _ in range(int(cal.row("number of additional lines", 1)[0])):
         cal.next("an additional line")
+
     modes = [_mode(cal, row) for row in motions]
     directions = [_mode(cal, row) for row in forces]
     points = {tuple(row[4:]) for row in motions + forces if row[0] == 2}
@@ -216,7 +228,11 @@ def _chosen(folder: Path, case: dict, body: BodyChoice) -> list[int]:
 
 
 def _zones(path: Path, columns: int, count: int) -> tuple[np.ndarray, list[str], np.ndarray]:
-    """Return frequencies (n) [rad/s], zone titles and numbers (z, n, columns) of a Tecplot file."""
+    """Return frequencies [rad/s], zone titles and values of a Tecplot file of `count` zones.
+
+    A row has `columns` numbers and begins with the frequency. The values are the other numbers,
+    with the shape (zones, frequencies, columns - 1).
+    """
     lines = read_lines(path)
     unit = next((u for u in _UNITS if u in lines[0]), None)
     if unit is None:
@@ -229,6 +245,7 @@ def _zones(path: Path, columns: int, count: int) -> tuple[np.ndarray, list[str],
             found=f"{len(starts)}",
             hint="Is the file complete?",
         )
+
     tables: list[np.ndarray] = []
     for first, last in zip(starts, [*starts[1:], len(lines)], strict=True):
         table, _ = coefficient_table(
@@ -249,6 +266,7 @@ def _zones(path: Path, columns: int, count: int) -> tuple[np.ndarray, list[str],
                 path, first + 1, expected="the frequencies of the first zone", found="others"
             )
         tables.append(table)
+
     values = np.array(tables)
     column = values[0, :, 0]
     if np.any(column <= 0):
@@ -261,28 +279,34 @@ def _zones(path: Path, columns: int, count: int) -> tuple[np.ndarray, list[str],
 def _radiation(
     path: Path, case: dict, chosen: list[int]
 ) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
-    """Return omega and added mass and damping (n, 6 k, 6 k) of k bodies.
+    """Return omega [rad/s], and added mass and damping (frequencies, forces, motions).
 
-    A zone a motion, two columns a force.
+    `case` is the content of Nemoh.cal, and `chosen` are indices of bodies. The file has a zone for
+    each motion, with a column of added mass and one of damping for each force.
     """
     forces = sum(len(b["forces"]) for b in case["bodies"])
     motions = sum(len(b["modes"]) for b in case["bodies"])
     omega, _, values = _zones(path, 1 + 2 * forces, motions)
     order = np.argsort(omega)
-    rows, columns = _own(case, chosen, "modes"), _own(case, chosen, "forces")
-    pairs = values.reshape(motions, len(omega), forces, 2)[rows][:, :, columns][:, order]
-    added, damping = np.moveaxis(pairs, -1, 0).transpose(0, 2, 3, 1)
+    chosen_motions = _chosen_indices(case, chosen, "modes")
+    chosen_forces = _chosen_indices(case, chosen, "forces")
+    pairs = values.reshape(motions, len(omega), forces, 2)
+    pairs = pairs[chosen_motions][:, :, chosen_forces][:, order]
+    added, damping = pairs.transpose(3, 1, 2, 0)
     return omega[order], added, damping
 
 
-def _own(case: dict, chosen: list[int], what: str) -> list[int]:
+def _chosen_indices(case: dict, chosen: list[int], what: str) -> list[int]:
     """Return the indices of the motions or forces of the chosen bodies, from surge to yaw."""
     listed = [(k, mode) for k, body in enumerate(case["bodies"]) for mode in body[what]]
     return [listed.index((k, mode)) for k in chosen for mode in range(6)]
 
 
 def _force(path: Path, case: dict, chosen: list[int]) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
-    """Return omega, heading [deg] and the force (m, n, 6 k), e^{-i omega t}."""
+    """Return omega [rad/s], headings [deg] and forces (headings, frequencies, modes), e^{-iωt}.
+
+    `case` is the content of Nemoh.cal, and `chosen` are indices of bodies.
+    """
     forces = sum(len(b["forces"]) for b in case["bodies"])
     omega, titles, values = _zones(path, 1 + 2 * forces, case["headings"])
     matches = [_BETA.search(t) for t in titles]
@@ -291,21 +315,23 @@ def _force(path: Path, case: dict, chosen: list[int]) -> tuple[np.ndarray, np.nd
             path, expected="'beta =' in the title of every zone", found=titles[matches.index(None)]
         )
     heading = np.array([number_at(path, None, f.group(1)) for f in matches if f])
-    polar = values.reshape(len(titles), len(omega), forces, 2)[:, :, _own(case, chosen, "forces")]
-    if np.any(np.abs(polar[..., 1]) > 2 * np.pi + 1e-3):
-        raise FormatError(
-            path, expected="phases in radians", found=f"{np.abs(polar[..., 1]).max():g}"
-        )
+
+    chosen_forces = _chosen_indices(case, chosen, "forces")
+    polar = values.reshape(len(titles), len(omega), forces, 2)[:, :, chosen_forces]
+    amplitude, phase = polar[..., 0], polar[..., 1]
+    if np.any(np.abs(phase) > 2 * np.pi + 1e-3):
+        raise FormatError(path, expected="phases in radians", found=f"{np.abs(phase).max():g}")
     order = np.argsort(omega)
-    return omega[order], heading, (polar[..., 0] * np.exp(1j * polar[..., 1]))[:, order]
+    return omega[order], heading, (amplitude * np.exp(1j * phase))[:, order]
 
 
 def _excitation(
     path: Path, results: Path, case: dict, chosen: list[int], omega: np.ndarray
 ) -> dict:
-    """Return heading and excitation, conjugated and with the crest at the origin.
+    """Return headings [rad] and excitation in the convention e^{+iωt}, crest at the origin.
 
-    Checked against its two parts.
+    The excitation is checked against Froude-Krylov plus diffraction if the folder `results` has
+    both. `case` is the content of Nemoh.cal, and `chosen` are indices of bodies.
     """
     force_omega, heading, force = _force(path, case, chosen)
     if len(force_omega) != len(omega) or not np.allclose(force_omega, omega, rtol=1e-5):
@@ -316,10 +342,10 @@ def _excitation(
         )
     parts = [_find(results, name) for name in ("FKForce.tec", "DiffractionForce.tec")]
     if all(parts):
-        forces = [_force(p, case, chosen)[2] for p in parts if p]
-        force = checked_sum(
-            path, force, forces, 1e-3, "the sum of FKForce.tec and DiffractionForce.tec"
-        )
+        tables = [_force(p, case, chosen) for p in parts if p]
+        forces = [part_force for _, _, part_force in tables]
+        expected = "the sum of FKForce.tec and DiffractionForce.tec"
+        force = checked_sum(path, force, forces, tolerance=1e-3, expected=expected)
     angle = np.radians(heading)
     k = wave_number(path, omega, case["depth"], case["gravity"])
     return {
@@ -329,6 +355,7 @@ def _excitation(
 
 
 def _check_frequencies(path: Path, case: dict, omega: np.ndarray) -> None:
+    """Raise FormatError unless count and maximum of the frequencies match Nemoh.cal (`case`)."""
     wrong_range = case["range"] and not np.isclose(omega[-1], case["range"][-1], rtol=1e-3)
     if len(omega) != case["frequencies"] or wrong_range:
         raise FormatError(
@@ -342,26 +369,31 @@ def _check_frequencies(path: Path, case: dict, omega: np.ndarray) -> None:
         )
 
 
-def _statics(folder: Path, count: int, body_index: int) -> dict:
+def _statics(folder: Path, body_count: int, body_index: int) -> dict:
     """Return volume, centres and the stiffness about the centre of gravity, if in Mesh/."""
     mesh = _find(folder, "Mesh", directory=True)
     if mesh is None:
         return {}
-    tag = "" if count == 1 else f"_{body_index}"
+    tag = "" if body_count == 1 else f"_{body_index}"
     summary = _find(mesh, f"Hydrostatics{tag}.dat")
     if summary is None:
         return {}
-    out = _summary(summary)
-    matrix = _find(mesh, f"KH{tag}.dat")
-    if matrix:
-        table, _ = coefficient_table(matrix, read_lines(matrix), 1, (6,), "a row of 6 numbers")
+    statics = _summary(summary)
+    stiffness_file = _find(mesh, f"KH{tag}.dat")
+    if stiffness_file:
+        table, _ = coefficient_table(
+            stiffness_file, read_lines(stiffness_file), 1, (6,), "a row of 6 numbers"
+        )
         if table.shape != (6, 6):
-            raise FormatError(matrix, expected="6 rows of 6 numbers", found=f"{len(table)} rows")
-        out["stiffness"] = table
-    return out
+            raise FormatError(
+                stiffness_file, expected="6 rows of 6 numbers", found=f"{len(table)} rows"
+            )
+        statics["stiffness"] = table
+    return statics
 
 
 def _summary(path: Path) -> dict:
+    """Return displaced volume and centres of buoyancy and gravity from Hydrostatics.dat."""
     text = "\n".join(read_lines(path))
     number = r"\s*=\s*([-+]?[\d.]+(?:[EeDd][-+]?\d+)?)"
     values = {}

@@ -95,26 +95,29 @@ def read_orcaflex(
             found=str(units),
             hint="Change the units in OrcaFlex and save again",
         )
+
     types = _get(path, tree, "VesselTypes", kind=list)
     vessel = types[choose_body(path, body, [_get(path, t, "Name") for t in types], "vessel type")]
     draughts = _get(path, vessel, "Draughts", kind=list)
     draught_data = draughts[
         choose_body(path, draught, [_get(path, d, "Name") for d in draughts], "draught")
     ]
+
     density = _KILO * _number(path, _get(path, tree, "Environment", "Density"))
     depth = _number(path, _get(path, tree, "Environment", "WaterDepth")) if depth is None else depth
     to_omega = _frequency(path, vessel)
     point = _point(path, draught_data, "ReferenceOrigin")
-    radiation = _radiation(
-        path, draught_data, to_omega, _get(path, vessel, "WavesReferredToBy").startswith("period")
-    )
+    by_period = _get(path, vessel, "WavesReferredToBy").startswith("period")
+    radiation = _radiation(path, draught_data, to_omega, by_period)
     volume = _number(path, _get(path, draught_data, "DisplacedVolume"))
-    buoyancy = _point(path, draught_data, "CentreOfBuoyancy")
-    stiffness = _stiffness(path, draught_data, point, density * STANDARD_GRAVITY * volume, buoyancy)
+    buoyancy_centre = _point(path, draught_data, "CentreOfBuoyancy")
+    stiffness = _stiffness(
+        path, draught_data, point, density * STANDARD_GRAVITY * volume, buoyancy_centre
+    )
     force = _load_raos(path, vessel, draught_data, to_omega, radiation["omega"], depth, point)
     return coefficients(
         path,
-        [HydroBody(position=point, volume=volume, centre_of_buoyancy=buoyancy)],
+        [HydroBody(position=point, volume=volume, centre_of_buoyancy=buoyancy_centre)],
         repair=repair,
         **radiation,
         **force,
@@ -127,6 +130,7 @@ def read_orcaflex(
 
 
 def _parse(path: Path) -> Any:
+    """Return the YAML tree of a file, after checking that it is not nested too deeply to load."""
     text, depth = "\n".join(read_lines(path)), 0
     try:
         for event in yaml.parse(text, _LOADER):
@@ -244,13 +248,16 @@ def _radiation(
 
 
 def _stiffness(
-    path: Path, draught_data: dict, point: np.ndarray, lift: float, buoyancy: np.ndarray
+    path: Path,
+    draught_data: dict,
+    point: np.ndarray,
+    buoyancy_force: float,
+    buoyancy_centre: np.ndarray,
 ) -> np.ndarray:
-    """Return the buoyancy stiffness (6, 6) about the reference origin.
+    """Return the buoyancy stiffness (6, 6) about the reference origin `point`.
 
-    The file has the heave, roll and pitch columns of weight and buoyancy together; the weight's
-    term is taken off and the yaw column of the buoyancy added, which moves nothing but is part of
-    a buoyancy alone.
+    The file has the heave, roll and pitch terms of weight and buoyancy together. The weight's terms
+    are subtracted, and the roll-yaw and pitch-yaw terms of the buoyancy are added.
     """
     matrix = np.zeros((6, 6))
     key = "HydrostaticStiffnessz, HydrostaticStiffnessRx, HydrostaticStiffnessRy"
@@ -258,7 +265,8 @@ def _stiffness(
     mass = _KILO * _number(path, _get(path, draught_data, "Mass"))
     centre = _point(path, draught_data, "CentreOfMass")
     matrix[2:5, 2:5] -= weight_stiffness(mass, centre - point, STANDARD_GRAVITY)[2:5, 2:5]
-    matrix[3:5, 5] = weight_stiffness(-lift, buoyancy - point, 1.0)[3:5, 5]
+    # The buoyancy [N] acts like a negative mass under unit gravity.
+    matrix[3:5, 5] = weight_stiffness(-buoyancy_force, buoyancy_centre - point, gravity=1.0)[3:5, 5]
     return matrix
 
 
@@ -324,20 +332,27 @@ def _phasors(path: Path, vessel: dict, amplitude: np.ndarray, phase: np.ndarray)
         if _choice(path, vessel, "RAOPhaseUnitsConvention", ("degrees", "radians")) == "degrees"
         else phase
     )
-    lead = (
+    phase_sign = (
         1.0 if _choice(path, vessel, "RAOPhaseConvention", ("leads", "lags")) == "leads" else -1.0
     )
-    event = _EVENTS[_choice(path, vessel, "RAOPhaseRelativeToConvention", tuple(_EVENTS))]
-    half = (
+    reference_phase = _EVENTS[_choice(path, vessel, "RAOPhaseRelativeToConvention", tuple(_EVENTS))]
+    to_amplitude = (
         1.0
         if _choice(path, vessel, "RAOWaveUnit", ("amplitude", "double amplitude")) == "amplitude"
         else 2.0
     )
+    # The first of the two possible directions of each mode is the positive one in fowtio.
     signs = [
         1.0 if _choice(path, vessel, key, values) == values[0] else -1.0
         for key, values in _SIGNS.items()
     ]
-    return _KILO * half * np.array(signs) * amplitude * np.exp(1j * (lead * phase + event))
+    return (
+        _KILO
+        * to_amplitude
+        * np.array(signs)
+        * amplitude
+        * np.exp(1j * (phase_sign * phase + reference_phase))
+    )
 
 
 def _choice(path: Path, vessel: dict, key: str, values: tuple[str, ...]) -> str:

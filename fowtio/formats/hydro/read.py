@@ -96,7 +96,8 @@ def hydro_options(path: str | Path) -> list[str]:
     ------
     FormatError
     """
-    return [p for p in signature(_reader(Path(path))[0]).parameters if p != "path"]
+    read, _ = _reader(Path(path))
+    return [p for p in signature(read).parameters if p != "path"]
 
 
 def is_hydro(path: str | Path) -> bool:

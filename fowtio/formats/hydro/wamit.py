@@ -102,10 +102,11 @@ def radiation_of(
 ) -> WamitRadiation:
     """Return the matrices of rows with period, i, j, A and B.
 
-    An entry that no period has equals its transpose, or is zero. One that only some periods lack
-    is NaN there, unless it is negligible at most others: programs omit small values.
+    `lines` are the line numbers of the rows. An entry that is absent at all periods equals its
+    transpose, or is zero. An entry that is absent at some periods is NaN there, unless it is
+    negligible at most other periods, because programs omit small values.
     """
-    table, lines, size = choose_modes(path, table, lines, (1, 2), body)
+    table, lines, size = choose_modes(path, table, lines, columns=(1, 2), body=body)
     period, period_index = np.unique(table[:, 0], return_inverse=True)
     i, j = table[:, 1:3].T.astype(int) - 1
     index = period_index, i, j
@@ -153,7 +154,9 @@ def read_wamit_excitation(path: str | Path, *, body: BodyChoice = None) -> Wamit
     """
     row_text = "a .3 row: period, heading, i, modulus, phase, real, imaginary"
     table, lines = wamit_table(path, (7,), row_text)
-    check_polar(path, finite(table[:, -4:]), ((table[:, 2] - 1) % 6 // 3).astype(int), lines)
+    mode = table[:, 2]
+    is_moment = ((mode - 1) % 6 // 3).astype(int)
+    check_polar(path, finite(table[:, -4:]), is_moment, lines)
     return excitation_of(path, table, lines, body)
 
 
@@ -162,12 +165,13 @@ def excitation_of(
 ) -> WamitExcitation:
     """Return the forces of rows with period, heading, mode, ..., real and imaginary part.
 
-    A mode that a heading has at no period is zero.
+    `lines` are the line numbers of the rows. A mode that is absent at all periods of a heading is
+    zero. If it is absent only at some periods, it is NaN there.
     """
-    table, lines, size = choose_modes(path, table, lines, (2,), body)
-    period, p = np.unique(table[:, 0], return_inverse=True)
-    heading, h = np.unique(table[:, 1], return_inverse=True)
-    index = h, p, table[:, 2].astype(int) - 1
+    table, lines, size = choose_modes(path, table, lines, columns=(2,), body=body)
+    period, period_index = np.unique(table[:, 0], return_inverse=True)
+    heading, heading_index = np.unique(table[:, 1], return_inverse=True)
+    index = heading_index, period_index, table[:, 2].astype(int) - 1
     seen = _given(path, (len(heading), len(period), size), index, lines)
     force = np.where(~seen & seen.any(axis=1, keepdims=True), np.nan, 0j)
     force[index] = finite(table[:, -2] + 1j * table[:, -1])
@@ -181,20 +185,22 @@ def read_wamit_hydrostatics(path: str | Path, *, body: BodyChoice = None) -> np.
     The file has all entries of each body, or one triangle.
     """
     table, lines = wamit_table(path, (3,), "a .hst row: i, j, C", gaps=False)
-    table, lines, size = choose_modes(path, table, lines, (0, 1), body)
-    coupling = np.kron(np.eye(size // 6), np.ones((6, 6))) == 0
+    table, lines, size = choose_modes(path, table, lines, columns=(0, 1), body=body)
+    between_bodies = np.kron(np.eye(size // 6), np.ones((6, 6))) == 0
     i, j = (table[:, k].astype(int) - 1 for k in (0, 1))
-    seen = np.zeros((1, size, size), dtype=int)
-    seen[0, i, j] = 1
-    out = np.zeros((1, size, size))
-    out[0, i, j] = table[:, 2]
-    repeated = np.flatnonzero(out[0, i, j] != table[:, 2])  # equal repetitions are harmless
-    if len(repeated) or not np.all(seen | np.swapaxes(seen, 1, 2) | coupling):
+    seen = np.zeros((size, size), dtype=int)
+    seen[i, j] = 1
+    stiffness = np.zeros((size, size))
+    stiffness[i, j] = table[:, 2]
+
+    # A row differs from the matrix if another row has overwritten it with another value.
+    repeated = np.flatnonzero(stiffness[i, j] != table[:, 2])
+    if len(repeated) or not np.all(seen | seen.T | between_bodies):
         fault = "an element with two values" if len(repeated) else f"{seen.sum()} elements"
         line = lines[repeated[0]] if len(repeated) else None
         expected = "36 elements, each once, or one triangle"
         raise FormatError(path, line, expected, fault, "Is the file complete?")
-    return _fill_symmetric(out, seen)[0]
+    return _fill_symmetric(stiffness, seen)
 
 
 def read_wamit(
@@ -225,8 +231,8 @@ def read_wamit(
     radiation = replace(radiation, period=to_period(radiation.period))
     fields = dimensional_radiation(path, radiation, length, density)
     _check_limits(path, fields)
-    count = radiation.added_mass.shape[-1] // 6
-    bodies = _bodies(path, count, point, rotation, volume)
+    body_count = radiation.added_mass.shape[-1] // 6
+    bodies = _bodies(path, body_count, point, rotation, volume)
 
     # Forces from the diffraction potential (.3) are preferred to those of Haskind's relation (.2).
     if force_file := next((files[s] for s in (".3", ".2") if files[s].is_file()), None):
@@ -240,14 +246,16 @@ def read_wamit(
         stiffness = read_wamit_hydrostatics(files[".hst"], body=body)
         stiffness = density * gravity * length_powers(length, 2, len(stiffness)) * stiffness
         # WAMIT's stiffness includes the weight of each body, in the axes of that body.
-        for k, (mass, centre) in enumerate(weights_per_body(path, weight, count) if weight else ()):
+        weights = weights_per_body(path, weight, body_count) if weight else []
+        for k, (mass, centre) in enumerate(weights):
             dofs = slice(6 * k, 6 * k + 6)
             arm = (centre - bodies[k].position) @ turn_about_z(bodies[k].rotation)[:3, :3]
             stiffness[dofs, dofs] -= weight_stiffness(mass, arm, gravity)
         fields["hydrostatic_stiffness"] = stiffness
         fields["contents"] = WEIGHT_SUBTRACTED if weight else WEIGHT_UNKNOWN
 
-    notes = [*fields.pop("notes", ()), *_doubts(fields, frequency, count > 1 and point is None)]
+    lacks_points = body_count > 1 and point is None
+    notes = [*fields.pop("notes", ()), *_doubts(fields, frequency, lacks_points)]
     fields |= {"density": density, "gravity": gravity, "depth": depth}
     return coefficients(path, bodies, repair=repair, notes=notes, **fields)
 
@@ -268,7 +276,8 @@ def read_wamit_motions(
     if table.force.shape[-1] > 6:
         raise FormatError(path, None, "the RAOs of one body", "several", "Choose one body")
     table = replace(table, period=as_period(path, table.period, frequency, length, depth, gravity))
-    return printed_motions(table, _bodies(path, 1, point, rotation, None)[0], length)
+    (hydro_body,) = _bodies(path, count=1, point=point, rotation=rotation, volume=None)
+    return printed_motions(table, hydro_body, length)
 
 
 def printed_motions(table: WamitExcitation, body: HydroBody, length: float) -> PrintedMotions:
@@ -305,23 +314,28 @@ def length_powers(length: float, power: int, size: int = 6) -> np.ndarray:
     return float(length) ** (power + rotations[:, None] + rotations)
 
 
-def _doubts(fields: dict, frequency: str, unplaced: bool) -> list[Note]:
-    """Return notes on conventions that the files do not state.
+def _doubts(fields: dict, frequency: str, lacks_points: bool) -> list[Note]:
+    """Return notes on assumed reference points, absent excitation and a misread first column.
 
-    Only in long waves is the heave force large and in phase with the elevation.
+    `fields` are the coefficients, and `frequency` is the assumed meaning of the first column.
     """
     texts = []
-    if unplaced:
+    if lacks_points:
         texts.append(
             "the reference points of all bodies are taken at the origin (--point, HydroRefPoint)"
         )
     if "excitation" in fields:
-        cos, sin = np.abs([np.cos(fields["heading"]), np.sin(fields["heading"])]).max(axis=1) > 0.1
+        # A mode from surge to pitch that radiates waves must be excited by waves in its plane.
+        directions = [np.cos(fields["heading"]), np.sin(fields["heading"])]
+        along_x, along_y = np.abs(directions).max(axis=1) > 0.1
+        in_wave_plane = [along_x, along_y, True, along_y, along_x]
         radiates = np.einsum("nii->i", np.abs(fields["radiation_damping"]))[:5] > 0
-        absent = radiates & [cos, sin, True, sin, cos] & ~fields["excitation"].any(axis=(0, 1))[:5]
+        absent = radiates & in_wave_plane & ~fields["excitation"].any(axis=(0, 1))[:5]
         texts += [f"there is no excitation in {PLATFORM_DOFS[k]}" for k in np.flatnonzero(absent)]
-        low, high = fields["excitation"][0, [0, -1], 2]
-        if high.real > max(3 * abs(low), 10 * abs(high.imag)):
+
+        # Only in long waves is the heave force large and in phase with the elevation.
+        heave_at_lowest, heave_at_highest = fields["excitation"][0, [0, -1], 2]
+        if heave_at_highest.real > max(3 * abs(heave_at_lowest), 10 * abs(heave_at_highest.imag)):
             texts.append(
                 f"the first column is read as {frequency}, but the heave force at the highest "
                 "frequency is that of long waves; HAMS often writes omega (--frequency, "
@@ -331,7 +345,10 @@ def _doubts(fields: dict, frequency: str, unplaced: bool) -> list[Note]:
 
 
 def _check_limits(path: str | Path, fields: dict) -> None:
-    """Check that the limits of the added mass in surge, sway and heave fit the ends of the data."""
+    """Raise FormatError if the zero- and infinite-frequency added mass appear to be exchanged.
+
+    They are compared with the lowest and the highest frequency in surge, sway and heave.
+    """
     limits = fields["added_mass_zero"], fields["added_mass_infinite"]
     if any(limit is None for limit in limits):
         return
@@ -374,17 +391,17 @@ def dimensional_radiation(
     ------
     FormatError
     """
-    given = radiation.period > 0
-    if not np.any(given):
+    is_wave = radiation.period > 0  # -1 stands for zero frequency, and 0 for infinite frequency
+    if not np.any(is_wave):
         raise FormatError(path, expected="added mass and damping at finite periods", found="none")
-    omega = 2 * np.pi / radiation.period[given]
+    omega = 2 * np.pi / radiation.period[is_wave]
     order = np.argsort(omega)
     powers = length_powers(length, 3, radiation.added_mass.shape[-1])
     added, damping = density * powers * radiation.added_mass, density * powers * radiation.damping
     return {
         "omega": omega[order],
-        "added_mass": added[given][order],
-        "radiation_damping": (damping[given] * omega[:, None, None])[order],
+        "added_mass": added[is_wave][order],
+        "radiation_damping": (damping[is_wave] * omega[:, None, None])[order],
         "added_mass_zero": _at(added, radiation.period < 0),
         "added_mass_infinite": _at(added, radiation.period == 0),
     }
@@ -417,6 +434,7 @@ def dimensional_excitation(
     force_omega = 2 * np.pi / data.period[is_wave]
     order = np.argsort(force_omega)
     force_omega = force_omega[order]
+    # WAMIT divides forces by ρ g L² and moments by ρ g L³, as in the first row of a stiffness.
     scale = weight_density * length_powers(length, 2, data.force.shape[-1])[0]
     force = (data.force[:, is_wave] * scale)[:, order]
 
@@ -436,14 +454,16 @@ def dimensional_excitation(
 def _interpolated(
     path: str | Path, force_omega: np.ndarray, force: np.ndarray, omega: np.ndarray
 ) -> np.ndarray:
-    """Return forces (m, n, 6) on other frequencies; beyond the given ones the last value holds.
+    """Interpolate forces (headings, frequencies, modes) from `force_omega` to `omega` [rad/s].
 
-    Frequencies that are only part of the other file's, and do not reach as far, are a sign of a
-    file that was cut short.
+    The end values hold outside the range. If one set of frequencies is a subset of the other with a
+    shorter range, a file was probably cut short, and FormatError is raised.
     """
     few, many = sorted((force_omega, omega), key=len)
-    part = np.all(np.isclose(few[:, None], many, rtol=1e-4).any(axis=1))
-    if len(force_omega) < 4 or (part and (few[0] > 1.01 * many[0] or few[-1] < 0.99 * many[-1])):
+    is_subset = np.all(np.isclose(few[:, None], many, rtol=1e-4).any(axis=1))
+    if len(force_omega) < 4 or (
+        is_subset and (few[0] > 1.01 * many[0] or few[-1] < 0.99 * many[-1])
+    ):
         expected = f"the {len(omega)} finite periods of the added mass ({Path(path).stem}.1)"
         periods = f"{len(force_omega)} periods, not the same"
         raise FormatError(path, None, expected, periods, "Are both files complete?")
@@ -457,6 +477,10 @@ def wamit_table(
 
     Parameters
     ----------
+    widths : tuple of int
+        Allowed numbers of columns.
+    gaps : bool
+        Whether NaN, Infinity and overflow asterisks are accepted as missing values.
     what : str
         What a row holds, for messages.
 
@@ -471,11 +495,9 @@ def wamit_table(
     FormatError
     """
     lines = read_lines(path)
-    start = (
-        1
-        if any(c.isalpha() and c not in "EeDd" for c in mark_missing(lines[0]).split("!")[0])
-        else 0
-    )
+    first_line = mark_missing(lines[0]).split("!")[0]
+    has_heading = any(c.isalpha() and c not in "EeDd" for c in first_line)  # E and D are exponents
+    start = 1 if has_heading else 0
     return coefficient_table(path, lines[start:], start + 1, widths, what, gaps=gaps)
 
 
@@ -487,7 +509,7 @@ def as_period(
     depth: float = np.inf,
     gravity: float = STANDARD_GRAVITY,
 ) -> np.ndarray:
-    """Return the first column of a file as periods [s]; 0 and -1 keep their meaning.
+    """Return the first column of a file as periods [s]; the codes 0 and -1 are unchanged.
 
     `frequency` is one of FREQUENCIES, or FormatError is raised. Wavenumbers and wavelengths are
     non-dimensional by the length scale.
@@ -561,10 +583,10 @@ def choose_modes(
 def check_polar(
     path: str | Path, columns: np.ndarray, group: np.ndarray, lines: np.ndarray
 ) -> None:
-    """Check modulus and phase against real and imaginary part, which shows a corrupt number.
+    """Raise FormatError if modulus and phase contradict the real and imaginary part.
 
-    They must agree within 1 % of the modulus (files of three digits) and 1e-6 of the largest of the
-    same group (noise, whose phase WAMIT prints for another value than the parts).
+    The tolerance is 1 % of the modulus, for files of three digits, plus 1e-6 of the largest modulus
+    in the same group, because the phase that WAMIT prints for numerical noise is inconsistent.
 
     Parameters
     ----------
@@ -579,12 +601,12 @@ def check_polar(
     FormatError
     """
     modulus, phase, real, imaginary = columns.T
-    size = np.array(
+    largest_in_group = np.array(
         [np.nanmax(np.abs(modulus[group == g]), initial=0.0) for g in range(group.max() + 1)]
     )[group]
     wrong = (
         np.abs(modulus * np.exp(1j * np.radians(phase)) - real - 1j * imaginary)
-        > 1e-2 * np.abs(modulus) + 1e-6 * size
+        > 1e-2 * np.abs(modulus) + 1e-6 * largest_in_group
     )
     if np.any(wrong):
         k = int(np.argmax(wrong))
@@ -648,13 +670,14 @@ def write_wamit(hydro: HydroCoefficients, stem: str | Path, *, length: float = 1
 
 
 def _radiation_rows(hydro: HydroCoefficients, length: float) -> list[str]:
-    powers = hydro.density * length_powers(length, 3)
+    """Return the lines of a .1 file for ULEN = `length` [m]: period, i, j, A and B."""
+    scale = hydro.density * length_powers(length, 3)
     rows = []
     for period, matrix in ((-1.0, hydro.added_mass_zero), (0.0, hydro.added_mass_infinite)):
         if matrix is not None:
-            rows += [f" {period:13.6E}{row}" for row in _matrix_rows(matrix / powers)]
-    added = hydro.added_mass / powers
-    damping = hydro.radiation_damping / powers / hydro.omega[:, None, None]
+            rows += [f" {period:13.6E}{row}" for row in _matrix_rows(matrix / scale)]
+    added = hydro.added_mass / scale
+    damping = hydro.radiation_damping / scale / hydro.omega[:, None, None]
     for period, a, b in zip(2 * np.pi / hydro.omega, added, damping, strict=True):
         pairs = zip(_matrix_rows(a), b.ravel(), strict=True)
         rows += [f" {period:13.6E}{row} {value:13.6E}" for row, value in pairs]
@@ -662,6 +685,7 @@ def _radiation_rows(hydro: HydroCoefficients, length: float) -> list[str]:
 
 
 def _excitation_rows(hydro: HydroCoefficients, length: float) -> list[str]:
+    """Return the lines of a .3 file for ULEN = `length` [m]."""
     assert hydro.heading is not None
     force = hydro.excitation / (hydro.density * hydro.gravity * length ** (2.0 + _ROTATIONS))
     modulus, phase = np.abs(force), np.degrees(np.angle(force))

@@ -13,9 +13,11 @@ from model.hydro.contents import ADDITIONAL
 def external_matrices(path: Path, centre: np.ndarray) -> dict[str, np.ndarray]:
     """Return mass, damping and stiffness (6, 6) of one body, divided by the water density.
 
-    The result is empty unless the file has the second form and the run's centre of gravity (3,)
-    [m]: users often edit the file for another run.
+    The result is empty unless the file has WAMIT's alternative form 2 and the run's centre of
+    gravity (3,) [m]: users often edit the file for another run.
     """
+    # Below title and options come the density, the centre of gravity, and a flag for each of the
+    # three matrices. A flag of 1 is followed by the 36 entries.
     values = [value for line in read_lines(path)[2:] for value in _leading_numbers(line)]
     if len(values) < 7 or values[0] <= 0 or not np.allclose(values[1:4], centre, atol=1e-3):
         return {}

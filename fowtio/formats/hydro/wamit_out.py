@@ -78,27 +78,27 @@ def read_wamit_out(
     blocks = _blocks(path, lines)
     length, gravity = head["length"], head["gravity"]
     fields = dimensional_radiation(path, _radiation(path, lines, blocks, body), length, density)
-    if data := _excitation(path, lines, blocks, excitation, body):
-        fields |= dimensional_excitation(path, data, fields["omega"], length, density * gravity)
+    if forces := _excitation(path, lines, blocks, excitation, body):
+        fields |= dimensional_excitation(path, forces, fields["omega"], length, density * gravity)
 
     # WAMIT's stiffness includes the weight; removing it takes volume and centre of gravity.
     if all({"volumes", "stiffness", "gravity"} <= body_head.keys() for body_head in body_heads):
-        runs = [_run_matrices(Path(path), head, part, density) for part in body_heads]
+        run_matrices = [_run_matrices(Path(path), head, part, density) for part in body_heads]
         weights = weights_per_body(path, weight, len(body_heads))
-        parts = [
+        stiffnesses = [
             _stiffness(body_head, run, body_weight, length, density, gravity)
-            for body_head, run, body_weight in zip(body_heads, runs, weights, strict=True)
+            for body_head, run, body_weight in zip(body_heads, run_matrices, weights, strict=True)
         ]
-        fields["hydrostatic_stiffness"] = block_diag(*parts)
-        is_weight_known = weight or all("mass" in run for run in runs)
+        fields["hydrostatic_stiffness"] = block_diag(*stiffnesses)
+        is_weight_known = weight or all("mass" in run for run in run_matrices)
         external = {
-            name: block_diag(*(run.get(name, np.zeros((6, 6))) for run in runs))
+            name: block_diag(*(run.get(name, np.zeros((6, 6))) for run in run_matrices))
             for name in ("damping", "stiffness")
         }
         fields["contents"] = replace(
             WEIGHT_SUBTRACTED if is_weight_known else WEIGHT_ASSUMED,
             additional=additional_matrices([_body(part) for part in body_heads], external),
-            motions=_motions(path, lines, blocks, head, runs[0].get("mass")),
+            motions=_motions(path, lines, blocks, head, run_matrices[0].get("mass")),
         )
     fields |= {"density": density, "gravity": gravity, "depth": head["depth"]}
     return coefficients(
@@ -139,7 +139,7 @@ def _head(path: str | Path, lines: list[str]) -> dict:
 
 
 def _body_line(path: str | Path, k: int, lines: list[str], body: dict) -> None:
-    """Add what one line of the head says of a body: volumes, centres, restoring coefficients."""
+    """Store in `body` the volumes, centre or matrix that begins at the line index k, if any."""
     line = lines[k]
     for label, name in (
         ("Volumes (VOLX,VOLY,VOLZ):", "volumes"),
@@ -159,12 +159,13 @@ def _body_line(path: str | Path, k: int, lines: list[str], body: dict) -> None:
     if match := re.search(r"external (mass|damping|stiffness) matrix:", line):
         body.setdefault("external", {})[match[1]] = _square(path, k + 1, lines, 6)
     if "C(3,3),C(3,4),C(3,5):" in line:
-        first = _values(path, k, line.split(":")[1], 3)
+        heave_row = _values(path, k, line.split(":")[1], 3)
         following = [*lines[k + 1 : k + 3], "", ""]
-        second = _values(path, k + 1, following[0].split(":")[-1], 3)
-        third = _values(path, k + 2, following[1].split(":")[-1], 2)
+        roll_row = _values(path, k + 1, following[0].split(":")[-1], 3)
+        pitch_row = _values(path, k + 2, following[1].split(":")[-1], 2)
         c = np.zeros((6, 6))
-        c[2, 2:5], c[3, 3:6], c[4, 4:6] = first, second, third
+        c[2, 2:5], c[3, 3:6], c[4, 4:6] = heave_row, roll_row, pitch_row
+        # Heave, roll and pitch are symmetric; the coupling with yaw is not.
         c[2:5, 2:5] += np.triu(c[2:5, 2:5], 1).T
         body["stiffness"] = c
 
@@ -178,12 +179,18 @@ def _square(path: str | Path, first: int, lines: list[str], size: int) -> np.nda
 
 
 def _run_matrices(path: Path, head: dict, body: dict, density: float) -> dict[str, np.ndarray]:
-    """Return mass, external damping and external stiffness (6, 6) of a body, as far as known."""
+    """Return mass, external damping and external stiffness (6, 6) of a body, as far as known.
+
+    `head` is the header of the .out file, and `body` its part on this body. Matrices that it lacks
+    are taken from the .frc file. All are scaled to the water `density` [kg/m³].
+    """
     if "radii" in body:  # the first form of the force control file: the body floats freely
         displaced = density * float(np.median(body["volumes"]))
-        mass = rigid_mass(displaced, body["gravity"])
+        mass = rigid_mass(displaced, body["gravity"])  # at the centre of gravity
+        # WAMIT defines the inertia as m r |r|, so that products of inertia keep their sign.
         mass[3:, 3:] = displaced * body["radii"] * np.abs(body["radii"])
         return {"mass": mass}
+
     per_density = {}
     if head.get("density"):
         per_density = {name: m / head["density"] for name, m in body.get("external", {}).items()}
@@ -203,7 +210,7 @@ def _motions(
     """Return the RAOs of a run with one body."""
     if len(head["bodies"]) > 1:
         return None
-    table = _by_heading(path, lines, blocks, "RESPONSE AMPLITUDE OPERATORS", 1)
+    table = _by_heading(path, lines, blocks, "RESPONSE AMPLITUDE OPERATORS", body=1)
     if table is None:
         return None
     return replace(printed_motions(table, _body(head["bodies"][0]), head["length"]), mass=mass)
@@ -223,20 +230,24 @@ def _body(head: dict) -> HydroBody:
 def _stiffness(
     head: dict, run: dict, weight: tuple | None, length: float, density: float, gravity: float
 ) -> np.ndarray:
-    """Return the stiffness (6, 6) of a body in its axes, without the weight."""
-    total = density * gravity * length_powers(length, 2) * head["stiffness"]
+    """Return the stiffness (6, 6) of a body in its axes, without the weight.
+
+    `head` is the body's part of the header, and `run` has its `_run_matrices`. The user's `weight`,
+    a mass [kg] and a centre in global axes [m], replaces that of the run.
+    """
+    total = density * gravity * length_powers(length, power=2) * head["stiffness"]
     mass = run["mass"][2, 2] if "mass" in run else density * float(np.median(head["volumes"]))
     centre = head["gravity"]
     if weight:
-        mass = weight[0]
-        centre = (weight[1] - head["origin"]) @ turn_about_z(head["angle"])[:3, :3]
+        mass, global_centre = weight
+        centre = (global_centre - head["origin"]) @ turn_about_z(head["angle"])[:3, :3]
     return without_weight(total, mass, centre, np.zeros(3), gravity)
 
 
 def _blocks(path: str | Path, lines: list[str]) -> list[_PeriodBlock]:
     """Return (period, first, last line) of every block that starts with 'Wave period'.
 
-    0 and -1 are the limits.
+    As in a .1 file, the periods 0 and -1 stand for infinite and zero frequency.
     """
     starts = [k for k, line in enumerate(lines) if line.lstrip().startswith("Wave period")]
     if not starts:
@@ -259,8 +270,8 @@ def _blocks(path: str | Path, lines: list[str]) -> list[_PeriodBlock]:
     blocks = []
     for first, last in zip(starts, [*starts[1:], len(lines)], strict=True):
         match = _PERIOD.search(lines[first])
-        written = match[1] if match else ""
-        period = limits[written] if written in limits else _value(path, first, written)
+        period_text = match[1] if match else ""
+        period = limits[period_text] if period_text in limits else _value(path, first, period_text)
         blocks.append((period, first, last))
     return blocks
 
@@ -285,7 +296,8 @@ def _rows(lines: list[str], start: int, last: int) -> tuple[int, int]:
 def _radiation(
     path: str | Path, lines: list[str], blocks: list[_PeriodBlock], body: BodyChoice
 ) -> WamitRadiation:
-    tables, rows = [], []
+    """Return the non-dimensional added mass and damping from the blocks of all periods."""
+    tables, line_numbers = [], []
     for period, first, last in blocks:
         start = _section(lines, first, last, "ADDED-MASS")
         if start is None:
@@ -293,18 +305,20 @@ def _radiation(
                 path, first + 1, expected="added-mass coefficients of this period", found="none"
             )
         begin, end = _rows(lines, start, last)
-        width = 4 if period > 0 else 3
-        table, where = coefficient_table(
+        width = 4 if period > 0 else 3  # zero and infinite frequency have no damping
+        table, block_lines = coefficient_table(
             path, lines[begin:end], begin + 1, (width,), "a row: i, j, A, B"
         )
+        # Make rows as in a .1 file: period, i, j, A and B, which is zero where it is absent.
         tables.append(np.pad(np.insert(table, 0, period, axis=1), ((0, 0), (0, 4 - width))))
-        rows.append(where)
-    return radiation_of(path, np.concatenate(tables), np.concatenate(rows), body)
+        line_numbers.append(block_lines)
+    return radiation_of(path, np.concatenate(tables), np.concatenate(line_numbers), body)
 
 
 def _excitation(
     path: str | Path, lines: list[str], blocks: list[_PeriodBlock], kind: str, body: BodyChoice
 ) -> WamitExcitation | None:
+    """Return the "diffraction" or "haskind" forces, or else the other kind; None without either."""
     titles = {"diffraction": "DIFFRACTION EXCITING FORCES", "haskind": "HASKIND EXCITING FORCES"}
     if kind not in titles:
         raise FormatError(path, expected='excitation "diffraction" or "haskind"', found=kind)
@@ -318,12 +332,12 @@ def _by_heading(
     path: str | Path, lines: list[str], blocks: list[_PeriodBlock], title: str, body: BodyChoice
 ) -> WamitExcitation | None:
     """Return the forces or motions under a title; None if no period has it."""
-    waves = [b for b in blocks if b[0] > 0]
+    waves = [(period, first, last) for period, first, last in blocks if period > 0]
     starts = [_section(lines, first, last, title) for _, first, last in waves]
     if all(start is None for start in starts):
         return None
     if None in starts:
-        first = waves[starts.index(None)][1]
+        _, first, _ = waves[starts.index(None)]
         raise FormatError(
             path,
             first + 1,
@@ -336,28 +350,32 @@ def _by_heading(
         for start, (period, _, last) in zip(starts, waves, strict=True)
         for part in _headings(path, lines, start or last, last, period)
     ]
-    tables, rows = zip(*parts, strict=True)
-    return excitation_of(path, np.concatenate(tables), np.concatenate(rows), body)
+    tables, line_numbers = zip(*parts, strict=True)
+    return excitation_of(path, np.concatenate(tables), np.concatenate(line_numbers), body)
 
 
 def _headings(
     path: str | Path, lines: list[str], start: int, last: int, period: float
 ) -> list[tuple]:
-    """Return rows for `excitation_of` and their line numbers, for every heading of one block."""
+    """Return a table and its line numbers for each wave heading between two line indices.
+
+    The columns are period, heading, mode, real part and imaginary part.
+    """
     end = next((k for k in range(start, last) if _TITLE.match(lines[k])), last)
-    out = []
+    tables = []
     for mark in (k for k in range(start, end) if "Wave Heading (deg)" in lines[k]):
         heading = _value(path, mark, lines[mark].split(":")[-1])
         begin, stop = _rows(lines, mark + 1, last)
-        table, where = coefficient_table(
+        table, line_numbers = coefficient_table(
             path, lines[begin:stop], begin + 1, (3, 5), "a row: i, modulus, phase"
         )
-        force = table[:, 1] * np.exp(1j * np.radians(finite(table[:, 2])))
-        columns = np.broadcast_arrays(period, heading, table[:, 0], force.real, force.imag)
-        out.append((np.column_stack(columns), where))
-    if not out:
+        mode, modulus, phase = table[:, :3].T
+        force = modulus * np.exp(1j * np.radians(finite(phase)))
+        columns = np.broadcast_arrays(period, heading, mode, force.real, force.imag)
+        tables.append((np.column_stack(columns), line_numbers))
+    if not tables:
         raise FormatError(path, start, "a wave heading", "none", "Is the file complete?")
-    return out
+    return tables
 
 
 def _value(path: str | Path, k: int, text: str) -> float:

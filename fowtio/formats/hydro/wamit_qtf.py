@@ -86,12 +86,17 @@ def read_wamit_drift(path: str | Path, *, frequency: str = "period") -> WamitDri
         "a drift row: period, heading, heading, i, modulus, phase, real, imaginary",
         gaps=False,
     )
-    period, n = np.unique(as_period(path, table[:, 0], frequency), return_inverse=True)
-    headings, p = np.unique(table[:, 1:3], axis=0, return_inverse=True)
-    modes, k = _modes(path, table[:, 3], lines)
+    period, period_index = np.unique(as_period(path, table[:, 0], frequency), return_inverse=True)
+    headings, heading_index = np.unique(table[:, 1:3], axis=0, return_inverse=True)
+    modes, mode_index = _modes(path, table[:, 3], lines)
     check_polar(path, table[:, 4:], np.zeros(len(table), dtype=int), lines)
-    force = _scatter(path, (len(headings), len(period), len(modes)), (p.ravel(), n, k), table)
-    _complete(path, force, "period, pair of headings and mode")
+    force = _scatter(
+        path,
+        (len(headings), len(period), len(modes)),
+        (heading_index.ravel(), period_index, mode_index),
+        table,
+    )
+    _check_complete(path, force, "period, pair of headings and mode")
     return WamitDrift(period=period, headings=headings, modes=modes, force=force)
 
 
@@ -120,13 +125,19 @@ def read_wamit_second_order(path: str | Path, *, frequency: str = "period") -> W
         "a .12 row: period, period, heading, heading, i, modulus, phase, real, imaginary",
         gaps=False,
     )
-    period, pair = np.unique(as_period(path, table[:, :2], frequency), return_inverse=True)
-    headings, p = np.unique(table[:, 2:4], axis=0, return_inverse=True)
-    modes, k = _modes(path, table[:, 4], lines)
+
+    period, period_indices = np.unique(
+        as_period(path, table[:, :2], frequency), return_inverse=True
+    )
+    headings, heading_index = np.unique(table[:, 2:4], axis=0, return_inverse=True)
+    modes, mode_index = _modes(path, table[:, 4], lines)
     check_polar(path, table[:, 5:], np.zeros(len(table), dtype=int), lines)
-    i, j = pair.reshape(-1, 2).T
+    i, j = period_indices.reshape(-1, 2).T
     force = _scatter(
-        path, (len(headings), len(period), len(period), len(modes)), (p.ravel(), i, j, k), table
+        path,
+        (len(headings), len(period), len(period), len(modes)),
+        (heading_index.ravel(), i, j, mode_index),
+        table,
     )
     return WamitSecondOrder(
         kind=kind,
@@ -173,11 +184,12 @@ def write_wamit_second_order(
     heading : (m,) array
         Of both waves [rad].
     force : (m, n, n, 6) complex array
-        Over density, gravity and amplitudes [m, m²]. The mirror half is left out, and motions
-        without a force.
+        Divided by density, gravity and both amplitudes [m, m²]. Only the upper triangle of the
+        frequency pairs is written, and modes with negligible forces are omitted.
     """
     size = np.abs(force).max(axis=(0, 1, 2))
-    modes = [k for k in range(6) if size[k] > _NEGLIGIBLE * size[3 * (k // 3) :][:3].max()]
+    largest_of_kind = np.repeat([size[:3].max(), size[3:6].max()], 3)  # force or moment
+    modes = [k for k in range(6) if size[k] > _NEGLIGIBLE * largest_of_kind[k]]
     rows = [
         f"{2 * np.pi / omega[i]:12.5E}{2 * np.pi / omega[j]:12.5E}"
         f"{beta:9.3f}{beta:9.3f}{mode + 1:3d}"
@@ -192,7 +204,11 @@ def write_wamit_second_order(
 
 
 def _mirrored(force: np.ndarray, headings: np.ndarray, kind: str) -> np.ndarray:
-    """Return the transfer functions with what only the mirror element gives."""
+    """Return QTFs (heading pairs, periods, periods, modes) with NaN filled in by symmetry.
+
+    Exchanging the two waves conjugates the force of the `kind` "difference" and keeps that of
+    "sum".
+    """
     order = {tuple(pair): n for n, pair in enumerate(headings)}
     swapped = [order.get((b, a)) for a, b in headings]
     out = force.copy()
@@ -207,6 +223,7 @@ def _mirrored(force: np.ndarray, headings: np.ndarray, kind: str) -> np.ndarray:
 def _modes(
     path: str | Path, column: np.ndarray, lines: np.ndarray
 ) -> tuple[tuple[int, ...], np.ndarray]:
+    """Return the distinct mode numbers of a column, and the index of each row among them."""
     wrong = (column != np.round(column)) | (column == 0) | (np.abs(column) > 999)
     if np.any(wrong):
         raise FormatError(
@@ -222,9 +239,9 @@ def _modes(
 def _scatter(
     path: str | Path, shape: tuple[int, ...], index: tuple[np.ndarray, ...], table: np.ndarray
 ) -> np.ndarray:
-    """Return the complex numbers of the last two columns in their positions, NaN elsewhere.
+    """Return a complex array of a shape with each table row at its `index`, and NaN elsewhere.
 
-    Refuse a repetition.
+    The last two columns are the real and imaginary part. A repeated index raises FormatError.
     """
     count = np.zeros(shape, dtype=int)
     np.add.at(count, index, 1)
@@ -239,7 +256,8 @@ def _scatter(
     return out
 
 
-def _complete(path: str | Path, values: np.ndarray, what: str) -> None:
+def _check_complete(path: str | Path, values: np.ndarray, what: str) -> None:
+    """Raise FormatError if a value is NaN, which means that the file has no row for it."""
     lacking = np.count_nonzero(np.isnan(values))
     if lacking:
         raise FormatError(

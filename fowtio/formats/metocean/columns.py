@@ -298,7 +298,9 @@ def quantities_of(heading: str) -> list[str]:
     quantities = [
         key for key, q in QUANTITIES.items() if any(re.fullmatch(p, name) for p in q.patterns)
     ]
+    # A column such as "wave direction spread" is not a direction.
     quantities = [key for key in quantities if not (key in HEADINGS and _NO_BEARING.search(name))]
+    # A column of wind sea or swell must not be taken for the total sea.
     if _PARTITION.search(name) and "combined" not in name:
         return [key for key in quantities if key.startswith(tuple(_PARTITIONS))]
     return [key for key in quantities if key.startswith(tuple(_PARTITIONS))] or quantities
@@ -319,6 +321,7 @@ def direction_sense(heading: str) -> str:
         "from", "to" or "".
     """
     name, unit = split_heading(heading)
+    # Phrases such as "relative to" and "from north" say nothing about the sense.
     text = _NO_SENSE.sub("", f"{name} {unit}")
     if _TOWARDS.search(text):
         return "to"

@@ -245,45 +245,59 @@ def read_metocean(
     """
     path = Path(path)
     table, attributes = read_table(path)
-    given = dict(columns or {})
-    clock = set() if "time" in given else set(time_parts(table).values())
-    count = _Count()
-    if "wind_speed" not in given:
-        table = _wind_of_components(path, table, attributes, wind_height, count.notes)
-    names = _chosen(path, [h for h in table if h not in clock], given, wind_height, count.notes)
-    time = times(path, table, given.get("time"), time_zone, day_first, count.notes)
-    values, used = {}, []
+    given_headings = dict(columns or {})
+    time_headings = set() if "time" in given_headings else set(time_parts(table).values())
+    faults = _Count()
+    if "wind_speed" not in given_headings:
+        table = _wind_of_components(path, table, attributes, wind_height, faults.notes)
+    names = _headings_by_quantity(
+        path,
+        [h for h in table if h not in time_headings],
+        given_headings,
+        wind_height,
+        faults.notes,
+    )
+    time = times(path, table, given_headings.get("time"), time_zone, day_first, faults.notes)
+
+    # Convert each column to SI, with NaN for doubtful values.
+    values, column_report = {}, []
     for quantity, heading in names.items():
-        stated, column = (units or {}).get(quantity) or attributes.get(heading, ""), table[heading]
+        stated_unit = (units or {}).get(quantity) or attributes.get(heading, "")
+        column = table[heading]
         if quantity == "turbulence_intensity":
-            stated, column = _intensity(column, stated or split_heading(heading)[1], count)
-        unit, factor = _unit(path, quantity, heading, stated)
-        raw = _numbers(column, quantity, count)
-        believable = _believable(raw, factor, quantity, sentinels, count)
+            stated_unit, column = _intensity(
+                column, stated_unit or split_heading(heading)[1], faults
+            )
+        unit, factor = _unit(path, quantity, heading, stated_unit)
+        raw = _numbers(column, quantity, faults)
+        believable = _believable(raw, factor, quantity, sentinels, faults)
         # A buoy has the columns of sensors that it lacks.
-        if np.all(count.missing[quantity] | count.sentinel[quantity]):
-            count.notes.append(f"{heading}: left out, because all its values are missing")
+        if np.all(faults.missing[quantity] | faults.sentinel[quantity]):
+            faults.notes.append(f"{heading}: left out, because all its values are missing")
             continue
         values[quantity] = believable
-        used.append((quantity, heading, unit, factor))
+        column_report.append((quantity, heading, unit, factor))
     if not values:
         raise FormatError(path, expected="values", found=f"none in {', '.join(names.values())}")
+
+    # Compass bearings become directions of propagation, counter-clockwise from +x.
     for quantity in HEADINGS:
         if quantity in values:
             sense = direction or direction_sense(names[quantity])
             sense = sense or direction_sense(attributes.get(names[quantity], ""))
             if not sense and quantity == "current_heading":
                 sense = "to"
-                count.notes.append(f"{names[quantity]}: taken as the direction it goes to")
+                faults.notes.append(f"{names[quantity]}: taken as the direction it goes to")
             elif not sense:
-                count.notes.append(
+                faults.notes.append(
                     f"{names[quantity]}: taken as the direction it comes from; otherwise write"
                     " 'to' in the heading"
                 )
             bearing = np.degrees(values[quantity]) + (0.0 if sense == "to" else 180.0)
             values[quantity] = np.radians((x_bearing - bearing) % 360)
-    record = _ordered(path, time, values, tuple(used), count)
-    taken = {*clock, *given.values()}
+
+    record = _ordered(path, time, values, tuple(column_report), faults)
+    taken = {*time_headings, *given_headings.values()}
     unknown = (h for h in table if h and h not in taken and not is_time(h) and not quantities_of(h))
     unused = tuple(h for h in unknown if split_heading(h)[0] not in _PLACE)
     return replace(record, report=replace(record.report, unused=unused))
@@ -295,30 +309,39 @@ def read_metocean(
 def _wind_of_components(
     path: Path, table: pd.DataFrame, attributes: dict, height: float, notes: list[str]
 ) -> pd.DataFrame:
-    """Replace eastward and northward wind (u10, v10, ...) by speed and direction near a height."""
+    """Replace eastward and northward wind (u10, v10, ...) by speed and direction near a height.
+
+    `attributes` has the units by heading. The choice is appended to `notes`.
+    """
     names = {split_heading(heading)[0]: heading for heading in table}
     heights = [n[1:] for n in names if re.fullmatch(r"u\d+", n) and f"v{n[1:]}" in names]
     if not heights:
         return table
     level = min(heights, key=lambda z: abs(int(z) - height))
     pair = names[f"u{level}"], names[f"v{level}"]
-    east, north = (
-        pd.to_numeric(table[h], errors="coerce").to_numpy(dtype=float)
-        * _unit(path, "wind_speed", h, attributes.get(h, ""))[1]
-        for h in pair
-    )
+    components = []
+    for heading in pair:
+        component = pd.to_numeric(table[heading], errors="coerce").to_numpy(dtype=float)
+        _, to_si = _unit(path, "wind_speed", heading, attributes.get(heading, ""))
+        components.append(component * to_si)
+    east, north = components
+
     speed = np.hypot(east, north)
+    # An implausible speed, as from a code for missing values, gives no direction.
     bearing = np.where(speed <= QUANTITIES["wind_speed"].high, np.arctan2(east, north), np.nan)
     notes.append(f"{' and '.join(pair)}: taken as the eastward and northward wind")
     derived = {f"wind speed at {level} m": speed, "wind to direction (rad)": bearing}
     return table.drop(columns=[names[c + h] for c in "uv" for h in heights]).assign(**derived)
 
 
-def _chosen(
+def _headings_by_quantity(
     path: Path, headings: list[str], given: dict[str, str], wind_height: float, notes: list[str]
 ) -> dict[str, str]:
-    """Return the heading of each quantity, given or found."""
-    out = {}
+    """Return the heading of each quantity: the one `given` by the user, or else a matching one.
+
+    A choice among several columns, such as by `wind_height` [m], is appended to `notes`.
+    """
+    chosen = {}
     for quantity, heading in given.items():
         if quantity not in (*QUANTITIES, "time"):
             raise FormatError(path, expected=f"quantities {', '.join(QUANTITIES)}", found=quantity)
@@ -326,11 +349,13 @@ def _chosen(
             raise FormatError(
                 path, expected=f"a column {heading!r} for {quantity}", found=", ".join(headings)
             )
+
     for quantity in QUANTITIES:
         if quantity in given:
-            out[quantity] = given[quantity]
+            chosen[quantity] = given[quantity]
             continue
         matching = [h for h in headings if quantity in quantities_of(h) and h not in given.values()]
+        # Headings that can mean only this quantity are preferred.
         matching = [h for h in matching if len(quantities_of(h)) == 1] or matching
         if len(matching) > 1:
             candidates = ", ".join(matching)
@@ -346,20 +371,24 @@ def _chosen(
                 found=", ".join(matching),
                 hint=hint,
             )
-        if matching and matching[0] not in out.values():
-            out[quantity] = matching[0]
-    if not out:
+        if matching and matching[0] not in chosen.values():
+            chosen[quantity] = matching[0]
+    if not chosen:
         raise FormatError(
             path,
             expected="columns of wind or waves",
             found=", ".join(headings),
             hint="Name them with columns={...}",
         )
-    return out
+    return chosen
 
 
 def _preferred(quantity: str, headings: list[str], wind_height: float) -> list[str]:
-    """Return the best columns of a quantity: at the right level, and a mean before a peak."""
+    """Return the best of several headings of a quantity.
+
+    Wind is taken nearest to `wind_height` [m], a current nearest to the surface, and a mean
+    direction in preference to a peak direction.
+    """
     levels = {h: z for h in headings if (z := measurement_height(h)) is not None}
     if len(levels) > 1 and quantity.startswith(("wind", "turbulence", "current")):
         target = 0.0 if quantity.startswith("current") else wind_height
@@ -369,21 +398,24 @@ def _preferred(quantity: str, headings: list[str], wind_height: float) -> list[s
     return means if means and quantity in HEADINGS else headings
 
 
-def _unit(path: Path, quantity: str, heading: str, given: str) -> tuple[str, float]:
-    """Return the unit of a column and its factor to SI."""
-    known = QUANTITIES[quantity].units
-    unit = (given or split_heading(heading)[1]).lower().strip()
+def _unit(path: Path, quantity: str, heading: str, stated_unit: str) -> tuple[str, float]:
+    """Return the unit of a column and its factor to SI.
+
+    The unit is `stated_unit`, or else that in the heading, or else SI (degrees for directions).
+    """
+    factors = QUANTITIES[quantity].units
+    unit = (stated_unit or split_heading(heading)[1]).lower().strip()
     unit = angle_unit(unit) if quantity in HEADINGS else unit
     if not unit or unit in ("-", "1"):
-        unit = "deg" if quantity in HEADINGS else next(iter(known))
-    if unit not in known:
+        unit = "deg" if quantity in HEADINGS else next(iter(factors))
+    if unit not in factors:
         raise FormatError(
             path,
-            expected=f"a unit of {quantity}: {', '.join(known)}",
+            expected=f"a unit of {quantity}: {', '.join(factors)}",
             found=unit,
             hint="Write it in brackets after the heading, or give it in Python with units={...}",
         )
-    return unit, known[unit]
+    return unit, factors[unit]
 
 
 def _intensity(column: pd.Series, unit: str, count: _Count) -> tuple:
@@ -398,9 +430,9 @@ def _intensity(column: pd.Series, unit: str, count: _Count) -> tuple:
 
 
 def _numbers(column: pd.Series, quantity: str, count: _Count) -> np.ndarray:
-    """Return a column as numbers.
+    """Return a column as numbers, with NaN for cells that hold no number.
 
-    What is no number is NaN and counted, missing apart from unreadable.
+    The masks of the missing and of the unreadable cells are stored in `count`.
     """
     values = pd.to_numeric(column, errors="coerce").to_numpy(dtype=float)
     bad = ~np.isfinite(values)
@@ -414,15 +446,20 @@ def _numbers(column: pd.Series, quantity: str, count: _Count) -> np.ndarray:
 def _believable(
     raw: np.ndarray, factor: float, quantity: str, sentinels: tuple[float, ...], count: _Count
 ) -> np.ndarray:
-    """Return values in SI; sentinels and implausible values are NaN and counted."""
-    q = QUANTITIES[quantity]
+    """Return `raw` times its SI `factor`, with NaN outside the quantity's plausible range.
+
+    The masks of the rejected rows are stored in `count`, separately for `sentinels`, the codes for
+    missing values.
+    """
+    limits = QUANTITIES[quantity]
     values = raw * factor
-    outside = (values < q.low) | (values > q.high)
-    listed = np.isclose(raw[:, None], np.array(sentinels), rtol=1e-6, atol=0).any(axis=1)
-    if (raw[~listed] > 180).any() and not (raw[~listed] < 0).any():  # -99 among bearings
-        outside |= listed & (raw < 0)
-    count.sentinel[quantity] = outside & listed
-    count.out_of_range[quantity] = outside & ~listed
+    outside = (values < limits.low) | (values > limits.high)
+    is_sentinel = np.isclose(raw[:, None], np.array(sentinels), rtol=1e-6, atol=0).any(axis=1)
+    # -99 is a plausible angle, except among bearings that run from 0 to 360 degrees.
+    if (raw[~is_sentinel] > 180).any() and not (raw[~is_sentinel] < 0).any():
+        outside |= is_sentinel & (raw < 0)
+    count.sentinel[quantity] = outside & is_sentinel
+    count.out_of_range[quantity] = outside & ~is_sentinel
     return np.where(outside, np.nan, values)
 
 
@@ -430,7 +467,7 @@ def _believable(
 
 
 def _sampling_step(seconds: pd.Index) -> float:
-    """Return the interval [s] between three quarters of the ascending times, or else zero."""
+    """Return the median time step [s], or zero if the sampling is irregular or too sparse."""
     if len(seconds) < 2:
         return 0.0
     intervals = np.diff(seconds)
@@ -440,12 +477,14 @@ def _sampling_step(seconds: pd.Index) -> float:
 
 
 def _at_common_step(time: np.ndarray, values: dict, notes: list[str]) -> tuple[np.ndarray, dict]:
-    """Return which rows are kept if wind and waves are sampled at different rates, and the values.
+    """Return the mask of the rows to keep and the values, for quantities of different time steps.
 
-    The rarest of them gives the times. A value that is missing there is taken from the nearest row
-    within half a step, because a buoy may report the parts of one sea state in adjacent rows.
+    The quantity with the longest step gives the times. A value that is missing there is taken from
+    the nearest row within half a step, because a buoy may report the parts of one sea state in
+    adjacent rows. The number of dropped rows is appended to `notes`.
     """
     seconds = (time - np.datetime64("1970")) / np.timedelta64(1, "s")
+    # Each quantity as a series over time, without NaN and with each time once.
     valid = {q: pd.Series(v, seconds).dropna().groupby(level=0).first() for q, v in values.items()}
     steps = {q: step for q in _SAMPLED if q in valid and (step := _sampling_step(valid[q].index))}
     everything = np.full(len(time), True)
@@ -458,50 +497,58 @@ def _at_common_step(time: np.ndarray, values: dict, notes: list[str]) -> tuple[n
         return valid[quantity].reindex(seconds, method="nearest", tolerance=reach).to_numpy()
 
     # A row at a whole step from the next value stays, because that value is really missing.
-    between = np.isnan(values[rarest]) & np.isfinite(nearest(rarest, 0.9))
+    between = np.isnan(values[rarest]) & np.isfinite(nearest(rarest, fraction=0.9))
     if not between.any():
         return everything, values
     notes.append(
         f"{between.sum()} rows are left out, because the {QUANTITIES[rarest].what} is given only"
         f" every {steps[rarest] / 60:g} minutes"
     )
-    return ~between, {q: np.where(np.isnan(v), nearest(q, 0.5), v) for q, v in values.items()}
+    return ~between, {
+        q: np.where(np.isnan(v), nearest(q, fraction=0.5), v) for q, v in values.items()
+    }
 
 
-def _ordered(path: Path, time: np.ndarray, values: dict, used: tuple, count: _Count) -> Metocean:
-    """Return the record sorted by time, each time once, with its report."""
-    bad = np.isnat(time)
-    if bad.all():
+def _ordered(path: Path, time: np.ndarray, values: dict, columns: tuple, count: _Count) -> Metocean:
+    """Return the record sorted by time, each time once, with its report.
+
+    `columns` become those of the report. `count` has the masks of the faulty rows, and the notes.
+    """
+    bad_time = np.isnat(time)
+    if bad_time.all():
         raise FormatError(
             path, expected="times that can be read", found="none in the column of time"
         )
     kept, values = _at_common_step(time, values, count.notes)
-    wrong: dict = {
+    # A fault counts only if its row is kept and no adjacent row has supplied the value.
+    fault_counts: dict = {
         kind: {
             q: int(np.sum(getattr(count, kind)[q] & kept & np.isnan(v))) for q, v in values.items()
         }
         for kind in _WRONG
     }
-    time = time[kept & ~bad]
-    values = {k: v[kept & ~bad] for k, v in values.items()}
+
+    time = time[kept & ~bad_time]
+    values = {k: v[kept & ~bad_time] for k, v in values.items()}
     unsorted = int(np.sum(np.diff(time) < np.timedelta64(0)))
     order = np.argsort(time, kind="stable")
     time, values = time[order], {k: v[order] for k, v in values.items()}
-    time, values, duplicates, conflicting = _single(time, values)
+    time, values, duplicates, conflicting = _merge_equal_times(time, values)
+
     seconds = np.diff(time) / np.timedelta64(1, "s")
     step = float(np.median(seconds)) if len(seconds) else 0.0
-    holes = np.round(seconds / step).astype(int) - 1 if step > 0 else np.zeros(0, dtype=int)
+    skipped_steps = np.round(seconds / step).astype(int) - 1 if step > 0 else np.zeros(0, dtype=int)
     report = MetoceanReport(
-        rows=len(bad),
-        columns=used,
-        **wrong,
-        bad_times=int(bad.sum()),
+        rows=len(bad_time),
+        columns=columns,
+        **fault_counts,
+        bad_times=int(bad_time.sum()),
         duplicates=duplicates,
         conflicting=conflicting,
         unsorted=unsorted,
         step=step,
-        gaps=int(np.sum(holes > 0)),
-        missing_steps=int(holes[holes > 0].sum()),
+        gaps=int(np.sum(skipped_steps > 0)),
+        missing_steps=int(skipped_steps[skipped_steps > 0].sum()),
         notes=tuple(count.notes),
     )
     for array in (time, *values.values()):
@@ -509,23 +556,26 @@ def _ordered(path: Path, time: np.ndarray, values: dict, used: tuple, count: _Co
     return Metocean(time=time, values=values, report=report, source=str(path))
 
 
-def _single(time: np.ndarray, values: dict) -> tuple:
-    """Return the record with every time once; where rows of one time differ the quantity is NaN."""
-    unique, first, inverse, times = np.unique(
+def _merge_equal_times(time: np.ndarray, values: dict) -> tuple:
+    """Return unique times, their values, and the numbers of duplicate and conflicting rows.
+
+    A quantity is NaN at a time whose rows disagree on it.
+    """
+    unique, first, inverse, row_counts = np.unique(
         time, return_index=True, return_inverse=True, return_counts=True
     )
     if len(unique) == len(time):
         return time, values, 0, 0
     table = np.stack([*values.values()], axis=1)
-    reference = table[first][inverse]
+    reference = table[first][inverse]  # for each row, the first row of the same time
     differs = ~((table == reference) | (np.isnan(table) & np.isnan(reference)))
     clash = np.zeros((len(unique), table.shape[1]), dtype=bool)
     np.logical_or.at(clash, inverse, differs)
-    out = np.where(clash, np.nan, table[first])
-    conflicting = int((times[clash.any(axis=1)] - 1).sum())
+    merged = np.where(clash, np.nan, table[first])
+    conflicting = int((row_counts[clash.any(axis=1)] - 1).sum())
     return (
         unique,
-        dict(zip(values, out.T.copy(), strict=True)),
+        dict(zip(values, merged.T.copy(), strict=True)),
         len(time) - len(unique) - conflicting,
         conflicting,
     )
@@ -545,9 +595,10 @@ def write_metocean(record: Metocean, path: str | Path) -> Path:
 
 
 def _recognises(path: Path, head: bytes) -> bool:
+    """Return whether a file is netCDF, a workbook, or text with headings of time and sea state."""
     if head.startswith((b"CDF", b"\x89HDF")):
         return True
-    if head.startswith(b"PK\x03\x04"):
+    if head.startswith(b"PK\x03\x04"):  # a zip archive
         return Path(path).suffix.lower() in (".xlsx", ".xlsm")
     lines = head_lines(head)
     start = heading_line(lines)
@@ -555,14 +606,16 @@ def _recognises(path: Path, head: bytes) -> bool:
 
 
 def _describe(record: Metocean) -> list[tuple[str, str]]:
-    r = record.report
+    """Return labels and texts on the times, the range of each quantity, and the assumptions."""
+    report = record.report
     first, last = (_day(t) for t in record.time[[0, -1]])
     rows = [
         ("time", f"{first} to {last} UTC"),
-        ("rows", f"{r.rows} read, {len(record.time)} kept, one every {r.step:.10g} s"),
+        ("rows", f"{report.rows} read, {len(record.time)} kept, one every {report.step:.10g} s"),
     ]
-    for quantity, heading, unit, factor in r.columns:
-        unit_si, scale = (
+    for quantity, heading, unit, factor in report.columns:
+        # The first unit of a quantity is its SI unit.
+        shown_unit, scale = (
             ("deg", 180 / np.pi)
             if quantity in HEADINGS
             else (next(iter(QUANTITIES[quantity].units)), 1.0)
@@ -570,7 +623,7 @@ def _describe(record: Metocean) -> list[tuple[str, str]]:
         column = f"column {heading!r}, {unit}" + (
             "" if factor == 1 or quantity in HEADINGS else f" x {factor:.6g}"
         )
-        values = span(record.values[quantity], unit_si, scale)
+        values = span(record.values[quantity], shown_unit, scale)
         rows.append(
             (
                 quantity.replace("_", " "),
@@ -580,7 +633,7 @@ def _describe(record: Metocean) -> list[tuple[str, str]]:
     headings = [q for q in HEADINGS if q in record.values]
     if headings:
         rows.append(("directions", "of propagation, 0 towards +x (east), counter-clockwise"))
-    return rows + [("assumed", note) for note in r.notes]
+    return rows + [("assumed", note) for note in report.notes]
 
 
 _WRONG = {
@@ -593,42 +646,46 @@ _WRONG = {
 
 def metocean_problems(record: Metocean) -> list[str]:
     """Return everything that is wrong with a record, with counts."""
-    r, out = record.report, []
-    for quantity, *_ in r.columns:
-        name, known = quantity.replace("_", " "), QUANTITIES[quantity]
-        for what, text in _WRONG.items():
-            number = getattr(r, what)[quantity]
+    report = record.report
+    problems = []
+    for quantity, *_ in report.columns:
+        name, spec = quantity.replace("_", " "), QUANTITIES[quantity]
+        for fault, text in _WRONG.items():
+            number = getattr(report, fault)[quantity]
             limits = (
-                f", outside {known.low:g} to {known.high:g} {next(iter(known.units))}"
-                if what == "out_of_range"
+                f", outside {spec.low:g} to {spec.high:g} {next(iter(spec.units))}"
+                if fault == "out_of_range"
                 else ""
             )
             if number:
-                out.append(f"{name}, {_count(number, 'value')}: {text}{limits}; taken as missing")
+                problems.append(
+                    f"{name}, {_count(number, 'value')}: {text}{limits}; taken as missing"
+                )
         empty = np.flatnonzero(np.isnan(record.values[quantity]))
         if len(empty):
-            out.append(
+            problems.append(
                 f"{name}: missing at {_count(len(empty), 'time')}, first"
                 f" {_day(record.time[empty[0]])}"
             )
+
     rows = {
-        "without a time that can be read; left out": r.bad_times,
-        "repeating another; left out": r.duplicates,
-        "contradicting another of the same time; the value is taken as missing": r.conflicting,
-        "out of chronological order; sorted": r.unsorted,
+        "without a time that can be read; left out": report.bad_times,
+        "repeating another; left out": report.duplicates,
+        "contradicting another of the same time; the value is taken as missing": report.conflicting,
+        "out of chronological order; sorted": report.unsorted,
     }
-    out += [f"{_count(n, 'row')} {text}" for text, n in rows.items() if n]
-    if r.gaps:
+    problems += [f"{_count(n, 'row')} {text}" for text, n in rows.items() if n]
+    if report.gaps:
         steps = np.diff(record.time)
         longest = ", ".join(
             f"{_day(record.time[k])} to {_day(record.time[k + 1])}"
-            for k in np.argsort(-steps)[: min(3, r.gaps)]
+            for k in np.argsort(-steps)[: min(3, report.gaps)]
         )
-        out.append(
-            f"{_count(r.gaps, 'gap')}, {_count(r.missing_steps, 'step')} missing; the longest:"
-            f" {longest}"
+        problems.append(
+            f"{_count(report.gaps, 'gap')}, {_count(report.missing_steps, 'step')} missing;"
+            f" the longest: {longest}"
         )
-    return out
+    return problems
 
 
 def _count(number: int, what: str) -> str:

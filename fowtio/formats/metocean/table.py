@@ -41,6 +41,7 @@ def read_table(path: Path) -> tuple:
 
     Returns
     -------
+    table : pandas.DataFrame
     units : dict of str
         Unit by heading where the file has them as attributes, in comments or in a row below the
         headings.
@@ -50,7 +51,7 @@ def read_table(path: Path) -> tuple:
     FormatError
     """
     head = read_bytes(path)[:8]
-    if head[:4] == b"PK\x03\x04":
+    if head[:4] == b"PK\x03\x04":  # a workbook is a zip archive
         return _spreadsheet(path)
     if head[:3] == b"CDF" or head[:4] == b"\x89HDF":
         return _netcdf(path)
@@ -67,9 +68,9 @@ def _units(headings: list[str], cells: list[str]) -> dict[str, str]:
 
 
 def _text(path: Path) -> tuple:
-    """Return the table of a text file, and its units.
+    """Return the cells of a text file as a DataFrame, and the units by heading.
 
-    Separator, heading and line of units are found by looking.
+    The separator, the line of headings and the lines of units are detected.
     """
     lines = read_lines(path)
     start = heading_line(lines)
@@ -77,25 +78,29 @@ def _text(path: Path) -> tuple:
         raise FormatError(path, 1, expected="a line of headings and rows below it", found=lines[0])
     separator = _separator(lines[start])
     headings = split_headings(lines[start])
+
     # Comments such as "#thq;sea_surface_wave_to_direction;Total mean wave direction;degree"
-    legend = (split_headings(line) for line in lines[:start])
+    legend = [row for row in map(split_headings, lines[:start]) if len(row) == 4]
     units = {
-        row[0]: _unit_and_sense(row[3], row[1])
-        for row in legend
-        if len(row) == 4 and is_unit(row[3])
+        heading: _unit_and_sense(unit, standard_name)
+        for heading, standard_name, _, unit in legend
+        if is_unit(unit)
     }
-    body = start + 1
+
+    # Lines between the headings and the data may hold units too.
+    first_row = start + 1
     while (
-        body < len(lines)
+        first_row < len(lines)
         # The only digits in a line of units are exponents, as in "m s-1".
-        and (lines[body].startswith("#") or not re.search(r"(?<![-^*])\d", lines[body]))
-        and lines[body].strip()
+        and (lines[first_row].startswith("#") or not re.search(r"(?<![-^*])\d", lines[first_row]))
+        and lines[first_row].strip()
     ):
-        if separator or len(lines[body].split()) <= len(headings):
-            units |= _units(headings, split_line(lines[body], separator))
-        body += 1
+        if separator or len(lines[first_row].split()) <= len(headings):
+            units |= _units(headings, split_line(lines[first_row], separator))
+        first_row += 1
+
     rows = []
-    for i, line in enumerate(lines[body:], start=body + 1):
+    for i, line in enumerate(lines[first_row:], start=first_row + 1):
         if not line.strip() or line.startswith("#"):
             continue
         row = split_line(line, separator)
@@ -107,7 +112,7 @@ def _text(path: Path) -> tuple:
     if len(set(headings)) < len(headings):
         raise FormatError(path, start + 1, expected="different headings", found=lines[start])
     table = pd.DataFrame(rows, columns=headings, dtype=object)
-    if separator == ";":
+    if separator == ";":  # such files may have decimal commas
         table = table.map(lambda t: t.replace(",", ".") if re.fullmatch(r"[-+]?\d+,\d+", t) else t)
     return table, units
 
@@ -115,7 +120,8 @@ def _text(path: Path) -> tuple:
 def heading_line(lines: Sequence[str]) -> int | None:
     """Return the index of the line of headings, None if no line names a time or a quantity.
 
-    Lines above it may name some too. The best line has both, is no comment, and names the most.
+    A preamble may name them too. Lines are therefore ranked: first by naming both a time and a
+    quantity, then by not being a comment, and then by their number of known headings.
     """
     ranks = {}
     for i, line in enumerate(lines[:_PREAMBLE]):
@@ -163,6 +169,7 @@ def split_line(line: str, separator: str | None) -> list[str]:
 
 
 def _spreadsheet(path: Path) -> tuple:
+    """Return the first sheet as a DataFrame, and the units by heading if it has a row of them."""
     try:
         table = pd.read_excel(path, dtype=object)
     except Exception as error:  # openpyxl has no common class of errors for damaged files
@@ -171,10 +178,12 @@ def _spreadsheet(path: Path) -> tuple:
         raise FormatError(path, expected="rows in the first sheet", found="none")
     table = table.rename(columns=str)
     units = _units(list(table), [cell if isinstance(cell, str) else "" for cell in table.iloc[0]])
-    return table.iloc[int(bool(units) and len(table) > 1) :].reset_index(drop=True), units
+    first_row = 1 if units and len(table) > 1 else 0
+    return table.iloc[first_row:].reset_index(drop=True), units
 
 
 def _netcdf(path: Path) -> tuple:
+    """Return the variables over time at a single location as a DataFrame, and their units."""
     try:
         with xr.open_dataset(path, decode_timedelta=False) as source:
             data = source.load().squeeze(drop=True)
@@ -185,26 +194,29 @@ def _netcdf(path: Path) -> tuple:
         raise FormatError(
             path, expected="a variable of time", found=", ".join(map(str, data.variables))
         )
+
+    # A variable over height becomes one variable for each height, such as wind_speed_100m.
     for name in [n for n in data.data_vars if "height" in data[n].dims]:
         levels = {f"{name}_{z:g}m": data[name].sel(height=z, drop=True) for z in data.height.values}
         data = data.drop_vars([name]).assign(levels)
-    wide = [str(n) for n in data.data_vars if data[n].ndim > 1 and quantities_of(str(n))]
-    if wide:
+    gridded = [str(n) for n in data.data_vars if data[n].ndim > 1 and quantities_of(str(n))]
+    if gridded:
         dims = ", ".join(f"{d} ({s})" for d, s in data.sizes.items())
         raise FormatError(
             path,
             expected="one place",
-            found=f"{', '.join(wide)} over {dims}",
+            found=f"{', '.join(gridded)} over {dims}",
             hint="Select one point first",
         )
-    keep = [n for n in data.data_vars if data[n].dims == data[time].dims and n != time]
+
+    over_time = [n for n in data.data_vars if data[n].dims == data[time].dims and n != time]
     units = {
         str(n): _unit_and_sense(
             *(str(data[n].attrs.get(k, "")) for k in ("units", "standard_name"))
         )
-        for n in keep
+        for n in over_time
     }
-    table = data[[*keep]].to_dataframe().reset_index().rename(columns=str)
+    table = data[[*over_time]].to_dataframe().reset_index().rename(columns=str)
     return table, units
 
 
@@ -223,6 +235,8 @@ def times(
     notes: list[str],
 ) -> np.ndarray:
     """Return the times of the rows of a table.
+
+    Assumptions are appended to `notes`.
 
     Parameters
     ----------
@@ -247,6 +261,7 @@ def times(
         frame = pd.DataFrame(
             {k: pd.to_numeric(table[h], errors="coerce") for k, h in parts.items()}
         )
+        # Years of two digits lie between 1970 and 2069.
         frame["year"] = frame["year"].where(
             frame["year"] > 99, frame["year"] + np.where(frame["year"] < 70, 2000, 1900)
         )
@@ -262,9 +277,8 @@ def times(
                 hint="Name it with columns={'time': ...}",
             )
         clocks = [h for h in time_headings if not given and _CLOCK.fullmatch(str(table[h].iloc[0]))]
-        if clocks and len(time_headings) > len(
-            clocks
-        ):  # the date and the time of day have a column each
+        # The date and the time of day may have a column each.
+        if clocks and len(time_headings) > len(clocks):
             clock = table[clocks[0]].map(lambda t: f"{t}:00" if str(t).count(":") == 1 else str(t))
             dates = table[next(h for h in time_headings if h not in clocks)]
             stamps = _stamps(path, dates, day_first, notes) + pd.to_timedelta(
@@ -272,6 +286,7 @@ def times(
             )
         else:
             stamps = _stamps(path, table[heading], day_first, notes)
+
     if getattr(stamps.dtype, "tz", None) is None:
         try:
             local = stamps.dt.tz_localize(zone, ambiguous="NaT", nonexistent="NaT")
@@ -295,19 +310,25 @@ def time_parts(table: Iterable[str]) -> dict[str, str]:
     dict of str
         Heading by part, empty without them.
     """
-    plain = defaultdict(list)
+    headings_by_name = defaultdict(list)
     for heading in sorted(table):  # capitals first
-        plain[split_heading(heading.strip("# "))[0]].append(heading)
-    out: dict[str, str] = {}
+        headings_by_name[split_heading(heading.strip("# "))[0]].append(heading)
+    parts: dict[str, str] = {}
     for part, names in TIME_PARTS.items():  # of MM and mm, the first is the month
-        candidates = (h for name in names for h in plain[name] if h not in out.values())
+        candidates = (
+            h for name in names for h in headings_by_name[name] if h not in parts.values()
+        )
         if chosen := next(candidates, None):
-            out[part] = chosen
-    return out if {"year", "month", "day"} <= set(out) else {}
+            parts[part] = chosen
+    return parts if {"year", "month", "day"} <= set(parts) else {}
 
 
 def _stamps(path: Path, column: pd.Series, day_first: bool | None, notes: list[str]) -> pd.Series:
-    """Return a column of times as pandas timestamps."""
+    """Return a column of times as pandas timestamps, with NaT where a time cannot be read.
+
+    `day_first` says whether 01/02/2020 is 1 February. Assumptions are appended to `notes`.
+    """
+    # Workbooks and netCDF files may hold dates as such. Plain numbers are refused.
     if column.dtype.kind == "M" or not all(isinstance(t, str) for t in column.head(20)):
         stamps = pd.to_datetime(
             column,
@@ -325,6 +346,8 @@ def _stamps(path: Path, column: pd.Series, day_first: bool | None, notes: list[s
                 hint="Write times as year-month-day hour:minute",
             )
         return stamps
+
+    # The first cell decides the format of a column of texts.
     text = column.str.strip()
     first = text.iloc[0]
     if re.fullmatch(r"-?\d+ days?.*", first):
@@ -346,6 +369,8 @@ def _stamps(path: Path, column: pd.Series, day_first: bool | None, notes: list[s
         if first.isdigit()
         else "ISO8601"
     )
+
+    # If some times state their time zone, those without one are ambiguous and become NaT.
     zoned = text.str.contains(r"(?:Z|[+-]\d{2}:?\d{2})$")
     stamps = pd.to_datetime(text, format=form, errors="coerce", utc=True)
     return stamps.where(zoned) if zoned.any() else stamps.dt.tz_localize(None)

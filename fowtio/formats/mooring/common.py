@@ -97,6 +97,8 @@ def read_sections(
 ) -> dict[str, list[tuple[int, str]]]:
     """Return the lines of each known section of a mooring file.
 
+    Each character of `comment` begins a comment.
+
     Parameters
     ----------
     titles : mapping of str
@@ -122,6 +124,7 @@ def read_sections(
             if name:
                 sections[name] = []
             continue
+        # A line of units is kept whole, because it may contain "(#)".
         text = line if line.lstrip().startswith(("(", "[")) else re.split(f"[{comment}]", line)[0]
         if name and text.strip():
             sections[name].append((i, text))
@@ -131,6 +134,7 @@ def read_sections(
 def other_sections(path: Path, titles: Mapping[str, str]) -> tuple[tuple[int, str], ...]:
     """Return line number and title of each table with rows whose title is not among `titles`."""
     lines = [line.strip() for line in included_lines(path)]
+    # A table is a title between dashes, followed by column names, units and at least one row.
     return tuple(
         (i, title.strip("- "))
         for i, (title, units, row) in enumerate(zip(lines, lines[2:], lines[3:], strict=False), 1)
@@ -165,7 +169,10 @@ def read_table(
 
     Parameters
     ----------
+    name : str
+        Name of the section, for messages.
     lines : list of (int, str)
+        Line numbers and texts: an optional row count, column names, units, and then the rows.
 
     Returns
     -------
@@ -180,11 +187,14 @@ def read_table(
     """
     if not lines:
         return [], [], []
-    count = _COUNT.match(lines[0][1])
+    first_line, first_text = lines[0]
+    count = _COUNT.match(first_text)
     table = lines[1:] if count else lines
     if count and not table:
         return [], [], []
-    if len(table) < 2 or not table[1][1].lstrip().startswith(("(", "[")):
+
+    headings = [text for _, text in table[:2]]
+    if len(headings) < 2 or not headings[-1].lstrip().startswith(("(", "[")):
         line, text = table[min(1, len(table) - 1)]
         expected = f"column names and units in brackets in the section of {name}"
         raise FormatError(path, line, expected, text)
@@ -193,8 +203,9 @@ def read_table(
     ]
     if count and int(count[1]) != len(rows):
         expected = f"{count[1]} rows in the section of {name}"
-        raise FormatError(path, lines[0][0], expected, f"{len(rows)} rows")
-    return table[0][1].lower().split(), table[1][1].lower().split(), rows
+        raise FormatError(path, first_line, expected, f"{len(rows)} rows")
+    columns, units = headings
+    return columns.lower().split(), units.lower().split(), rows
 
 
 def check_width(file: MooringFile, widths: Mapping[str, int]) -> None:
@@ -225,7 +236,7 @@ def line_types(
     Parameters
     ----------
     dynamics : LineDynamics, optional
-        Of the lines, in which types can differ too.
+        If given, lines with different dynamic properties are of different types too.
 
     Returns
     -------
@@ -248,12 +259,14 @@ def line_types(
     ):
         if present:
             raise ModelError(f"a mooring system with {what} cannot be written to a file")
+
     columns = ("diameter", "mass_per_length", "axial_stiffness", "seabed_friction")
     values = [getattr(system, name) for name in columns]
     if dynamics is not None:
         values += [getattr(dynamics, name) for name in DYNAMICS]
     table = np.stack(values, axis=1)
     _, first, type_of_line = np.unique(table, axis=0, return_index=True, return_inverse=True)
+    # np.unique sorts by value; renumber the types in the order of their first lines.
     order = np.argsort(first)
     return table[first[order]], np.argsort(order)[type_of_line.ravel()]
 

@@ -43,33 +43,34 @@ class FeaMooringFile:
 
 
 def read_feamooring(path: str | Path) -> FeaMooringFile:
-    """Return the lines of a FEAMooring input file.
+    """Return the properties of the mooring lines in a FEAMooring input file.
 
     Raises
     ------
     FormatError
     """
     path = Path(path)
-    lines: list[dict[str, float]] = []
+    mooring_lines: list[dict[str, float]] = []
     starts: list[int] = []
     for i, text in enumerate(read_lines(path), start=1):
         if is_rule(text):
             if "mooring lines" in text.lower():
-                lines.append({})
+                mooring_lines.append({})
                 starts.append(i)
             continue
         parts = tokens(text)
         for value, name in pairwise(parts):
-            if lines and name in (*_NAMES, "LineCI", "LineCD") and is_number(value):
-                lines[-1][name] = number(value)
-                take(path, i)
+            if mooring_lines and name in (*_NAMES, "LineCI", "LineCD") and is_number(value):
+                mooring_lines[-1][name] = number(value)
+                take(path, i)  # records the input as used, for the input coverage
                 name_values(path, i, [name])
-    for i, line in zip(starts, lines, strict=True):
+
+    for i, line in zip(starts, mooring_lines, strict=True):
         if missing := [name for name in _NAMES if name not in line]:
             raise FormatError(path, i, f"{', '.join(missing)} of this line", "none")
-    if not lines:
+    if not mooring_lines:
         raise FormatError(path, None, "sections 'MOORING LINES n'", "none")
-    return FeaMooringFile(path=path, lines=tuple(lines))
+    return FeaMooringFile(path=path, lines=tuple(mooring_lines))
 
 
 def feamooring_mooring(
@@ -110,6 +111,7 @@ def feamooring_mooring(
             end_b=np.arange(count) + count,
             length=column["LUnstrLen"],
             mass_per_length=column["LMassDen"],
+            # LDMassDen is the displaced mass per length.
             diameter=np.sqrt(4 / np.pi * column["LDMassDen"] / density),
             axial_stiffness=column["LEAStiff"],
             seabed_friction=np.zeros(count),

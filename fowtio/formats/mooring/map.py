@@ -63,6 +63,7 @@ def read_map(path: str | Path) -> MooringFile:
     path = Path(path)
     rows: dict[str, list] = {name: [] for name in _COLUMNS}
     units = {}
+    # The sections come in a fixed order, and a line of dashes begins the next one.
     sections = iter(_COLUMNS)
     section = next(sections)
     title_line = 1
@@ -99,7 +100,8 @@ def map_mooring(
     Parameters
     ----------
     depth : float
-        Water depth [m]. The seabed is at the deepest anchor, unless that is in the upper half.
+        Water depth [m]. The seabed is at the deepest anchor, unless that is in the upper half
+        of the water column.
     gravity : float
         [m/s²]
     density : float
@@ -109,9 +111,9 @@ def map_mooring(
     ------
     FormatError
     """
-    file.identifiers("line types")
+    file.identifiers("line types")  # raises an error for a repeated name
     points = [_node(file.path, i, row, depth) for i, row in file.rows["nodes"]]
-    deepest = max((-point[1][2] for point in points if point[0] == "fixed"), default=0.0)
+    deepest = max((-z for kind, (_, _, z), *_ in points if kind == "fixed"), default=0.0)
     if deepest > depth / 2:  # MAP++ ignores the depth: a line rests at the level of its anchor
         depth = float(deepest)
     lines = [_line(file, i, row, points, depth, density) for i, row in file.rows["lines"]]
@@ -162,18 +164,24 @@ def write_map(system: MooringSystem, path: str | Path) -> Path:
 
 def _node_text(system: MooringSystem, i: int) -> str:
     """Return a row of the node table; '#' marks what MAP++ determines."""
-    kind, position = system.point_kind[i], [repr(float(v)) for v in system.position[i]]
+    kind = system.point_kind[i]
+    position = [repr(float(v)) for v in system.position[i]]
     force = "#  #  #"
     if kind == "connect":
         position, force = [f"#{v}" for v in position], row_text(np.asarray(system.point_force)[i])
     elif kind == "fixed" and system.position[i, 2] == -system.depth:
         position[2] = "depth"
-    body = row_text([np.asarray(system.point_mass)[i], np.asarray(system.point_volume)[i]])
-    return f"{i + 1}  {_WORDS[kind]}  {'  '.join(position)}  {body}  {force}"
+    mass_and_volume = row_text(
+        [np.asarray(system.point_mass)[i], np.asarray(system.point_volume)[i]]
+    )
+    return f"{i + 1}  {_WORDS[kind]}  {'  '.join(position)}  {mass_and_volume}  {force}"
 
 
 def _repeat(file: MooringFile) -> list[float]:
-    """Return the angles of the repeat option [deg]."""
+    """Return the angles [deg] of the repeat option, at which MAP++ copies all lines.
+
+    Raises FormatError if some directions would get more copies than others.
+    """
     repeats = [(i, row) for i, row in file.rows["options"] if row[0].lower() == "repeat"]
     angles = [number_at(file.path, i, text) for i, row in repeats for text in row[1:]]
     copies = Counter(round(angle, 6) % 360 for angle in (0.0, *angles))
@@ -181,8 +189,9 @@ def _repeat(file: MooringFile) -> list[float]:
         angle, count = copies.most_common(1)[0]
         expected = "angles of repeat that differ from each other and from 0"
         hint = "The lines of the table already stand at 0 deg; correct or remove the angle"
+        last_line, _ = repeats[-1]
         raise FormatError(
-            file.path, repeats[-1][0], expected, f"{count} sets of lines at {angle:g} deg", hint
+            file.path, last_line, expected, f"{count} sets of lines at {angle:g} deg", hint
         )
     return angles
 
@@ -193,7 +202,10 @@ def _value(path: Path, i: int, text: str) -> float:
 
 
 def _node(path: Path, i: int, row: list[str], depth: float) -> tuple:
-    """Return kind, position, mass, volume and force of one node."""
+    """Return kind, position, mass, volume and force of one node.
+
+    The row in line `i` has label, type, X, Y, Z, M, V, FX, FY and FZ.
+    """
     kind = _KINDS.get(row[1].lower())
     if kind is None:
         raise FormatError(path, i, "Fix, Vessel or Connect", row[1])
@@ -209,7 +221,11 @@ def _node(path: Path, i: int, row: list[str], depth: float) -> tuple:
 def _line(
     file: MooringFile, i: int, row: list[str], points: list[tuple], depth: float, density: float
 ) -> tuple:
-    """Return ends, length, mass per length, diameter, EA, friction and seabed offset of a line."""
+    """Return ends, length, mass per length, diameter, EA, friction and seabed offset of a line.
+
+    The row in line `i` has label, type, length, anchor node, fairlead node and flags. `points` are
+    the results of `_node`. The offset [m] is the depth of this line's seabed minus `depth`.
+    """
     path = file.path
     types = {cells[0].lower(): (line, cells) for line, cells in file.rows["line types"]}
     if row[1].lower() not in types:
@@ -217,8 +233,10 @@ def _line(
     type_line, line_type = types[row[1].lower()]
     diameter, mass, stiffness, friction = (number_at(path, type_line, v) for v in line_type[1:5])
     friction = max(friction, 0.0)  # MAP++ accepts a negative one; the input coverage reports it
+    # Early files give EA in kN. Later ones kept that heading for N, so the value must be low too.
     if "(kn)" in file.units.get("line types", [])[3:4] and stiffness < _SOFTEST * mass:
         stiffness *= 1000
+
     for node in row[3:5]:
         if number_at(path, i, node) not in range(1, len(points) + 1):
             hint = "MAP++ numbers the nodes by their rows, whatever their labels are"
@@ -227,10 +245,13 @@ def _line(
     flags = [flag.lower() for flag in row[5:]]
     if "linear_spring" in flags:  # it has no weight, and is straight like a neutrally buoyant line
         mass = density * np.pi / 4 * diameter**2
-    anchor_z = points[anchor][1][2]
+
+    # In MAP++, a line rests at the level of its own anchor.
+    anchor_kind, (_, _, anchor_z), *_ = points[anchor]
+    _, (_, _, fairlead_z), *_ = points[fairlead]
     if "omit_contact" in flags:
         offset = np.inf
-    elif points[anchor][0] == "fixed" and anchor_z < points[fairlead][1][2]:
+    elif anchor_kind == "fixed" and anchor_z < fairlead_z:
         offset = -anchor_z - depth
     else:
         offset = 0.0
@@ -249,6 +270,8 @@ def _repeated(
 
     MAP++ turns the copies clockwise seen from above: a line towards 60 degrees repeated at 240
     goes towards 180.
+
+    `points` and `lines` are results of `_node` and `_line`. `angles` [rad] begin with zero.
     """
     rotations = about_axis(-angles, 2)
     copies = range(len(angles))
@@ -295,14 +318,14 @@ def _describe(file: MooringFile) -> list[tuple[str, str]]:
 
 
 def _problems(file: MooringFile) -> list[str]:
-    """Return why the file is no mooring system that is modelled, if it is none."""
-    heights = [(i, row[4]) for i, row in file.rows["nodes"]]
+    """Return the error, if any, that prevents building a mooring system from the file."""
+    heights = [(i, row[4]) for i, row in file.rows["nodes"]]  # Z: a number or "depth"
     stated = [(i, text) for i, text in heights if text.lower().lstrip("#") != "depth"]
     try:
         deepest = max((-_value(file.path, i, text) for i, text in stated), default=0.0)
         if len(stated) < len(heights):
             deepest += 1000.0  # the depth is the deck's; any that is deep enough will do
-        map_mooring(file, depth=deepest, gravity=9.80665, density=1025.0)
+        map_mooring(file, depth=deepest, gravity=9.80665, density=1025.0)  # only to validate
     except FormatError as error:
         return [str(error)]
     return []

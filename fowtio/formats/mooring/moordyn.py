@@ -111,8 +111,11 @@ def read_moordyn(path: str | Path) -> MooringFile:
         parts = tokens(text)
         if len(parts) < 2:
             raise FormatError(path, i, "an option: value, name", text)
-        options[parts[1].lower()] = (i, parts[0].strip("\"'"))
+        value, option = parts[:2]
+        options[option.lower()] = (i, value.strip("\"'"))
     sections.pop("outputs", None)
+
+    # The remaining sections are tables, whose columns are named by their position.
     columns, units, rows = {}, {}, {}
     for name, lines in sections.items():
         columns[name], units[name], rows[name] = read_table(path, name, lines)
@@ -170,13 +173,15 @@ def moordyn_mooring(
     """
     for i, row in file.rows.get("loads", []):
         raise FormatError(file.path, i, "a mooring system without external loads", " ".join(row))
-    types = {row[0].lower(): (i, row) for i, row in file.rows["line types"]}
-    properties = {name: _line_type(file, *entry) for name, entry in types.items()}
+
+    type_rows = {row[0].lower(): (i, row) for i, row in file.rows["line types"]}
+    type_properties = {name: _line_type(file, *entry) for name, entry in type_rows.items()}
     depth, bathymetry = _seabed(file, depth)
     density = _option(file, ("rhow", "rho", "wtrdens", "wtrdnsty"), density)
     origin = np.zeros((1, 3)) if floater_origin is None else np.asarray(floater_origin)
     points = read_points(file, depth, bathymetry, density, len(origin))
-    lines = [_line(file, i, row, properties, points) for i, row in file.rows["lines"]]
+
+    lines = [_line(file, i, row, type_properties, points) for i, row in file.rows["lines"]]
     end_a, end_b, clamps, lengths, line_type = zip(*lines, strict=True)
     diameter, mass, stiffness, curves = zip(*line_type, strict=True)
     friction = _option(file, ("mu_ka", "frictioncoefficient"), 0.0)
@@ -196,7 +201,7 @@ def moordyn_mooring(
             bathymetry=bathymetry,
             gravity=_option(file, ("g", "gravity"), gravity),
             density=density,
-            dynamics=_dynamics(file, types, np.array(clamps)),
+            dynamics=_dynamics(file, type_rows, np.array(clamps)),
             floater_origin=origin,
             floater_heading=np.zeros(len(origin)) if floater_heading is None else floater_heading,
         )
@@ -229,7 +234,9 @@ def write_moordyn(
         raise ModelError("the rods that hold the ends of cables cannot be written")
     if version not in _WORDS:
         raise ModelError(f"MoorDyn has input versions 1 and 2, not {version}")
-    friction, segments = _friction(system, version), np.full(len(type_of_line), segments)
+    friction = _friction(system, version)
+    segments = np.full(len(type_of_line), segments)
+
     text = [rule(f"MoorDyn v{version} input"), "Mooring system written by fowtio"]
     text += _types_text(types, version, damped=system.dynamics is not None)
     text += _EMPTY_SECTIONS if version == 2 else []
@@ -279,7 +286,8 @@ _EMPTY_SECTIONS = [
 def _types_text(types: np.ndarray, version: int, *, damped: bool) -> list[str]:
     """Return the lines of the section LINE TYPES.
 
-    A row of `types` begins with diameter, mass per length and EA, and ends with DYNAMICS.
+    A row of `types` has diameter, mass per length, EA, seabed friction and the values of DYNAMICS.
+    Their damping is written only if `damped` is true.
     """
     if version == 1:
         columns = "BA/-zeta  Can  Cat  Cdn  Cdt"
@@ -295,10 +303,11 @@ def _types_text(types: np.ndarray, version: int, *, damped: bool) -> list[str]:
         f"(name)  (m)  (kg/m)  (N)  {units}",
     ]
     for k, row in enumerate(types, 1):
-        value = dict(zip(DYNAMICS, row[4:], strict=True))
-        # Without dynamics, critical damping of the segments keeps simulations stable.
+        diameter, mass, static_stiffness, _, *dynamics = row
+        value = dict(zip(DYNAMICS, dynamics, strict=True))
+        # -1 asks for critical damping of the segments, which keeps simulations stable.
         damping = [value["damping"] if damped else -1.0]
-        stiffness = [row[2]]
+        stiffness = [static_stiffness]
 
         # A viscoelastic rope has several values in each of these cells, separated by bars.
         slope = value["stiffness_per_tension"]
@@ -311,11 +320,12 @@ def _types_text(types: np.ndarray, version: int, *, damped: bool) -> list[str]:
             damping.insert(0, value["creep_damping"])
         barred = (row_text(values).replace("  ", "|") for values in (stiffness, damping))
         others = row_text(value[name] for name in names.split())
-        text.append("  ".join([f"type{k}", row_text(row[:2]), *barred, others]))
+        text.append("  ".join([f"type{k}", row_text([diameter, mass]), *barred, others]))
     return text
 
 
 def _points_text(system: MooringSystem, version: int) -> list[str]:
+    """Return the text lines of the section of points for MoorDyn 1 or 2."""
     forces, units = ("FX  FY  FZ  ", "(N)  (N)  (N)  ") if version == 1 else ("", "")
     text = [
         rule("POINTS" if version == 2 else "CONNECTION PROPERTIES"),
@@ -323,14 +333,16 @@ def _points_text(system: MooringSystem, version: int) -> list[str]:
         f"(#)  (word)  (m)  (m)  (m)  (kg)  (m^3)  {units}(m^2)  (-)",
     ]
     for i, kind in enumerate(system.point_kind):
-        values = [
-            *system.position[i],
-            np.asarray(system.point_mass)[i],
-            np.asarray(system.point_volume)[i],
-        ]
+        mass = np.asarray(system.point_mass)[i]
+        volume = np.asarray(system.point_volume)[i]
+        values = [*system.position[i], mass, volume]
         values += np.asarray(system.point_force)[i].tolist() if version == 1 else []
-        water = system.density * values[4]
-        values += [system.point_drag[i, 0], system.point_added_mass[i, 0] / water if water else 0]
+        displaced_mass = system.density * volume
+        # MoorDyn has one CdA and one Ca for a point; the transverse ones are written.
+        values += [
+            system.point_drag[i, 0],
+            system.point_added_mass[i, 0] / displaced_mass if displaced_mass else 0,
+        ]
         text.append(f"{i + 1}  {_WORDS[version][kind]}  {row_text(values)}")
     return text
 
@@ -338,6 +350,7 @@ def _points_text(system: MooringSystem, version: int) -> list[str]:
 def _lines_text(
     system: MooringSystem, type_of_line: NDArray, version: int, segments: NDArray
 ) -> list[str]:
+    """Return the text lines of the section of mooring lines for MoorDyn 1 or 2."""
     text = [
         rule("LINES"),
         "ID  LineType  AttachA  AttachB  UnstrLen  NumSegs  LineOutputs",
@@ -350,7 +363,8 @@ def _lines_text(
             "(-)  (-)  (m)  (-)  (-)  (-)  (-)",
         ]
     for j, kind in enumerate(type_of_line):
-        ends, length = f"{system.end_a[j] + 1}  {system.end_b[j] + 1}", row_text([system.length[j]])
+        ends = f"{system.end_a[j] + 1}  {system.end_b[j] + 1}"
+        length = row_text([system.length[j]])
         count = segments[j]
         body = f"{length}  {count}  {ends}" if version == 1 else f"{ends}  {length}  {count}"
         text.append(f"{j + 1}  type{kind + 1}  {body}  -")
@@ -358,7 +372,10 @@ def _lines_text(
 
 
 def _friction(system: MooringSystem, version: int) -> float:
-    """Return the one friction coefficient of all lines."""
+    """Return the seabed friction coefficient that all lines share.
+
+    Raises ModelError if this MoorDyn version cannot express the friction or the forces on points.
+    """
     values = np.unique(system.seabed_friction)
     if len(values) > 1:
         raise ModelError(
@@ -395,7 +412,8 @@ def _seabed(file: MooringFile, deck_depth: float | None) -> tuple[float, Bathyme
         else:
             raise FormatError(file.path, i, "a water depth, or the file of a bathymetry", text)
     if depth is None and bathymetry is not None:
-        depth = float(bathymetry.at(np.zeros(2))[0])
+        depth_at_origin, *_ = bathymetry.at(np.zeros(2))
+        depth = float(depth_at_origin)
     if depth is None:
         raise FormatError(file.path, None, "an option WtrDpth", "none", "Name the water depth")
     return depth, bathymetry
@@ -406,9 +424,12 @@ def _bathymetry(path: Path) -> Bathymetry:
     rows = [(i, tokens(text)) for i, text in enumerate(read_lines(path)[1:], 2) if text.strip()]
     if len(rows) < 4:
         raise FormatError(path, None, "nGridX, nGridY, a row of x and rows of y with depths")
+    _, (ny_line, _), (x_line, _), *_ = rows
+    # A count follows its name. The empty word makes a missing count a FormatError.
     nx, ny = (int(number_at(path, i, [*row, ""][1])) for i, row in rows[:2])
     if min(nx, ny) < 1 or len(rows) < 3 + ny:
-        raise FormatError(path, rows[1][0], "nGridY rows of nGridX depths", f"{len(rows) - 3} rows")
+        raise FormatError(path, ny_line, "nGridY rows of nGridX depths", f"{len(rows) - 3} rows")
+
     table = []
     for (i, row), width in zip(rows[2:], [nx] + [nx + 1] * ny, strict=False):
         if len(row) < width:
@@ -418,7 +439,7 @@ def _bathymetry(path: Path) -> Bathymetry:
     try:
         return Bathymetry(x=np.array(table[0]), y=grid[:, 0], depth=grid[:, 1:])
     except ValueError:
-        raise FormatError(path, rows[2][0], "ascending values of x and of y") from None
+        raise FormatError(path, x_line, "ascending values of x and of y") from None
 
 
 def _option(file: MooringFile, names: tuple[str, ...], default: float) -> float:
@@ -430,7 +451,11 @@ def _option(file: MooringFile, names: tuple[str, ...], default: float) -> float:
 def _line_type(
     file: MooringFile, i: int, row: list[str]
 ) -> tuple[float, float, float, StrainCurve | None]:
-    """Return diameter, mass per length, static stiffness and strain curve of a line type."""
+    """Return diameter, mass per length, static stiffness and strain curve of a line type.
+
+    The row in line `i` has name, diameter, mass and EA. EA is "static|dynamic", a single number, or
+    the file of a curve, whose initial slope is then the stiffness.
+    """
     diameter, mass = (number_at(file.path, i, text) for text in row[1:3])
     static = row[3].split("|")[0]
     if is_number(static):
@@ -447,17 +472,23 @@ def _curve(file: MooringFile, i: int, name: str) -> StrainCurve:
     rows = [tokens(line) for line in read_lines(path)]
     pairs = [[number(t) for t in row] for row in rows if len(row) == 2 and all(map(is_number, row))]
     try:
-        return StrainCurve(*np.array([[0.0, 0.0], *(p for p in pairs if p[0] > 0)]).T)
+        stretched = [[strain, tension] for strain, tension in pairs if strain > 0]
+        strains, tensions = np.array([[0.0, 0.0], *stretched]).T
+        return StrainCurve(strains, tensions)
     except ValueError:
         raise FormatError(path, expected="rows of ascending strain (-) and tension (N)") from None
 
 
 def _dynamics(file: MooringFile, types: dict, clamps: np.ndarray) -> LineDynamics:
-    """Return the dynamic properties of the lines. Rods clamp only lines that resist bending."""
+    """Return the drag, added mass, damping and dynamic stiffness of the lines.
+
+    `types` maps the name of a line type to its line number and row. `clamps` (lines, 2, 3) are the
+    directions in which rods hold both ends; they apply only to lines with bending stiffness.
+    """
     columns = file.columns["line types"]
     line_properties = []
     for i, row in file.rows["lines"]:
-        type_line, type_row = types[row[1].lower()]
+        type_line, type_row = types[_cell(file, row, "linetype").lower()]
         values = {}
         for name, column in _DYNAMICS.items():
             index = columns.index(column)
@@ -473,8 +504,8 @@ def _dynamics(file: MooringFile, types: dict, clamps: np.ndarray) -> LineDynamic
             values | {"bending_stiffness": _bending_stiffness(file, type_line, type_row)}
         )
 
-    _, water = file.option(*_WATER) or (0, "0")
-    in_still_water = water.lower() in ("", "0", "none", "false", "f")
+    _, water_kinematics = file.option(*_WATER) or (0, "0")
+    in_still_water = water_kinematics.lower() in ("", "0", "none", "false", "f")
     arrays = {
         name: np.array([line[name] for line in line_properties]) for name in line_properties[0]
     }
@@ -482,47 +513,60 @@ def _dynamics(file: MooringFile, types: dict, clamps: np.ndarray) -> LineDynamic
     return LineDynamics(**arrays, clamp=clamps, in_waves=not in_still_water)
 
 
-def _axial_dynamics(file: MooringFile, i: int, row: list[str], segment: float) -> dict[str, float]:
-    """Return what EA and BA say about the dynamics; a negative BA is a ratio for the segments."""
-    stiffness = [number_at(file.path, i, text) for text in row[3].split("|")[1:]]
-    first, *second = row[4].split("|") if len(row) > 4 else ["0"]
-    is_curve = not is_number(first) and find_file(file.path.parent, first)
-    damping = 0.0 if is_curve else number_at(file.path, i, first)
+def _axial_dynamics(
+    file: MooringFile, i: int, row: list[str], segment_length: float
+) -> dict[str, float]:
+    """Return the axial fields of `LineDynamics` from the row of a line type in line `i`.
+
+    The cells EA (index 3) and BA (index 4) begin with the static value. For a viscoelastic rope,
+    dynamic values follow after bars.
+    """
+    dynamic_terms = [number_at(file.path, i, text) for text in row[3].split("|")[1:]]
+    static_ba, *dynamic_ba = row[4].split("|") if len(row) > 4 else ["0"]
+    is_curve = not is_number(static_ba) and find_file(file.path.parent, static_ba)
+    damping = 0.0 if is_curve else number_at(file.path, i, static_ba)
     _, mass, static, curve = _line_type(file, i, row)
-    if damping < 0:
-        damping *= -segment * np.sqrt(abs(mass * static))
-    if len(stiffness) > 2 or len(second) > min(len(stiffness), 1):
+    if damping < 0:  # a negative BA is the damping ratio of a segment
+        damping *= -segment_length * np.sqrt(abs(mass * static))
+
+    if len(dynamic_terms) > 2 or len(dynamic_ba) > min(len(dynamic_terms), 1):
         expected = "EA and BA as EA BA, EA_s|EA_d BA_s|BA_d or EA_s|EA_Dc|EA_D_Lm BA_s|BA_d"
         raise FormatError(file.path, i, expected, " ".join(row[3:5]))
-    dynamic, slope = [*stiffness, 0.0, 0.0][:2]
-    fast = number_at(file.path, i, second[0]) if second else 0.0
+    dynamic, slope = [*dynamic_terms, 0.0, 0.0][:2]  # EA = dynamic + slope × mean tension
+    dynamic_damping = number_at(file.path, i, dynamic_ba[0]) if dynamic_ba else 0.0
     too_soft = not slope and dynamic <= (0.0 if curve else static)
-    if stiffness and (too_soft or min(dynamic, slope, fast) < 0):
+    if dynamic_terms and (too_soft or min(dynamic, slope, dynamic_damping) < 0):
         expected = "a dynamic stiffness above the static one, and no negative EA_D_Lm or BA_d"
         raise FormatError(file.path, i, expected, " ".join(row[3:5]))
     return {
-        "damping": fast if stiffness else damping,
-        "creep_damping": damping if stiffness else 0.0,
+        "damping": dynamic_damping if dynamic_terms else damping,
+        "creep_damping": damping if dynamic_terms else 0.0,
         "dynamic_stiffness": dynamic,
         "stiffness_per_tension": slope,
     }
 
 
 def _line(file: MooringFile, i: int, row: list[str], types: dict, points: Points) -> tuple:
-    """Return the points at both ends of a line, its tangents at rods, its length and its type."""
-    if row[1].lower() not in types:
+    """Return the points at both ends of a line, its tangents at rods, its length and its type.
+
+    `row` is the mooring line in line `i` of the file. `types` has the properties by type name.
+    """
+    type_name = row[1]
+    if type_name.lower() not in types:
         raise FormatError(
-            file.path, i, "a line type of the list", row[1], f"Known: {', '.join(types)}"
+            file.path, i, "a line type of the list", type_name, f"Known: {', '.join(types)}"
         )
     ends = []
     for name in (_cell(file, row, f"attach{end}").upper() for end in "ab"):
+        # The number of a point may have a prefix, as in P3.
         name = name if name in points.ends else re.sub(r"^(C|CON|P|POINT)(?=\d)", "", name)
         if name not in points.ends:
             raise FormatError(file.path, i, "a point of the list of points", name)
         ends.append(points.ends[name])
     (a, leaving), (b, arriving) = ends
     length = number_at(file.path, i, _cell(file, row, "unstrlen"))
-    return a, b, (leaving, -arriving), length, types[row[1].lower()]
+    # Both directions point away from their rods, but the tangents run from A to B.
+    return a, b, (leaving, -arriving), length, types[type_name.lower()]
 
 
 def _cell(file: MooringFile, row: list[str], column: str) -> str:
@@ -536,10 +580,10 @@ def _recognises(path: Path, head: bytes) -> bool:
 
 def _describe(file: MooringFile) -> list[tuple[str, str]]:
     kinds = Counter(row[1] for _, row in file.rows["points"])
-    first = "fx" in file.columns["points"] or file.columns["lines"][3] == "numsegs"
+    is_version_1 = "fx" in file.columns["points"] or file.columns["lines"][3] == "numsegs"
     options = ", ".join(f"{name} {text}" for name, (_, text) in file.options.items())
     return [
-        ("version", "1" if first else "2"),
+        ("version", "1" if is_version_1 else "2"),
         ("line types", ", ".join(row[0] for _, row in file.rows["line types"])),
         ("points", ", ".join(f"{n} {kind}" for kind, n in kinds.items())),
         ("lines", str(len(file.rows["lines"]))),
@@ -548,12 +592,13 @@ def _describe(file: MooringFile) -> list[tuple[str, str]]:
 
 
 def _problems(file: MooringFile) -> list[str]:
-    """Return why the file is no static mooring system of one floater, if it is none."""
+    """Return the error, if any, that prevents using the file for a single floater."""
     try:
+        # The depth may be left to the deck. The lowest Z of points and Za of rods stand in for it.
         heights = [row[4] for _, row in file.rows["points"]]
         heights += [row[5] for _, row in file.rows.get("rods", []) if len(row) > 5]
         deepest = max((-number(z) for z in heights if is_number(z)), default=0)
-        moordyn_mooring(file, depth=deepest)
+        moordyn_mooring(file, depth=deepest)  # built only to validate the file
     except FormatError as error:
         return [str(error)]
     return []

@@ -80,6 +80,8 @@ def read_points(
 ) -> Points:
     """Return the listed points, followed by those of rods and free bodies.
 
+    `depth` [m] and `density` [kg/m³] are those of the water; `floaters` counts the turbines.
+
     Raises
     ------
     FormatError
@@ -87,13 +89,14 @@ def read_points(
     reader = _Reader(file, depth, bathymetry, density, floaters)
     for i, row in file.rows.get("bodies", []):
         reader.bodies[row[0]] = reader.body_frame(i, row)
-    file.identifiers("points")
+    file.identifiers("points")  # raises an error for a repeated ID
     for i, row in file.rows["points"]:
         reader.point(i, row)
     for i, row in file.rows.get("rods", []):
         reader.rod(i, row)
     for i, row in file.rows.get("bodies", []):
-        if reader.bodies[row[0]].body:
+        is_free = reader.bodies[row[0]].body != 0
+        if is_free:
             reader.free_body(i, row)
     return reader.points
 
@@ -112,6 +115,7 @@ class _Reader:
         return np.array([number_at(self.file.path, i, text) for text in cells])
 
     def carrier(self, i: int, attachment: str) -> _Carrier:
+        """Return what the attachment in line `i` names, such as Body1, Turbine2, Fixed or Free."""
         word, path = attachment.lower(), self.file.path
         if on_body := re.fullmatch(r"b(?:ody)?(\d+)", word):
             if on_body[1] not in self.bodies:
@@ -119,7 +123,7 @@ class _Reader:
             return self.bodies[on_body[1]]
         if turbine := re.fullmatch(_TURBINE, word):
             if 1 <= int(turbine[1]) <= self.floaters:
-                return _Carrier("vessel", int(turbine[1]) - 1)
+                return _Carrier("vessel", floater=int(turbine[1]) - 1)
             if self.floaters > 1:
                 raise FormatError(path, i, f"one of {self.floaters} turbines", attachment)
             hint = "Name the file as SharedMooring of a study with a table of floaters"
@@ -151,11 +155,12 @@ class _Reader:
         if carrier.kind == "connect":
             k = self.file.columns["points"].index("cda")
             drag, added = np.append(self.numbers(i, row[k : k + 2]), [0.0, 0.0])[:2]
-            loads |= {"force": force, "drag": [drag] * 2}
+            loads |= {"force": force, "drag": [drag] * 2}  # across and along the axis
             loads["added_mass"] = [added * self.density * volume] * 2
         index = self.points.add(row[0], carrier, position, **loads)
-        self.points.ends[row[0].upper()] = index, np.zeros(3)
+        self.points.ends[row[0].upper()] = index, np.zeros(3)  # only a rod sets a direction
 
+        # An anchor, now in global coordinates, must not lie below the seabed.
         position = self.points.rows[index]["position"]
         depth = self.depth_at(position)
         margin = BATHYMETRY_TOLERANCE if self.bathymetry else 1e-3
@@ -168,7 +173,7 @@ class _Reader:
         return float(self.bathymetry.at(position)[0]) if self.bathymetry else self.depth
 
     def force(self, i: int, row: list[str]) -> np.ndarray:
-        """Return the constant force on a point [N], of version 1 only."""
+        """Return the constant force [N] on the point of line `i`; only MoorDyn 1 has one."""
         columns, units = self.file.columns["points"], self.file.units["points"]
         if "fx" not in columns:
             return np.zeros(3)
@@ -181,63 +186,93 @@ class _Reader:
         return force
 
     def rod(self, i: int, row: list[str]) -> None:
+        """Add the points of the rod in line `i`, and register its ends A and B as attachments.
+
+        The row has ID, rod type, attachment, the coordinates of A and of B, and NumSegs.
+        """
         self.file.require_columns(i, row, 10, "attachment, both ends and NumSegs of a rod")
-        carrier, (a, b) = self.carrier(i, row[2]), self.numbers(i, row[3:9]).reshape(2, 3)
-        length, segments = float(np.linalg.norm(b - a)), self.numbers(i, [row[9]])[0]
+        carrier = self.carrier(i, row[2])
+        a, b = self.numbers(i, row[3:9]).reshape(2, 3)
+        length = float(np.linalg.norm(b - a))
+        (segments,) = self.numbers(i, [row[9]])
         if not length and segments:
             raise FormatError(self.file.path, i, "a rod with two different ends", " ".join(row))
-        axis, name = carrier.turn @ (b - a) / (length or 1.0), f"R{row[0]}"
+        axis = carrier.turn @ (b - a) / (length or 1.0)
+        name = f"R{row[0]}"
+
         first = len(self.points.rows)
         if not segments:  # it turns freely, so it only aligns the cables at its two ends
-            axis = np.eye(3)[2] * (carrier.kind == "connect" and not carrier.body)
+            is_free = carrier.kind == "connect" and not carrier.body
+            axis = np.eye(3)[2] * is_free
             self.points.add(f"{name}A", carrier, a)
-        elif carrier.kind != "connect":
+        elif carrier.kind != "connect":  # fixed, or on the floater
             self.points.add(f"{name}A", carrier, a)
             self.points.add(f"{name}B", carrier, b)
         else:
+            # A free rod is a rigid row of points. Unless it belongs to a body, it becomes a body of
+            # its own, identified by the line number.
             carrier = carrier._replace(body=carrier.body or i)
             labels = ["A", *(f".{k}" for k in range(1, _ROD_SEGMENTS)), "B"]
-            positions, loads = np.linspace(a, b, len(labels)), self.rod_loads(i, row[1], length)
+            positions = np.linspace(a, b, len(labels))
+            loads = self.rod_loads(i, row[1], length)
             for label, position, load in zip(labels, positions, loads, strict=True):
                 self.points.add(name + label, carrier, position, axis=axis, **load)
         self.points.ends[f"{name}A"] = first, -axis
         self.points.ends[f"{name}B"] = len(self.points.rows) - 1, axis
 
     def rod_loads(self, i: int, name: str, length: float) -> list[dict[str, Any]]:
-        """Return the properties of the nodes of a rod. Its ends add the mass of hemispheres."""
+        """Return mass, volume, drag area and added mass of each node of a rod of the type `name`.
+
+        Drag area and added mass are pairs: across and along the rod. The axial added mass of each
+        end is based on the volume of a hemisphere. `i` is the rod's line number, for messages.
+        """
         types = {row[0].lower(): (k, row) for k, row in self.file.rows.get("rod types", [])}
         if name.lower() not in types:
             raise FormatError(self.file.path, i, "a rod type of the list", name)
         i, row = types[name.lower()]
         self.file.require_columns(i, row, 7, "7 columns of a rod type")
         diameter, mass, drag, added, end_drag, end_added = self.numbers(i, row[1:7])
-        area, end = np.pi / 4 * diameter**2, np.r_[1.0, np.zeros(_ROD_SEGMENTS - 1), 1.0]
+
+        area = np.pi / 4 * diameter**2
+        is_end = np.r_[1.0, np.zeros(_ROD_SEGMENTS - 1), 1.0]
+        node_lengths = (1 - is_end / 2) * length / _ROD_SEGMENTS  # half a segment at the ends
         return [
             {
-                "mass": mass * part,
-                "volume": area * part,
-                "drag": [drag * diameter * part, at_end * end_drag * area],
+                "mass": mass * node_length,
+                "volume": area * node_length,
+                "drag": [drag * diameter * node_length, at_end * end_drag * area],
                 "added_mass": self.density
                 * area
-                * np.r_[added * part, at_end * end_added * diameter / 3],
+                * np.r_[added * node_length, at_end * end_added * diameter / 3],
             }
-            for part, at_end in zip((1 - end / 2) * length / _ROD_SEGMENTS, end, strict=True)
+            for node_length, at_end in zip(node_lengths, is_end, strict=True)
         ]
 
     def free_body(self, i: int, row: list[str]) -> None:
+        """Add the free body of line `i`: one point for its hydrodynamics, and six point masses."""
         self.file.require_columns(i, row, 14, "14 columns of a free body")
-        carrier, (mass, volume) = self.bodies[row[0]], self.numbers(i, [row[8], row[11]])
-        centre = self.components(i, row[9], {1: [None, None, 0], 3: [0, 1, 2]})
-        inertia, added = (self.components(i, row[k], {1: [0] * 3, 3: [0, 1, 2]}) for k in (10, 13))
-        drag = self.components(i, row[12], {1: [0] * 3, 2: [0] * 3, 3: [0, 1, 2], 6: [0, 1, 2]})
-        moments = inertia.sum() / 2 - inertia  # of the mass, along each axis
+        carrier = self.bodies[row[0]]
+        mass_text, centre_text, inertia_text, volume_text, drag_text, added_text = row[8:14]
+        mass, volume = self.numbers(i, [mass_text, volume_text])
+
+        # The number of values in a cell decides which of them are x, y and z.
+        z_only, isotropic, xyz = [None, None, 0], [0, 0, 0], [0, 1, 2]
+        centre = self.components(i, centre_text, {1: z_only, 3: xyz})
+        inertia = self.components(i, inertia_text, {1: isotropic, 3: xyz})
+        added = self.components(i, added_text, {1: isotropic, 3: xyz})
+        drag = self.components(i, drag_text, {1: isotropic, 2: isotropic, 3: xyz, 6: xyz})
+        moments = inertia.sum() / 2 - inertia  # ∫ x² dm, ∫ y² dm and ∫ z² dm
         if mass < 0 or moments.min() < -1e-9 * inertia.sum() or (inertia.any() and not mass):
             expected = "a mass, and moments of inertia of which none exceeds the sum of the others"
-            raise FormatError(self.file.path, i, expected, f"{row[8]} {row[10]}")
-        across = np.array([[0.5, 0.5, 0.0], [0.0, 0.0, 1.0]])
-        loads = {"drag": across @ drag, "added_mass": self.density * volume * across @ added}
+            raise FormatError(self.file.path, i, expected, f"{mass_text} {inertia_text}")
+
+        # A point has a pair of coefficients: across its axis (mean of x and y) and along it (z).
+        to_pair = np.array([[0.5, 0.5, 0.0], [0.0, 0.0, 1.0]])
+        loads = {"drag": to_pair @ drag, "added_mass": self.density * volume * to_pair @ added}
         name = f"Body{row[0]}"
         self.points.add(name, carrier, np.zeros(3), volume=volume, axis=carrier.turn[:, 2], **loads)
+
+        # Masses of m/6 at ±arm on each axis reproduce the inertia: m arm² / 3 = ∫ x² dm.
         arms = np.diag(np.sqrt(3 * np.maximum(moments, 0.0) / (mass or 1.0)))
         for k, arm in enumerate([*arms, *-arms], 1):
             self.points.add(f"{name}.{k}", carrier, centre + arm, mass=mass / 6)

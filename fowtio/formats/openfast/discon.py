@@ -81,8 +81,8 @@ def read_discon(path: str | Path) -> Discon:
     FormatError
     """
     file = read_parameters(Path(path))
-    ratio = file.number("WE_GearboxRatio", 1.0)
-    pitch = _pitch_control(file, ratio)
+    gear_ratio = file.number("WE_GearboxRatio", 1.0)
+    pitch = _pitch_control(file, gear_ratio)
     smoother = None
     if file.integer("SS_Mode", 0):
         smoother = SetPointSmoother(
@@ -95,7 +95,7 @@ def read_discon(path: str | Path) -> Discon:
         notches=_in_series(_notches(file, "GenSpd")),
         pitch=pitch if file.integer("PC_ControlMode", 1) else None,
         held_pitch=pitch.fine,
-        torque=_torque_control(file, ratio),
+        torque=_torque_control(file, gear_ratio),
         smoother=smoother,
         estimator=_estimator(file),
         floating=_floating_feedback(file),
@@ -107,7 +107,7 @@ def read_discon(path: str | Path) -> Discon:
         path=file.path,
         controller=controller,
         performance_file=find_file_or_beside(file.path.parent, name),
-        shutdown_speed=file.number("SD_MaxGenSpd", 0.0) / ratio or None,
+        shutdown_speed=file.number("SD_MaxGenSpd", 0.0) / gear_ratio or None,
     )
 
 
@@ -137,11 +137,14 @@ def write_parameters(path: Path, folder: Path) -> Path:
     FormatError
         Also when a table that the controller needs is missing.
     """
-    file, values = read_parameters(path), {}
+    file = read_parameters(path)
+    values = {}
     for name, mode in (("PerfFileName", "WE_Mode"), ("OL_Filename", "OL_Mode")):
         if file.integer(mode, 0) or file.optional_file(name):
             copy_path(file.file(name), inside(folder, f"{name}.txt"))
             values[name] = f'"{name}.txt"'
+
+    # An external controller is not copied, so it needs absolute paths.
     for name in ("DLL_FileName", "DLL_InFile"):
         if library_file := file.optional_file(name):
             values[name] = (
@@ -167,12 +170,13 @@ def with_gains(path: Path, gains: Mapping[str, ArrayLike]) -> bytes:
 
 
 def has_floating_feedback(path: Path) -> bool:
-    """Return whether the version of ROSCO that a file is for allows a floating feedback with it.
+    """Return whether the floating feedback can be switched on in this DISCON.IN file.
 
-    The first versions have none. The next need their only notch filter for it.
+    The first versions of ROSCO have no Fl_Mode. The next ones need their only notch filter for the
+    feedback, so that filter must not be assigned to the generator speed.
     """
     file = parameters_of_lines(path, read_lines(path))
-    if not _has_fixed_high_pass(file):
+    if not _has_fixed_high_pass(file):  # a later version, without these limits
         return True
     return file.has("Fl_Mode") and file.integer("F_NotchType") != _NOTCH_OF_SPEED
 
@@ -238,12 +242,13 @@ def parameters_of_lines(path: Path, lines: list[str]) -> InputFile:
 
 
 def _with_values(file: InputFile, values: Mapping[str, object]) -> InputFile:
+    """Return a file with new values by name, keeping the comments and appending new inputs."""
     lines = list(file.lines)
     for name, value in values.items():
         if file.has(name):
             old, _, comment = lines[file.line(name) - 1].partition("!")
             lines[file.line(name) - 1] = f"{value} ".ljust(min(len(old), 20)) + f"!{comment}"
-        else:  # before the end of the last line, if the file has one
+        else:  # an empty last line stands for the final line break, and stays last
             lines.insert(len(lines) - (not lines[-1]), f"{value}   ! {name}")
     return parameters_of_lines(file.path, lines)
 
@@ -272,14 +277,14 @@ def _new_inputs(file: InputFile) -> dict[str, object]:
 
 
 def _redefined_inputs(file: InputFile) -> dict[str, object]:
-    """Return the inputs whose meaning has changed."""
+    """Return the values for ROSCO 2.10 of those inputs whose meaning has changed."""
     values: dict[str, object] = {}
     if not file.has("VS_ConstPower"):  # before 2.9 the odd modes held the power constant
         mode = file.choice("VS_ControlMode", range(4), "a VS_ControlMode of 0, 1, 2, 3")
         values = {"VS_ControlMode": 1 + mode // 2, "VS_ConstPower": mode % 2}
     if file.integer("Fl_Mode", 0) == _rotational_mode(file):
-        values["Fl_Mode"] = 2
-    if len(_numbers(file, "Ind_BldPitch")) == 1:
+        values["Fl_Mode"] = 2  # feedback of the pitch rate
+    if len(_numbers(file, "Ind_BldPitch")) == 1:  # now one index for each blade
         values["Ind_BldPitch"] = " ".join(3 * file.values("Ind_BldPitch"))
     return values
 
@@ -345,27 +350,29 @@ def _notches(file: InputFile, signal: str) -> list[Filter]:
         expected = f"{count} indices of the {len(rows)} notch filters"
         written = " ".join(file.values(name)) if file.has(name) else "none"
         raise file.error(f"F_{signal}Notch_N", expected, written)
+    # A row has the frequency and the two damping ratios. A frequency of zero means no filter.
     return [notch(*rows[k]) for k in index if rows[k, 0] > 0]
 
 
-def _pitch_control(file: InputFile, ratio: float) -> PitchControl:
+def _pitch_control(file: InputFile, gear_ratio: float) -> PitchControl:
+    """Return ROSCO's pitch control, with set point and gains referred to the rotor speed."""
     schedule, proportional, integral = _table(
         file, "PC_GS_n", "PC_GS_angles", "PC_GS_KP", "PC_GS_KI"
     )
     wind, minimum = np.zeros((2, 0))
-    if file.integer("PS_Mode", 0):
+    if file.integer("PS_Mode", 0):  # a minimum pitch that depends on the wind speed
         wind, minimum = _table(file, "PS_BldPitchMin_N", "PS_WindSpeeds", "PS_BldPitchMin")
-    order = file.integer("PA_Mode", 0)
+    actuator_order = file.integer("PA_Mode", 0)
     actuator = PASS
-    if order:
-        damping = file.number("PA_Damping") if order == 2 else None
+    if actuator_order:
+        damping = file.number("PA_Damping") if actuator_order == 2 else None
         actuator = low_pass(file.number("PA_CornerFreq"), damping)
     corner = _SCHEDULE_FRACTION * file.number("F_LPFCornerFreq")
     return PitchControl(
-        speed=file.number("PC_RefSpd") / ratio,
+        speed=file.number("PC_RefSpd") / gear_ratio,
         schedule=schedule,
-        proportional=proportional * ratio,
-        integral=integral * ratio,
+        proportional=proportional * gear_ratio,
+        integral=integral * gear_ratio,
         schedule_filter=low_pass(corner, _SCHEDULE_DAMPING),
         lowest=file.number("PC_MinPit"),
         highest=file.number("PC_MaxPit"),
@@ -384,21 +391,22 @@ def _torque_mode(file: InputFile) -> tuple[str, bool]:
     return names[mode], bool(file.integer("VS_ConstPower"))
 
 
-def _torque_control(file: InputFile, ratio: float) -> TorqueControl:
+def _torque_control(file: InputFile, gear_ratio: float) -> TorqueControl:
+    """Return ROSCO's torque control, referred from the generator to the rotor shaft."""
     mode, constant = _torque_mode(file)
     corner = file.number("F_VSRefSpdCornerFreq")
     return TorqueControl(
         mode=mode,
-        rated_speed=file.number("VS_RefSpd") / ratio,
-        minimum_speed=file.number("VS_MinOMSpd") / ratio,
-        rated_torque=file.number("VS_RtTq") * ratio,
-        lowest=file.number("VS_MinTq", 0.0) * ratio,
-        highest=file.number("VS_MaxTq") * ratio,
-        transition=file.number("VS_ArSatTq", file.number("VS_RtTq")) * ratio,
-        rate=file.number("VS_MaxRat") * ratio,
-        proportional=_numbers(file, "VS_KP")[0] * ratio**2,
-        integral=_numbers(file, "VS_KI")[0] * ratio**2,
-        optimal_gain=file.number("VS_Rgn2K") * ratio**3,
+        rated_speed=file.number("VS_RefSpd") / gear_ratio,
+        minimum_speed=file.number("VS_MinOMSpd") / gear_ratio,
+        rated_torque=file.number("VS_RtTq") * gear_ratio,
+        lowest=file.number("VS_MinTq", 0.0) * gear_ratio,
+        highest=file.number("VS_MaxTq") * gear_ratio,
+        transition=file.number("VS_ArSatTq", file.number("VS_RtTq")) * gear_ratio,
+        rate=file.number("VS_MaxRat") * gear_ratio,
+        proportional=_numbers(file, "VS_KP")[0] * gear_ratio**2,
+        integral=_numbers(file, "VS_KI")[0] * gear_ratio**2,
+        optimal_gain=file.number("VS_Rgn2K") * gear_ratio**3,
         tip_speed_ratio=file.number("VS_TSRopt", 0.0),
         reference_filter=low_pass(corner),
         switch_pitch=file.number("PC_Switch", 0.0),
@@ -411,6 +419,7 @@ def _torque_control(file: InputFile, ratio: float) -> TorqueControl:
 
 
 def _estimator(file: InputFile) -> WindEstimator:
+    """Return ROSCO's wind speed estimator with the filters of its inputs and its output."""
     corner = file.number("F_WECornerFreq")
     wind, pole = _table(file, "WE_FOPoles_N", "WE_FOPoles_v", "WE_FOPoles")
     return WindEstimator(
@@ -428,19 +437,23 @@ def _estimator(file: InputFile) -> WindEstimator:
 
 
 def _floating_feedback(file: InputFile) -> MotionFeedback:
-    """Return it with its filters also if it is switched off, so that a gain can be given later."""
+    """Return ROSCO's floating feedback.
+
+    It has its filters even if Fl_Mode is 0, so that a gain can be given later.
+    """
     mode = file.integer("Fl_Mode", 0)
     high = high_pass(_floating_high_pass(file))
     corner = _numbers(file, "F_FlCornerFreq")
     feedback = MotionFeedback(
         rotational=mode != 1,
+        # Frequency and damping ratio of the low-pass filter, by default 0 and 1.
         corner=np.append(corner, [0.0, 1.0][len(corner) :])[:2],
         filter=_in_series([high, *_notches(file, "TwrTop")]),
     )
     if not mode:
         return feedback
     gain, wind = (_table(file, "Fl_n", name)[0] for name in ("Fl_Kp", "Fl_U"))
-    if len(wind) != len(gain):
+    if len(wind) != len(gain):  # without a schedule, the first gain applies at all wind speeds
         wind = np.zeros(1)
     return replace(feedback, wind=wind, gain=-gain[: len(wind)])
 

@@ -40,10 +40,11 @@ def set_values(text: str, values: Mapping[str, str], layout: str = "") -> str:
     for name, value in values.items():
         if not source.has(name):
             raise KeyError(f"no value named {name} in the file")
-        number, old, _ = source.entries[name.lower()]
-        line = lines[number - 1]
-        end = [m.end() for m in TOKEN.finditer(line)][len(old) - 1] if old else 0
-        lines[number - 1] = f"{value:>{end}}{'' if old else ' '}{line[end:]}"
+        line_number, old_tokens, _ = source.entries[name.lower()]
+        line = lines[line_number - 1]
+        # The new value ends in the same column as the old one, if it fits.
+        end = [m.end() for m in TOKEN.finditer(line)][len(old_tokens) - 1] if old_tokens else 0
+        lines[line_number - 1] = f"{value:>{end}}{'' if old_tokens else ' '}{line[end:]}"
     return "\n".join(lines)
 
 
@@ -53,17 +54,17 @@ def set_matrix(text: str, name: str, matrix: np.ndarray, digits: int = 5) -> str
     Parameters
     ----------
     name : str
-        In the line of the first row.
+        Name of the matrix, which follows its first row.
     matrix : (r, c) array
     digits : int
         After the decimal point.
     """
     lines = text.split("\n")
-    at = next(i for i, line in enumerate(lines) if f" {name} " in line and "- " in line)
-    tail = lines[at][lines[at].index(name) :]
+    first = next(i for i, line in enumerate(lines) if f" {name} " in line and "- " in line)
+    name_and_description = lines[first][lines[first].index(name) :]
     for k, row in enumerate(matrix):
-        lines[at + k] = " ".join(f"{v:12.{digits}E}" for v in row) + (
-            f"   {tail}" if k == 0 else ""
+        lines[first + k] = " ".join(f"{v:12.{digits}E}" for v in row) + (
+            f"   {name_and_description}" if k == 0 else ""
         )
     return "\n".join(lines)
 
@@ -77,10 +78,12 @@ def set_table(text: str, count: str, rows: Sequence[str]) -> str:
         Name of the number of rows.
     """
     lines = text.split("\n")
-    at = next(i for i, line in enumerate(lines) if re.search(rf"\b{count}\b\s+-", line))
-    old = int(lines[at].split()[0])
-    lines[at] = re.sub(r"^(\s*)\d+", lambda m: f"{len(rows):>{len(m.group(0))}}", lines[at])
-    return "\n".join([*lines[: at + 3], *rows, *lines[at + 3 + old :]])
+    count_line = next(i for i, line in enumerate(lines) if re.search(rf"\b{count}\b\s+-", line))
+    old_count = int(lines[count_line].split()[0])
+    lines[count_line] = re.sub(
+        r"^(\s*)\d+", lambda m: f"{len(rows):>{len(m.group(0))}}", lines[count_line]
+    )
+    return "\n".join([*lines[: count_line + 3], *rows, *lines[count_line + 3 + old_count :]])
 
 
 def map_rows(text: str, change: Callable[[dict[str, str]], Mapping[str, str]]) -> str:
@@ -120,7 +123,10 @@ def set_channels(text: str, names: Sequence[str]) -> str:
 
 
 def moved(text: str, source: Path, target: Path) -> str:
-    """Return the text of an input file for another folder: the files that it names stay."""
+    """Return the text of an input file that moves from the folder `source` to `target`.
+
+    Its paths are rewritten so that they still lead to the same files.
+    """
     target = target.resolve()
 
     def adapted(match: re.Match) -> str:
@@ -139,6 +145,7 @@ def named_path(folder: Path, value: str, name: str) -> Path | None:
     file = find_file(folder, value)
     if file is not None or not value or not _ROOTS.search(name):
         return file
+    # The stem is cut from the name of an existing file, to get its upper and lower case right.
     files = find_paths(folder, f"{glob.escape(value)}.*")
     return files[0].with_name(files[0].name[: len(Path(value).name)]) if files else None
 

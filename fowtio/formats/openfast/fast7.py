@@ -112,7 +112,10 @@ def _count(path: Path, lines: list[str], label: str) -> int:
 
 
 def _names(path: Path, lines: list[str], key: str, count: int) -> _Signals:
-    """Return (name, operating point) of the items of one list."""
+    """Return name and operating point of `count` signals; a missing operating point is NaN.
+
+    `key` selects the list in the file: "dofs", "controls", "winds" or "outputs".
+    """
     title, kind = _LISTS[key]
     start = next((i for i, line in enumerate(lines) if line.strip().startswith(title)), None)
     if start is None:
@@ -149,7 +152,7 @@ def _record(
     start: int,
     counts: dict[str, int],
     names: dict[str, _Signals],
-    speed: float,
+    rotor_speed: float,
 ) -> Linearisation:
     """Return the record of the azimuth whose title stands at line index `start`."""
     dofs, controls, winds, outputs = (counts[k] for k in ("dofs", "controls", "winds", "outputs"))
@@ -165,7 +168,7 @@ def _record(
         rows = dofs
         widths = [1, 1, 1, dofs, dofs, dofs, controls, winds]
         out_widths = [1, 0, 0, 0, dofs, dofs, controls, winds]
-    first_row = start + 3
+    first_row = start + 3  # three lines precede the rows of each block
     state = _block(path, lines, first_row, rows, widths)
     output = _block(path, lines, first_row + rows + 3, outputs, out_widths)
     model = (
@@ -173,19 +176,20 @@ def _record(
         if counts["order"] == 1
         else _second_order(path, start + 1, state, output, dofs)
     )
-    return _linearisation(path, model, names, title, speed, dofs)
+    return _linearisation(path, model, names, title, rotor_speed, dofs)
 
 
 def _block(
     path: Path, lines: list[str], first: int, rows: int, widths: list[int]
 ) -> list[np.ndarray]:
-    """Return the groups of columns of consecutive lines, each (rows, width).
+    """Return one array (rows, width) for each group of columns between bars.
 
-    The last two groups, of controls and winds, are not in the file if they have no columns.
+    The block begins at the line index `first`. The last two groups, of controls and winds, are not
+    in the file if they have no columns.
     """
-    out = [np.zeros((rows, width)) for width in widths]
-    written = out[:-2] + [group for group in out[-2:] if group.size]
-    widths = [group.shape[1] for group in written]
+    groups = [np.zeros((rows, width)) for width in widths]
+    groups_in_file = groups[:-2] + [group for group in groups[-2:] if group.size]
+    widths = [group.shape[1] for group in groups_in_file]
     for r in range(rows):
         i = first + r
         line = lines[i] if i < len(lines) else "end of file"
@@ -202,9 +206,9 @@ def _block(
                 expected=f"row {r + 1} of {rows} with groups of {want} finite numbers",
                 found=line,
             )
-        for group, v in zip(written, values, strict=True):
-            group[r] = v
-    return out
+        for group, v in zip(groups_in_file, values, strict=True):
+            group[r] = v  # also fills `groups`, which holds the same arrays
+    return groups
 
 
 def _first_order(state: list[np.ndarray], output: list[np.ndarray]) -> dict:

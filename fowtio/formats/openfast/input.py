@@ -102,15 +102,15 @@ class InputFile:
         """Return the line number of a name, or raise FormatError with the nearest known name."""
         if not self.has(name):
             near = difflib.get_close_matches(name.lower(), self.entries, n=1, cutoff=0.75)
-            hint = (
-                f"Nearest name in the file: {self.entries[near[0]][2]}"
-                if near
-                else "Is this the right kind of file?"
-            )
+            hint = "Is this the right kind of file?"
+            if near:
+                _, _, spelling = self.entries[near[0]]
+                hint = f"Nearest name in the file: {spelling}"
             raise FormatError(
                 self.path, expected=f"a line with the value of {name}", found="none", hint=hint
             )
-        return self.entries[name.lower()][0]
+        line_number, _, _ = self.entries[name.lower()]
+        return line_number
 
     def error(
         self, name: str, expected: str, actual: str | None = None, hint: str = ""
@@ -134,8 +134,9 @@ class InputFile:
                 expected=f"{name} once (line {first} gives it too)",
                 found=self.lines[again - 1],
             )
-        take(self.path, first)
-        return list(self.entries[name.lower()][1])  # a copy, because parsed files are shared
+        take(self.path, first)  # records the input as used
+        _, value_tokens, _ = self.entries[name.lower()]
+        return list(value_tokens)  # a copy, because parsed files are shared
 
     def text(self, name: str, default: Any = _MISSING) -> str:
         """Return the value of a name as text without quotes."""
@@ -160,17 +161,20 @@ class InputFile:
         return path
 
     def files(self, name: str, count: str) -> list[Path]:
-        """Return the files in and below the line of a name; raise FormatError if one is absent."""
-        first, out = self.line(name), []
-        take(self.path, first)
+        """Return the files in and below the line of a name; raise FormatError if one is absent.
+
+        `count` is the name of the input that gives their number.
+        """
+        first, paths = self.line(name), []
+        take(self.path, first)  # records the input as used
         for line in range(first, first + int(self.positive(count))):
             cells = tokens(self.lines[line - 1]) if line <= len(self.lines) else []
             text = unquote(cells[0]) if cells else ""
             path = find_file(self.path.parent, text)
             if path is None:
                 raise FormatError(self.path, line, f"an existing file for {name}", text)
-            out.append(path)
-        return out
+            paths.append(path)
+        return paths
 
     def optional_file(self, name: str) -> Path | None:
         """Return the file that a name gives; None when the name or the file is missing."""
@@ -234,17 +238,19 @@ class InputFile:
         """Return a (rows, columns) matrix that begins on the line of the name."""
         first = self.line(name)
         try:
-            out = [[number(t) for t in self.values(name)[:columns]]]
+            matrix = [[number(t) for t in self.values(name)[:columns]]]
         except ValueError:
-            out = [[]]
+            matrix = [[]]  # reported below as a row of the wrong length
+
+        # The padding lets a file that ends too early fail in the same way.
         below = enumerate([*self.lines[first:], *["end of file"] * rows], first + 1)
         filled = [(i, text) for i, text in below if text.strip() and not is_comment(text)]
         lines = [(first, self.lines[first - 1]), *filled[: rows - 1]]
-        out += [plain_numbers(" ".join(tokens(line)[:columns])) for _, line in lines[1:]]
-        for k, (row, (i, line)) in enumerate(zip(out, lines, strict=True), start=1):
+        matrix += [plain_numbers(" ".join(tokens(line)[:columns])) for _, line in lines[1:]]
+        for k, (row, (i, line)) in enumerate(zip(matrix, lines, strict=True), start=1):
             if len(row) != columns:
                 raise FormatError(self.path, i, f"{columns} numbers (row {k} of {name})", line)
-        return np.array(out)
+        return np.array(matrix)
 
     def table(
         self, count: str = "", header: str = "", rows: int | None = None, columns: str = ""
@@ -277,7 +283,7 @@ class InputFile:
         if table.rows:
             table.columns[:] = by_position(table.columns, columns, len(table.rows[0]))
         for line in table.numbers_of_lines:
-            name_values(self.path, line, table.columns)
+            name_values(self.path, line, table.columns)  # for the input coverage
         return table
 
 
@@ -364,21 +370,24 @@ def _parsed(path: Path, lines: tuple[str, ...], layout: str) -> InputFile:
 
 def input_of_lines(path: Path, lines: list[str], layout: str = "") -> InputFile:
     """Return an input file from its lines, as `read_input`."""
-    out = InputFile(path, lines)
+    source = InputFile(path, lines)
     rows = []  # line number, tokens, and values with their name
     for i, line in enumerate(without_epilogue(lines), start=1):
-        if is_rule(line) or (i == 2 and is_rule(out.lines[0])):
+        # The second line is the title, if the first is a line of dashes.
+        if is_rule(line) or (i == 2 and is_rule(source.lines[0])):
             continue
         parts = tokens(line)
         named = named_value(parts)
         rows.append((i, parts, named))
         if named is not None:
-            name = named[1].lower()
-            if out.entries.setdefault(name, (i, *named))[1] != named[0] and named[0]:
-                out.repeated.setdefault(name, i)
+            values, spelling = named
+            name = spelling.lower()
+            _, first_values, _ = source.entries.setdefault(name, (i, values, spelling))
+            if values and values != first_values:
+                source.repeated.setdefault(name, i)
     if layout:
-        _name_by_position(out, rows, layout)
-    return out
+        _name_by_position(source, rows, layout)
+    return source
 
 
 def by_position(names: Sequence[str], layout: str, count: int | None = None) -> list[str]:
@@ -401,23 +410,30 @@ def by_position(names: Sequence[str], layout: str, count: int | None = None) -> 
         expected ones.
     """
     known, alias = _layout(layout)
-    out = [alias.get(name.lower(), name) for name in names]
-    out += [""] * (len(known) - len(out) if count is not None and len(out) < count else 0)
-    given, expected = [n.lower() for n in out], [n.strip("?").lower() for n in known]
-    blocks = SequenceMatcher(None, given, expected, autojunk=False).get_opcodes()
+    corrected = [alias.get(name.lower(), name) for name in names]
+    if count is not None and len(corrected) < count:
+        corrected += [""] * (len(known) - len(corrected))
+    in_file, expected = [n.lower() for n in corrected], [n.strip("?").lower() for n in known]
+
+    # Align both lists as a diff does: in_file[i:i_end] stands in place of expected[j:j_end].
+    blocks = SequenceMatcher(None, in_file, expected, autojunk=False).get_opcodes()
     for kind, i, i_end, j, j_end in blocks:
         if kind != "replace":
             continue
-        indices = [
-            k for k in range(i, i_end) if given[k] not in expected or given.count(given[k]) > 1
+        misnamed = [
+            k
+            for k in range(i, i_end)
+            if in_file[k] not in expected or in_file.count(in_file[k]) > 1
         ]
-        missing = [known[k] for k in range(j, j_end) if expected[k] not in given]
-        if len(indices) != len(missing):
+        missing = [known[k] for k in range(j, j_end) if expected[k] not in in_file]
+        # If the numbers differ, assume a version without the optional names.
+        if len(misnamed) != len(missing):
             missing = [name for name in missing if not name.endswith("?")]
-        if len(indices) == len(missing) or (count is not None and i_end == len(out)):
-            for k, name in zip(indices, missing, strict=False):
-                out[k] = name.strip("?")
-    return out
+        # At the end of a table's heading, the numbers need not agree.
+        if len(misnamed) == len(missing) or (count is not None and i_end == len(corrected)):
+            for k, name in zip(misnamed, missing, strict=False):
+                corrected[k] = name.strip("?")
+    return corrected
 
 
 def misplaced(source: InputFile, layout: str) -> list[tuple[str, str]]:
@@ -435,28 +451,37 @@ def _layout(layout: str) -> tuple[list[str], dict[str, str]]:
 
 
 def _name_by_position(source: InputFile, rows: list[tuple], layout: str) -> None:
-    """Enter the values of an input file under the names that belong to their positions."""
+    """Add to `source` the misnamed values under the names that `layout` has at their positions.
+
+    Each of the `rows` is a line number, the tokens of that line, and their `named_value`.
+    """
     known, aliases = _layout(layout)
     expected = {name.strip("?").lower() for name in known}
+
+    # Below the two title lines, an input is a value with a description or a known name, or a number
+    # or flag that stands alone.
     values = []
     for i, parts, named in rows:
         value, name = named or (parts[:1], "")
         described = parts[len(value) + bool(name) :][:1] in (["-"], ["–"])  # no row of a table
-        bare = list(takewhile(lambda part: part[0] not in "!#%([", parts))
-        alone = len(bare) == 1 and (_is_number(bare[0]) or bare[0].lower() in _TRUE | _FALSE)
+        before_comment = list(takewhile(lambda part: part[0] not in "!#%([", parts))
+        alone = len(before_comment) == 1 and (
+            _is_number(before_comment[0]) or before_comment[0].lower() in _TRUE | _FALSE
+        )
         if i > 2 and value and (described or alone or name.lower() in expected):
             values.append((i, value, name))
+
     names = by_position([name for *_, name in values], layout)
-    for (i, value, written), name in zip(values, names, strict=True):
-        if name == written or name.lower() in source.entries:
+    for (i, value, spelling), name in zip(values, names, strict=True):
+        if name == spelling or name.lower() in source.entries:
             continue
         source.entries[name.lower()] = (i, value, name)
-        if source.repeated.get(written.lower()) == i:
-            del source.repeated[written.lower()]
-        if written.lower() not in aliases:
+        if source.repeated.get(spelling.lower()) == i:
+            del source.repeated[spelling.lower()]
+        if spelling.lower() not in aliases:
             source.renamed[i] = name
             text = (
-                f"value of {name} by its position; the name in the file is {written or 'missing'}"
+                f"value of {name} by its position; the name in the file is {spelling or 'missing'}"
             )
             source.notes.append(Problem(text, source.path, i))
 
@@ -470,7 +495,8 @@ def named_value(parts: list[str]) -> tuple[list[str], str] | None:
         (values, name), None for another kind of line.
     """
     if len(parts) >= 2 and parts[1] in "-–" and _NAME.fullmatch(parts[0]):
-        return [], parts[0]
+        return [], parts[0]  # a name without a value
+    # The name is the first later token that is not a quoted text, a number or a flag.
     for i, part in enumerate(parts[1:], start=1):
         if part[0] in "\"'" or _is_number(part) or (part.lower() in _TRUE | _FALSE and i < 4):
             continue
@@ -478,8 +504,11 @@ def named_value(parts: list[str]) -> tuple[list[str], str] | None:
     return None
 
 
-def _table(source: InputFile, start: int, rows: int, what: str) -> InputTable:
-    """Read header, units and rows of a table that begins at or below line index `start`."""
+def _table(source: InputFile, start: int, rows: int, name: str) -> InputTable:
+    """Read header, units and rows of a table that begins at or below line index `start`.
+
+    `rows` is the number of rows. `name` is that of the table's count or first column.
+    """
     lines, i = source.lines, start
     while i < len(lines) and (not lines[i].strip() or is_rule(lines[i])):
         if rows == 0 and lines[i].strip() and not is_comment(lines[i]):
@@ -490,29 +519,33 @@ def _table(source: InputFile, start: int, rows: int, what: str) -> InputTable:
     i += 1
     if i < len(lines) and lines[i].lstrip().startswith("("):
         i += 1
+
     cells: list[list[str]] = []
-    where = []
+    line_numbers = []
     while len(cells) < rows:
-        line = lines[i] if i < len(lines) else "---"
+        line = lines[i] if i < len(lines) else "---"  # the end of the file ends the section
         if is_rule(line) and not is_comment(line):
             line_number = min(i + 1, len(lines))
             raise FormatError(
                 source.path,
                 line_number,
-                expected=f"{rows} rows in the table of {what}",
+                expected=f"{rows} rows in the table of {name}",
                 found=f"{len(cells)} rows",
             )
         if line.strip() and not is_comment(line):
             cells.append(Cells(tokens(line.split("!")[0]), source.path, i + 1))
-            where.append(i + 1)
+            line_numbers.append(i + 1)
         i += 1
-    if what != "NumBlNds":  # this table ends its file, and AeroDyn ignores further rows
-        _check_end(source, i, columns, rows, what)
-    return InputTable(source.path, columns, cells, where)
+    if name != "NumBlNds":  # this table ends its file, and AeroDyn ignores further rows
+        _check_end(source, i, columns, rows, name)
+    return InputTable(source.path, columns, cells, line_numbers)
 
 
 def _check_end(source: InputFile, i: int, columns: list[str], rows: int, what: str) -> None:
-    """Raise FormatError if a table appears to have more rows than its count."""
+    """Raise FormatError if a table appears to have more rows than its count.
+
+    `i` is the index of the line after the last row, and `what` names the table in the message.
+    """
     while i < len(source.lines) and is_comment(source.lines[i]):
         i += 1
     parts = tokens(source.lines[i].split("!")[0]) if i < len(source.lines) else []

@@ -161,7 +161,10 @@ def _count(path: Path, lines: list[str], label: str) -> int:
 def _checked(
     path: Path, lines: list[str], matrices: dict[str, np.ndarray], counts: dict[str, int]
 ) -> dict[str, np.ndarray]:
-    """Return the matrices after checking their sizes against the header's counts."""
+    """Return the matrices after checking their sizes against the header's counts.
+
+    Any of A, B, C and D that the file omits because it is empty is added to `matrices`.
+    """
     for name, (row, column) in (_SHAPES | _JACOBIANS).items():
         shape = (counts[row], counts[column])
         if name not in matrices and name in _SHAPES:
@@ -194,10 +197,11 @@ def state_dof(name: str) -> str:
     match = _DOF_INDEX.search(name)
     if match is None:
         return ""
-    if match[2]:
-        kind = _BLADE_NAMES.get(match[1].split("(")[0])
-        return f"blade{match[2]}_{kind}{match[3]}" if kind else ""
-    return _DOF_NAMES.get(match[1], "")
+    label, blade, mode = match.groups()  # such as DOF_Sg, or DOF_BF(1,2) for a blade
+    if blade:
+        kind = _BLADE_NAMES.get(label.split("(")[0])
+        return f"blade{blade}_{kind}{mode}" if kind else ""
+    return _DOF_NAMES.get(label, "")
 
 
 def _header(path: Path, lines: list[str], label: str) -> float:
@@ -322,7 +326,8 @@ def _point(path: Path, line: int, text: str) -> float | tuple[float, ...]:
 def _orders(path: Path, names: Sequence[str], orders: Sequence[str]) -> list[int]:
     """Return the derivative order of each state.
 
-    Without a column of it, 2 for a position and its rate, else 1.
+    `orders` is the file's column of them, which older files lack. Then a displacement and its time
+    derivative have the order 2, and all other states the order 1.
     """
     if orders:
         for order in orders:
@@ -330,6 +335,7 @@ def _orders(path: Path, names: Sequence[str], orders: Sequence[str]) -> list[int
                 expected = "a derivative order 1 or 2 for each state"
                 raise FormatError(path, expected=expected, found=order)
         return [int(order) for order in orders]
+    # Compare the names without the module's prefix and the unit.
     plain = [_ABBREVIATION.sub("", name.split(",")[0]) for name in names]
     rates = {name.replace(RATE, "") for name in plain if RATE in name}
     return [2 if name.replace(RATE, "") in rates else 1 for name in plain]
@@ -355,9 +361,9 @@ def _matrices(path: Path, lines: list[str]) -> dict[str, np.ndarray]:
 def _matrix(
     path: Path, block: list[str], first: int, shape: tuple[int, int], name: str
 ) -> np.ndarray:
-    """Return one matrix of consecutive lines.
+    """Return the matrix in the lines `block`, which begin at the line number `first`.
 
-    A line that is not a row of it is named in the error.
+    Raises FormatError at the first line that is not a row of the matrix.
     """
     what = f"a row of {name}, {shape[1]} finite numbers"
     if 0 in shape:
@@ -365,6 +371,8 @@ def _matrix(
     table = fixed_width_table(block, shape)
     if table is not None:
         return table
+
+    # The slower reader accepts any spacing, and finds the line of an error.
     for k, line in enumerate(block):
         if not line.strip():
             raise FormatError(path, first + k, expected=what, found="a blank line")

@@ -74,8 +74,10 @@ def require_permission(libraries: Sequence[NativeLibrary], allowed: bool) -> Non
 
 
 def _named_files(file: Path, folders: frozenset[Path]) -> Iterator[Path]:
+    """Yield the existing files that any word or quoted text names, relative to any folder."""
     text = os.fsdecode(file.read_bytes()) if os.name == "posix" else file.read_text("latin-1")
     words = {*_SEPARATORS.split(text), *((a or b).strip() for a, b in _WORDS.findall(text))}
+    # An include line has @ before its path.
     words |= {word.lstrip("@").replace("\\", "/") for word in words}
     for folder in folders:
         entries = {name.lower() for name in os.listdir(folder)}

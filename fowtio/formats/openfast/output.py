@@ -56,6 +56,7 @@ class _Buffer:
         self.path, self.data, self.at = path, data, 0
 
     def take(self, kind: str, count: int, what: str) -> np.ndarray:
+        """Read the next `count` values of the numpy type `kind`; `what` names them in an error."""
         dtype = np.dtype(kind)
         end = self.at + count * dtype.itemsize
         if count < 0 or end > len(self.data):
@@ -83,9 +84,10 @@ class _Buffer:
 
 
 def _read_binary(path: Path, content: bytes) -> TimeSeries:
+    """Return the time series in the bytes of an .outb file with FileFmtID 1 to 4."""
     buffer = _Buffer(path, content)
-    form = int(buffer.one("<i2", "FileFmtID"))
-    width = int(buffer.one("<i2", "name length")) if form == _LONG_NAMES else 10
+    file_id = int(buffer.one("<i2", "FileFmtID"))
+    width = int(buffer.one("<i2", "name length")) if file_id == _LONG_NAMES else SHORT_NAME
     channels, samples = (
         int(buffer.one("<i4", what)) for what in ("number of channels", "number of time steps")
     )
@@ -95,26 +97,29 @@ def _read_binary(path: Path, content: bytes) -> TimeSeries:
             expected="counts of an .outb header",
             found=f"{channels} channels, {samples} steps",
         )
-    if form == _WITH_TIME:
+    if file_id == _WITH_TIME:
         time_scale, time_offset = buffer.finite_pair("time scale and offset")
         if time_scale == 0:
             raise FormatError(path, expected="a time scale other than zero", found="0")
     else:
         time_start, time_step = buffer.finite_pair("first time and time step")
-    if form != _UNCOMPRESSED:
+    if file_id != _UNCOMPRESSED:
         with np.errstate(invalid="ignore"):  # NaN is refused below
             slope = buffer.take("<f4", channels, "channel slopes").astype(float)
             offset = buffer.take("<f4", channels, "channel offsets").astype(float)
+
+    # The names and units begin with those of the time.
     description = buffer.text(int(buffer.one("<i4", "length of the description")), "description")
     names = [buffer.text(width, "channel names") for _ in range(channels + 1)]
     units = [buffer.text(width, "channel units").strip("()[]") for _ in range(channels + 1)]
-    if form == _WITH_TIME:
+    if file_id == _WITH_TIME:
         time = (buffer.take("<i4", samples, "packed time") - time_offset) / time_scale
-    kind = "<f8" if form == _UNCOMPRESSED else "<i2"
+
+    kind = "<f8" if file_id == _UNCOMPRESSED else "<i2"
     packed = buffer.take(kind, samples * channels, "channel data").reshape(samples, channels)
-    if form != _WITH_TIME:  # only now is the number of samples known to fit the file
+    if file_id != _WITH_TIME:  # only now is the number of samples known to fit the file
         time = time_start + time_step * np.arange(samples)
-    if form != _UNCOMPRESSED:
+    if file_id != _UNCOMPRESSED:
         if np.any(slope == 0) or not np.all(np.isfinite([slope, offset])):
             raise FormatError(
                 path,
@@ -129,6 +134,7 @@ def _read_binary(path: Path, content: bytes) -> TimeSeries:
 
 
 def _read_text(path: Path) -> TimeSeries:
+    """Read an .out file: a description, channel names, optional units, and rows of numbers."""
     lines = read_lines(path)
     head = heading_index(lines[:50], "Time")
     if head is None or head + 1 >= len(lines):
@@ -140,13 +146,14 @@ def _read_text(path: Path) -> TimeSeries:
     names = _columns(lines[head])
     first = head + 1
     try:
-        numbers(lines[first])
+        numbers(lines[first])  # raises ValueError if this is a line of units
         units = [""] * len(names)
     except ValueError:
         units = [u.strip("()[]") for u in _columns(lines[first])]
         first += 1
     if len(units) != len(names):
         raise FormatError(path, first, expected=f"{len(names)} units", found=lines[first - 1])
+
     while not lines[-1].strip() or "was closed on" in lines[-1]:  # HydroDyn's closing line
         lines.pop()
     table, _ = number_table(path, lines[first:], first + 1, (len(names),), "a row of time series")
@@ -196,6 +203,7 @@ def outb_bytes(series: TimeSeries) -> bytes:
     )
     has_even_steps = _even(series.time)
     slope, offset, packed = _packed(series.data)
+    # Packing must lose no more than the rounding to half an integer step.
     packs_well = np.all(
         np.abs((packed - offset) / slope - series.data) <= 0.51 * _resolution(series.data)
     )
@@ -269,9 +277,9 @@ def write_out(series: TimeSeries, path: str | Path) -> Path:
 
 
 def _resolution(data: np.ndarray) -> np.ndarray:
-    """Return the resolution of the packed integers of each channel.
+    """Return the step of the 16-bit integers for each channel of data (samples, channels).
 
-    For a constant one single precision.
+    A constant channel has the resolution of single precision instead.
     """
     return np.maximum(
         np.ptp(data, axis=0) / _RANGE,
@@ -286,12 +294,12 @@ def _packed(data: np.ndarray) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
     """
     low, extent = data.min(axis=0), np.ptp(data, axis=0)
     size = np.abs(low)
-    # a constant is 16384 steps, zero is none
-    flat = np.where(size > 0, 16384 / np.where(size > 0, size, 1.0), 1.0)
+    # A varying channel spans all 16-bit integers. A constant one is stored as ±16384, or as 0.
+    constant_slope = np.where(size > 0, 16384 / np.where(size > 0, size, 1.0), 1.0)
     varies = extent > 0
     with np.errstate(over="ignore"):
         slope = (
-            np.where(varies, _RANGE / np.where(varies, extent, 1.0), flat)
+            np.where(varies, _RANGE / np.where(varies, extent, 1.0), constant_slope)
             .astype(np.float32)
             .astype(float)
         )
@@ -321,22 +329,26 @@ def _field(text: str, width: int) -> bytes:
 
 
 def _recognises(path: Path, head: bytes) -> bool:
+    """Return whether a file begins with a plausible .outb header, or with OpenFAST's headings."""
     if _is_outb(head):
-        start = 4 if head[:2] == b"\x04\x00" else 2
+        start = 4 if head[:2] == b"\x04\x00" else 2  # FileFmtID 4 adds the length of names
         channels, steps = (
             struct.unpack_from("<ii", head, start) if len(head) >= start + 8 else (0, 0)
         )
         return 0 < channels < 100_000 and steps > 0
+
     lines = head_lines(head)
-    at = heading_index(lines[:50], "Time")
-    if at is None or at + 1 >= len(lines) or len(_columns(lines[at])) < 2:
+    heading = heading_index(lines[:50], "Time")
+    if heading is None or heading + 1 >= len(lines) or len(_columns(lines[heading])) < 2:
         return False
-    units = _columns(lines[at + 1])
-    suffix, bare = path.suffix.lower(), "(" not in lines[at + 1]
-    foreign = suffix in (".csv", ".tsv", ".txt") or (bare and suffix != ".out")
-    if foreign or "," in "".join(lines[at + 2 : at + 5]):
+    units = _columns(lines[heading + 1])
+    suffix = path.suffix.lower()
+    lacks_brackets = "(" not in lines[heading + 1]
+    foreign = suffix in (".csv", ".tsv", ".txt") or (lacks_brackets and suffix != ".out")
+    if foreign or "," in "".join(lines[heading + 2 : heading + 5]):
         return False  # a user's table, which may have gaps and decimal commas
-    return len(units) == len(_columns(lines[at])) and units[0].strip("()[]").lower() in ("s", "sec")
+    has_all_units = len(units) == len(_columns(lines[heading]))
+    return has_all_units and units[0].strip("()[]").lower() in ("s", "sec")
 
 
 OPENFAST_OUT = series_format("OpenFAST time series (.outb, .out)", _recognises, read_output)

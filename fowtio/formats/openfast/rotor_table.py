@@ -51,18 +51,21 @@ def read_rotor_table(path: str | Path) -> RotorTable:
 
 
 def _blocks(path: Path) -> dict[str, tuple[int, str, list[tuple[int, str]]]]:
-    """Return title line number, title and lines of numbers below it by name."""
-    out: dict[str, tuple] = {}
+    """Return the blocks of a file by name, each as (line number, title, rows).
+
+    A block begins with a comment that is its title. Its rows are pairs of line number and text.
+    """
+    blocks: dict[str, tuple] = {}
     lines: list | None = None
     for i, line in enumerate(read_lines(path), start=1):
         if line.lstrip().startswith("#"):
             title = " ".join(line.strip("# \t").lower().split())
             name = next((n for n, text in _TITLES.items() if title.startswith(text)), None)
-            if name in out:
+            if name in blocks:
                 raise FormatError(path, i, expected=f"'{_TITLES[name]}' once", found=line)
             lines = [] if name else None
             if name:
-                out[name] = (i, title, lines)
+                blocks[name] = (i, title, lines)  # the following rows are appended to `lines`
         elif line.strip():
             if lines is None:
                 raise FormatError(
@@ -74,15 +77,16 @@ def _blocks(path: Path) -> dict[str, tuple[int, str, list[tuple[int, str]]]]:
                     found=line,
                 )
             lines.append((i, line))
-    return out
+    return blocks
 
 
 def _block(path: Path, name: str, blocks: dict) -> tuple:
-    if name not in blocks or not blocks[name][2]:
-        at = blocks[name][0] if name in blocks else None
+    """Return line number, title and rows of a block; raise FormatError if it has no rows."""
+    title_line, _, rows = blocks.get(name, (None, "", []))
+    if not rows:
         raise FormatError(
             path,
-            at,
+            title_line,
             expected=f"'# {_TITLES[name].capitalize()}' with numbers below it",
             found="none",
         )
@@ -104,21 +108,24 @@ def _vector(path: Path, name: str, blocks: dict) -> np.ndarray:
     if stated and int(stated[1]) != len(values):
         raise FormatError(path, at, expected=f"{stated[1]} entries", found=f"{len(values)} numbers")
     if np.any(np.diff(values) <= 0):
+        first_line, first_text = lines[0]
         raise FormatError(
-            path, lines[0][0], expected=f"an ascending {_TITLES[name]}", found=lines[0][1]
+            path, first_line, expected=f"an ascending {_TITLES[name]}", found=first_text
         )
     return np.array(values)
 
 
 def _table(path: Path, name: str, blocks: dict, shape: tuple[int, int, int]) -> np.ndarray:
-    """Return a table (w, t, p)."""
+    """Return the coefficient `name` with the shape (wind speeds, tip speed ratios, pitches)."""
     at, _, lines = _block(path, name, blocks)
-    rows = shape[0] * shape[1]
+    wind_count, ratio_count, pitch_count = shape
+    rows = wind_count * ratio_count
     what = f"a row of the {_TITLES[name]}"
-    first, last = lines[0][0], lines[-1][0]
-    text = dict(lines)
+    text = dict(lines)  # by line number
+    first, last = min(text), max(text)
+    # Blank lines are restored, so that errors have the right line numbers.
     table, _ = number_table(
-        path, [text.get(i, "") for i in range(first, last + 1)], first, (shape[2],), what
+        path, [text.get(i, "") for i in range(first, last + 1)], first, (pitch_count,), what
     )
     if len(table) != rows:
         raise FormatError(
@@ -133,13 +140,17 @@ def _table(path: Path, name: str, blocks: dict, shape: tuple[int, int, int]) -> 
 
 def _check_identity(path: Path, blocks: dict, ratio: np.ndarray, tables: dict) -> None:
     """Refuse tables in which Cp is not the tip speed ratio times Cq."""
-    other = ratio[:, None] * tables["torque"]
-    gap = np.abs(tables["power"] - other)
-    wrong = gap > _IDENTITY[0] * np.abs(tables["power"]) + _IDENTITY[1]
+    from_torque = ratio[:, None] * tables["torque"]
+    gap = np.abs(tables["power"] - from_torque)
+    rtol, atol = _IDENTITY
+    wrong = gap > rtol * np.abs(tables["power"]) + atol
     if np.any(wrong):
-        w, t, p = np.argwhere(wrong)[0]
-        line = blocks["power"][2][w * len(ratio) + t][0]
-        mismatch = f"{tables['power'][w, t, p]:g} against {other[w, t, p]:g} in column {p + 1}"
+        w, t, p = np.argwhere(wrong)[0]  # indices of wind speed, tip speed ratio and pitch
+        _, _, power_rows = blocks["power"]
+        line, _ = power_rows[w * len(ratio) + t]
+        mismatch = (
+            f"{tables['power'][w, t, p]:g} against {from_torque[w, t, p]:g} in column {p + 1}"
+        )
         raise FormatError(
             path,
             line,

@@ -29,6 +29,8 @@ def included_lines(path: Path, parents: tuple[Path, ...] = ()) -> list[str]:
 
     The coordinates of an aerofoil (NumCoords) are not needed and not included.
 
+    `parents` are the files that include this one, by which a cycle is detected.
+
     Raises
     ------
     FormatError
@@ -40,10 +42,12 @@ def included_lines(path: Path, parents: tuple[Path, ...] = ()) -> list[str]:
         if match is None:
             lines.append(line)
             continue
-        other = find_file(path.parent, match[1].strip("\"'"))
+        name, first_text, last_text = match.groups()
+        other = find_file(path.parent, name.strip("\"'"))
         if other is None or any(other.samefile(parent) for parent in parents):
             raise FormatError(path, i, "an existing file that does not include itself", line)
-        first, last = int(match[2] or 1), int(match[3]) if match[3] else None
+        first = int(first_text or 1)
+        last = int(last_text) if last_text else None
         lines += included_lines(other, parents)[first - 1 : last]
     return lines
 
@@ -57,6 +61,7 @@ def usual_form(line: str) -> str:
     Fortran also reads repeat counts (6*0), semicolons and exponents without a letter (2.4+5).
     """
     if _LIST_DIRECTED.search(line) and (values := _LEADING_NUMBERS.match(line)):
+        # 2.4+5 becomes 2.4E+5, and then 3*0 becomes 0 0 0.
         text = re.sub(r"(?<=[\d.])(?=[-+])", "E", values[0].replace(";", " "))
         text = re.sub(r"(\d+)\*([^\s,]+)", lambda m: " ".join([m[2]] * int(m[1])), text)
         line = text + line[values.end() :]
@@ -64,6 +69,7 @@ def usual_form(line: str) -> str:
         return line.replace("[", "(").replace("]", ")")
     if "!" in line:
         line = _ATTACHED_COMMENT.sub(r"\1 !", line)
+    # "Name value" becomes "value Name".
     swapped = _NAME_FIRST.match(line)
     return f"{swapped[2]}   {swapped[1]}{line[swapped.end() :]}" if swapped else line
 

@@ -30,11 +30,8 @@ def _is_turbsim(head: bytes) -> bool:
     if len(head) < _HEADER.size:
         return False
     ident, *counts = struct.unpack_from("<h4i", head)
-    return (
-        ident in _IDS
-        and all(0 <= n < 100_000 for n in counts)
-        and min(counts[0], counts[1], counts[3]) > 0
-    )
+    nz, ny, _, steps = counts  # the number of tower points may be zero
+    return ident in _IDS and all(0 <= n < 100_000 for n in counts) and min(nz, ny, steps) > 0
 
 
 def read_turbsim(path: str | Path) -> WindField:
@@ -52,7 +49,7 @@ def read_turbsim(path: str | Path) -> WindField:
             expected="a TurbSim wind field (.bts, identifier 7 or 8)",
             found=data[:8].decode("latin-1"),
         )
-    ident, nz, ny, tower, steps, *values, length = _HEADER.unpack_from(data)
+    ident, nz, ny, tower_points, steps, *values, text_length = _HEADER.unpack_from(data)
     dz, dy, dt, speed, hub, bottom, *scales = values
     slope, offset = np.array(scales[0::2]), np.array(scales[1::2])
     if (
@@ -65,20 +62,22 @@ def read_turbsim(path: str | Path) -> WindField:
         raise FormatError(
             path, expected="finite scales, positive steps in time and space", found=f"{values}"
         )
-    per_step = 3 * (nz * ny + tower)
-    start = _HEADER.size + length
-    wanted = start + 2 * per_step * steps
-    if length < 0 or len(data) != wanted:
+
+    # A time step has three 16-bit components at each grid point, and then at each tower point.
+    values_per_step = 3 * (nz * ny + tower_points)
+    start = _HEADER.size + text_length
+    file_size = start + 2 * values_per_step * steps
+    if text_length < 0 or len(data) != file_size:
         raise FormatError(
             path,
-            expected=f"{wanted} bytes for {steps} steps of {ny} x {nz} points",
+            expected=f"{file_size} bytes for {steps} steps of {ny} x {nz} points",
             found=f"{len(data)} bytes",
             hint="Is the file complete?",
         )
-    packed = np.frombuffer(data, "<i2", per_step * steps, start).reshape(steps, per_step)[
-        :, : 3 * nz * ny
-    ]
-    packed = packed.reshape(steps, nz, ny, 3).astype(np.float32)
+
+    all_points = np.frombuffer(data, "<i2", values_per_step * steps, start)
+    grid_points = all_points.reshape(steps, values_per_step)[:, : 3 * nz * ny]
+    packed = grid_points.reshape(steps, nz, ny, 3).astype(np.float32)
     with np.errstate(over="ignore", invalid="ignore"):  # what overflows is refused below
         velocity = (packed - offset.astype(np.float32)) / slope.astype(np.float32)
     if not np.abs(velocity).max() < _FASTEST:

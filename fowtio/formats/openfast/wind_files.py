@@ -107,7 +107,7 @@ def read_uniform_wind(path: Path) -> UniformWindTable:
         row = plain_numbers(cells)
         if len(row) < 8 or (rows and row[0] < rows[-1][0]):
             raise FormatError(path, line, "8 or 9 numbers, the first an ascending time", cells)
-        rows.append([*row, 0.0][:9])
+        rows.append([*row, 0.0][:9])  # the upflow is zero by default
     if not rows:
         raise FormatError(path, None, "rows of time, wind speed, direction and shear", "none")
     return UniformWindTable(*np.transpose(rows))
@@ -115,11 +115,19 @@ def read_uniform_wind(path: Path) -> UniformWindTable:
 
 def _read_bladed_field(path: Path) -> WindField:
     """Return a Bladed-style field (.wnd) as TurbSim writes it, scaled by its summary (.sum)."""
-    data, size = read_bytes(path), _BLADED_HEADER.size
-    *kind, dz, dy, dx, half, speed, nz, ny = _BLADED_HEADER.unpack(data[:size].ljust(size))
-    count = 2 * half * nz * ny * 3
-    if kind != [-99, 4, 3] or min(half, speed, nz, ny) <= 0 or len(data) < size + 2 * count:
+    data, header_size = read_bytes(path), _BLADED_HEADER.size
+    *signature, dz, dy, dx, half_steps, speed, nz, ny = _BLADED_HEADER.unpack(
+        data[:header_size].ljust(header_size)
+    )
+    count = 2 * half_steps * nz * ny * 3
+    # The signature is the marker -99, turbulence model 4, and three velocity components.
+    if (
+        signature != [-99, 4, 3]
+        or min(half_steps, speed, nz, ny) <= 0
+        or len(data) < header_size + 2 * count
+    ):
         raise FormatError(path, None, "a complete field in TurbSim's .wnd layout", "other data")
+
     summary = find_file(path.parent, f"{path.stem}.sum") or path.with_suffix(".sum")
     text = "\n".join(read_lines(summary)).lower()
     hub = _find(summary, text, "{} +hub height")
@@ -127,11 +135,13 @@ def _read_bladed_field(path: Path) -> WindField:
     offset = _find(summary, text, "height offset *= *{}") if "height offset" in text else 0.0
     if "left-hand rule" in text:
         intensity[1] *= -1
-    scaled = np.frombuffer(data, "<i2", count, size).reshape(-1, nz, ny, 3)
+
+    # The integers are the fluctuations in thousandths of their standard deviation.
+    scaled = np.frombuffer(data, "<i2", count, header_size).reshape(-1, nz, ny, 3)
     velocity = scaled * (speed * intensity / 1000).astype(np.float32)
     velocity[..., 0] += speed
     return WindField(
-        time=np.arange(2 * half) * dx / speed,
+        time=np.arange(2 * half_steps) * dx / speed,
         y=dy * (np.arange(ny) - (ny - 1) / 2),
         z=dz * (np.arange(nz) - (nz - 1) / 2) + hub - offset,
         velocity=velocity[:, :, ::-1] if re.search(r"\bt +clockwise", text) else velocity,

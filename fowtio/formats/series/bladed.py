@@ -34,7 +34,7 @@ def read_bladed(path: str | Path) -> TimeSeries:
     FormatError
     """
     path = Path(path)
-    headers = bladed_files(path)[::2]
+    headers = bladed_files(path)[::2]  # header and data files alternate
     groups = {file: group for file in headers if (group := _read_group(file))}
     if not groups:
         raise FormatError(path, expected=f"a header {path.stem}.%NN of results over time")
@@ -67,9 +67,10 @@ def bladed_files(path: Path) -> list[Path]:
 
 
 def _read_group(path: Path) -> TimeSeries | None:
-    """One output group; None unless its last axis is time."""
+    """Read the output group of a header file; return None unless its last axis is time."""
     header: _Header = {}
     for line in read_lines(path):
+        # A line is a keyword followed by words or quoted texts.
         key, *values = [token.strip("'") for token in re.findall(r"'[^']*'|\S+", line)] or [""]
         header.setdefault(key, []).append(values)
     if "DIMENS" in header and header.get("AXISLAB", [[]])[-1] != ["Time"]:
@@ -81,15 +82,21 @@ def _read_group(path: Path) -> TimeSeries | None:
 
 
 def _group(path: Path, header: _Header) -> TimeSeries:
-    """Read the data file of an output group, with a channel for each variable at each station."""
+    """Read the data file of an output group, with a channel for each variable at each station.
+
+    `header[keyword]` has one list of values for each line with that keyword.
+    """
     variables, *stations, steps = map(int, header["DIMENS"][0])
     names = header["VARIAB"][0]
     units = [_unit(code) for code in header["VARUNIT"][0]]
     if stations:
-        ticks = header.get("AXITICK") or [[f"{v:g}" for v in _axis(header, 0, stations[0])]]
+        # Stations are labelled by their names, or else by their coordinates.
+        ticks = header.get("AXITICK") or [
+            [f"{v:g}" for v in _axis(header, index=0, count=stations[0])]
+        ]
         names = [f"{name} at {tick}" for tick in ticks[0] for name in names]
         units = units * stations[0]
-    time = _axis(header, -1, steps)
+    time = _axis(header, index=-1, count=steps)
     if not len(names) == len(units) == variables * np.prod(stations) or len(time) != steps:
         raise ValueError("DIMENS")
 

@@ -93,18 +93,20 @@ class FileChannel(NamedTuple):
 def find_channel(
     name: str, present: Sequence[str], given: Sequence[ChannelName] = ()
 ) -> ChannelName | None:
-    """Find a channel of the model among the names in a file.
+    """Find the model's channel `name` among the names that are `present` in a file.
 
-    The names that the study gives come first, then the channel's own name, then the names in other
+    The names `given` in the study come first, then the channel's own name, then the names in other
     modules and versions. A leading - or _ reverses the sign, as in the output lists of OpenFAST.
     """
     for row in given:
-        if (wanted := _instance(row.channel, row.name, name)) == "":
+        if (wanted := _instance(row.channel, row.name, name)) == "":  # the study excludes it
             return None
         spellings = {wanted.lower(), split_unit(wanted)[0].lower()} if wanted else set()
         for candidate in present:  # HAWC2's "17: Mx coo: tower" is also found by its number
             if spellings & {candidate.lower(), *re.findall(r"^(\d+): ", candidate)}:
                 return row._replace(channel=name, name=candidate)
+
+    # Columns that the study assigns are not matched automatically.
     taken = {row.name.lower() for row in given}
     for pattern in filter(None, (re.escape(name), _pattern(name))):
         for sign, prefix in ((1.0, ""), (-1.0, "[-_]")):
@@ -118,49 +120,59 @@ def find_channel(
 def file_channels(
     series: TimeSeries, units: Mapping[str, str], given: Sequence[ChannelName] = ()
 ) -> tuple[dict[str, FileChannel], list[ChannelFinding]]:
-    """Find channels, which `units` gives with their SI units, and their factors to SI.
+    """Return the column, unit and SI factor of each wanted channel, and remarks on them.
+
+    `units` maps the wanted channels to their SI units. `given` is the study's table CHANNELS.
 
     Raises
     ------
     FormatError
         With all channels whose unit is missing, unknown or of another dimension.
     """
+    # OpenFAST gives the unit INVALID to a channel that it cannot compute.
     present = [n for n, u in zip(series.names, series.units, strict=True) if u != "INVALID"]
     channels, findings, problems = {}, [], []
     for name, unit in units.items():
-        if (row := find_channel(name, present, given)) is None:
+        if (column := find_channel(name, present, given)) is None:
             names = filter(None, (_instance(r.channel, r.name, name) for r in given))
             text = "the file has no column {!r}, which table CHANNELS names"
             findings += [ChannelFinding(NOTE, name, text.format(wanted)) for wanted in names]
             continue
-        written = series.unit(row.name)
+        file_unit = series.unit(column.name)
         try:
-            factor = si_factor(row, row.unit or written, unit)
+            factor = si_factor(column, column.unit or file_unit, unit)
         except ValueError as error:
             problems.append(str(error))
             continue
-        channels[name] = FileChannel(row.name, row.unit or written, factor)
-        file_unit = channel_unit(written)
-        if file_unit and file_unit[0] and not isclose(abs(factor), file_unit[1], rel_tol=1e-3):
+        channels[name] = FileChannel(column.name, column.unit or file_unit, factor)
+
+        dimension, file_factor = channel_unit(file_unit) or ("", 1.0)
+        if dimension and not isclose(abs(factor), file_factor, rel_tol=1e-3):
             text = (
-                f"the file gives {written}, but table CHANNELS sets the factor {factor:g} to {unit}"
+                f"the file gives {file_unit}, but table CHANNELS sets the factor {factor:g}"
+                f" to {unit}"
             )
-            findings.append(ChannelFinding(NOTE, row.name, text))
+            findings.append(ChannelFinding(NOTE, column.name, text))
     if problems:
         raise unit_error(series.source, problems)
     return channels, findings
 
 
 def si_factor(row: ChannelName, written: str, unit: str) -> float:
-    """Return the factor from a written unit to an SI unit; raise ValueError if there is none."""
+    """Return the factor from the unit `written` in a file to the SI `unit`, or raise ValueError.
+
+    The result includes the sign and the factor of `row`, the study's entry for the channel. An
+    entry with a factor but no unit converts to SI directly.
+    """
     if row.factor and not row.unit:
         return row.sign * row.factor
     given, expected = channel_unit(written), channel_unit(unit)
     if given is None:
         raise ValueError(f"{row.name} has the unknown unit {written!r}")
     dimension, factor = given
-    if expected and dimension != expected[0]:
-        has = f"the unit {written}, but {row.channel} needs a unit of {expected[0]}"
+    expected_dimension, _ = expected or given  # an unknown SI unit is not checked
+    if dimension != expected_dimension:
+        has = f"the unit {written}, but {row.channel} needs a unit of {expected_dimension}"
         raise ValueError(f"{row.name} has {has if dimension else 'no unit'}")
     return row.sign * (row.factor or 1.0) * factor
 

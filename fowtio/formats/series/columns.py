@@ -78,10 +78,11 @@ class _Layout(NamedTuple):
         line = line.lstrip("#%! ")
         candidates = [self.cells(line)]
         if self.separator == " ":
+            # A heading may contain blanks: keep "Surge (m)" whole, or split at wider gaps only.
             candidates += [re.split(p, line.strip()) for p in (r"\s+(?![\s(\[])", r"\s{2,}")]
         cells = next((c for c in candidates if len(c) == self.width), [])
-        text = any(map(str.isalpha, line)) and not any(map(_is_value, cells))
-        return [cells[k] for k in self.numeric] if cells and text else []
+        is_text = any(map(str.isalpha, line)) and not any(map(_is_value, cells))
+        return [cells[k] for k in self.numeric] if cells and is_text else []
 
 
 def read_columns(source: str | Path | pd.DataFrame, sheet: str = "") -> Columns:
@@ -105,8 +106,9 @@ def first_rows(path: Path, head: bytes, sheet: str = "") -> Columns | None:
     with suppress(FormatError):
         if path.suffix.lower() in _WORKBOOKS:
             return _of_workbook(path, sheet, _SAMPLE)
+        # The bytes are decoded as Latin-1, so UTF-8's byte order mark and minus sign must go.
         head = head.removeprefix(b"\xef\xbb\xbf").replace("\N{MINUS SIGN}".encode(), b"-")
-        lines = head_lines(head)[:-1]
+        lines = head_lines(head)[:-1]  # the last line may be cut short
         layout = _layout(path, lines)
         return _of_lines(path, lines[: _first_row(lines, layout) + 2], layout)
     return None
@@ -122,22 +124,27 @@ def _with_unit(heading: str) -> tuple[str, str]:
 
 
 def _of_frame(frame: pd.DataFrame) -> Columns:
-    given, source = frame.attrs.get("units", {}), str(frame.attrs.get("source", "DataFrame"))
+    """Return the numeric columns of a DataFrame, with dates and durations as seconds."""
+    stated_units = frame.attrs.get("units", {})
+    source = str(frame.attrs.get("source", "DataFrame"))
+    # An index with a name, or of floats (f), durations (m) or dates (M), becomes a column.
     if frame.index.name is not None or frame.index.dtype.kind in "fmM":
         label = frame.index.name or "Time"
         frame = frame if label in frame else frame.reset_index(names=[label])
+
     columns, omitted = [], []
     for heading, values in frame.items():
-        pair = isinstance(heading, tuple) and len(heading) == 2
-        name, unit = heading if pair else _with_unit(str(heading))
+        is_name_and_unit = isinstance(heading, tuple) and len(heading) == 2
+        name, unit = heading if is_name_and_unit else _with_unit(str(heading))
         if values.dtype.kind in "mM":
             values, unit = (values - values.min()).dt.total_seconds(), "s"
         if values.dtype.kind in "fiu":
             columns.append(
-                (name, given.get(heading, unit), values.to_numpy(float, na_value=np.nan))
+                (name, stated_units.get(heading, unit), values.to_numpy(float, na_value=np.nan))
             )
         else:
             omitted.append(name)
+
     if len(columns) < 2 or frame.empty:
         raise FormatError(
             source, expected="two or more columns of numbers", found=str(frame.dtypes)
@@ -147,7 +154,7 @@ def _of_frame(frame: pd.DataFrame) -> Columns:
     return Columns(source=source, names=names, units=units, values=np.stack(data, 1), notes=notes)
 
 
-def _of_workbook(path: Path, sheet: str, rows: int | None = None) -> Columns:
+def _of_workbook(path: Path, sheet: str, max_rows: int | None = None) -> Columns:
     """Read the named sheet, or else the one with the most rows."""
     import openpyxl
 
@@ -156,12 +163,16 @@ def _of_workbook(path: Path, sheet: str, rows: int | None = None) -> Columns:
             names = book.sheetnames
             chosen = sheet or max(book.worksheets, key=lambda s: s.max_row or 0).title
             cells = (
-                list(book[chosen].iter_rows(1, rows, values_only=True)) if chosen in names else []
+                list(book[chosen].iter_rows(1, max_rows, values_only=True))
+                if chosen in names
+                else []
             )
     except Exception as error:  # openpyxl has no common class of errors for damaged files
         raise FormatError(path, expected="a readable workbook", found=str(error)) from None
     if chosen not in names:
         raise FormatError(path, expected=f"a sheet {sheet!r}", found=", ".join(names))
+
+    # The cells become tab-separated lines, so that the reader of text finds the headings.
     width = max(map(len, cells), default=0)
     texts = [["" if v is None else " ".join(str(v).split()) for v in row] for row in cells]
     table = _of_lines(path, ["\t".join(row + [""] * (width - len(row))) for row in texts])
@@ -190,7 +201,8 @@ def _of_lines(path: Path, lines: Sequence[str], layout: _Layout | None = None) -
     cells = layout.cells(lines[first])
     for k, index in enumerate(layout.numeric):
         if stamp := _TIME_STAMP.fullmatch(cells[index]):
-            if not stamp[2]:  # without a date, the time restarts at midnight
+            _, date, *_ = stamp.groups()
+            if not date:  # without a date, the time restarts at midnight
                 values[1:, k] += _DAY * np.cumsum(np.diff(values[:, k]) < -_DAY / 2)
             values[:, k] = np.round(values[:, k] - values[0, k], 6)
             units[k] = "s"
@@ -207,6 +219,7 @@ def _of_lines(path: Path, lines: Sequence[str], layout: _Layout | None = None) -
 
 
 def _split(line: str, separator: str) -> list[str]:
+    """Return the cells of a line, keeping quoted cells whole; none if it is invalid CSV."""
     line = line.replace("\N{MINUS SIGN}", "-")
     if '"' not in line:
         return line.split() if separator == " " else [c.strip() for c in line.split(separator)]
@@ -256,10 +269,15 @@ def _ends_empty(lines: Sequence[str], separator: str, width: int) -> bool:
 
 
 def _first_row(lines: Sequence[str], layout: _Layout) -> int:
-    """Index of the first row of data. A few rows above the headings belong to the preamble."""
+    """Return the index of the first line of data.
+
+    Rows of numbers above the headings, such as channel numbers and gains, are not data.
+    """
     rows = list(islice((k for k, line in enumerate(lines) if layout.is_row(line)), _PREAMBLE))
-    headed = rows[0] > 0 and layout.headings(lines[rows[0] - 1])
-    for above, row in pairwise(rows[:2] if headed else rows):
+    has_headings = rows[0] > 0 and layout.headings(lines[rows[0] - 1])
+    # Look for a complete line of headings between two rows of numbers. If the first row already has
+    # headings above it, look only between the first two rows.
+    for above, row in pairwise(rows[:2] if has_headings else rows):
         names = (layout.headings(line) for line in lines[above:row])
         if any(cells and all(c.lower() not in _MISSING for c in cells) for cells in names):
             return row
@@ -290,8 +308,9 @@ def _headings(lines: Sequence[str], layout: _Layout) -> tuple[int, list[str], li
 
 
 def _values(path: Path, rows: dict[int, str], layout: _Layout) -> np.ndarray:
-    """Numbers (n, c) of the rows, which are given by line number."""
+    """Return the numeric columns as an array (rows, columns); `rows` maps line numbers to texts."""
     lines = list(rows.values())
+    # Without any decimal point, commas are decimal commas.
     if layout.separator != "," and not any("." in line for line in lines):
         lines = [line.replace(",", ".") for line in lines]
     with suppress(ValueError):  # much faster for a table of plain numbers
@@ -299,14 +318,16 @@ def _values(path: Path, rows: dict[int, str], layout: _Layout) -> np.ndarray:
         table = np.loadtxt(lines, delimiter=delimiter, comments=None, ndmin=2)
         if table.shape[1] == layout.width and not np.isinf(table).any():
             return table[:, layout.numeric]
-    values, signs = [], set()
+
+    # The slow way also reads missing values and time stamps (cells with a colon).
+    values, decimal_signs = [], set()
     for line, text in rows.items():
         cells = layout.cells(text)
         if len(cells) != layout.width:
             raise FormatError(path, line, expected=f"{layout.width} columns", found=text)
         cells = [cells[k] for k in layout.numeric]
-        signs |= set(".,").intersection("".join(c for c in cells if ":" not in c))
-        if len(signs) > 1:
+        decimal_signs |= set(".,").intersection("".join(c for c in cells if ":" not in c))
+        if len(decimal_signs) > 1:
             hint = "Export the table without thousands separators"
             raise FormatError(path, line, "decimal points or decimal commas, not both", text, hint)
         try:

@@ -64,6 +64,7 @@ def write_series_netcdf(series: TimeSeries, path: str | Path) -> Path:
 
 
 def _is_netcdf(path: Path, head: bytes) -> bool:
+    """Return whether a file has the `content` attribute that `write_series_netcdf` sets."""
     if not head.startswith(b"\x89HDF"):
         return False
     try:

@@ -125,6 +125,8 @@ def read_record(
 
     Parameters
     ----------
+    recording : RecordSetup
+        Channel names, scale, time windows and sensor positions of the test or simulation.
     units : mapping
         SI unit of each wanted channel. Channels that the file lacks are left out.
     propagation : Propagation, optional
@@ -141,13 +143,13 @@ def read_record(
     translations = list(PLATFORM)[:3]
     rotation_units = dict(list(PLATFORM.items())[3:])
     needs_transfer = any(recording.sensor) and any(name in units for name in translations)
-    needed = {**rotation_units, **units} if needs_transfer else units
-    origins, findings = file_channels(series, needed, recording.channels)
+    needed_units = {**rotation_units, **units} if needs_transfer else units
+    origins, findings = file_channels(series, needed_units, recording.channels)
 
     # From here on, values and times are in SI units at full scale.
     scale, ratio = recording.scale, recording.density_ratio
     values = {
-        name: series.channel(c.name) * c.factor * froude_factor(needed[name], scale, ratio)
+        name: series.channel(c.name) * c.factor * froude_factor(needed_units[name], scale, ratio)
         for name, c in origins.items()
     }
     time = series.time * np.sqrt(scale)
@@ -155,8 +157,8 @@ def read_record(
 
     # The zero of a channel is its mean over a time of rest, or over the window itself.
     if recording.zero not in (None, ZEROED):
-        zero = recording.window if isinstance(recording.zero, str) else recording.zero
-        at_rest = _inside(series.source, time, zero, "Zero")
+        zero_window = recording.window if isinstance(recording.zero, str) else recording.zero
+        at_rest = _inside(series.source, time, zero_window, "Zero")
         values |= {n: y - y[at_rest].mean() for n, y in values.items() if n not in NEVER_ZEROED}
         if recording.zero != MEAN_REMOVED:
             findings += _not_at_rest(values, at_rest, in_window)
@@ -199,6 +201,7 @@ def series_files(path: Path) -> list[Path]:
 
 
 def _read(source: SeriesSource, recording: RecordSetup) -> TimeSeries:
+    """Read a time series with the sheet, time column and time unit that the setup names."""
     from fowtio.formats.series.read import read_timeseries  # studies load without pandas and xarray
 
     row = next((c for c in recording.channels if c.channel.lower() == "time"), ChannelName("", ""))
@@ -208,9 +211,14 @@ def _read(source: SeriesSource, recording: RecordSetup) -> TimeSeries:
 
 
 def _inside(source: str, time: np.ndarray, window: tuple | None, setting: str) -> np.ndarray:
-    """Mask (t,) of a window, which may exceed the record by 1 % of its own length."""
+    """Return the mask of the times within a window (start, end) [s]; None selects all times.
+
+    The window may exceed the record by 1 % of its own length. Otherwise FormatError names the file
+    `source` and the study's input `setting`.
+    """
     start, end = window or (time[0], time[-1])
-    inside, slack = (time >= start) & (time <= end), 0.01 * (end - start)
+    inside = (time >= start) & (time <= end)
+    slack = 0.01 * (end - start)
     if inside.sum() > 1 and start >= time[0] - slack and end <= time[-1] + slack:
         return inside
     expected = f"samples from {start:g} to {end:g} s ({setting})" if window else "several samples"
@@ -219,12 +227,18 @@ def _inside(source: str, time: np.ndarray, window: tuple | None, setting: str) -
 
 
 def _not_at_rest(
-    values: dict[str, np.ndarray], rest: np.ndarray, used: np.ndarray
+    values: dict[str, np.ndarray], at_rest: np.ndarray, in_window: np.ndarray
 ) -> list[ChannelFinding]:
+    """Return a note if the waves during zeroing exceed a quarter of those in the analysed time.
+
+    `at_rest` and `in_window` are the masks of the samples in these two periods.
+    """
     waves = values.get(WAVE)
-    if waves is None or waves[rest].std() <= 0.25 * waves[used].std():
+    if waves is None or waves[at_rest].std() <= 0.25 * waves[in_window].std():
         return []
-    text = f"the water is not still in this time: σ of the elevation is {waves[rest].std():.2g} m"
+    text = (
+        f"the water is not still in this time: σ of the elevation is {waves[at_rest].std():.2g} m"
+    )
     return [ChannelFinding(NOTE, "Zero", text)]
 
 
@@ -252,6 +266,7 @@ def _at_reference_point(
 def _evenly(
     time: np.ndarray, values: dict[str, np.ndarray], step: float
 ) -> tuple[np.ndarray, dict[str, np.ndarray]]:
+    """Return time and channels resampled at a step [s], unless they already have that step."""
     if np.abs(np.diff(time) - step).max() < 0.01 * step:
         return time, values
     even = np.arange(time[0], time[-1] + 1e-6 * step, step)
@@ -259,21 +274,28 @@ def _evenly(
 
 
 def _time_findings(series: TimeSeries, time: np.ndarray, names: list[str]) -> list[ChannelFinding]:
-    """Notes of the reader, uneven steps and gaps, in the time of the file."""
+    """Return the reader's notes, and findings on uneven steps and on gaps in the named channels.
+
+    `time` is the analysed part of `series.time`, before Froude scaling.
+    """
     file = file_name(series.source)
     findings = [ChannelFinding(NOTE, file, note) for note in series.notes]
     steps = np.diff(time)
-    usual = np.median(steps)
-    if np.abs(steps - usual).max() >= 0.01 * usual:
-        text = f"time steps of {steps.min():g} to {steps.max():g} s are resampled at {usual:g} s"
+    usual_step = np.median(steps)
+    if np.abs(steps - usual_step).max() >= 0.01 * usual_step:
+        text = (
+            f"time steps of {steps.min():g} to {steps.max():g} s are resampled at {usual_step:g} s"
+        )
         findings.append(ChannelFinding(NOTE, file, text))
 
     # A gap is a jump of the time, or a run of missing values in one channel.
-    jumps = [Gap("all channels", *time[k : k + 2]) for k in np.flatnonzero(steps > GAP * usual)]
+    jumps = [
+        Gap("all channels", *time[k : k + 2]) for k in np.flatnonzero(steps > GAP * usual_step)
+    ]
     for name in ("all channels", *names):
-        ends = [gap[1:] for gap in (*jumps, *series.gaps) if gap.channel == name]
+        ends = [(gap.start, gap.end) for gap in (*jumps, *series.gaps) if gap.channel == name]
         start, end = np.reshape(ends, (-1, 2)).clip(time[0], time[-1]).T
-        missing_time = np.maximum(end - start - usual, 0).sum()
+        missing_time = np.maximum(end - start - usual_step, 0).sum()
         fraction = missing_time / np.ptp(time)
         if fraction:
             k = np.argmax(end - start)

@@ -57,7 +57,9 @@ def is_frequency_table(source: str | Path | pd.DataFrame, sheet: str = "") -> bo
 def read_frequency_table(
     source: str | Path | pd.DataFrame | Columns, recording: RecordSetup, units: Mapping[str, str]
 ) -> FrequencyTable:
-    """Read the channels that `units` gives with their SI units. A column's unit tells its kind.
+    """Read spectra and RAOs from a table. The unit of a column tells which of them it holds.
+
+    `units` maps each wanted channel of the model to its SI unit.
 
     Raises
     ------
@@ -73,27 +75,32 @@ def read_frequency_table(
     spectra, raos, origins = {}, {}, {}
     problems = []
     for name, unit in units.items():
-        row = find_channel(name, list(index), recording.channels)
-        if row is None:
+        column = find_channel(name, list(index), recording.channels)
+        if column is None:
             continue
-        k = index[row.name]
-        written = (
-            row.unit if _PSD.fullmatch(row.unit) or _RAO.fullmatch(row.unit) else table.units[k]
+        k = index[column.name]
+        # A unit from the study replaces that of the file if it is one of a spectrum or an RAO.
+        file_unit = (
+            column.unit
+            if _PSD.fullmatch(column.unit) or _RAO.fullmatch(column.unit)
+            else table.units[k]
         )
         try:
-            base_unit, power, denominator = _kind(row.name, written)
+            base_unit, power, denominator = _unit_parts(column.name, file_unit)
             factor = (
-                abs(si_factor(row._replace(unit=base_unit), base_unit, unit)) ** power / denominator
+                abs(si_factor(column._replace(unit=base_unit), base_unit, unit)) ** power
+                / denominator
             )
         except ValueError as error:
             problems.append(str(error))
             continue
-        origins[name] = FileChannel(table.names[k], written, factor)
+        origins[name] = FileChannel(table.names[k], file_unit, factor)
 
         # At Froude scale λ, a spectrum is per frequency (1/√λ) and an RAO per wave amplitude (λ).
         froude = froude_factor(unit, recording.scale, recording.density_ratio)
         values = _amplitudes(table, k, rows) * factor * froude**power
-        if power == 2:
+        is_spectrum = power == 2
+        if is_spectrum:
             spectra[name] = values * np.sqrt(recording.scale)
         else:
             raos[name] = values / recording.scale
@@ -115,6 +122,7 @@ def read_frequency_table(
 
 
 def _columns(source: str | Path | pd.DataFrame, sheet: str) -> Columns:
+    """Return the columns of a table, or those of a file of RAFT's response spectra."""
     if isinstance(source, pd.DataFrame) or not RAFT_SPECTRA.recognises(
         Path(source), read_head(Path(source))
     ):
@@ -129,7 +137,7 @@ def _columns(source: str | Path | pd.DataFrame, sheet: str) -> Columns:
     )
 
 
-def _kind(name: str, unit: str) -> tuple[str, int, float]:
+def _unit_parts(name: str, unit: str) -> tuple[str, int, float]:
     """Unit of the channel, its power, and the denominator in rad/s or m."""
     if psd := _PSD.fullmatch(unit):
         return psd[1], 2, 2 * np.pi if "hz" in psd[2].lower() else 1.0
@@ -139,13 +147,17 @@ def _kind(name: str, unit: str) -> tuple[str, int, float]:
 
 
 def _frequencies(table: Columns) -> tuple[np.ndarray, np.ndarray]:
-    """Ascending frequencies above zero [rad/s], and their rows."""
-    first, unit = table.values[:, 0], table.units[0]
-    rows, factor = np.flatnonzero(first > 0), frequency_unit(unit)
+    """Return the first column as ascending frequencies above zero [rad/s], and their row indices.
+
+    The column may hold frequencies or periods.
+    """
+    abscissa, unit = table.values[:, 0], table.units[0]
+    rows = np.flatnonzero(abscissa > 0)
+    factor = frequency_unit(unit)  # None for periods
     if factor is None and channel_unit(unit) != ("time", 1.0):
         expected = f"the unit Hz, rad/s or s for {table.names[0]}"
         raise FormatError(table.source, expected=expected, found=unit or "none")
-    omega = first[rows] * factor if factor else 2 * np.pi / first[rows]
+    omega = abscissa[rows] * factor if factor else 2 * np.pi / abscissa[rows]
     omega, order = np.unique(omega, return_index=True)
     if len(omega) < max(len(rows), 2):
         hint = "Use one table for each wave heading"
@@ -154,6 +166,7 @@ def _frequencies(table: Columns) -> tuple[np.ndarray, np.ndarray]:
 
 
 def _amplitudes(table: Columns, k: int, rows: np.ndarray) -> np.ndarray:
+    """Return some rows of column k; raise FormatError for a negative or missing value."""
     for row in rows[~(table.values[rows, k] >= 0)]:
         wrong_value = f"{table.values[row, k]:g} at {table.values[row, 0]:g} {table.units[0]}"
         raise FormatError(
@@ -163,6 +176,7 @@ def _amplitudes(table: Columns, k: int, rows: np.ndarray) -> np.ndarray:
 
 
 def _over_frequency(table: Columns | None) -> bool:
+    """Return whether the name of the first column, or the units, show a table over frequency."""
     return table is not None and bool(
         _ABSCISSA.fullmatch(table.names[0])
         or (

@@ -77,7 +77,7 @@ def table_series(table: Columns, time: str = "", seconds: float = 0.0) -> TimeSe
 
 
 def _check_one_time(table: Columns, index: int) -> None:
-    """Refuse channels that have their own, different time column of the same name."""
+    """Raise FormatError if a column has the heading of time column `index` but other times."""
     for k, name in enumerate(table.names):
         same = (name, table.units[k]) == (table.names[index], table.units[index])
         if same and not np.allclose(table.values[:, k], table.values[:, index], equal_nan=True):
@@ -109,13 +109,17 @@ def _time_column(table: Columns) -> int | None:
 
 
 def _recognises(path: Path, head: bytes) -> bool:
+    """Return whether a file is a table over time, other than OpenFAST output or sea states."""
     table = None if OPENFAST_OUT.recognises(path, head) else first_rows(path, head)
     if table is None:
         return False
     if (index := _time_column(table)) is None:  # without headings, the first column is the time
         is_table = path.suffix.lower() in (".csv", ".tsv", ".txt", ".xlsx")
         return is_table and table.names[0].isdigit() and table.values[0, 0] == 0
-    time = table.values[:2, index] * (channel_unit(table.units[index]) or ("", 1.0))[1]
+
+    # A metocean record has dates such as 20200131, or a long first time step.
+    _, to_seconds = channel_unit(table.units[index]) or ("", 1.0)
+    time = table.values[:2, index] * to_seconds
     is_date = not table.units[index] and time[0] > _COMPACT_DATE
     return not is_date and bool(np.ptp(time) < _METOCEAN_STEP)
 

@@ -57,6 +57,7 @@ def _isolines(study: ContourStudy) -> Drawing:
         for k, item in enumerate(study.isolines):
             text = f"{item.hub_wind_speed:g} m/s" if k in labelled else ""
             curves.append(_isoline(item.line, text, to_hex(colormaps["viridis"](k / count))))
+
     for isolines, years, colour in (
         (study.isolines, f"{study.return_period:g} years", INK),
         (study.reference, "1 year", ORANGE),
@@ -71,6 +72,7 @@ def _isolines(study: ContourStudy) -> Drawing:
         curves.append(
             Curve(x=period, y=height, label=text, colour=ORANGE, marker="diamond", width=8)
         )
+
     x = linear_axis(np.concatenate([c.x for c in curves]), label="Peak period [s]")
     panel = single_panel("Significant wave height [m]", curves, x, width=FULL, height=380)
     figure = Chart(panels=[panel], columns=1)
@@ -112,12 +114,17 @@ def _quantiles(fitted: RecordFit) -> Drawing:
 
 def _pair(study: PairStudy) -> Drawing:
     """Contours of two quantities over the record."""
-    first, second = study.names
-    curves = [_record_points(study.fitted, second, first)]
+    vertical, horizontal = study.names
+    curves = [_record_points(study.fitted, horizontal, vertical)]
     for k, (name, line) in enumerate(study.contours.items()):
-        curves.append(Curve(x=line[:, 1], y=line[:, 0], label=METHODS[name], **line_style(k)))
-    axis = linear_axis(np.hstack([c.x for c in curves]), label=f"{label(second)} [{UNITS[second]}]")
-    panel = single_panel(f"{label(first)} [{UNITS[first]}]", curves, axis, width=FULL, height=380)
+        y, x = line.T
+        curves.append(Curve(x=x, y=y, label=METHODS[name], **line_style(k)))
+    axis = linear_axis(
+        np.hstack([c.x for c in curves]), label=f"{label(horizontal)} [{UNITS[horizontal]}]"
+    )
+    panel = single_panel(
+        f"{label(vertical)} [{UNITS[vertical]}]", curves, axis, width=FULL, height=380
+    )
     figure = Chart(panels=[panel], columns=1)
     caption = f"The {study.return_period:g}-year contours. The record is thinned where it is dense."
     return _drawing("contours", "Contours", caption, figure)

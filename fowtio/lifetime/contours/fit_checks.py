@@ -69,9 +69,9 @@ def fit_alerts(
         findings = list(_above_return_value(model, name, states[name], beta, rare_period))
         if variable.given == (WIND,):
             findings += _above_contour(model, states, beta, rare_period)
-        findings += _other_quantiles(model, name, states[name])
+        findings += _quantile_misfits(model, name, states[name])
         if variable.given:
-            findings += _other_storms(variable, states)
+            findings += _storm_misfits(variable, states)
         if findings:
             yield Alert(
                 severity=WARNING,
@@ -85,6 +85,10 @@ def fit_alerts(
 def _above_return_value(
     model: JointDistribution, name: str, values: np.ndarray, beta: float, return_period: float
 ) -> Iterator[str]:
+    """Yield a finding if a recorded value exceeds the fitted value of a return period [years].
+
+    `beta` is the reliability index of that return period.
+    """
     level, unit = marginal_return_value(model, name, beta), UNITS[name]
     if values.max() > level:
         yield (
@@ -96,24 +100,29 @@ def _above_return_value(
 def _above_contour(
     model: JointDistribution, states: States, beta: float, return_period: float
 ) -> Iterator[str]:
-    """Compare each Hs with the severe sea of its wind speed, which swell in light wind exceeds."""
+    """Yield a finding if a recorded Hs lies well above the contour at its wind speed.
+
+    Swell in light wind can cause this. In standard normal space, the contour has the radius `beta`.
+    """
+    wind_variable, height_variable = model.variables[:2]
     speed, height = states[WIND], states[HEIGHT]
-    wind_normal = variable_to_normal(model.variables[0], speed)
+    wind_normal = variable_to_normal(wind_variable, speed)
     reached = np.abs(wind_normal) < beta
     speed, height = speed[reached], height[reached]
-    radius = np.sqrt(beta**2 - wind_normal[reached] ** 2)
-    severe = variable_from_normal(model.variables[1], radius, speed)
-    worst = np.argmax(height / severe)
-    if height[worst] > (1 + WARNING_EFFECT) * severe[worst]:
+    height_normal = np.sqrt(beta**2 - wind_normal[reached] ** 2)
+    contour_hs = variable_from_normal(height_variable, height_normal, speed)
+    worst = np.argmax(height / contour_hs)
+    if height[worst] > (1 + WARNING_EFFECT) * contour_hs[worst]:
         yield (
             f"at {speed[worst]:.1f} m/s its {return_period:g}-year contour ends at"
-            f" {severe[worst]:.2f} m, but the record has {height[worst]:.2f} m"
+            f" {contour_hs[worst]:.2f} m, but the record has {height[worst]:.2f} m"
         )
 
 
-def _other_quantiles(model: JointDistribution, name: str, values: np.ndarray) -> Iterator[str]:
-    """Compare the median, the upper tail and the largest value."""
+def _quantile_misfits(model: JointDistribution, name: str, values: np.ndarray) -> Iterator[str]:
+    """Yield findings where the fit misses the recorded median, upper tail or largest value."""
     unit = UNITS[name]
+    # -ndtri(p) is the standard normal value that is exceeded with the probability p.
     for exceedance in (0.5, min(_TAIL_STATES / len(values), 0.1)):
         fitted = marginal_return_value(model, name, -ndtri(exceedance))
         recorded = np.quantile(values, 1 - exceedance)
@@ -130,11 +139,14 @@ def _other_quantiles(model: JointDistribution, name: str, values: np.ndarray) ->
         )
 
 
-def _other_storms(variable: Variable, states: States) -> Iterator[str]:
-    """Compare the conditional median in storms, which have little weight in the fit."""
+def _storm_misfits(variable: Variable, states: States) -> Iterator[str]:
+    """Yield a finding if the fit misses the median of a conditional variable in storms.
+
+    Storms are the rows in which the variable it depends on is highest. They weigh little in a fit.
+    """
     (given,) = variable.given
     storms = np.argsort(states[given])[-_TAIL_STATES:]
-    fitted = np.median(variable_from_normal(variable, 0.0, states[given][storms]))
+    fitted = np.median(variable_from_normal(variable, u=0.0, given=states[given][storms]))
     recorded = np.median(states[variable.name][storms])
     if abs(fitted - recorded) > WARNING_EFFECT * recorded:
         yield (

@@ -68,12 +68,13 @@ def pair_study(
         raise ModelError(f"{record.source}: {error}") from None
     probability = exceedance_probability(beta)
     methods = {
-        "iform": lambda: iform_contour(distribution, beta, 181),
+        "iform": lambda: iform_contour(distribution, beta, count=181),
         "highest_density": lambda: highest_density_contour(distribution, probability),
         "direct_sampling": lambda: sampled_contour(
             distribution, probability, np.random.default_rng(1)
         ),
     }
+
     notes = [f"β = {beta:.4g} for {return_period:g} years of {hours:g}-hour sea states."]
     contours = {}
     for name, contour in methods.items():

@@ -144,20 +144,23 @@ def site_of_record(
     fitted = fit_record(record, names, wind, method)
     assumptions = list(fitted.assumptions)
     title = Path(record.source).stem.replace("_", " ")
-    heading = record.column_name(WIND)
-    wind_height = wind_height or measurement_height(heading)
+
+    # Find the height to which the wind speeds refer.
+    wind_column = record.column_name(WIND)
+    wind_height = wind_height or measurement_height(wind_column)
     if WIND not in names:
         wind_height = hub_height
         assumptions.append(_UNKNOWN_DEPENDENCE)
-    elif not wind_height and "hub" in heading.lower():
+    elif not wind_height and "hub" in wind_column.lower():
         wind_height = hub_height
     elif not wind_height:
         wind_height = Site.wind_height
-        text = f"The column {heading!r} names no height, and is taken as the wind at 10 m."
+        text = f"The column {wind_column!r} names no height, and is taken as the wind at 10 m."
         remedy = "Give its height with --wind-height."
         assumptions.append(
             Alert(severity=WARNING, code="assumed_wind", message=text, remedy=remedy)
         )
+
     if PERIOD not in names:
         assumptions.append(assumed_period_alert(record))
         title += " (wave periods assumed)"  # every later report shows it
@@ -192,7 +195,7 @@ def describe_report(report: MetoceanReport) -> str:
         "out of range": report.out_of_range,
         "unreadable": report.unreadable,
     }
-    rows = {
+    count_by_problem = {
         "unreadable times": report.bad_times,
         "duplicated rows": report.duplicates,
         "rows that contradict another": report.conflicting,
@@ -200,9 +203,11 @@ def describe_report(report: MetoceanReport) -> str:
         f"gaps of {report.missing_steps} steps in all": report.gaps,
     }
     for words, counts in by_quantity.items():
-        rows |= {f"{name.replace('_', ' ')} {words}": count for name, count in counts.items()}
+        count_by_problem |= {
+            f"{name.replace('_', ' ')} {words}": count for name, count in counts.items()
+        }
     return (
-        "; ".join(f"{count} {words}" for words, count in rows.items() if count)
+        "; ".join(f"{count} {words}" for words, count in count_by_problem.items() if count)
         or "no invalid values"
     )
 

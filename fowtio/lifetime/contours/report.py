@@ -33,6 +33,7 @@ def contours_document(study: ContourStudy | PairStudy, *, is_written: bool = Tru
     )
     if isinstance(study, ContourStudy) and is_written:
         return document
+
     if isinstance(study, ContourStudy):
         reason = "no folder is given. Add -o FOLDER"
     elif WIND in study.names:
@@ -50,16 +51,21 @@ def contours_document(study: ContourStudy | PairStudy, *, is_written: bool = Tru
 
 
 def _site_document(study: ContourStudy) -> Document:
-    site, notes, (low, high) = study.site, _site_notes(study), study.hub_range
+    """Return the report of a site's contour surface; a fitted site has its file attached."""
+    site = study.site
+    notes = _site_notes(study)
+    low, high = study.hub_range
+    _, hs, _ = study.surface.T
     isolines, marginals = tables.isoline_table(study), tables.marginal_table(study)
     distribution = tables.distribution_table(site.model)
     fit = tables.fit_table(study.fitted) if study.fitted else None
     worst = tables.worst_table(study.worst) if study.worst else None
+
     rows = [
         ("depth", f"{number(site.depth, 'm', 0)} m"),
         ("return period", f"{study.return_period:g} years, β = {study.beta:.3f}"),
         ("hub wind speeds", f"{low:.2f} to {high:.2f} m/s"),
-        ("largest Hs", f"{study.surface[..., 1].max():.2f} m"),
+        ("largest Hs", f"{hs.max():.2f} m"),
     ]
     if site.model.unknown_dependence:
         rows.append(("wind and waves", "dependence unknown, so all isolines are equal"))
@@ -68,6 +74,7 @@ def _site_document(study: ContourStudy) -> Document:
         conditions = "{:.1f} m/s, Hs {:.2f} m, Tp {:.1f} s".format(*study.worst.state)
         largest = f"{study.worst.value * factor:.4g} {unit} at {conditions}"
         rows.append((f"largest {study.worst.channel}", largest))
+
     return Document(
         name="contour",
         title=site.title,
@@ -108,6 +115,7 @@ def _thinned(table: Table) -> Table:
 
 
 def _site_data(study: ContourStudy) -> dict:
+    """Return the contour of a site as JSON data, with any fit and governing sea state."""
     optional: dict = {}
     if study.fitted is not None:
         report = study.fitted.record.report
@@ -153,6 +161,7 @@ def _distribution(distribution: JointDistribution) -> list[dict]:
 
 
 def _pair_document(study: PairStudy) -> Document:
+    """Return the report of the contours of two quantities of a record."""
     extremes, fit = tables.extreme_table(study), tables.fit_table(study.fitted)
     source = Path(study.fitted.record.source).name
     return Document(

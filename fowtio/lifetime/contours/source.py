@@ -50,12 +50,16 @@ def open_site(
     path = Path(name)
     given = {"hub_height": hub_height, "depth": depth, "wind_height": wind_height, "shear": shear}
     options: dict = {key: value for key, value in given.items() if value is not None}
+
+    # A site file, or a name that stands for a bundled one.
     if path.suffix.lower() == SITE_FILE.suffix or (
         not path.is_file() and (str(name) in shipped_files(SITE_FILE.suffix) or not path.suffix)
     ):
         if weibull:
             raise ModelError(f"the site {name} has its own wind; remove --weibull")
         return replace(load_site(name), **options), None
+
+    # Anything else must be a metocean record.
     if not path.is_file():
         raise FormatError(
             path,
@@ -81,7 +85,10 @@ def open_site(
 
 
 def pair_record(name: str | Path) -> tuple[Metocean, tuple[str, str]] | None:
-    """Read a record that has two quantities but not the three of a site."""
+    """Return a record and its quantities if it has only two of wind speed, Hs and period.
+
+    The result is None for any other record, and for a site.
+    """
     path = Path(name)
     if not path.is_file() or path.suffix.lower() == SITE_FILE.suffix:
         return None

@@ -145,9 +145,10 @@ def contour_study(
     beta = site_reliability_index(site, return_period)
     if speeds is None:
         speeds = np.arange(np.ceil(site.cut_in), np.floor(site.cut_out) + 0.5).tolist()
+
     notes: list[str] = []
-    copies = _replicates(site, fitted, replicates, block_days, notes)
-    isolines = site_isolines(site, return_period, speeds, copies)
+    resampled_fits = _replicates(site, fitted, replicates, block_days, notes)
+    isolines = site_isolines(site, return_period, speeds, resampled_fits)
     low, high = hub_wind_range(site, return_period)
     if not isolines:
         raise ModelError(
@@ -157,11 +158,12 @@ def contour_study(
     if len(isolines) < len(speeds):
         beyond = len(speeds) - len(isolines)
         notes.insert(0, f"{beyond} of {len(speeds)} wind speeds lie beyond the contour.")
+
     worst = None
     if study is not None:
         worst = find_worst_state(study, site, return_period, channel)
     surface = iform_surface(site.model, beta).copy()
-    surface[..., 0] *= site.to_hub
+    surface[..., 0] *= site.to_hub  # the wind speed
     return ContourStudy(
         site=site,
         return_period=return_period,
@@ -180,6 +182,7 @@ def contour_study(
 
 
 def _marginals(site: Site, beta: float) -> tuple[Marginal, ...]:
+    """Return each variable's mean, one-year value and value at the reliability index `beta`."""
     one_year = site_reliability_index(site, REFERENCE_PERIOD)
     return tuple(
         Marginal(
@@ -195,7 +198,10 @@ def _marginals(site: Site, beta: float) -> tuple[Marginal, ...]:
 def _replicates(
     site: Site, fitted: RecordFit | None, count: int, block_days: float, notes: list[str]
 ) -> tuple[JointDistribution, ...]:
-    """Bootstrap replicates of a distribution fitted by likelihood, with a note; none of others."""
+    """Return `count` distributions refitted to resampled blocks of the record (bootstrap).
+
+    A sentence on them is appended to `notes`. Only a maximum-likelihood fit has such replicates.
+    """
     if fitted is None or any(v.method != "likelihood" for v in fitted.fit.variables):
         return ()
     log.info("bootstrap")

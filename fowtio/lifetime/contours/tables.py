@@ -92,7 +92,7 @@ def distribution_table(distribution: JointDistribution) -> Table:
                     v.family.replace("_variance", "").capitalize(),
                     PARAMETERS.get(name, name),
                     parameter.form + given,
-                    *(values + ["", ""])[:3],
+                    *(values + ["", ""])[:3],  # blank cells for unused coefficients
                 )
             )
     return Table(
@@ -143,14 +143,15 @@ def worst_table(worst: WorstState) -> Table:
 
 def extreme_table(study: PairStudy) -> Table:
     """Return the largest of both quantities on every contour, with the associated other one."""
-    (first, second), (unit, other) = map(label, study.names), (UNITS[n] for n in study.names)
+    first, second = map(label, study.names)
+    first_unit, second_unit = (UNITS[n] for n in study.names)
     rows = []
     for name, line in study.contours.items():
-        a, b = line[np.argmax(line, axis=0)].tolist()
-        rows.append((METHODS[name], *a, *reversed(b)))
+        at_largest_first, at_largest_second = line[np.argmax(line, axis=0)].tolist()
+        rows.append((METHODS[name], *at_largest_first, *reversed(at_largest_second)))
     headings = columns(
-        f"Method | Largest {first} [{unit}:.2f] | Associated {second} [{other}:.2f]",
-        f"Largest {second} [{other}:.2f] | Associated {first} [{unit}:.2f]",
+        f"Method | Largest {first} [{first_unit}:.2f] | Associated {second} [{second_unit}:.2f]",
+        f"Largest {second} [{second_unit}:.2f] | Associated {first} [{first_unit}:.2f]",
     )
     title = f"Extremes of the {study.return_period:g}-year contours"
     return Table(name="extremes", title=title, columns=headings, rows=tuple(rows))

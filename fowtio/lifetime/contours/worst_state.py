@@ -107,7 +107,9 @@ def find_worst_state(
         states = np.stack(
             [_on_isoline(site, beta, speed, arc) for speed, arc in zip(speeds, angles, strict=True)]
         )
-        cases = [case for state in states.reshape(-1, 3) for case in _entries(state, site)]
+        cases = [
+            case for state in states.reshape(-1, 3) for case in _load_cases_of_state(state, site)
+        ]
         operating_points = operating_points.with_cases(cases)
         loads = _statistics(operating_points, channel)
 
@@ -123,7 +125,7 @@ def find_worst_state(
         half_arc = half_arc * 2 / around
 
     governing = int(np.abs(worst_values).argmax())
-    results = solve_cases(operating_points, _entries(worst_states[governing], site))
+    results = solve_cases(operating_points, _load_cases_of_state(worst_states[governing], site))
     alerts = all_alerts(operating_points.model, results)
     require_plausible(alerts)
     return WorstState(
@@ -139,13 +141,13 @@ def find_worst_state(
 
 
 def _statistics(operating_points: OperatingPoints, channel: str) -> Statistics:
-    """Return the statistics (s, 1) of one channel in the load cases of operating points."""
+    """Solve the load cases, and return the statistics of one channel in their original order."""
     try:
         rows = {
             item.case: item.all_statistics.select([channel])
             for item in iter_results(operating_points)
         }
-    except KeyError as error:
+    except KeyError as error:  # there is no such channel
         raise ModelError(error.args[0]) from None
     return stack([rows[case] for case in operating_points.cases])
 
@@ -157,7 +159,7 @@ def _on_isoline(site: Site, beta: float, speed: float, angles: np.ndarray) -> np
     return states
 
 
-def _entries(state: np.ndarray, site: Site) -> list[LoadCase]:
+def _load_cases_of_state(state: np.ndarray, site: Site) -> list[LoadCase]:
     """Load cases of hub wind speed, Hs and Tp in each direction of the site."""
     speed, height, period = map(float, state)
     sea = SeaState(

@@ -30,13 +30,14 @@ def total_hours(cases: Iterable[LoadCase]) -> float:
 
 def turbulence_summary(cases: Sequence[LoadCase]) -> str:
     """Return the turbulence of the load cases with hours and wind, such as "IEC class B"."""
+    # A turbulence is the name of an IEC class, an intensity, or None or 0 in steady wind.
     values = [s.turbulence for s in cases if s.hours and s.wind_speed]
     parts = [f"IEC class {name}" for name in sorted({v for v in values if isinstance(v, str)})]
     if intensities := [100 * v for v in values if v and not isinstance(v, str)]:
-        ends = dict.fromkeys(f"{end(intensities):.3g}" for end in (min, max))
-        parts.append(f"intensity {' to '.join(ends)} %")
-    if steady := sum(not v for v in values):
-        parts.append(f"none in {with_count(steady, 'load case')}")
+        distinct_ends = dict.fromkeys(f"{end(intensities):.3g}" for end in (min, max))
+        parts.append(f"intensity {' to '.join(distinct_ends)} %")
+    if steady_count := sum(not v for v in values):
+        parts.append(f"none in {with_count(steady_count, 'load case')}")
     return "; ".join(parts) or "no wind"
 
 
@@ -48,8 +49,8 @@ def basis_alerts(cases: Sequence[LoadCase]) -> tuple[Alert, ...]:
     fatigue = [case for case in cases if case.hours]
     if not fatigue:
         return ()
-    conditions = [*_conditions(fatigue)] or _single_wind(fatigue)
-    return (*_hours(fatigue), *_turbulence(fatigue), *conditions)
+    conditions = [*_inactivity_alerts(fatigue)] or _single_wind_alerts(fatigue)
+    return (*_hours_alerts(fatigue), *_turbulence_alerts(fatigue), *conditions)
 
 
 def extremes_doubt(loads: LoadTable) -> str:
@@ -87,7 +88,8 @@ def listed_cases(cases: Sequence[LoadCase]) -> str:
     return f"{with_count(len(cases), 'load case')} ({names})"
 
 
-def _hours(cases: Sequence[LoadCase]) -> Iterator[Alert]:
+def _hours_alerts(cases: Sequence[LoadCase]) -> Iterator[Alert]:
+    """Withhold the verdict unless the hours add up to about a year, and name the likely cause."""
     hours, year = total_hours(cases), HOURS_PER_YEAR
     if MIN_COVERAGE * year <= hours <= LEAP_YEAR_HOURS:
         return
@@ -107,31 +109,37 @@ def _hours(cases: Sequence[LoadCase]) -> Iterator[Alert]:
     yield no_verdict("fatigue_hours", f"Hours add up to {hours:g}, but a year has {year:g}", remedy)
 
 
-def _turbulence(cases: Sequence[LoadCase]) -> Iterator[Alert]:
+def _turbulence_alerts(cases: Sequence[LoadCase]) -> Iterator[Alert]:
+    """Withhold the verdict if the turbulence is absent, or so weak that its unit seems wrong."""
     code = "fatigue_turbulence"
     remedy = (
         "In the column Turbulence or with --turbulence, give an IEC class (A+, A, B, C) or the "
         "intensity in per cent: 14, not 0.14."
     )
-    windy = [s for s in cases if s.wind_speed > (0.0 if s.parked is None else CUT_IN)]
-    intensity = {s: turbulence_intensity(s, ModelOptions()) for s in windy}
-    if steady := [s for s in windy if not intensity[s]]:
+    windy = [case for case in cases if case.wind_speed > (0.0 if case.parked is None else CUT_IN)]
+    intensity = {case: turbulence_intensity(case, ModelOptions()) for case in windy}
+    if steady := [case for case in windy if not intensity[case]]:
         yield no_verdict(code, f"There is no turbulence in {listed_cases(steady)}", remedy, steady)
-    if weak := [s for s in windy if 0 < intensity[s] <= MAX_MISREAD_INTENSITY]:
-        largest = 100 * max(intensity[s] for s in weak)
+    if weak := [case for case in windy if 0 < intensity[case] <= MAX_MISREAD_INTENSITY]:
+        largest = 100 * max(intensity[case] for case in weak)
         reason = f"The turbulence intensity is at most {largest:.2g} % in {listed_cases(weak)}"
         yield no_verdict(code, reason, remedy, weak)
     if windy and not steady and not weak:
-        mean = np.average([intensity[s] for s in windy], weights=[s.hours for s in windy])
+        mean = np.average(
+            [intensity[case] for case in windy], weights=[case.hours for case in windy]
+        )
         if mean < MIN_MEAN_INTENSITY:
             reason = f"The mean turbulence intensity is only {100 * mean:.2g} %"
             yield no_verdict(code, reason, f"{remedy} It is not the standard deviation in m/s.")
 
 
-def _conditions(cases: Sequence[LoadCase]) -> Iterator[Alert]:
-    stopped = [s for s in cases if s.parked is not None or s.wind_speed < CUT_IN]
+def _inactivity_alerts(cases: Sequence[LoadCase]) -> Iterator[Alert]:
+    """Withhold the verdict if the turbine is stopped, or the sea is still, in most hours."""
+    stopped = [case for case in cases if case.parked is not None or case.wind_speed < CUT_IN]
     without_waves = [
-        s for s in cases if all(x.kind == "still" or x.significant_height == 0 for x in s.seas)
+        case
+        for case in cases
+        if all(sea.kind == "still" or sea.significant_height == 0 for sea in case.seas)
     ]
     for inactive, text, remedy in (
         (stopped, "The turbine does not operate", f"Check WindSpeed and Turbine; {_WEIBULL}"),
@@ -142,7 +150,7 @@ def _conditions(cases: Sequence[LoadCase]) -> Iterator[Alert]:
             yield no_verdict("fatigue_conditions", reason, remedy, inactive)
 
 
-def _single_wind(cases: Sequence[LoadCase]) -> Iterator[Alert]:
+def _single_wind_alerts(cases: Sequence[LoadCase]) -> Iterator[Alert]:
     """Object to one operating wind speed: the life changes several times over with its choice."""
     speeds = {case.wind_speed for case in cases if case.parked is None} - {0.0}
     if len(speeds) == 1:

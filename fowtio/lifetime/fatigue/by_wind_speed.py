@@ -62,7 +62,7 @@ def wind_statistics(table: LoadTable) -> WindStatistics | None:
         return None
     speeds = [case.wind_speed for case in loads.cases]
     classes = wind_classes(speeds)
-    is_member = np.unique(classes)[:, None] == classes
+    is_member = np.unique(classes)[:, None] == classes  # (wind classes, load cases)
     hours = is_member @ loads.hours
     weights = is_member * loads.hours / hours[:, None]
     statistics, exponent = loads.statistics, loads.statistics.exponent

@@ -141,7 +141,7 @@ def design_loads(
         ranges[EXTRAPOLATED] |= extrapolated
 
     # The extreme of a DLC is the end of its range with the larger magnitude.
-    absent = [Extreme(0.0, 1.0, "", case) for case in loads.cases[:1]]
+    absent = [Extreme(value=0.0, safety=1.0, design_case="", case=case) for case in loads.cases[:1]]
     extremes = [
         [max(of_dlc.get(name, absent), key=lambda end: abs(end.value)) for name in channels]
         for of_dlc in ranges.values()
@@ -174,20 +174,23 @@ def design_loads(
 
 
 def _extreme_errors(loads: LoadTable, design: DesignLoads) -> np.ndarray:
-    """Return the standard errors (c,) of the governing extremes, with their safety factors."""
-    out = np.full(len(design.channels), np.nan)
-    for k, row in enumerate(design.governing):
-        if design.design_cases[row] != EXTRAPOLATED or design.channels[k] not in BLADE_CHANNELS:
-            side = ESTIMATES.index("maximum" if design.extreme[row, k] > 0 else "minimum")
-            case = loads.cases.index(design.cases[row][k])
-            out[k] = design.safety[row, k] * loads.statistics.standard_error[case, k, side]
-    return out
+    """Return the standard error of each channel's governing extreme, times its safety factor.
+
+    It is NaN for the extrapolated blade loads of DLC 1.1.
+    """
+    errors = np.full(len(design.channels), np.nan)
+    for k, dlc in enumerate(design.governing):
+        if design.design_cases[dlc] != EXTRAPOLATED or design.channels[k] not in BLADE_CHANNELS:
+            side = ESTIMATES.index("maximum" if design.extreme[dlc, k] > 0 else "minimum")
+            case = loads.cases.index(design.cases[dlc][k])
+            errors[k] = design.safety[dlc, k] * loads.statistics.standard_error[case, k, side]
+    return errors
 
 
 def _extrapolated(running: LoadTable, return_period: float) -> dict[str, _Range]:
     """Return the factored long-term extremes of the blade over the load cases of DLC 1.1."""
-    once = running.settings.duration / 3600 / return_period
-    if sum(running.hours) <= once:  # they do not even occur once in the return period
+    least_hours = running.settings.duration / 3600 / return_period  # per year
+    if sum(running.hours) <= least_hours:  # less than one load case in the return period
         return {}
     safety = max(case.safety for case in running.cases) or EXTRAPOLATION_FACTOR
     ranges = {}
@@ -201,16 +204,19 @@ def _extrapolated(running: LoadTable, return_period: float) -> dict[str, _Range]
 
 
 def _tail(loads: LoadTable, k: int, return_period: float, sign: int) -> tuple[float, LoadCase]:
-    """Return the long-term extreme of one sign, and the load case that contributes most."""
+    """Return the long-term extreme of channel k, and the load case that contributes most.
+
+    `sign` is 1 for the maximum and -1 for the minimum. The return period is in years.
+    """
     mean, nonlinearity = loads.statistics.mean[:, k], loads.statistics.nonlinearity[:, k]
     # The tail is that of the random part, shifted by what harmonics add to the expected extreme.
     shift = loads.statistics.periodic_extremes[:, k, int(sign < 0)]
-    random = loads.statistics.moments[:, k] - loads.statistics.periodic_moments[:, k]
-    m0, _, m2, _ = np.maximum(random, 0.0).T
-    known = sign * mean + shift, np.sqrt(m0), upcrossing_rate(m0, m2), loads.probability
-    value = long_term_extreme(*known, return_period, loads.settings.duration, nonlinearity)
-    often = contributions(value, *known, loads.settings.duration, nonlinearity).argmax()
-    return sign * float(value), loads.cases[often]
+    random_moments = loads.statistics.moments[:, k] - loads.statistics.periodic_moments[:, k]
+    m0, _, m2, _ = np.maximum(random_moments, 0.0).T
+    distributions = sign * mean + shift, np.sqrt(m0), upcrossing_rate(m0, m2), loads.probability
+    value = long_term_extreme(*distributions, return_period, loads.settings.duration, nonlinearity)
+    governing = contributions(value, *distributions, loads.settings.duration, nonlinearity).argmax()
+    return sign * float(value), loads.cases[governing]
 
 
 def _ranges(
@@ -220,23 +226,22 @@ def _ranges(
     loads = table.take(lambda case: case.design_case == design_case and case.safety > 0)
     statistics, cases = loads.statistics, loads.cases
     safety = np.array([case.safety for case in cases])
-    on_tension = np.transpose([intact_factors(factor, mooring_factors) for factor in safety])
+    tension_factors = np.transpose([intact_factors(factor, mooring_factors) for factor in safety])
     shuts_down = np.array([case.shutdown is not None for case in cases])
-    both = np.array([statistics.maximum, statistics.minimum])
+    max_and_min = np.array([statistics.maximum, statistics.minimum])
 
-    def extreme(factored: np.ndarray, plain: np.ndarray, row: np.intp) -> Extreme:
-        factor = factored[row] / plain[row] if plain[row] else 1.0
+    def extreme(factored: np.ndarray, unfactored: np.ndarray, row: np.intp) -> Extreme:
+        factor = factored[row] / unfactored[row] if unfactored[row] else 1.0
         return Extreme(factored[row], factor, design_case, cases[row])
 
     ranges = {}
     for k, (name, unit) in enumerate(zip(statistics.names, statistics.units, strict=True)):
-        maximum, minimum = np.where(
-            shuts_down & (name in UNKNOWN_IN_SHUTDOWN), np.nan, both[..., k]
-        )
+        is_unknown = shuts_down & (name in UNKNOWN_IN_SHUTDOWN)
+        maximum, minimum = np.where(is_unknown, np.nan, max_and_min[..., k])
         if np.isnan(maximum).all():
             continue
         if is_tension([name]):
-            highest = design_tension(statistics.mean[:, k], maximum, on_tension)
+            highest = design_tension(statistics.mean[:, k], maximum, tension_factors)
             # A factor on the smallest tension would hide a line that becomes slack.
             lowest = minimum = np.maximum(minimum, 0.0)
         else:

@@ -42,23 +42,30 @@ class SectionExtreme:
 def section_extremes(
     loads: LoadTable, design: DesignLoads, mooring_factors: tuple[float, float]
 ) -> Iterator[SectionExtreme]:
-    """Yield the rows of all sections; `mooring_factors` are those of `design_loads`."""
+    """Yield the maximum and minimum of every section load, with the contemporaneous loads.
+
+    `mooring_factors` are the safety factors on the mean and on the dynamic part of a tension.
+    """
     for section, channels in section_channels(loads.model, design.maxima).items():
         for channel in channels:
             ends = [(MAXIMUM, "maximum", design.maxima[channel])]
             if channel not in COMPONENTS:  # the minimum of a resultant is of no interest
                 ends.append((MINIMUM, "minimum", design.minima[channel]))
             for side, kind, extreme in ends:
-                plain = _other_loads(loads, channels, channel, side, extreme)
+                unfactored = _other_loads(loads, channels, channel, side, extreme)
                 safety = extreme.safety
                 if is_tension([channel]):
-                    on_tension = intact_factors(extreme.case.safety, mooring_factors)
-                    factors = on_tension if side == MAXIMUM else (1.0, 1.0)
-                    others = _factored_tensions(loads, extreme.case, plain, factors)
+                    tension_factors = intact_factors(extreme.case.safety, mooring_factors)
+                    # A factor on the smallest tension would hide a line that becomes slack.
+                    factors = tension_factors if side == MAXIMUM else (1.0, 1.0)
+                    others = _factored_tensions(loads, extreme.case, unfactored, factors)
                 else:
+                    # A deflection has no factor itself, but the loads that accompany it do.
                     if not _is_load(loads, channel):
                         safety = extreme.case.safety or EXTRAPOLATION_FACTOR
-                    others = {n: x * safety if _is_load(loads, n) else x for n, x in plain.items()}
+                    others = {
+                        n: x * safety if _is_load(loads, n) else x for n, x in unfactored.items()
+                    }
                 yield SectionExtreme(
                     section=section,
                     channel=channel,
@@ -86,6 +93,7 @@ def _other_loads(
 def _factored_tensions(
     loads: LoadTable, case: LoadCase, tensions: dict[str, float], factors: tuple[float, float]
 ) -> dict[str, float]:
+    """Return the tensions of a load case with `factors` on their mean and dynamic parts."""
     means = loads.statistics.mean[loads.cases.index(case)]
     return {
         name: max(float(design_tension(means[loads.statistics.index(name)], tension, factors)), 0.0)

@@ -92,7 +92,8 @@ def _damage_by_condition(study: LifetimeLoads) -> Drawing:
     """Draw the damage of tower, blade and most loaded line by wind speed and by wave height."""
     design, hours = study.design, study.loads.hours
     of_channel = dict(zip(design.channels, design.damage_fraction.T, strict=True))
-    damage = {"Tower": of_channel[(*tower_moments(study.loads.model), BASE_MOMENT)[0]]}
+    tower_channel = next(iter(tower_moments(study.loads.model)), BASE_MOMENT)
+    damage = {"Tower": of_channel[tower_channel]}
     if study.has_tower_damage:
         damage = {"Tower base": study.tower.by_case[:, study.worst]}
     if "RootMyb1" in of_channel:
@@ -101,7 +102,7 @@ def _damage_by_condition(study: LifetimeLoads) -> Drawing:
         worst = max(study.lines, key=lambda x: x.damage.total.max() * x.line.fatigue_factor)
         damage[f"Line {worst.line.name}"] = worst.damage.by_case[:, worst.worst]
 
-    cases = list(compress(study.loads.cases, hours))
+    cases = list(compress(study.loads.cases, hours))  # those with hours
     speeds = wind_classes([case.wind_speed for case in cases])
     heights = np.floor([total_height(case) or 0.0 for case in cases]) + 0.5
     panels = [
@@ -122,7 +123,10 @@ def _damage_by_condition(study: LifetimeLoads) -> Drawing:
 def _shares(
     title: str, label: str, classes: np.ndarray, damage: np.ndarray, hours: np.ndarray
 ) -> Panel:
-    """Draw the shares of damage and time of load cases (s,) at the centres of their classes."""
+    """Draw the share of each class in the damage and in the time.
+
+    For every load case, `classes` holds the centre of its class, such as a wind speed.
+    """
     centres, index = np.unique(classes, return_inverse=True)
     spacing = np.diff(centres).min(initial=2.0)
     of_damage, of_time = (100 * np.bincount(index, x) / (x.sum() or 1.0) for x in (damage, hours))
@@ -140,7 +144,9 @@ def _over_wind_speed(study: LifetimeLoads, table: WindStatistics) -> Iterator[Dr
     names = [name for name in _OVER_WIND if name in table.names]
     names += study.loads.model.base_moment_channels
     if lines := tension_channels(table.names):
-        names.append(table.names[lines[table.maximum[:, lines].max(axis=0).argmax()]])
+        most_loaded = lines[table.maximum[:, lines].max(axis=0).argmax()]
+        names.append(table.names[most_loaded])
+
     panels = []
     for k in map(table.names.index, names):
         unit, factor = display_unit(table.units[k])
@@ -162,6 +168,7 @@ def _over_wind_speed(study: LifetimeLoads, table: WindStatistics) -> Iterator[Dr
         "averages over the seas at each wind speed, and the extremes are the largest expected.",
         figure=Chart(panels=panels, columns=3),
     )
+
     if table.power is not None:
         power = Curve(x=speeds, y=table.power / 1e6)
         curves = [power, replace(power, marker="circle", width=5)]

@@ -39,27 +39,33 @@ def governing_cases(study: LifetimeLoads) -> dict[str, LoadCase]:
 
 
 def lifetime_alerts(study: LifetimeLoads) -> tuple[Alert, ...]:
-    """Return the alerts of all load cases, merged, and ranked by their effect on the lifetime."""
+    """Return the alerts of the site and the merged alerts of all load cases.
+
+    A warning becomes a note if it concerns only load cases that hardly affect the results.
+    """
     case_alerts = [alert for alert in study.loads.alerts if alert.severity != INFO]
     if study.moorings is not None:
+        # Add what is new with a broken line. These messages begin with "Without line n: ".
         known = {(alert.code, without_values(alert.message)) for alert in case_alerts}
         case_alerts += [
             alert
             for alert in study.moorings.broken_alerts
             if (alert.code, without_values(alert.message.partition(": ")[2])) not in known
         ]
+
     governing = governing_cases(study)
     is_load = np.isin(study.design.units, LOAD_UNITS)
     fractions = study.design.damage_fraction[:, is_load].max(axis=1)
     # Everyday load cases that govern nothing change no result unless they do a tenth of a damage.
-    shares = {
+    minor_damage_shares = {
         case.name: share
         for case, share in zip(study.loads.cases, fractions, strict=True)
         if case.hours and case.safety <= 1 and case.name not in governing
     }
+
     alerts = list(study.site_alerts)
     for alert in merged_alerts(case_alerts, governing):
-        share = sum(shares.get(name, 1.0) for name in alert.states)
+        share = sum(minor_damage_shares.get(name, 1.0) for name in alert.states)
         is_minor = alert.severity == WARNING and alert.states and share < 0.1
         of_openfast = alert.code == "minimum_pitch"  # it concerns only the hand-over
         alerts.append(replace(alert, severity=INFO) if is_minor or of_openfast else alert)
@@ -80,16 +86,17 @@ def merged_notes(alerts: Iterable[Alert]) -> tuple[str, ...]:
 def assumption_alerts(study: LifetimeLoads) -> Iterator[Alert]:
     """Yield warnings about settings that make a design load too small or a life too long."""
     cases, settings = study.loads.cases, study.settings
-    small = [name for name in _FACTORS if np.min(getattr(settings, name) or 1) < 1]
+    unsafe_factors = [name for name in _FACTORS if np.min(getattr(settings, name) or 1) < 1]
     if settings.capacity_factor > 1:
-        small.append("capacity_factor")
-    causes = [f"--{name.replace('_', '-')} is {getattr(settings, name)}" for name in small]
+        unsafe_factors.append("capacity_factor")
+    causes = [f"--{name.replace('_', '-')} is {getattr(settings, name)}" for name in unsafe_factors]
     if reduced := [case for case in cases if 0 < case.safety < 1]:
         causes.append(f"Safety is below 1 in {listed_cases(reduced)}")
     for cause in causes:
         text = f"{cause}, which reduces design loads or utilisations."
         remedy = "Give whole factors of 1 or more, and a capacity factor of 1 or less."
         yield Alert(severity=WARNING, code="safety_factor", message=text, remedy=remedy)
+
     if study.has_verdict and (cause := study.missing_resonance):
         text = f"{cause}, so its resonance does no damage and its fatigue life is too long."
         remedy = "Set DOFs to 7 or more, and FreqMax above the tower mode."
@@ -107,14 +114,14 @@ def merged_alerts(alerts: Iterable[Alert], governing: dict[str, LoadCase]) -> It
     """
     for group in similar(alerts):
         names = tuple(dict.fromkeys(name for alert in group for name in alert.states))
-        concerned = [name for name in names if name in governing]
-        shown = [a for a in group if set(a.states) & governing.keys()] or group
-        worst = max(shown, key=seriousness)
-        if not concerned:
+        governing_names = [name for name in names if name in governing]
+        candidates = [a for a in group if set(a.states) & governing.keys()] or group
+        worst = max(candidates, key=seriousness)
+        if not governing_names:
             yield replace(worst, states=names)
         else:
             example = next(name for name in worst.states if name in governing)
             text = f"{worst.message} This affects the governing load case {example}"
-            others = len(concerned) - 1
+            others = len(governing_names) - 1
             text += f" and {with_count(others, 'other')}." if others else "."
             yield replace(worst, message=text, states=names)

@@ -65,13 +65,15 @@ def member_fatigue(
     if stresses is None or hull is None:
         return None
     safety = np.array([[case.safety] for case in loads.cases])
-    design = stresses.largest * (safety if safety.any() else 1.0)
+    design_stress = stresses.largest * (safety if safety.any() else 1.0)
+
     checks, damages = [], []
-    for k, check in enumerate(strength_checks(hull.frame, design, loads.cases, strength)):
-        curve = sn_curve(detail, "seawater" if check.position[2] < 0 else "air")
-        around = np.s_[:, k * POINTS : (k + 1) * POINTS]
+    for k, check in enumerate(strength_checks(hull.frame, design_stress, loads.cases, strength)):
+        is_submerged = check.position[2] < 0
+        curve = sn_curve(detail, "seawater" if is_submerged else "air")
+        points_of_end = np.s_[:, k * POINTS : (k + 1) * POINTS]
         damage = lifetime_damage(
-            stresses.moments[around],
+            stresses.moments[points_of_end],
             probability,
             curve,
             factor=concentration * thickness_factor(curve, check.end.section.wall),
@@ -82,12 +84,14 @@ def member_fatigue(
             check = replace(check, life=life, utilisation=max(check.utilisation, years / life))
         checks.append(check)
         damages.append(damage)
+
     weakest = int(np.argmax([damage.total.max() for damage in damages]))
     in_tower = {beam.name for beam in hull.tower}
-    of_tower = (
-        pair for pair in zip(checks, damages, strict=True) if pair[0].end.beam.name in in_tower
-    )
-    tower = max(of_tower, key=lambda pair: pair[1].total.max(), default=None)
+    of_tower = [k for k, check in enumerate(checks) if check.end.beam.name in in_tower]
+    tower = None
+    if of_tower:
+        weakest_of_tower = max(of_tower, key=lambda k: damages[k].total.max())
+        tower = checks[weakest_of_tower], damages[weakest_of_tower]
     return MemberFatigue(checks, checks[weakest], damages[weakest], tower)
 
 

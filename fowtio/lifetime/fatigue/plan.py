@@ -67,21 +67,21 @@ def coverage(
     extrapolated : bool
         Whether DLC 1.1 has a result; it needs the loads of a blade.
     """
-    named = (name for case in (*cases, *failed) for name in _design_cases(case))
-    repeated = {
+    named_dlcs = (name for case in (*cases, *failed) for name in _design_cases(case))
+    broken_line_cases = {
         "9.2": [case for case in without_line if produces_power(case)],
         "10.2": [case for case in without_line if not produces_power(case)],
     }
     rows = []
-    for name in dict.fromkeys([*STANDARD, *named]):
+    for name in dict.fromkeys([*STANDARD, *named_dlcs]):
         solved = [case for case in cases if name in _design_cases(case)]
         if solved and not any(_fits(case, name) for case in solved):
             rows.append(DesignCaseStatus(name, solved, NOT_ANALYSED))
         elif solved and (extrapolated or name != EXTRAPOLATED):
             has_gaps = any(name in _design_cases(case) for case in failed)
             rows.append(DesignCaseStatus(name, solved, IN_PART if has_gaps else ANALYSED))
-        elif repeated.get(name):
-            rows.append(DesignCaseStatus(name, repeated[name], IN_PART))
+        elif broken_line_cases.get(name):
+            rows.append(DesignCaseStatus(name, broken_line_cases[name], IN_PART))
         else:
             rows.append(DesignCaseStatus(name, [], NOT_ANALYSED))
     return rows
@@ -179,6 +179,7 @@ def estimated_time(cases: Sequence[LoadCase], model: Model) -> float:
             per_point, per_case = _PER_POINT, _PER_CASE
         else:
             per_point, per_case = _PER_RIGID_POINT, _PER_RIGID_CASE
+        # Each operating point is prepared once; that of a shutdown once for each wave heading.
         point = case.operation, case.shutdown and case.sea.heading
         seconds += per_case if point in prepared else per_point + per_case
         prepared.add(point)
@@ -190,9 +191,11 @@ def write_plan(
 ) -> Document:
     """Write load cases as a table for `command --cases`. An edited table is never replaced."""
     text = load_cases_text(cases)
+    # Take the first of load_cases.csv, load_cases_2.csv, ... that is free or has the same text.
     paths = (inside(folder, f"load_cases{f'_{k}' if k > 1 else ''}.csv") for k in count(1))
     path = next(p for p in paths if not p.exists() or p.read_text("utf-8", "replace") == text)
     write_file(path, text)
+
     rows = coverage(cases)
     planned = [row for row in rows if row.cases]
     omitted = [row.name for row in rows if not row.cases]

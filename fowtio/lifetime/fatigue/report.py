@@ -83,26 +83,27 @@ def fatigue_document(study: FatigueStudy, files: Sequence[Path] = ()) -> Documen
 
     The `files` of load cases and strengths are listed beside those of the model and the site.
     """
-    case = study.source
+    source = study.source
     assumed = _assumptions(study)
     sheets = _tables(study, [*assumed, *study.notes])
     extremes = list(tables.section_tables(study.extreme_table, study.design))
     workbook = [(name, [table]) for name, table in sheets.items()]
     workbook.insert(list(sheets).index("Design loads") + 1, ("Contemporaneous loads", extremes))
+
     notes = [*notes_of(study.alerts), *study.notes]
-    count = f"{len(study.loads.cases)} load cases"
+    count_text = f"{len(study.loads.cases)} load cases"
     if study.interpolation is not None:
-        count += f" solved of {study.interpolation.rows}"
+        count_text += f" solved of {study.interpolation.rows}"
     if study.hindcast is not None:
-        count += f", with the record {study.hindcast.record.path.name}"
+        count_text += f", with the record {study.hindcast.record.path.name}"
     scope = scope_sentence(_coverage(study))
     return Document(
         name="loads",
-        title=(case.title or case.path.stem) + (f" · {study.site.title}" if study.site else ""),
+        title=(source.title or source.path.stem) + (f" · {study.site.title}" if study.site else ""),
         cover=Cover(
             kind="Design verdict and loads over a lifetime",
-            origin=f"Study {case.path.name}, {count}",
-            commission=case.commission,
+            origin=f"Study {source.path.name}, {count_text}",
+            commission=source.commission,
             verdicts=[study.verdict],
             tables=[scope, sheets["Verdict"], Figures(["system"]), sheets["Natural periods"]],
             one_page=True,
@@ -127,7 +128,7 @@ def fatigue_document(study: FatigueStudy, files: Sequence[Path] = ()) -> Documen
         sections=_sections(study, sheets, extremes, assumed),
         sheets=workbook,
         drawings=lambda: _drawings(study),
-        data=_data(study, notes),
+        data=_json_data(study, notes),
         passed=not has_errors(study.alerts),
     )
 
@@ -166,19 +167,24 @@ def _drawings(study: FatigueStudy) -> Iterable[Drawing]:
 def _sections(
     study: FatigueStudy, sheets: dict[str, Table], extremes: list[Table], assumed: Sequence[str]
 ) -> list[Section]:
-    """Return the sections of the report. The other tables are in the workbook only."""
+    """Return the sections of the report. The other tables are in the workbook only.
+
+    `sheets` holds the tables by name, `extremes` the tables of contemporaneous loads, and `assumed`
+    the assumptions as sentences.
+    """
     basis = [f"{name}: {value}" for name, value in sheets["Basis"].rows]
-    of_reading = ("load_table", "hindcast")  # how the files were read concerns only the analyst
-    of_conditions = (
-        a.message for a in study.site_alerts if a.severity == INFO and a.code not in of_reading
+    file_codes = ("load_table", "hindcast")  # how the files were read concerns only the analyst
+    site_notes = (
+        a.message for a in study.site_alerts if a.severity == INFO and a.code not in file_codes
     )
-    notes = [*filter(None, map(without_options, dict.fromkeys(of_conditions))), _METHOD]
+    notes = [*filter(None, map(without_options, dict.fromkeys(site_notes))), _METHOD]
     details = method_assumptions(study.loads.model.options, study.loads.cases)
     notes += [text for text in assumed if text not in details]
-    of_model = replace(
+    model_details = replace(
         tables.notes_table((), [*details, *study.notes]), title="Details of the model"
     )
-    lines = [sheets.get(name) for name in ("Mooring lines", "Anchors", "Broken line")]
+
+    mooring_tables = [sheets.get(name) for name in ("Mooring lines", "Anchors", "Broken line")]
     production = [Figures(["power_curve"]), sheets.get("Production"), Figures(["over_wind_speed"])]
     return [
         Section("Design load cases", [*map(sheets.get, ("Site", "DLCs", "Failed load cases"))]),
@@ -188,8 +194,10 @@ def _sections(
         Section("Power production", [_energy_sentence(study), *production]),
         Section("Fatigue", [Figures(["design", "hindcast_damage", "damage_around"])]),
         Section("Elastic hull", [Figures(group="members"), sheets.get("Members")]),
-        Section("Moorings", [*lines, Figures(["line_damage", "watch_circle"])]),
-        Section("Basis", [Bullets("Settings", basis), Bullets("Assumptions", notes)], [of_model]),
+        Section("Moorings", [*mooring_tables, Figures(["line_damage", "watch_circle"])]),
+        Section(
+            "Basis", [Bullets("Settings", basis), Bullets("Assumptions", notes)], [model_details]
+        ),
         Section("Appendix: load cases", [_listed_cases(study)]),
     ]
 
@@ -206,19 +214,21 @@ def _energy_sentence(study: FatigueStudy) -> str:
 
 def _listed_cases(study: FatigueStudy) -> Table:
     """Return the conditions of all load cases, or of the most important ones of a long table."""
-    cases, note = study.loads.all_cases, "Directions are those of propagation, from +x towards +y."
-    named = {row.case for row in study.extreme_table} | {*governing_cases(study).values()}
+    cases = study.loads.all_cases
+    note = "Directions are those of propagation, from +x towards +y."
+    governing = {row.case for row in study.extreme_table} | {*governing_cases(study).values()}
     if len(cases) > _MAX_LISTED:
-        ultimate = [case for case in cases if case.safety or case in named]
+        ultimate = [case for case in cases if case.safety or case in governing]
         fits = len(ultimate) <= _MAX_LISTED
         which = "that have a safety factor or govern a result" if fits else "that govern a result"
         note += f" These are the load cases {which}; the workbook has all {len(cases)}."
-        cases = ultimate if fits else [case for case in cases if case in named]
+        cases = ultimate if fits else [case for case in cases if case in governing]
     cells = condition_columns(cases, study.loads.model)
     return table_of("conditions", "Load cases", {"Name": cells.pop("Load case")} | cells, note)
 
 
-def _data(study: FatigueStudy, notes: Sequence[str]) -> dict:
+def _json_data(study: FatigueStudy, notes: Sequence[str]) -> dict:
+    """Return all results of a lifetime as JSON data; `_UNITS` gives their units."""
     optional: dict = {}
     if study.strengths:
         optional["moorings"] = _moorings(study)
@@ -271,6 +281,7 @@ def _data(study: FatigueStudy, notes: Sequence[str]) -> dict:
 
 
 def _coverage(study: FatigueStudy) -> list[DesignCaseStatus]:
+    """Return for every DLC whether the study has analysed it fully, in part or not at all."""
     broken = study.moorings.broken if study.moorings else ()
     return coverage(
         study.loads.cases,

@@ -127,7 +127,7 @@ class FatigueSettings(MooringSettings):
             if size and size > limit:
                 raise ModelError(f"the {label} is {size:g} m; give it in metres, up to {limit:g}")
         try:
-            sn_curve(self.detail, self.environment)
+            sn_curve(self.detail, self.environment)  # raises for an unknown curve
         except ValueError as error:
             raise ModelError(str(error)) from None
         if self.method not in (known := (RAINFLOW, *RANGE_METHODS)):
@@ -272,7 +272,7 @@ class LifetimeLoads:
 
     @cached_property
     def operating_point(self) -> OperatingPoint:
-        """That of the natural modes: parked in calm air, or else in the first load case."""
+        """The operating point of the natural modes: parked in calm air, or the first load case."""
         model, settings = self.loads.model, self.loads.settings
         (first,), _ = within_turbine_data(model, self.loads.cases[:1])
         calm = LoadCase(name="calm", wind_speed=0.0, turbulence=None, sea=first.sea)

@@ -28,9 +28,10 @@ class SimulatedExtreme(NamedTuple):
 def with_simulations(
     loads: LoadTable, design: DesignLoads, count: int, ropes: Sequence[int], work: Work | None
 ) -> tuple[LoadTable, dict[str, SimulatedExtreme]]:
-    """Simulate each load case that governs an extreme in a number of records.
+    """Simulate each load case that governs an extreme in `count` nonlinear records.
 
-    Returns the table with the larger of the linear and the simulated extremes, and both by channel.
+    The first result is the table, in which each extreme is the larger of the linear and the
+    simulated one. The second holds both values by channel. For `ropes`, see `load_table`.
 
     Raises
     ------
@@ -47,7 +48,11 @@ def with_simulations(
     }
     cases = list(dict.fromkeys(governing.values()))
     rows = solve_rows(loads.model, cases, loads.settings, ropes, work, simulations=count)
-    linear, moorings, alerts, extremes = loads.statistics, list(loads.moorings), loads.alerts, {}
+
+    linear = loads.statistics
+    moorings = list(loads.moorings)
+    alerts = loads.alerts
+    extremes = {}
     above, below = linear.extreme.copy(), linear.extreme_below.copy()
     contemporaneous = dict(loads.contemporaneous)
     for case, row in zip(cases, rows, strict=True):
@@ -61,7 +66,10 @@ def with_simulations(
             )
             alerts += (alert,)
             continue
-        index, larger = loads.cases.index(case), row.statistics.select(linear.names)
+
+        # The statistics of the row already have the larger of both extremes.
+        index = loads.cases.index(case)
+        larger = row.statistics.select(linear.names)
         above[index], below[index] = larger.extreme, larger.extreme_below
         if row.moorings:
             moorings[index] = row.moorings
@@ -70,8 +78,10 @@ def with_simulations(
         nonlinear = row.simulated.select(linear.names)
         for k, name in enumerate(linear.names):
             if governing.get(name) is case:
-                both = linear.largest[index, k], nonlinear.largest[k]
-                extremes[name] = SimulatedExtreme(linear.units[k], case, *both)
+                extremes[name] = SimulatedExtreme(
+                    linear.units[k], case, linear.largest[index, k], nonlinear.largest[k]
+                )
+
     statistics = replace(linear, extreme=above, extreme_below=below)
     loads = replace(loads, statistics=statistics, moorings=tuple(moorings), alerts=alerts)
     return replace(loads, contemporaneous=contemporaneous), extremes

@@ -150,45 +150,57 @@ def fatigue_study(
         "study", study, Study | Model | OperatingPoints, "the result of load, build or analyse"
     )
     require_type("settings", settings, FatigueSettings | None, "fowtio.FatigueSettings")
+
+    # Complete the model and the settings with what the study and the site give.
     settings = settings or FatigueSettings()
-    model, own_cases, numerical = _inputs(build(study) if isinstance(study, Study) else study)
+    model, study_cases, solver_settings = _inputs(
+        build(study) if isinstance(study, Study) else study
+    )
     settings = _with_section(settings, model)
     if model.source:
         limits = model.source.study.limits.given_limits | settings.given_limits
         settings = replace(settings, **limits)
     model = _with_design_channels(model, settings)
     if cases is None and site is None:
-        cases = own_cases
-    on_site = (*site_alerts(model, site), *record_alerts(site, return_period)) if site else ()
+        cases = study_cases
+    alerts_of_site = (
+        (*site_alerts(model, site), *record_alerts(site, return_period)) if site else ()
+    )
     site = site and replace(site, hub_height=model.structure.hub_height)
     strengths = line_strengths(model.mooring, settings) if model.mooring else ()
     ropes = [line.index for line in strengths if line.is_rope]
-    if settings.method == RAINFLOW and not numerical.rainflow:
-        settings = replace(settings, method=numerical.del_method)
+    if settings.method == RAINFLOW and not solver_settings.rainflow:
+        settings = replace(settings, method=solver_settings.del_method)
     if isinstance(cases, Hindcast):  # its rows have no safety factor, but give extremes
-        numerical = replace(numerical, all_locked_rotors=True)
-    over_record = None
+        solver_settings = replace(solver_settings, all_locked_rotors=True)
+
+    # Solve the load cases. Of a hindcast or a long table, a sample is solved.
+    hindcast = None
     sampler = Sampler(
         model=model,
-        settings=numerical,
+        settings=solver_settings,
         tolerance=settings.tolerance,
         damage=partial(part_damage, strengths=strengths, settings=settings),
         ropes=ropes,
         work=work,
     )
     if isinstance(cases, Hindcast):
-        loads, interpolation, over_record = hindcast_loads(sampler, cases, settings, return_period)
-        alerts = (*cases.alerts, *over_record.alerts)
+        loads, interpolation, hindcast = hindcast_loads(sampler, cases, settings, return_period)
+        alerts = (*cases.alerts, *hindcast.alerts)
     else:
         loads, interpolation, alerts = _analyse(sampler, site, cases, return_period)
     alerts += interpolation.alerts if interpolation else ()
-    alerts += within_turbine_data(model, loads.all_cases)[1]
-    design = partial(
+    _, wind_range_alerts = within_turbine_data(model, loads.all_cases)
+    alerts += wind_range_alerts
+    design_loads_of = partial(
         design_loads, return_period=return_period, mooring_factors=settings.uls_factors
     )
     simulated: dict[str, SimulatedExtreme] = {}
     if settings.simulations:
-        loads, simulated = with_simulations(loads, design(loads), settings.simulations, ropes, work)
+        loads, simulated = with_simulations(
+            loads, design_loads_of(loads), settings.simulations, ropes, work
+        )
+
     log.info("damage")
     section, curve, factor, angles, tower = tower_fatigue(loads, settings)
     if settings.section is None and not model.tower_in_subdyn:
@@ -203,7 +215,7 @@ def fatigue_study(
         return_period=return_period,
         settings=settings,
         loads=loads,
-        design=design(loads),
+        design=design_loads_of(loads),
         simulated=simulated,
         section=section,
         curve=curve,
@@ -214,9 +226,9 @@ def fatigue_study(
         lines=tuple(_line_fatigue(loads, strengths, settings)),
         moorings=_mooring_checks(loads, strengths, settings, ropes),
         ultimate=ultimate,
-        hindcast=over_record,
+        hindcast=hindcast,
         interpolation=interpolation,
-        site_alerts=(*on_site, *alerts),
+        site_alerts=(*alerts_of_site, *alerts),
         notes=merged_notes(loads.alerts),
     )
 
@@ -256,19 +268,24 @@ def _inputs(given: Model | OperatingPoints) -> tuple[Model, Sequence[LoadCase], 
 def _analyse(
     sampler: Sampler, site: Site | None, cases: Sequence[LoadCase] | None, return_period: float
 ) -> tuple[LoadTable, Interpolation | None, tuple[Alert, ...]]:
-    """Analyse the given load cases, or the site's; the alerts list adjustments."""
+    """Solve the given load cases, or else those of the site.
+
+    Returns their table, the errors of the interpolation (None if all were solved), and alerts about
+    the load cases and their duration.
+    """
     model, settings = sampler.model, sampler.settings
     alerts = cases.alerts if isinstance(cases, LoadCases) else ()
     if site is not None:
-        is_given = model.source is not None and model.source.study.gives_duration
-        settings, on_duration = site_settings(settings, site, gives_duration=is_given)
-        alerts += on_duration
+        gives_duration = model.source is not None and model.source.study.gives_duration
+        settings, duration_alerts = site_settings(settings, site, gives_duration=gives_duration)
+        alerts += duration_alerts
         if cases is None:
             cases = site_load_cases(site, return_period, model=model)
     if not cases or not any(case.hours or case.safety for case in cases):
         where = f"{model.source.study.path}: " if model.source else ""
         raise ModelError(f"{where}no load cases; name a site or a table of load cases")
-    # The bins of a site all have their weight in its long-term extremes.
+
+    # The bins of a site are never interpolated, because its long-term extremes need them all.
     of_site = site is not None and all(case.design_case for case in cases)
     try:
         if sampler.tolerance and not of_site and is_long(cases):
@@ -296,21 +313,24 @@ def tower_fatigue(loads: LoadTable, settings: FatigueSettings) -> TowerFatigue:
     if BASE_MOMENT not in loads.statistics.names or not loads.tower.any():
         raise ModelError("no tower-base moments; the model has no turbine")
     section = settings.section or equal_tube(loads.model.tower)
-    curve, concentration = sn_curve(settings.detail, settings.environment), settings.concentration
+    curve = sn_curve(settings.detail, settings.environment)
+    concentration = settings.concentration
     if concentration is None:
+        # A girth weld that is as wide as the wall is thick.
         concentration = weld_concentration(section.thickness, section.diameter, section.thickness)
     factor = concentration * thickness_factor(curve, section.thickness)
+
     angles = even_angles(settings.points)
-    rows = stress_rows(section, angles)
+    stress_per_moment = stress_rows(section, angles)
     statistics = loads.statistics
     damage = _damage(
-        moments_around(rows, loads.tower),
+        moments_around(stress_per_moment, loads.tower),
         loads,
         curve,
         factor,
         settings,
         statistics.nonlinearity[:, [statistics.index(BASE_MOMENT)]],
-        directional_factors(rows, loads.tower, statistics.vector_factors[BASE_MOMENT]),
+        directional_factors(stress_per_moment, loads.tower, statistics.vector_factors[BASE_MOMENT]),
     )
     return TowerFatigue(section, curve, factor, angles, damage)
 
@@ -318,7 +338,10 @@ def tower_fatigue(loads: LoadTable, settings: FatigueSettings) -> TowerFatigue:
 def part_damage(
     loads: LoadTable, strengths: Sequence[LineStrength], settings: FatigueSettings
 ) -> dict[str, np.ndarray]:
-    """Return the damage (s, p) around half of the tower base, which is symmetric, and of lines."""
+    """Return the damage (load cases, points) of the tower base and of each line, by name.
+
+    Opposite points of the tower have the same damage, so only half of them are included.
+    """
     tower = tower_fatigue(loads, settings).damage.by_case
     lines = _line_fatigue(loads, strengths, settings)
     return {"Tower base": tower[:, : (settings.points + 1) // 2]} | {
@@ -370,16 +393,20 @@ def _damage(
     nonlinearity: np.ndarray,
     range_factor: np.ndarray,
 ) -> Damage:
-    counted = settings.method == RAINFLOW
+    """Return the lifetime damage from the spectral moments of a stress, which `factor` scales.
+
+    The method "rainflow" is Dirlik's, with the ranges scaled by `range_factor` to the counted DEL.
+    """
+    is_rainflow = settings.method == RAINFLOW
     return lifetime_damage(
         moments,
         loads.probability,
         curve,
         factor=factor,
         years=settings.years,
-        method="dirlik" if counted else settings.method,
+        method="dirlik" if is_rainflow else settings.method,
         nonlinearity=nonlinearity,
-        range_factor=range_factor if counted else 1.0,
+        range_factor=range_factor if is_rainflow else 1.0,
     )
 
 
@@ -387,23 +414,29 @@ def _line_fatigue(
     loads: LoadTable, strengths: Sequence[LineStrength], settings: FatigueSettings
 ) -> Iterator[LineFatigue]:
     """Yield the damage along every line that has a fatigue curve."""
-    given = [mooring.cycles for mooring in loads.moorings if mooring.cycles]
-    if not given or loads.model.mooring is None:
+    known_cycles = [mooring.cycles for mooring in loads.moorings if mooring.cycles]
+    if not known_cycles or loads.model.mooring is None:
         return
     # A load case without hours has no weight, so any cycles can stand in for it.
-    cycles = [mooring.cycles or given[0] for mooring in loads.moorings]
-    moments, nonlinearity, factor = (
+    cycles = [mooring.cycles or known_cycles[0] for mooring in loads.moorings]
+    moments, nonlinearity, range_factor = (
         np.array([getattr(case_cycles, name) for case_cycles in cycles])
         for name in ("moments", "nonlinearity", "range_factor")
     )
     for line in strengths:
         if line.curve is not None:
             k = line.index
-            stress = moments[:, k] / line.area**2
+            stress_moments = moments[:, k] / line.area**2
             damage = _damage(
-                stress, loads, line.curve, 1.0, settings, nonlinearity[:, k], factor[:, k]
+                stress_moments,
+                loads,
+                line.curve,
+                factor=1.0,
+                settings=settings,
+                nonlinearity=nonlinearity[:, k],
+                range_factor=range_factor[:, k],
             )
-            distance = given[0].along * loads.model.mooring.length[k]
+            distance = known_cycles[0].along * loads.model.mooring.length[k]
             yield LineFatigue(line=line, distance=distance, damage=damage)
 
 
@@ -425,6 +458,8 @@ def _mooring_checks(
     )
     if settings.broken_lines == "none":
         return checks
+
+    # Shutdowns are not repeated with a broken line.
     stationary = replace(checks, extremes={c: x for c, x in extremes.items() if not c.shutdown})
     cases = stationary.extremes if settings.broken_lines == "all" else stationary.governing_cases
     intact = {case: by_case[case] for case in cases}

@@ -89,8 +89,11 @@ def site_table(site: Site, return_period: float) -> Table:
     rows = [("Mean wind speed at the hub", f"{mean_wind:.1f} m/s, {site.hub_height:.0f} m high")]
     for years in (1.0, return_period):
         _, height, period = highest_sea(site.model, site_reliability_index(site, years))
-        wind = f"of class {site.wind_class.upper()}" if site.wind_class else ""
-        wind = wind or f"{hub_wind_range(site, years)[1]:.1f} m/s"
+        if site.wind_class:
+            wind = f"of class {site.wind_class.upper()}"
+        else:
+            _, highest_wind = hub_wind_range(site, years)
+            wind = f"{highest_wind:.1f} m/s"
         rows.append((f"{years:g}-year storm", f"wind {wind}, Hs {height:.1f} m, Tp {period:.1f} s"))
     peak = "from Hs and Tp" if site.gamma is None else f"{site.gamma:g}"
     rows += [
@@ -204,6 +207,7 @@ def design_table(design: DesignLoads) -> Table:
         cells["Lifetime DEL"] = [x if load else None for x, load in zip(dels, is_load, strict=True)]
     note = f"Resultants refer to their worst horizontal direction. {DEL_NOTE}"
     if design.design_cases:
+        # A channel without an extreme has None, which leaves its cells empty.
         extremes = list(map(design.governing_extremes.get, design.channels))
         cells |= {
             "Design extreme": [e and e.value * f for e, f in zip(extremes, factors, strict=True)],
@@ -217,6 +221,7 @@ def design_table(design: DesignLoads) -> Table:
             " return period."
         )
     table = table_of("design", "Design loads", cells, note)
+    # Without extremes only the DELs remain, which motions do not have.
     return (
         table if design.design_cases else replace(table, rows=tuple(compress(table.rows, is_load)))
     )
@@ -232,7 +237,7 @@ def section_tables(extremes: Sequence[SectionExtreme], design: DesignLoads) -> I
         for row in rows:
             cells: dict[str, object] = {
                 "Load": row.channel,
-                "Extreme": row.kind[:3],
+                "Extreme": row.kind[:3],  # "max" or "min"
                 "DLC": row.design_case,
                 "Case": row.case.name,
                 "Safety factor [:.2f]": row.safety,

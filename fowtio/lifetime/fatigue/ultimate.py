@@ -55,27 +55,29 @@ def ultimate_loads(life: LoadTable, severe: LoadTable, return_period: float) -> 
 
     Parameters
     ----------
+    life : LoadTable
+        Loads in the load cases of fatigue, whose hours describe the lifetime.
     severe : LoadTable
         Loads in the load cases of the contour.
     return_period : float
         [years]
     """
     statistics = life.statistics
-    extreme = np.take_along_axis(
+    # Each channel is evaluated on the side of its mean of largest magnitude.
+    largest_mean = np.take_along_axis(
         statistics.mean, np.abs(statistics.mean).argmax(axis=0)[None], axis=0
     )[0]
-    sign = np.where(extreme < 0, -1.0, 1.0)
+    sign = np.where(largest_mean < 0, -1.0, 1.0)
 
-    def expected(item: LoadTable) -> np.ndarray:
-        return np.where(sign > 0, item.statistics.maximum, -item.statistics.minimum)
+    def expected(table: LoadTable) -> np.ndarray:
+        return np.where(sign > 0, table.statistics.maximum, -table.statistics.minimum)
 
-    def fractile(item: LoadTable) -> np.ndarray:
-        mean, standard = (
-            sign * item.statistics.mean,
-            (0.0, 1.0, item.statistics.rate, item.settings.duration),
-        )
-        rare = short_term_fractile(*standard, 0.9) / expected_largest(*standard)
-        return sign * (mean + rare * (expected(item) - mean)).max(axis=0)
+    def fractile(table: LoadTable) -> np.ndarray:
+        """Scale the expected excursion to the 90 % fractile, as in a Gaussian process."""
+        mean = sign * table.statistics.mean
+        standard = 0.0, 1.0, table.statistics.rate, table.settings.duration  # mean 0 and σ = 1
+        ratio = short_term_fractile(*standard, 0.9) / expected_largest(*standard)
+        return sign * (mean + ratio * (expected(table) - mean)).max(axis=0)
 
     long_term = long_term_extreme(
         sign * statistics.mean,

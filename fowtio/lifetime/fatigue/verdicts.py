@@ -78,6 +78,7 @@ def design_criteria(study: LifetimeLoads) -> Iterator[Criterion]:
     yield _tower_fatigue(study)
     if study.strengths:
         yield _line_fatigue(study)
+
     severe = _for_extremes(study.loads)
     doubt = extremes_doubt(severe)
     if study.members is not None:
@@ -86,15 +87,16 @@ def design_criteria(study: LifetimeLoads) -> Iterator[Criterion]:
         yield from _moorings(study.moorings, doubt)
     elif study.strengths:
         yield Criterion(name="Line tension", doubt=doubt)
+
     yield _motion("Offset", OFFSET, limits.offset_limit, study.loads, doubt)
     heel = _motion("Heel", HEEL, limits.heel_limit, study.loads, doubt)
     if study.loads.model.tower_in_subdyn:
         heel = replace(heel, where=f"of the tower at {study.loads.model.tower.base_height:g} m")
     yield heel
-    acceleration = limits.acceleration_limit
-    of_nacelle = doubt or (NO_BLADE_DATA if _lacks_rotor_loads(severe) else "")
+    nacelle_limit = limits.acceleration_limit
+    nacelle_doubt = doubt or (NO_BLADE_DATA if _lacks_rotor_loads(severe) else "")
     yield _motion(
-        "Nacelle acceleration", NACELLE_ACCELERATION, acceleration, study.loads, of_nacelle
+        "Nacelle acceleration", NACELLE_ACCELERATION, nacelle_limit, study.loads, nacelle_doubt
     )
     yield _air_gap(limits.air_gap_limit, severe, doubt)
     yield _frequency_margin(study.loads, limits.frequency_margin)
@@ -169,7 +171,7 @@ def _failure(row: Criterion) -> str:
 
 
 def _life(name: str, study: LifetimeLoads, damage: Damage, factor: float) -> Criterion:
-    """Compare the life of a part with the design life."""
+    """Compare the life of a part, divided by its design fatigue `factor`, with the design life."""
     years = study.settings.years
     if not study.has_verdict:
         doubt = "no valid lifetime" if study.objections else "no load case has hours"
@@ -184,19 +186,21 @@ def _life(name: str, study: LifetimeLoads, damage: Damage, factor: float) -> Cri
         doubt = "hours are missing"
     elif study.coverage / (1 + study.damage_error) < utilisation <= 1:
         doubt = "within the interpolation error"
-    worst = study.loads.cases[int(damage.by_case[:, damage.total.argmax()].argmax())]
+    worst_point = damage.total.argmax()
+    worst_case = study.loads.cases[int(damage.by_case[:, worst_point].argmax())]
     return Criterion(
         name=name,
         unit="years",
         value=life,
         limit=years,
         utilisation=utilisation,
-        case=None if study.interpolation else worst,  # the hours of a sample are only weights
+        case=None if study.interpolation else worst_case,  # the hours of a sample are only weights
         doubt=doubt,
     )
 
 
 def _tower_fatigue(study: LifetimeLoads) -> Criterion:
+    """Return the criterion of the tower's life: at its base, or at its weakest tube in SubDyn."""
     name = "Tower fatigue life"
     if study.loads.model.tower_in_subdyn and study.has_verdict:
         if study.members and study.members.tower:
@@ -219,7 +223,7 @@ def _line_fatigue(study: LifetimeLoads) -> Criterion:
     """Return the line with the shortest life. It cannot pass unless all lines can be judged."""
     name = "Line fatigue life"
     if not study.has_verdict:
-        return replace(_tower_fatigue(study), name=name)
+        return replace(_tower_fatigue(study), name=name)  # the same doubt, and no value
     if not study.lines:
         return Criterion(name=name, doubt="no fatigue curve")
     worst = min(study.lines, key=lambda x: fatigue_life(x.damage, x.line.fatigue_factor))
@@ -243,7 +247,8 @@ def _tube_life(name: str, study: LifetimeLoads, check: MemberCheck, damage: Dama
 def _members(study: LifetimeLoads, members: MemberFatigue, doubt: str) -> Iterator[Criterion]:
     """Yield the tubular members with the shortest life and with the largest stress."""
     yield _tube_life("Member fatigue life", study, members.weakest, members.damage)
-    worst, strength = max(members.checks, key=lambda c: c.stress), study.settings.member_strength
+    worst = max(members.checks, key=lambda c: c.stress)
+    strength = study.settings.member_strength
     row = Criterion(
         name="Member stress", unit="Pa", limit=strength, where=worst.end.name, doubt=doubt
     )
@@ -270,7 +275,10 @@ def _strength(name: str, loads: Sequence[LineLoad], doubt: str) -> Criterion:
 
 
 def _moorings(checks: MooringChecks, doubt: str) -> Iterator[Criterion]:
-    """Yield the strength of the lines, the contact of ropes, and both criteria after a failure."""
+    """Yield the criteria of line tension and ropes on the seabed, then those of a broken line.
+
+    `doubt` is the reason why no criterion of extremes can pass; it is empty if there is none.
+    """
     yield _strength("Line tension", checks.intact, doubt)
     if ropes := [load for load in checks.ropes if load.condition == INTACT]:
         worst = min(ropes, key=lambda load: (-load.grounded_length, load.clearance))
@@ -284,11 +292,12 @@ def _moorings(checks: MooringChecks, doubt: str) -> Iterator[Criterion]:
             where=f"line {worst.line.name}",
             doubt=doubt,
         )
+
     limit = checks.settings.broken_offset_limit
-    row = Criterion(name="Offset with a broken line", unit="m", limit=limit)
+    offset_row = Criterion(name="Offset with a broken line", unit="m", limit=limit)
     if not checks.broken:
         if limit:
-            yield replace(row, doubt="not analysed")
+            yield replace(offset_row, doubt="not analysed")
         return
     name = "Tension with a broken line"
     if has_errors(checks.broken_alerts):
@@ -296,13 +305,14 @@ def _moorings(checks: MooringChecks, doubt: str) -> Iterator[Criterion]:
         return
     if any(alert.code == "broken_line" for alert in checks.broken_alerts):
         doubt = FAILED_CASES
-    row = replace(row, doubt=doubt)
+
+    offset_row = replace(offset_row, doubt=doubt)
     offsets = [
-        _below(replace(row, where=f"without {broken.name}"), extremes.radius, case)
+        _below(replace(offset_row, where=f"without {broken.name}"), extremes.radius, case)
         for broken in checks.broken
         for case, extremes in broken.extremes.items()
     ]
-    farthest = max(offsets, key=lambda offset: offset.value or 0.0, default=row)
+    farthest = max(offsets, key=lambda offset: offset.value or 0.0, default=offset_row)
     # Slack lines hold a floater that has drifted far away, so a small tension alone is no pass.
     if not doubt and farthest.result != PASSED:
         doubt = f"drifts {farthest.value:.0f} m"
@@ -321,15 +331,15 @@ def _motion(
     name: str, channel: str, limit: float | None, table: LoadTable, doubt: str
 ) -> Criterion:
     """Compare the largest expected maximum of a resultant with its limit."""
-    loads = _for_extremes(table)
-    if not loads.cases or channel not in loads.statistics.names:
+    severe = _for_extremes(table)
+    if not severe.cases or channel not in severe.statistics.names:
         return Criterion(name=name, doubt=doubt or "not modelled")
-    k = loads.statistics.index(channel)
-    largest = np.abs(loads.statistics.largest[:, k])
+    k = severe.statistics.index(channel)
+    largest = np.abs(severe.statistics.largest[:, k])
     if limit and largest.max() <= limit < np.abs(table.statistics.largest[:, k]).max():
         doubt = "exceeded in a fatigue load case"
-    row = Criterion(name=name, unit=loads.statistics.units[k], limit=limit, doubt=doubt)
-    return _below(row, float(largest.max()), loads.cases[largest.argmax()])
+    row = Criterion(name=name, unit=severe.statistics.units[k], limit=limit, doubt=doubt)
+    return _below(row, float(largest.max()), severe.cases[largest.argmax()])
 
 
 def _air_gap(limit: float | None, loads: LoadTable, doubt: str) -> Criterion:
@@ -368,27 +378,38 @@ def _frequency_margin(loads: LoadTable, required: float) -> Criterion:
     operating = list(filter(produces_power, loads.cases))
     if not operating:
         return replace(row, doubt="no operating load case")
+
+    # Solve the operating points at the lowest and at the highest wind speed.
     operating.sort(key=lambda case: case.wind_speed)
     # Steady wind saves the simulation of the rotor. Parked modes would be up to a tenth lower.
-    ends = [replace(case, turbulence=None) for case in (operating[0], operating[-1])]
+    end_cases = [replace(case, turbulence=None) for case in (operating[0], operating[-1])]
     if model.wind_speeds and not model.closed_loop:  # linearisations give the range of speeds
-        ends = [replace(ends[k], wind_speed=model.wind_speeds[k]) for k in (0, -1)]
+        end_cases = [replace(end_cases[k], wind_speed=model.wind_speeds[k]) for k in (0, -1)]
         if operating[0].wind_speed < model.wind_speeds[0]:
             row = replace(row, doubt="lower speeds unknown")
     try:
-        points = solve_operating_points(model, within_turbine_data(model, ends)[0], loads.settings)
+        end_cases, _ = within_turbine_data(model, end_cases)
+        points = solve_operating_points(model, end_cases, loads.settings)
     except ModelError:
         return replace(row, doubt="no steady operating point")
-    speeds = [*controlled_speeds(model), *(abs(point.turbine.rotor_speed) for point in points)]
-    at_highest = tower_margin(model, points[-1], [max(speeds)])
+
+    # Take the margin at the highest rotor speed if it fails, and else the smallest at any speed.
+    rotor_speeds = [
+        *controlled_speeds(model),
+        *(abs(point.turbine.rotor_speed) for point in points),
+    ]
+    at_highest = tower_margin(model, points[-1], [max(rotor_speeds)])
     if at_highest is None:
         return replace(row, doubt="no tower resonance")
     if at_highest.value < required:
-        margin, speeds = at_highest, [max(speeds)]
+        margin, rotor_speeds = at_highest, [max(rotor_speeds)]
     else:
-        margins = filter(None, (tower_margin(model, point, speeds) for point in points))
+        margins = filter(None, (tower_margin(model, point, rotor_speeds) for point in points))
         margin = min(margins, key=lambda margin: margin.value)
-    rpm = dict.fromkeys(f"{speed * 30 / np.pi:.1f}" for speed in (min(speeds), max(speeds)))
+
+    rpm = dict.fromkeys(
+        f"{speed * 30 / np.pi:.1f}" for speed in (min(rotor_speeds), max(rotor_speeds))
+    )
     where = f"{margin.frequency / (2 * np.pi):.3f} Hz, {margin.order}P, {'–'.join(rpm)} rpm"
     row = replace(row, value=100 * max(margin.value, 0.0), where=where)
     if not required:

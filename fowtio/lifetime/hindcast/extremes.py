@@ -80,13 +80,14 @@ class Tails:
     def level(self, return_period: float) -> float:
         """Return the level of a return period [years]; rows that cannot reach it are skipped."""
 
-        def among(rows: np.ndarray) -> float:
+        def level_from(rows: np.ndarray) -> float:
             probability = self.probability[rows]
-            known = self.mean[rows], self.std[rows], self.rate[rows], probability, return_period
-            return float(long_term_extreme(*known, self.duration, self.nonlinearity[rows]))
+            tails = (self.mean[rows], self.std[rows], self.rate[rows], probability, return_period)
+            return float(long_term_extreme(*tails, self.duration, self.nonlinearity[rows]))
 
-        often = self.contributions(among(np.argsort(self.expected)[-_SEVERE:]))
-        return among(np.flatnonzero(often >= 1e-9 * often.sum()))
+        lower_bound = level_from(np.argsort(self.expected)[-_SEVERE:])
+        contributions = self.contributions(lower_bound)
+        return level_from(np.flatnonzero(contributions >= 1e-9 * contributions.sum()))
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -133,9 +134,12 @@ def contour_cases(
     """
     if len(hindcast) < MIN_SAMPLES:
         raise ModelError(f"the record has {len(hindcast)} rows, but a fit needs {MIN_SAMPLES}")
+
+    # Fit the distribution to at most `MAX_FITTED` rows at equal intervals of time.
     states = hindcast.wind_speed, hindcast.total_height, hindcast.dominant(hindcast.period)
-    elapsed = np.cumsum(hindcast.hours / hindcast.hours.mean())  # rows at equal times
-    marks = np.arange(0.5, len(hindcast), -(-len(hindcast) // MAX_FITTED) | 1)
+    elapsed = np.cumsum(hindcast.hours / hindcast.hours.mean())  # in mean time steps
+    stride = -(-len(hindcast) // MAX_FITTED) | 1  # the quotient, rounded up to an odd number
+    marks = np.arange(0.5, len(hindcast), stride)
     data = np.column_stack(states)[np.searchsorted(elapsed, marks)]
     data = data[(data > 0).all(axis=1)]
     if not len(data) or not np.ptp(data, axis=0).all():
@@ -148,12 +152,16 @@ def contour_cases(
         title="",
         model=site_distribution(fit.model, hindcast.conditions.weibull),
         depth=np.inf,
-        wind_height=1.0,
+        wind_height=1.0,  # any equal heights will do, because the wind is that at the hub
         hub_height=1.0,
         state_duration=duration / 3600,
     )
-    limits, top = hindcast.conditions, 0.995 * hub_wind_range(site, return_period)[1]
-    speeds = [*np.arange(limits.cut_out, 8.0, -2.0), *np.linspace(limits.cut_out, top, 4)[1:]]
+
+    # Take wind speeds in steps of 2 m/s below cut-out, and three up to the end of the contour.
+    cut_out = hindcast.conditions.cut_out
+    _, highest_wind = hub_wind_range(site, return_period)
+    storm_speeds = np.linspace(cut_out, 0.995 * highest_wind, 4)[1:]
+    speeds = [*np.arange(cut_out, 8.0, -2.0), *storm_speeds]
     lines = site_isolines(site, return_period, sorted(set(speeds)))
     highest_seas = [(line.hub_wind_speed, line.max_hs, line.tp_at_max_hs) for line in lines]
     highest_seas.append(tuple(highest_sea(site.model, site_reliability_index(site, return_period))))
@@ -166,20 +174,27 @@ def contour_cases(
 def _contour_case(
     hindcast: Hindcast, k: int, speed: float, height: float, period: float
 ) -> LoadCase:
-    storm, turbulence = [hindcast.total_height.argmax()], hindcast.turbulence
+    """Return load case k of the contour from its hub wind speed [m/s], Hs [m] and Tp [s].
+
+    Directions and current are those of the row with the largest Hs. A recorded turbulence intensity
+    is averaged over the rows of similar wind speed.
+    """
+    storm = [hindcast.total_height.argmax()]
+    turbulence = hindcast.turbulence
     if isinstance(turbulence, np.ndarray):
         similar = np.argsort(np.abs(hindcast.wind_speed - speed))[:_NEIGHBOURS]
         turbulence = float(turbulence[similar].mean())
-    state = replace(
+    one_row_record = replace(
         hindcast,
         time=hindcast.time[storm],
         wind_speed=np.array([speed]),
         wind_heading=hindcast.wind_heading[storm],
         turbulence=turbulence,
         height=np.array([[height]]),
+        # A shorter period would make the waves break.
         period=np.array([[max(period, 1.001 * shortest_period(height))]]),
         heading=hindcast.dominant(hindcast.heading)[storm, None],
         current=hindcast.current[storm],
         current_heading=hindcast.current_heading[storm],
     )
-    return replace(state.case(0), name=f"contour-{k}", hours=0.0)
+    return replace(one_row_record.case(0), name=f"contour-{k}", hours=0.0)

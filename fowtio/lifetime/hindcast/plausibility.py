@@ -33,25 +33,27 @@ def doubtful_values(record: Metocean) -> Iterator[Alert]:
     """Warn of other units, fill values within the plausible range, and reversed directions."""
     for quantity, name, unit, _ in record.report.columns:
         valid = np.isfinite(record.values[quantity])
-        if not len(known := record.values[quantity][valid]):
+        if not len(values := record.values[quantity][valid]):
             continue
         if quantity in HEADINGS and not unit.startswith("rad"):
-            spread = np.ptp(np.angle(np.exp(1j * (known - known[0])), deg=True))
-            if 1 < spread < 2 * np.pi + 0.01 and len(np.unique(known)) > 10:
+            # Radians that were read as degrees span at most 2π degrees.
+            spread = np.ptp(np.angle(np.exp(1j * (values - values[0])), deg=True))
+            if 1 < spread < 2 * np.pi + 0.01 and len(np.unique(values)) > 10:
                 text = f"The directions of {name!r} differ by only {spread:.1f}°."
                 yield _warning(text, "If they are radians, write [rad] in the heading.")
-        if known.mean() > MAX_MEANS.get(quantity, np.inf):
-            text = f"The mean of {name!r} is {known.mean():.1f} m/s."
+        if values.mean() > MAX_MEANS.get(quantity, np.inf):
+            text = f"The mean of {name!r} is {values.mean():.1f} m/s."
             yield _warning(text, "If the unit is another, write it in the heading.")
         if quantity in MAX_JUMPS:
-            yield from _fill_values(name, record.time[valid], known, *MAX_JUMPS[quantity])
+            yield from _fill_value_alerts(name, record.time[valid], values, *MAX_JUMPS[quantity])
         if quantity in ("wave_heading", "wind_sea_heading"):
             yield from _against_wind(record, name, record.values[quantity])
 
 
-def _fill_values(
+def _fill_value_alerts(
     name: str, time: np.ndarray, values: np.ndarray, limit: float, unit: str
 ) -> Iterator[Alert]:
+    """Warn if a column jumps by more than `limit` within three hours, or is often exactly 0."""
     remedy = "If these are fill values or faults of a sensor, leave their cells empty."
     jumps = (np.abs(np.diff(values)) > limit) & (np.diff(time) <= np.timedelta64(3, "h"))
     if jumps.any():
@@ -66,6 +68,7 @@ def _fill_values(
 
 
 def _against_wind(record: Metocean, name: str, heading: np.ndarray) -> Iterator[Alert]:
+    """Warn if the wave headings [rad] of the column `name` mostly oppose a strong wind."""
     if {"wind_speed", "wind_heading"} <= record.values.keys():
         cosine = np.cos(heading - record["wind_heading"])
         cosine = cosine[np.isfinite(cosine) & (record["wind_speed"] > STRONG_WIND)]

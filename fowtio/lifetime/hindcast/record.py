@@ -145,7 +145,8 @@ class Hindcast:
         """Return the rows for an interpolation."""
         speed = np.where(self.wind_speed >= CALM, self.wind_speed, 0.0)
         sigma = speed * (self.turbulence if isinstance(self.turbulence, np.ndarray) else 0.0)
-        wind = speed, sigma, self.wind_heading, self.conditions.idles(speed) | (speed == 0)
+        at_rest = self.conditions.idles(speed) | (speed == 0)
+        wind = speed, sigma, self.wind_heading, at_rest
         seas = self.height, self.period, self.heading
         current = self.current * np.exp(1j * self.current_heading)
         return population(self.case, self.hours, seas, wind, current)
@@ -175,10 +176,12 @@ def read_hindcast(
     wind_height = conditions.wind_height or hub_height
     record = read_metocean(path, x_bearing=conditions.x_bearing, wind_height=wind_height)
     alerts = [hindcast_alert(f"{Path(path).name}: {note}.") for note in record.report.notes]
-    alerts += [*_columns(record, conditions), *doubtful_values(record)]
-    height, period, given = _seas(record, alerts)
+    alerts += [*_column_alerts(record, conditions), *doubtful_values(record)]
+
+    # Extract waves, wind and current. The helpers append their assumptions to `alerts`.
+    height, period, sea_headings = _seas(record, alerts)
     speed, turbulence = _wind(record, height, hub_height, conditions, alerts)
-    wind_heading, heading = _headings(record, height, given, conditions, alerts)
+    wind_heading, heading = _headings(record, height, sea_headings, conditions, alerts)
     current = record.values.get("current_speed", np.zeros(len(speed)))
     if current.any() and "current_heading" not in record.values:
         alerts.append(
@@ -187,11 +190,11 @@ def read_hindcast(
     current_heading = np.where(
         current == 0, 0.0, record.values.get("current_heading", wind_heading)
     )
+
+    # Keep the complete rows. A calm or an absent sea needs no direction and no period.
     arrays = {
         "wind_speed": speed,
-        "wind_heading": np.where(
-            speed < CALM, 0.0, signed_angle(wind_heading)
-        ),  # a calm may have none
+        "wind_heading": np.where(speed < CALM, 0.0, signed_angle(wind_heading)),
         "height": height,
         "period": np.where(height == 0, 1.0, period),
         "heading": np.where(height == 0, 0.0, signed_angle(heading)),
@@ -203,14 +206,19 @@ def read_hindcast(
     if complete.sum() < 2:
         row_count = f"{complete.sum()} ({describe_report(record.report)})"
         raise FormatError(path, expected="two complete rows or more", found=row_count)
+
     steps = _time_steps(record.time)
-    covered = steps[complete].sum()
+    covered_hours = steps[complete].sum()
     # Gaps have the climate of the rest. A record of less than a year is not extrapolated.
     duration = (record.time[-1] - record.time[0]) / np.timedelta64(1, "h") + steps[-1]
-    total = min(duration, HOURS_PER_YEAR) if covered >= MIN_COVERAGE * HOURS_PER_YEAR else covered
+    annual_hours = (
+        min(duration, HOURS_PER_YEAR)
+        if covered_hours >= MIN_COVERAGE * HOURS_PER_YEAR
+        else covered_hours
+    )
     alerts += [
-        *_completeness(record, steps, complete, covered / duration),
-        *_seasons(record, steps * complete),
+        *_completeness_alerts(record, steps, complete, covered_hours / duration),
+        *_season_alerts(record, steps * complete),
     ]
     alerts += storms_in_gaps(record, height, steps, complete)
     assumed = [] if WIND in record.values else [WIND]
@@ -220,8 +228,8 @@ def read_hindcast(
         path=Path(path),
         conditions=conditions,
         time=record.time[complete],
-        years=covered / HOURS_PER_YEAR,
-        hours=steps[complete] * total / covered,
+        years=covered_hours / HOURS_PER_YEAR,
+        hours=steps[complete] * annual_hours / covered_hours,
         has_current="current_speed" in record.values,
         turbulence=turbulence[complete] if isinstance(turbulence, np.ndarray) else turbulence,
         assumed=tuple(assumed),
@@ -230,21 +238,21 @@ def read_hindcast(
     )
 
 
-def _columns(record: Metocean, conditions: Conditions) -> Iterator[Alert]:
+def _column_alerts(record: Metocean, conditions: Conditions) -> Iterator[Alert]:
     """Say how the columns were read, and which columns and options have no effect."""
     values, columns = record.values, record.report.columns
-    read = (f"{name!r} as {q.replace('_', ' ')} [{unit}]" for q, name, unit, _ in columns)
-    yield hindcast_alert(f"The columns are read as follows: {', '.join(read)}.")
+    readings = (f"{name!r} as {q.replace('_', ' ')} [{unit}]" for q, name, unit, _ in columns)
+    yield hindcast_alert(f"The columns are read as follows: {', '.join(readings)}.")
     if unused := record.report.unused:
         text = f"These columns are not recognised and have no effect: {', '.join(unused)}."
         remedy = "If they describe wind, waves or current, the loads lack them: rename them."
         yield hindcast_alert(text, remedy, WARNING)
-    for option, given, quantities in (
+    for option, setting, quantities in (
         ("--wind-speed", conditions.wind_speed, {"wind_speed"}),
         ("--weibull", conditions.weibull, {"wind_speed"}),
         ("--turbulence", conditions.turbulence, {"turbulence_intensity", "wind_deviation"}),
     ):
-        if given is not None and quantities & set(values):
+        if setting is not None and quantities & set(values):
             yield hindcast_alert(f"{option} has no effect, because the record has its own.")
 
 
@@ -308,7 +316,11 @@ def _wind(
     conditions: Conditions,
     alerts: list[Alert],
 ) -> tuple[np.ndarray, np.ndarray | str | float]:
-    """Return the wind speeds (n,) at hub height and their turbulence, in seas of Hs (n, k)."""
+    """Return the hub wind speed of each row, and the turbulence of each row or of all.
+
+    A record without wind takes it from the `conditions`, whose Weibull distribution is paired with
+    Hs, the `height` (rows, seas). Assumptions are appended to `alerts`.
+    """
     values = record.values
     if WIND in values:
         speed = values[WIND] * _to_hub(record, hub_height, conditions, alerts)
@@ -321,6 +333,7 @@ def _wind(
     else:
         hint = "Give its distribution with --weibull SCALE SHAPE, or one speed with --wind-speed"
         raise FormatError(record.source, expected="a column of wind speed", hint=hint)
+
     if "turbulence_intensity" in values:
         return speed, np.where(speed < CALM, 0.0, values["turbulence_intensity"])
     if "wind_deviation" in values:  # the standard deviation does not change with height
@@ -337,11 +350,11 @@ def _wind(
 def _to_hub(
     record: Metocean, hub_height: float, conditions: Conditions, alerts: list[Alert]
 ) -> float:
-    """Return the wind speed at the hub over that of the record."""
-    heading = record.column_name("wind_speed")
-    height = conditions.wind_height or measurement_height(heading)
-    if not height and "hub" not in heading.lower():
-        text = f"The column {heading!r} names no height, and is taken as the wind at the hub."
+    """Return the factor from the recorded wind to that at the hub, and explain it in `alerts`."""
+    column = record.column_name("wind_speed")
+    height = conditions.wind_height or measurement_height(column)
+    if not height and "hub" not in column.lower():
+        text = f"The column {column!r} names no height, and is taken as the wind at the hub."
         alerts.append(hindcast_alert(text, "Give its height with --wind-height.", WARNING))
     factor = 1 / wind_factor(height or hub_height, hub_height, conditions.shear)
     alerts.append(
@@ -358,22 +371,26 @@ def _to_hub(
 def _headings(
     record: Metocean, height: np.ndarray, seas: list, conditions: Conditions, alerts: list[Alert]
 ) -> tuple[np.ndarray, np.ndarray]:
-    """Return the headings of the wind (n,) and of the seas (n, k); missing ones are aligned."""
-    given = [record.values.get("wind_heading"), *seas]
-    known = [heading for heading in given if heading is not None]
-    if not known:
+    """Return the headings [rad] of the wind (rows,) and of the seas (rows, seas).
+
+    `seas` holds the recorded headings of each sea, or None. Missing headings equal the first that
+    the record has, or else 0. A note on the directions is appended to `alerts`.
+    """
+    wind_and_seas = [record.values.get("wind_heading"), *seas]
+    recorded = [heading for heading in wind_and_seas if heading is not None]
+    if not recorded:
         text = "The record has no directions: wind and waves always go along +x."
         alerts.append(
             hindcast_alert(text, "Lines and sections in other directions are loaded less.")
         )
-        known = [np.zeros(len(height))]
+        recorded = [np.zeros(len(height))]
     else:
         aligned = ""
-        if len(known) < len(given):
+        if len(recorded) < len(wind_and_seas):
             aligned = " Wind and waves without a direction are aligned."
         bearing = f"The +x axis of the floater has the bearing {conditions.x_bearing:g}°"
         alerts.append(hindcast_alert(f"{bearing} (--x-bearing).{aligned}"))
-    wind, *waves = (known[0] if heading is None else heading for heading in given)
+    wind, *waves = (recorded[0] if heading is None else heading for heading in wind_and_seas)
     return wind, np.transpose(waves)
 
 
@@ -386,15 +403,21 @@ def _time_steps(time: np.ndarray) -> np.ndarray:
     return np.append(steps, steps[-1])
 
 
-def _completeness(
+def _completeness_alerts(
     record: Metocean, steps: np.ndarray, complete: np.ndarray, fraction: float
 ) -> Iterator[Alert]:
+    """Report a varying time step, and gaps or invalid values in a record.
+
+    `steps` is the time step of each row [h], `complete` marks the rows without missing values, and
+    `fraction` is the part of the record's duration that those rows cover.
+    """
     varies = steps.max() > 1.1 * steps.min()
     if varies:
         yield hindcast_alert(
             f"The time step varies from {steps.min():.3g} to {steps.max():.3g} h. Each row counts"
             " in proportion to its own."
         )
+    # With a varying step, the longer steps would be counted as gaps.
     report = replace(record.report, gaps=0) if varies else record.report
     if fraction < 0.999 or not complete.all() or not report.clean:
         counts = "" if report.clean else f" ({describe_report(report)})"
@@ -406,8 +429,11 @@ def _completeness(
         )
 
 
-def _seasons(record: Metocean, hours: np.ndarray) -> Iterator[Alert]:
-    """Warn if a record that allows a verdict is sparse or weights the seasons unevenly."""
+def _season_alerts(record: Metocean, hours: np.ndarray) -> Iterator[Alert]:
+    """Warn if a record that allows a verdict is sparse or weights the seasons unevenly.
+
+    `hours` is the time that each row covers.
+    """
     if hours.sum() < MIN_COVERAGE * HOURS_PER_YEAR:
         return
     if hours.max() > MAX_STEP:

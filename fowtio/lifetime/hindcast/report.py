@@ -36,6 +36,7 @@ def breakdowns(loads: HindcastLoads) -> dict[str, Breakdown]:
     record = loads.record
 
     def by(*quantities: tuple[str, float, np.ndarray]) -> Breakdown:
+        """Sum by class. A quantity is its heading, its class width and the class of each row."""
         headings, widths, values = zip(*quantities, strict=True)
         classes, index = np.unique(np.transpose(values), axis=0, return_inverse=True)
         damage = {name: np.bincount(index.ravel(), x) for name, x in loads.damage.items()}
@@ -45,12 +46,14 @@ def breakdowns(loads: HindcastLoads) -> dict[str, Breakdown]:
     def binned(heading: str, width: float, values: np.ndarray) -> tuple[str, float, np.ndarray]:
         return heading, width, width * (values // width + 0.5)
 
-    def sector(heading: str, goes: np.ndarray) -> tuple[str, float, np.ndarray]:
-        bearing = record.conditions.x_bearing - np.degrees(goes) + 180
+    def sector(heading: str, propagation: np.ndarray) -> tuple[str, float, np.ndarray]:
+        """Classify directions [rad] by the compass sector of 30° from which they come."""
+        bearing = record.conditions.x_bearing - np.degrees(propagation) + 180
         return heading, 30.0, 30.0 * (np.round(bearing / 30) % 12)
 
     months = record.time.astype("datetime64[M]").astype(int)
     dates = [("Year [:.0f]", 1.0, 1970.0 + months // 12), ("Month [:.0f]", 1.0, months % 12 + 1.0)]
+    date_classes = dates if np.ptp(months) < _MAX_MONTHS else dates[:1]  # a long record by year
     height = binned("Hs [m:.1f]", 1.0, record.total_height)
     period = binned("Tp [s:.0f]", 2.0, record.dominant(record.period))
     return {
@@ -60,7 +63,7 @@ def breakdowns(loads: HindcastLoads) -> dict[str, Breakdown]:
         "Hs": by(height),
         "Tp": by(period),
         "sea state": by(height, period),
-        "time": by(*dates[: 1 + (np.ptp(months) < _MAX_MONTHS)]),
+        "time": by(*date_classes),
     }
 
 
@@ -73,6 +76,7 @@ def hindcast_tables(loads: HindcastLoads) -> dict[str, Table]:
 
 
 def _extreme_table(loads: HindcastLoads) -> Table:
+    """Return the long-term extremes of each channel beside those of the contour method."""
     rows = []
     for e in loads.extremes:
         unit, factor = display_unit(e.unit)
@@ -96,13 +100,14 @@ def _extreme_table(loads: HindcastLoads) -> Table:
 
 
 def _limit_table(loads: HindcastLoads) -> Table:
+    """Return how long and how often each channel with a limit exceeds it."""
     cells: dict[str, list] = {
-        "Quantity": [channel_label(a.channel) for a in loads.limits],
-        "Unit": [display_unit(a.unit)[0] for a in loads.limits],
-        f"Limit [{ROW}]": [a.limit * display_unit(a.unit)[1] for a in loads.limits],
-        "Time above [%:.4f]": [100 * a.time for a in loads.limits],
-        "Hours per year [:.2f]": [HOURS_PER_YEAR * a.time for a in loads.limits],
-        "Periods with an exceedance [%:.2f]": [100 * a.periods for a in loads.limits],
+        "Quantity": [channel_label(above.channel) for above in loads.limits],
+        "Unit": [display_unit(above.unit)[0] for above in loads.limits],
+        f"Limit [{ROW}]": [above.limit * display_unit(above.unit)[1] for above in loads.limits],
+        "Time above [%:.4f]": [100 * above.time for above in loads.limits],
+        "Hours per year [:.2f]": [HOURS_PER_YEAR * above.time for above in loads.limits],
+        "Periods with an exceedance [%:.2f]": [100 * above.periods for above in loads.limits],
     }
     note = (
         "The time in which the magnitude of a Gaussian vector exceeds the limit, and the fraction "

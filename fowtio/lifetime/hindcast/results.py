@@ -73,19 +73,22 @@ def hindcast_loads(
 
     The `design_cases` of the record follow the rows. For the errors, see `load_table`.
     """
-    model, numerical = sampler.model, sampler.settings
+    model, settings = sampler.model, sampler.settings
     require_plausible(table_alerts(model, record.design_cases))
-    if return_period * HOURS_PER_YEAR < 100 * numerical.duration / 3600:
+    if return_period * HOURS_PER_YEAR < 100 * settings.duration / 3600:
         raise ModelError(f"the return period of {return_period:g} years is too short")
+
+    # Solve a sample of the rows, then those that govern the long-term extremes.
     by_channel = {HEEL: limits.heel_limit, NACELLE_ACCELERATION: limits.acceleration_limit}
-    limited = {name: limit for name, limit in by_channel.items() if limit is not None}
-    measures = partial(_distributions, limited=list(limited))
+    channel_limits = {name: limit for name, limit in by_channel.items() if limit is not None}
+    measures = partial(_distributions, limited=list(channel_limits))
     sample = sampler.converged(record.population(), measures)
     with prefixed("extremes"):
-        _solve_governing(sample, return_period, numerical.duration)
+        _solve_governing(sample, return_period, settings.duration)
     table, interpolation = sampler.weighted(sample, record.design_cases)
     extremes = [
-        _extreme(sample, table, name, return_period) for name in extreme_channels(table.statistics)
+        _long_term_extreme(sample, table, name, return_period)
+        for name in extreme_channels(table.statistics)
     ]
     alerts = []
     if record.years < return_period:
@@ -95,16 +98,19 @@ def hindcast_loads(
             " method."
         )
         alerts.append(hindcast_alert(text))
+
+    # The contour method gives a second estimate of the extremes.
     try:
         with prefixed("contour"):
             log.info("fitting a joint distribution")
-            cases, misfits = contour_cases(record, return_period, numerical.duration)
-            contour = load_table(model, cases, numerical, work=sampler.work)
+            cases, misfits = contour_cases(record, return_period, settings.duration)
+            contour = load_table(model, cases, settings, work=sampler.work)
         extremes = [_with_contour(extreme, contour) for extreme in extremes]
         alerts += misfits
         alerts += [*_contour_alerts(contour), *_low_contour(extremes, record, return_period)]
     except (ModelError, ValueError) as error:
         alerts.append(hindcast_alert(f"The contour method is left out: {error}."))
+
     parts = [name for name in sampler.damage(table) if sample.damage[name].any()]
     return (
         table,
@@ -114,22 +120,27 @@ def hindcast_loads(
             damage={name: _fractions(sample, name) for name in parts},
             return_period=return_period,
             extremes=tuple(extremes),
-            limits=tuple(_time_above(sample, table, *item) for item in limited.items()),
+            limits=tuple(_time_above(sample, table, *item) for item in channel_limits.items()),
             alerts=tuple(alerts),
         ),
     )
 
 
 def _distributions(table: LoadTable, limited: list[str]) -> Measures:
-    """Return the parameters of the short-term distributions."""
-    statistics, out = table.statistics, {}
+    """Return the parameters of the short-term distributions, which are to be interpolated.
+
+    "<channel> tail" describes the maximum of a channel. "<channel> vector" gives the time above a
+    limit, for the channels that are `limited`.
+    """
+    statistics = table.statistics
+    measures = {}
     for name in extreme_channels(statistics):
-        out[f"{name} tail"] = Measure(tail_parameters(statistics, name))
+        measures[f"{name} tail"] = Measure(tail_parameters(statistics, name))
     for name in limited:
         if name not in statistics.names:
             raise ModelError(f"a limit of {name} is given, but the model has no such channel")
-        out[f"{name} vector"] = Measure(vector_parameters(statistics, name))
-    return out
+        measures[f"{name} vector"] = Measure(vector_parameters(statistics, name))
+    return measures
 
 
 def _tails(sample: SolvedRows, name: str, duration: float) -> Tails:
@@ -140,27 +151,29 @@ def _solve_governing(sample: SolvedRows, return_period: float, duration: float) 
     """Solve the rows that contribute most to the long-term extremes."""
     names = [name.removesuffix(" tail") for name in sample.values if name.endswith(" tail")]
     for _ in range(_PASSES if len(sample.rest) else 0):
-        rest, rows = sample.rest, []
+        untried, rows = sample.rest, []
         for tails in (_tails(sample, name, duration) for name in names):
-            often = tails.contributions(tails.level(return_period))[rest]
-            rows += list(rest[np.argsort(often)[-_GOVERNING:]])
+            contributions = tails.contributions(tails.level(return_period))[untried]
+            rows += list(untried[np.argsort(contributions)[-_GOVERNING:]])
         sample.add(rows)
 
 
-def _extreme(
+def _long_term_extreme(
     sample: SolvedRows, table: LoadTable, name: str, return_period: float
 ) -> LongTermExtreme:
+    """Return the extremes of the channel `name` in a year and in the return period [years]."""
     tails = _tails(sample, name, table.settings.duration)
     annual, level = tails.level(1.0), tails.level(return_period)
-    often, solved = tails.contributions(level), sample.solved
+    contributions = tails.contributions(level)  # of each row to the exceedance of this level
+    solved = sample.solved
     return LongTermExtreme(
         channel=name,
         unit=table.statistics.units[table.statistics.index(name)],
         largest=float(tails.expected.max()),
         annual=annual,
         long_term=level,
-        case=table.cases[often[solved].argmax()],
-        solved_fraction=float(often[solved].sum() / max(often.sum(), 1e-300)),
+        case=table.cases[contributions[solved].argmax()],
+        solved_fraction=float(contributions[solved].sum() / max(contributions.sum(), 1e-300)),
     )
 
 
@@ -174,6 +187,7 @@ def _with_contour(extreme: LongTermExtreme, contour: LoadTable) -> LongTermExtre
 
 
 def _contour_alerts(contour: LoadTable) -> Iterator[Alert]:
+    """Warn if a load case of the contour has failed or has an error."""
     reasons = [failure.reason for failure in contour.failed]
     reasons += [str(alert) for alert in contour.alerts if alert.severity == ERROR]
     if reasons:
@@ -203,7 +217,7 @@ def _fractions(sample: SolvedRows, name: str) -> np.ndarray:
 
 
 def _time_above(sample: SolvedRows, table: LoadTable, name: str, limit: float) -> TimeAbove:
-    """Average over the rows that have not failed."""
+    """Return how often the channel `name` exceeds a limit, over the rows that have not failed."""
     rows = np.concatenate([sample.solved, sample.rest])
     average = partial(np.average, weights=sample.population.hours[rows])
     time = average(time_above(limit, sample.values[f"{name} vector"].values[rows]))

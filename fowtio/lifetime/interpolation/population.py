@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
-from dataclasses import astuple, dataclass
+from dataclasses import dataclass
 
 import numpy as np
 
@@ -128,18 +128,18 @@ def _coordinates(columns: Sequence[np.ndarray]) -> list[np.ndarray]:
 
 
 def table_population(cases: Sequence[LoadCase], options: ModelOptions) -> Population:
-    """Return the population of a table."""
+    """Return the conditions of a table of load cases as the arrays of a `Population`."""
+    # Hs, Tp and heading, each with the shape (load cases, seas).
     seas = np.zeros((3, len(cases), max(len(case.seas) for case in cases)))
     for row, case in enumerate(cases):
         for k, sea in enumerate(case.seas):
             seas[:, row, k] = _jonswap(sea)
     wind = np.transpose([_wind(case, options) for case in cases])
-    current = [current_velocity(case.current or Current(), 0.0) for case in cases]
-    others = np.transpose([_others(case) for case in cases])
+    current = [current_velocity(case.current or Current(), 0.0) for case in cases]  # at z = 0
+    others = np.transpose([_other_coordinates(case) for case in cases])
     hours = np.array([case.hours for case in cases])
-    return population(
-        cases.__getitem__, hours, list(seas), list(wind), np.dot(current, [1, 1j, 0]), others
-    )
+    complex_current = np.dot(current, [1, 1j, 0])  # x + iy
+    return population(cases.__getitem__, hours, list(seas), list(wind), complex_current, others)
 
 
 def _jonswap(sea: SeaState) -> tuple[float, float, float]:
@@ -153,14 +153,15 @@ def _wind(case: LoadCase, options: ModelOptions) -> tuple[float, ...]:
     return case.wind_speed, sigma, case.wind_heading, bool(case.parked or not case.wind_speed)
 
 
-def _others(case: LoadCase) -> list[float]:
+def _other_coordinates(case: LoadCase) -> list[float]:
+    """Return as numbers the remaining conditions that affect the loads; 0 where not given."""
     parked = case.parked or Parked()
     return [
         case.yaw_error,
         case.water_level,
         case.shear or 0.0,
-        *(float(value or 0.0) for value in astuple(parked)[:3]),
-        case.parked is not None and not parked.idling,
+        *(float(value or 0.0) for value in (parked.yaw_error, parked.blade_pitch, parked.azimuth)),
+        case.parked is not None and not parked.idling,  # a locked rotor
         case.sea.gamma or 0.0,
-        1 / (1 + case.sea.spreading) if case.sea.spreading else 0.0,
+        1 / (1 + case.sea.spreading) if case.sea.spreading else 0.0,  # 0 is long-crested
     ]

@@ -77,22 +77,33 @@ class Sampler:
         return table_of_rows(self.model, cases, self.settings, rows)
 
     def converged(self, rows: Population, more: Callable[[LoadTable], Measures]) -> SolvedRows:
-        """Return a sample with the DELs of channels and parts, and with further measures."""
-        complete = not self.tolerance or len(rows) <= 2 * FIRST_ROWS
+        """Solve rows until the lifetime DELs are within the tolerance, and return that sample.
+
+        `more` gives further quantities of a table, which are interpolated beside the DELs.
+        """
+        solves_all = not self.tolerance or len(rows) <= 2 * FIRST_ROWS
         sample = SolvedRows(
             rows,
-            partial(self.solve, with_gains=not complete),
+            partial(self.solve, with_gains=not solves_all),
             self.tabulate,
             lambda table: dict(self._dels(table)) | more(table),
         )
-        sample.converge(0.0 if complete else self.tolerance, self.settings.seed)
+        sample.converge(0.0 if solves_all else self.tolerance, self.settings.seed)
         return sample
 
     def _dels(self, table: LoadTable) -> Iterator[tuple[str, Measure]]:
+        """Yield the DELs of every channel, and the damage of every part in the form of a DEL.
+
+        The tolerance is `checked` for the parts, and for the loads that are not negligible.
+        """
         statistics = table.statistics
-        size, units = statistics.equivalent_range.max(axis=0), np.array(statistics.units)
+        largest_del = statistics.equivalent_range.max(axis=0)
+        units = np.array(statistics.units)
         for k, (name, unit) in enumerate(zip(statistics.names, statistics.units, strict=True)):
-            checked = unit in LOAD_UNITS and size[k] > _NEGLIGIBLE * size[units == unit].max()
+            checked = (
+                unit in LOAD_UNITS
+                and largest_del[k] > _NEGLIGIBLE * largest_del[units == unit].max()
+            )
             yield name, Measure(table.dels(name, step=10), statistics.exponent[k], bool(checked))
         for name, damage in self.damage(table).items():
             rate = damage / table.probability[:, None]  # a measure does not depend on the hours
@@ -110,16 +121,23 @@ class Sampler:
         table = self.tabulate([*cases, *others], rows)
         if not len(sample.rest):
             return table, None
-        size, solved = len(sample.population) + len(others), len(table.cases)
-        checked = {name: error for name, error in errors.items() if sample.values[name].checked}
-        text = f"{solved} of {size} rows are solved, and the others are interpolated."
-        alerts = (*self._alerts(text, checked, sample.unsolvable), *alerts)
-        of_parts = (1 + max(errors.get(part, 0.0) for part in self.damage(table))) ** _SLOPE - 1
+        total, solved = len(sample.population) + len(others), len(table.cases)
+        checked_errors = {
+            name: error for name, error in errors.items() if sample.values[name].checked
+        }
+        text = f"{solved} of {total} rows are solved, and the others are interpolated."
+        alerts = (*self._alerts(text, checked_errors, sample.unsolvable), *alerts)
+        del_error = max(errors.get(part, 0.0) for part in self.damage(table))
+        damage_error = (1 + del_error) ** _SLOPE - 1
         return table, Interpolation(
-            rows=size, solved=solved, errors=errors, damage_error=of_parts, alerts=alerts
+            rows=total, solved=solved, errors=errors, damage_error=damage_error, alerts=alerts
         )
 
     def _alerts(self, text: str, errors: dict[str, float], unsolvable: float) -> Iterator[Alert]:
+        """Yield `text` with the largest error bound of the DELs, and warn if rows would fail.
+
+        `errors` are relative, by channel. `unsolvable` is the fraction of the time in failing rows.
+        """
         worst = max(errors, key=errors.__getitem__, default="")
         if worst:
             text += f" The lifetime DELs of loads are within {100 * errors[worst]:.2f} % ({worst})."
@@ -160,9 +178,11 @@ def table_loads(
     rows = [case for case in cases if _is_interpolated(case)]
     sample = sampler.converged(table_population(rows, sampler.model.options), _extremes)
     notes = []
-    if extreme := [k for k, case in enumerate(rows) if case.safety]:
+    if rows_with_safety := [k for k, case in enumerate(rows) if case.safety]:
         with prefixed("extremes"):
-            _solve_extremes(sample, np.array(extreme), np.array([c.design_case for c in rows]))
+            _solve_extremes(
+                sample, np.array(rows_with_safety), np.array([c.design_case for c in rows])
+            )
         text = (
             "The extremes are those of the solved rows, which include the rows with the largest"
             " interpolated extremes. Rows with a Safety other than 0 or 1 are always solved."

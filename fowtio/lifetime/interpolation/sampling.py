@@ -117,25 +117,28 @@ class SolvedRows:
         new = [k for k in dict.fromkeys(map(int, indices)) if k not in self.rows]
         rows = self.solve([self.population.case(k) for k in new])
         self.rows |= zip(new, rows, strict=True)
-        known, self.values = self.values, {}
-        table = self.tabulate(self.cases({}), list(self.rows.values()))
+
+        previous = self.values
+        self.values = {}
+        table = self.tabulate(self.cases(hours={}), list(self.rows.values()))
         for name, measure in self.measure(table).items():
             values = np.zeros((len(self.population), measure.values.shape[1]))
-            values = known[name].values if name in known else values
-            values[list(self.rows)] = 0.0
+            values = previous[name].values if name in previous else values
+            values[list(self.rows)] = 0.0  # this remains in the rows that have failed
             values[self.solved] = measure.values
             self.values[name] = measure._replace(values=values)
 
     def bounds(self) -> dict[str, float]:
         """Return the relative error bounds of the lifetime DELs at the worst points."""
-        worst = {
+        worst_points = {
             name: damage.argmax()
             for name, damage in self.damage.items()
             if damage.any() and name in self.values
         }
+        # A DEL is the m-th root of the damage, so its relative error is m times smaller.
         return {
             name: COVERAGE * self.error[name][k] / self.damage[name][k] / self.values[name].exponent
-            for name, k in worst.items()
+            for name, k in worst_points.items()
         }
 
     def converge(self, tolerance: float, seed: int) -> None:
@@ -173,8 +176,12 @@ class SolvedRows:
         self._estimate({}, sample=np.zeros(0, dtype=int), probability=np.zeros(0))
 
     def _average(self, estimates: list[_Estimate]) -> None:
-        """Average the damage over samples. Their results do not affect their weights."""
-        weights, names = np.array([estimate.weight for estimate in estimates]), list(self.damage)
+        """Set `damage` and `error` to the weighted mean of the samples and its standard error.
+
+        The weights do not depend on the results of the samples, so the mean is unbiased.
+        """
+        names = list(self.damage)
+        weights = np.array([estimate.weight for estimate in estimates])
         weights = weights / weights.sum()
         self.damage = {n: weights @ [estimate.damage[n] for estimate in estimates] for n in names}
         self.error = {
@@ -187,11 +194,12 @@ class SolvedRows:
         log.info(f"interpolating between {len(self.solved)} rows")
         solved, measures = self.solved, list(self.values.values())
         results = [self.rows[k] for k in solved]
+        # All measures are interpolated side by side, and then split again at their last columns.
         known = np.hstack([measure.values[solved] for measure in measures])
         ends = np.cumsum([measure.values.shape[1] for measure in measures])[:-1]
-        for part, values in interpolated(self.population, solved, results, known, self.rest):
+        for chunk, values in interpolated(self.population, solved, results, known, self.rest):
             for measure, estimates in zip(measures, np.hsplit(values, ends), strict=True):
-                measure.values[part] = estimates
+                measure.values[chunk] = estimates
 
     def _check(self, count: int, rng: np.random.Generator) -> None:
         """Solve a sample in which each row has a probability that grows with its damage."""

@@ -94,24 +94,28 @@ def broken_lines(
             alert = Alert(severity=ERROR, code="broken_line", message=text, remedy="Add lines.")
             yield BrokenLine(name=name, remaining=remaining, extremes={}, alerts=(alert,))
             continue
-        mooring = subsystem(model.mooring, remaining)[0]
-        damaged, own_ropes = replace(model, mooring=mooring), np.isin(remaining, ropes).nonzero()[0]
+
+        mooring, _ = subsystem(model.mooring, remaining)
+        damaged = replace(model, mooring=mooring)
+        remaining_ropes = np.flatnonzero(np.isin(remaining, ropes))
         extremes, alerts = {}, []
         for case, intact in loads.items():
             try:
                 with prefixed(f"without {name} (failure {count} of {len(failures)})"):
                     result, offset = analyse_adrift(damaged, case, settings, intact)
                 alerts += _alerts(result)
-                if result.model.dofs != model.dofs:
+                if result.model.dofs != model.dofs:  # yaw had to be locked
                     alerts.append(_HELD)
-                case_extremes = mooring_loads(result, own_ropes.tolist()).extremes
+                case_extremes = mooring_loads(result, remaining_ropes.tolist()).extremes
             except (FowtioError, ValueError) as error:
                 alerts.append(_no_result(case, error))
             else:
                 assert case_extremes is not None
                 extremes[case] = case_extremes.moved(offset)
-        named = (replace(a, message=f"Without {name}: {a.message}") for a in alerts)
-        yield BrokenLine(name=name, remaining=remaining, extremes=extremes, alerts=tuple(named))
+        labelled_alerts = (replace(a, message=f"Without {name}: {a.message}") for a in alerts)
+        yield BrokenLine(
+            name=name, remaining=remaining, extremes=extremes, alerts=tuple(labelled_alerts)
+        )
 
 
 def analyse_adrift(
@@ -130,16 +134,20 @@ def analyse_adrift(
         As `analyse`, or the floater drifts free.
     """
     assert model.mooring is not None
+    yaw = 5  # its index in an offset
     (case,), _ = within_turbine_data(model, [replace(case, hours=0.0)])
-    first = rest_position(model.mooring, intact.load, intact.dofs)
-    if not _has_headings(model, _turned_case(case, first[5])):
-        first[5] = 0.0
-        return _analyse_at(model, case, settings, first)[0], first
-    offset = first
+    static_offset = rest_position(model.mooring, intact.load, intact.dofs)
+    if not _has_headings(model, _turned_case(case, static_offset[yaw])):
+        static_offset[yaw] = 0.0
+        result, _ = _analyse_at(model, case, settings, static_offset)
+        return result, static_offset
+
+    # Move the axes to each new equilibrium until the mean yaw in them is small.
+    offset = static_offset
     with suppress(FowtioError, ValueError):  # any other cause recurs with the heading held
         for count in range(1, MAX_TURNS + 1):
             result, mean = _analyse_at(model, case, settings, offset)
-            if abs(mean[5]) < (YAW_TOLERANCE if count < MAX_TURNS else MAX_YAW):
+            if abs(mean[yaw]) < (YAW_TOLERANCE if count < MAX_TURNS else MAX_YAW):
                 _alerts(result)  # raises if yaw is dynamically unstable
                 return result, offset
             mooring = result.model.mooring
@@ -147,18 +155,24 @@ def analyse_adrift(
             load = steady_load(result.point.system, mean, mooring_state(mooring, mean).force)
             step = rest_position(mooring, load, intact.dofs)
             offset = offset + np.append(attitude(offset[3:]) @ step[:3], step[3:])
-    held = replace(model, dofs=tuple(dof for dof in intact.dofs if dof != "yaw"))
-    return _analyse_at(held, case, settings, first)[0], first
+
+    yaw_locked = replace(model, dofs=tuple(dof for dof in intact.dofs if dof != "yaw"))
+    result, _ = _analyse_at(yaw_locked, case, settings, static_offset)
+    return result, static_offset
 
 
 def _analyse_at(
     model: Model, case: LoadCase, settings: Settings, offset: np.ndarray
 ) -> tuple[LoadCaseResult, np.ndarray]:
-    """Return the result in the axes of a horizontal offset (6,), and its mean (6,) in them."""
+    """Analyse a load case in axes moved by a horizontal offset (6,) of the platform.
+
+    Returns the result, and the mean platform position (6,) in these axes.
+    """
     assert model.mooring is not None
-    current = _turned_current(model.current, offset[5])
-    moved = replace(model, mooring=seen_from(model.mooring, offset), current=current)
-    (result,) = analyse(moved, [_turned_case(case, offset[5])], settings)
+    yaw = offset[5]
+    current = _turned_current(model.current, yaw)
+    moved_model = replace(model, mooring=seen_from(model.mooring, offset), current=current)
+    (result,) = analyse(moved_model, [_turned_case(case, yaw)], settings)
     assert result.response.restoring is not None
     return result, result.response.restoring.mean
 
@@ -172,6 +186,7 @@ def _turned(heading: float, yaw: float) -> float:
 
 
 def _turned_case(case: LoadCase, yaw: float) -> LoadCase:
+    """Return the load case with all its headings in axes that are rotated by `yaw` [rad]."""
     sea, *more = (replace(sea, heading=_turned(sea.heading, yaw)) for sea in case.seas)
     return replace(
         case,
@@ -197,6 +212,7 @@ def _alerts(result: LoadCaseResult) -> list[Alert]:
 
 
 def _no_result(case: LoadCase, error: Exception) -> Alert:
+    """Return the alert for a load case that has failed; a drifting floater is an error."""
     reason = " ".join(str(error).split()).rstrip(".")
     return Alert(
         severity=ERROR if "drifts free" in reason else WARNING,

@@ -152,6 +152,7 @@ class MooringChecks:
             for loads in (self.intact, self.damaged)
             for line in self.strengths
             if (line_loads := [load for load in loads if load.line is line])
+            # Only the ends at an anchor have an uplift angle.
             for end in np.flatnonzero(np.isfinite(line_loads[0].uplift_angle))
         ]
 
@@ -173,11 +174,20 @@ class MooringChecks:
     def _line_loads(
         self, condition: str, lines: np.ndarray, extremes: Mapping[LoadCase, MooringExtremes]
     ) -> Iterator[LineLoad]:
-        settings, by_index = self.settings, {line.index: line for line in self.strengths}
+        """Yield the load of every line in every load case, with the factors of the `condition`.
+
+        `lines` holds the index in the intact system of each line in `extremes`. Power cables have
+        no strength and are skipped.
+        """
+        settings = self.settings
+        by_index = {line.index: line for line in self.strengths}
         for case, case_extremes in extremes.items():
             factors = intact_factors(case.safety, settings.uls_factors)
             factors = factors if condition == INTACT else settings.als_factors
-            for k, line in ((k, by_index[i]) for k, i in enumerate(lines) if i in by_index):
+            for k, index in enumerate(lines):
+                if index not in by_index:
+                    continue
+                line = by_index[index]
                 yield LineLoad(
                     line=line,
                     case=case,
@@ -200,6 +210,7 @@ def worst_by_line(loads: Iterable[LineLoad], tension: str = "design") -> list[Li
 
 
 def _anchor_load(anchor: str, loads: Sequence[LineLoad], end: int) -> AnchorLoad:
+    """Return the largest of the `loads` of one line on the anchor at its end A (0) or B (1)."""
     tension = np.array([load.design[end] for load in loads])
     angle = np.array([load.uplift_angle[end] for load in loads])
     return AnchorLoad(

@@ -82,14 +82,16 @@ class MooringExtremes:
         return float(np.linalg.norm(self.envelope, axis=1).max())
 
     def moved(self, offset: np.ndarray) -> MooringExtremes:
-        """Return the positions in global axes if the present ones have a horizontal offset (6,)."""
-        turn = attitude(offset[3:]).T
-        centre = self.position[:2] @ turn[:2, :2] + offset[:2]
+        """Return the extremes in global axes, given the horizontal offset (6,) of their axes."""
+        rotation = attitude(offset[3:]).T[:2, :2]  # of horizontal row vectors
+        shift, axes_yaw = offset[:2], offset[5]
+        centre = self.position[:2] @ rotation + shift
+        yaw = signed_angle(self.position[2] + axes_yaw)
         return replace(
             self,
-            position=np.append(centre, signed_angle(self.position[2] + offset[5])),
-            envelope=self.envelope @ turn[:2, :2] + offset[:2],
-            load=self.load @ turn[:2, :2],
+            position=np.append(centre, yaw),
+            envelope=self.envelope @ rotation + shift,
+            load=self.load @ rotation,
         )
 
 
@@ -114,13 +116,16 @@ class MooringLoads:
 
 
 def mooring_loads(result: LoadCaseResult, ropes: Sequence[int]) -> MooringLoads:
-    """Reduce the result of a moored model; `ropes` are the indices of its fibre ropes."""
-    restoring, ends, case = result.response.restoring, _end_tensions(result), result.case
+    """Return what the mooring checks need of a result; `ropes` are the indices of fibre ropes."""
+    restoring = result.response.restoring
+    ends = _end_tensions(result)
+    case = result.case
     assert restoring is not None
-    others = (*ROTOR_SIGNALS, *result.point.system.constrained)
+    # Keep the free DOFs of platform and turbine; a name with a dot belongs to another body.
+    not_free = (*ROTOR_SIGNALS, *result.point.system.constrained)
     floater_dofs = (d for d in result.response.dofs if not ("." in d or d.startswith("damper")))
     return MooringLoads(
-        dofs=tuple(dof for dof in floater_dofs if dof not in others),
+        dofs=tuple(dof for dof in floater_dofs if dof not in not_free),
         load=steady_load(result.point.system, restoring.mean, restoring.force),
         cycles=_cycles(result, ends) if case.hours else None,
         extremes=_extremes(result, ends, list(ropes)) if case.safety else None,
@@ -143,7 +148,7 @@ def _end_tensions(result: LoadCaseResult) -> tuple[Statistics, Statistics]:
     return at_a.select([name.replace("T[", "T_a[") for name in at_b.names]), at_b
 
 
-def _both(ends: Sequence[Statistics], name: str) -> np.ndarray:
+def _at_both_ends(ends: Sequence[Statistics], name: str) -> np.ndarray:
     return np.stack([getattr(end, name) for end in ends], axis=1)
 
 
@@ -153,38 +158,44 @@ def _cycles(result: LoadCaseResult, ends: Sequence[Statistics]) -> TensionCycles
     The tension range of a quasi-static line is largest at an end. The corrections for nonlinear
     drag and for rainflow counting are interpolated between the ends.
     """
-    end_moments = _both(ends, "moments")  # (lines, 2 ends, 4 spectral moments)
+    end_moments = _at_both_ends(ends, "moments")  # (lines, 2 ends, 4 spectral moments)
     along = np.array([0.0, 1.0])  # fraction of the length from end A
     inner_moments = np.zeros((len(end_moments), 0, 4))
     system = result.point.system.mooring
     if result.response.lines and system and result.mooring:
-        spectra = tension_along(system, result.mooring, result.response)[1]
+        _, spectra = tension_along(system, result.mooring, result.response)
         inner_moments = stress_moments(spectra, result.omega)
         along = np.r_[0.0, STATIONS, 1.0]
 
     end_weights = [1 - along, along]
-    nonlinearity = _both(ends, "nonlinearity") @ end_weights
+    nonlinearity = _at_both_ends(ends, "nonlinearity") @ end_weights
     inner_moments = inner_moments * nonlinear_variance_factor(nonlinearity[:, 1:-1, None])
     return TensionCycles(
         along=along,
         moments=np.concatenate([end_moments[:, :1], inner_moments, end_moments[:, 1:]], axis=1),
         nonlinearity=nonlinearity,
-        range_factor=_both(ends, "range_factor") @ end_weights,
+        range_factor=_at_both_ends(ends, "range_factor") @ end_weights,
     )
 
 
 def _extremes(
     result: LoadCaseResult, ends: Sequence[Statistics], ropes: list[int]
 ) -> MooringExtremes:
-    system, state, restoring = (
-        result.point.system.mooring,
-        result.mooring,
-        result.response.restoring,
-    )
+    """Return the extreme tensions, anchor angles, rope clearances and positions of a load case.
+
+    `ends` are the statistics of the tensions at the ends A and B, and `ropes` the indices of the
+    fibre ropes.
+    """
+    system = result.point.system.mooring
+    state = result.mooring
+    restoring = result.response.restoring
     assert system is not None
     assert state is not None
     assert restoring is not None
-    offsets = _design_offsets(result, ends[1], state, ropes)
+
+    # The angles (ends, offsets, lines) are those of the static lines at the extreme offsets.
+    _, at_end_b = ends
+    offsets = _design_offsets(result, at_end_b, state, ropes)
     extreme = mooring_state(system, offsets, state.point_position)
     angles = (
         np.arctan2(extreme.anchor_vertical, extreme.anchor_horizontal),
@@ -192,20 +203,22 @@ def _extremes(
     )
     lifted = np.where(extreme.grounded_length > 0, 0.0, angles)  # a slope alone is no uplift
     anchored = np.array(system.point_kind)[system.ends] == "fixed"
+
     clearance, grounded = np.full((2, len(anchored)), np.nan)
     if ropes:
-        points = line_profiles(system, extreme)[0][:, ropes]
+        profiles, _ = line_profiles(system, extreme)
+        points = profiles[:, ropes]  # (offsets, ropes, points, 3)
         heights = points[..., 2] + system.depth_at(points)
         clearance[ropes] = np.maximum(heights.min(axis=(0, 2)), 0.0)
         grounded[ropes] = extreme.grounded_length[:, ropes].max(axis=0)
     return MooringExtremes(
-        mean=_both(ends, "mean"),
-        maximum=_both(ends, "maximum"),
-        minimum=_both(ends, "minimum"),
+        mean=_at_both_ends(ends, "mean"),
+        maximum=_at_both_ends(ends, "maximum"),
+        minimum=_at_both_ends(ends, "minimum"),
         uplift_angle=np.where(anchored, np.maximum(lifted.max(axis=1).T, 0.0), np.nan),
         clearance=clearance,
         grounded_length=grounded,
-        position=state.offset[[0, 1, 5]],
+        position=state.offset[[0, 1, 5]],  # surge, sway and yaw
         envelope=_envelope(result),
         load=-restoring.force[:2],
     )
@@ -220,13 +233,17 @@ def _design_offsets(
     than at rest, so its offset is extended until the static tension has the expected minimum.
     """
     assert result.response.restoring is not None
+    # A tension g·x of a motion x with the covariance C has σ² = gᵀ C g. When the tension is n σ
+    # from its mean, the most probable motion is n C g / σ.
     direction = state.tension_gradient @ result.response.restoring.covariance
     std = np.sqrt(np.maximum((direction * state.tension_gradient).sum(axis=1), 0.0))
-    std[std <= 1e-9 * state.fairlead_tension.max()] = np.inf
-    above = peak_factor(tension.rate, tension.duration)
-    below = np.maximum(above, np.minimum(tension.extreme_below, tension.mean) / std)
+    std[std <= 1e-9 * state.fairlead_tension.max()] = np.inf  # a constant tension gives no motion
+    sigmas_above = peak_factor(tension.rate, tension.duration)
+    sigmas_below = np.maximum(sigmas_above, np.minimum(tension.extreme_below, tension.mean) / std)
     direction = direction / std[:, None]
-    return state.offset + np.vstack([above[:, None] * direction, -(below * direction.T).T[ropes]])
+    at_maximum = sigmas_above[:, None] * direction
+    at_minimum = -(sigmas_below[:, None] * direction)
+    return state.offset + np.vstack([at_maximum, at_minimum[ropes]])
 
 
 def _envelope(result: LoadCaseResult) -> np.ndarray:

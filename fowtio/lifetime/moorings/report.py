@@ -164,6 +164,7 @@ def check_data(checks: MooringChecks) -> dict:
 
 
 def _tension_data(load: LineLoad) -> dict:
+    """Return the tensions at the more loaded end of a line as JSON data."""
     return {
         "line": load.line.name,
         "load_case": load.case.name,

@@ -111,7 +111,7 @@ class MooringSettings(DesignLimits):
         if self.broken_lines not in BROKEN_LINES:
             known = ", ".join(BROKEN_LINES)
             raise ModelError(f"broken lines is {self.broken_lines!r}; use one of {known}")
-        _ = self.all_lines
+        _ = self.all_lines  # raises for an unknown component or a diameter that is too large
 
     @property
     def all_lines(self) -> LineSpecification:
@@ -146,6 +146,7 @@ def read_line_strength(path: str | Path) -> tuple[LineSpecification, ...]:
     contents = read_table(STRENGTH_FILE, path, rows)
 
     def specification(line: int, breaking_load: float | None, **values: Any) -> LineSpecification:
+        """Convert the MBL of a row from kN to N. Its `line` in the file is not needed."""
         return LineSpecification(breaking_load=breaking_load and 1e3 * breaking_load, **values)
 
     specifications = contents.rows("rows", specification)

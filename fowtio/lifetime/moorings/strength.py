@@ -70,23 +70,27 @@ def line_strengths(system: MooringSystem, settings: MooringSettings) -> tuple[Li
         the same strength.
     """
     lines = {str(system.line_names[k]): int(k) for k in np.flatnonzero(~power_cables(system))}
-    given: dict[str, LineSpecification] = {}
+    specified: dict[str, LineSpecification] = {}
     for row in settings.line_strength:
         for name in row.lines:
-            if name not in lines or name in given:
-                problem = "twice" if name in given else f"but the lines are {', '.join(lines)}"
+            if name not in lines or name in specified:
+                problem = "twice" if name in specified else f"but the lines are {', '.join(lines)}"
                 raise ModelError(f"the table of line strengths names line {name}, {problem}")
-            given[name] = row
+            specified[name] = row
+
+    # Guess the component of each line from its properties in the mooring file.
     properties = system.mass_per_length, system.diameter, system.axial_stiffness
-    likely = {n: likely_component(*(float(p[k]) for p in properties)) for n, k in lines.items()}
-    mixed = len({likely[name] in ROPES for name in lines.keys() - given.keys()}) > 1
-    if mixed and (settings.mooring or settings.mooring_diameter):
+    guessed = {n: likely_component(*(float(p[k]) for p in properties)) for n, k in lines.items()}
+    has_rope_and_steel = (
+        len({guessed[name] in ROPES for name in lines.keys() - specified.keys()}) > 1
+    )
+    if has_rope_and_steel and (settings.mooring or settings.mooring_diameter):
         raise ModelError(
             "--mooring and --mooring-diameter apply to all lines, but these moorings have both "
             "fibre ropes and steel; give each kind its row in a table (--strength)"
         )
     return tuple(
-        _strength(system, k, likely[name], given.get(name, settings.all_lines), settings)
+        _strength(system, k, guessed[name], specified.get(name, settings.all_lines), settings)
         for name, k in lines.items()
     )
 
@@ -94,6 +98,10 @@ def line_strengths(system: MooringSystem, settings: MooringSettings) -> tuple[Li
 def _strength(
     system: MooringSystem, k: int, likely: str, given: LineSpecification, settings: MooringSettings
 ) -> LineStrength:
+    """Return the strength of line k from the user's specification, and assume what it lacks.
+
+    `likely` is the component that the properties in the mooring file suggest.
+    """
     name = given.component or likely
     component, is_rope = COMPONENTS[name], name in ROPES
     diameter = given.diameter or component.diameter(float(system.mass_per_length[k]))
@@ -103,12 +111,14 @@ def _strength(
             f"line {system.line_names[k]}: no MBL is known for a {component.label} of "
             f"{1e3 * diameter:.0f} mm; give it in a table of line strengths (--strength)"
         )
+
+    # The fatigue of steel rests on its diameter. That of a rope or a T-N curve rests on the MBL.
     curve, area = fatigue_curve(name, diameter, breaking_load) or (None, 0.0)
-    known = given.component and (given.breaking_load if is_rope else given.diameter)
+    fatigue_basis = given.component and (given.breaking_load if is_rope else given.diameter)
     if given.slope and given.constant:
         text = f"N R^{given.slope:g} = {given.constant:g} ({given.source})"
         curve, area = tension_curve(text, given.slope, given.constant), breaking_load / MEGAPASCAL
-        known = given.breaking_load
+        fatigue_basis = given.breaking_load
     factor = settings.rope_factor if is_rope else settings.mooring_factor
     return LineStrength(
         index=k,
@@ -121,5 +131,5 @@ def _strength(
         area=area,
         fatigue_factor=given.fatigue_factor or factor,
         strength_assumed=given.breaking_load is None,
-        fatigue_assumed=not known,
+        fatigue_assumed=not fatigue_basis,
     )

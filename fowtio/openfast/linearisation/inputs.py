@@ -109,11 +109,14 @@ def linearisable(folder: Path, deck: Deck, overrides: Mapping[str, str]) -> RunI
             if path.resolve() != (folder / file).resolve():
                 texts[file] = moved(texts[file], path.parent, folder)
                 texts[MAIN] = set_values(texts[MAIN], {f"{module}File": f'"{file}"'})
+
     run = RunInput(folder, texts, overrides)
     for file, values in _REQUIRED.items():
         run.set(file, values)
     if AERO in texts:
+        # BEM (1) replaces the free vortex wake (3).
         run.set(AERO, {"Wake_Mod": min(run[AERO].integer("Wake_Mod"), 1)})
+
     blades = range(1, deck.elastodyn.structure.rotor.blades + 1)
     kinds = ("BldPitch", "OoPDefl", "IPDefl", "RootMxb", "RootMyb")
     channels = [*STRUCTURAL_CHANNELS, "RotThrust", "RotTorq"]
@@ -131,10 +134,12 @@ def set_moorings(run: RunInput, deck: Deck) -> None:
         The finite differences of MAP++ would slacken the lines, as on a tension-leg platform.
     """
     run.set(MAIN, {"CompMooring": int(deck.mooring is not None)})
-    if deck.mooring is None or run[MAIN].integer("CompMooring") != 1:
+    if deck.mooring is None or run[MAIN].integer("CompMooring") != 1:  # 1 is MAP++
         return
-    state, step = mooring_state(deck.mooring, np.zeros(6)), _MAP_STEP * deck.depth
-    if state.stiffness[2, 2] * step > abs(state.force[2]):
+    state = mooring_state(deck.mooring, np.zeros(6))
+    step = _MAP_STEP * deck.depth
+    heave = 2
+    if state.stiffness[heave, heave] * step > abs(state.force[heave]):
         raise ModelError(
             f"{deck.mooring_path}: MAP++ linearises by moving the fairleads {step:.2f} m, which "
             "would slacken these lines. Use --system turbine, or --set CompMooring=3 if the deck "
@@ -151,13 +156,13 @@ def set_hydrodynamics(run: RunInput, deck: Deck) -> None:
         return
     source = run[HYDRO]
     run.set(HYDRO, {name: 0 for name in ("RdtnMod", "ExctnMod") if source.integer(name) == 1})
-    size = deck.elastodyn.structure.hub_height / _ELEMENTS_PER_HUB_HEIGHT
+    element_size = deck.elastodyn.structure.hub_height / _ELEMENTS_PER_HUB_HEIGHT
     overrides = {name.lower(): value for name, value in run.overrides.items()}
 
     def changed(row: dict[str, str]) -> dict[str, str]:
         new = {name: "0" for name in row if _DRAG_COLUMN.fullmatch(name)}
         if "MDivSize" in row:
-            length = max(number(row["MDivSize"]), size)
+            length = max(number(row["MDivSize"]), element_size)
             new["MDivSize"] = overrides.get("mdivsize", f"{length:.3g}")
         if row.get("MHstLMod") == "1":  # its heave stiffness is 10 to 20 % too large when heeled
             new["MHstLMod"] = "2"
@@ -171,9 +176,15 @@ def set_hydrodynamics(run: RunInput, deck: Deck) -> None:
     if ballast := ballast_slices(deck.hydrodyn.fillings, deck.density):
         text = set_table(text, "NFillGroups", [])  # HydroDyn linearises filled members wrongly
         run.set(ED, _platform_values(joined([deck.elastodyn.own_structure.platform, *ballast])))
+
+    # Potential-flow members without marine growth add only drag, so they can be removed.
     members = source.table("NMembers")
-    flags = members.column("PropPot") if members.rows else []
-    only_drag = flags and all("t" in f.lower() for f in flags) and not source.integer("NMGDepths")
+    potential_flags = members.column("PropPot") if members.rows else []
+    only_drag = (
+        potential_flags
+        and all("t" in f.lower() for f in potential_flags)
+        and not source.integer("NMGDepths")
+    )
     run.texts[HYDRO] = _without_members(text) if only_drag else text
 
 

@@ -180,7 +180,7 @@ def linearise(
     )
     deck = model.source.deck
     assert deck is not None
-    if problems := list(_problems(deck, template, speeds, rotor_speeds, blade_pitches)):
+    if problems := list(_argument_problems(deck, template, speeds, rotor_speeds, blade_pitches)):
         raise ModelError("\n".join(problems))
 
     # Rotor speed and blade pitch by wind speed; empty unless the user prescribes them.
@@ -195,13 +195,14 @@ def linearise(
     )
 
 
-def _problems(
+def _argument_problems(
     deck: Deck,
     request: _Request,
     speeds: Sequence[float],
     rotor_speeds: Sequence[float],
     pitches: Sequence[float],
 ) -> Iterator[str]:
+    """Yield a message for each argument of `linearise` that is invalid or does not fit the deck."""
     if request.system not in SYSTEMS:
         yield f"The system is {request.system!r}; expected {', '.join(SYSTEMS)}."
     if request.azimuths < 2:
@@ -228,18 +229,24 @@ def _linearise(
     program: Path,
     jobs: int,
 ) -> Linearisations:
+    """Run OpenFAST for the requests that `folder` does not hold yet, and collect all results.
+
+    `original` is the deck before its conversion to OpenFAST 5. A stored result is reused if its
+    request, deck and version of fowtio are the same.
+    """
     require_coefficients(original)
     origin = {"deck": runs.deck_checksum(original), "fowtio": __version__}
     deck = runs.in_version_5(original, folder, wind=False)
     keys = {request.name: asdict(request) | origin for request in requests}
     pending = {
-        request.name: _job(model, study, deck, request, folder)
+        request.name: _prepare_job(model, study, deck, request, folder)
         for request in requests
         if _stored(folder / request.name).get("input") != keys[request.name]
     }
     _check_overrides(list(pending.values()))
 
     def run(name: str) -> str | None:
+        """Linearise one wind speed and store its files; return the message of a failure."""
         try:
             trim = trim_and_linearise(pending[name], program)
         except (FowtioError, ValueError) as error:
@@ -260,14 +267,19 @@ def _linearise(
     )
 
 
-def _job(model: Model, study: Study, deck: Deck, request: _Request, folder: Path) -> Job:
-    """Write the input into a hidden folder, so that earlier results survive a failure."""
+def _prepare_job(model: Model, study: Study, deck: Deck, request: _Request, folder: Path) -> Job:
+    """Write the OpenFAST input of one wind speed, and return the job that linearises it.
+
+    The input goes into a hidden folder, so that earlier results survive a failure.
+    """
     point, start = _start(model, study, deck, request)
     work = work_folder(folder, f".{request.name}")
     for file in work.glob("main.*"):
         remove_file(work, file.name)
+
+    # Start from the input of a time-domain run, whose duration the trim sets later.
     steady = Run(case=steady_case(request.wind_speed), seed=1, duration=1.0, shear=deck.shear)
-    write_input(steady, deck, point, start.blade_pitch, work, None)
+    write_input(steady, deck, point, start.blade_pitch, work, controller=None)
     run = inputs.linearisable(work, deck, request.overrides)
     if request.system == "whole":
         inputs.set_moorings(run, deck)
@@ -276,8 +288,9 @@ def _job(model: Model, study: Study, deck: Deck, request: _Request, folder: Path
         inputs.set_springs(run, springs(model, point))
     else:
         inputs.set_clamped(run)
-    require_permission(named_libraries(run.save(), []), False)
-    free = deck.servodyn is not None and read_input(deck.elastodyn.path).flag("GenDOF")
+    require_permission(named_libraries(run.save(), []), allowed=False)
+
+    has_generator_dof = deck.servodyn is not None and read_input(deck.elastodyn.path).flag("GenDOF")
     return Job(
         run=run,
         model=model,
@@ -285,14 +298,17 @@ def _job(model: Model, study: Study, deck: Deck, request: _Request, folder: Path
         start=start,
         system=request.system,
         azimuths=request.azimuths,
-        free_generator=free and not request.fixed_speed,
+        free_generator=has_generator_dof and not request.fixed_speed,
     )
 
 
 def _start(
     model: Model, study: Study, deck: Deck, request: _Request
 ) -> tuple[OperatingPoint, Trim]:
-    """Return fowtio's operating point; that in calm air if the user prescribes the rotor."""
+    """Return fowtio's operating point, and the first guess of the trim that follows from it.
+
+    If the user prescribes rotor speed and blade pitch, the operating point is that in calm air.
+    """
     case = steady_case(0.0 if request.rotor else request.wind_speed)
     try:
         (point,) = assemble_model(model, [case], study.settings).points
@@ -302,6 +318,7 @@ def _start(
         if case.wind_speed:
             hint = "\nAlternatively, give --rotor-speeds and --blade-pitches."
         raise ModelError(f"{error}{hint}") from None
+
     mean = dict(zip(point.outputs.names, point.outputs.mean.tolist(), strict=True))
     steady_rotor = (point.turbine.rotor_speed, mean["BldPitch1"] if point.controlled else pitch)
     speed, pitch = request.rotor or steady_rotor
@@ -315,7 +332,11 @@ def _start(
 
 
 def _check_overrides(jobs: Sequence[Job]) -> None:
-    """Raise ModelError for names that neither these runs nor the wind modules have."""
+    """Raise ModelError if --set names an input that is in no file of the runs.
+
+    The inputs of AeroDyn and InflowWind are also accepted for runs without wind, and so is the
+    table column MDivSize.
+    """
     if not jobs or not jobs[0].run.overrides:
         return
     files = [job.run[name] for job in jobs for name in job.run.texts]
@@ -335,6 +356,7 @@ def _publish(folder: Path, name: str, result: Mapping[str, Any]) -> None:
         remove_file(target, file.name)
     for file in list((folder / f".{name}").iterdir()):
         move_file(folder, file.relative_to(folder), Path(name, file.name))
+    # Sorting by length first puts main.10.lin after main.9.lin.
     files = sorted((file.name for file in target.glob(_FILES)), key=lambda n: (len(n), n))
     write_file(inside(target, _RESULT), json.dumps({**result, "files": files}, indent=1))
 
@@ -359,13 +381,19 @@ def _write_study(
 ) -> Path:
     """Write a study with one load case per wind speed, in the first JONSWAP sea of the source."""
     sea = next((case.sea for case in cases if case.sea.kind == "jonswap"), _DEFAULT_SEA)
-    rows, states = [], []
+    linearisation_rows, case_rows = [], []
     for point in points:
         name, speed = point.deck.parent.name, point.trim.wind_speed
-        rows.append({"wind_speed": speed, "files": f"{name}/{_FILES}", "deck": Path(name, MAIN)})
+        linearisation_rows.append(
+            {"wind_speed": speed, "files": f"{name}/{_FILES}", "deck": Path(name, MAIN)}
+        )
         case = LoadCase(name=name, wind_speed=speed, turbulence="B" if speed else None, sea=sea)
-        states.append(load_case_row(case))
-    values = {"deck": relative_path(deck.path, folder), "linearisations": rows, "cases": states}
+        case_rows.append(load_case_row(case))
+    values = {
+        "deck": relative_path(deck.path, folder),
+        "linearisations": linearisation_rows,
+        "cases": case_rows,
+    }
     title = f"Linearisations of {deck.path.name} (fowtio linearise rewrites this file; edit a copy)"
     return write_file(inside(folder, "linearised.fowt"), text_by_schema(STUDY_FILE, title, values))
 
@@ -373,6 +401,10 @@ def _write_study(
 def _alerts(
     points: Sequence[LinearisedPoint], folder: Path, key: Mapping[str, Any]
 ) -> Iterator[Alert]:
+    """Yield alerts on trims that did not converge, and on results in `folder` of other input.
+
+    `key` holds the deck's checksum and the options of the present call.
+    """
     for point in points:
         if not point.trim.converged:
             yield Alert(
@@ -383,6 +415,7 @@ def _alerts(
                 remedy=f"Inspect the time series {point.deck.with_suffix('.out')}. If the rotor "
                 "speed drifts, use --fixed-speed; if the floater drifts, use --system turbine.",
             )
+
     shared = ("deck", "system", "fixed_speed", "overrides")
     stored = {
         f.parent.name: _stored(f.parent).get("input", {}) for f in folder.glob(f"*/{_RESULT}")

@@ -130,13 +130,15 @@ def _files(name: str | Path) -> Iterator[Path]:
 
 
 def _read(names: Sequence[str | Path]) -> list[Linearisation]:
+    """Read the linearisations in files, folders or patterns; ModelError lists all problems."""
     paths_of_name = {name: list(_files(name)) for name in names}
     problems = [f"{name}: no .lin file found" for name, paths in paths_of_name.items() if not paths]
     files = {file.resolve(): file for paths in paths_of_name.values() for file in paths}
     records: list[Linearisation] = []
     for k, (resolved, file) in enumerate(files.items()):
-        system = resolved.with_name(_MODULE_FILE.sub(r"\1.lin", resolved.name))
-        if system == resolved or system not in files:
+        # A module's file (main.1.ED.lin) is skipped if that of the system (main.1.lin) is given.
+        system_file = resolved.with_name(_MODULE_FILE.sub(r"\1.lin", resolved.name))
+        if system_file == resolved or system_file not in files:
             log.info("reading file %d of %d", k + 1, len(files))
             try:
                 records += read_records(file)
@@ -145,7 +147,7 @@ def _read(names: Sequence[str | Path]) -> list[Linearisation]:
     problems += [
         f"{r.source}: no structural states; switch on degrees of freedom in ElastoDyn"
         for r in records
-        if not transformation.state_pairs(r)[0]
+        if not transformation.state_pairs(r)[0]  # the indices of the displacements
     ]
     if problems or not records:
         raise ModelError("\n".join(problems) or "no linearisation files are given")
@@ -162,6 +164,8 @@ def _run(record: Linearisation) -> Path:
 
 
 def _operating_points(records: Sequence[Linearisation]) -> list[list[Linearisation]]:
+    """Group the records by run and operating point, in the order of wind and rotor speed."""
+
     def same(a: Linearisation, b: Linearisation) -> bool:
         return (
             (_run(a), a.state_names) == (_run(b), b.state_names)
@@ -171,21 +175,25 @@ def _operating_points(records: Sequence[Linearisation]) -> list[list[Linearisati
 
     groups: dict[Linearisation, list[Linearisation]] = {}
     for record in records:
-        groups.setdefault(next((r for r in groups if same(r, record)), record), []).append(record)
+        first_of_group = next((first for first in groups if same(first, record)), record)
+        groups.setdefault(first_of_group, []).append(record)
     return sorted(groups.values(), key=lambda g: (g[0].wind_speed or 0, g[0].rotor_speed))
 
 
 def _averaged(records: Sequence[Linearisation]) -> AveragedPoint:
+    """Average the azimuths of one operating point in multi-blade coordinates; find its modes."""
     first, blades = records[0], transformation.blade_count(records[0])
     try:
         mean, periodic = transformation.multi_blade(records, blades)
     except ValueError as error:
         raise ModelError(f"{first.source}: {error}") from None
+
+    # For the modes, the azimuth's column of A is set to zero if it holds a spurious stiffness.
     kept = ~_spurious_azimuth(mean)
     modes, variation = state_space_modes(replace(mean, A=mean.A * kept), periodic * kept)
     before, after = map(transformation.periodicity, (np.array([r.A for r in records]), periodic))
-    equations, source = _second_order(records, mean, blades)
-    several = len(records) > 1
+    equations, mass_source = _second_order(records, mean, blades)
+    several_azimuths = len(records) > 1
     return AveragedPoint(
         files=tuple(dict.fromkeys(Path(record.source) for record in records)),
         wind_speed=np.nan if first.wind_speed is None else first.wind_speed,
@@ -193,11 +201,11 @@ def _averaged(records: Sequence[Linearisation]) -> AveragedPoint:
         azimuths=np.array([record.azimuth for record in records]),
         state_space=mean,
         second_order=equations,
-        mass_source=source,
+        mass_source=mass_source,
         eigenvalues=np.linalg.eigvals(mean.A).astype(complex),
         modes=modes,
-        variation=variation if several else variation + np.nan,
-        periodicity=(before, after) if several else (np.nan, np.nan),
+        variation=variation if several_azimuths else variation + np.nan,
+        periodicity=(before, after) if several_azimuths else (np.nan, np.nan),
     )
 
 
@@ -219,15 +227,20 @@ def _second_order(
             return deck_second_order(records, deck), f"the deck {deck.name}"
         except (FowtioError, ValueError) as error:
             reason = str(error)
+
     if "M" in records[0].jacobians:
         mass = transformation.mean_mass(records, [r.jacobians["M"] for r in records], blades)
         return second_order(mean, mass), "the file"
+
+    # The accelerations per unit of ElastoDyn's load inputs give the inverse mass matrix.
     positions, rates = transformation.state_pairs(mean)
-    elastodyn = all(mean.state_dof[k] for k in positions)
-    if elastodyn and LoadInputs(records[0]).complete:
+    only_elastodyn = all(mean.state_dof[k] for k in positions)
+    if only_elastodyn and LoadInputs(records[0]).complete:
         mean = in_model_axes(mean, has_euler_angles(mean))
         mass = np.linalg.inv(LoadInputs(mean).inverse_mass)
         return second_order(transformation.quasi_static(mean), mass), "the load inputs"
+
+    # Without a source of M, the equations are given per unit mass.
     keys = transformation.state_keys(mean)
     accelerations = transformation.quasi_static(mean).A[rates]
     return SecondOrder(
@@ -243,16 +256,21 @@ def _second_order(
 
 def _alerts(point: AveragedPoint, record: Linearisation) -> Iterator[Alert]:
     turning = abs(record.rotor_speed) > STANDSTILL
-    for code, message, remedy in (*(_sampling(point, record) if turning else ()), *_growth(point)):
+    for code, message, remedy in (
+        *(_averaging_warnings(point, record) if turning else ()),
+        *_instability_warnings(point),
+    ):
         yield Alert(severity=WARNING, code=code, message=f"{point.label}: {message}", remedy=remedy)
     if lost := sum(record.D.shape) - sum(point.state_space.D.shape):
         text = f"Left out because only some blades have them: {with_count(lost, 'signal')}."
         yield Alert(severity=INFO, code="assumption", message=text)
 
 
-def _sampling(point: AveragedPoint, record: Linearisation) -> Iterator[tuple[str, str, str]]:
+def _averaging_warnings(
+    point: AveragedPoint, record: Linearisation
+) -> Iterator[tuple[str, str, str]]:
     """Yield code, message and remedy for each reason to doubt the average of a turning rotor."""
-    remaining = transformation.azimuth_weights(point.azimuths, point.blades)[1]
+    _, remaining = transformation.azimuth_weights(point.azimuths, point.blades)
     if remaining > _MAX_HARMONIC:
         yield (
             "azimuths",
@@ -263,11 +281,11 @@ def _sampling(point: AveragedPoint, record: Linearisation) -> Iterator[tuple[str
     if _spurious_azimuth(point.state_space).any():
         text = "the averaged torque depends on the azimuth; the modes omit this column of A."
         yield "periodicity", text, "Remove the azimuth state from A before designing a controller."
-    beam = [name.startswith("BD") for name in record.state_names]
+    is_beamdyn_state = [name.startswith("BD") for name in record.state_names]
     if point.blades < 3:
         text = "a rotor with fewer than three blades remains periodic in any coordinates."
         yield "periodicity", text, "The averaged modes are approximate; use a Floquet analysis."
-    elif not record.state_rotating[beam].all():
+    elif not record.state_rotating[is_beamdyn_state].all():
         text = "BeamDyn's states are not in the rotating frame, so they are not transformed."
         yield "periodicity", text, "Linearise with RotStates True."
     elif (point.variation > _MAX_VARIATION).any():
@@ -280,12 +298,14 @@ def _sampling(point: AveragedPoint, record: Linearisation) -> Iterator[tuple[str
         )
 
 
-def _growth(point: AveragedPoint) -> Iterator[tuple[str, str, str]]:
-    """Yield unstable modes. The azimuth is neutrally stable, whatever its averaged column says."""
+def _instability_warnings(point: AveragedPoint) -> Iterator[tuple[str, str, str]]:
+    """Yield code, message and remedy of a warning if the averaged model is unstable."""
     model = point.state_space
     azimuth = (np.array(model.state_dof) == "generator_azimuth") & (model.state_rate == 0)
-    values = np.linalg.eigvals(model.A * ~azimuth)
-    modes, real = point.modes, values[values.imag == 0].real
+    # The azimuth is neutrally stable, so its averaged column of A is set to zero.
+    eigenvalues = np.linalg.eigvals(model.A * ~azimuth)
+    real = eigenvalues[eigenvalues.imag == 0].real
+    modes = point.modes
     instabilities = [
         f"{dof_label(name)} has a damping ratio of {100 * ratio:.2f} %"
         for name, ratio in zip(modes.names, modes.damping_ratio, strict=True)
@@ -300,9 +320,10 @@ def _growth(point: AveragedPoint) -> Iterator[tuple[str, str, str]]:
 
 
 def _mixed_models(points: Sequence[AveragedPoint]) -> Iterator[Alert]:
+    """Warn if the runs repeat an operating point, or differ in their degrees of freedom."""
     repeated = [label for label, count in Counter(p.label for p in points).items() if count > 1]
-    kinds = {frozenset(p.modes.dofs) - {"generator_azimuth"} for p in points}
-    if repeated or len(kinds) > 1:
+    dof_sets = {frozenset(p.modes.dofs) - {"generator_azimuth"} for p in points}
+    if repeated or len(dof_sets) > 1:
         what = f"Several runs are at {'; '.join(repeated)}"
         yield Alert(
             severity=WARNING,

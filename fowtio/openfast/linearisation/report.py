@@ -43,8 +43,9 @@ _LINEARISE_LIMITS = (
 
 
 def linearise_document(made: Linearisations, source: Path) -> Document:
-    """Return the operating points and the changes to the deck; it fails with any trim."""
-    table, folder = _trim_table(made.points), made.points[0].deck.parents[1]
+    """Report the operating points and the changes to the deck; it passes if all trims converge."""
+    table = _trim_table(made.points)
+    folder = made.points[0].deck.parents[1]  # a deck is FOLDER/U12/main.fst
     steps = [f"Campbell diagram: fowtio mbc {folder}"]
     steps += [f"Study with these files: fowtio run {made.study}"] if made.study else []
     document = Document(
@@ -63,6 +64,7 @@ def linearise_document(made: Linearisations, source: Path) -> Document:
 
 
 def _trim_table(points: Sequence[LinearisedPoint]) -> Table:
+    """Tabulate the trimmed state and the convergence at each wind speed."""
     cells: dict[str, list] = {
         "Wind [m/s]": [p.trim.wind_speed for p in points],
         "Rotor speed [rpm]": [p.trim.rotor_speed / RPM for p in points],
@@ -82,7 +84,8 @@ def _trim_table(points: Sequence[LinearisedPoint]) -> Table:
 def mbc_document(result: MbcResult, axis: str | None, max_frequency: float) -> Document:
     """Return the Campbell diagram, the remaining periodicity and all matrices."""
     diagram, points = result.campbell, result.points
-    table, drawing = _point_table(points), campbell_drawing(diagram, axis, max_frequency)
+    table = _point_table(points)
+    drawing = campbell_drawing(diagram, axis, max_frequency)
     files = [file for point in points for file in point.files]
     notes = [*_mass_sources(points), *notes_of(result.alerts)]
     modes = [_mode_table(point) for point in points]
@@ -129,6 +132,7 @@ def _percent(fraction: float) -> float | None:
 
 
 def _point_table(points: Sequence[AveragedPoint]) -> Table:
+    """Tabulate the size and the periodicity of the model at each operating point."""
     cells: dict[str, list] = {
         "Operating point": [p.label for p in points],
         "First file": [Path(*p.files[0].parts[-2:]).as_posix() for p in points],
@@ -142,6 +146,7 @@ def _point_table(points: Sequence[AveragedPoint]) -> Table:
 
 
 def _modes(point: AveragedPoint) -> list[dict[str, Any]]:
+    """Return the name, frequencies, damping and variation with azimuth of each mode."""
     modes, hertz = point.modes, point.modes.frequency / (2 * np.pi)
     return [
         {

@@ -99,9 +99,12 @@ def springs(model: Model, point: OperatingPoint) -> ConstantMatrices:
     It has the inertia of the turbine, because OpenFAST diverges with a damped, massless platform.
     """
     turbine = widen(turbine_contribution(point.turbine), PLATFORM_DOFS)
-    omega, inertia = _SPRING_FREQUENCY / _time_scale(model), np.diag(turbine.mass).copy()
-    inertia[5] = max(inertia[5], inertia[4] / 10)  # the thrust of an upwind rotor destabilises yaw
-    weight = np.eye(6)[2] * inertia[0] * model.gravity
+    omega = _SPRING_FREQUENCY / _time_scale(model)
+    inertia = np.diag(turbine.mass).copy()
+    surge, _, heave, _, pitch, yaw = range(6)
+    # The thrust of an upwind rotor destabilises yaw, which therefore needs a stiffer spring.
+    inertia[yaw] = max(inertia[yaw], inertia[pitch] / 10)
+    weight = np.eye(6)[heave] * inertia[surge] * model.gravity  # of the support itself
     return ConstantMatrices(
         "springs",
         PLATFORM_DOFS,
@@ -113,7 +116,10 @@ def springs(model: Model, point: OperatingPoint) -> ConstantMatrices:
 
 
 def trim_and_linearise(job: Job, program: Path) -> Trim:
-    """Run OpenFAST until the .lin files are in the folder of the job; raise ModelError."""
+    """Trim an operating point by short OpenFAST runs, linearise about it, and return the trim.
+
+    The .lin files are left in the folder of the job. A failed run raises ModelError.
+    """
     trim, run = job.start, job.run
     duration = _set_time_step(job)
     run.set(MAIN, {"TMax": duration})
@@ -122,15 +128,21 @@ def trim_and_linearise(job: Job, program: Path) -> Trim:
     if job.system == "turbine":
         _set_preload(run, springs(job.model, job.point).force)
     while trim.residual > 1 and trim.iterations < MAX_ITERATIONS:
-        trim = _corrected(job, trim, _simulate(run, trim, program))
+        trim = _newton_step(job, trim, _simulate(run, trim, program))
+
     for file in run.folder.glob("*.lin"):  # of an OpenFAST that outlived an interruption
         remove_file(run.folder, file.name)
     _set_linearisation(job, duration)
     record = _simulate(run, trim, program)
+
+    # Position and rotor speed must have stayed at the trim during the last revolution. Each
+    # deviation is divided by its tolerance.
     last = record["Time"] >= record["Time"][-1] - _revolution(trim)
     deviation = _size(job, _motion(record)[:, last].mean(axis=1) - trim.offset) / ANGLE_TOLERANCE
-    speed = record["RotSpeed"][last].mean() * RPM / trim.rotor_speed if trim.rotor_speed else 1.0
-    residual = float(max(trim.residual, deviation, abs(speed - 1) / SPEED_RTOL))
+    speed_ratio = (
+        record["RotSpeed"][last].mean() * RPM / trim.rotor_speed if trim.rotor_speed else 1.0
+    )
+    residual = float(max(trim.residual, deviation, abs(speed_ratio - 1) / SPEED_RTOL))
     return replace(trim, residual=residual, converged=residual <= 1)
 
 
@@ -142,14 +154,17 @@ def _revolution(trim: Trim) -> float:
 def _set_time_step(job: Job) -> float:
     """Set a step that divides the azimuth interval; return a duration of whole revolutions [s]."""
     run, scale = job.run, _time_scale(job.model)
+    # BeamDyn blades (CompElast 2) keep the time step of the deck.
     step = scale / _STEPS if run[MAIN].integer("CompElast") == 1 else run[MAIN].positive("DT")
     if AERO in run.texts and run[AERO].integer("UA_Mod"):
         step = min(step, scale / _UNSTEADY_STEPS)
+
     period = _revolution(job.start) or scale
     interval = period / job.azimuths
     step = interval / np.ceil(interval / step)
     # OpenFAST takes the first step after each azimuth, which a slightly slow rotor must reach.
     step *= 1 + (0.2 if job.free_generator else 0.01) * step / period
+
     solver = {"ModCoupling": 3, "RhoInf": 0, "NumCrctn": 0}
     run.set(MAIN, {"DT": step, "DT_Out": '"DEFAULT"', "OutFileFmt": 1, **solver})
     for file, name in ((ED, "DT"), (SERVO, "DT"), (AERO, "DTAero"), (HYDRO, "RdtnDT")):
@@ -165,6 +180,7 @@ def _simulate(run: RunInput, trim: Trim, program: Path) -> dict[str, np.ndarray]
     run.set(SERVO, {f"PitNeut({k})": pitch for k in (1, 2, 3)})
     run.set(SERVO, {"VS_RtTq": max(trim.generator_torque, 0.0)})
     run.set(SERVO, {"TimGenOn": 0 if trim.rotor_speed else NEVER})
+
     main = run.save()
     if error := run_program(program, MAIN, run.folder, _REMEDY):
         raise ModelError(error)
@@ -198,27 +214,43 @@ def _window(time: np.ndarray) -> np.ndarray:
     return np.array(weights) / np.sum(sin**4)
 
 
-def _corrected(job: Job, trim: Trim, record: dict[str, np.ndarray]) -> Trim:
-    """Return the next Newton iterate; deflections and preload go directly into the input."""
-    run, window = job.run, _window(record["Time"])
-    mean = {name: float(window[0] @ values) for name, values in record.items()}
+def _newton_step(job: Job, trim: Trim, record: dict[str, np.ndarray]) -> Trim:
+    """Return the next Newton iterate from the `record` of a run that started at `trim`.
+
+    The mean deflections, and the preload of the springs, are set directly in the job's input.
+    """
+    run = job.run
+    window = _window(record["Time"])
+    mean_weights, _, _ = window
+    mean = {name: float(mean_weights @ values) for name, values in record.items()}
     for kind in ("TTDspFA", "TTDspSS", "OoPDefl", "IPDefl"):
         run.set(ED, {kind: np.mean([v for k, v in mean.items() if k.startswith(kind)]).round(5)})
+
+    # ElastoDyn's motions are those of its reference point, and fowtio's those of the origin. The
+    # rows of `motion` are the mean displacement from the trim, velocity and acceleration.
     structure = run[ED]
     to_reference = np.eye(6)
     to_reference[:3] = point_motion([structure.number(f"PtfmRef{axis}t") for axis in "xyz"])
     offset = np.linalg.solve(to_reference, trim.offset)
     motion = window @ (np.linalg.solve(to_reference, _motion(record)).T - offset)
-    hub = point_motion([0.0, 0.0, job.model.structure.hub_height])[0]
+    _, velocity, _ = motion
+
+    hub_surge, _, _ = point_motion([0.0, 0.0, job.model.structure.hub_height])
     gearing = structure.number("GBoxEff") / 100 / structure.number("GBRatio")
     torque = 1e3 * mean["RotTorq"] if trim.rotor_speed else 0.0
-    pitch, torque, thrust = _rotor_step(job, trim, torque, gearing, hub @ motion[1])
+    pitch, torque, thrust_change = _rotor_step(job, trim, torque, gearing, hub_surge @ velocity)
+
+    # The unbalanced load is K q + B q' + M q''. The free DOFs move until K balances it.
     matrices = _platform_matrices(job, offset)
-    load = np.einsum("kij,kj->i", matrices, motion) + hub * thrust  # K q + B q' + M q''
-    free, step = np.array([structure.flag(name) for name in PLATFORM_FLAGS]), np.zeros(6)
+    stiffness, _, _ = matrices
+    load = np.einsum("kij,kj->i", matrices, motion) + hub_surge * thrust_change
+    free = np.array([structure.flag(name) for name in PLATFORM_FLAGS])
+    step = np.zeros(6)
     basis = np.linalg.inv(to_reference)[:, free]
-    step[free] = np.linalg.lstsq(basis.T @ matrices[0] @ basis, basis.T @ load)[0]
+    step[free] = np.linalg.lstsq(basis.T @ stiffness @ basis, basis.T @ load)[0]
     size = _size(job, step)
+
+    # Only the whole floater moves, by at most _MAX_STEP. Springs take the load as preload.
     if job.system == "turbine":
         _set_preload(run, run[HYDRO].array("AddF0", 6, 1)[:, 0] - load)
     step *= (job.system == "whole") / max(size / _MAX_STEP, 1)
@@ -237,6 +269,7 @@ def _platform_matrices(job: Job, offset: np.ndarray) -> np.ndarray:
     model, point = job.model, job.point
     parts = [turbine_contribution(point.turbine), springs(model, point)]
     if job.system == "whole":
+        # The moorings are linearised again at the offset.
         parts = all_parts(point.system, replace(point.mean, mooring=None))
         parts += [mooring_contribution(model.mooring, offset, "")] if model.mooring else []
     rigid = [widen(part, PLATFORM_DOFS) for part in parts]
@@ -248,25 +281,34 @@ def _rotor_step(
 ) -> tuple[float, float, float]:
     """Return the next blade pitch, and the rotor torque and change of thrust with the hub at rest.
 
-    Above rated wind, the pitch is corrected to give the rated torque.
+    `torque` is the recorded rotor torque [N m], `gearing` the generator torque per rotor torque,
+    and `hub_velocity` the mean downwind velocity [m/s]. Above rated wind, the pitch is corrected
+    to give the rated torque.
     """
     if job.point.controlled is None:
         return trim.blade_pitch, torque, 0.0
-    rotor, start, step = job.point.controlled.rotor, job.start, 0.0
+    rotor = job.point.controlled.rotor
+    start = job.start
+    pitch_step = 0.0
     slopes = rotor_derivatives(
         rotor.performance, start.wind_speed, start.rotor_speed, start.blade_pitch
     )
     torque += slopes.torque_wind * hub_velocity
+
     rated = start.generator_torque * rotor.gear_ratio > 0.99 * rotor.controller.torque.rated_torque
     if rated and rotor.controller.pitch is not None and slopes.torque_pitch < 0:
-        wanted = (
+        pitch_for_rated = (
             trim.blade_pitch + (start.generator_torque / gearing - torque) / slopes.torque_pitch
         )
         # Just above rated wind, OpenFAST's rotor may not reach the rated torque at any pitch.
         limits = min(start.blade_pitch, 0.0), start.blade_pitch + _MAX_STEP
-        step = float(np.clip(wanted, *limits)) - trim.blade_pitch
-    thrust = slopes.thrust_wind * hub_velocity + slopes.thrust_pitch * step
-    return trim.blade_pitch + step, float(torque + slopes.torque_pitch * step), thrust
+        pitch_step = float(np.clip(pitch_for_rated, *limits)) - trim.blade_pitch
+    thrust_change = slopes.thrust_wind * hub_velocity + slopes.thrust_pitch * pitch_step
+    return (
+        trim.blade_pitch + pitch_step,
+        float(torque + slopes.torque_pitch * pitch_step),
+        thrust_change,
+    )
 
 
 def _set_preload(run: RunInput, force: np.ndarray) -> None:
@@ -279,11 +321,18 @@ def _set_linearisation(job: Job, duration: float) -> None:
     A large TrimTol is met at the first comparison of two revolutions. A small one is not met, and
     OpenFAST then linearises at TMax. The added damping does not enter the matrices.
     """
-    run, structure, turning = job.run, job.model.structure, job.start.rotor_speed > 0
-    per_mass = 2 * _DECAY_RATE / _time_scale(job.model)
-    tower = structure.tower.mass_density.mean() * structure.tower.length / structure.tower.nodes
+    run = job.run
+    structure = job.model.structure
+    turning = job.start.rotor_speed > 0
+
+    # OpenFAST damps each node. A decay rate σ needs the damping 2 σ m of a typical node mass m.
+    damping_per_mass = 2 * _DECAY_RATE / _time_scale(job.model)
+    tower_node_mass = (
+        structure.tower.mass_density.mean() * structure.tower.length / structure.tower.nodes
+    )
     masses = structure.rotor.node_mass
-    outer_blade = masses[-len(masses) // 3 :].mean()
+    outer_node_mass = masses[-len(masses) // 3 :].mean()
+
     values = {
         "Linearize": True,
         "CalcSteady": True,
@@ -293,8 +342,9 @@ def _set_linearisation(job: Job, duration: float) -> None:
         "TMax": 4 * _revolution(job.start) or duration,
         "NLinTimes": job.azimuths if turning else 1,
         "LinInputs": 1 if turning else 2,
-        "Twr_Kdmp": f"{2 * per_mass * tower:.3g}",  # the top mass adds to the modal mass
-        "Bld_Kdmp": f"{per_mass * outer_blade:.3g}",
+        # The tower gets twice as much, because the top mass adds to its modal mass.
+        "Twr_Kdmp": f"{2 * damping_per_mass * tower_node_mass:.3g}",
+        "Bld_Kdmp": f"{damping_per_mass * outer_node_mass:.3g}",
     }
     run.set(MAIN, values)
     run.set(ED, {"GenDOF": job.free_generator and turning})

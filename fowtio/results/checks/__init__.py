@@ -68,7 +68,7 @@ def site_alerts(model: Model, site: Site) -> tuple[Alert, ...]:
     CheckError
         The hull touches the seabed.
     """
-    alerts = run_checks("site", (model, site), ())
+    alerts = run_checks("site", (model, site), cases=())
     require_plausible(alerts, path=site.path)
     return tuple(alerts)
 
@@ -107,21 +107,25 @@ def point_alerts(
 
     `lowest_wind` says whether these include the lowest wind speed of all load cases.
     """
-    distinct = sorted(dict.fromkeys(points), key=lambda point: point.wind_speed)
-    out = run_checks("settings", (settings, distinct), ())
-    if distinct and lowest_wind:
-        out += run_checks("lowest_wind", (model, distinct[0]), ())
-    names: dict[Operation, list[str]] = {}
+    sorted_points = sorted(dict.fromkeys(points), key=lambda point: point.wind_speed)
+    alerts = run_checks("settings", (settings, sorted_points), cases=())
+    if sorted_points and lowest_wind:
+        alerts += run_checks("lowest_wind", (model, sorted_points[0]), cases=())
+    case_names: dict[Operation, list[str]] = {}
     for case in cases:
-        names.setdefault(case.operation, []).append(case.name)
-    for point in distinct:
-        out += run_checks("point", (model, point), names.get(point.operation, [point.label]))
+        case_names.setdefault(case.operation, []).append(case.name)
+    for point in sorted_points:
+        alerts += run_checks(
+            "point", (model, point), case_names.get(point.operation, [point.label])
+        )
     for case in cases:
-        out += run_checks("case", (model, case), [case.name])
-        out += run_checks("case_settings", (model, case, settings), [case.name])
-    # What the deck's own load case lacks does not concern the load cases of a user.
-    is_named = {case.name for case in cases}.issuperset
-    return [*_merged(out), *(note for note in _notes(model, distinct) if is_named(note.states))]
+        alerts += run_checks("case", (model, case), [case.name])
+        alerts += run_checks("case_settings", (model, case, settings), [case.name])
+
+    # A note on other load cases, such as the deck's own one, does not concern these.
+    all_names = {case.name for case in cases}
+    notes = [note for note in _notes(model, sorted_points) if all_names.issuperset(note.states)]
+    return [*_merged(alerts), *notes]
 
 
 def loads_alerts(model: Model, loads: Iterable[LoadCaseResult]) -> tuple[Alert, ...]:
@@ -168,7 +172,7 @@ def _notes(model: Model, points: Sequence[OperatingPoint]) -> list[Alert]:
     """Return the assumptions that were made in reading and assembly."""
     texts = [*(model.source.notes if model.source else ()), *(n for p in points for n in p.notes)]
     texts += [f"second-order wave forces of {source}" for source in second_order_sources(model)]
-    notes = _folded(
+    notes = _merged_by_text(
         [n if isinstance(n, Alert) else note("assumption", n) for n in dict.fromkeys(texts)]
     )
     if changes := model.physical_changes:
@@ -195,14 +199,14 @@ def second_order_sources(model: Model) -> Iterator[str]:
         yield model.sum_forces.source
 
 
-def _folded(notes: Sequence[Alert]) -> list[Alert]:
-    """Return notes `source: text` with equal texts as one that names the first sources."""
+def _merged_by_text(notes: Sequence[Alert]) -> list[Alert]:
+    """Merge notes such as "a: text" and "b: text" into one that lists their sources."""
     sources: dict[Alert, list[str]] = {}
     for alert in notes:
         source, colon, text = alert.message.partition(": ")
-        sources.setdefault(replace(alert, message=text if colon else source), []).append(
-            source if colon else ""
-        )
+        if not colon:  # the note names no source
+            source, text = "", alert.message
+        sources.setdefault(replace(alert, message=text), []).append(source)
     return [
         replace(alert, message=f"{first_few(names)}: {alert.message}") if names[0] else alert
         for alert, names in sources.items()

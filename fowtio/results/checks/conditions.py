@@ -33,7 +33,10 @@ from model.turbine.control.schedule import RotorSchedule
 
 @check("input", "constants", "Check density and gravity; OpenFAST's files are in SI.")
 def _constants(model: Model) -> Iterator[Finding]:
-    """Fresh water has 1000 kg/m³, the Dead Sea 1240; gravity at sea is 9.78 to 9.83 m/s²."""
+    """Report an implausible water density, gravity or air density.
+
+    Fresh water has 1000 kg/m³, the Dead Sea 1240; gravity at sea is 9.78 to 9.83 m/s².
+    """
     if not 990 <= model.density <= 1050:
         severity = WARNING if 500 <= model.density <= 2000 else ERROR  # another unit
         yield severity, f"The water density is {model.density:g} kg/m³."
@@ -45,7 +48,10 @@ def _constants(model: Model) -> Iterator[Finding]:
 
 @check("settings", "options", "Check the options of the study.")
 def _settings(settings: Settings, points: Sequence[OperatingPoint]) -> Iterator[Finding]:
-    """Expected extremes need many waves; sea states are stationary for hours."""
+    """Report a loose drag tolerance, and an implausible duration for the extremes.
+
+    Expected extremes need many waves; sea states are stationary for hours.
+    """
     if settings.tolerance > 0.05:
         yield settings.tolerance, f"DragTol is {settings.tolerance:g}: the drag is not converged."
     shortest = min((200 / point.system.hydro.frequency_scale for point in points), default=0.0)
@@ -55,6 +61,7 @@ def _settings(settings: Settings, points: Sequence[OperatingPoint]) -> Iterator[
 
 @check("case", "duplicate_name", "Rename the rows, or write +NAME for a simultaneous sea.")
 def _duplicate_name(model: Model, case: LoadCase) -> Iterator[Finding]:
+    """Report rows of the table that were merged because they have the same name."""
     if case.repeated_lines:
         lines = ", ".join(map(str, (case.line, *case.repeated_lines)))
         yield (
@@ -65,7 +72,10 @@ def _duplicate_name(model: Model, case: LoadCase) -> Iterator[Finding]:
 
 @check("cases", "duplicate_name", "Give each load case its own name.")
 def _shared_names(model: Model, cases: Sequence[LoadCase]) -> Iterator[Finding]:
-    """Results are stored by name, also in files, whose names may ignore the case of letters."""
+    """Report load cases whose names are equal, apart from the case of their letters.
+
+    Results are stored by name, also in files, whose names may ignore the case of letters.
+    """
     for name, count in Counter(case.name.lower() for case in dict.fromkeys(cases)).items():
         if count > 1:
             yield f"{count} load cases are named {name!r}."
@@ -73,7 +83,10 @@ def _shared_names(model: Model, cases: Sequence[LoadCase]) -> Iterator[Finding]:
 
 @check("cases", "current", "For no current, write still under Current.")
 def _current_of_deck(model: Model, cases: Sequence[LoadCase]) -> Iterator[Finding]:
-    """In a column of currents, 0 is easily taken for no current."""
+    """Report load cases that take the deck's current while others give their own.
+
+    In a column of currents, 0 is easily taken for no current.
+    """
     without = sum(case.current is None for case in cases)
     if model.current and not model.current.still and 0 < without < len(cases):
         yield "Load cases whose Current is 0 or empty have the current of the deck."
@@ -90,12 +103,16 @@ _SMALL_YAW_ERROR = np.radians(10.001)  # the scorecard compares these with OpenF
 
 @check("case", "inflow", "Verify blade and tower loads with fowtio openfast.")
 def _inflow(model: Model, case: LoadCase) -> Iterator[Finding]:
-    """Rotor tables and linearisations have no wind shear, and a yaw error to first order."""
+    """Report wind shear or a large yaw error that the turbine model cannot represent.
+
+    Rotor tables and linearisations have no wind shear, and a yaw error to first order.
+    """
     if is_aeroelastic(model, case.operation):
         return
-    table, shear = turbine_table(model, case.operation), shear_exponent(case, model.shear)
-    linearised = [point.shear for point in table.neighbours(case.wind_speed)] if table else 0.0
-    if shear and not np.allclose(linearised, shear, atol=0.005):
+    table = turbine_table(model, case.operation)
+    shear = shear_exponent(case, model.shear)
+    table_shear = [point.shear for point in table.neighbours(case.wind_speed)] if table else 0.0
+    if shear and not np.allclose(table_shear, shear, atol=0.005):
         yield (
             f"Wind shear (exponent {shear:g}, from Shear or PLexp) is not modelled with a rotor "
             "table or linearisations. The mean tower moments are those of a uniform wind, or of "
@@ -111,7 +128,10 @@ def _inflow(model: Model, case: LoadCase) -> Iterator[Finding]:
 
 @check("point", "inflow", "Verify rotor speed and power with fowtio openfast.")
 def _large_yaw_error(model: Model, point: OperatingPoint) -> Iterator[Finding]:
-    """At 25°, σ of the power is 5 % above that of OpenFAST (docs/validation/differential.md)."""
+    """Report a yaw error above 20° of a rotor with blade elements in closed loop.
+
+    At 25°, σ of the power is 5 % above that of OpenFAST (docs/validation/differential.md).
+    """
     error = np.degrees(point.operation.yaw_error)
     if point.controlled and point.system.linear_turbine.loads_blades and abs(error) > 20.01:
         yield (
@@ -123,6 +143,7 @@ def _large_yaw_error(model: Model, point: OperatingPoint) -> Iterator[Finding]:
 
 @check("case", "current", "Add members with drag coefficients to the hull.")
 def _current(model: Model, case: LoadCase) -> Iterator[Finding]:
+    """Report a current that exerts no force on the hull."""
     profile, drag = case.current or model.current, model.drag
     if profile is None or profile.still:
         return
@@ -136,17 +157,21 @@ def _current(model: Model, case: LoadCase) -> Iterator[Finding]:
 
 @check("case", "tower_direction", "Use both the fore-aft and the side-side tower modes.")
 def _tower_direction(model: Model, case: LoadCase) -> Iterator[Finding]:
-    """Tower modes that rotate with the wind are exact for an axisymmetric tower only.
+    """Report an oblique wind on a tower whose fore-aft and side-side flexibility differ.
 
-    They rotate in matrices of the turbine, and if a mode is free in one direction only.
+    Tower modes that rotate with the wind are exact for an axisymmetric tower only.
+
+    The modes rotate if the turbine has constant matrices, or if a mode lacks its counterpart.
     """
     tower, modes = model.tower, model.tower_modes
-    in_pairs = all((f"tower_fa{k}" in modes) == (f"tower_ss{k}" in modes) for k in (1, 2))
-    if in_pairs and is_aeroelastic(model, case.operation):
+    all_paired = all((f"tower_fa{k}" in modes) == (f"tower_ss{k}" in modes) for k in (1, 2))
+    if all_paired and is_aeroelastic(model, case.operation):
         return
-    stiffness = tower.stiffness_tuner[::2] * [tower.stiffness_fa.mean(), tower.stiffness_ss.mean()]
-    paired = ("tower_fa1" in modes) == ("tower_ss1" in modes)
-    difference = np.ptp(stiffness) / stiffness.max() if paired else 1.0
+
+    first_tuners = tower.stiffness_tuner[::2]  # of the first fore-aft and side-side modes
+    stiffness = first_tuners * [tower.stiffness_fa.mean(), tower.stiffness_ss.mean()]
+    first_paired = ("tower_fa1" in modes) == ("tower_ss1" in modes)
+    difference = np.ptp(stiffness) / stiffness.max() if first_paired else 1.0
     if modes and difference * np.sin(case.operation.wind_heading) ** 2 > 0.05:
         yield (
             "The tower is not equally flexible in both directions (TwFADOF1, TwSSDOF1, TwFAStif, "
@@ -157,6 +182,7 @@ def _tower_direction(model: Model, case: LoadCase) -> Iterator[Finding]:
 
 @check("case", "current", "Give the sea state that occurs within the current.")
 def _waves_on_current(model: Model, case: LoadCase) -> Iterator[Finding]:
+    """Report a Doppler shift of the waves whose spectrum is not adapted to the current."""
     unchanged = any(sea.kind != "still" and sea.on_current is None for sea in case.seas)
     if model.doppler and (case.current or model.current) and unchanged:
         yield (
@@ -167,11 +193,13 @@ def _waves_on_current(model: Model, case: LoadCase) -> Iterator[Finding]:
 
 @check("loads", "regular_wave", "The amplitude in one regular wave is 1.414 σ.")
 def _regular_waves(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+    """Report how the statistics apply to a load case with regular waves."""
     if not any(sea.regular for sea in item.case.seas):
         return
-    statistics, text = item.statistics, "The sea consists of regular waves (WaveMod 1, 5 or 7)."
-    random = (statistics.nonlinearity > CONSTANT_AMPLITUDE) & (statistics.std > 0)
-    if item.rotor is not None or random.any():
+    statistics = item.statistics
+    text = "The sea consists of regular waves (WaveMod 1, 5 or 7)."
+    has_random_amplitude = (statistics.nonlinearity > CONSTANT_AMPLITUDE) & (statistics.std > 0)
+    if item.rotor is not None or has_random_amplitude.any():
         yield (
             f"{text} Means and standard deviations apply. Rotor channels and responses at several"
             " frequencies have the extremes and DELs of random amplitudes, which are too large."
@@ -182,8 +210,11 @@ def _regular_waves(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
 
 @check("case", "sea", "Check Hs and Tp of the load case.")
 def _seas(model: Model, case: LoadCase) -> Iterator[Finding]:
-    """The highest measured Hs is 19 m (WMO, 2013); seas break at 0.6 of the depth."""
-    scale = basin_scale(model)
+    """Report seas that have no height, are too high or too steep, or have an unusual period.
+
+    The highest measured Hs is 19 m (WMO, 2013); seas break at 0.6 of the depth.
+    """
+    scale = basin_scale(model)  # Froude scaling: lengths with it, periods with its square root
     for sea in case.seas:
         height, period = sea.significant_height, sea.peak_period
         if not height:
@@ -212,6 +243,7 @@ def _seas(model: Model, case: LoadCase) -> Iterator[Finding]:
 
 @check("case", "heading", "Angles are in degrees in files and in radians in Python.")
 def _angles(model: Model, case: LoadCase) -> Iterator[Finding]:
+    """Report angles beyond a full turn, which suggest degrees in place of radians."""
     angles = [("wave heading", sea.heading) for sea in case.seas]
     angles += [("wind heading", case.wind_heading)]
     if parked := case.parked:
@@ -223,7 +255,9 @@ def _angles(model: Model, case: LoadCase) -> Iterator[Finding]:
 
 @check("case", "heading", "Compute the coefficients for this heading, or in steps of 10°.")
 def _headings(model: Model, case: LoadCase) -> Iterator[Finding]:
-    """The spectrum is weighted as for a motion, which falls as ω⁻² above the peak.
+    """Report a wave heading at which the interpolated excitation is inaccurate.
+
+    The spectrum is weighted as for a motion, which falls as ω⁻² above the peak.
 
     Directional spreading averages the error out. Steps of 45° can hide a force from the estimate.
     """
@@ -231,12 +265,16 @@ def _headings(model: Model, case: LoadCase) -> Iterator[Finding]:
     if hydro.heading is None or not np.any(hydro.excitation) or len(hydro.omega) < 2:
         return
     for sea in case.seas:
-        steps = np.mod(np.outer([1, -1], hydro.heading - sea.heading) + 1e-9, 2 * np.pi).min(axis=1)
-        if sea.kind == "still" or steps.min() < 1e-6 or not headings_cover(hydro, sea.heading):
+        # The angles to the nearest heading of the data on each side of the sea's heading.
+        angles = np.mod(np.outer([1, -1], hydro.heading - sea.heading) + 1e-9, 2 * np.pi)
+        to_nearest = angles.min(axis=1)
+        if sea.kind == "still" or to_nearest.min() < 1e-6 or not headings_cover(hydro, sea.heading):
             continue
-        spectrum, gap = wave_spectrum(sea, hydro.omega), np.degrees(steps.sum())
-        motion = np.minimum(1.0, hydro.omega[spectrum.argmax()] / hydro.omega) ** 4
-        error = excitation_error(hydro, sea.heading, spectrum * motion * np.gradient(hydro.omega))
+
+        spectrum = wave_spectrum(sea, hydro.omega)
+        gap = np.degrees(to_nearest.sum())
+        weight = np.minimum(1.0, hydro.omega[spectrum.argmax()] / hydro.omega) ** 4
+        error = excitation_error(hydro, sea.heading, spectrum * weight * np.gradient(hydro.omega))
         if gap > 44.9 or (error.max() > 0.05 and sea.spreading is None):
             yield (
                 WARNING if gap > 44.9 else error.max(),
@@ -249,21 +287,29 @@ def _headings(model: Model, case: LoadCase) -> Iterator[Finding]:
 
 @check("case", "heading", "Compute the coefficients in steps of 10°.")
 def _headings_of_openfast(model: Model, case: LoadCase) -> Iterator[Finding]:
-    """The deck's own load case is expected to give the results of OpenFAST."""
+    """Report if OpenFAST's linear interpolation between headings gives other wave loads.
+
+    The deck's own load case is expected to give the results of OpenFAST.
+    """
     hydro, source = model.hydro, model.source
     if source is None or source.study.cases or hydro.heading is None or len(hydro.heading) < 2:
         return
     headings = wave_headings(case.seas)
     if not (np.any(hydro.excitation) and len(headings) and headings_cover(hydro, headings).all()):
         return
+
+    # Interpolating the unit vectors gives the weight of each heading h of the data at each wave
+    # heading m. The other indices are the frequency n, the DOF d and the method k.
     nodes = np.eye(len(hydro.heading))
     weights = [np.interp(headings, hydro.heading, node, period=2 * np.pi) for node in nodes]
     linear = np.einsum("hm,hnd->mnd", weights, excitation_at(hydro, hydro.omega, hydro.heading))
     forces = np.array([excitation_at(hydro, hydro.omega, headings), linear])
     variance = directional_spectrum(case.seas, hydro.omega, headings) * np.gradient(hydro.omega)
-    force_std, other = np.sqrt(np.einsum("mn,kmnd->kd", variance, np.abs(forces) ** 2))
-    floor = 0.3 * force_std.reshape(2, 3).max(axis=1).repeat(3) + 1e-300  # of forces and of moments
-    difference = np.abs(other - force_std) / np.maximum(force_std, floor)
+    force_std, openfast_std = np.sqrt(np.einsum("mn,kmnd->kd", variance, np.abs(forces) ** 2))
+
+    # A small load is compared with 30 % of the largest of the three forces, or of the moments.
+    floor = 0.3 * force_std.reshape(2, 3).max(axis=1).repeat(3) + 1e-300
+    difference = np.abs(openfast_std - force_std) / np.maximum(force_std, floor)
     if difference.max() > 0.05:
         yield (
             "The waves (WaveDir, WaveDirMod) lie between the headings of the coefficients. OpenFAST"
@@ -274,17 +320,20 @@ def _headings_of_openfast(model: Model, case: LoadCase) -> Iterator[Finding]:
 
 @check("case", "drift_heading", "Compute the second-order forces for this heading too.")
 def _drift_heading(model: Model, case: LoadCase) -> Iterator[Finding]:
-    """Hulls of three or four columns have nearly the same mean drift from every side."""
+    """Report a wave heading that the second-order forces do not cover.
+
+    Hulls of three or four columns have nearly the same mean drift from every side.
+    """
     if model.drift is None or model.drift_members is not None:
         return
     for sea in case.seas:
         if sea.kind == "still" or model.drift.covers(sea.heading):
             continue
         # The force is taken to change by at most its own size over a quarter of a turn.
-        turn = np.abs(np.angle(np.exp(1j * (model.drift.heading - sea.heading)))).min()
-        if turn > np.radians(1):
+        to_nearest = np.abs(np.angle(np.exp(1j * (model.drift.heading - sea.heading)))).min()
+        if to_nearest > np.radians(1):
             yield (
-                turn / (np.pi / 2),
+                to_nearest / (np.pi / 2),
                 f"There are no second-order wave forces for {np.degrees(sea.heading):.3g}° in"
                 f" {case.name!r}: those of the nearest heading are rotated.",
             )
@@ -292,21 +341,26 @@ def _drift_heading(model: Model, case: LoadCase) -> Iterator[Finding]:
 
 @check("case", "wind", "Check WindSpeed and Turbulence of the load case.")
 def _wind(model: Model, case: LoadCase) -> Iterator[Finding]:
-    """Turbines stop at 25 to 30 m/s; offshore turbulence is 5 to 20 %, and more in slow wind.
+    """Report operation above the usual cut-out speed, and an unusual turbulence intensity.
+
+    Turbines stop at 25 to 30 m/s; offshore turbulence is 5 to 20 %, and more in slow wind.
 
     The extreme turbulence model of IEC 61400-1 has up to 4 m/s at any wind below the rated one.
     """
     if case.wind_speed > 27 and case.parked is None:
         yield f"The turbine of {case.name!r} operates at a wind speed of {case.wind_speed:g} m/s."
-    fraction = case.turbulence if isinstance(case.turbulence, float) else 0.0
-    if 0 < fraction < 0.02 or (fraction > 0.35 and fraction * case.wind_speed > 4):
-        unit = "; the value is read in per cent" if fraction < 0.02 else ""
-        yield f"The turbulence of {case.name!r} is {100 * fraction:.2g} %{unit}."
+    intensity = case.turbulence if isinstance(case.turbulence, float) else 0.0
+    if 0 < intensity < 0.02 or (intensity > 0.35 and intensity * case.wind_speed > 4):
+        hint = "; the value is read in per cent" if intensity < 0.02 else ""
+        yield f"The turbulence of {case.name!r} is {100 * intensity:.2g} %{hint}."
 
 
 @check("input", "operation", "Check the rotor table and the values beside it.")
 def _operation(model: Model) -> Iterator[Finding]:
-    """Turbines have 200 to 600 W per square metre of the disk and blade tips at 60 to 110 m/s."""
+    """Report an implausible fine pitch, rated power, rotor speed or rotor table.
+
+    Turbines have 200 to 600 W per square metre of the disk and blade tips at 60 to 110 m/s.
+    """
     controller, radius = model.controller, model.rotor.diameter / 2
     if model.thrust_table is not None:
         yield from _rotor_table(model.thrust_table)
@@ -317,14 +371,16 @@ def _operation(model: Model) -> Iterator[Finding]:
         and abs(pitch := np.degrees(controller.fine_pitch or 0.0)) > 10
     ):
         yield f"The blade pitch below rated wind is {pitch:.3g}°."
+
     rating = controller if isinstance(controller, RotorSchedule) else controller.torque
-    speed = np.sqrt(basin_scale(model))
-    if not 100 < (density := rating.rated_power / (np.pi * radius**2)) / speed**3 < 900:
+    velocity_scale = np.sqrt(basin_scale(model))  # Froude scaling
+    power_density = rating.rated_power / (np.pi * radius**2)
+    if not 100 < power_density / velocity_scale**3 < 900:
         yield (
-            f"The rated power is {rating.rated_power / 1000000.0:.4g} MW, {density:.3g} W per"
+            f"The rated power is {rating.rated_power / 1000000.0:.4g} MW, {power_density:.3g} W per"
             " square metre of swept area."
         )
-    if not 40 < rating.rated_speed * radius / speed < 130:
+    if not 40 < rating.rated_speed * radius / velocity_scale < 130:
         yield f"The rated tip speed is {rating.rated_speed * radius:.3g} m/s."
     if rating.minimum_speed > rating.rated_speed:
         yield "The minimum rotor speed is above the rated speed."
@@ -335,6 +391,7 @@ def _operation(model: Model) -> Iterator[Finding]:
 
 @check("input", "operation", "Add generator_azimuth to the degrees of freedom.")
 def _open_speed_loop(model: Model) -> Iterator[Finding]:
+    """Report settings of the speed loop that are given although the rotor speed is fixed."""
     if not isinstance(model.controller, RotorSchedule):
         return
     names = ("torque_law", "loop_frequency", "loop_damping", "platform_feedback")
@@ -343,25 +400,33 @@ def _open_speed_loop(model: Model) -> Iterator[Finding]:
 
 
 def _rotor_table(table: RotorTable) -> Iterator[str]:
-    """At its largest power a rotor has a Cp of 0.4 to 0.5 and a Ct of about 0.8."""
-    name, best = Path(table.source).name, int(np.argmax(table.power))
+    """Report implausible coefficients in a rotor table, or too small a range of blade pitch.
+
+    At its largest power a rotor has a Cp of 0.4 to 0.5 and a Ct of about 0.8.
+    """
+    name = Path(table.source).name
+    best = int(np.argmax(table.power))
     power, thrust = table.power.flat[best], table.thrust.flat[best]
-    if not 0.25 < power < 16 / 27:
+    if not 0.25 < power < 16 / 27:  # the Betz limit
         yield f"The largest power coefficient in {name} is {power:.3g}."
     if not 0.4 < thrust < 1.2:
         yield f"The thrust coefficient at the largest power in {name} is {thrust:.3g}."
-    if (reach := float(np.degrees(np.ptp(table.pitch)))) < 5:
-        yield f"The blade pitch in {name} covers {reach:.2g}° only."
+    if (pitch_range := float(np.degrees(np.ptp(table.pitch)))) < 5:
+        yield f"The blade pitch in {name} covers {pitch_range:.2g}° only."
 
 
 @check("point", "data_range", "Compute the coefficients for these frequencies too.")
 def _data_cover_resonances(model: Model, point: OperatingPoint) -> Iterator[Finding]:
-    """Beyond the data the added mass goes to its value at infinite frequency, if that is known."""
-    omega, known = model.hydro.omega, model.hydro.added_mass_infinite is not None
+    """Report natural frequencies in heave, roll or pitch outside the hydrodynamic data.
+
+    Beyond the data the added mass goes to its value at infinite frequency, if that is known.
+    """
+    omega = model.hydro.omega
+    has_infinite_limit = model.hydro.added_mass_infinite is not None
     for name, w in zip(point.modes.names, point.modes.frequency, strict=True):
         if name not in ("heave", "roll", "pitch"):
             continue
-        if w > omega[-1] * (1.5 if known else 1.0) or w < 0.7 * omega[0]:
+        if w > omega[-1] * (1.5 if has_infinite_limit else 1.0) or w < 0.7 * omega[0]:
             yield (
                 f"The natural frequency in {name}, {w:.3g} rad/s, lies outside the hydrodynamic "
                 f"data ({omega[0]:.3g} to {omega[-1]:.3g} rad/s)."

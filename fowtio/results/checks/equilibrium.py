@@ -33,47 +33,57 @@ _LARGE_IMBALANCE = 0.04  # the whole turbine may be missing
 
 @check("point", "balance", "Check whether a mass is missing or counted twice.")
 def _balance(model: Model, point: OperatingPoint) -> Iterator[Finding]:
-    """Weight and moorings against the buoyancy at rest; 1 % is within what ballast adjusts.
+    """Report if weight and moorings differ from the buoyancy at rest by more than 1 %.
 
-    The effect of a small imbalance is the change of the draft, for which the hydrodynamic
-    coefficients do not hold.
+    Ballast can adjust that much. The effect of a small imbalance is the change of the draft, for
+    which the hydrodynamic coefficients do not hold.
     """
     system, hydro = point.system, point.system.hydro
     if "heave" not in system.dofs or "heave" in system.constrained or not hydro.volume:
         return
+
     # The platform is put at rest, because its mean heave includes the set-down by the moorings.
-    heave, offset = system.dofs.index("heave"), point.mean.offset.copy()
+    heave = system.dofs.index("heave")
+    offset = point.mean.offset.copy()
     offset[system.platform] = 0.0
     forces = [system.constant, *system.user_forces]
     if system.mooring is not None:  # a floater is in balance at the water level of its design
         mooring = at_water_level(system.mooring, -point.operation.water_level)
         forces.append(QuasiStaticMooring(mooring))
-    loads, stiffness = static_terms(forces, system.dofs, offset[None])
-    fraction = loads[:, 0, heave].sum() / (hydro.density * hydro.gravity * hydro.volume)
-    tendons = stiffness[0, heave, heave] > 2 * np.asarray(hydro.hydrostatic_stiffness)[2, 2]
-    allowance = 3 if tendons else 1  # tendons take up an imbalance with little motion
+    loads, (stiffness,) = static_terms(forces, system.dofs, offset[None])
+    net_force = loads[:, 0, heave].sum()  # the axes are force, position and DOF
+
+    fraction = net_force / (hydro.density * hydro.gravity * hydro.volume)
+    hydrostatic_heave = np.asarray(hydro.hydrostatic_stiffness)[2, 2]
+    has_tendons = stiffness[heave, heave] > 2 * hydrostatic_heave
+    allowance = 3 if has_tendons else 1  # tendons take up an imbalance with little motion
     if abs(fraction) <= 0.01 * allowance:
         return
+
     text = (
         f"Weight and moorings differ from the buoyancy at rest by {100 * abs(fraction):.0f} %,"
         f" so the floater {'rises' if fraction > 0 else 'sinks'}"
     )
-    if tendons or abs(fraction) > _LARGE_IMBALANCE:  # 3 % is a tenth of a usual pretension
+    if has_tendons or abs(fraction) > _LARGE_IMBALANCE:  # 3 % is a tenth of a usual pretension
         yield ERROR if abs(fraction) > GROSS_IMBALANCE * allowance else WARNING, f"{text}."
     else:
-        rise = abs(loads[:, 0, heave].sum() / stiffness[0, heave, heave])
+        rise = abs(net_force / stiffness[heave, heave])
         yield rise / draft(model), f"{text} by {rise:.2g} m."
 
 
 @check("point", "offset", "Check masses, moorings and thrust; the model is linear.")
 def _offset(model: Model, point: OperatingPoint) -> Iterator[Finding]:
-    """Beyond a tenth of the draft the water-plane and the volume change, beyond 10° the axes."""
+    """Report a mean tilt, heave, horizontal offset or yaw that is large for a linear model.
+
+    Beyond a tenth of the draft the water-plane and the volume change, beyond 10° the axes.
+    """
     offset = dict(zip(point.system.dofs, point.mean.offset, strict=True))
     where = point.label.lower()
     tilt = np.degrees(np.hypot(offset.get("roll", 0.0), offset.get("pitch", 0.0)))
     if tilt > 10:
         severity = ERROR if tilt > 30 else WARNING
         yield severity, f"The mean tilt is {tilt:.1f}° ({where})."
+
     depth, keel = model.depth, draft(model)
     heave = abs(offset.get("heave", 0.0))
     if keel > 0 and heave > 0.1 * keel:
@@ -82,6 +92,7 @@ def _offset(model: Model, point: OperatingPoint) -> Iterator[Finding]:
             severity,
             (f"The mean heave is {offset['heave']:.2f} m with a draft of {keel:.3g} m ({where})."),
         )
+
     drift = np.hypot(offset.get("surge", 0.0), offset.get("sway", 0.0))
     if drift > 0.2 * depth:
         severity = ERROR if drift > depth else WARNING
@@ -113,13 +124,14 @@ platforms below 5 s, heave up to 50 s, tilt up to 90 s), and of the reference fl
 
 @check("point", "natural_period", "Check masses, stiffness and moorings.")
 def _natural_periods(model: Model, point: OperatingPoint) -> Iterator[Finding]:
+    """Report natural periods outside the usual ranges, which are Froude-scaled for a basin."""
     where = point.label.lower()
-    for name, w in zip(point.modes.names, point.modes.frequency, strict=True):
+    for name, omega in zip(point.modes.names, point.modes.frequency, strict=True):
         low, high = _PERIODS.get(name, (0, np.inf))
         low, high = np.sqrt(basin_scale(model)) * np.array([low, high])
-        if not low < 2 * np.pi / w < high:
+        if not low < 2 * np.pi / omega < high:
             yield (
-                f"The natural period in {dof_label(name).lower()} is {2 * np.pi / w:.3g} s; "
+                f"The natural period in {dof_label(name).lower()} is {2 * np.pi / omega:.3g} s; "
                 f"floating turbines have {low:.3g} to {high:.3g} s ({where})."
             )
 
@@ -130,7 +142,10 @@ def _natural_periods(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     "Check mass and stiffness of this mode, and its row in table PUBLISHED PERIODS.",
 )
 def _published(model: Model, point: OperatingPoint) -> Iterator[Finding]:
-    """The reference studies are within 8 % of what is published, which holds without wind."""
+    """Report natural periods that differ from the study's published ones by more than 10 %.
+
+    The reference studies are within 8 % of what is published, which holds without wind.
+    """
     if model.source is None or point.wind_speed > 0:
         return
     modes = point.modes
@@ -154,7 +169,9 @@ def _published(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     " operation, the controller's gains and floating feedback.",
 )
 def _damping(model: Model, point: OperatingPoint) -> Iterator[Finding]:
-    """Drag can make up for a small negative damping; each load case is checked again.
+    """Report modes of platform and tower whose damping without drag is negative or very high.
+
+    Drag can make up for a small negative damping; each load case is checked again.
 
     Near rated wind speed, usual controllers drive the surge, which drag holds in any sea: the
     scorecard agrees with OpenFAST there. A pitch motion that they drive is a fault of their tuning.
@@ -193,8 +210,13 @@ def stall_drives(point: OperatingPoint, mode: str) -> bool:
 
 @check("point", "edgewise", "Simulate the load case, with unsteady aerofoils.")
 def _rotor_damping(model: Model, point: OperatingPoint) -> Iterator[Finding]:
-    """The modes of a rotor that is not locked are averages, so each azimuth is checked as well."""
-    modes, turbine, where = point.modes, point.system.linear_turbine, point.label.lower()
+    """Report an unstable rotor mode, or else a blade with negative damping at some azimuth.
+
+    The modes of a rotor that is not locked are averages, so each azimuth is checked as well.
+    """
+    modes = point.modes
+    turbine = point.system.linear_turbine
+    where = point.label.lower()
     ratios = np.where([is_rotor_mode(name) for name in modes.names], modes.damping_ratio, 0.0)
     if ratios.min(initial=0.0) < -1e-4:
         yield (
@@ -202,7 +224,8 @@ def _rotor_damping(model: Model, point: OperatingPoint) -> Iterator[Finding]:
             f"{100 * ratios.min():.2g} % of critical ({where}). The loads omit this instability."
         )
     elif blade := turbine.least_damped_blade:
-        azimuth, ratio = np.degrees(blade[0]), blade[1]
+        azimuth_rad, ratio = blade
+        azimuth = np.degrees(azimuth_rad)
         if ratio < 0:
             yield (
                 f"A blade at an azimuth of {azimuth:.0f}° vibrates in stalled flow: its damping is "

@@ -26,15 +26,19 @@ def farm_alerts(
     by_floater = {}
     for k, floater in enumerate(farm.floaters):
         floater_cases = [floater.own_case(case) for case in cases]
-        before = model_alerts(
+        floater_alerts = model_alerts(
             floater.model, floater_cases, [point.points[k] for point in points], settings
         )
-        by_floater[floater.name] = [alert for alert in before if alert.code != "no_moorings"]
-    shared = [*_omissions(farm, cases, points), *_of_moorings(farm)]
+        # A floater needs no moorings of its own, because the shared ones can hold it.
+        by_floater[floater.name] = [
+            alert for alert in floater_alerts if alert.code != "no_moorings"
+        ]
+
+    shared_alerts = [*_omissions(farm, cases, points), *_mooring_input_alerts(farm)]
     for point in dict.fromkeys(points):
         names = [case.name for case, other in zip(cases, points, strict=True) if other is point]
-        shared += _of_lines(farm, point, names)
-    return tuple(by_severity([*shared, *_named(by_floater)]))
+        shared_alerts += _mooring_state_alerts(farm, point, names)
+    return tuple(by_severity([*shared_alerts, *_named(by_floater)]))
 
 
 def farm_loads_alerts(farm: Farm, loads: Sequence[FarmCaseResult]) -> list[Alert]:
@@ -58,44 +62,48 @@ def farm_loads_alerts(farm: Farm, loads: Sequence[FarmCaseResult]) -> list[Alert
     return [*slack, *_named(by_floater)]
 
 
-def _named(alerts: Mapping[str, Iterable[Alert]]) -> Iterator[Alert]:
-    """Yield each alert once, with the names of its floaters unless it concerns all."""
+def _named(alerts_by_floater: Mapping[str, Iterable[Alert]]) -> Iterator[Alert]:
+    """Yield each alert of the floaters once, prefixed with their names unless all have it."""
     floaters: dict[Alert, list[str]] = {}
-    for name, floater_alerts in alerts.items():
+    for name, floater_alerts in alerts_by_floater.items():
         for alert in floater_alerts:
             floaters.setdefault(alert, []).append(name)
     for alert, names in floaters.items():
-        prefix = f"{', '.join(names)}: " if len(names) < len(alerts) else ""
+        prefix = f"{', '.join(names)}: " if len(names) < len(alerts_by_floater) else ""
         yield replace(alert, message=prefix + alert.message)
 
 
-def _of_moorings(farm: Farm) -> Iterator[Alert]:
-    """Yield the notes of reading, and the checks of the shared moorings on the first hull."""
+def _mooring_input_alerts(farm: Farm) -> Iterator[Alert]:
+    """Yield the notes from reading a farm, and the alerts on the input of its shared moorings."""
     for text in farm.source.notes if farm.source else ():
         yield text if isinstance(text, Alert) else note("assumption", text)
     if farm.mooring is None:
         return
-    carrier = replace(farm.floaters[0].model, mooring=farm.mooring)
-    for alert in run_checks("input", (carrier,), (), _OF_MOORINGS):
+
+    # The checks take a single model, so the first floater is given the shared moorings.
+    stand_in = replace(farm.floaters[0].model, mooring=farm.mooring)
+    for alert in run_checks("input", (stand_in,), cases=(), codes=_OF_MOORINGS):
         yield replace(alert, message=f"Shared moorings: {alert.message}")
+
+    # Inputs that are not modelled; () means that their alerts concern all load cases.
     parts = ["always", "mooring"]
     if farm.mooring.dynamics:
         parts.append("line dynamics")
     yield from entry_alerts(farm.source.inputs if farm.source else (), dict.fromkeys(parts, ()))
 
 
-def _of_lines(farm: Farm, point: FarmPoint, cases: Sequence[str]) -> Iterator[Alert]:
+def _mooring_state_alerts(farm: Farm, point: FarmPoint, cases: Sequence[str]) -> Iterator[Alert]:
     """Yield the checks of the shared moorings in the equilibrium of named load cases."""
     for group, state in zip(point.position.groups, point.position.states, strict=True):
-        model, floater_point = (
-            farm.floaters[group.floaters[0]].model,
-            point.points[group.floaters[0]],
-        )
+        # The checks take a single floater, so the first of the group is given the shared lines.
+        first = group.floaters[0]
+        model = farm.floaters[first].model
+        floater_point = point.points[first]
         system = replace(floater_point.system, mooring=group.system)
-        carrier = replace(
+        stand_in = replace(
             floater_point, system=system, mean=replace(floater_point.mean, mooring=state)
         )
-        for alert in run_checks("point", (model, carrier), cases, _AT_POINT):
+        for alert in run_checks("point", (model, stand_in), cases, _AT_POINT):
             yield replace(alert, message=f"Shared moorings: {alert.message}")
 
 
@@ -105,9 +113,11 @@ def _omissions(
     """Yield the interactions between floaters that are not modelled."""
     if len(farm.floaters) < 2:
         return
-    winds = [(case.name, f.own_case(case)) for case in cases for f in farm.floaters]
+    local_cases = [(case.name, f.own_case(case)) for case in cases for f in farm.floaters]
     operating = [
-        name for name, local_case in winds if local_case.wind_speed and local_case.parked is None
+        name
+        for name, local_case in local_cases
+        if local_case.wind_speed and local_case.parked is None
     ]
     yield Alert(
         severity=WARNING if operating else INFO,
@@ -123,6 +133,7 @@ def _omissions(
         message="The floaters do not interact hydrodynamically: each is in the undisturbed waves,"
         " with the phase of its position. Their second-order wave forces are independent.",
     )
+    # All operating points have the same groups of lines.
     groups = (group for point in points[:1] for group in point.position.groups)
     for group in groups:
         if len(group.floaters) > 1 and group.system.dynamics and group.system.dynamics.in_waves:

@@ -25,13 +25,15 @@ _AT_REST = 1e-6  # m or rad; smaller standard deviations are rounding errors
 
 @check("point", "user_force", "Check the dofs of the force and Model.dofs.")
 def _degrees_of_freedom(model: Model, point: OperatingPoint) -> Iterator[Finding]:
+    """Report user forces that act on locked DOFs only, on the rotor, or on the tower."""
     for force in model.forces:
-        free, subject = set(force.dofs) & set(point.system.dofs), f"The force {force.name!r}"
-        if not free:
+        free_dofs = set(force.dofs) & set(point.system.dofs)
+        subject = f"The force {force.name!r}"
+        if not free_dofs:
             yield f"{subject} has no effect: the model has locked {', '.join(force.dofs)}."
-        if free.intersection(ROTOR_SIGNALS):
+        if free_dofs.intersection(ROTOR_SIGNALS):
             yield f"{subject} acts on the rotor, but the closed-loop simulation omits it."
-        if free.intersection(TOWER_MODES):
+        if free_dofs.intersection(TOWER_MODES):
             yield (
                 WARNING,
                 f"{subject} acts on the tower. The motions include it; the tower loads do not.",
@@ -41,11 +43,16 @@ def _degrees_of_freedom(model: Model, point: OperatingPoint) -> Iterator[Finding
 
 @check("loads", "unstable", "Check the signs: positive terms oppose the motion.", severity=ERROR)
 def _converged_terms(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
-    """The modes of the operating point have only the initial coefficients of iterated forces."""
-    response, point, terms = item.response, item.point, item.response.linearised
+    """Report modes that the converged linearisation of the user's forces makes unstable.
+
+    The modes of the operating point have only the initial coefficients of iterated forces.
+    """
+    response, point = item.response, item.point
+    terms = response.linearised
     iterated = [force.name for force in model.forces if force.name in response.convergence]
     if not iterated:
         return
+
     converged = ConstantMatrices(  # includes drag and moorings
         "iterated forces",
         response.retained,
@@ -61,9 +68,10 @@ def _converged_terms(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     except ValueError as error:
         yield f"{where}, {error}."
         return
-    before = dict(zip(point.modes.names, point.modes.damping_ratio, strict=True))
+
+    initial_ratios = dict(zip(point.modes.names, point.modes.damping_ratio, strict=True))
     for name, ratio in zip(modes.names, modes.damping_ratio, strict=True):
-        if ratio < -DAMPING_MARGIN < before.get(name, 0.0):
+        if ratio < -DAMPING_MARGIN < initial_ratios.get(name, 0.0):
             yield f"{where}, {name} is unstable: its damping is {100 * ratio:.2g} % of critical."
 
 
@@ -73,17 +81,20 @@ def _converged_terms(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     "Check that static returns K = -df/dx, or linearise the force over the motion.",
 )
 def _force_tangent(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
-    """Each DOF is displaced by ±2σ, and the others by their conditional means."""
+    """Report a user force that deviates from its tangent within the range of the motion.
+
+    Each DOF is displaced by ±2σ, and the others by their conditional means.
+    """
     dofs, mean, response = item.point.system.dofs, item.point.mean, item.response
     for force in model.forces:
         if overrides(force, "linearise") or isinstance(force, LinearisedForce):
             continue
         std = np.sqrt(np.diag(response.covariance))
-        (at_rest,), (tangent,) = static_terms([force], dofs, mean.offset[None])
+        (at_mean,), (tangent,) = static_terms([force], dofs, mean.offset[None])
         for k in np.flatnonzero(np.isin(dofs, force.dofs) & (std > _AT_REST)):
             step = response.offset + np.outer([-2, 2], response.covariance[k] / std[k])
             (exact,), _ = static_terms([force], dofs, mean.offset + step)
-            error = np.abs(exact - at_rest + step @ tangent.T)[:, k].max()
+            error = np.abs(exact - at_mean + step @ tangent.T)[:, k].max()
             restoring = 2 * std[k] * abs(mean.stiffness[k, k])
             if error > _TANGENT_RTOL * restoring:
                 yield (

@@ -39,6 +39,7 @@ def _frequency_range(settings: Settings) -> tuple[float, float]:
 
 @check("settings", "frequency_grid", _EXTEND)
 def _resonances_in_range(settings: Settings, points: Sequence[OperatingPoint]) -> Iterator[Finding]:
+    """Report a frequency range that is far too wide, or excludes a mode or rotor harmonic."""
     low, high = _frequency_range(settings)
     if _HIGHEST < high < np.inf:
         yield INFO, f"The frequency grid extends to {high:.3g} Hz, far beyond any response."
@@ -57,13 +58,18 @@ def _resonances_in_range(settings: Settings, points: Sequence[OperatingPoint]) -
 
 @check("loads", "frequency_grid", _EXTEND)
 def _response_in_range(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
-    """The PSD is extrapolated to the default range, as a constant below and with ω⁻⁵ above."""
-    omega, outputs, (low, high) = item.omega, item.point.outputs, default_range(item.point)
-    widths = np.array([omega[0] - low, omega[-1] / 4 * (1 - (omega[-1] / high) ** 4)])
-    if np.all(widths < 1e-6 * low):
+    """Report a channel with a noticeable part of its variance outside the frequency range.
+
+    The PSD is extrapolated to the default range, as a constant below and with ω⁻⁵ above.
+    """
+    omega, outputs = item.omega, item.point.outputs
+    low, high = default_range(item.point)
+    # The variance of each tail is the PSD at that end of the grid times this width.
+    tail_widths = np.array([omega[0] - low, omega[-1] / 4 * (1 - (omega[-1] / high) ** 4)])
+    if np.all(tail_widths < 1e-6 * low):
         return
     spectra = excited_spectra(outputs, item.omega, item.fixed_frame_spectra)
-    omitted = spectra[:, [0, -1]] @ widths.clip(0.0)
+    omitted = spectra[:, [0, -1]] @ tail_widths.clip(0.0)
     fraction = np.nan_to_num(omitted / (omitted + moments(spectra, omega, 0)))
     if fraction.max() > ALERT_TOLERANCE:
         yield (
@@ -80,6 +86,7 @@ def _response_in_range(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     "Increase NFreq or refine FreqFile. Give a motion without damping drag, AddBLin or AddBQuad.",
 )
 def _peaks_resolved(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+    """Report spectral peaks that the grid does not resolve, and a failed iteration with them."""
     peaks = [
         f"{item.point.outputs.names[peak.channel]} at {peak.frequency / 2 / np.pi:.4g} Hz"
         for peak in item.unresolved_peaks
@@ -140,7 +147,9 @@ def _finite_duration(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     spectra = _relevant_spectra(item)
     duration = SEA_STATE / model.hydro.frequency_scale
     for dof in damping.dofs:
-        spectrum = spectra[outputs.names.index(MOTION_CHANNELS[dof][0])]
+        channel, _ = MOTION_CHANNELS[dof]
+        spectrum = spectra[outputs.names.index(channel)]
+        # A resonance with the half-width 1 / duration has the variance π S_max / duration.
         share = np.pi / duration * spectrum.max() / moments(spectrum, omega, 0)
         if share > ALERT_TOLERANCE:
             yield (
@@ -189,7 +198,9 @@ def _damping_sensitivity(model: Model, item: LoadCaseResult) -> Iterator[Finding
 
 @check("loads", "sampling_error", "NRealisations sets the number of wind records.", severity=INFO)
 def _sampling_error(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
-    """A channel that rarely leaves a limit of the controller has few events in the records.
+    """Report the rotor channel whose simulated σ has the largest standard error, if it is large.
+
+    A channel that rarely leaves a limit of the controller has few events in the records.
 
     The σ of an almost constant channel, such as the torque above rated wind, is negligible.
     """
@@ -212,10 +223,14 @@ def _variance(model: Model, sea: SeaState, low: float = 0.0, high: float = np.in
 
 @check("case_settings", "sea_spectrum", "Extend the data, or FreqMin and FreqMax.")
 def _covered(model: Model, case: LoadCase, settings: Settings) -> Iterator[Finding]:
-    """A tenth of the energy above the data matters little; the excitation is small there."""
-    omega, grid = model.hydro.omega, 2 * np.pi * np.array(_frequency_range(settings))
-    ranges = (
-        ("grid of frequencies", grid[0], grid[1], 0.05),
+    """Report seas with much of their energy outside the frequency grid or the hydrodynamic data.
+
+    A tenth of the energy above the data matters little; the excitation is small there.
+    """
+    omega = model.hydro.omega
+    grid_low, grid_high = 2 * np.pi * np.array(_frequency_range(settings))
+    ranges = (  # name, limits [rad/s], and the fraction of the energy that may lie outside
+        ("grid of frequencies", grid_low, grid_high, 0.05),
         ("hydrodynamic data", min(omega[0], 0.2 / np.sqrt(basin_scale(model))), omega[-1], 0.15),
     )
     for sea in case.seas:
@@ -233,6 +248,7 @@ def _covered(model: Model, case: LoadCase, settings: Settings) -> Iterator[Findi
 
 @check("loads", "sea_spectrum", "Increase NFreq, or add frequencies to FreqFile.")
 def _resolved(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+    """Report a JONSWAP or Pierson–Moskowitz sea whose variance the grid misses by over 5 %."""
     case, grid = item.case, item.response.excitation.omega
     for sea in case.seas:
         exact = _variance(model, sea, grid[0], grid[-1])

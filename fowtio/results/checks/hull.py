@@ -31,7 +31,10 @@ def _depth(model: Model) -> Iterator[Finding]:
 
 @check("hydrodyn", "drag_coefficient", "Check Cd and AxCd of the members, and AddBQuad.")
 def _drag_coefficients(model: Model, hydrodyn: HydroDyn) -> Iterator[Finding]:
-    """Cylinders have 0.4 to 2; the heave plates of the OC4 hull have 9.6."""
+    """Report drag coefficients that are negative, very large or very small.
+
+    Cylinders have 0.4 to 2; the heave plates of the OC4 hull have 9.6.
+    """
     members = hydrodyn.members
     for name, values, maximum in (
         ("A drag coefficient", np.ravel([m.drag for m in members.segments]), 5.0),
@@ -47,11 +50,13 @@ def _drag_coefficients(model: Model, hydrodyn: HydroDyn) -> Iterator[Finding]:
 
 @check("input", "drag_coefficient", "Check AddBQuad.")
 def _quadratic_damping(model: Model) -> Iterator[Finding]:
+    """Report AddBQuad above 100 times the drag of a cube with the hull's volume and Cd = 1."""
     hydro = model.hydro
-    quadratic = np.diag(model.quadratic_damping).reshape(-1, 6).sum(axis=0)
-    side = cube_side(hydro)  # that of the IEA 15 MW floater is 2 to 6 times this
-    cube = hydro.density / 2 * np.repeat([side**2, side**5], 3)
-    for name, damping, usual in zip(PLATFORM_DOFS, quadratic, cube, strict=True):
+    quadratic = np.diag(model.quadratic_damping).reshape(-1, 6).sum(axis=0)  # over the bodies
+    side = cube_side(hydro)
+    # Three translations, then three rotations. The IEA 15 MW floater has 2 to 6 times this drag.
+    cube_drag = hydro.density / 2 * np.repeat([side**2, side**5], 3)
+    for name, damping, usual in zip(PLATFORM_DOFS, quadratic, cube_drag, strict=True):
         if damping > 100 * usual > 0:
             yield (
                 f"Additional quadratic damping in {name} is {damping:.3g}, {damping / usual:.2g}"
@@ -61,18 +66,32 @@ def _quadratic_damping(model: Model) -> Iterator[Finding]:
 
 @check("hydrodyn", "tapered_member", "Expect differences from OpenFAST 5.0.")
 def _tapered_members(model: Model, hydrodyn: HydroDyn) -> Iterator[Finding]:
-    """Two defects of HydroDyn that fowtio does not reproduce."""
+    """Report tapered members that meet two defects of HydroDyn, which fowtio does not reproduce."""
     members = hydrodyn.members
-    wet = (joint for joint in members.joints if joint.position[2] <= 0)
-    loaded = {m.name for j in wet for m, _ in j.ends if j.drag or not m.potential}
-    if names := ", ".join(name for name in reversed_tapers(hydrodyn.input) if name in loaded):
+    wet_joints = (joint for joint in members.joints if joint.position[2] <= 0)
+    with_end_loads = {
+        member.name for j in wet_joints for member, _ in j.ends if j.drag or not member.potential
+    }
+    if names := ", ".join(
+        name for name in reversed_tapers(hydrodyn.input) if name in with_end_loads
+    ):
         yield (
             f"HydroDyn exchanges the sections MPropSetID1 and MPropSetID2 in the end loads of the"
             f" tapered members {names}; fowtio does not. Exchange their ends in the member table."
         )
-    filled = [t for f in hydrodyn.fillings for t in f.tanks if t.fraction_below(f.level)]
-    grown = [m for m in members.segments if m.growth.any() and not m.potential]
-    cones = {m.name: m for m in (*filled, *grown) if not m.sides and np.ptp(m.diameters)}
+
+    filled = [
+        tank
+        for filling in hydrodyn.fillings
+        for tank in filling.tanks
+        if tank.fraction_below(filling.level)
+    ]
+    grown = [member for member in members.segments if member.growth.any() and not member.potential]
+    cones = {
+        member.name: member
+        for member in (*filled, *grown)
+        if not member.sides and np.ptp(member.diameters)
+    }
     if cones:
         yield (
             "HydroDyn overestimates the moment of inertia of ballast (FillMList) and marine growth"
@@ -121,7 +140,10 @@ def _assumptions(model: Model) -> Iterator[Finding]:
 
 @check("input", "added_mass", "Check the radiation data (.1) and their length scale.")
 def _added_mass(model: Model) -> Iterator[Finding]:
-    """Published WAMIT data are symmetric within 3 %; added mass can be locally negative."""
+    """Report added mass that is negative, asymmetric, or implausible for the displaced mass.
+
+    Published WAMIT data are symmetric within 3 %; added mass can be locally negative.
+    """
     hydro = model.hydro
     infinite = infinite_added_mass(hydro)
     if (minimum := minimum_eigenvalue(_in_waves(model).added_mass)) < -0.05:
@@ -136,14 +158,17 @@ def _added_mass(model: Model) -> Iterator[Finding]:
             f"The added mass is not symmetric: values differ by {100 * difference:.0f} %.",
         )
     if hydro.volume and hydro.volume > 0:
-        ratio = np.diag(infinite)[:3] / (hydro.density * hydro.volume)
+        ratio = np.diag(infinite)[:3] / (hydro.density * hydro.volume)  # surge, sway and heave
         if not (0.01 < ratio.max() < 10):  # spars 0.9, barges 3, heave plates 1.3
             yield f"The largest added mass is {ratio.max():.3g} times the displaced mass."
 
 
 @check("input", "radiation_damping", "Check the radiation data (.1).")
 def _radiation_damping(model: Model) -> Iterator[Finding]:
-    """Rounding and panels leave up to 1 % in published data."""
+    """Report radiation damping that is missing, negative or asymmetric.
+
+    Rounding and panels leave up to 1 % in published data.
+    """
     hydro = model.hydro
     damping = hydro.radiation_damping
     if not np.any(damping):
@@ -163,16 +188,20 @@ def _radiation_damping(model: Model) -> Iterator[Finding]:
 
 @check("input", "haskind", "Check that the .1 and .3 files have the same hull and length scale.")
 def _haskind(model: Model) -> Iterator[Finding]:
-    """Published data meet the relation within 20 %."""
+    """Report excitation and radiation damping that violate Haskind's relation.
+
+    Published data meet the relation within 20 %.
+    """
     hydro = model.hydro
     ratio = haskind_ratio(hydro)
     if ratio is None or not np.any(hydro.excitation):
         return
-    bad = [k for k in range(5) if np.isfinite(ratio[k]) and not 0.8 < ratio[k] < 1.25]
-    if bad:
-        worst = max(bad, key=lambda k: abs(np.log(max(ratio[k], 1e-9))))
+    surge_to_pitch = range(5)
+    bad_dofs = [k for k in surge_to_pitch if np.isfinite(ratio[k]) and not 0.8 < ratio[k] < 1.25]
+    if bad_dofs:
+        worst = max(bad_dofs, key=lambda k: abs(np.log(max(ratio[k], 1e-9))))
         yield (
-            abs(np.sqrt(ratio[worst]) - 1),  # of the excitation
+            abs(np.sqrt(ratio[worst]) - 1),  # the effect: the relative error of the excitation
             f"The excitation implies {ratio[worst]:.3g} times the radiation damping of the data in "
             f"{PLATFORM_DOFS[worst]} (Haskind's relation).",
         )
@@ -180,19 +209,27 @@ def _haskind(model: Model) -> Iterator[Finding]:
 
 @check("input", "kramers_kronig", "Check that added mass and damping come from the same run.")
 def _causality(model: Model) -> Iterator[Finding]:
-    """Published data agree within 30 %, also where they end early."""
+    """Report added mass and radiation damping that violate the Kramers-Kronig relation.
+
+    Published data agree within 30 %, also where they end early.
+    """
     hydro = _in_waves(model)
     if not np.any(hydro.radiation_damping) or len(hydro.omega) < 10:
         return
     consistency = radiation_consistency(hydro)
     mean = np.mean(hydro.added_mass, axis=0)
-    change = np.sqrt(np.mean((hydro.added_mass - mean) ** 2, axis=0))
-    fraction = np.diag(consistency.spread / np.maximum(change, 1e-300))
-    bad = [k for k in range(5) if np.isfinite(consistency.misfit[k, k]) and fraction[k] > 0.5]
-    if bad:
-        worst = max(bad, key=lambda k: fraction[k])
+    variation = np.sqrt(np.mean((hydro.added_mass - mean) ** 2, axis=0))
+    fraction = np.diag(consistency.spread / np.maximum(variation, 1e-300))
+
+    surge_to_pitch = range(5)
+    bad_dofs = [
+        k for k in surge_to_pitch if np.isfinite(consistency.misfit[k, k]) and fraction[k] > 0.5
+    ]
+    if bad_dofs:
+        worst = max(bad_dofs, key=lambda k: fraction[k])
         yield (
-            (consistency.spread / np.hypot(mean, change))[worst, worst],  # of the added mass
+            # The effect is the inconsistency over the root mean square of the added mass.
+            (consistency.spread / np.hypot(mean, variation))[worst, worst],
             f"Added mass and radiation damping in {PLATFORM_DOFS[worst]} are inconsistent:"
             f" {100 * fraction[worst]:.0f} % of the variation of the added mass disagrees with the"
             " damping (Kramers-Kronig relation).",
@@ -201,12 +238,16 @@ def _causality(model: Model) -> Iterator[Finding]:
 
 @check("input", "another_hull", "Check HydroFile, PotFile, WAMITULEN, PtfmVol0 and the members.")
 def _another_hull(model: Model) -> Iterator[Finding]:
-    """Members that pierce the water describe the hull: volume and water-plane must be theirs."""
+    """Report coefficients whose volume or water-plane area differs from that of the members.
+
+    The members are taken to describe the whole hull if any of them pierces the water.
+    """
     source, hydro = model.source, model.hydro
     if source is None or not any(member.pierces for member in source.members.segments):
         return
     # The table DRAG MEMBERS may hold just the parts of the hull whose drag matters.
     severity = INFO if source.study.parts.members else WARNING
+    # With ρ g = 1, the heave stiffness is the water-plane area.
     displaced, _, stiffness = buoyancy(source.members.segments, density=1.0, gravity=1.0)
     for name, of_members, of_file, unit in (
         ("displaced volume", displaced, hydro.volume or 0.0, "m³"),
@@ -220,19 +261,27 @@ def _another_hull(model: Model) -> Iterator[Finding]:
 
 @check("input", "another_hull", "Check HydroFile, PotFile, WAMITULEN and PtfmVol0.")
 def _long_waves(model: Model) -> Iterator[Finding]:
-    """In long waves a hull moves with the water, so the forces follow from mass and stiffness."""
+    """Report a heave or surge excitation that has the wrong limit at low frequencies.
+
+    In long waves a hull moves with the water, so the forces follow from mass and stiffness.
+    """
     hydro = model.hydro
     if hydro.excitation is None or hydro.members is not None or not np.any(hydro.excitation):
         return
-    stiffness, deep = waterplane_area(hydro) * hydro.density * hydro.gravity, draft(model)
-    if hydro.omega[0] ** 2 / hydro.gravity * deep < 0.1 and stiffness > 0:  # as exp(-k draft)
-        force = float(np.median(np.abs(hydro.excitation[:, 0, 2])))
+
+    stiffness = waterplane_area(hydro) * hydro.density * hydro.gravity
+    hull_draft = draft(model)
+    lowest, heave = 0, 2  # indices of frequency and DOF
+    # The wave pressure decays as exp(-k draft), with k = ω² / g.
+    if hydro.omega[lowest] ** 2 / hydro.gravity * hull_draft < 0.1 and stiffness > 0:
+        force = float(np.median(np.abs(hydro.excitation[:, lowest, heave])))
         if not 0.7 < force / stiffness < 1.3:
             yield (
                 f"In long waves the heave force is {force / 1e3:.4g} kN per metre, but the"
                 f" hydrostatic stiffness is {stiffness / 1e3:.4g} kN/m; they must be the same."
             )
-    fraction = surge_force_ratio(hydro, deep)
+
+    fraction = surge_force_ratio(hydro, hull_draft)
     if fraction is not None and not 0.5 < fraction.real < 1.5:  # reference hulls: 0.79 to 0.99
         yield (
             f"In long waves the horizontal force is {abs(fraction):.2g} times that on the displaced"

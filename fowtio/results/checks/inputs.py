@@ -26,15 +26,16 @@ def applied_coverage(model: Model, cases: Sequence[LoadCase]) -> list[Entry]:
     """Return all inputs of a model; those of a part that no load case uses have no effect."""
     if model.source is None:
         return []
-    parts = {part for case in cases for part in _parts(model, model.source, case)}
+    used_parts = {part for case in cases for part in _parts(model, model.source, case)}
     inputs = model.source.inputs
-    applied = {(entry.path, entry.line, entry.name) for entry in inputs if entry.part in parts}
+    # An input can be listed under several parts. If one is used, its unused entries are dropped.
+    applied = {(entry.path, entry.line, entry.name) for entry in inputs if entry.part in used_parts}
     return [
         entry
-        if entry.part in parts or entry.state == NO_EFFECT
+        if entry.part in used_parts or entry.state == NO_EFFECT
         else entry._replace(state=NO_EFFECT, effect=f"It applies {PARTS[entry.part]}.")
         for entry in inputs
-        if entry.part in parts or (entry.path, entry.line, entry.name) not in applied
+        if entry.part in used_parts or (entry.path, entry.line, entry.name) not in applied
     ]
 
 
@@ -42,11 +43,14 @@ def input_alerts(model: Model, cases: Sequence[LoadCase]) -> Iterator[Alert]:
     """Yield the alerts for the inputs of the parts that the load cases use."""
     if model.source is None:
         return
-    parts = [(case.name, _parts(model, model.source, case)) for case in cases]
-    names = {part: tuple(name for name, used in parts if part in used) for part in PARTS}
+    parts_by_case = [(case.name, _parts(model, model.source, case)) for case in cases]
+    cases_by_part = {
+        part: tuple(name for name, used in parts_by_case if part in used) for part in PARTS
+    }
+    # The alerts of a part name its load cases, unless all load cases use it.
     concerned = {
         part: case_names if len(case_names) < len(cases) else ()
-        for part, case_names in names.items()
+        for part, case_names in cases_by_part.items()
         if case_names
     }
     yield from entry_alerts(model.source.inputs, concerned)
@@ -56,9 +60,11 @@ def input_alerts(model: Model, cases: Sequence[LoadCase]) -> Iterator[Alert]:
 
 
 def entry_alerts(inputs: Sequence[Entry], cases: Mapping[str, tuple[str, ...]]) -> Iterator[Alert]:
-    """Yield one warning for each effect, and one note for each module with small effects.
+    """Yield alerts on ignored inputs: a warning per effect, and a note per module for minor ones.
 
-    `cases` gives `Alert.states` for each part that is in use.
+    `cases` maps each part of the model that is in use to the names of its load cases; no names mean
+    all. An entry with `of` is a parameter of another input, and one with `alert` is reported
+    elsewhere.
     """
     warnings: dict[tuple[str, str, str, tuple[str, ...]], list[Entry]] = {}
     notes: dict[str, list[Entry]] = {}
@@ -70,19 +76,22 @@ def entry_alerts(inputs: Sequence[Entry], cases: Mapping[str, tuple[str, ...]]) 
             warnings.setdefault(key, []).append(entry)
         elif not entry.of:
             notes.setdefault(entry.module, []).append(entry)
-    for (whole_part, state, effect, states), entries in warnings.items():
+
+    # An entry has a code of its own if all loads of a part of the turbine are missing.
+    for (own_code, state, effect, states), entries in warnings.items():
         code, start, remedy = _WARNINGS[state]
         message = f"{start}: {_listed([e for e in entries if not e.of])}. {effect}"
         if parameters := dict.fromkeys(entry.name for entry in entries if entry.of):
             message += f" Also ignored: {', '.join(parameters)}."
         yield Alert(
             severity=WARNING,
-            code=whole_part or code,
+            code=own_code or code,
             message=message,
             remedy=remedy,
             states=states,
-            effect=1.0 if whole_part else None,
+            effect=1.0 if own_code else None,
         )
+
     for k, entries in enumerate(notes.values(), 1):
         message = f"Not modelled, with a small effect: {_listed(entries)}."
         remedy = "For the effects, see fowtio check --inputs." if k == len(notes) else ""
@@ -91,63 +100,68 @@ def entry_alerts(inputs: Sequence[Entry], cases: Mapping[str, tuple[str, ...]]) 
 
 def _listed(entries: Sequence[Entry]) -> str:
     """Return inputs with their lines by file. An input in several files is listed for the first."""
-    first = {entry.name: entry.path for entry in reversed(entries)}
-    shown = dict.fromkeys(entry.path for entry in entries if first[entry.name] == entry.path)
+    first_path = {entry.name: entry.path for entry in reversed(entries)}
+    listed_paths = dict.fromkeys(
+        entry.path for entry in entries if first_path[entry.name] == entry.path
+    )
     texts = [
         ", ".join(f"{e.setting} (line {e.line})" for e in entries if e.path == path)
         + f" in {path.name}"
-        for path in shown
+        for path in listed_paths
     ]
-    others = list(dict.fromkeys(e.path.name for e in entries if e.path not in shown))
-    if others:
-        texts.append(f"also in {first_few(others)}")
+    other_files = list(dict.fromkeys(e.path.name for e in entries if e.path not in listed_paths))
+    if other_files:
+        texts.append(f"also in {first_few(other_files)}")
     return "; ".join(texts)
 
 
 def _parts(model: Model, source: Source, case: LoadCase) -> set[str]:
     """Return the keys of `PARTS` that a load case uses."""
-    study, turbine = source.study, turbine_model(model, case.operation)
+    study = source.study
+    turbine = turbine_model(model, case.operation)
     is_deck_case = case.name == "deck" and any(
         case.name == known.name for known in source.load_cases
     )
-    waves = any(sea.kind != "still" for sea in case.seas)
-    structure = turbine_table(model, case.operation) is None
-    wind = structure and case.wind_speed > 0
-    operation = isinstance(turbine, ControlledTurbine | HeldTurbine)
-    rotor = operation and source.original.closed_loop
-    second_order = waves and study.drift_file is None and study.options.wave_drift == "full"
-    elastic = is_aeroelastic(model, case.operation)
+    has_waves = any(sea.kind != "still" for sea in case.seas)
+    from_structure = turbine_table(model, case.operation) is None  # not from tabulated matrices
+    has_wind_loads = from_structure and case.wind_speed > 0
+    has_rotor_model = isinstance(turbine, ControlledTurbine | HeldTurbine)
+    closed_loop = has_rotor_model and source.original.closed_loop
+    second_order = has_waves and study.drift_file is None and study.options.wave_drift == "full"
+    aeroelastic = is_aeroelastic(model, case.operation)
     dofs = [d for d in model.structure.rotor_dofs if model.dofs == ALL_DOFS or d in model.dofs]
-    free = {m: elastic and any(dof.startswith(m) for dof in dofs) for m in ROTOR_MODES}
+    is_free = {m: aeroelastic and any(dof.startswith(m) for dof in dofs) for m in ROTOR_MODES}
     operating = case.wind_speed > 0 and case.parked is None
     turning = case.wind_speed > 0 and (case.parked is None or case.parked.idling)
+
     used = {
         "always": True,
         "dofs": not study.dofs,
         "condition": is_deck_case,
         "platform": study.parts.platform_mass is None,
-        "structure": structure,
-        "elastic blades": any(free[mode] for mode in BLADE_MODES),
-        "no rotation": not (elastic and turning),
+        "structure": from_structure,
+        "elastic blades": any(is_free[mode] for mode in BLADE_MODES),
+        "no rotation": not (aeroelastic and turning),
         "potential flow": study.hydro is None,
-        "excitation": waves and study.hydro is None,
-        "waves": waves,
+        "excitation": has_waves and study.hydro is None,
+        "waves": has_waves,
         "second order": second_order and source.original.drift is not None,
         "sum frequencies": second_order and source.original.sum_forces is not None,
         "mooring": model.mooring is not None,
         "line dynamics": model.mooring is not None and model.mooring.dynamics is not None,
-        "aerodynamics": (is_deck_case or wind)
-        and not (operation and study.rotor and study.rotor.path),
-        "wind": wind,
-        "operation": operation,
-        "closed loop": rotor,
-        "elements": wind and elastic,
-        "blades": operation and elastic,
-        "inflow": (rotor or (operation and elastic)) and study.options.inflow == "deck",
-        "matrices in wind": case.wind_speed > 0 and not elastic,
-        "matrices in operation": operating and not elastic,
-        "table in closed loop": rotor and not elastic,
-        **{f"free {mode}": free[mode] for mode in ROTOR_MODES},
-        **{f"locked {mode}": structure and not free[mode] for mode in ROTOR_MODES},
+        "aerodynamics": (is_deck_case or has_wind_loads)
+        and not (has_rotor_model and study.rotor and study.rotor.path),
+        "wind": has_wind_loads,
+        "operation": has_rotor_model,
+        "closed loop": closed_loop,
+        "elements": has_wind_loads and aeroelastic,
+        "blades": has_rotor_model and aeroelastic,
+        "inflow": (closed_loop or (has_rotor_model and aeroelastic))
+        and study.options.inflow == "deck",
+        "matrices in wind": case.wind_speed > 0 and not aeroelastic,
+        "matrices in operation": operating and not aeroelastic,
+        "table in closed loop": closed_loop and not aeroelastic,
+        **{f"free {mode}": is_free[mode] for mode in ROTOR_MODES},
+        **{f"locked {mode}": from_structure and not is_free[mode] for mode in ROTOR_MODES},
     }
     return {part for part in PARTS if used[part]}

@@ -44,11 +44,13 @@ def _in_equilibrium(
 @check("input", "anchors", "Check WtrDpth and column Z of the anchors.")
 @_if_moored
 def _anchors(model: Model, mooring: MooringSystem) -> Iterator[Finding]:
+    """Report anchors that lie more than 1 m at full scale and 1 % of the depth above the seabed."""
     height = mooring.position[:, 2] + mooring.depth_at(mooring.position)
     limit = max(basin_scale(model), 0.01 * mooring.depth)
     raised = [k for k in mooring.points["fixed"] if height[k] > limit]
     if raised:
-        (first, *others), names = raised, mooring.point_names
+        first, *others = raised
+        names = mooring.point_names
         also = f"; also above it: {_listed(names, others)}" if others else ""
         yield (
             f"Anchor {names[first]} (Z = {mooring.position[first, 2]:.4g} m) is "
@@ -59,7 +61,10 @@ def _anchors(model: Model, mooring: MooringSystem) -> Iterator[Finding]:
 @check("input", "mooring_depth", "Check WtrDpth of the deck and of its mooring file.")
 @_if_moored
 def _depth(model: Model, mooring: MooringSystem) -> Iterator[Finding]:
-    """A mooring file can have a depth of its own; 1 % is a sloping seabed or the tide."""
+    """Report moorings whose water depth differs from that of the hull.
+
+    A mooring file can have a depth of its own; 1 % is a sloping seabed or the tide.
+    """
     depth = mooring.depth
     if abs(depth - model.depth) > 0.01 * model.depth:
         yield f"The moorings are in {depth:g} m of water, the hull in {model.depth:g} m (WtrDpth)."
@@ -68,7 +73,10 @@ def _depth(model: Model, mooring: MooringSystem) -> Iterator[Finding]:
 @check("input", "constants", "Use the same values for moorings and hydrodynamics.")
 @_if_moored
 def _constants(model: Model, mooring: MooringSystem) -> Iterator[Finding]:
-    """Rounded values differ by less than 1 %; fresh water and sea water differ by 2.5 %."""
+    """Report a water density or gravity that differs between moorings and hull.
+
+    Rounded values differ by less than 1 %; fresh water and sea water differ by 2.5 %.
+    """
     for name, value, hull, unit in (
         ("Water density", mooring.density, model.density, "kg/m³"),
         ("Gravity", mooring.gravity, model.gravity, "m/s²"),
@@ -81,11 +89,15 @@ def _constants(model: Model, mooring: MooringSystem) -> Iterator[Finding]:
 @check("input", "fairleads", "Check the coordinates of the fairleads.")
 @_if_moored
 def _fairleads(model: Model, mooring: MooringSystem) -> Iterator[Finding]:
-    """Fairleads are on the hull; on reference floaters, within two cube roots of volume."""
+    """Report fairleads above the tower base, below the keel, or far from the tower axis.
+
+    Fairleads are on the hull; on reference floaters, within two cube roots of volume.
+    """
     side, keel = cube_side(model.hydro), member_draft(model)
     freeboard = max(model.tower.base_height, 0.0)
     for k in mooring.points["vessel"]:
-        name, (x, y, z) = mooring.point_names[k], mooring.position[k]
+        name = mooring.point_names[k]
+        x, y, z = mooring.position[k]
         if z > freeboard + 0.01 or (keel > 0 and z < -1.2 * keel):
             where = f"the hull reaches from {-keel:.3g} m to {freeboard:.3g} m"
             yield f"Fairlead {name} is at z = {z:.4g} m; {where}."
@@ -96,11 +108,15 @@ def _fairleads(model: Model, mooring: MooringSystem) -> Iterator[Finding]:
 @check("input", "asymmetric_moorings", "Check for a missing line or a wrong property.")
 @_if_moored
 def _asymmetric(model: Model, mooring: MooringSystem) -> Iterator[Finding]:
-    """Spread moorings of floating turbines balance; a missing one of eight lines leaves 12 %."""
+    """Report a net horizontal force of the moorings at zero offset, and lines that differ.
+
+    Spread moorings of floating turbines balance; a missing one of eight lines leaves 12 %.
+    """
     try:
         state = mooring_state(mooring, np.zeros(6))
     except ValueError:  # the mean position reports it
         return
+    # The lower limit serves vertical tendons, which have no horizontal tension.
     total = max(float(state.fairlead_horizontal.sum()), 0.01 * float(state.fairlead_tension.sum()))
     pull = float(np.hypot(*state.force[:2]))
     if pull > 0.03 * total:
@@ -109,12 +125,14 @@ def _asymmetric(model: Model, mooring: MooringSystem) -> Iterator[Finding]:
             f"The moorings exert a net horizontal force of {pull / 1000.0:.4g} kN on the"
             f" undisplaced platform, {100 * pull / total:.0f} % of the horizontal line tensions.",
         )
+
+    # Unequal lines at the fairleads may be the cause.
     cables = power_cables(mooring)
     units = {"length": "m", "mass_per_length": "kg/m", "diameter": "m", "axial_stiffness": "N"}
     for name, unit in units.items():
         values = getattr(mooring, name)
-        fairlead = np.isin(mooring.ends, mooring.points["vessel"]).any(axis=1) & ~cables
-        values = np.asarray(values)[fairlead] if any(fairlead) else values
+        at_fairlead = np.isin(mooring.ends, mooring.points["vessel"]).any(axis=1) & ~cables
+        values = np.asarray(values)[at_fairlead] if any(at_fairlead) else values
         if len(values) > 1 and values.max() > 1.005 * values.min() and pull > 0.003 * total:
             span = f"{values.min():.4g} to {values.max():.4g} {unit}"
             yield INFO, f"The lines differ in {name.replace('_', ' ')}: {span}."
@@ -123,9 +141,13 @@ def _asymmetric(model: Model, mooring: MooringSystem) -> Iterator[Finding]:
 @check("input", "line_properties", "Check mass, diameter, EA and length of the lines.")
 @_if_moored
 def _line_properties(model: Model, mooring: MooringSystem) -> Iterator[Finding]:
-    """Mooring lines are between fibre rope and steel; EA over mass is that of the material."""
+    """Report lines with an implausible density, ratio of EA to mass, or seabed friction.
+
+    Mooring lines are between fibre rope and steel; EA over mass is that of the material.
+    """
     mass, stiffness = mooring.mass_per_length, mooring.axial_stiffness
-    area, friction = np.pi / 4 * mooring.diameter**2, mooring.seabed_friction
+    area = np.pi / 4 * mooring.diameter**2
+    friction = mooring.seabed_friction
     density, ratio = mass / area, stiffness / mass
     for bad, text, values, unit in (
         # polyester 1000, steel 7850, chain with the diameter of its bar 25,000
@@ -144,30 +166,34 @@ def _line_properties(model: Model, mooring: MooringSystem) -> Iterator[Finding]:
 @check("point", "mooring_lines", "Check length and mass of the lines, and the anchors.")
 @_in_equilibrium
 def _lines(mooring: MooringSystem, state: MooringState, where: str) -> Iterator[Finding]:
-    """Chain and wire break below 2 % strain, and fibre ropes at 10 to 25 %.
+    """Report lines that are overstretched, slack, or lifted at the anchor in the equilibrium.
 
-    Drag anchors are laid for little or no uplift.
+    Chain and wire break below 2 % strain, and fibre ropes at 10 to 25 %. Drag anchors are laid for
+    little or no uplift. `where` is the label of the operating point.
     """
     strain = state.fairlead_tension / mooring.axial_stiffness
-    beyond = np.zeros(len(strain), dtype=bool)
+    beyond_table = np.zeros(len(strain), dtype=bool)
     for k, curve in enumerate(mooring.strain_curves):
         if curve is not None:
             strain[k] = np.interp(state.fairlead_tension[k], curve.tension, curve.strain)
-            beyond[k] = state.fairlead_tension[k] > curve.tension[-1]
+            beyond_table[k] = state.fairlead_tension[k] > curve.tension[-1]
     fibre = mooring.mass_per_length < _FIBRE_DENSITY * np.pi / 4 * mooring.diameter**2
     stretched = strain > np.where(fibre, 0.1, 0.02)
+
+    # Unlike a tendon, a catenary owes much of its tension to its weight.
     weight = mooring.weight_per_length * mooring.length
-    hangs = (weight > 0.1 * state.fairlead_tension) & ~power_cables(mooring)  # unlike tendons
+    is_catenary = (weight > 0.1 * state.fairlead_tension) & ~power_cables(mooring)
     slack = state.fairlead_horizontal < 0.02 * state.fairlead_tension
     anchored = np.isin(mooring.end_a, mooring.points["fixed"])
     for lines, _ in mooring.legs:  # a leg that is mostly fibre rope is taut by design
         anchored[lines] &= (mooring.length * fibre)[lines].sum() < mooring.length[lines].sum() / 2
     uplift = np.where(anchored, np.degrees(state.anchor_uplift_angle), 0.0)
+
     for bad, text in (
         (stretched, f"stretched by {100 * (strain * stretched).max():.1f} %"),
-        (beyond, "beyond the tension-strain table, whose last slope is continued"),
-        (slack & hangs, "slack, with almost no horizontal tension"),
-        (hangs & (uplift > 10), f"lifted off the seabed, {uplift.max():.0f}° at the anchor"),
+        (beyond_table, "beyond the tension-strain table, whose last slope is continued"),
+        (slack & is_catenary, "slack, with almost no horizontal tension"),
+        (is_catenary & (uplift > 10), f"lifted off the seabed, {uplift.max():.0f}° at the anchor"),
     ):
         if np.any(bad):
             names = _listed(mooring.line_names, np.flatnonzero(bad))
@@ -178,7 +204,10 @@ def _lines(mooring: MooringSystem, state: MooringState, where: str) -> Iterator[
 @check("point", "mooring_buoy", "Use a smaller buoy, or shorter lines.")
 @_in_equilibrium
 def _emerged(mooring: MooringSystem, state: MooringState, where: str) -> Iterator[Finding]:
-    """Free points, rods, bodies and lines keep their whole buoyancy at any height."""
+    """Report free points and buoyant lines of the moorings that rise above the water.
+
+    Free points, rods, bodies and lines keep their whole buoyancy at any height.
+    """
     free = mooring.points["connect"]
     if len(above := free[state.point_position[free, 2] > 0]):
         names = _listed(mooring.point_names, above)
@@ -186,9 +215,15 @@ def _emerged(mooring: MooringSystem, state: MooringState, where: str) -> Iterato
             f"Point {names} of the moorings is above the water ({where}), but has "
             "the buoyancy of a submerged point."
         )
+
     buoyant = np.flatnonzero(mooring.weight_per_length < 0)
-    height = line_profiles(mooring, state)[0][..., 2] if len(buoyant) else np.zeros((0, 0))
-    for k in (k for k in buoyant if height[k].max() > max(0.0, *height[k, [0, -1]])):
+    if not len(buoyant):
+        return
+    positions, _ = line_profiles(mooring, state)
+    height = positions[..., 2]  # (lines, points)
+    # A line counts only if it rises above both of its ends too.
+    emerged = [k for k in buoyant if height[k].max() > max(0.0, *height[k, [0, -1]])]
+    for k in emerged:
         yield (
             f"Line {mooring.line_names[k]} rises {height[k].max():.3g} m above the water "
             f"({where}), but has the buoyancy of a submerged line."
@@ -198,7 +233,10 @@ def _emerged(mooring: MooringSystem, state: MooringState, where: str) -> Iterato
 @check("point", "line_current", "Simulate the load case in the time domain (fowtio openfast).")
 @_in_equilibrium
 def _light_lines(mooring: MooringSystem, state: MooringState, where: str) -> Iterator[Finding]:
-    """The drag of a current on a slack fibre rope can exceed its weight."""
+    """Report lines whose mean tension is over 5 % too low, because a current deflects them.
+
+    The drag of a current on a slack fibre rope can exceed its weight.
+    """
     if mooring.flow is None:
         return
     omitted = omitted_tension(mooring, solve_spans(mooring, state.point_position))
@@ -214,14 +252,20 @@ def _light_lines(mooring: MooringSystem, state: MooringState, where: str) -> Ite
 @check("point", "bathymetry", "Divide the line at a free point near its touchdown point.")
 @_in_equilibrium
 def _uneven_seabed(mooring: MooringSystem, state: MooringState, where: str) -> Iterator[Finding]:
-    """A seabed that is higher by 1 % of the depth changes the tension by about as much."""
+    """Report lines under which the bathymetry differs from the straight seabed of the model.
+
+    A seabed that is higher by 1 % of the depth changes the tension by about as much.
+    """
     if mooring.bathymetry is None:
         return
     spans = solve_spans(mooring, state.point_position)
-    part, (first, last) = np.linspace(0, 1, 101), spans.touchdown.T[..., None]
-    position = spans.profile(part)[0]
+    fraction = np.linspace(0, 1, 101)  # of the length of a line
+    first, last = spans.touchdown.T[..., None]
+    position, _ = spans.profile(fraction)
     height = position[..., 2] + mooring.depth_at(position)
-    error = np.where((part > first) & (part < last), np.abs(height), -height).max(axis=1)
+    # The grounded part should lie on the seabed, and the suspended part should not lie below it.
+    is_grounded = (fraction > first) & (fraction < last)
+    error = np.where(is_grounded, np.abs(height), -height).max(axis=1)
     for k in np.flatnonzero(error > 0.01 * mooring.depth):
         yield (
             error[k] / mooring.depth,
@@ -232,7 +276,10 @@ def _uneven_seabed(mooring: MooringSystem, state: MooringState, where: str) -> I
 
 @check("loads", "cable", "Change the length or the buoyancy of the cable.")
 def _cables(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
-    """The limits are the user's. A cable in compression can buckle, which the model omits."""
+    """Report power cables that are unconverged, in compression, or beyond their limits.
+
+    The limits are the user's. A cable in compression can buckle, which the model omits.
+    """
     options = model.options
     for cable in item.cables:
         assert model.mooring is not None

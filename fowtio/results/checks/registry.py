@@ -66,24 +66,29 @@ def check(subject: str, code: str, remedy: str, severity: str = WARNING) -> Call
 def run_checks(
     subject: str, arguments: tuple[Any, ...], cases: Sequence[str], codes: Sequence[str] = ()
 ) -> list[Alert]:
-    """Return the alerts of a subject's checks (those of some codes), for named load cases."""
-    out = []
-    for known in (
-        candidate for candidate in CHECKS[subject] if not codes or candidate.code in codes
-    ):
+    """Run the `CHECKS` of a subject on its `arguments`, and return their findings as alerts.
+
+    `cases` names the load cases that the alerts concern. `codes`, if given, selects the checks.
+    """
+    alerts = []
+    for registered in CHECKS[subject]:
+        if codes and registered.code not in codes:
+            continue
         with np.errstate(all="ignore"):
-            for finding in known.find(*arguments):
-                parts = (known.severity, finding) if isinstance(finding, str) else finding
-                rank, text, remedy = (*parts, known.remedy)[:3]
+            for finding in registered.find(*arguments):
+                # A finding is text, (rank, text) or (rank, text, remedy); the check supplies what
+                # is missing. The rank is a severity, or a number: the estimated effect.
+                parts = (registered.severity, finding) if isinstance(finding, str) else finding
+                rank, text, remedy = (*parts, registered.remedy)[:3]
                 effect = None if isinstance(rank, str) else float(rank)
-                out.append(
+                alerts.append(
                     Alert(
                         severity=str(rank) if effect is None else severity_of(effect),
-                        code=known.code,
+                        code=registered.code,
                         message=text,
                         remedy=remedy,
                         states=tuple(cases),
                         effect=effect,
                     )
                 )
-    return out
+    return alerts

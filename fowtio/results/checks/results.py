@@ -46,14 +46,17 @@ _CERTAIN_DRAG = 0.5  # part of its first-order estimate that the damping due to 
 
 @check("loads", "unstable", "Check the damping.", severity=ERROR)
 def _unstable(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
-    """Drag limits an unstable motion; a small limit cycle is negligible in waves."""
+    """Report modes that are unstable even with the drag of the load case.
+
+    Drag limits an unstable motion; a small limit cycle is negligible in waves.
+    """
     for name, ratio, text in _unstable_modes(item.point, item.response, item.case.name):
         if is_rotor_mode(name):  # reported for the operating point
             continue
         remedy = _more_damping(item.point, name)
         if (amplitude := _small_limit_cycle(item.point, name)) is not None:
-            turns = dof_unit(name) == "rad"
-            size = f"{np.degrees(amplitude):.2g}°" if turns else f"{amplitude:.2g} m"
+            is_rotation = dof_unit(name) == "rad"
+            size = f"{np.degrees(amplitude):.2g}°" if is_rotation else f"{amplitude:.2g} m"
             text = f"{text} Drag limits its amplitude to {size}."
             if ratio > -DAMPING_MARGIN:
                 yield INFO, text, "This is within the accuracy of the aerodynamic damping."
@@ -118,8 +121,9 @@ def _unstable_modes(
     ratios = point.modes.damping_ratio
     doubtful = np.flatnonzero(ratios < -1e-4).tolist()  # drag only dissipates energy
     damping = response.drag_damping
-    added = [drag_damping_ratio(point.system, point.modes, k, damping) for k in doubtful]
-    if np.all(ratios[doubtful] + _CERTAIN_DRAG * np.array(added) > 0):
+    drag_ratios = [drag_damping_ratio(point.system, point.modes, k, damping) for k in doubtful]
+    # The modes need not be solved again if the estimated drag clearly stabilises them all.
+    if np.all(ratios[doubtful] + _CERTAIN_DRAG * np.array(drag_ratios) > 0):
         return
     modes = point.modes_with_drag(response)
     drag = "drag included" if _has_drag(point) else "and the hull has no drag"
@@ -135,7 +139,10 @@ def _has_drag(point: OperatingPoint) -> bool:
 
 @check("loads", "rotor_convergence", "Check the controller gains; compare with OpenFAST.")
 def _rotor_convergence(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
-    """The passes do not converge if the controller drives a strong limit cycle."""
+    """Report if the iteration between rotor simulation and floater has not converged.
+
+    The passes do not converge if the controller drives a strong limit cycle.
+    """
     if item.rotor is not None and not item.rotor.residual < PASS_TOLERANCE:
         yield (
             f"The force 'rotor' did not converge in {item.rotor.passes} passes of the closed-loop "
@@ -150,7 +157,10 @@ _SHUTDOWN = 1.2
 
 @check("loads", "overspeed", "Check gains and floating feedback of the controller.")
 def _overspeed(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
-    """A shutdown changes the loads, and is not modelled."""
+    """Report an expected maximum rotor speed above that at which the turbine shuts down.
+
+    A shutdown changes the loads, and is not modelled.
+    """
     if item.rotor is None or item.point.controlled is None:
         return
     servodyn = model.source.deck.servodyn if model.source and model.source.deck else None
@@ -169,21 +179,25 @@ def _overspeed(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
 
 @check("loads", "undamped", "Add drag: members with Cd, or AddBQuad.")
 def _undamped(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
-    """Without drag a resonance has radiation damping alone, which is near zero for slow motions."""
+    """Report large platform motions that a resonance dominates because there is no drag.
+
+    Without drag a resonance has radiation damping alone, which is near zero for slow motions.
+    """
     if _has_drag(item.point) and model.options.drag_model != "none":
         return
     modes, omega = item.point.modes, item.response.excitation.omega
     ringing = []
-    for name, w, ratio in zip(modes.names, modes.frequency, modes.damping_ratio, strict=True):
-        light = -DAMPING_MARGIN < ratio <= 0.02  # a lower damping is reported as unstable
-        if name not in PLATFORM_DOFS or not light:
+    for name, natural, ratio in zip(modes.names, modes.frequency, modes.damping_ratio, strict=True):
+        is_light = -DAMPING_MARGIN < ratio <= 0.02  # a lower damping is reported as unstable
+        if name not in PLATFORM_DOFS or not is_light:
             continue
-        k = item.statistics.index(MOTION_CHANNELS[name][0])
-        near = np.where(np.abs(np.log(omega / w)) < 0.2, item.spectra[:, k], 0)
-        seen = item.statistics.std[k] > (
-            0.5 * basin_scale(model) if name in PLATFORM_DOFS[:3] else np.radians(1)
-        )
-        if seen and moments(near, omega, 0) > 0.5 * item.statistics.std[k] ** 2:
+        channel, _ = MOTION_CHANNELS[name]
+        k = item.statistics.index(channel)
+        peak_spectrum = np.where(np.abs(np.log(omega / natural)) < 0.2, item.spectra[:, k], 0)
+        is_translation = name in PLATFORM_DOFS[:3]
+        std_limit = 0.5 * basin_scale(model) if is_translation else np.radians(1)
+        is_large = item.statistics.std[k] > std_limit
+        if is_large and moments(peak_spectrum, omega, 0) > 0.5 * item.statistics.std[k] ** 2:
             ringing.append(f"{name} ({100 * ratio:.2g} %)")
     if ringing:
         yield (
@@ -194,7 +208,10 @@ def _undamped(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
 
 @check("loads", "large_motion", f"The model is linear. {_SIMULATE}")
 def _large_motions(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
-    """Beyond 15° the restoring moment of usual hulls is nonlinear; beyond 60° they capsize."""
+    """Report expected maxima of heel, yaw, offset and heave that are large for a linear model.
+
+    Beyond 15° the restoring moment of usual hulls is nonlinear; beyond 60° they capsize.
+    """
     largest, case_name = item.largest, item.case.name
     for label, channel in (("heel", HEEL), ("yaw", "PtfmYaw")):
         angle = np.degrees(largest.get(channel, 0.0))
@@ -215,18 +232,25 @@ def _large_motions(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
 
 @check("loads", "air_gap", "Raise the tower base, or leave the load case out.")
 def _air_gap(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
-    """Crest against the tower base and trough against the keel, both in the moving hull's axes."""
+    """Report wave crests that reach the tower base, and troughs that expose the keel.
+
+    Both follow from the wave elevation relative to the moving hull, at the tower axis.
+    """
     response, dofs = item.response, item.response.dofs
     if "heave" not in dofs:
         return
+
     excitation = response.excitation
     at_tower = relative_elevation(item.point.system, item.point.mean, model.reference_point[None])
-    transfer = channel_transfer(at_tower, response)[0, : len(excitation.heading)]
-    gap = np.abs(transfer) ** 2 * excitation.wave_spectrum
-    m0, _, m2, _ = stress_moments(gap.sum(axis=0), excitation.omega)
+    (to_inputs,) = channel_transfer(at_tower, response)  # the wave headings, then the wind
+    transfer = to_inputs[: len(excitation.heading)]
+    spectra = np.abs(transfer) ** 2 * excitation.wave_spectrum
+    m0, _, m2, _ = stress_moments(spectra.sum(axis=0), excitation.omega)
     crest = float(np.sqrt(m0) * peak_factor(upcrossing_rate(m0, m2), item.settings.duration))
-    mean = -float(at_tower.mean[0])
-    height, keel = (model.tower.base_height + mean, draft(model) - mean)
+
+    mean_rise = -float(at_tower.mean[0])
+    height = model.tower.base_height + mean_rise
+    keel = draft(model) - mean_rise
     case_name = item.case.name
     if crest > height > basin_scale(model):  # a lower base stands for the whole platform
         text = f"A crest of {crest:.1f} m reaches the tower base"
@@ -242,13 +266,19 @@ def _slack_lines(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
 
 
 def slack_lines(s: Statistics, line_names: Sequence[str], case_name: str) -> Iterator[str]:
-    """Yield the line most likely to go slack; one load case in twenty is worth a simulation."""
+    """Yield a message on the line that is most likely to go slack, given the statistics `s`.
+
+    It is reported if the probability exceeds 5 %, which is worth a simulation.
+    """
     lines = tension_channels(s.names)
     mean, std, period = s.mean[lines], s.std[lines], s.zero_crossing_period[lines]
     if not np.any(std > 0):
         return
-    deepest = gaussian_amplitude(np.maximum(mean, 0.0), std, s.nonlinearity[lines])
-    chance = exceedance(deepest, 0.0, std, 1 / np.where(std > 0, period, np.inf), s.duration)
+
+    # A line goes slack when the amplitude of its tension exceeds the mean.
+    slack_amplitude = gaussian_amplitude(np.maximum(mean, 0.0), std, s.nonlinearity[lines])
+    rate = 1 / np.where(std > 0, period, np.inf)
+    chance = exceedance(slack_amplitude, mean=0.0, std=std, rate=rate, duration=s.duration)
     worst = int(np.argmax(chance))
     if chance[worst] > 0.05:
         yield (
@@ -259,7 +289,9 @@ def slack_lines(s: Statistics, line_names: Sequence[str], case_name: str) -> Ite
 
 @check("loads", "taut_line", _SIMULATE)
 def _taut_lines(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
-    """The statistics know the curvature of a tension at the mean position, but not beyond.
+    """Report a line whose static tension at the extreme offset exceeds its expected maximum.
+
+    The statistics know the curvature of a tension at the mean position, but not beyond.
 
     Each catenary is therefore solved at the most probable position of the floater at which its
     linear tension has the expected maximum (the design point of first-order reliability).
@@ -267,25 +299,30 @@ def _taut_lines(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     mooring, restoring = item.point.system.mooring, item.response.restoring
     if mooring is None or restoring is None:
         return
-    count = len(restoring.tension) // 2
+    count = len(restoring.tension) // 2  # the fairlead tensions come first, then the anchors'
     fairleads = tension_names(count)[:count]
     lines = [k for k, name in enumerate(fairleads) if name in item.statistics.names]
     if not lines:
         return
+
     tensions = item.statistics.select([fairleads[k] for k in lines])
     gradient = restoring.gradient[lines]
     covariance = gradient @ restoring.covariance  # of each tension with the motions
     std = np.sqrt((covariance * gradient).sum(axis=1))
     # A regular wave has one amplitude, and drag on the lines does not enlarge the offset.
     level = nonlinear_amplitude(
-        peak_factor(tensions.rate, tensions.duration), 1.0, np.minimum(tensions.nonlinearity, 1.0)
+        peak_factor(tensions.rate, tensions.duration),
+        std=1.0,
+        nonlinearity=np.minimum(tensions.nonlinearity, 1.0),
     )
     positions = restoring.mean + covariance * np.where(std > 0, level / std, 0.0)[:, None]
     try:
+        # Each line is taken at its own design point.
         static = mooring_state(mooring, positions).fairlead_tension[:, lines].diagonal()
     except ValueError:
         yield f"The mooring lines have no solution at the extreme offsets of {item.case.name!r}."
         return
+
     shortfall = np.where(static > 0, 1 - tensions.maximum / static, 0.0)
     k = shortfall.argmax()
     if shortfall[k] > WARNING_EFFECT:
@@ -299,7 +336,9 @@ def _taut_lines(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
 
 @check("loads", "stiffening", _SIMULATE)
 def _stiffening_moorings(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
-    """A linear model gives the floater one natural period, whatever its offset.
+    """Report moorings whose stiffness changes greatly within ±σ of the horizontal offset.
+
+    A linear model gives the floater one natural period, whatever its offset.
 
     The DTU 10 MW turbine of the validation has moorings that are three times as stiff one standard
     deviation downwind as one upwind: surge and the upwind tension are 7 % larger than in OpenFAST.
@@ -312,7 +351,7 @@ def _stiffening_moorings(model: Model, item: LoadCaseResult) -> Iterator[Finding
     # Displace the floater by ±σ along both principal axes of its horizontal motion.
     variances, principal_axes = np.linalg.eigh(restoring.covariance[:2, :2])
     stds = np.sqrt(np.abs(variances))
-    axes = principal_axes.T @ np.eye(2, len(restoring.mean))  # (2 axes, dofs)
+    axes = principal_axes.T @ np.eye(2, len(restoring.mean))  # zero-padded to (2 axes, dofs)
     offsets = (stds[:, None] * axes)[:, None] * [[-1], [1]]  # (2 axes, 2 sides, dofs)
     stiffness = mooring_state(mooring, restoring.mean + offsets).stiffness
 

@@ -40,7 +40,10 @@ def substitute_alerts(model: Model, point: OperatingPoint) -> list[Alert]:
 
 @check("point", "rotor_geometry", "Check BlSpn in AeroDyn's blade file, and TipRad.")
 def _blade_length(model: Model, point: OperatingPoint) -> Iterator[Finding]:
-    """The aerodynamic blades of the public decks end within 0.3 % of the structural ones."""
+    """Report blade lengths in AeroDyn and ElastoDyn that differ by more than 2 %.
+
+    The aerodynamic blades of the public decks end within 0.3 % of the structural ones.
+    """
     if model.aerodynamics is None or not point.wind_speed:
         return
     aerodynamic, structural = model.aerodynamics.blade.radius[-1], model.rotor.node_radius[-1]
@@ -57,7 +60,10 @@ def _blade_length(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     "For a closed loop, linearise with a free generator and name the controller (ControllerFile).",
 )
 def _open_loop(model: Model, point: OperatingPoint) -> Iterator[Finding]:
-    """In turbulence, a controller changes the variation of the thrust by tens of per cent."""
+    """Report an operating rotor whose speed and blade pitch are held, without a controller.
+
+    In turbulence, a controller changes the variation of the thrust by tens of per cent.
+    """
     if not isinstance(turbine_model(model, point.operation), TabulatedTurbine | HeldTurbine):
         return
     held = "Rotor speed and blade pitch are held at the values of the turbine's matrices"
@@ -67,11 +73,12 @@ def _open_loop(model: Model, point: OperatingPoint) -> Iterator[Finding]:
             "pitch and tower moments by tens of per cent."
         )
     elif point.turbine.rotor_speed:
-        yield INFO, f"{held}.", ""
+        yield INFO, f"{held}.", ""  # needs no remedy
 
 
 @check("point", "no_blade_data", "Name AeroDyn's file (AeroFile), with EDFile or in the deck.")
 def _no_blade_data(model: Model, point: OperatingPoint) -> Iterator[Finding]:
+    """Report the channels whose variation is underestimated without blade data."""
     if channels := underestimated_channels(model, point.operation):
         yield (
             "Without blade data, the rotor lacks its periodic loads and a part of its turbulent "
@@ -104,7 +111,10 @@ def _generic_controller(model: Model, point: OperatingPoint) -> Iterator[Finding
     "GenericController in a study.",
 )
 def _baseline_controller(model: Model, point: OperatingPoint) -> Iterator[Finding]:
-    """The library is known by its name only, and the name DISCON says little."""
+    """Report that the deck's controller library is taken to be the NREL 5 MW baseline.
+
+    The library is known by its name only, and the name DISCON says little.
+    """
     servodyn = model.source.deck.servodyn if model.source and model.source.deck else None
     if servodyn is None or servodyn.discon is None or not servodyn.names_baseline:
         return
@@ -120,7 +130,10 @@ def _baseline_controller(model: Model, point: OperatingPoint) -> Iterator[Findin
 
 @check("point", "minimum_pitch", "Set PC_MinPit 0.00001 rad below PC_FinePit.")
 def _rounded_minimum_pitch(model: Model, point: OperatingPoint) -> Iterator[Finding]:
-    """ROSCO receives the blade pitch in single precision, but has its limit in double precision."""
+    """Report a fine pitch that ROSCO rounds to below its minimum pitch.
+
+    ROSCO receives the blade pitch in single precision, but has its limit in double precision.
+    """
     controller = model.controller
     if point.controlled is None or not isinstance(controller, RotorController):
         return
@@ -137,7 +150,10 @@ def _rounded_minimum_pitch(model: Model, point: OperatingPoint) -> Iterator[Find
 
 @check("point", "turbulent_wake", _SIMULATE)
 def _turbulent_wake(model: Model, point: OperatingPoint) -> Iterator[Finding]:
-    """Beyond this induction the thrust follows an empirical relation, on which codes differ."""
+    """Report an axial induction above `TURBULENT_WAKE` in the lulls of the wind.
+
+    Beyond this induction the thrust follows an empirical relation, on which codes differ.
+    """
     if (induction := point.system.linear_turbine.lull_induction) > TURBULENT_WAKE:
         yield (
             f"The axial induction reaches {induction:.2f} in the lulls of the wind "
@@ -148,7 +164,10 @@ def _turbulent_wake(model: Model, point: OperatingPoint) -> Iterator[Finding]:
 
 @check("point", "idling_at_rest", "Add a load case with Turbine parked and no Azimuth.")
 def _idling_at_rest(model: Model, point: OperatingPoint) -> Iterator[Finding]:
-    """A rotor stops where its torque changes sign; the model averages over a revolution."""
+    """Report an idling rotor that can come to rest at one azimuth.
+
+    A rotor stops where its torque changes sign; the model averages over a revolution.
+    """
     if point.system.linear_turbine.may_stop:
         yield (
             f"The torque of the idling rotor changes sign with the azimuth ({point.label.lower()}),"
@@ -160,7 +179,10 @@ def _idling_at_rest(model: Model, point: OperatingPoint) -> Iterator[Finding]:
 
 @check("point", "blade_stall", _SIMULATE)
 def _stall_in_gusts(model: Model, point: OperatingPoint) -> Iterator[Finding]:
-    """The vibration grows during such a gust, but the model has the mean damping at all times."""
+    """Report if gusts make the damping of a blade negative for a noticeable part of the time.
+
+    The vibration grows during such a gust, but the model has the mean damping at all times.
+    """
     if (share := point.system.linear_turbine.stalled_share) > _STALLED:
         yield (
             f"Gusts stall a blade, so that its damping is negative for {100 * share:.0f} % of the "
@@ -171,17 +193,20 @@ def _stall_in_gusts(model: Model, point: OperatingPoint) -> Iterator[Finding]:
 
 @check("loads", "tower_resonance", "Change the tower's frequency, or avoid this rotor speed.")
 def _tower_resonance(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
-    """A resonance is a warning where the rotor stays in it, or where it comes in bursts."""
+    """Report a tower mode that a rotor harmonic excites.
+
+    A resonance is a warning where the rotor stays in it, or where it comes in bursts.
+    """
     point = item.point
-    closeness = _small_margin(model, point)
-    if bursts := _bursts(item):
+    margin_text = _small_margin(model, point)
+    if bursts_text := _bursts(item):
         remedy = "Check these DELs with several seeds of fowtio simulate."
-        yield WARNING, f"{closeness} {bursts}".strip(), remedy
-    elif closeness and _has_variable_speed(model, point):
-        yield INFO, f"{closeness} The rotor passes through this speed below rated wind.", ""
-    elif closeness:
+        yield WARNING, f"{margin_text} {bursts_text}".strip(), remedy
+    elif margin_text and _has_variable_speed(model, point):
+        yield INFO, f"{margin_text} The rotor passes through this speed below rated wind.", ""
+    elif margin_text:
         yield (
-            f"{closeness} The rotor is held at this speed, so the fatigue loads of the tower "
+            f"{margin_text} The rotor is held at this speed, so the fatigue loads of the tower "
             "depend strongly on its frequency and damping."
         )
 
@@ -218,10 +243,14 @@ def _bursts(item: LoadCaseResult) -> str:
     names = [name for name in _TOWER_MOMENTS if name in outputs.names]
     if not (names and turbine.speed_std and turbine.turbulence):
         return ""
+
     channels = channel_response(outputs.select(names), item.response)
-    _, of_wind = spectra_by_cause(channels, item.response)
-    by_speed = turbine.wind_at_rotor_speeds(item.omega) * integration_weights(item.omega) @ of_wind
-    variation = by_speed.std(axis=0) / item.statistics.select(names).std ** 2
+    _, wind_spectra = spectra_by_cause(channels, item.response)
+    # The variances (rotor speeds, channels) due to wind, and their scatter over the total variance.
+    variance_by_speed = (
+        turbine.wind_at_rotor_speeds(item.omega) * integration_weights(item.omega) @ wind_spectra
+    )
+    variation = variance_by_speed.std(axis=0) / item.statistics.select(names).std ** 2
     if variation.max() > _INTERMITTENT:
         name = names[variation.argmax()]
         return (

@@ -19,6 +19,7 @@ _DEEPER = 0.1  # fraction of the depth that changes the length and pretension of
     "Use a deck with moorings for this depth, or correct WaterDepth in the site file.",
 )
 def _site_depth(model: Model, site: Site) -> Iterator[Finding]:
+    """Report a site that is shallower than the draft, or whose depth differs from the deck's."""
     keel = draft(model)
     if keel >= site.depth:
         yield (ERROR, f"The draft is {keel:.4g} m; {site.path.name} has {site.depth:g} m of water.")
@@ -31,7 +32,10 @@ def _site_depth(model: Model, site: Site) -> Iterator[Finding]:
 
 @check("site", "site_hub", "", severity=INFO)
 def _site_hub(model: Model, site: Site) -> Iterator[Finding]:
-    """A hundredth of the height changes the wind by 0.1 %."""
+    """Report hub heights of site and deck that differ by more than 1 %.
+
+    A hundredth of the height changes the wind by 0.1 %.
+    """
     height = model.structure.hub_height
     if abs(height / site.hub_height - 1) > 0.01:
         yield (

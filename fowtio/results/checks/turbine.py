@@ -14,15 +14,17 @@ from model.turbine.structure.turbine import Rotor, TurbineStructure
 
 @check("input", "gyration", "Check PtfmRIner, PtfmPIner and PtfmYIner.")
 def _gyration(model: Model) -> Iterator[Finding]:
-    """No rigid body has an inertia above the sum of the other two.
+    """Report impossible moments of inertia of the platform, and unusual radii of gyration.
+
+    No rigid body has an inertia above the sum of the other two.
 
     Reference floaters have radii of 0.3 to 1.9 (yaw from 0.2) times the cube root of the volume.
     """
     platform, volume = model.platform, model.hydro.volume
-    values = np.linalg.eigvalsh(platform.inertia)
-    if values[2] > 1.05 * (values[0] + values[1]):
+    smallest, middle, largest = np.linalg.eigvalsh(platform.inertia)
+    if largest > 1.05 * (smallest + middle):
         yield (
-            f"The platform's largest moment of inertia, {values[2]:.4g} kg m², exceeds the sum of"
+            f"The platform's largest moment of inertia, {largest:.4g} kg m², exceeds the sum of"
             " the other two, which is physically impossible."
         )
     if not volume:
@@ -38,7 +40,7 @@ def _gyration(model: Model) -> Iterator[Finding]:
 
 @check("input", "centre_of_mass", "Check PtfmCMxt, PtfmCMyt and PtfmCMzt.")
 def _centre_of_mass(model: Model) -> Iterator[Finding]:
-    """The platform's mass is between its keel and the tower base."""
+    """Report a platform's centre of mass below the keel, above the tower base, or far off axis."""
     x, y, z = model.platform.centre
     keel, top = -draft(model), max(model.tower.base_height, 0.0)
     if keel < 0 and not 1.1 * keel <= z <= top:
@@ -52,7 +54,10 @@ def _centre_of_mass(model: Model) -> Iterator[Finding]:
 
 @check("input", "rotor_mass", "Check the masses of nacelle, hub and blades.")
 def _rotor_mass(model: Model) -> Iterator[Finding]:
-    """Reference turbines from 1.5 to 22 MW have 18 to 28 kg per square metre of the rotor."""
+    """Report a mass of rotor and nacelle that is unusual for the swept area.
+
+    Reference turbines from 1.5 to 22 MW have 18 to 28 kg per square metre of the rotor.
+    """
     structure = model.structure
     rotor = structure.rotor
     mass = structure.nacelle.mass + rotor.hub_mass + rotor.blades * rotor.node_mass.sum()
@@ -66,14 +71,19 @@ def _rotor_mass(model: Model) -> Iterator[Finding]:
 
 @check("input", "rotor_geometry", "Check OverHang, ShftTilt, PreCone, Twr2Shft, HubRad.")
 def _rotor_geometry(model: Model) -> Iterator[Finding]:
-    """Reference turbines from 5 to 22 MW reach half of these limits at most."""
+    """Report unusual angles, dimensions and hub mass of the rotor.
+
+    Reference turbines from 5 to 22 MW reach half of these limits at most.
+    """
     structure = model.structure
     rotor = structure.rotor
-    blades = rotor.blades * rotor.node_mass.sum()
+    blade_mass = rotor.blades * rotor.node_mass.sum()
     if _is_lumped(structure):
         return
-    radius, (forward, _, above) = rotor.diameter / 2, rotor.apex
-    if forward * rotor.tilt < 0:
+
+    radius = rotor.diameter / 2
+    overhang, _, above = rotor.apex
+    if overhang * rotor.tilt < 0:
         yield (
             "The rotor tilts towards the tower: OverHang and ShftTilt have different signs, but"
             " both are negative for upwind rotors."
@@ -81,8 +91,10 @@ def _rotor_geometry(model: Model) -> Iterator[Finding]:
     for name, angle in (("shaft tilt", rotor.tilt), ("cone", rotor.cone)):
         if abs(np.degrees(angle)) > 15:
             yield f"The {name} is {np.degrees(angle):.3g}°."
+
+    # The maxima are fractions of the rotor radius.
     for name, value, maximum in (
-        ("rotor centre is {} m from the tower axis", abs(forward), 0.2),
+        ("rotor centre is {} m from the tower axis", abs(overhang), 0.2),
         ("rotor centre is {} m above the tower top", above, 0.15),
         (
             "nacelle's centre of mass is {} m from the tower top",
@@ -94,8 +106,8 @@ def _rotor_geometry(model: Model) -> Iterator[Finding]:
     ):
         if value > maximum * radius:
             yield f"The {name.format(f'{value:.3g}')} with a rotor of {2 * radius:.4g} m diameter."
-    if rotor.hub_mass < 0.15 * blades:  # 0.34 to 1.4 in reference turbines
-        yield f"The hub weighs {rotor.hub_mass:.4g} kg, the blades {blades:.4g} kg."
+    if rotor.hub_mass < 0.15 * blade_mass:  # 0.34 to 1.4 in reference turbines
+        yield f"The hub weighs {rotor.hub_mass:.4g} kg, the blades {blade_mass:.4g} kg."
 
 
 def _is_lumped(structure: TurbineStructure) -> bool:
@@ -109,21 +121,26 @@ def _gyration_radius(rotor: Rotor) -> float:
 
 @check("input", "blade_masses", "Check BMassDen and AdjBlMs of the blade files.")
 def _blade_mass(model: Model) -> Iterator[Finding]:
-    """Blades of 1.5 to 22 MW turbines weigh 0.03 to 0.1 kg per cubic metre of their length cubed.
+    """Report a blade mass that is unusual for the length of the blade.
+
+    Blades of 1.5 to 22 MW turbines weigh 0.03 to 0.1 kg per cubic metre of their length cubed.
 
     Shorter ones are heavier.
     """
     rotor = model.rotor
     mass, length = rotor.node_mass.sum(), rotor.diameter / 2
-    if not _is_lumped(model.structure) and not 0.015 < mass / length**3 < (
-        0.2 if length > 30 else 1.0
-    ):
+    upper_limit = 0.2 if length > 30 else 1.0  # kg/m³
+    if not _is_lumped(model.structure) and not 0.015 < mass / length**3 < upper_limit:
         yield f"A blade of {length:.3g} m weighs {mass / 1e3:.3g} t."
 
 
 @check("input", "tower", "Check the tower file: density, stiffness, damping, tuners.")
 def _tower(model: Model) -> Iterator[Finding]:
-    """Towers are steel or concrete tubes: EI over mass density is E r²/2 over the density."""
+    """Report implausible stiffness, damping and stiffness tuners of the tower.
+
+    The stiffness is judged by the radius r of a thin steel tube with the same ratio to the mass per
+    length: EI / m = E r² / (2 ρ), with E = 210 GPa and ρ = 7850 kg/m³.
+    """
     if model.equivalent_structure:
         return
     tower = model.tower
@@ -147,7 +164,10 @@ def _tower(model: Model) -> Iterator[Finding]:
 
 @check("input", "tower_height", "Check TowerHt, TowerBsHt and TipRad.")
 def _tower_height(model: Model) -> Iterator[Finding]:
-    """A blade tip below 10 m above still water meets waves; OC4's is 27 m high."""
+    """Report an unusual clearance of the blade tips, and a tower base below still water.
+
+    A blade tip below 10 m above still water meets waves; OC4's is 27 m high.
+    """
     structure = model.structure
     tip = structure.hub_height - structure.rotor.diameter / 2
     if not 10 < tip / basin_scale(model) < 80:

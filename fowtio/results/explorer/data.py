@@ -42,6 +42,7 @@ def encoded(values: np.ndarray, power: int = 1) -> dict[str, Any]:
     rows = np.reshape(values, (-1, values.shape[-1])).astype(float)
     scale = np.maximum(np.abs(rows).max(axis=1), 1e-30)
     levels = np.sign(rows) * np.abs(rows / scale[:, None]) ** (1 / power)
+    # The levels from -1 to 1 become integers from 0 to 4094, written as two digits of base 64.
     digits = np.stack(np.divmod(np.round(2047 * (levels + 1)).astype(int), 64), axis=-1)
     text = _LETTERS[digits].tobytes().decode()
     return {"shape": values.shape, "scale": _rounded(scale), "power": power, "data": text}
@@ -50,46 +51,53 @@ def encoded(values: np.ndarray, power: int = 1) -> dict[str, Any]:
 def design_data(operating_points: OperatingPoints, groups: Sequence[Variations]) -> dict[str, Any]:
     """Solve all slider positions of one design, and return them in SI units.
 
-    A position for which `fowtio run` would report no statistics is omitted, with the reason.
+    Each of the `groups` maps a load case and its variations to their slider positions. A position
+    for which `fowtio run` would report no statistics is omitted, with the reason.
     """
-    model, points = operating_points.model, []
-    operating: dict[tuple[OperatingPoint, bytes], LoadCaseResult] = {}
-    known = (
+    model = operating_points.model
+    group_data = []
+    # The page stores each pair of operating point and frequency grid once, from its first result.
+    first_results: dict[tuple[OperatingPoint, bytes], LoadCaseResult] = {}
+    known_results = (
         {item.case: item for item in operating_points.case_results}
         if isinstance(operating_points, Results)
         else {}
     )
+
     for group in groups:
         omitted: list[str] = []
-        results, solved = [known[case] for case in group if case in known], []
-        if further := [case for case in group if case not in known]:
-            results += _solvable(operating_points, further, omitted)
+        results = [known_results[case] for case in group if case in known_results]
+        if unsolved := [case for case in group if case not in known_results]:
+            results += _solvable(operating_points, unsolved, omitted)
         # Later groups reuse these operating points and their rotor simulations.
         operating_points = replace(
             operating_points, points=(*operating_points.points, *{r.point for r in results})
         )
+
+        solved = []
         alerts = all_alerts(model, results)
         for result in results:
             case_alerts = concerning(alerts, [result.case.name])
             if errors := [alert.message for alert in case_alerts if alert.severity == ERROR]:
                 omitted.append(f"Omitted: {result.case.name}. {' '.join(errors)}")
                 continue
-            operating.setdefault(key := (result.point, result.omega.tobytes()), result)
+            key = result.point, result.omega.tobytes()
+            first_results.setdefault(key, result)
             solved.append(
                 {
                     "position": group[result.case],
-                    "operating": list(operating).index(key),
+                    "operating": list(first_results).index(key),
                     "alerts": [alert.message for alert in case_alerts],
                     **_response(result),
                 }
             )
-        points.append(_description(group) | {"solved": solved, "omitted": omitted})
+        group_data.append(_description(group) | {"solved": solved, "omitted": omitted})
     return {
         "title": origin(model)["title"],
         "settings": operating_points.settings,
         "duration": operating_points.settings.duration,
-        "points": points,
-        "operating": [_operating_point(result) for result in operating.values()],
+        "points": group_data,
+        "operating": [_operating_point(result) for result in first_results.values()],
         "scene": _scene(model),
     }
 
@@ -97,7 +105,10 @@ def design_data(operating_points: OperatingPoints, groups: Sequence[Variations])
 def _solvable(
     operating_points: OperatingPoints, cases: Sequence[LoadCase], omitted: list[str]
 ) -> Iterator[LoadCaseResult]:
-    """Yield the results of load cases; those that fail are found by bisection and listed."""
+    """Yield the results of the load cases that have a solution.
+
+    Those that fail are found by bisection, and a message on each is appended to `omitted`.
+    """
     try:
         operating_points = operating_points.with_cases(cases)
         yield from solve_cases(operating_points)
@@ -110,6 +121,7 @@ def _solvable(
 
 
 def _description(group: Variations) -> dict[str, Any]:
+    """Return the texts and slider position of a group's first load case, which the others vary."""
     case = next(iter(group))
     return {
         "name": case.name,
@@ -121,11 +133,15 @@ def _description(group: Variations) -> dict[str, Any]:
 
 def _response(result: LoadCaseResult) -> dict[str, Any]:
     """Return the statistics of a load case, and its spectra for the plots and the animation."""
-    statistics, channels, shown = result.statistics, result.channels, _plotted(result)
+    statistics, channels = result.statistics, result.channels
+    plotted = _plotted(result)
     waves = result.response.excitation.wave_spectrum
-    rao = channels.to_wave[waves.max(axis=1).argmax()][shown].T
+    main_heading = waves.max(axis=1).argmax()
+    rao = channels.to_wave[main_heading][plotted].T
     phase = dict(zip(channels.names, np.angle(rao), strict=True))
-    motions = [phase.get(MOTION_CHANNELS[dof][0], np.zeros(len(shown))) for dof in PLATFORM_DOFS]
+    platform = [MOTION_CHANNELS[dof] for dof in PLATFORM_DOFS]
+    motion_phases = [phase.get(name, np.zeros(len(plotted))) for name, _ in platform]
+
     table = np.column_stack(
         [
             statistics.mean,
@@ -137,13 +153,14 @@ def _response(result: LoadCaseResult) -> dict[str, Any]:
     )
     data = {
         "statistics": [_rounded(row) for row in table],
-        "spectrum": encoded(result.spectra[shown].T, 6),
-        "transfer": encoded(np.abs(rao), 4),
-        "phase": encoded(np.array(motions)),
-        "waves": encoded(waves.sum(axis=0)[shown], 2),
+        "spectrum": encoded(result.spectra[plotted].T, power=6),
+        "transfer": encoded(np.abs(rao), power=4),
+        "phase": encoded(np.array(motion_phases)),
+        "waves": encoded(waves.sum(axis=0)[plotted], power=2),
     }
     if result.point.wind is not None:
-        data["fromWaves"] = encoded(spectra_by_cause(channels, result.response)[0][shown].T, 6)
+        from_waves, _ = spectra_by_cause(channels, result.response)
+        data["fromWaves"] = encoded(from_waves[plotted].T, power=6)
     return data
 
 
@@ -159,6 +176,7 @@ def _rounded(values: np.ndarray) -> list[float]:
 
 
 def _operating_point(result: LoadCaseResult) -> dict[str, Any]:
+    """Return the data that results with the same operating point and frequency grid share."""
     return {
         "channels": result.statistics.names,
         "units": result.statistics.units,
@@ -187,13 +205,18 @@ def _modes(point: OperatingPoint) -> list[dict[str, Any]]:
 
 
 def _lines(point: OperatingPoint) -> dict[str, Any] | None:
-    """Return the line shapes (l, p, 3) and their change per platform motion (6, l, p, 3)."""
+    """Return the shapes (lines, points, 3) of the moorings; None without moorings.
+
+    Their "rates" are the derivatives with respect to the six platform motions, by central
+    differences.
+    """
     system, state = point.system.mooring, point.mean.mooring
     if system is None or state is None:
         return None
 
     def shape(offset: np.ndarray) -> np.ndarray:
-        return line_profiles(system, mooring_state(system, offset), _LINE_POINTS)[0]
+        positions, _ = line_profiles(system, mooring_state(system, offset), _LINE_POINTS)
+        return positions
 
     rates = [
         (shape(state.offset + step) - shape(state.offset - step)) / (2 * step.max())
@@ -204,7 +227,7 @@ def _lines(point: OperatingPoint) -> dict[str, Any] | None:
 
 
 def _scene(model: Model) -> dict[str, Any]:
-    """Return the geometry [m]; each surface has the x, y and z (3, 4 p) of its panels' corners."""
+    """Return the geometry [m]; each surface has the x, y and z (3, corners) of its panels."""
     scene = model_scene(model)
     surfaces = {"hull": scene.hull, "tower": scene.tower, "rotor": scene.rotor}
     return {

@@ -81,8 +81,14 @@ def write_explorer(
 
 
 def _page_data(points_of_designs: Sequence[OperatingPoints], brief: bool) -> dict:
+    """Solve each design for the load cases of all designs, and return the data of the page.
+
+    With `brief`, the load cases are not varied. A design with an error alert raises CheckError.
+    """
     for operating_points in points_of_designs:
         require_plausible(operating_point_alerts(operating_points))
+
+    # Load cases that differ only in their line of the study file count once.
     cases = {
         fingerprint(replace(case, line=0)): case
         for points in points_of_designs
@@ -93,6 +99,8 @@ def _page_data(points_of_designs: Sequence[OperatingPoints], brief: bool) -> dic
     if len({design["title"] for design in designs}) < len(designs):
         for number, design in enumerate(designs, start=1):
             design["title"] = f"{number}: {design['title']}"
+
+    # The units are moved from the operating points to one list of channels.
     units: dict[str, str] = {}
     for point in (point for design in designs for point in design["operating"]):
         units.update(zip(point["channels"], point.pop("units"), strict=True))
@@ -100,6 +108,7 @@ def _page_data(points_of_designs: Sequence[OperatingPoints], brief: bool) -> dic
         raise ModelError(f"no load case can be solved. {designs[0]['points'][0]['omitted'][0]}")
     return {
         "designs": designs,
+        # The page opens with the first load case whose sea has a peak period.
         "start": next(k for k, group in enumerate(groups) if next(iter(group)).sea.peak_period),
         "channels": [
             {"name": name, "label": panel_label(name), "unit": display_unit(unit)}

@@ -42,15 +42,17 @@ def slider_stops(model: Model, cases: Sequence[LoadCase], *, brief: bool) -> lis
     With `brief`, nothing is varied. A closed loop in turbulence needs further rotor simulations, so
     its quantities are varied one at a time.
     """
+    # The sliders need at least one sea with a peak period.
     if not any(case.sea.peak_period for case in cases):
         sea = replace(EXAMPLE_SEA, heading=cases[0].sea.heading)
         cases = [*cases, replace(cases[0], name="example sea", sea=sea, more_seas=(), line=0)]
-    varied = np.linspace(0, len(cases) - 1, 0 if brief else MAX_VARIED).round()
+
+    varied_indices = np.linspace(0, len(cases) - 1, 0 if brief else MAX_VARIED).round()
     groups = []
     for k, case in enumerate(cases):
         initial = _position(model, case)
         group = {case: initial}
-        for change in _changes(model, case, initial) if k in varied else ():
+        for change in _changes(model, case, initial) if k in varied_indices else ():
             if change := {name: value for name, value in change.items() if value != initial[name]}:
                 group[_changed(case, change)] = initial | change
         groups.append(group)
@@ -67,7 +69,8 @@ def slider_labels(case: LoadCase) -> dict[str, str]:
 
 def _position(model: Model, case: LoadCase) -> Position:
     """Return the values of the sliders that apply to a load case."""
-    sea, position = case.sea, {}
+    sea = case.sea
+    position = {}
     if sea.significant_height and sea.peak_period:
         position = {"height": sea.significant_height, "period": sea.peak_period}
         if sea.kind == "jonswap":
@@ -81,6 +84,10 @@ def _position(model: Model, case: LoadCase) -> Position:
 
 
 def _changes(model: Model, case: LoadCase, initial: Position) -> Iterator[Position]:
+    """Yield the slider values of each variation of a load case from its `initial` position.
+
+    Wave height and period vary together, unless the rotor is simulated. Other sliders vary alone.
+    """
     simulated = model.closed_loop and case.parked is None and bool(initial.get("turbulence"))
     if "height" in initial:
         for height, period in _seas(initial["height"], initial["period"], model.gravity):
@@ -96,7 +103,11 @@ def _changes(model: Model, case: LoadCase, initial: Position) -> Iterator[Positi
 
 
 def _seas(height: float, period: float, gravity: float) -> Iterator[tuple[float, float]]:
-    """Yield heights [m] and periods [s] that include the given ones, Froude-scaled for a basin."""
+    """Yield the pairs of Hs [m] and Tp [s] of the sliders, without seas that are too steep.
+
+    The given height and period are among the stops. A very short period implies a basin, for which
+    periods are Froude-scaled by a factor and heights by its square.
+    """
     scale = 1.0 if period > PERIODS[0] * 2 / 3 else float(f"{period / 10:.1g}")
     heights = {height, *(round(h * scale**2, 9) for h in HEIGHTS)}
     periods = {period, *(round(t * scale, 9) for t in PERIODS)}
@@ -106,6 +117,7 @@ def _seas(height: float, period: float, gravity: float) -> Iterator[tuple[float,
 
 
 def _wind_speeds(model: Model, case: LoadCase) -> Sequence[float]:
+    """Return the stops of the wind speed [m/s], within the range of any tabulated turbine."""
     if case.parked is not None:
         return PARKED_SPEEDS
     if tabulated := model.wind_speeds:
@@ -116,6 +128,7 @@ def _wind_speeds(model: Model, case: LoadCase) -> Sequence[float]:
 
 
 def _changed(case: LoadCase, change: Position) -> LoadCase:
+    """Return a load case with new slider values, which are appended to its name."""
     sea = replace(
         case.sea,
         significant_height=change.get("height", case.sea.significant_height),

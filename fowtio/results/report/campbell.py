@@ -85,9 +85,9 @@ class Campbell:
 
     def tables(self, max_frequency: float = np.inf) -> list[Table]:
         """Return tables of frequency, damping and MAC, with one column per operating point."""
-        labels = map(condition_label, self.wind_speed, self.rotor_speed)
-        points, shown = list(labels), _below(self, max_frequency)
-        has_gaps = bool(np.isnan(self.frequency_hz[list(shown.values())]).any())
+        points = list(map(condition_label, self.wind_speed, self.rotor_speed))
+        row_of_mode = _below(self, max_frequency)
+        has_gaps = bool(np.isnan(self.frequency_hz[list(row_of_mode.values())]).any())
         return [
             Table(
                 name="campbell",
@@ -95,7 +95,7 @@ class Campbell:
                 columns=columns("Mode", *(f"{point} [{unit}]" for point in points)),
                 rows=tuple(
                     (dof_label(name), *(None if np.isnan(v) else cell(v) for v in values[k]))
-                    for name, k in shown.items()
+                    for name, k in row_of_mode.items()
                 ),
                 note="A dash marks a mode that does not oscillate or was not found."
                 if has_gaps
@@ -118,10 +118,15 @@ def condition_label(wind_speed: float, rotor_speed: float) -> str:
 def tracked(
     label: str, blades: int, speeds: Sequence[tuple[float, float]], points: Sequence[NamedModes]
 ) -> Campbell:
-    """Return the diagram of the modes at pairs of wind speed and rotor speed."""
+    """Track modes through operating points, and return their Campbell diagram.
+
+    For each operating point, `speeds` has the wind speed [m/s] and the rotor speed [rad/s], and
+    `points` has the modes.
+    """
     names, index, mac = track(points)
 
     def gathered(name: str) -> np.ndarray:
+        """Return an attribute (tracks, points); the index -1 of a missing mode selects NaN."""
         padded = [np.append(getattr(modes, name), np.nan) for modes in points]
         return np.transpose([values[k] for values, k in zip(padded, index.T, strict=True)])
 
@@ -246,39 +251,54 @@ def _below(diagram: Campbell, limit: float) -> dict[str, int]:
     return {name: k for k, name in enumerate(diagram.names) if typical[k] < limit}
 
 
-def _plots(xs: dict[Campbell, np.ndarray], styles: dict[str, int], x: Axis) -> list[Plot]:
-    """Return the plots of frequency and damping of some modes, given with their style numbers."""
-    first = next(iter(xs))
-    frequency = list(_curves(xs, styles, "frequency_hz", 1))
-    damping = list(_curves(xs, styles, "damping_ratio", 100))
-    at, hertz = _rotor_frequency(first, xs[first], x)
-    shown = np.array([v for c in frequency for v in c.y])
-    if not (shown < _PLATFORM_BAND).any():  # a harmonic above the highest mode matters too
-        shown = np.append(shown, 2 * first.blades * hertz)
-    y = chart.linear_axis(shown, label="Frequency [Hz]")
-    orders = [n for n in (1, first.blades, 2 * first.blades) if (n * hertz < y.high).any()]
+def _plots(abscissae: dict[Campbell, np.ndarray], styles: dict[str, int], x: Axis) -> list[Plot]:
+    """Return the plots of frequency and of damping for one panel.
+
+    `abscissae` maps each diagram to the speeds of its points on the axis `x`. `styles` maps the
+    name of each mode to the number of its line style. Harmonics and marks are those of the first
+    diagram.
+    """
+    first = next(iter(abscissae))
+    frequency = list(_curves(abscissae, styles, "frequency_hz", factor=1))
+    damping = list(_curves(abscissae, styles, "damping_ratio", factor=100))
+
+    # The rotor harmonics are drawn as pale bands.
+    speeds, one_p = _rotor_frequency(first, abscissae[first], x)
+    y_values = np.array([v for c in frequency for v in c.y])
+    if not (y_values < _PLATFORM_BAND).any():  # a harmonic above the highest mode matters too
+        y_values = np.append(y_values, 2 * first.blades * one_p)
+    y = chart.linear_axis(y_values, label="Frequency [Hz]")
+    orders = [n for n in (1, first.blades, 2 * first.blades) if (n * one_p < y.high).any()]
     harmonics = [
-        Curve(x=at, y=n * hertz, label=f"{n}P", colour=chart.PALE, width=5.0) for n in orders
+        Curve(x=speeds, y=n * one_p, label=f"{n}P", colour=chart.PALE, width=5.0) for n in orders
     ]
 
+    # Resonances and negative damping are marked.
     rows = [first.names.index(name) for name in styles if name in first.names]
-    crossings = rotor_crossings(first, xs[first], rows, orders)
+    crossing_speed, crossing_hertz = rotor_crossings(first, abscissae[first], rows, orders).T
     label = f"crossing of a harmonic, with less than {100 * _RESONANT:g} % of damping"
-    rings = _marks(crossings[:, 0], crossings[:, 1], label, "circle", chart.INK)
+    rings = _marks(crossing_speed, crossing_hertz, label, "circle", chart.INK)
     mode, point = np.nonzero(first.damping_ratio[rows] < -_MIN_DAMPING / 100)
-    unstable = [
-        _marks(xs[first][point], values[rows][mode, point], "negative damping", marker="triangle")
+    unstable_frequency, unstable_damping = [
+        _marks(
+            abscissae[first][point],
+            values[rows][mode, point],
+            "negative damping",
+            marker="triangle",
+        )
         for values in (first.frequency_hz, 100 * first.damping_ratio)
     ]
-    none = np.full(1, np.nan)
-    sources = [
-        _point_style(Curve(x=none, y=none, label=diagram.label, colour=chart.INK), number)
-        for number, diagram in enumerate(xs if len(xs) > 1 else ())
+
+    # Several diagrams are told apart in the legend, by curves without points.
+    no_point = np.full(1, np.nan)
+    legend_entries = [
+        _point_style(Curve(x=no_point, y=no_point, label=diagram.label, colour=chart.INK), number)
+        for number, diagram in enumerate(abscissae if len(abscissae) > 1 else ())
     ]
-    zero = chart.horizontal_line(replace(x, high=max(xs[first])), 0.0, chart.GREY)
+    zero = chart.horizontal_line(replace(x, high=max(abscissae[first])), 0.0, chart.GREY)
     return [
-        _labelled([*harmonics, *frequency], [*sources, *rings, *unstable[0]], x, y),
-        _labelled(damping, [zero, *unstable[1]], x, _damping_axis(damping)),
+        _labelled([*harmonics, *frequency], [*legend_entries, *rings, *unstable_frequency], x, y),
+        _labelled(damping, [zero, *unstable_damping], x, _damping_axis(damping)),
     ]
 
 
@@ -291,19 +311,21 @@ def _turning(diagram: Campbell, speeds: np.ndarray) -> tuple[list[int], np.ndarr
 def rotor_crossings(
     diagram: Campbell, speeds: np.ndarray, rows: Sequence[int], orders: Sequence[int]
 ) -> np.ndarray:
-    """Return speed and frequency (c, 2) where lightly damped modes cross rotor harmonics.
+    """Return speed and frequency (crossings, 2) where lightly damped modes cross rotor harmonics.
 
-    The modes are `rows` of the diagram. They are linear between the `speeds` (p,) of its points.
+    The modes are `rows` of the diagram, and are interpolated linearly between the `speeds` of its
+    points. `orders` are the multiples of 1P.
     """
-    turning, rotor = _turning(diagram, speeds)
+    turning, one_p = _turning(diagram, speeds)
     crossings = []
     for row, order in product(rows, orders):
         frequency = diagram.frequency_hz[row, turning]
         line = np.stack([speeds[turning], frequency, diagram.damping_ratio[row, turning]], axis=1)
-        gap = frequency - order * rotor
+        gap = frequency - order * one_p
         for k in np.flatnonzero(gap[:-1] * gap[1:] < 0):
             crossings.append(line[k] + (line[k + 1] - line[k]) * gap[k] / (gap[k] - gap[k + 1]))
-    return np.reshape([point[:2] for point in crossings if point[2] < _RESONANT], (-1, 2))
+    resonant = [(speed, hertz) for speed, hertz, damping in crossings if damping < _RESONANT]
+    return np.reshape(resonant, (-1, 2))
 
 
 def _marks(
@@ -315,44 +337,55 @@ def _marks(
 
 
 def _labelled(curves: list[Curve], marks: list[Curve], x: Axis, y: Axis) -> Plot:
-    """Return a plot whose lines have their labels at the right end, instead of in the legend."""
+    """Return a plot whose lines have their labels at the right end, instead of in the legend.
+
+    A thin leader joins each label to its line. The `marks` keep their entries in the legend.
+    """
     ends = []
     for curve in curves:
         visible = np.flatnonzero((curve.y >= y.low) & (curve.y <= y.high))
         if curve.label and visible.size:
             last = visible[curve.x[visible].argmax()]
             ends.append((curve.y[last], curve.x[last], curve))
-    ends.sort(key=lambda end: end[0])
+    ends.sort(key=lambda end: end[0])  # from bottom to top
     height = max(200.0, 1.8 * chart.LINE_HEIGHT * len(ends))
 
     # The least displacement that keeps the labels a line apart is an isotonic regression.
     spacing = chart.LINE_HEIGHT / height * (np.arange(len(ends)) + 0.5)
-    wanted = y.position([end[0] for end in ends])
+    wanted = y.position([end_y for end_y, _, _ in ends])
     shift = isotonic_regression(wanted - spacing).x
     levels = y.value(spacing + np.clip(shift, 0.0, 1 - chart.LINE_HEIGHT / height * len(ends)))
-    start = x.low + (x.high - x.low) / (1 + 0.92 * _LABEL_ROOM)
+
+    label_x = x.low + (x.high - x.low) / (1 + 0.92 * _LABEL_ROOM)
     leaders = [
-        Curve(x=np.array([at, start]), y=np.array([value, level]), colour=curve.colour, width=0.5)
-        for (value, at, curve), level in zip(ends, levels, strict=True)
+        Curve(
+            x=np.array([end_x, label_x]), y=np.array([end_y, level]), colour=curve.colour, width=0.5
+        )
+        for (end_y, end_x, curve), level in zip(ends, levels, strict=True)
     ]
     return Plot(
         curves=[*leaders, *(replace(curve, label="") for curve in curves), *marks],
         y=y,
         height=height,
-        texts=[(start, level, end[2].label) for end, level in zip(ends, levels, strict=True)],
+        texts=[
+            (label_x, level, curve.label) for (_, _, curve), level in zip(ends, levels, strict=True)
+        ],
         left_aligned=True,
     )
 
 
-def _rotor_frequency(diagram: Campbell, at: np.ndarray, x: Axis) -> tuple[np.ndarray, np.ndarray]:
+def _rotor_frequency(
+    diagram: Campbell, speeds: np.ndarray, x: Axis
+) -> tuple[np.ndarray, np.ndarray]:
     """Return a fine grid over the operating points with a turning rotor, and 1P on it [Hz]."""
-    turning, hertz = _turning(diagram, at)
+    turning, hertz = _turning(diagram, speeds)
     if not turning:
         return np.zeros(0), np.zeros(0)
-    at = at[turning]
-    start = at[0] if np.ptp(at) else at[0] - 0.1 * (x.high - x.low)
-    grid = np.union1d(at, np.linspace(start, at[-1], 100))
-    return grid, np.interp(grid, at, hertz)
+    speeds = speeds[turning]
+    # A single operating point gets a band of a tenth of the axis.
+    start = speeds[0] if np.ptp(speeds) else speeds[0] - 0.1 * (x.high - x.low)
+    grid = np.union1d(speeds, np.linspace(start, speeds[-1], 100))
+    return grid, np.interp(grid, speeds, hertz)
 
 
 def _damping_axis(curves: list[Curve]) -> Axis:
@@ -365,18 +398,22 @@ def _damping_axis(curves: list[Curve]) -> Axis:
 
 
 def _curves(
-    xs: dict[Campbell, np.ndarray], styles: dict[str, int], field: str, factor: float
+    abscissae: dict[Campbell, np.ndarray], styles: dict[str, int], field: str, factor: float
 ) -> Iterator[Curve]:
-    """Yield lines for the first diagram and open markers for the others, in the same colours."""
-    named = set()
-    for number, (diagram, x) in enumerate(xs.items()):
+    """Yield lines for the first diagram and open markers for the others, in the same colours.
+
+    The curves show the attribute `field` of each diagram times `factor`. See `_plots` for the other
+    arguments.
+    """
+    labelled_modes = set()
+    for number, (diagram, x) in enumerate(abscissae.items()):
         for name in (name for name in styles if name in diagram.names):
             y = factor * getattr(diagram, field)[diagram.names.index(name)]
             line = Curve(x=x, y=y, colour=chart.line_style(styles[name])["colour"])
-            label = "" if name in named else dof_label(name)
-            named.add(name)
+            label = "" if name in labelled_modes else dof_label(name)
+            labelled_modes.add(name)
             yield replace(_point_style(line, number), label=label)
-            if not number:
+            if number == 0:  # a dotted line, overdrawn by a solid one where the rotor turns
                 turning = np.where(np.abs(diagram.rotor_speed) > STANDSTILL, y, np.nan)
                 yield replace(line, dash=chart.DOTTED, width=0.8)
                 yield replace(line, y=turning)

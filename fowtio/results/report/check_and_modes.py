@@ -49,7 +49,8 @@ def modes_document(operating_points: OperatingPoints) -> Document:
         "periods use the added mass at the frequency of each mode; period_infinite_added_mass_s "
         "uses the infinite-frequency added mass, as a linearisation without radiation memory does"
     )
-    diagram, path = campbell_of_points(operating_points), study_path(operating_points)
+    diagram = campbell_of_points(operating_points)
+    path = study_path(operating_points)
     data = {
         "units": {"wind_speed": "m/s"},
         "case": path,
@@ -90,7 +91,11 @@ def modes_document(operating_points: OperatingPoints) -> Document:
 
 
 def check_document(operating_points: OperatingPoints, inputs: bool = False) -> Document:
-    """Return the contents of a study, and its contributions or the state of all its `inputs`."""
+    """Return the document of `fowtio check`, which describes the model and its load cases.
+
+    With `inputs`, it lists whether each input is used. Otherwise its details are the contributions
+    to the equations of motion.
+    """
     source = operating_points.model.source
     units = {
         "mass": "kg, kg m, kg m2",
@@ -116,9 +121,12 @@ def check_document(operating_points: OperatingPoints, inputs: bool = False) -> D
         "states": [s.name for s in operating_points.cases],
         "operating_points": [_contributions(p) for p in operating_points.points],
     }
+
     summary: list[Block] = [model_contents(operating_points), tables.conditions(operating_points)]
     summary.append(tables.mass_and_stiffness(operating_points))
     details: list[Block] = []
+
+    # An input that occurs in several files or lines counts once.
     entries = applied_coverage(operating_points.model, operating_points.cases)
     distinct = {(entry.state, entry.module, entry.name) for entry in entries}
     data["input_counts"] = counts = dict(
@@ -131,6 +139,7 @@ def check_document(operating_points: OperatingPoints, inputs: bool = False) -> D
     if inputs:
         data["inputs"] = [entry._asdict() for entry in entries]
         summary += _input_lists(entries)
+
     for point in () if inputs else operating_points.points:
         details += [
             tables.subtracted_parts(operating_points, point),
@@ -149,19 +158,22 @@ def _input_lists(entries: Sequence[Entry]) -> Iterator[Bullets]:
         name = entry.name if entry.of or entry.state in (USED, NO_EFFECT) else entry.setting
         groups = files.setdefault(entry.path, {})
         groups.setdefault((entry.state, entry.effect), []).append(f"{name} [{entry.line}]")
+
+    # Files with equal lists, such as the aerofoil files, are listed together.
     order = (UNKNOWN, UNREAD, NOT_MODELLED, USED, NO_EFFECT)
-    alike: dict[tuple[str, ...], list[str]] = {}  # such as the aerofoil files
+    files_by_texts: dict[tuple[str, ...], list[str]] = {}
     for path, groups in files.items():
         texts = [
             f"{state.capitalize()}: {', '.join(groups[state, effect])}. {effect}".strip()
             for state, effect in sorted(groups, key=lambda group: order.index(group[0]))
         ]
-        alike.setdefault(tuple(texts), []).append(path.name)
-    for items, names in alike.items():
+        files_by_texts.setdefault(tuple(texts), []).append(path.name)
+    for items, names in files_by_texts.items():
         yield Bullets(f"{first_few(names)} [line]", items)
 
 
 def _model_document(operating_points: OperatingPoints, data: dict) -> Document:
+    """Return what the documents of `check` and `modes` share: the alerts, and JSON with notes."""
     alerts = operating_point_alerts(operating_points)
     return Document(
         alerts=alerts,
@@ -178,11 +190,9 @@ def study_path(operating_points: OperatingPoints) -> Path | None:
 
 def model_contents(operating_points: OperatingPoints) -> Rows:
     """Return the water, hydrodynamics, mooring and degrees of freedom of a study."""
-    model, hydro, system = (
-        operating_points.model,
-        operating_points.model.hydro,
-        operating_points.points[0].system,
-    )
+    model = operating_points.model
+    hydro = model.hydro
+    system = operating_points.points[0].system
     assert model.source is not None
     deck = model.source.deck
     water = (
@@ -196,6 +206,7 @@ def model_contents(operating_points: OperatingPoints) -> Rows:
     if np.any(system.quadratic_damping):
         drag += " and the quadratic damping matrix (AddBQuad)"
     headings = 0 if hydro.heading is None else len(hydro.heading)
+
     rows = [
         ("deck", f"{deck.path.name}, {len(deck.files)} files" if deck else "none"),
         ("water", water),
@@ -209,6 +220,7 @@ def model_contents(operating_points: OperatingPoints) -> Rows:
             ", ".join(dict.fromkeys(d for p in operating_points.points for d in p.system.dofs)),
         ),
     ]
+    # The optional rows follow that of the hydrodynamics.
     if consistency := consistency_text(hydro):
         rows.insert(3, ("radiation", consistency))
     if hydro.members is not None:

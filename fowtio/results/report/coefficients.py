@@ -19,15 +19,16 @@ def coefficient_drawing(
     hydro: HydroCoefficients, reference: HydroCoefficients | None = None
 ) -> Drawing:
     """Draw the coefficients of surge, heave and pitch, and those of a reference."""
+    # The excitation is drawn for the heading of the data that is nearest to zero.
     heading = 0.0 if hydro.heading is None else hydro.heading[np.abs(hydro.heading).argmin()]
-    solved = _coefficients(hydro, heading)
-    given = {} if reference is None else _coefficients(reference, heading)
+    of_hull = _coefficients(hydro, heading)
+    of_reference = {} if reference is None else _coefficients(reference, heading)
     panels = []
-    for title, values in solved.items():
+    for title, values in of_hull.items():
         curves = [Curve(x=hydro.omega, y=values, label="this hull")]
-        if reference is not None and title in given:
-            shown = reference.omega <= hydro.omega[-1]
-            x, y = reference.omega[shown], given[title][shown]
+        if reference is not None and title in of_reference:
+            in_range = reference.omega <= hydro.omega[-1]
+            x, y = reference.omega[in_range], of_reference[title][in_range]
             curves.append(Curve(x=x, y=y, label="reference", colour=INK, dash=DASHED))
         axis = linear_axis(np.concatenate([curve.y for curve in curves]), zero=False)
         panels.append(single_panel(title, curves, "Frequency [rad/s]", axis))
@@ -49,8 +50,9 @@ def _coefficients(hydro: HydroCoefficients, heading: float) -> dict[str, np.ndar
     }
     if hydro.heading is not None and hydro.heading[0] <= heading <= hydro.heading[-1]:
         parts["excitation"] = np.abs(excitation_at(hydro, hydro.omega, heading))
+    surge_heave_pitch = 0, 2, 4
     return {
         title: 1e-6 * values[:, k]
         for part, values in parts.items()
-        for k, title in zip((0, 2, 4), COEFFICIENT_TITLES[part], strict=True)
+        for k, title in zip(surge_heave_pitch, COEFFICIENT_TITLES[part], strict=True)
     }

@@ -42,12 +42,13 @@ def farm_document(results: FarmResults, name: str) -> Document:
     assert source is not None
     layout, periods, offsets = _layout(results), _periods(results), _offsets(results)
     anchors = _anchors(results)
-    summary = [_key_figures(results), *map(_tensions, loads)] if loads else []
+    key_figures = [_key_figures(results)] if loads else []
+    tensions = [_tensions(item) for item in loads]
     lines = with_count(len(farm.mooring.line_names) if farm.mooring else 0, "line")
     return Document(
         title=source.study.title,
         alerts=results.alerts,
-        summary=[layout, *(summary[:1] or [periods])],
+        summary=[layout, *(key_figures or [periods])],
         data=_data(results),
         passed=not has_errors(results.alerts),
         ignores_quiet=not loads,
@@ -60,7 +61,7 @@ def farm_document(results: FarmResults, name: str) -> Document:
             lead=f"{with_count(len(farm.floaters), 'floating turbine')} with {lines} in the shared "
             "moorings. Wakes and hydrodynamic interaction are not modelled.",
             verdicts=[plausibility(results.alerts)],
-            tables=summary[:1],
+            tables=key_figures,
             inputs=_input_files(results),
         ),
         sections=[
@@ -70,10 +71,10 @@ def farm_document(results: FarmResults, name: str) -> Document:
             Section("Assumptions", [Bullets("", _assumptions(results))]),
         ],
         sheets=[
-            ("Key figures", summary[:1]),
+            ("Key figures", key_figures),
             ("Layout", [layout, offsets, anchors]),
             ("Natural periods", [periods]),
-            ("Tensions", summary[1:]),
+            ("Tensions", tensions),
             (
                 "Statistics",
                 [statistics_sheet(results.to_pandas(), results.settings)] if loads else [],
@@ -90,6 +91,7 @@ def farm_model_document(study: Study) -> Document:
 
 
 def _assumptions(results: FarmResults) -> list[str]:
+    """Return the assumptions of the method for all floaters, each once."""
     options = (floater.model.options for floater in results.farm.floaters)
     texts = (
         text
@@ -100,14 +102,15 @@ def _assumptions(results: FarmResults) -> list[str]:
 
 
 def _input_files(results: FarmResults) -> list[Path]:
+    """Return the input files of all floaters and of the farm itself, each once."""
     source = results.farm.source
     assert source is not None
     layout = source.study.farm
     assert layout is not None
     files = [file for floater in results.farm.floaters for file in input_files(floater.model)]
     deck = layout.deck
-    more = (layout.mooring, deck and deck.path, deck and deck.inflow and deck.inflow.path)
-    return list(dict.fromkeys([*files, *(path.resolve() for path in more if path)]))
+    farm_files = (layout.mooring, deck and deck.path, deck and deck.inflow and deck.inflow.path)
+    return list(dict.fromkeys([*files, *(path.resolve() for path in farm_files if path)]))
 
 
 def _points(results: FarmResults) -> dict[FarmPoint, str]:
@@ -119,13 +122,15 @@ def _points(results: FarmResults) -> dict[FarmPoint, str]:
 
 
 def _layout(results: FarmResults) -> Table:
+    """Return the table of the floaters' positions, decks and mooring connections."""
     rows = []
     for k, floater in enumerate(results.farm.floaters):
-        model, groups = floater.model, results.points[0].position.groups
+        model = floater.model
+        groups = results.points[0].position.groups
         deck = model.source.deck.path.name if model.source and model.source.deck else None
-        others = {j for group in groups if k in group.floaters for j in group.floaters} - {k}
+        connected = {j for group in groups if k in group.floaters for j in group.floaters} - {k}
         line_count = str(len(model.mooring.line_names)) if model.mooring else "0"
-        names = ", ".join(results.farm.names[j] for j in sorted(others)) or None
+        names = ", ".join(results.farm.names[j] for j in sorted(connected)) or None
         rows.append(
             (floater.name, *floater.position, np.degrees(floater.heading), deck, line_count, names)
         )
@@ -141,6 +146,7 @@ def _layout(results: FarmResults) -> Table:
 
 
 def _offsets(results: FarmResults) -> Table:
+    """Return the table of the mean offsets of each floater at each operating point."""
     rows = [
         {"Load case": label, "Floater": name, "Wind [m/s]": floater_point.wind_speed}
         | tables.offset_cells(floater_point, PLATFORM_DOFS)
@@ -158,6 +164,7 @@ def _shape(point: FarmPoint, k: int) -> dict[str, complex]:
 
 
 def _largest(shape: dict[str, complex]) -> str:
+    """Return the largest components of a mode shape as text, with rotations times a lever."""
     scaled = {d: v * (SHAPE_LEVER if dof_unit(d) == "rad" else 1) for d, v in shape.items()}
     largest = sorted(scaled.items(), key=lambda item: -abs(item[1]))[:_SHOWN]
     return ", ".join(f"{d} {np.copysign(abs(v), v.real):+.2f}" for d, v in largest if abs(v) > 0.1)
@@ -168,6 +175,7 @@ def _hertz(point: FarmPoint) -> list[float]:
 
 
 def _periods(results: FarmResults) -> Table:
+    """Return the table of the coupled platform modes at each operating point."""
     rows = []
     for point, label in _points(results).items():
         for k, hertz in enumerate(_hertz(point)):
@@ -190,10 +198,11 @@ def _anchor_forces(group: LineGroup, state: MooringState) -> Iterator[tuple[str,
     """Yield the name of the anchor and the force (3,) on it for each line end at an anchor."""
     system = group.system
     for k, (a, b) in enumerate(system.ends):
-        way = (state.point_position[b] - state.point_position[a])[:2]
-        way = way / (np.linalg.norm(way) or 1.0)
-        at_a = np.r_[state.anchor_horizontal[k] * way, state.anchor_vertical[k]]
-        at_b = -np.r_[state.fairlead_horizontal[k] * way, state.fairlead_vertical[k]]
+        # The horizontal unit vector from end A to end B; zero for a vertical line.
+        direction = (state.point_position[b] - state.point_position[a])[:2]
+        direction = direction / (np.linalg.norm(direction) or 1.0)
+        at_a = np.r_[state.anchor_horizontal[k] * direction, state.anchor_vertical[k]]
+        at_b = -np.r_[state.fairlead_horizontal[k] * direction, state.fairlead_vertical[k]]
         for point, force in ((a, at_a), (b, at_b)):
             if system.point_kind[point] == "fixed":
                 yield system.point_names[point], force
@@ -209,6 +218,7 @@ def anchor_loads(point: FarmPoint) -> dict[str, np.ndarray]:
 
 
 def _anchors(results: FarmResults) -> Table | None:
+    """Return the table of the mean loads on the shared moorings' anchors; None without any."""
     rows = tuple(
         (label, name, str(len(forces)), *(forces.sum(axis=0) / 1e3).tolist())
         for point, label in _points(results).items()
@@ -233,6 +243,7 @@ def _key_figures(results: FarmResults) -> Table:
 
 
 def _tensions(item: FarmCaseResult) -> Table | None:
+    """Return the table of the tension statistics of the shared moorings; None without any."""
     if (tensions := item.tensions) is None:
         return None
     values = np.array(
@@ -262,6 +273,7 @@ def _load_case_section(item: FarmCaseResult, results: FarmResults) -> Section:
 
 
 def _modes_data(point: FarmPoint) -> list[dict[str, Any]]:
+    """Return the coupled modes as JSON data, with magnitude and phase [rad] of their shapes."""
     return [
         {
             "period_s": 1 / hertz,
@@ -277,9 +289,12 @@ def _modes_data(point: FarmPoint) -> list[dict[str, Any]]:
 
 def _data(results: FarmResults) -> dict[str, Any]:
     """Return the JSON document; its top level repeats the first load case."""
-    farm, solved, states = results.farm, {item.case: item for item in results}, {}
+    farm = results.farm
+    result_by_case = {item.case: item for item in results}
+    case_data = {}
     for case, point in zip(results.cases, results.points, strict=True):
-        item, floaters = solved.get(case), {}
+        item = result_by_case.get(case)  # None if the load case was not solved
+        floaters = {}
         for floater, floater_point in zip(farm.floaters, point.points, strict=True):
             floaters[floater.name] = {
                 "position": floater.position,
@@ -289,18 +304,19 @@ def _data(results: FarmResults) -> dict[str, Any]:
                 "modes_with_others_held": mode_data(floater_point),
                 **(load_case_data(item.floaters[floater.name]) if item else {}),
             }
-        states[case.name] = {
+        case_data[case.name] = {
             "floaters": floaters,
             "modes": _modes_data(point),
             "anchor_loads": {name: f.sum(axis=0) for name, f in anchor_loads(point).items()},
             **({"tensions": item.tensions.by_channel()} if item and item.tensions else {}),
         }
+
     units = {"position": "m", "heading": "rad", "phase": "rad", "wind_speed": "m/s"}
     units |= {"anchor_loads": "N", "period_s": "s", "frequency_hz": "Hz"}
     return {
-        **states[results.cases[0].name],
+        **case_data[results.cases[0].name],
         "state": results.cases[0].name,
-        "states": states,
+        "states": case_data,
         "case": farm.source.study.path if farm.source else None,
         "settings": results.settings,
         "notes": notes_of(results.alerts),

@@ -17,7 +17,7 @@ from fowtio.report.quantities import tension_names
 from fowtio.results.charts import Curves, spectrum_chart
 from fowtio.results.farm import FarmResults
 from fowtio.results.labelled import response_curves
-from model.conventions import PLATFORM_DOFS, turn_about_z
+from model.conventions import turn_about_z
 from model.mooring.system import line_profiles
 
 _MOST_LINES = 4  # whose tension spectra are drawn
@@ -34,19 +34,20 @@ def farm_drawings(results: FarmResults, points: Mapping[FarmPoint, str]) -> Iter
 def plan_view(farm: Farm, point: FarmPoint, label: str) -> Drawing:
     """Return floaters, lines and anchors from above, to scale, at the mean offsets."""
     curves, anchors, centres = list[Curve](), [], []
-    for shapes, fixed, shared in _lines(farm, point):
+    for shapes, anchor_points, shared in _lines(farm, point):
         name, colour = ("line between floaters", ORANGE) if shared else ("anchor line", BLUE)
         curves += [Curve(x=s[:, 0], y=s[:, 1], label=name, colour=colour) for s in shapes]
-        anchors += list(fixed)
+        anchors += list(anchor_points)
     for floater, floater_point in zip(farm.floaters, point.points, strict=True):
-        offset = [floater_point.mean_offset.get(dof, 0.0) for dof in PLATFORM_DOFS[:2]]
+        offset = [floater_point.mean_offset.get(dof, 0.0) for dof in ("surge", "sway")]
         centres.append(floater.position + turn_about_z(floater.heading)[:2, :2] @ offset)
-    rest = [floater.position for floater in farm.floaters]
+    at_rest = [floater.position for floater in farm.floaters]
     curves += [
         _markers(anchors, "anchor", marker="triangle", colour=SEABED),
-        _markers(rest, "floater at zero offset", marker="circle", colour=GREY, hollow=True),
+        _markers(at_rest, "floater at zero offset", marker="circle", colour=GREY, hollow=True),
         _markers(centres, "floater", marker="circle", colour=INK),
     ]
+
     panel = scaled_panel("y [m]", curves, FULL, height=560.0, margin=100.0)
     above = 14 * (panel.x.high - panel.x.low) / FULL  # labels stand 14 px above their points
     texts = [(cx, cy + above, name) for (cx, cy), name in zip(centres, farm.names, strict=True)]
@@ -63,20 +64,23 @@ def plan_view(farm: Farm, point: FarmPoint, label: str) -> Drawing:
 
 
 def _lines(farm: Farm, point: FarmPoint) -> Iterator[tuple[np.ndarray, np.ndarray, bool]]:
-    """Yield lines (l, n, 2) and anchors (a, 2) of the farm, and whether the lines join floaters."""
+    """Yield each set of mooring lines in plan view, in the axes of the farm.
+
+    A set consists of the shapes (lines, points, 2), the anchors (anchors, 2), and whether the lines
+    join floaters. The shared moorings come first, then each floater's own.
+    """
     for group, state in zip(point.position.groups, point.position.states, strict=True):
-        fixed = state.point_position[group.system.points["fixed"], :2]
-        yield line_profiles(group.system, state, 11)[0][..., :2], fixed, len(group.floaters) > 1
+        anchors = state.point_position[group.system.points["fixed"], :2]
+        positions, _ = line_profiles(group.system, state, n=11)
+        yield positions[..., :2], anchors, len(group.floaters) > 1
     for floater, floater_point in zip(farm.floaters, point.points, strict=True):
-        if floater_point.system.mooring is not None and floater_point.mean.mooring is not None:
-            turn = turn_about_z(floater.heading)[:2, :2].T
-            shapes = line_profiles(floater_point.system.mooring, floater_point.mean.mooring, 11)[0][
-                ..., :2
-            ]
-            fixed = floater_point.mean.mooring.point_position[
-                floater_point.system.mooring.points["fixed"], :2
-            ]
-            yield floater.position + shapes @ turn, floater.position + fixed @ turn, False
+        mooring, mean = floater_point.system.mooring, floater_point.mean.mooring
+        if mooring is not None and mean is not None:
+            to_farm = turn_about_z(floater.heading)[:2, :2].T
+            positions, _ = line_profiles(mooring, mean, n=11)
+            shapes = positions[..., :2]
+            anchors = mean.point_position[mooring.points["fixed"], :2]
+            yield floater.position + shapes @ to_farm, floater.position + anchors @ to_farm, False
 
 
 def _legs(point: FarmPoint) -> Iterator[tuple[np.ndarray, str]]:

@@ -57,7 +57,10 @@ def drawings(
 
 
 def _in_waves(loads: Sequence[LoadCaseResult]) -> list[tuple[str, list[Curves]]]:
-    """Return transfer functions from waves, all together or by operating point."""
+    """Return the RAOs for each figure, with the label of their operating point.
+
+    A few RAOs share one figure, whose label is empty.
+    """
     together = wave_transfers(loads)
     if len(together) <= _TOGETHER:
         return [("", together)]
@@ -68,19 +71,29 @@ def _in_waves(loads: Sequence[LoadCaseResult]) -> list[tuple[str, list[Curves]]]
 
 
 def _linear(where: str, transfers: Sequence[Curves], channels: Sequence[str]) -> Drawing:
-    """Return magnitudes over wave period on linear axes."""
-    period = [2 * np.pi / t.omega for t in transfers]
-    inside = [in_band(p, _PERIODS) for p in period]
-    even = 2 * np.pi / np.linspace(*_PERIODS)  # the median over these ignores a narrow peak
+    """Draw the magnitudes of RAOs over the wave period, on linear axes.
+
+    `where` labels the operating point, and may be empty. Negligible channels are omitted.
+    """
+    period = [2 * np.pi / rao.omega for rao in transfers]
+    in_range = [in_band(p, _PERIODS) for p in period]
+    # The size of a channel is its median over evenly spaced periods, which ignores a narrow peak.
+    sample_omega = 2 * np.pi / np.linspace(*_PERIODS)
     size = [
-        np.median([np.interp(even, t.omega, h) for h in np.abs(t.values.T)], axis=1)
-        for t in transfers
+        np.median(
+            [np.interp(sample_omega, rao.omega, magnitude) for magnitude in np.abs(rao.values.T)],
+            axis=1,
+        )
+        for rao in transfers
     ]
-    panels, x = [], Axis(low=_PERIODS[0], high=_PERIODS[1], label="Period [s]")
+
+    shortest, longest = _PERIODS
+    x = Axis(low=shortest, high=longest, label="Period [s]")
+    panels = []
     for name in _shown(transfers[0], channels, _largest(transfers, size)):
         curves = [
-            Curve(x=p[rows], y=np.abs(t.channel(name)[rows]), label=t.label, **line_style(n))
-            for n, (t, p, rows) in enumerate(zip(transfers, period, inside, strict=True))
+            Curve(x=p[rows], y=np.abs(rao.channel(name)[rows]), label=rao.label, **line_style(n))
+            for n, (rao, p, rows) in enumerate(zip(transfers, period, in_range, strict=True))
         ]
         panels.append(single_panel(_title(transfers[0], name), curves, x))
     return Drawing(
@@ -96,8 +109,11 @@ def _linear(where: str, transfers: Sequence[Curves], channels: Sequence[str]) ->
 def _logarithmic(
     where: str, transfers: Sequence[Curves], channels: Sequence[str], kind: str
 ) -> Drawing:
-    """Return magnitude and phase of channels per metre of wave amplitude."""
-    chart, omitted = _bode(transfers, channels, "m")
+    """Return magnitude and phase of channels per metre of wave amplitude.
+
+    `where` labels the operating point, and may be empty. `kind` is "motions" or "loads".
+    """
+    chart, omitted = _bode(transfers, channels, per="m")
     return Drawing(
         name=f"rao_{kind}{_suffix(where)}",
         group="rao",
@@ -133,9 +149,14 @@ def _suffix(where: str) -> str:
 
 
 def _shown(item: Curves | ChannelResponse, channels: Sequence[str], size: np.ndarray) -> list[str]:
-    """Return those channels whose size (all c) is worth drawing; surge, heave and pitch if free."""
+    """Return those of the `channels` that are worth drawing.
+
+    `size` has a value for every channel of the item. Surge, heave and pitch are kept unless they
+    are zero.
+    """
     wanted = [k for k, name in enumerate(item.names) if name in channels]
-    names, units = ([values[k] for k in wanted] for values in (item.names, item.units))
+    names = [item.names[k] for k in wanted]
+    units = [item.units[k] for k in wanted]
     visible = worth_drawing(names, units, size[wanted])
     return [
         n for i, n in enumerate(names) if i in visible or (n in _MAIN and size[wanted[i]] > 1e-12)
@@ -156,11 +177,13 @@ def _title(item: Curves, name: str) -> str:
 
 
 def _bode(transfers: Sequence[Curves], channels: Sequence[str], per: str) -> tuple[Chart, str]:
-    """Return magnitudes above phases over frequency, and a sentence on omitted channels."""
+    """Return magnitudes above phases over frequency, and a sentence on omitted channels.
+
+    `per` is the unit of the input.
+    """
     first = transfers[0]
-    shown = _shown(
-        first, channels, _largest(transfers, [np.abs(t.values).max(axis=0) for t in transfers])
-    )
+    peaks = [np.abs(t.values).max(axis=0) for t in transfers]
+    shown = _shown(first, channels, _largest(transfers, peaks))
     omitted = [channel_label(c).lower() for c in channels if c in first.names and c not in shown]
     note = f" Not drawn, below 2 % of the largest: {', '.join(omitted)}." if omitted else ""
     return transfer_chart(transfers, shown, per=per), note
@@ -168,24 +191,28 @@ def _bode(transfers: Sequence[Curves], channels: Sequence[str], per: str) -> tup
 
 def _spectra(item: LoadCaseResult) -> Drawing:
     """Return the response spectra of a load case with the parts that waves and wind cause."""
-    drive, channels = item.response.excitation, item.channels
+    excitation, channels = item.response.excitation, item.channels
     from_waves, from_wind = item.spectra_by_cause
     wanted = (*MOTIONS, *_NACELLE, *TOWER_BASE, *tension_names(channels.names))
     shown = _shown(channels, wanted, item.statistics.std)
 
-    def part(label: str, spectra: np.ndarray, source: str, unit: str, given: np.ndarray) -> Curves:
+    def part(
+        label: str, spectra: np.ndarray, source: str, unit: str, source_psd: np.ndarray
+    ) -> Curves:
         """Return a part of the spectra, with the spectrum of its cause as a further channel."""
         return Curves(
             label=label,
             omega=item.omega,
             names=(*channels.names, source),
             units=(*channels.units, unit),
-            values=np.column_stack([spectra, given]),
+            values=np.column_stack([spectra, source_psd]),
         )
 
-    curves = [part("from waves", from_waves, _WAVES, "m", drive.wave_spectrum.sum(axis=0))]
+    curves = [part("from waves", from_waves, _WAVES, "m", excitation.wave_spectrum.sum(axis=0))]
     if has_wind(item) or has_rotation(item):
-        curves.append(part("from wind and rotation", from_wind, _WIND, "m/s", drive.wind_spectrum))
+        curves.append(
+            part("from wind and rotation", from_wind, _WIND, "m/s", excitation.wind_spectrum)
+        )
         shown += _shown(channels, ROTOR_LOADS, item.statistics.std)
     causes = [_WAVES, _WIND] if has_wind(item) else [_WAVES]
     return Drawing(

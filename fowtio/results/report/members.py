@@ -60,7 +60,10 @@ class MemberCheck:
 def strength_checks(
     frame: BeamFrame, stress: np.ndarray, cases: Sequence[LoadCase], strength: float
 ) -> list[MemberCheck]:
-    """Compare the extreme stresses (s, p) of s load cases with a strength [Pa]."""
+    """Compare the extreme stresses (load cases, points) with a strength [Pa], at each tube end.
+
+    Each end has `POINTS` consecutive points around its circumference.
+    """
     by_end = np.abs(stress).reshape(len(cases), -1, POINTS).max(axis=2).T
     return [
         MemberCheck(
@@ -98,13 +101,14 @@ def utilisation_drawing(frame: BeamFrame, checks: Sequence[MemberCheck], caption
     low = 0.0
     for high, colour in _CLASSES.items():
         ends = [check.end for check in checks if low <= check.utilisation < high]
-        points = frame.joints[[end.beam.joints[:: 1 - 2 * end.end] for end in ends]].reshape(
-            -1, 2, 3
-        )
+        # Each segment starts at the checked end, and is then cut at the middle of its beam.
+        joints = [end.beam.joints[::-1] if end.end else end.beam.joints for end in ends]
+        points = frame.joints[joints].reshape(-1, 2, 3)
         points[:, 1] = points.mean(axis=1)
         label = f"{low:g} to {high:g}" if high < np.inf else "Above 1"
         curves.append(_lines(points, colour=colour, width=4.0, label=label))
         low = high
+
     worst = max(checks, key=lambda check: check.utilisation)
     x, y = _VIEW @ worst.position
     label = f"Largest: {worst.utilisation:.3g} at {worst.end.name}"
@@ -126,18 +130,20 @@ def mode_drawing(point: OperatingPoint) -> Drawing:
     mesh = body.fields.mesh
     element, along = np.meshgrid(np.arange(len(mesh.ends)), np.linspace(0, 1, 5), indexing="ij")
     points = mesh.points(element, along)
-    displacement = body.displacement(points.reshape(-1, 3))[..., 6:]
+    elastic = slice(6, None)  # the hull's modes follow its six rigid-body motions
+    displacement = body.displacement(points.reshape(-1, 3))[..., elastic]
     size = _AMPLITUDE * np.ptp(points, axis=(0, 1)).max()
     diameter = np.array([section.diameter for section in mesh.sections])
+
     panels = []
     for k, name in enumerate(modes.names):
-        if name in ("tower_fa1", *body.dofs[6:][: _DRAWN_MODES - 1]):
-            amplitude = reindex(modes.shape[:, k], point.system.dofs, body.dofs[6:])
+        if name in ("tower_fa1", *body.dofs[elastic][: _DRAWN_MODES - 1]):
+            amplitude = reindex(modes.shape[:, k], point.system.dofs, body.dofs[elastic])
             amplitude = (amplitude / amplitude[np.abs(amplitude).argmax()]).real
             shape = size * (displacement @ amplitude).reshape(points.shape)
-            moved = points + shape
-            curves = [_lines(points, colour=chart.PALE), _lines(moved, width=1.0)]
-            curves.append(_lines(moved[diameter > diameter.max() / 2], width=3.5))
+            deformed = points + shape
+            curves = [_lines(points, colour=chart.PALE), _lines(deformed, width=1.0)]
+            curves.append(_lines(deformed[diameter > diameter.max() / 2], width=3.5))
             title = f"{dof_label(name)}: {modes.frequency[k] / (2 * np.pi):.3f} Hz"
             panels.append(_panel(title, mesh.frame, curves, chart.SMALL))
     return Drawing(

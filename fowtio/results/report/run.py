@@ -122,7 +122,9 @@ def write_results(
 
 def run_document(results: StudyResults, *, sheets: bool = False) -> Document:
     """Return the results of a study. If every load case has an error, there is nothing to write."""
-    loads, source, names = results.case_results, results.model.source, origin(results.model)
+    loads = results.case_results
+    source = results.model.source
+    names = origin(results.model)
     document = Document(
         title=names["title"],
         alerts=results.alerts,
@@ -136,6 +138,7 @@ def run_document(results: StudyResults, *, sheets: bool = False) -> Document:
     )
     if not loads:
         return document
+
     members = _member_checks(results)
     sections = _sections(results, members)
     return replace(
@@ -195,10 +198,8 @@ def _lead(results: StudyResults) -> str:
 
 def _member_checks(results: StudyResults) -> list[MemberCheck]:
     """Return the expected maximum stresses in the tubes of an elastic hull."""
-    hull, stresses = (
-        results.model.hull,
-        list(filter(None, map(member_stresses, results.case_results))),
-    )
+    hull = results.model.hull
+    stresses = list(filter(None, map(member_stresses, results.case_results)))
     if hull is None or not stresses:
         return []
     cases = [item.case for item in results.case_results]
@@ -206,6 +207,7 @@ def _member_checks(results: StudyResults) -> list[MemberCheck]:
 
 
 def _drawings(results: StudyResults, members: Sequence[MemberCheck]) -> Iterator[Drawing]:
+    """Yield the figures of the report, and those of an elastic hull if there is one."""
     from fowtio.results.report.figures import drawings  # loads matplotlib
 
     yield from drawings(results, results.case_results)
@@ -236,7 +238,9 @@ def _sections(results: StudyResults, members: Sequence[MemberCheck]) -> list[Sec
 
 
 def _load_case_section(item: LoadCaseResult) -> Section:
-    name, iterations = item.case.name, with_count(int(item.response.iterations), "iteration")
+    """Return the section of the report with the statistics and spectra of one load case."""
+    name = item.case.name
+    iterations = with_count(int(item.response.iterations), "iteration")
     text = f"{tables.conditions_label(item.case)}. Drag converged in {iterations}."
     hertz = item.omega / (2 * np.pi)
     text += f" The grid has {len(hertz)} frequencies from {hertz[0]:.3g} to {hertz[-1]:.3g} Hz."
@@ -252,29 +256,36 @@ def _cards(operating_points: OperatingPoints, loads: Sequence[LoadCaseResult]) -
     first = operating_points.points[0]
     where = first.label
     hertz = dict(zip(first.modes.names, first.modes.frequency / (2 * np.pi), strict=True))
-    out = [
+    cards = [
         Card(label=f"{dof_label(dof)}, natural period", value=f"{1 / hertz[dof]:.1f} s", note=where)
         for dof in ("surge", "heave", "pitch")
         if hertz.get(dof, 0.0) > 1e-7
     ]
     if "tower_fa1" in hertz:
         frequency = f"{hertz['tower_fa1']:.3f} Hz"
-        out.append(Card(label="Tower, natural frequency", value=frequency, note=where))
+        cards.append(Card(label="Tower, natural frequency", value=frequency, note=where))
+
+    # Each further card has the largest extreme of its channels in any load case.
     channels = loads[0].all_statistics
     units = dict(zip(channels.names, channels.units, strict=True))
-    shown = {"offset": [OFFSET], "heel": [HEEL]}
+    channels_by_label = {"offset": [OFFSET], "heel": [HEEL]}
     if not loads[0].model.tower_in_subdyn:
-        shown["tower-base moment"] = [BASE_MOMENT]
-    shown["tension"] = tension_names(units)
-    for label, names in shown.items():
-        extremes = [(i.largest[n], n, i.case.name) for i in loads for n in names if n in units]
+        channels_by_label["tower-base moment"] = [BASE_MOMENT]
+    channels_by_label["tension"] = tension_names(units)
+    for label, names in channels_by_label.items():
+        extremes = [
+            (item.largest[n], n, item.case.name) for item in loads for n in names if n in units
+        ]
         if extremes:
             value, name, case = max(extremes)
             unit, factor = display_unit(units[name])
-            line = f"line {name[2:-1]}, " if label == "tension" else ""
-            value_text = f"{number(value * factor, unit, 0 if label == 'tension' else 1)} {unit}"
-            out.append(Card(label=f"Expected maximum {label}", value=value_text, note=line + case))
-    return out
+            line = f"line {name[2:-1]}, " if label == "tension" else ""  # the k of "T[k]"
+            decimals = 0 if label == "tension" else 1
+            value_text = f"{number(value * factor, unit, decimals)} {unit}"
+            cards.append(
+                Card(label=f"Expected maximum {label}", value=value_text, note=line + case)
+            )
+    return cards
 
 
 def _description(operating_points: OperatingPoints) -> Rows:
@@ -316,9 +327,9 @@ def _data(results: StudyResults) -> dict:
     }
     if not loads:
         return common
-    vectors = loads[0].resultants
+    resultants = loads[0].resultants
     channels = results.statistics.select(
-        [n for n in results.statistics.names if n not in vectors.names]
+        [n for n in results.statistics.names if n not in resultants.names]
     )
     units = {
         "mean_offset": {d: dof_unit(d) for d in loads[0].point.system.dofs},
@@ -328,7 +339,7 @@ def _data(results: StudyResults) -> dict:
         "wind_speed": "m/s",
         "zero_crossing_period": "s",
         "statistics": dict(zip(channels.names, channels.units, strict=True)),
-        "resultants": dict(zip(vectors.names, vectors.units, strict=True)),
+        "resultants": dict(zip(resultants.names, resultants.units, strict=True)),
     }
     return {**cases[loads[0].case.name], "units": units, "state": loads[0].case.name, **common}
 
@@ -338,6 +349,7 @@ def load_case_data(item: LoadCaseResult) -> dict[str, Any]:
     point, statistics = item.point, item.statistics
     too_low = underestimated_channels(item.model, item.case.operation)
     offset = point.mean_offset
+    # The rotor signals take the means of this load case instead of those of the equilibrium.
     for signal, channel in zip(ROTOR_SIGNALS, ROTOR_CHANNELS, strict=True):
         if signal in offset:
             offset[signal] = statistics.mean[statistics.index(channel)]

@@ -37,7 +37,7 @@ _OWN_UNITS = {
 def workbook_sheets(
     results: StudyResults, *, spectra: bool = False
 ) -> list[tuple[str, Sequence[Table] | Numbers]]:
-    """Return name and content of every sheet, with `spectra` also of those of RAOs and PSDs."""
+    """Return the name and content of every sheet; `spectra` adds the RAOs and PSDs."""
     loads = results.case_results
     contents: dict[str, Table | Numbers | None] = {
         "Summary": tables.summary(loads),
@@ -95,6 +95,7 @@ def _rao(item: LoadCaseResult) -> Numbers:
     channels = item.channels
     main = main_headings(item)
     degrees = np.degrees(item.response.excitation.heading)
+    # For each input: the suffix of its headings, its unit, and the transfer functions.
     blocks = [
         (f" {degrees[k]:g}°" if len(main) > 1 else "", "m", channels.to_wave[k]) for k in main
     ]
@@ -102,8 +103,8 @@ def _rao(item: LoadCaseResult) -> Numbers:
         blocks.append((" wind", "(m/s)", channels.to_wind))
     values = {}
     for suffix, per, transfer in blocks:
-        for name, si, rao in zip(channels.names, channels.units, transfer.T, strict=True):
-            unit, factor = display_unit(si)
+        for name, si_unit, rao in zip(channels.names, channels.units, transfer.T, strict=True):
+            unit, factor = display_unit(si_unit)
             values[f"{name}{suffix} [{unit}/{per}]"] = np.abs(rao) * factor
             values[f"{name}{suffix} phase [deg]"] = np.angle(rao, deg=True)
     return _over_frequency(item, values)
@@ -116,7 +117,8 @@ def _psd(item: LoadCaseResult) -> Numbers:
     parts = {"": item.spectra}
     if has_wind(item) or has_rotation(item):
         values["Wind [(m/s)²/Hz]"] = excitation.wind_spectrum
-        parts[" of wind"] = item.spectra_by_cause[1]
+        _, from_wind = item.spectra_by_cause
+        parts[" of wind"] = from_wind
     for k, name in enumerate(channels.names):
         unit, factor = display_unit(channels.units[k])
         for suffix, spectra in parts.items():

@@ -53,31 +53,41 @@ def draw_turbine(axes: Axes, scene: Scene) -> None:
 
 def _draw_hull(axes: Axes, scene: Scene) -> None:
     """Draw the hull with the lowest part of the tower."""
-    tower = scene.tower[..., 2]
-    stub = scene.tower[tower.min(axis=1) <= tower.min() + 1e-6]
+    tower_z = scene.tower[..., 2]
+    stub = scene.tower[tower_z.min(axis=1) <= tower_z.min() + 1e-6]
     rim = stub[..., 2].max()
     centre = np.append(scene.structure.reference_point[:2], rim)
-    cut = np.where(stub[..., 2:] < rim - 1e-6, centre, stub)
-    _draw_oblique(axes, scene, view_axes(-28.0, 22.0), [stub, cut[:, ::-1]], 0.0)
+    # The stub is closed by a copy of its panels, whose lower corners move to the centre of its rim.
+    lid = np.where(stub[..., 2:] < rim - 1e-6, centre, stub)
+    _draw_oblique(
+        axes, scene, view_axes(turn=-28.0, elevation=22.0), [stub, lid[:, ::-1]], reach=0.0
+    )
 
 
 def _draw_oblique(
     axes: Axes, scene: Scene, view: np.ndarray, turbine: Sequence[np.ndarray], reach: float
 ) -> None:
-    """Draw hull and parts of the turbine with the water out to a radius [m] or more."""
-    hull = np.concatenate([scene.hull.reshape(-1, 3), *scene.shape.outline])
-    reach = max(reach, 1.35 * np.hypot(*hull.T[:2]).max(), 0.3 * np.ptp(hull[:, 2]))
-    water = level_circle(reach, 73)
-    lowest = hull[:, 2].min() - 0.15 * reach
+    """Draw the hull, the surfaces in `turbine`, and a disc of water with the lines within it.
+
+    The disc has a radius of at least `reach` [m]. The columns of `view` (3, 3) point to the right,
+    upwards and towards the viewer.
+    """
+    hull_points = np.concatenate([scene.hull.reshape(-1, 3), *scene.shape.outline])
+    reach = max(reach, 1.35 * np.hypot(*hull_points.T[:2]).max(), 0.3 * np.ptp(hull_points[:, 2]))
+    water = level_circle(reach, count=73)
+    lowest = hull_points[:, 2].min() - 0.15 * reach
     lines = [_within(line, reach, lowest) for line in scene.lines]
     _draw_bodies(axes, scene, view, turbine, lines)
     axes.add_patch(Polygon(water @ view[:, :2], color=SKY, alpha=0.3, lw=0, zorder=_WATER))
-    shown = np.concatenate([hull, water, joined(turbine).reshape(-1, 3)]) @ view[:, :2]
+
+    screen_points = (
+        np.concatenate([hull_points, water, joined(turbine).reshape(-1, 3)]) @ view[:, :2]
+    )
     if scene.shape.label:
-        below = (0.0, np.nanmin(np.concatenate([hull, water, *lines]) @ view[:, 1]))
+        below = (0.0, np.nanmin(np.concatenate([hull_points, water, *lines]) @ view[:, 1]))
         style = {"ha": "center", "va": "top", "color": INK, "textcoords": "offset points"}
         axes.annotate(scene.shape.label, below, (0, -3), **style)  # type: ignore[arg-type]
-    axes.update_datalim(shown)
+    axes.update_datalim(screen_points)
     axes.margins(0.02, 0.07 if scene.shape.label else 0.02)
     axes.set_aspect("equal")
     axes.set_axis_off()
@@ -92,7 +102,10 @@ def _within(line: np.ndarray, reach: float, lowest: float) -> np.ndarray:
 
 
 def _draw_side(axes: Axes, scene: Scene) -> None:
-    _draw_bodies(axes, scene, view_axes(-90.0, 0.0), [scene.tower, scene.rotor], scene.lines)
+    """Draw the turbine, its mooring lines, the water and the seabed in the x-z plane."""
+    _draw_bodies(
+        axes, scene, view_axes(turn=-90.0, elevation=0.0), [scene.tower, scene.rotor], scene.lines
+    )
     top = 1.05 * scene.rotor[..., 2].max()
     bottom = -scene.depth if np.isfinite(scene.depth) else -top
     reach = 1.04 * max([top - bottom, *(np.abs(line[:, 0]).max() for line in scene.lines)])

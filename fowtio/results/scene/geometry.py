@@ -73,9 +73,12 @@ class Scene:
         tower, rotor = self.structure.tower, self.structure.rotor
         heights = tower.base_height, tower.top_height
         lower, upper = self._tower_diameters
-        width, overhang = _NACELLE_WIDTH * rotor.diameter / 2, rotor.apex[0]
         start, end = map(self._on_axis, heights)
         column = MemberShape(name="tower", start=start, end=end, diameter=lower, end_diameter=upper)
+
+        # The nacelle is a box along the shaft, from just behind the apex to beyond the tower.
+        width = _NACELLE_WIDTH * rotor.diameter / 2
+        overhang, _, _ = rotor.apex
         front, rear = np.copysign(1.0, -overhang) * np.array(
             [0.3 * width, abs(overhang) + 2 * width]
         )
@@ -86,7 +89,7 @@ class Scene:
             diameter=width,
             sides=(width, width),
         )
-        sides = refined(column.panels(16)[:16], tower.length / _PIECES)
+        sides = refined(column.panels(16)[:16], tower.length / _PIECES)  # without the end caps
         return joined([sides, refined(nacelle.panels(), width)])
 
     @cached_property

@@ -53,7 +53,7 @@ def mesh_hull(panels: np.ndarray, name: str, freeboard: float) -> HullShape:
     """Return the hull of a mesh. One that ends at still water is given a freeboard [m]."""
     source = f"The hull is drawn from {name}."
     if surface.displaced_volume(panels) < 0:
-        panels = panels[:, ::-1]
+        panels = panels[:, ::-1]  # turns the normals outwards
     if surface.is_wetted_only(panels):
         panels = surface.with_freeboard(panels, freeboard)
         if freeboard > 0:
@@ -62,7 +62,10 @@ def mesh_hull(panels: np.ndarray, name: str, freeboard: float) -> HullShape:
 
 
 def named_panels(path: Path, tower_base: float) -> np.ndarray:
-    """Return the panels (p, 4, 3) [m] of a study's HullFile, below a tower base [m]."""
+    """Return the panels (panels, 4, 3) [m] of a study's HullFile.
+
+    `tower_base` is the height of the tower base [m]. The file names a mesh or describes a hull.
+    """
     file = read_hull(path, tower_base=tower_base)
     if file.hull is None and is_mesh(mesh := path.parent / file.shape["file"]):
         return read_mesh(mesh) * file.shape.get("scale", 1.0)
@@ -89,6 +92,7 @@ def mesh_beside(coefficients: Path, volume: float) -> tuple[Path, np.ndarray] | 
 
 
 def _meshes(coefficients: Path) -> Iterator[Path]:
+    """Yield the mesh files in the folder of the coefficients and in its direct subfolders."""
     folder = coefficients if coefficients.is_dir() else coefficients.parent
     if folder.name.lower() == "results":  # of Nemoh
         folder = folder.parent
@@ -111,10 +115,12 @@ def outline_hull(
         np.sqrt(max(waterplane, 0.0) / np.pi), *np.hypot(*points.T[:2]), volume ** (1 / 3) / 5
     )
     draft = max(volume / (np.pi * radius**2), *-points[:, 2])
-    circle = surface.level_circle(radius, 49)
+    circle = surface.level_circle(radius, count=49)
     rings = np.array([circle + np.array([0, 0, z]) for z in (-draft, 0.0, freeboard)])
+    # Eight vertical lines join the lowest ring to the highest.
+    verticals = rings[::2, :-1:6].swapaxes(0, 1)
     return HullShape(
-        outline=(*rings, *rings[::2, :-1:6].swapaxes(0, 1)),
+        outline=(*rings, *verticals),
         label=f"Hull shape unknown; {number(volume, 'm³')} m³ displaced",
         source="The shape of the hull is unknown: it has no members that make up its volume, no"
         " HullFile is named, and no mesh of that volume lies beside the coefficients. The dashed"

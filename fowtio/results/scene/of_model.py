@@ -72,7 +72,10 @@ def _hull(model: Model) -> HullShape:
 
 
 def _mesh(source: Source, volume: float) -> tuple[np.ndarray, str] | None:
-    """Return the panels and the name of a mesh beside the coefficients, placed as HydroDyn does."""
+    """Return the panels and the name of a mesh beside the coefficients, placed as HydroDyn does.
+
+    The result is None unless a mesh there displaces the `volume` [m³].
+    """
     hydrodyn = source.deck.hydrodyn if source.deck and not source.study.hydro else None
     coefficients = hydrodyn.coefficients if hydrodyn else source.study.hydro
     if coefficients is None or (mesh := mesh_beside(coefficients, volume)) is None:
@@ -80,5 +83,6 @@ def _mesh(source: Source, volume: float) -> tuple[np.ndarray, str] | None:
     path, panels = mesh
     if hydrodyn:
         body = hydrodyn.files[0].bodies[0]
+        # The mesh is rotated about z and shifted horizontally.
         panels = panels @ about_axis(body.rotation + hydrodyn.yaw, 2).T + body.position * [1, 1, 0]
     return panels, f"the mesh {path.name} beside the coefficients"

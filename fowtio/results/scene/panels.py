@@ -78,7 +78,7 @@ def coarsened(panels: np.ndarray) -> np.ndarray:
     while len(panels) > MAX_PANELS:
         grid_position = np.round((points - points.min(axis=0)) / cell_size).astype(int)
         cell_key = grid_position @ [1, 256, 256**2]  # no axis has more than 256 cells
-        cell = np.unique(cell_key, return_inverse=True)[1]
+        _, cell = np.unique(cell_key, return_inverse=True)
         centroids = np.stack([np.bincount(cell, x) / np.bincount(cell) for x in points.T], axis=1)
 
         # Drop duplicate panels, and those that have shrunk to a line or a point.

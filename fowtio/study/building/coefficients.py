@@ -34,6 +34,7 @@ def _terms(row: Coefficient, members: Members) -> list[tuple[str, int, int]]:
     if row.kind in DAMPING:
         return [(row.kind, k, k) for k, dof in enumerate(PLATFORM_DOFS) if dof in row.targets]
     if row.kind.startswith("AxCd"):
+        # Of the joints at the ends of the target members, those with axial drag are preferred.
         ends = [
             k for k, joint in enumerate(members.joints) if any(is_target(m) for m, _ in joint.ends)
         ]
@@ -42,6 +43,7 @@ def _terms(row: Coefficient, members: Members) -> list[tuple[str, int, int]]:
     return [
         ("Cd", k, side)
         for k, member in enumerate(members.segments)
+        # CdA and CdB set one side of a rectangular member; Cd sets both sides of any member.
         for side in _SIDES.get(row.kind, (0, 1))
         if is_target(member) and (member.sides or row.kind not in _SIDES)
     ]
@@ -67,9 +69,10 @@ def present_value(row: Coefficient, model: Model, members: Members) -> float:
     """Return the value of a row, or else the mean of the model's values that it stands for."""
     if row.value is not None or row.kind.endswith("Factor"):
         return 1.0 if row.value is None else row.value
+    quadratic, _ = _quadratic(model)
     arrays = {
         "AddBLin": additional_terms(model).damping,
-        "AddBQuad": _quadratic(model)[0][-6:, -6:],
+        "AddBQuad": quadratic[-6:, -6:],  # the motions of the origin
         "Cd": np.array([member.drag.mean(axis=0) for member in members.segments]),
         "AxCd": np.array([[joint.drag] for joint in members.joints]),
     }
@@ -77,13 +80,18 @@ def present_value(row: Coefficient, model: Model, members: Members) -> float:
 
 
 def with_drag(members: Members, rows: Sequence[Coefficient]) -> Members:
-    """Return the members with the drag coefficients of the rows; the same object without any."""
-    given = [(row, row.value) for row in rows if row.kind in DRAG and row.value is not None]
-    if not given:
+    """Return the members with the drag coefficients that the rows set or scale by a factor.
+
+    If no row gives a drag coefficient, `members` itself is returned.
+    """
+    drag_rows = [(row, row.value) for row in rows if row.kind in DRAG and row.value is not None]
+    if not drag_rows:
         return members
+
+    # `_terms` indexes these arrays: (segments, sides, ends) and (joints, 1).
     normal = np.array([member.drag.T for member in members.segments], dtype=float)
     axial = np.array([[joint.drag] for joint in members.joints], dtype=float)
-    for row, value in given:
+    for row, value in drag_rows:
         for name, i, j in _terms(row, members):
             array = normal if name == "Cd" else axial
             array[i, j] = value * (array[i, j] if row.kind.endswith("Factor") else 1.0)
@@ -96,6 +104,7 @@ def with_drag(members: Members, rows: Sequence[Coefficient]) -> Members:
 
 def damping_fields(model: Model, rows: Sequence[Coefficient]) -> dict[str, Any]:
     """Return the fields of a model that the rows of AddBLin and AddBQuad change."""
+    # The new diagonal terms of each matrix, by the name of the platform motion
     linear, quadratic = (
         {d: r.value for r in rows if r.kind == kind and r.value is not None for d in r.targets}
         for kind in DAMPING
@@ -104,11 +113,12 @@ def damping_fields(model: Model, rows: Sequence[Coefficient]) -> dict[str, Any]:
     if linear:
         old = additional_terms(model)
         source = ", ".join(filter(None, (old.source, "table COEFFICIENTS")))
-        damping = _with_diagonal(old.damping, linear, 1)
+        damping = _with_diagonal(old.damping, linear, power=1)
         fields["additional"] = replace(old, damping=damping, source=source)
     if quadratic:
         matrix, motion = _quadratic(model)
-        matrix[-6:, -6:] = _with_diagonal(matrix[-6:, -6:], quadratic, 2)
+        # The last six motions are those of the origin.
+        matrix[-6:, -6:] = _with_diagonal(matrix[-6:, -6:], quadratic, power=2)
         fields |= {"quadratic_damping": matrix, "quadratic_motion": motion}
     return fields
 
@@ -134,6 +144,7 @@ def _with_diagonal(matrix: np.ndarray, values: dict[str, float], power: int) -> 
     """
     old = np.diag(matrix)
     new = np.array([values.get(dof, old[k]) for k, dof in enumerate(PLATFORM_DOFS)])
+    # Entry (i, j) is multiplied by f_i f_j^power, and so the diagonal by f^(1 + power).
     factor = np.divide(new, old, out=np.ones(6), where=new < old) ** (1 / (1 + power))
     scaled = matrix * np.outer(factor, factor**power)
     np.fill_diagonal(scaled, new)

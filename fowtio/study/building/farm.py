@@ -110,11 +110,15 @@ def _winds(
         operation = _operation(by_name[row.case])._replace(
             **{key: value for key, value in values.items() if value is not None}
         )
+        # A turbulence of 0 in the table means steady wind, which is None in a load case.
         yield row.case, operation._replace(turbulence=operation.turbulence or None)
 
 
 def _own_cases(model: Model, layout: FarmLayout, notes: list[str | Alert]) -> tuple[LoadCase, ...]:
-    """Return the load cases of a floater; FAST.Farm's ambient wind replaces that of its deck."""
+    """Return the load cases of a floater; FAST.Farm's ambient wind replaces that of its deck.
+
+    Alerts about that wind are appended to `notes`.
+    """
     source = model.source
     assert source is not None
     if source.study.cases or not (layout.deck and layout.deck.inflow and source.deck):
@@ -126,7 +130,10 @@ def _own_cases(model: Model, layout: FarmLayout, notes: list[str | Alert]) -> tu
 
 
 def _deck_alerts(deck: FarmDeck, models: Mapping[Path | None, Model]) -> Iterator[Alert]:
-    """Yield what a FAST.Farm deck has beside wakes that is not modelled; refuse turned floaters."""
+    """Yield warnings for the features of a FAST.Farm deck, other than wakes, that are omitted.
+
+    Raises FormatError if the deck of a floater turns it by PtfmYaw.
+    """
     for path, model in models.items():
         assert model.source is not None
         assert model.source.deck is not None
@@ -138,6 +145,7 @@ def _deck_alerts(deck: FarmDeck, models: Mapping[Path | None, Model]) -> Iterato
                 "Heading in table FLOATERS of a study"
             )
             raise elastodyn.error("PtfmYaw", "PtfmYaw near 0", f"{yaw:g}", hint)
+
     name = deck.path.name
     if not deck.common_waves:
         yield _alert(

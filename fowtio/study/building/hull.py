@@ -36,14 +36,15 @@ def study_hull(
         The study asks for modes or member loads that it cannot have.
     """
     hull = deck.hull if deck else None
-    count = study.options.hull_modes
-    count = hull.modes if hull and count is None else count
-    if not count:
+    mode_count = study.options.hull_modes
+    mode_count = hull.modes if hull and mode_count is None else mode_count
+    if not mode_count:
         if study.options.member_loads:
             raise _error(study, "MemberLoads needs an elastic hull; set HullModes to 15")
         return None, ["the hull is rigid (HullModes 0)"] if hull and hull.modes else []
-    if count < _FEWEST_MODES:
-        raise _error(study, f"HullModes is {count}; expected 0, or {_FEWEST_MODES} or more")
+    if mode_count < _FEWEST_MODES:
+        raise _error(study, f"HullModes is {mode_count}; expected 0, or {_FEWEST_MODES} or more")
+
     if deck is None or hull is None:
         hull = _of_hull_file(study, structure)
     else:
@@ -64,17 +65,20 @@ def study_hull(
         if len(bodies) > 1 or not hull.is_estimated:
             hull = replace(hull, bodies=bodies)
 
-    wanted = {f"{number:g}" for number in study.options.member_loads}
-    loads = [load for load in end_loads(hull.frame) if load.beam in wanted]
-    if unknown := wanted - {load.beam for load in loads}:
+    # The end loads of the beams that MemberLoads names become outputs.
+    member_numbers = {f"{number:g}" for number in study.options.member_loads}
+    loads = [load for load in end_loads(hull.frame) if load.beam in member_numbers]
+    if unknown := member_numbers - {load.beam for load in loads}:
         text = f"MemberLoads: {', '.join(sorted(unknown))} is no beam of the hull"
         raise _error(study, f"{text}; rigid links and springs have no section loads")
+
+    # If SubDyn has the lower part of the tower, the moments at the real base are outputs too.
     in_subdyn = deck and deck.hull and structure.tower.is_upper_part
     if in_subdyn and (beams := tower_beams(hull.frame, structure.tower.highest_deck)):
         hull = replace(hull, tower=beams)
         loads += base_moments(beams[-1])
-    hull = replace(hull, modes=count, outputs=tuple(dict.fromkeys((*hull.outputs, *loads))))
-    return hull, [*_distribution_notes(hull, deck), *_other_masses(hull, structure.platform)]
+    hull = replace(hull, modes=mode_count, outputs=tuple(dict.fromkeys((*hull.outputs, *loads))))
+    return hull, [*_distribution_notes(hull, deck), *_mass_centre_alerts(hull, structure.platform)]
 
 
 def tower_alerts(deck: Deck | None, hull: ElasticHull | None, tower: Tower) -> Iterator[Alert]:
@@ -92,7 +96,7 @@ def tower_alerts(deck: Deck | None, hull: ElasticHull | None, tower: Tower) -> I
     yield Alert(severity=WARNING, code="tower_in_subdyn", message=text, remedy=remedy)
 
 
-def _other_masses(hull: ElasticHull, platform: RigidBody) -> Iterator[Alert]:
+def _mass_centre_alerts(hull: ElasticHull, platform: RigidBody) -> Iterator[Alert]:
     """Yield a warning if the masses on the frame do not have the platform's centre of mass."""
     frame_body = joined([*hull.frame.mesh.masses, *(mass.body for mass in hull.masses)])
     distance = np.linalg.norm(frame_body.centre - platform.centre)
@@ -106,6 +110,7 @@ def _other_masses(hull: ElasticHull, platform: RigidBody) -> Iterator[Alert]:
 
 
 def _of_hull_file(study: Study, structure: TurbineStructure) -> ElasticHull:
+    """Return the elastic hull whose frame follows from the study's HullFile; raise CaseError."""
     base = structure.tower.base_height
     shape = read_hull(study.hull, tower_base=base).hull if study.hull else None
     if shape is None:

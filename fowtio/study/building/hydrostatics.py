@@ -44,9 +44,14 @@ def counted_once(model: Model, study: Study, members: Members) -> tuple[Model, l
 
 
 def _buoyancy_alone(model: Model, study: Study, members: Members) -> tuple[Model, list[Alert]]:
+    """Return the model without weight or springs in its hydrostatic stiffness, with alerts.
+
+    Unless the study states what the file includes, the stiffness is compared with independent
+    estimates of that of buoyancy.
+    """
     hydro, contents = model.hydro, model.hydro.contents
     if study.hydro_stiffness == "buoyancy":
-        return _stated(model, "buoyancy alone (HydroStiffness)"), []
+        return _with_description(model, "buoyancy alone (HydroStiffness)"), []
     if study.hydro_stiffness:
         name = f"the weight of the {study.hydro_stiffness.removeprefix('with_')}"
         return _without(model, _weights(model)[name], f"{name} (HydroStiffness)"), []
@@ -63,25 +68,28 @@ def _buoyancy_alone(model: Model, study: Study, members: Members) -> tuple[Model
             " the file, members of the whole hull nor the excitation in long waves can confirm it."
         )
         severity = WARNING if study.hydro else INFO  # OpenFAST prescribes it for a deck's files
-        return _stated(model, "assumed to be buoyancy alone"), [_alert(severity, text)]
-    heave, *stated = np.diag(np.asarray(hydro.hydrostatic_stiffness))[2:5]
+        return _with_description(model, "assumed to be buoyancy alone"), [_alert(severity, text)]
+
+    # Springs show as an excess in heave, or as a roll or pitch stiffness that no estimate confirms.
+    heave, *roll_pitch = np.diag(np.asarray(hydro.hydrostatic_stiffness))[2:5]
     if contents.may_include == SPRINGS and any(e.source == WAVES for e in estimates):
         excess = heave / estimates[0].heave - 1
-        of_study = _springs(model)[2, 2] / estimates[0].heave
+        study_springs = _springs(model)[2, 2] / estimates[0].heave
         # A smaller excess is believed if the study's own springs explain it.
-        has_springs |= excess > _SAME_HEAVE or min(2 * excess, of_study) > _SAME_HEAVE / 2
-        has_springs |= not any(_agree(stated, estimate) for estimate in estimates)
+        has_springs |= excess > _SAME_HEAVE or min(2 * excess, study_springs) > _SAME_HEAVE / 2
+        has_springs |= not any(_agree(roll_pitch, estimate) for estimate in estimates)
     if has_springs:
         return _without_springs(model, estimates[0])
 
+    # A roll or pitch stiffness that differs from all estimates may include a weight.
     added = np.diag(additional_terms(model).stiffness)[3:5]
     for estimate in estimates:
         height = estimate.error / buoyancy_force(hydro)
         proof = f"confirmed by {estimate.source} within {height:.1g} m of metacentric height"
-        if _agree(stated, estimate):
-            return _stated(model, f"buoyancy alone, {proof}"), []
-        if _agree(stated + added, estimate):  # the author has corrected the file in this way
-            return _stated(model, f"buoyancy together with AddCLin, {proof}"), []
+        if _agree(roll_pitch, estimate):
+            return _with_description(model, f"buoyancy alone, {proof}"), []
+        if _agree(roll_pitch + added, estimate):  # the author has corrected the file in this way
+            return _with_description(model, f"buoyancy together with AddCLin, {proof}"), []
     return _without_weight(model, estimates, of_deck=study.hydro is None)
 
 
@@ -91,6 +99,7 @@ def _estimates(model: Model, members: Members) -> list[BuoyancyEstimate]:
     waves = from_long_waves(hydro)
     heave = np.asarray(hydro.hydrostatic_stiffness)[2, 2]
     if waves and hydro.contents.may_include == SPRINGS:
+        # The file's own heave stiffness may be too high.
         heave = waves.heave
     hull = from_members(hydro, members.segments, heave)
     if hull and waves and not _agree(hull.tilt, waves):
@@ -105,42 +114,50 @@ def _agree(tilt: ArrayLike, estimate: BuoyancyEstimate) -> bool:
 def _weights(model: Model) -> dict[str, np.ndarray]:
     """Return the stiffness (6, 6) of the weights that users give to a diffraction program."""
     mass, platform = model.rigid_mass, model.platform
-    displaced = buoyancy_force(model.hydro) / model.gravity
+    displaced_mass = buoyancy_force(model.hydro) / model.gravity
     floater = weight_of(mass, model.gravity)
-    floating = floater * displaced / mass[2, 2]
+    displaced_weight = floater * displaced_mass / mass[2, 2]
     per_kilogram = weight_stiffness(1.0, platform.centre, model.gravity)
     return {
         "the weight of the floater": floater,
         "the weight of the platform": platform.mass * per_kilogram,
-        "the displaced weight at the floater's centre of mass": floating,
-        "the displaced weight at the platform's centre of mass": displaced * per_kilogram,
-        "the floater's weight less the displaced weight": floater - floating,
+        "the displaced weight at the floater's centre of mass": displaced_weight,
+        "the displaced weight at the platform's centre of mass": displaced_mass * per_kilogram,
+        "the floater's weight less the displaced weight": floater - displaced_weight,
     }
 
 
 def _without_weight(
     model: Model, estimates: list[BuoyancyEstimate], *, of_deck: bool
 ) -> tuple[Model, list[Alert]]:
-    """Subtract the weight that explains why the stiffness differs from all estimates."""
+    """Subtract the weight that explains why the stiffness differs from all estimates.
+
+    If no weight explains it, the stiffness is kept, with a warning. `of_deck` says that the
+    coefficients are those of the deck, and not of a HydroFile.
+    """
     hydro, best = model.hydro, estimates[0]
     stiffness = np.asarray(hydro.hydrostatic_stiffness)
-    stated = np.diag(stiffness)[3:5]
-    excess = float(np.mean(stated - best.tilt))
-    name, weight = min(_weights(model).items(), key=lambda item: abs(item[1][4, 4] - excess))
-    is_known = _agree(stated - weight[4, 4], best)
+    roll_pitch = np.diag(stiffness)[3:5]
+    excess = float(np.mean(roll_pitch - best.tilt))
+
+    # The likeliest weight is the one whose pitch stiffness is nearest to the excess.
+    weights = _weights(model)
+    name = min(weights, key=lambda key: abs(weights[key][4, 4] - excess))
+    weight = weights[name]
+    is_known = _agree(roll_pitch - weight[4, 4], best)
     is_expected = hydro.contents.may_include == WEIGHT and not of_deck
     # The excitation is from the same run as the stiffness, whereas members may be a sketch.
-    is_measured = _agree(stated - excess, best) and any(e.source == WAVES for e in estimates)
+    is_measured = _agree(roll_pitch - excess, best) and any(e.source == WAVES for e in estimates)
     is_confirmed = len(estimates) > 1 and best.source == MEMBERS
 
     if not (is_known or (is_expected and is_measured)):
-        heights = (stated - best.tilt) / buoyancy_force(hydro)
+        heights = (roll_pitch - best.tilt) / buoyancy_force(hydro)
         text = (
             f"The hydrostatic stiffness differs from that of {best.source} by {heights[0]:.2f} m of"
             f" metacentric height in roll and {heights[1]:.2f} m in pitch. No mass of the study"
             " explains this, so it is used as it is."
         )
-        return _stated(model, f"contradicted by {best.source}"), [_alert(WARNING, text)]
+        return _with_description(model, f"contradicted by {best.source}"), [_alert(WARNING, text)]
 
     if not is_known:
         name = "a weight that is not the study's"
@@ -162,16 +179,22 @@ def _without_weight(
 
 
 def _without_springs(model: Model, estimate: BuoyancyEstimate) -> tuple[Model, list[Alert]]:
-    """Move what exceeds buoyancy in heave, roll and pitch to the run's additional stiffness."""
+    """Move the stiffness in excess of buoyancy to the additional stiffness of the HydroFile.
+
+    The excess is that over the `estimate` in heave, roll and pitch. An alert reports the change.
+    """
     hydro, contents = model.hydro, model.hydro.contents
     stated = np.diag(np.asarray(hydro.hydrostatic_stiffness))[2:5]
     excess = stated - [estimate.heave, *estimate.tilt]
     horizontal = contents.additional.get("stiffness", 0.0)
-    if estimate.source == WAVES:  # the study's moorings are more accurate, where they fit
+    if estimate.source == WAVES:
+        # This estimate is rough. Within its error, the excess is rounded to the nearer of zero and
+        # the stiffness of the study's moorings.
         moorings = np.diag(_springs(model) - horizontal)[2:5]
         nearest = np.where(np.abs(excess - moorings) < np.abs(excess), moorings, 0.0)
         error = [_SAME_HEAVE * estimate.heave, estimate.error, estimate.error]
         excess = np.where(np.abs(excess - nearest) < error, nearest, excess)
+
     springs = np.diag([0.0, 0.0, *excess, 0.0])
     total = springs + horizontal
     contents = replace(contents, additional=contents.additional | {"stiffness": total})
@@ -193,10 +216,13 @@ def _springs(model: Model) -> np.ndarray:
 
 def _without(model: Model, term: np.ndarray, name: str) -> Model:
     hydro = replace(model.hydro, hydrostatic_stiffness=model.hydro.hydrostatic_stiffness - term)
-    return _stated(replace(model, hydro=hydro), f"buoyancy alone, after subtracting {name}")
+    return _with_description(
+        replace(model, hydro=hydro), f"buoyancy alone, after subtracting {name}"
+    )
 
 
-def _stated(model: Model, text: str) -> Model:
+def _with_description(model: Model, text: str) -> Model:
+    """Return the model with a text that settles what its hydrostatic stiffness contains."""
     contents = replace(model.hydro.contents, stiffness=text, may_include="")
     return replace(model, hydro=replace(model.hydro, contents=contents))
 
@@ -206,23 +232,28 @@ def _alert(severity: str, text: str) -> Alert:
 
 
 def _with_additional(model: Model, study: Study) -> tuple[Model, list[Alert]]:
-    """Add the run's matrices that the study names, or else those that nothing in it replaces."""
+    """Add the additional mass, damping and stiffness of the HydroFile, with an alert for each.
+
+    HydroAdditional selects the matrices. Without it, those that would count twice are left out.
+    """
     matrices, chosen = model.hydro.contents.additional, study.hydro_additional
     if lacking := sorted(set(chosen or ()) - {*matrices, "none"}):
         text = f"HydroAdditional: the file has no additional {' or '.join(lacking)}"
         raise CaseError([Problem(f"{text}; expected {', '.join([*matrices, 'none'])}", study.path)])
+
     alerts = []
     for name, matrix in matrices.items():
-        severity, reason = _reason_to_omit(model, name, matrix)
+        severity, why_omitted = _reason_to_omit(model, name, matrix)
         if chosen is not None:
-            severity, reason = INFO, "" if name in chosen else "HydroAdditional does not name it"
-        if not reason:
+            severity = INFO
+            why_omitted = "" if name in chosen else "HydroAdditional does not name it"
+        if not why_omitted:
             terms = additional_terms(model)
             source = ", ".join(filter(None, (terms.source, f"{name} of HydroFile")))
             terms = replace(terms, source=source, **{name: getattr(terms, name) + matrix})
             model = replace(model, additional=terms)
         diagonal = " ".join(f"{value:.3g}" for value in np.diag(matrix))
-        decision = f"left out, because {reason}" if reason else "used"
+        decision = f"left out, because {why_omitted}" if why_omitted else "used"
         text = f"The additional {name} of HydroFile (diagonal {diagonal}, SI) is {decision}."
         remedy = "Name the matrices to use in HydroAdditional, or set it to none."
         alerts.append(
@@ -232,7 +263,10 @@ def _with_additional(model: Model, study: Study) -> tuple[Model, list[Alert]]:
 
 
 def _reason_to_omit(model: Model, name: str, matrix: np.ndarray) -> tuple[str, str]:
-    """Return a severity, and why a matrix of the run would count twice; empty if it would not."""
+    """Return the severity of an alert, and why an additional matrix of the HydroFile is omitted.
+
+    The reason is empty if nothing in the study stands for the same mass, damping or stiffness.
+    """
     terms = additional_terms(model)
     has_damping = model.drag.factor.any() or model.quadratic_damping.any() or terms.damping.any()
     if name == "damping" and has_damping:

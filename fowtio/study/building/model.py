@@ -136,10 +136,15 @@ def _without_controller(entries: Sequence[Entry]) -> Iterator[Entry]:
 
 
 def _of_linearised_decks(source: Source, record: Recording) -> dict[Entry, None]:
-    """Return the omissions of the LinDecks in the parts that are subtracted from their files."""
+    """Return the omissions of the LinDecks in the parts that are subtracted from their files.
+
+    The result is an ordered set of the inputs that are not modelled, without the minor ones.
+    """
     paths = (entry.deck or deck_beside(entry.files[0]) for entry in source.study.linearisations)
-    read = dict.fromkeys(path for path in paths if path and path in record.taken)
-    omitted = (entry for path in read for entry in omissions(input_coverage("main", path, record)))
+    read_decks = dict.fromkeys(path for path in paths if path and path in record.taken)
+    omitted = (
+        entry for path in read_decks for entry in omissions(input_coverage("main", path, record))
+    )
     return dict.fromkeys(e for e in omitted if e.part in ("always", "platform") and not e.minor)
 
 
@@ -185,7 +190,10 @@ def _read(study: Study) -> Model:
 def _load_cases(
     study: Study, deck: Deck | None, model: Model, *, waves: bool
 ) -> tuple[tuple[LoadCase, ...], list[str | Alert]]:
-    """Return the load cases of the study, else that of the deck, else still water; with notes."""
+    """Return the load cases of the study, else that of the deck, else still water; with notes.
+
+    `waves` says whether the model has wave excitation.
+    """
     notes: list[str | Alert] = []
     if study.cases:
         cases = study.cases
@@ -203,7 +211,10 @@ def _load_cases(
 
 
 def _floater(study: Study, turbine: KnownTurbine, values: dict[str, Any]) -> Model:
-    """Return a model of the structure and other `values`, over which the study has priority."""
+    """Return the model of a turbine's structure, with further fields of `Model` in `values`.
+
+    The yaw bearing, additional matrices and DOFs that the study gives replace those in `values`.
+    """
     bearing = given(stiffness=study.parts.yaw_stiffness, damping=study.parts.yaw_damping)
     of_study = given(
         yaw_bearing=replace(values.get("yaw_bearing", YawBearing()), **bearing),
@@ -252,6 +263,7 @@ def _of_deck(deck: Deck) -> dict[str, Any]:
     controls = deck.servodyn.controls if deck.servodyn else ()
     pitch, azimuth = deck.condition.held_pitch, deck.condition.azimuth or 0.0
     pitch = deck.elastodyn.blade_pitch if pitch is None else pitch
+
     return {
         "quadratic_damping": hydrodyn.quadratic_damping,
         "quadratic_motion": hydrodyn.quadratic_motion,
@@ -287,9 +299,12 @@ def with_line_dynamics(
         source = "DNV-OS-E301, the deck has none"
     chosen = replace(mooring, dynamics=dynamics)
     if dynamics is None:
+        # Power cables are identified before the dynamic properties of the lines are dropped.
         cables = np.array(mooring.line_names)[power_cables(mooring)]
         chosen = replace(chosen, cable_names=tuple(cables.tolist()))
         return chosen, ["mooring lines are quasi-static", *_lost_ropes(mooring)]
+
+    # The note lists the distinct values of each coefficient.
     names = {"drag": "Cd", "axial_drag": "CdAx", "added_mass": "Ca", "axial_added_mass": "CaAx"}
     values = ", ".join(
         f"{symbol} {' and '.join(f'{v:.3g}' for v in np.unique(getattr(dynamics, name)))}"
@@ -324,21 +339,24 @@ def _with_second_order(
     wanted = study.options.wave_drift
     if wanted == "none":
         return model, ["second-order wave forces are omitted (WaveDrift none)"]
-    use = "full" if wanted == "members" else wanted
+    file_level = "full" if wanted == "members" else wanted
     notes: list[str | Alert] = []
     drift = sum_forces = members = None
-    missing = no_sums = ""  # the names of files that the deck asks for, but lacks
+    missing_drift_file = missing_sum_file = ""  # names of files that the deck lacks
     if path := study.drift_file:
-        drift, sum_forces = file_forces(path, model.hydro, use, study.hydro_options, deck)
+        drift, sum_forces = file_forces(path, model.hydro, file_level, study.hydro_options, deck)
     elif deck:
-        drift, missing = _from_file(deck_drift, deck, use)
-        sum_forces, no_sums = _from_file(deck_sum_forces, deck, use)
-    if wanted == "members" or missing:
+        drift, missing_drift_file = _from_file(deck_drift, deck, file_level)
+        sum_forces, missing_sum_file = _from_file(deck_sum_forces, deck, file_level)
+
+    # The members give an estimate of the drift forces, on request or for lack of a file.
+    if wanted == "members" or missing_drift_file:
         members = drift_members(study_members(study, deck), model.hydro)
     if wanted == "members" and members is None:
         drift = None
         notes.append("no second-order wave forces: the members do not make up the hull")
-    for file, instead, kind in ((missing, members, _SLOW_FORCES), (no_sums, None, _FAST_FORCES)):
+    missing = ((missing_drift_file, members, _SLOW_FORCES), (missing_sum_file, None, _FAST_FORCES))
+    for file, instead, kind in missing:
         if file:
             how = "left out" if instead is None else "estimated from the members of the hull"
             text = f"There is no {file}, so the {kind}, are {how}."
@@ -346,6 +364,7 @@ def _with_second_order(
             notes.append(
                 Alert(severity=WARNING, code="second_order_file", message=text, remedy=remedy)
             )
+
     surface = _surface_drag(model, study, deck, study_members(study, deck))
     model = replace(
         model, drift=drift, sum_forces=sum_forces, drift_members=members, surface_drag=surface

@@ -43,6 +43,7 @@ def check_study(path: Study | str | Path) -> OperatingPoints:
     operating_points = assemble_study(study)
     used = {case.wind_speed for case in operating_points.cases if case.parked is None}
     unused = [steady_case(e.wind_speed) for e in study.linearisations if e.wind_speed not in used]
+    # The unused linearisations are assembled to check them, but do not become load cases.
     return replace(
         operating_points.with_cases([*operating_points.cases, *unused]),
         cases=operating_points.cases,

@@ -66,6 +66,7 @@ def missing_inputs(study: Study, files: Sequence[LinFiles]) -> Iterator[Problem]
         value = STUDY_FILE.items()[name.lower()]
         assert isinstance(value, Value)
         yield Problem(f"{name} is missing: {value.description}", study.path)
+
     has_structure = parts.elastodyn or any(entry.deck for entry in study.linearisations)
     if parts.aerodyn and not has_structure:
         text = (
@@ -96,7 +97,7 @@ def study_mooring(
     """Return the mooring in the study's water."""
     path = study.parts.mooring
     if path is None and deck is not None and study_water(study):
-        path = deck.mooring_path
+        path = deck.mooring_path  # read again, because the study changes the water
     if path is None:
         return deck.mooring if deck else None
     kind = mooring_format(path)

@@ -312,6 +312,7 @@ def read_hull(
     if problems:
         raise CaseError(problems)
 
+    # From here on, `data` is the shape that the result records.
     if kind == "mesh":
         mesh = shape["file"]
         data["file"] = str(relative_path(mesh, path.parent))
@@ -320,9 +321,8 @@ def read_hull(
     values = {name: dict(part.values) for name, part in tables.items()}
     hull = None
     if kind != "mesh":
-        dimensions = (
-            data if kind == "spar" else {n: v for n, v in shape.values.items() if n in shape.lines}
-        )
+        stated = {n: v for n, v in shape.values.items() if n in shape.lines}
+        dimensions = data if kind == "spar" else stated
         try:
             hull = _hull(kind, dimensions, values["platform"], values["mooring"], tower_base)
         except ValueError as error:
@@ -332,11 +332,9 @@ def read_hull(
 
 def _hull(kind: str, shape: dict, platform: dict, mooring: dict, tower_base: float) -> Hull:
     """Return the hull of a family with the walls, drag, ballast and fairleads of a file."""
-    top, wall, depth = (
-        platform["freeboard"] or tower_base,
-        platform["wall"],
-        mooring["fairlead_depth"],
-    )
+    top = platform["freeboard"] or tower_base
+    wall = platform["wall"]
+    depth = mooring["fairlead_depth"]
     if kind == "semi":
         hull = semisubmersible(**{"central_freeboard": top} | shape, column_wall=wall)
     elif kind == "spar":
@@ -347,6 +345,8 @@ def _hull(kind: str, shape: dict, platform: dict, mooring: dict, tower_base: flo
         hull = tension_leg_platform(**shape, freeboard=top, wall=wall)
     if platform["drag"] is not None:
         hull = replace(hull, members=tuple(replace(m, drag=platform["drag"]) for m in hull.members))
+
+    # The family's first fairlead lies on the -x axis, and gives the default radius and depth.
     x, _, z = hull.fairleads[0]
     fairleads = ring(
         mooring["fairlead_radius"] or -x,
@@ -360,6 +360,7 @@ def _hull(kind: str, shape: dict, platform: dict, mooring: dict, tower_base: flo
 def hull_dimensions(path: str | Path) -> dict[str, tuple[float, str]]:
     """Numbers of a hull file with their units, by name; those of a table as "table.name"."""
     data = tomllib.loads(read_text(Path(path)))
+    # The shape stands above all tables, so its table has no name.
     schemas = {"": HULLS[read_hull(path).kind], **TABLES}
     return {
         ".".join(filter(None, (table, name))): (float(value), item.kind.unit)
@@ -393,22 +394,21 @@ def changed_hull(path: str | Path, values: Mapping[str, float]) -> str:
 
 
 def _wrong_tables(path: Path, data: Mapping[str, Any], text: str) -> dict[str, Problem]:
-    """Return the problems of tables that a hull file cannot have, by their names."""
-    out = {}
+    """Return a problem, by name, for each unknown table and each known one that is miswritten."""
+    problems = {}
     for name, value in data.items():
-        table = isinstance(value, dict)
+        is_table = isinstance(value, dict)
         if name in TABLES:
             words = f"{name} is a table; write [{name}] in a line of its own, once"
-            right = table
+            is_valid = is_table
         else:
             known = ", ".join(f"[{table}]" for table in TABLES)
             words = f"unknown table [{name}]; {nearest(name, TABLES) or f'known are {known}'}"
-            right = not table and not (
-                isinstance(value, list) and any(isinstance(v, dict) for v in value)
-            )
-        if not right:
-            out[name] = Problem(words, path, _line_of(name, text))
-    return out
+            is_table_array = isinstance(value, list) and any(isinstance(v, dict) for v in value)
+            is_valid = not is_table and not is_table_array
+        if not is_valid:
+            problems[name] = Problem(words, path, _line_of(name, text))
+    return problems
 
 
 def _misplaced(path: Path, kind: str, data: Mapping[str, Any], text: str) -> dict[str, Problem]:
@@ -447,12 +447,20 @@ def _problems(kind: str, shape: Contents, bem: Contents) -> Iterator[tuple[str, 
         yield "gyration", "centre_of_mass and gyration belong together"
     elif bem["gyration"] is not None and len(bem["gyration"]) != 3:
         yield "gyration", "gyration must be three radii"
+
     if kind == "spar" and shape["profile"] is None and None in (shape["diameter"], shape["draft"]):
         yield "profile", "profile is missing; give it, or diameter and draft"
         return
-    checks = {"spar": _spar, "barge": _barge, "tlp": _tlp, "semi": _semi}
+    checks = {
+        "spar": _spar_problems,
+        "barge": _barge_problems,
+        "tlp": _tlp_problems,
+        "semi": _semi_problems,
+    }
     if kind in checks:
         yield from checks[kind](shape.values, bem["panel_size"])
+
+    # The water must be deep enough for the hull, and for the solver at the lowest frequency.
     draft = (
         -_spar_profile(shape.values)[-1, 1] if kind == "spar" else shape.values.get("draft", 0.0)
     )
@@ -479,7 +487,8 @@ def _spar_profile(shape: Mapping[str, Any]) -> np.ndarray:
     return np.array([*corners, [full, -draft]])
 
 
-def _spar(shape: Mapping[str, Any], panel: float) -> Iterator[tuple[str, str]]:
+def _spar_problems(shape: Mapping[str, Any], panel: float) -> Iterator[tuple[str, str]]:
+    """Yield key and message for each fault in the profile of a spar; `panel` is not used."""
     radius, z = _spar_profile(shape).T
     if z[0] != 0:
         yield "profile", f"profile starts at {z[0]:g} m; it must start at still water, 0"
@@ -491,7 +500,8 @@ def _spar(shape: Mapping[str, Any], panel: float) -> Iterator[tuple[str, str]]:
         yield "profile", "profile has a radius below 0, or 0 at still water"
 
 
-def _barge(shape: Mapping[str, Any], panel: float) -> Iterator[tuple[str, str]]:
+def _barge_problems(shape: Mapping[str, Any], panel: float) -> Iterator[tuple[str, str]]:
+    """Yield key and message if the moonpool does not suit the barge or the `panel` size [m]."""
     pool, cap, length, width = (shape[k] for k in ("moonpool", "moonpool_cap", "length", "width"))
     if pool >= min(length, width):
         yield "moonpool", f"moonpool is {pool:g} m wide; the barge is {length:g} x {width:g} m"
@@ -507,27 +517,30 @@ def _barge(shape: Mapping[str, Any], panel: float) -> Iterator[tuple[str, str]]:
         )
 
 
-def _tlp(shape: Mapping[str, Any], panel: float) -> Iterator[tuple[str, str]]:
-    size, draft = shape["pontoon_diameter"], shape["draft"]
+def _tlp_problems(shape: Mapping[str, Any], panel: float) -> Iterator[tuple[str, str]]:
+    """Yield key and message for each invalid value of a TLP's pontoons; `panel` is not used."""
+    diameter, draft = shape["pontoon_diameter"], shape["draft"]
     if not shape["pontoon_length"]:
         return
-    if not size:
+    if not diameter:
         yield "pontoon_length", "pontoon_diameter is missing; pontoons need it"
         return
     if shape["pontoons"] != 4:
         yield "pontoons", f"pontoons is {shape['pontoons']}; the mesh is symmetric and takes 4"
-    if size >= shape["diameter"]:
-        yield "pontoon_diameter", f"pontoon_diameter is {size:g} m, not less than the column's"
-    depth = draft - size / 2 if shape["pontoon_depth"] is None else shape["pontoon_depth"]
-    if not size / 2 <= depth <= draft - size / 2 + 1e-9:
+    if diameter >= shape["diameter"]:
+        yield "pontoon_diameter", f"pontoon_diameter is {diameter:g} m, not less than the column's"
+    depth = draft - diameter / 2 if shape["pontoon_depth"] is None else shape["pontoon_depth"]
+    if not diameter / 2 <= depth <= draft - diameter / 2 + 1e-9:
         yield (
             "pontoon_depth",
             f"pontoons {depth:g} m deep leave the column between 0 and {draft:g} m",
         )
 
 
-def _semi(shape: Mapping[str, Any], panel: float) -> Iterator[tuple[str, str]]:
+def _semi_problems(shape: Mapping[str, Any], panel: float) -> Iterator[tuple[str, str]]:
+    """Yield key and message for invalid dimensions of a semisubmersible; `panel` is not used."""
     try:
+        # Building the hull checks its dimensions.
         semisubmersible(**{k: v for k, v in shape.items() if not k.startswith("pontoon")})
     except ValueError as error:
         yield from (("radius", reason) for reason in str(error).splitlines())

@@ -72,14 +72,19 @@ def panel_mesh(
         raise ValueError("only hulls of model.sizing.families can be meshed; use a mesh file")
     if hull.family == "semi":
         return semi_mesh(hull, braces=braces, size=size, around=around, refine=refine)
+
+    # A rectangular first member is a barge, and a hole in it is its moonpool.
     if sides := hull.members[0].sides:
         moonpool, cap = 0.0, None
         for member in hull.members:
             if member.hole and member.sides:
-                moonpool, cap = member.sides[0], None if member.pierces else -float(member.end[2])
+                moonpool = member.sides[0]
+                cap = None if member.pierces else -float(member.end[2])
         cap = SUNK_DECK if cap == 0 and np.isinf(omega) else cap
         return barge_mesh(*sides, hull.draft, moonpool=moonpool, cap=cap, size=size, refine=refine)
-    column = spar_mesh(_profile(hull, (0.0, 0.0)), size=size, around=around, refine=refine)
+
+    # A spar or a TLP has one round column.
+    column = spar_mesh(_profile(hull, centre=(0.0, 0.0)), size=size, around=around, refine=refine)
     pontoons = _radial_pontoons(hull, refine, *_brace_panels(size, around)) if braces else []
     return replace(column, part=np.concatenate([column.part, *pontoons]))
 
@@ -91,6 +96,7 @@ def _profile(hull: Hull, centre: tuple[float, float]) -> list[tuple[float, float
     for member in sorted(stack, key=lambda m: -m.start[2]):
         lower, upper = member.diameters
         corners += [(upper / 2, member.end[2]), (lower / 2, member.start[2])]
+    # The bottom closes the profile at the axis; corners that members share are listed once.
     return list(dict.fromkeys([*corners, (0.0, corners[-1][1])]))
 
 
@@ -113,6 +119,7 @@ def _file_mesh(path: Path, scale: float = 1.0) -> HullMesh:
     if not path.is_file():
         raise FormatError(path, expected="a mesh file", found="nothing there")
     if is_mesh(path):
+        # A triangle is stored with a repeated corner, which is removed.
         faces = [list(dict.fromkeys(map(tuple, panel))) for panel in read_mesh(path).tolist()]
         mesh = cpt.Mesh.from_list_of_faces([face for face in faces if len(face) > 2])
     else:
@@ -124,10 +131,10 @@ def _file_mesh(path: Path, scale: float = 1.0) -> HullMesh:
             expected="panels below still water (z < 0)",
             found=f"{mesh.nb_faces} panels, none of them wet",
         )
-    panels = [
+    part, lid = [
         np.asarray(m.vertices)[np.asarray(m.faces)] * scale for m in (wet, wet.generate_lid())
     ]
-    return HullMesh(part=panels[0], lid=panels[1], symmetry="none")
+    return HullMesh(part=part, lid=lid, symmetry="none")
 
 
 def _other_mesh(path: Path) -> Any:
@@ -196,6 +203,8 @@ def semi_mesh(
     centre = (x, y)
     profile = _profile(hull, centre)
     central_profile = _profile(hull, (0.0, 0.0))
+
+    # Choose the rings of an offset column's lid, and the panels of the central column.
     central_size: PanelSize
     if isinstance(size, Sequence | np.ndarray):
         rings = 2
@@ -241,13 +250,15 @@ def spar_mesh(
         As in `revolved`.
     """
     profile = [(radius, z) for radius, z in profile]
-    if profile[-1][0] > 0:
-        profile.append((0.0, profile[-1][1]))
+    bottom_radius, bottom_z = profile[-1]
+    if bottom_radius > 0:
+        profile.append((0.0, bottom_z))
+    waterline_radius, _ = profile[0]
     if isinstance(size, Sequence | np.ndarray):
         rings = max(1, around // 8)
     else:
-        rings = max(1, round(profile[0][0] / size))
-    lid = lid_disc(profile[0][0], rings, around, refine=refine, sector=QUARTER)
+        rings = max(1, round(waterline_radius / size))
+    lid = lid_disc(waterline_radius, rings, around, refine=refine, sector=QUARTER)
     return HullMesh(
         part=revolved(profile, size, around, refine=refine, sector=QUARTER),
         lid=lid,
@@ -292,10 +303,10 @@ def barge_mesh(
 def _semi_braces(
     hull: Hull,
 ) -> list[tuple[np.ndarray, np.ndarray, float, tuple, tuple, tuple | None]]:
-    """Return start, end, radius, side and end surfaces of the wet braces in a sixth of a hull.
+    """Return the wetted braces in a sixth of a hull, each as the first six arguments of `_brace`.
 
-    They end on the columns' and plates' walls and at still water; their joints' small openings stay
-    in the walls.
+    These are start, end, radius, the sector of the circumference, and the surfaces at both ends.
+    Braces end at the wall of a column or plate, or at still water; no holes are cut in the walls.
     """
     walls = {m.name: ("wall", m.start[:2], m.diameter / 2) for m in hull.members}
     central, outer = walls["central column"], walls["heave plate 1"]
@@ -332,7 +343,12 @@ def _brace(
     size: float,
     around: int,
 ) -> np.ndarray:
-    """Return the panels of one pontoon or brace between two surfaces."""
+    """Return the panels of one pontoon or brace between two surfaces.
+
+    `first` and `last` are the surfaces at `start` and `end`, as in `_reach`. Only the sector `side`
+    [rad] of the circumference is meshed. Panels are about `size` [m] long, with `around` on a full
+    circle, before `refine` divides their sides.
+    """
     length = float(np.linalg.norm(end - start))
 
     def trim(lines: np.ndarray, direction: np.ndarray) -> np.ndarray:
@@ -370,13 +386,20 @@ def _reach(
 
 
 def _radial_pontoons(hull: Hull, refine: int, size: float, around: int) -> list[np.ndarray]:
-    """Return the panels of one quarter of the pontoons along ±x and ±y of a single column."""
+    """Return the panels of one quarter of the pontoons along ±x and ±y of a single column.
+
+    `refine`, `size` and `around` are as in `_brace`.
+    """
     pontoons = [m for m in hull.wetted if not m.upright]
     if len(pontoons) not in (0, 4):
         raise ValueError(f"the hull has {len(pontoons)} pontoons; the symmetric mesh takes 4")
-    sides, parts = ((np.pi / 2, 3 * np.pi / 2), (-np.pi / 2, np.pi / 2)), []
+
+    # The quarter holds one half of the circumference of each of the first two pontoons.
+    sides = ((np.pi / 2, 3 * np.pi / 2), (-np.pi / 2, np.pi / 2))
+    parts = []
     for m, side in zip(pontoons, sides, strict=False):
-        wall, radius = ("wall", np.zeros(2), np.hypot(*m.start[:2])), m.diameter / 2
+        wall = ("wall", np.zeros(2), np.hypot(*m.start[:2]))  # axis and radius of the column
+        radius = m.diameter / 2
         parts.append(_brace(m.start, m.end, radius, side, wall, None, refine, size, around))
         parts.append(
             end_cap(m.end, (m.end - m.start) / m.length, radius, side, refine, around // 2)

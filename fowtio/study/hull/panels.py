@@ -71,11 +71,11 @@ def whole(mesh: HullMesh, lid: bool = False) -> np.ndarray:
     panels = mesh.lid if lid else mesh.part
     if mesh.symmetry == "none":
         return panels
-    panels = np.concatenate([panels, mirrored(panels, 1)])
+    panels = np.concatenate([panels, mirrored(panels, axis=1)])
     if mesh.symmetry == "xz yz":
-        return np.concatenate([panels, mirrored(panels, 0)])
+        return np.concatenate([panels, mirrored(panels, axis=0)])
     if mesh.symmetry == "three-fold xz":
-        return np.concatenate([panels @ about_axis(2 * np.pi / 3 * k, 2).T for k in range(3)])
+        return np.concatenate([panels @ about_axis(2 * np.pi / 3 * k, axis=2).T for k in range(3)])
     return panels
 
 
@@ -126,8 +126,8 @@ def revolved(
 ) -> np.ndarray:
     """Return the panels of a surface of revolution about a vertical axis.
 
-    Rows are finer near still water, where waves are, at depths that go with a power of their
-    number.
+    Rows are finer near still water: on a segment that starts there, row i of n ends at the
+    fraction (i / n)^power of its length.
 
     Parameters
     ----------
@@ -150,7 +150,8 @@ def revolved(
         [m]
     """
     profile = _polyline(corners, size, refine, power)
-    arc = _arc(sector, refine * _sides(sector, around), np.eye(3)[:2])
+    horizontal_axes = np.eye(3)[:2]
+    arc = _arc(sector, refine * _sides(sector, around), horizontal_axes)
     radius, z = profile.T[..., None, None]
     return _quads(np.append(centre, 0.0) + radius * arc + z * _UP)
 
@@ -163,7 +164,7 @@ def _polyline(
 ) -> np.ndarray:
     """Return points along a polyline, refined where a segment starts at still water.
 
-    size is a length [m], or the number of panels of every piece; power is that of `revolved`.
+    The corners and the points are (radius, elevation) [m]. All arguments are as in `revolved`.
     """
     corners = np.asarray(corners, dtype=float)
     pieces = [corners[:1]]
@@ -211,7 +212,7 @@ def lid_disc(
         centre=centre,
         sector=sector,
     )
-    return down[:, ::-1]
+    return down[:, ::-1]  # reversing the corners turns the normals up
 
 
 def tube(
@@ -250,13 +251,18 @@ def tube(
     start, end = np.asarray(start, dtype=float), np.asarray(end, dtype=float)
     length = np.linalg.norm(end - start)
     direction = (end - start) / length
-    lines = start + radius * _arc(side, _sides(side, around), _across(direction))
+
+    # The corners of the panels lie on lines parallel to the axis.
+    line_starts = start + radius * _arc(side, _sides(side, around), _across(direction))
     reach = (
-        np.broadcast_to([0.0, length], (len(lines), 2)) if trim is None else trim(lines, direction)
+        np.broadcast_to([0.0, length], (len(line_starts), 2))
+        if trim is None
+        else trim(line_starts, direction)
     )
-    t = np.linspace(0.0, 1.0, along + 1)
-    distance = reach[:, :1] + t * (reach[:, 1:] - reach[:, :1])
-    points = lines[:, None] + distance[..., None] * direction
+    fraction = np.linspace(0.0, 1.0, along + 1)
+    near, far = reach[:, :1], reach[:, 1:]
+    distance = near + fraction * (far - near)
+    points = line_starts[:, None] + distance[..., None] * direction
     return _quads(np.swapaxes(points, 0, 1))
 
 
@@ -295,9 +301,13 @@ def box(
     z = -draft * np.linspace(0.0, 1.0, refine * max(3, round(draft / size)) + 1) ** WATERLINE_POWER
     pool = moonpool / 2
     x, y = (_with_pool(half, pool, size, refine) for half in (half_length, half_width))
+
+    # The sides and the bottom. Reversing the corners, [:, ::-1], makes a panel face the water.
     side_x = _wall(x, z, lambda s: (s, half_width))[:, ::-1]
     side_y = _wall(y, z, lambda s: (half_length, s))
     parts = [side_x, side_y, _plate(x, y, -draft, pool)[:, ::-1]]
+
+    # The walls of the moonpool, and the deck that closes it
     if pool:
         inside = z if cap is None else np.concatenate([[-cap], z[z < -cap - 1e-9]])
         parts += [
@@ -347,22 +357,28 @@ def mesh_hydrostatics(
     """
     panels = whole(mesh)
     triangles = np.concatenate([panels[:, [0, 1, 2]], panels[:, [0, 2, 3]]])
-    normal = np.cross(triangles[:, 1] - triangles[:, 0], triangles[:, 2] - triangles[:, 0]) / 2
-    x, y, z = np.moveaxis((triangles + np.roll(triangles, 1, axis=1)) / 2, -1, 0)  # (t, 3 edges)
+    area_vector = np.cross(triangles[:, 1] - triangles[:, 0], triangles[:, 2] - triangles[:, 0]) / 2
+    # The mean over the midpoints of the edges (triangles, 3) is exact for quadratic integrands.
+    x, y, z = np.moveaxis((triangles + np.roll(triangles, 1, axis=1)) / 2, -1, 0)
 
     def integral(values: np.ndarray) -> float:
-        return float(np.sum(-normal[:, 2] * np.mean(values, axis=1)))
+        """Return -∫ f n_z dS over the hull; for f(x, y), its integral over the waterplane."""
+        return float(np.sum(-area_vector[:, 2] * np.mean(values, axis=1)))
 
     volume = integral(-z)
     centre = np.array([integral(-x * z), integral(-y * z), integral(-(z**2) / 2)]) / volume
-    out = np.zeros((6, 6))
-    out[2, 2], out[2, 3], out[2, 4] = integral(np.ones_like(x)), integral(y), -integral(x)
-    out[3, 3] = integral(y * y) + volume * centre[2]
-    out[4, 4] = integral(x * x) + volume * centre[2]
-    out[3, 4] = -integral(x * y)
-    out = out + np.triu(out, 1).T
-    out[3, 5], out[4, 5] = -volume * centre[0], -volume * centre[1]
-    return density * gravity * out, volume, centre
+
+    heave, roll, pitch, yaw = range(2, 6)
+    stiffness = np.zeros((6, 6))
+    stiffness[heave, heave] = integral(np.ones_like(x))
+    stiffness[heave, roll] = integral(y)
+    stiffness[heave, pitch] = -integral(x)
+    stiffness[roll, roll] = integral(y * y) + volume * centre[2]
+    stiffness[pitch, pitch] = integral(x * x) + volume * centre[2]
+    stiffness[roll, pitch] = -integral(x * y)
+    stiffness = stiffness + np.triu(stiffness, 1).T  # all but the yaw column is symmetric
+    stiffness[roll, yaw], stiffness[pitch, yaw] = -volume * centre[0], -volume * centre[1]
+    return density * gravity * stiffness, volume, centre
 
 
 def _with_pool(half: float, pool: float, size: float, refine: int) -> np.ndarray:

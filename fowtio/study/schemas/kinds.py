@@ -98,9 +98,13 @@ def number(
         try:
             value = np.inf if infinite and str(written) == "inf" else texts.number(str(written))
         except ValueError:
-            raise ValueError from None
-        low = (above is None or value > above) and (minimum is None or value >= minimum)
-        if not low or (maximum is not None and value > maximum) or (whole and value != int(value)):
+            raise ValueError from None  # without a hint, since `expected` says enough
+        high_enough = (above is None or value > above) and (minimum is None or value >= minimum)
+        if (
+            not high_enough
+            or (maximum is not None and value > maximum)
+            or (whole and value != int(value))
+        ):
             raise ValueError
         return int(value) if whole else value / factor
 

@@ -197,7 +197,10 @@ class Contents:
         return kind(**{name: self.values[name] for name in names}, **further)
 
     def rows(self, key: str, make: Callable[..., T]) -> tuple[T, ...]:
-        """Results of a function of every row of a table; errors become problems of the row."""
+        """Return `make(**row)` for each row of the table `key`, without the rows that raise.
+
+        Their errors are noted as problems, headed by the row's first cell.
+        """
         out = []
         for row in self.values[key]:
             try:
@@ -277,7 +280,7 @@ def read_by_schema(schema: Schema, name: str | Path) -> Contents:
             path, 1, expected=f"'--- {schema.title} ---'", found=lines[0], hint=schema.hint
         )
     contents = Contents(path, lines[1].strip() if len(lines) > 1 else path.stem)
-    _take(schema, contents, scan(schema, lines, contents))
+    _store_values(schema, contents, scan(schema, lines, contents))
     return contents
 
 
@@ -312,8 +315,10 @@ def read_table(schema: Schema, path: Path, rows: Sequence[_Line]) -> Contents:
             text = f"{column.name} is in [{unit}], expected {expected}; convert the column"
             contents.problem(table.key, text, line)
         names.append(name if column else "")  # the other columns are checked all the same
+
     table_rows = [(line, names), *rows[1:]]
-    _take(schema, contents, {table.name.lower(): (line, (None, table_rows))})
+    stated_count = None
+    _store_values(schema, contents, {table.name.lower(): (line, (stated_count, table_rows))})
     contents.raise_problems()
     return contents
 
@@ -345,14 +350,15 @@ def check_mapping(schema: Schema, path: Path, data: Mapping[str, Any], text: str
     Contents
         With the problems that were found.
     """
-    contents, given = Contents(path, path.stem, blank=()), {}
+    contents = Contents(path, path.stem, blank=())  # in TOML, no word stands for a default
+    given = {}
     for name, written in data.items():
         line = line_of(rf"{re.escape(name)}\s*=", text)
         if name in schema.items():
             given[name] = (line, written)
         else:
             _unknown(schema, contents, name, line)
-    _take(schema, contents, given)
+    _store_values(schema, contents, given)
     return contents
 
 
@@ -363,7 +369,11 @@ def _unknown(schema: Schema, contents: Contents, name: str, line: int | None) ->
 
 
 def scan(schema: Schema, lines: Sequence[str], contents: Contents) -> dict[str, tuple[int, Any]]:
-    """Line and text of every named value, line and lines of every table, by lower-case name."""
+    """Return the line number and the text of every value and table, by lower-case name.
+
+    The text of a table is a pair: its stated number of rows or None, and its numbered lines.
+    Unknown and repeated names are noted as problems in `contents`.
+    """
     given: dict[str, tuple[int, Any]] = {}
     items = schema.items()
     line = 3  # counted from 1, below the header and the title
@@ -373,8 +383,9 @@ def scan(schema: Schema, lines: Sequence[str], contents: Contents) -> dict[str, 
         ended = ended or text.upper().startswith("END")  # what follows may be notes
         cells = [] if is_rule(text) else tokens(text)
         named = named_value(cells)
-        item = items.get(named[1].lower()) if named else None
-        written: Any = " ".join(map(unquote, named[0])) if named else ""
+        value_words, value_name = named or ([], "")
+        item = items.get(value_name.lower()) if named else None
+        written: Any = " ".join(map(unquote, value_words))
 
         # A table begins with a line that gives its number of rows, or directly with its headings.
         rows = []
@@ -391,15 +402,15 @@ def scan(schema: Schema, lines: Sequence[str], contents: Contents) -> dict[str, 
             if first_written != written:
                 words = f"{label(item)} is given twice, here and in line {first_line}"
                 contents.problem(item.key, words, line)
-        elif named and named[1].lower() in _RETIRED:
-            log.warning(f"{contents.path}, line {line}: {named[1]} is no longer used; delete it.")
+        elif named and value_name.lower() in _RETIRED:
+            log.warning(f"{contents.path}, line {line}: {value_name} is no longer used; delete it.")
         elif named and not ended:
-            _unknown(schema, contents, named[1], line)
+            _unknown(schema, contents, value_name, line)
         elif cells and not ended:  # perhaps "Name = value" in place of "value Name"
             name = cells[0].split("=")[0]
             if isinstance(items.get(name.lower()), Value):
                 contents.problem(name, f"write the value before the name {name}, without '='", line)
-        line = rows[-1][0] + 1 if rows else line + 1
+        line = rows[-1][0] + 1 if rows else line + 1  # below the last line of a table
     return given
 
 
@@ -424,7 +435,10 @@ def without_comment(line: str) -> str:
 
 
 def _table_lines(lines: Sequence[str], start: int, names: Mapping) -> Iterator[_Line]:
-    """Line number and cells of the lines of a table, up to a rule, the end or a named value."""
+    """Line number and cells of the lines of a table, up to a rule, the end or a named value.
+
+    `start` is the index of the first line, and `names` has the schema's items by lower-case name.
+    """
     width = 0  # of the heading
     for i in range(start, len(lines)):
         if is_comment(lines[i]) or not lines[i].strip():
@@ -434,8 +448,12 @@ def _table_lines(lines: Sequence[str], start: int, names: Mapping) -> Iterator[_
         # Older files may have any words after END, directly below the rows that they count.
         if is_rule(lines[i]) or _END.match(lines[i]) or (cells[0] == "END" and len(cells) != width):
             return
+        # A row can look like "value Name". It is taken as a row if it is as wide as the heading,
+        # unless a dash follows the name or the name is that of a table.
         if named and (item := names.get(named[1].lower())):
-            described = cells[len(named[0]) + 1 :][:1] in _DASHES
+            value_words, _ = named
+            after_name = cells[len(value_words) + 1 :]
+            described = after_name[:1] in _DASHES
             in_table = len(cells) >= width > 0 or (not width and cells[0].isidentifier())
             if described or isinstance(item, TableSchema) or not in_table:
                 return
@@ -443,8 +461,13 @@ def _table_lines(lines: Sequence[str], start: int, names: Mapping) -> Iterator[_
         yield i + 1, cells
 
 
-def _take(schema: Schema, contents: Contents, given: Mapping[str, tuple[int | None, Any]]) -> None:
-    """Add the values of a file, checked and converted, to its contents."""
+def _store_values(
+    schema: Schema, contents: Contents, given: Mapping[str, tuple[int | None, Any]]
+) -> None:
+    """Add the values of a file, checked and converted, to its contents.
+
+    `given` has the line and the text of each value or table, as `scan` returns them.
+    """
     for name, item in schema.items().items():
         line, written = given.get(name, (None, None))
         if name in given:
@@ -464,10 +487,14 @@ def _is_blank(item: Value, contents: Contents, written: Any) -> bool:
 
 
 def _value(item: Value, contents: Contents, key: str, line: int | None, written: Any) -> Any:
-    """Parsed value; the default or None if it is absent or a problem was recorded."""
+    """Return the value of the text `written`; if it is blank or invalid, the default or None.
+
+    Problems are noted in `contents` under `key`, which for a cell is the key of its table.
+    """
     word = "" if written is None else str(written).lower()
     default = None if item.default is REQUIRED else item.default
-    unanswered = word == "unknown" and isinstance(default, float)  # its default would hide that
+    # UNKNOWN asks the user for a value, so a numerical default must not replace it silently.
+    unanswered = word == "unknown" and isinstance(default, float)
     if _is_blank(item, contents, written) and item.default is not REQUIRED and not unanswered:
         return default
     if word == "":
@@ -492,7 +519,10 @@ def split_table(lines: Sequence[_Line]) -> tuple[Sequence[_Line], Sequence[_Line
 
 
 def _rows(table: TableSchema, contents: Contents, line: int | None, written: Any) -> Iterator[dict]:
-    """Rows of a table by key, each with its line; rows with a problem are left out."""
+    """Rows of a table by key, each with its line; rows with a problem are left out.
+
+    `written` is the stated number of rows and the table's lines, or None if the file lacks it.
+    """
     stated, lines = written or (None, [])
     heading, rows = split_table(lines)
     size = Value(table.name, table.key, number(whole=True, minimum=0), default=None)
@@ -503,21 +533,23 @@ def _rows(table: TableSchema, contents: Contents, line: int | None, written: Any
         contents.problem(table.key, f"{words}, but {table.name} is {count}; {advice}", line)
     elif len(rows) < table.minimum:
         contents.problem(table.key, f"{words}, expected {table.minimum} or more", line)
-    header = heading[0][1] if rows else []
-    columns = _columns(table, contents, header, heading[0][0]) if rows else []
-    for at, cells in rows if columns else []:
+
+    header_line, header = heading[0] if rows else (0, [])
+    columns = _columns(table, contents, header, header_line) if rows else []
+    for row_line, cells in rows if columns else []:
         if len(cells) < len(header):
             words = f"a row of {len(cells)} values under {len(header)} columns; write - for none"
-            contents.problem(table.key, words, at)
+            contents.problem(table.key, words, row_line)
             continue
-        known, row = len(contents.problems), {}
+        problems_before = len(contents.problems)
+        row = {}
         for column, index in columns:
             cell = unquote(cells[index]) if index < len(cells) else None
-            row[column.key] = _value(column, contents, table.key, at, cell)
+            row[column.key] = _value(column, contents, table.key, row_line, cell)
             if not _is_blank(column, contents, cell):
-                contents.cells.add((at, column.key))
-        if len(contents.problems) == known:
-            yield row | {"line": at}
+                contents.cells.add((row_line, column.key))
+        if len(contents.problems) == problems_before:
+            yield row | {"line": row_line}
 
 
 def _column_name(written: str) -> str:

@@ -42,6 +42,7 @@ def text_by_schema(schema: Schema, title: str, values: Mapping[str, Any]) -> str
 
 
 def _sections(schema: Schema, values: Mapping[str, Any]) -> list[str]:
+    """Return the lines of the values and tables whose keys are in `values`, below their titles."""
     lines = []
     for section, items in schema.sections.items():
         chosen = [item for item in items if item.key in values]
@@ -51,7 +52,7 @@ def _sections(schema: Schema, values: Mapping[str, Any]) -> list[str]:
             if isinstance(item, TableSchema):
                 lines += [_rule(item.title), *_table(item, values[item.key])]
             else:
-                text = _written(item, values[item.key], "DEFAULT", quote=True)
+                text = _written(item, values[item.key], blank="DEFAULT", quote=True)
                 unit = f" ({item.kind.unit})" if item.kind.unit else ""
                 lines.append(f"{text:<12} {item.name:<14} - {item.help}{unit}")
     return lines
@@ -78,7 +79,7 @@ class EditedFile:
         for name, (line, written) in self._given.items():
             item = schema.items()[name]
             if isinstance(item, Value):
-                rebase_paths(item, line, 0, written)
+                rebase_paths(item, line, index=0, text=written)
                 continue
             header, _, rows = self._table(name)
             for column in (c for c in item.columns if c.name.lower() in header):
@@ -88,14 +89,17 @@ class EditedFile:
 
     def set_column(self, table: str, column: str, cells: Mapping[int, str]) -> None:
         """Set the cells of all rows, by line number; a missing column is added."""
-        header, heading, _ = self._table(table.lower())
-        if column.lower() in header:
+        column_names, heading_lines, _ = self._table(table.lower())
+        if column.lower() in column_names:
             for line, text in cells.items():
-                self._set(line, header.index(column.lower()), text)
+                self._set(line, column_names.index(column.lower()), text)
             return
-        for line, text in (*zip(heading, (column, "(-)"), strict=False), *cells.items()):
+
+        # Insert the name, the unit if there is a line of units, and the cells after the last
+        # column.
+        for line, text in (*zip(heading_lines, (column, "(-)"), strict=False), *cells.items()):
             old = self._lines[line - 1]
-            end = list(TOKEN.finditer(without_comment(old)))[: len(header)][-1].end()
+            end = list(TOKEN.finditer(without_comment(old)))[: len(column_names)][-1].end()
             self._lines[line - 1] = f"{old[:end]}  {text}{old[end:]}"
 
     def remove(self, item: TableSchema | Value) -> None:
@@ -115,6 +119,7 @@ class EditedFile:
     ) -> str:
         """Return the text with a table replaced, or added below the title."""
         new = [_rule(table.title), *(f"! {text}" for text in comments), *_table(table, rows)]
+        # The new lines replace lines start + 1 to end; line 2 is the title.
         start = end = 2
         if span := self._span(table):
             start = span[0] - 1
@@ -132,6 +137,7 @@ class EditedFile:
             return range(0)
         first, (_, lines) = self._given[table.name.lower()]
         last = lines[-1][0] if lines else first
+        # Include the rules above. Line numbers count from 1, and lines 1 and 2 head the file.
         while first > 3 and is_rule(self._lines[first - 2]):
             first -= 1
         return range(first, last + 1)

@@ -53,7 +53,10 @@ def with_blade_data(
 
 
 def _linearised_shear(study: Study, files: Sequence[LinFiles]) -> tuple[float, list[str | Alert]]:
-    """Return the exponent for load cases that give none, with a note."""
+    """Return the median shear exponent of the linearisations in wind, with a note.
+
+    It applies to the load cases that give no Shear.
+    """
     exponents = [row.shear for row in files if row.entry.wind_speed > 0]
     if not any(exponents):
         return 0.0, []
@@ -80,14 +83,16 @@ def dynamic_inflow(study: Study, deck: Deck | None) -> DynamicInflow | None:
 def held_turbine(
     study: Study, files: Sequence[LinFiles], points: Sequence[TurbinePoint]
 ) -> HeldTurbine:
-    """Return the blade elements at the operating `points` of `files` in wind.
+    """Return a blade-element turbine whose rotor speed and pitch are held as linearised.
+
+    `files` are the linearisations in wind, and `points` has the turbine of each.
 
     Raises
     ------
     CaseError
         The files do not state the blade pitch.
     """
-    pitches = tuple(row.blade_pitch(np.nan) for row in files)
+    pitches = tuple(row.blade_pitch(default=np.nan) for row in files)
     for row, pitch in zip(files, pitches, strict=True):
         if np.isnan(pitch):
             text = (
@@ -101,5 +106,5 @@ def held_turbine(
         rotor_speeds=tuple(turbine.rotor_speed for turbine in turbines),
         blade_pitches=pitches,
         surge_forces=tuple(float(turbine.with_dofs(("surge",)).force[0]) for turbine in turbines),
-        inflow=dynamic_inflow(study, None),
+        inflow=dynamic_inflow(study, deck=None),
     )

@@ -36,20 +36,22 @@ def generic_controller(
         tuning = GenericTuning(turbine.rotor(closed_loop))
     except ValueError as error:
         raise ModelError(f"GenericController: {error}; check RotorPower and RatedSpeed") from None
+
+    # The speed loop is tuned for the platform's pitch frequency in calm air; 0 if it is locked.
     modes = modal_points(model, [0.0]).points[0].modes
-    platform = dict(zip(modes.names, modes.frequency.tolist(), strict=True)).get("pitch", 0.0)
-    frequency = rotor.loop_frequency or tuning.usual_frequency(platform)
+    pitch_omega = dict(zip(modes.names, modes.frequency.tolist(), strict=True)).get("pitch", 0.0)
+    frequency = rotor.loop_frequency or tuning.usual_frequency(pitch_omega)
     damping = rotor.loop_damping or tuning.usual_damping(frequency)
     proportional, integral = tuning.schedule(frequency, damping)
 
     hub_height = model.structure.hub_height
     feedback = rotor.platform_feedback
     if feedback is None:
-        feedback = tuning.floating_gain(hub_height) / hub_height if platform else 0.0
+        feedback = tuning.floating_gain(hub_height) / hub_height if pitch_omega else 0.0
     floating = replace(
         controller.floating,
         gain=np.array([feedback * hub_height]),  # per pitch rate of the nacelle
-        corner=np.array([platform, 1.0]),
+        corner=np.array([pitch_omega, 1.0]),  # frequency and damping ratio of the filter
     )
     controller = replace(
         controller,

@@ -55,6 +55,8 @@ def deck_alerts(files: LinFiles, deck: Deck) -> Iterator[Alert]:
     if abs(yaw := np.degrees(deck.condition.nacelle_yaw)) > 1.0:  # a load case rotates the turbine
         hint = "Linearise with nacelle and wind along x, and give WindDir in the study"
         raise FormatError(elastodyn.path, None, "NacYaw 0", f"{yaw:g} deg", hint)
+
+    # With a free generator, the deck's rotor speed and pitch are only initial values.
     if files.entry.deck is None or "generator_azimuth" in first.state_dof:
         return
     remedy = "Name in LinDeck the deck that made the files."
@@ -68,7 +70,7 @@ def deck_alerts(files: LinFiles, deck: Deck) -> Iterator[Alert]:
 
 
 def _check_modules(record: Linearisation, lin_deck: Deck) -> None:
-    """Check that the modules that were linked are those of the deck."""
+    """Raise FormatError unless file and deck agree on having HydroDyn and a mooring module."""
     linked = {name.lower().split()[0] for name in record.modules}
     if not linked or FAST7 in record.modules:
         return
@@ -76,15 +78,15 @@ def _check_modules(record: Linearisation, lin_deck: Deck) -> None:
         (("HydroDyn",), lin_deck.hydrodyn is not None),
         (("MAP++", "MoorDyn"), lin_deck.mooring is not None),
     )
-    for names, present in wanted:
-        there = any(name.lower() in linked for name in names)
-        if there != present:
-            has, not_ = ("was", "does not use it") if there else ("was not", "does")
+    for names, in_deck in wanted:
+        in_file = any(name.lower() in linked for name in names)
+        if in_file != in_deck:
+            of_file, of_deck = ("was", "does not use it") if in_file else ("was not", "does")
             raise FormatError(
                 record.source,
                 expected=f"the modules of {lin_deck.path}",
                 found=", ".join(record.modules),
-                hint=f"{' or '.join(names)} {has} linked, but the deck {not_}; "
+                hint=f"{' or '.join(names)} {of_file} linked, but the deck {of_deck}; "
                 "name in LinDeck the deck that made the file",
             )
 
@@ -92,7 +94,11 @@ def _check_modules(record: Linearisation, lin_deck: Deck) -> None:
 def with_study_structure(
     turbine: TurbineMatrices, linearised: TurbineStructure, study: TurbineStructure
 ) -> tuple[TurbineMatrices, list[str]]:
-    """Exchange the tower properties and top masses of a LinDeck for the study's, and name them."""
+    """Return the matrices of a LinDeck's turbine with the study's tower and top masses.
+
+    The second result names the properties that differ between the two structures.
+    """
+    # The original has the study's geometry and mode shapes, so that these are not exchanged.
     tower = replace(
         linearised.tower,
         base_height=study.tower.base_height,
@@ -115,15 +121,19 @@ def deck_second_order(records: Sequence[Linearisation], path: Path) -> SecondOrd
     files = LinFiles(LinearisationEntry(wind_speed=speed, files=paths))
     deck = read_deck(path)
     _check_modules(files.records[0], deck)
+
+    # The mass matrix is the sum of those of the platform, its added mass and the turbine.
     structure = deck.elastodyn.structure
     dofs = files.inputs.dofs
-    platform, *others = subtracted_parts(deck, np.zeros(6).tolist())
-    added = sum((part.mass for part in others), np.zeros((6, 6)))
+    platform, *others = subtracted_parts(deck, offset=np.zeros(6).tolist())
+    added_mass = sum((part.mass for part in others), np.zeros((6, 6)))
     reference = structure.reference_point
-    below = Below("system", move_matrix(platform.mass, reference), move_matrix(added, reference))
-    support = reindex(below.mass(files.inputs.point[:6]), PLATFORM_DOFS, dofs, 0, 1)
-    turbine = KnownTurbine(structure=structure, elastodyn=deck.elastodyn).mean_mass(files)
-    mass = reindex(turbine, with_platform(dofs), dofs, 0, 1) + support
+    below = Below(
+        "system", move_matrix(platform.mass, reference), move_matrix(added_mass, reference)
+    )
+    support_mass = reindex(below.mass(files.inputs.point[:6]), PLATFORM_DOFS, dofs, 0, 1)
+    turbine_mass = KnownTurbine(structure=structure, elastodyn=deck.elastodyn).mean_mass(files)
+    mass = reindex(turbine_mass, with_platform(dofs), dofs, 0, 1) + support_mass
     return second_order(fixed_frame(files.records, structure.rotor.blades), mass)
 
 
@@ -137,28 +147,29 @@ def subtracted_parts(lin_deck: Deck, offset: Sequence[float]) -> tuple[ConstantM
 
     Returns
     -------
-    tuple of Contribution
+    tuple of ConstantMatrices
         Platform, hydrostatics, infinite-frequency added mass, additional springs and dampers,
         moorings, and what HydroDyn's linearisation adds.
     """
     platform = lin_deck.elastodyn.structure.platform
     hydrodyn = lin_deck.hydrodyn
-    out = [platform_contribution(platform, lin_deck.gravity, lin_deck.elastodyn.path.name)]
+    parts = [platform_contribution(platform, lin_deck.gravity, lin_deck.elastodyn.path.name)]
     if hydrodyn is not None:
         name = hydrodyn.path.name
         if hydrodyn.floats:
             hydro = deck_hydro(lin_deck)
-            out += [hydrostatic_contribution(hydro, name), added_mass_contribution(hydro, name)]
+            parts += [hydrostatic_contribution(hydro, name), added_mass_contribution(hydro, name)]
         springs = (hydrodyn.preload, hydrodyn.stiffness, hydrodyn.damping)
-        out.append(additional_contribution(*springs, name))
+        parts.append(additional_contribution(*springs, name))
         if lin_deck.has_drag:
             drag = drag_members(hydrodyn.members, lin_deck.density)
-            out.append(_drag_of_finite_steps(drag, hydrodyn, lin_deck.depth, name))
+            parts.append(_drag_of_finite_steps(drag, hydrodyn, lin_deck.depth, name))
+        # A file without NPropSetsCyl is older than OpenFAST 4.1.
         if hydrodyn.fillings and not hydrodyn.input.has("NPropSetsCyl"):
-            out.append(_early_ballast(lin_deck, hydrodyn))
+            parts.append(_early_ballast(lin_deck, hydrodyn))
     if lin_deck.mooring is not None and lin_deck.mooring_path is not None:
-        out.append(mooring_contribution(lin_deck.mooring, offset, lin_deck.mooring_path.name))
-    return tuple(out)
+        parts.append(mooring_contribution(lin_deck.mooring, offset, lin_deck.mooring_path.name))
+    return tuple(parts)
 
 
 def model_parts(model: Model, offset: Sequence[float]) -> tuple[ConstantMatrices, ...]:
@@ -177,7 +188,11 @@ def model_parts(model: Model, offset: Sequence[float]) -> tuple[ConstantMatrices
 def _drag_of_finite_steps(
     members: DragMembers, floater: HydroDyn | Model, depth: float, source: str
 ) -> ConstantMatrices:
-    """Damping that HydroDyn's finite velocity steps make of quadratic drag in still water."""
+    """Damping that HydroDyn's finite velocity steps make of quadratic drag in still water.
+
+    The central difference of a drag c |v| v with the step Δv gives the linear damping c Δv.
+    """
+    # HydroDyn's step of the translational velocities [m/s] is proportional to the depth.
     step = np.radians(0.02) * max(depth, 1.0) if np.isfinite(depth) else 0.0
     quadratic = QuadraticDamping(floater.quadratic_damping, floater.quadratic_motion)
     damping = quadratic.linear(
@@ -185,7 +200,8 @@ def _drag_of_finite_steps(
     )
     if len(members):
         motion = element_motion(members, resisted_directions(members))
-        damping = damping + linear_drag(members, motion, step * np.eye(2))[0]
+        member_damping, _ = linear_drag(members, motion, step * np.eye(2))
+        damping = damping + member_damping
     return ConstantMatrices(
         "drag at HydroDyn's velocity step", PLATFORM_DOFS, source=source, damping=damping
     )
@@ -205,9 +221,10 @@ def _early_ballast(lin_deck: Deck, hydrodyn: HydroDyn) -> ConstantMatrices:
             diameter = np.mean(tank.diameters)
             density = lin_deck.density if filling.density is None else filling.density
             mass = density * np.pi / 4 * diameter**2 * length
+            # Thin discs have m D² / 16 about a diameter, and twice that about their axis.
             inertia += mass * diameter**2 / 16 * (np.eye(3) + np.outer(axis, axis))
     out = np.zeros((6, 6))
-    out[3:, 3:] = -2 * inertia
+    out[3:, 3:] = -2 * inertia  # turns the correct inertia into its opposite
     return ConstantMatrices(
         "ballast's own inertia (as added mass)", PLATFORM_DOFS, source=hydrodyn.path.name, mass=out
     )

@@ -82,7 +82,7 @@ class LinFiles:
 
     @cached_property
     def rounding(self) -> float:
-        """The relative rounding error of the accelerations."""
+        """The relative rounding error of the accelerations, from the digits in the state matrix."""
         if "M" in self.records[0].jacobians:  # the reader has computed them from M, C and K
             return 0.0
         record = self.elastic_records[0]
@@ -90,9 +90,11 @@ class LinFiles:
         # The conversion to the model's axes leaves these entries as they were written.
         kept = [k for k, dof in enumerate(dofs) if dof not in PLATFORM_DOFS[3:]]
         values = record.A[np.ix_(np.take(rates, kept), np.take(positions, kept))].ravel()
-        exact = (n for n in range(2, 16) if all(float(f"{v:.{n}e}") == v for v in values))
+        sufficient_decimals = (
+            n for n in range(2, 16) if all(float(f"{v:.{n}e}") == v for v in values)
+        )
         # Half a unit of the last digit, uniformly distributed, on a typical leading digit of 2
-        return 0.15 * 10.0 ** -next(exact, 16)
+        return 0.15 * 10.0 ** -next(sufficient_decimals, 16)
 
     def blade_pitch(self, default: float) -> float:
         """Return the blade pitch [rad] at the operating point, of an input or an output."""
@@ -183,9 +185,11 @@ def record_alerts(files: LinFiles, blades: int) -> Iterator[Alert]:
             f"the states of {' and '.join(frozen)} are held constant",
             "Linearise without dynamic wake, unsteady aerofoils and dampers.",
         )
-    left = abs(np.mean([np.exp(1j * blades * r.azimuth) for r in records]))
+
+    # The mean of the blade-passing harmonic vanishes for equally spaced azimuths.
+    periodic_part = abs(np.mean([np.exp(1j * blades * r.azimuth) for r in records]))
     # OpenFAST misses an azimuth by a time step or two. One missing file leaves 1 / (files found).
-    if first.rotor_speed >= 0.01 and left >= min(0.1, 0.7 / len(records)):
+    if first.rotor_speed >= 0.01 and periodic_part >= min(0.1, 0.7 / len(records)):
         what = "there is one azimuth" if len(records) == 1 else "azimuths are not equally spaced"
         yield Alert(
             severity=WARNING,

@@ -54,6 +54,7 @@ UPRIGHT = 0.2  # deg, of a locked rotation; 2° change the pitch period of a spa
 PITCH_STEP = 0.01  # rad
 IDLING = 0.1  # rad/s
 WIND_RTOL = 0.25  # of a thrust or its derivative, between two ways to obtain it
+_SURGE_AND_PITCH = [0, 4]  # indices of the platform motions, and of the loads Fx and My
 
 Floater = Callable[[Sequence[float]], Sequence[ConstantMatrices]]
 """Returns the parts of a floater about the origin, the platform first, at an offset (6,)."""
@@ -104,7 +105,9 @@ class LinearisedTurbine:
         if base_modes is not None:
             to_origin = Frame(tuple(-self._known.structure.reference_point)).motion(PLATFORM_DOFS)
             base_modes = replace(base_modes, motion=to_origin @ base_modes.motion)
-        contents = CONTENTS[self._masses[1].contents]
+
+        _, below = self._masses
+        contents = CONTENTS[below.contents]
         names = "; ".join(part.name for part in removed) or "nothing"
         notes = [f"contains {contents}; removed: {names}", *self._notes]
         notes += [*self._floater_alerts(), *self._wind_alerts(), *self._eigenvalue_notes()]
@@ -126,6 +129,7 @@ class LinearisedTurbine:
         # A locked motion has no aerodynamic terms, so thrust and torque must not be taken from it.
         linearised = (dof for dof in self._matrices.dofs if dof in derivatives.free_dofs)
         turbine = self._matrices.with_dofs(tuple(linearised))
+
         needed = {
             "a turning rotor with a free generator": turbine.rotor_speed
             and GENERATOR in turbine.dofs,
@@ -146,15 +150,17 @@ class LinearisedTurbine:
                 f"the flexible blades in {self.files.name} are not in equilibrium, which distorts"
                 f" the effect of the blade pitch in a closed loop; linearise with {advice}"
             )
+
         torque_derivative = reindex(
             self._separation.forces[:, TORQUE], derivatives.dofs, turbine.dofs
         )
+        _, thrust, _ = self._mean_load
         return FreeRotor(
             turbine=turbine,
             structure=self._known.structure,
             torque_derivative=torque_derivative @ self._to_still_water.motion(turbine.dofs),
             generator_torque=derivatives.input_point(TORQUE) or 0.0,
-            thrust=self._mean_load[1],
+            thrust=thrust,
         )
 
     @property
@@ -177,6 +183,10 @@ class LinearisedTurbine:
 
     @cached_property
     def _derivatives(self) -> Derivatives:
+        """The derivatives of the azimuth average, after a check of the locked platform motions.
+
+        Surge and pitch must be free in wind, and locked rotations must be near zero.
+        """
         files = self.files
         if files.entry.wind_speed and not {"surge", "pitch"} <= set(files.inputs.dofs):
             raise ValueError(
@@ -224,20 +234,22 @@ class LinearisedTurbine:
 
     @cached_property
     def _masses(self) -> tuple[Separation, Below]:
-        """The files with the expected mass matrix of the turbine, and the masses below it."""
+        """A first separation, with the turbine's expected mass, and the masses below the tower."""
         files = self._derivatives
         dofs = files.rigid_dofs
-        r = len(files.rigid_dofs)
-        point = files.point[:r]
+        rigid_count = len(files.rigid_dofs)
+        point = files.point[:rigid_count]
         azimuth = self.files.records[0].azimuth
         expected = self._known.mass(dofs, point, azimuth)
         if self._file_masses:
             blades = self._known.structure.rotor.blades
             mass = files.extended(mean_mass(self.files.records, self._file_masses, blades), 0, 1)
-            locked = ~np.outer(files.free[:r], files.free[:r])
-            mass[:r, :r][locked] = expected[locked]
+            # The files lack the entries of locked motions.
+            locked = ~np.outer(files.free[:rigid_count], files.free[:rigid_count])
+            mass[:rigid_count, :rigid_count][locked] = expected[locked]
         else:
             mass = self._known.mean_mass(self.files)
+
         alone = Separation(
             files=files,
             structure=self._known.local,
@@ -246,13 +258,15 @@ class LinearisedTurbine:
             support_mass=np.zeros((6, 6)),
         )
         if self._file_masses:
+            # What the files have in excess of the expected turbine belongs to its support.
             support = mass[:6, :6] - expected[:6, :6]
             if _relative_size(support, expected[:6, :6]) < SAME_MASS:
                 support = np.zeros((6, 6))
             mass[:6, :6] -= support
-            below = self._named_mass(support, expected[0, 0])
+            below = self._split_support_mass(support, turbine_mass=expected[0, 0])
         else:
             below = self._best_mass(alone)
+
         declared = self.files.entry.contents
         if declared not in ("auto", below.contents):
             raise ValueError(
@@ -263,9 +277,13 @@ class LinearisedTurbine:
 
     @cached_property
     def _possible_masses(self) -> list[Below]:
-        """The masses of the floater, of earlier files, and of the platform in ElastoDyn's file."""
-        added = sum((part.mass for part in self._parts[1:]), np.zeros((6, 6)))
-        masses = possible_masses(self.files, self._parts[0].mass, added) + self.candidates.masses
+        """The candidates for the masses below the tower; the first two are "turbine" and "dry".
+
+        They come from the floater, from files at lower wind speeds, and from ElastoDyn's platform.
+        """
+        platform_part, *others = self._parts
+        added = sum((part.mass for part in others), np.zeros((6, 6)))
+        masses = possible_masses(self.files, platform_part.mass, added) + self.candidates.masses
         if self._known.elastodyn is not None:
             body = self._known.elastodyn.structure.platform
             platform = rigid_mass(body.mass, body.centre, body.inertia)
@@ -273,16 +291,23 @@ class LinearisedTurbine:
             masses += possible_masses(self.files, platform, added)
         return masses
 
-    def _named_mass(self, support: np.ndarray, turbine_mass: float) -> Below:
-        """Return the nearest candidate with a platform that makes up a measured mass (6, 6)."""
+    def _split_support_mass(self, support: np.ndarray, turbine_mass: float) -> Below:
+        """Split the measured mass (6, 6) of the support into platform mass and added mass.
+
+        If it contains a platform, the result also becomes a candidate for further wind speeds.
+        """
+        turbine_alone, dry, *_ = self._possible_masses
         if support[0, 0] < MAX_MISFIT * turbine_mass:  # rounding errors, or a yaw inertia alone
-            return self._possible_masses[0]._replace(added=support)
+            return turbine_alone._replace(added=support)
         point = self._derivatives.point[:6]
         free = self._derivatives.free[:6]
         # Added mass differs between the directions, whereas the mass of a platform does not.
         isotropic = np.ptp(np.diag(support)[:3][free[:3]]) < NEGLIGIBLE * support[0, 0]
         wet = [below for below in self._possible_masses if below.contents == "system"]
-        below = self._possible_masses[1] if isotropic or not wet else wet[0]
+        below = dry if isotropic or not wet else wet[0]
+
+        # The candidate fills in locked motions. Less its added mass, the rest is the platform,
+        # which is rotated back to upright.
         support = np.where(np.outer(free, free), support, below.mass(point))
         turn = platform_rotation(PLATFORM_DOFS, self.files.inputs.axes)
         below = below._replace(platform=turn.T @ (support - below.added) @ turn)
@@ -290,7 +315,11 @@ class LinearisedTurbine:
         return below
 
     def _best_mass(self, alone: Separation) -> Below:
-        """Return the candidate with which the elastic forces of the tower are internal."""
+        """Return the masses below the tower that best balance the inertia as the tower bends.
+
+        `alone` is the separation without a support. Unless the fore-aft loads at the tower base are
+        outputs, a poor fit gives a warning or a ValueError.
+        """
         files = self.files
         point = self._derivatives.point[:6]
         if not files.inputs.modes:
@@ -299,10 +328,11 @@ class LinearisedTurbine:
         def misfit(below: Below) -> float:
             return replace(alone, support_mass=below.mass(point)).misfit
 
+        # Very small misfits count as equal, so that the first such candidate is taken.
         below = min(self._possible_masses, key=lambda b: max(misfit(b), SAME_MASS / 4))
         if below.contents == "turbine" and misfit(below) < MAX_ADJUSTMENT:
             return below  # the misfit is that of the turbine's mass, which is adjusted
-        if misfit(below) < SAME_MASS or alone.measured[[0, 4]].all():
+        if misfit(below) < SAME_MASS or alone.measured[_SURGE_AND_PITCH].all():
             return below
         remedy = (
             "Check the turbine, and for a whole floater PtfmMass, PtfmCM, PtfmIner and HydroFile."
@@ -337,16 +367,18 @@ class LinearisedTurbine:
 
     @cached_property
     def _separation(self) -> Separation:
-        """The files with the mass matrix of the turbine that was linearised."""
-        expected = self._masses[0]
+        """The separation of turbine and support, with the turbine's mass fitted to the files."""
+        expected, _ = self._masses
         fitted = expected.with_fitted_mass()
-        r = len(self._derivatives.rigid_dofs)
-        if self._file_masses:  # their sum is known
+        rigid_count = len(self._derivatives.rigid_dofs)
+        if self._file_masses:  # the sum of turbine and support is known
             change = fitted.mass[:6, :6] - expected.mass[:6, :6]
             fitted = replace(fitted, support_mass=fitted.support_mass - change)
-        point = self._derivatives.point[:r]
+
+        # The fitted mass must be close to that of the study's turbine.
+        point = self._derivatives.point[:rigid_count]
         known = self._known.mass(self._derivatives.rigid_dofs, point)
-        difference = _relative_size(fitted.mass[:r, :r] - known, known)
+        difference = _relative_size(fitted.mass[:rigid_count, :rigid_count] - known, known)
         if difference > MAX_ADJUSTMENT:
             raise ValueError(
                 f"the masses of the turbine in {self.files.name} differ from those of the study by"
@@ -367,14 +399,17 @@ class LinearisedTurbine:
 
     @cached_property
     def _unseparated(self) -> TurbineMatrices:
-        """The equations, still with the support's damping in the rows that no output measures."""
+        """The turbine's matrices without mean loads, before the support's damping is removed.
+
+        That damping remains in the platform rows whose tower-base load is not an output.
+        """
         separated = self._separation
         files = self._derivatives
         forces = separated.forces * files.free[:, None]
         controls = None
         if files.input_point(PITCH) is not None:
             pitch_derivative = forces[:, PITCH] + self._inertia_pitch_derivative() * files.free
-            controls = PitchInput(self.files.blade_pitch(np.nan), pitch_derivative)
+            controls = PitchInput(self.files.blade_pitch(default=np.nan), pitch_derivative)
         return TurbineMatrices(
             dofs=files.dofs,
             mass=separated.mass,
@@ -390,7 +425,7 @@ class LinearisedTurbine:
         )
 
     def _inertia_pitch_derivative(self) -> np.ndarray:
-        """Return the change (q,) of the inertia forces M a as the pitch turns the blade modes."""
+        """Return (∂M/∂θ) a (dofs,), the change of the inertia forces with the blade pitch θ."""
         files = self._derivatives
         known = self._known
         if not (self._blades_accelerate and self._has_blade_masses):
@@ -407,11 +442,12 @@ class LinearisedTurbine:
 
     @cached_property
     def _damping(self) -> np.ndarray:
-        """The damping (q, q) of the turbine alone."""
+        """The damping (dofs, dofs) of the turbine alone."""
         files = self._derivatives
         separated = self._separation
         damping = np.array(self._unseparated.damping)
-        r = len(files.rigid_dofs)
+        rigid = slice(len(files.rigid_dofs))  # platform motions and tower modes
+        modes = slice(6, len(files.rigid_dofs))
         if self._is_ill_conditioned:
             text = (
                 "four digits are too few for a turbine without a platform; its damping and the"
@@ -419,15 +455,18 @@ class LinearisedTurbine:
             )
             advice = self.files.advice("OutFmt ES17.9E3", "MdlOrder 2")
             self._notes.append(self.files.warning(text, f"Linearise with {advice}."))
+
         if files.wind_speed == 0:
+            # This damping is the support's, and so a candidate for the files in wind.
             self.candidates.damping.append(_symmetric(self._total_damping))
             # In calm air, only gyroscopic terms involve the platform motions.
-            tower = damping[6:r, 6:r].copy()
-            damping[:r, :r] -= _symmetric(damping[:r, :r])
-            damping[6:r, 6:r] = tower
+            tower = damping[modes, modes].copy()
+            damping[rigid, rigid] -= _symmetric(damping[rigid, rigid])
+            damping[modes, modes] = tower
         elif files.is_supported and self._is_ill_conditioned:
             damping[:6, :6] = self._estimated_damping()
-            damping[6:r, [0, 4]] = damping[[0, 4], 6:r].T  # fore-aft damping is nearly symmetric
+            # Fore-aft damping is nearly symmetric.
+            damping[modes, _SURGE_AND_PITCH] = damping[_SURGE_AND_PITCH, modes].T
         elif files.is_supported and not separated.measured[files.free[:6]].all():
             damping[:6, :6] -= separated.unmeasured(self._support_damping())
         return damping * np.outer(files.free, files.free)
@@ -445,21 +484,28 @@ class LinearisedTurbine:
 
     @cached_property
     def _gust_force(self) -> np.ndarray:
-        """The load (6,) per m/s of wind that a motion of the rotor causes."""
+        """The platform load (6,) per m/s of wind relative to the rotor."""
         turbine = self._unseparated
-        along = self._separation.hub.translation[0]
+        along = self._separation.hub.translation[0]  # downwind motion of the hub per DOF
         has_input = self._derivatives.input_point(WIND) is not None
         # FAST v7's derivatives with respect to wind and to velocities differ by up to a half.
         if "tower_fa1" in turbine.dofs and (self.files.links(FAST7) or not has_input):
-            return along[:6] * turbine.damping[0, 6] / along[6]
+            # The surge force per velocity of the hub in the tower mode is applied at the hub.
+            surge, tower_mode = 0, 6
+            return along[:6] * turbine.damping[surge, tower_mode] / along[tower_mode]
         return turbine.wind_force[:6]
 
     def _support_damping(self) -> np.ndarray:
-        """Return the candidate (6, 6) that leaves the damping of a rotor, or else an estimate."""
+        """Return the damping (6, 6) of the support in the files.
+
+        It is the first candidate whose subtraction leaves the damping of a rotor, or else an
+        estimate. If the study gives LinDamping, that is the only candidate and must fit.
+        """
         files = self.files
         separated = self._separation
         declared = self.files.entry.damping
         terms = [part.damping for part in self._parts if part.damping.any()]
+        # The files may contain any subset of the terms; the sum of all comes first.
         sums = [
             sum(some, np.zeros((6, 6)))
             for count in range(len(terms), -1, -1)
@@ -467,13 +513,15 @@ class LinearisedTurbine:
         ]
         if self.candidates.certain and declared is None and not files.links(FAST7):
             return sums[0]
+
         total = self._unseparated.damping[:6, :6]
         free = self._derivatives.free[:6]
         for damping in [*self.candidates.damping, *sums] if declared is None else [declared]:
             rest = total - separated.unmeasured(damping)
-            slope = self._gust_force[0] or rest[0, 0]
-            if separation.is_rotor_damping(rest, slope, self._known.local.hub_height, free):
+            thrust_slope = self._gust_force[0] or rest[0, 0]
+            if separation.is_rotor_damping(rest, thrust_slope, self._known.local.hub_height, free):
                 return damping
+
         estimate = self._total_damping - self._estimated_damping()
         values = " ".join(f"{value:.3g}" for value in np.diag(estimate) * free)
         if declared is not None:
@@ -481,11 +529,12 @@ class LinearisedTurbine:
         text = f"the damping below the tower is estimated as {values} (SI) and removed"
         remedy = "For exact values, make all six tower-base loads outputs, or give LinDamping."
         self._notes.append(
-            text if separated.measured[[0, 4]].all() else files.warning(text, remedy)
+            text if separated.measured[_SURGE_AND_PITCH].all() else files.warning(text, remedy)
         )
         return total - self._estimated_damping()
 
     def _estimated_damping(self) -> np.ndarray:
+        """Return an estimate of the rotor's damping (6, 6) from its load per m/s of wind."""
         if not self._gust_force[0]:
             raise ValueError(
                 f"LinDamping is missing or wrong: {self.files.name} has more damping than a rotor;"
@@ -499,6 +548,7 @@ class LinearisedTurbine:
 
     @cached_property
     def _mean_loads(self) -> MeanLoads:
+        """The sources of the mean loads; without a wind input, the damping gives the wind force."""
         wind_force = self._unseparated.wind_force
         if self._derivatives.input_point(WIND) is None:
             wind_force = self._damping[:, 0]  # moving upwind is the same as more wind
@@ -517,9 +567,10 @@ class LinearisedTurbine:
 
     def _support_force(self) -> np.ndarray | None:
         """Return the load (6,) of everything but the tower on the platform, if it is known."""
-        below = self._masses[1]
+        _, below = self._masses
         point = self._derivatives.point[:6]
         gravity = self._known.structure.gravity
+        # A weight is -g times the heave column of a mass matrix.
         if not self._derivatives.is_supported:
             return -gravity * self._separation.support_mass[:, 2]
         if below.contents != "system" and not self.candidates.certain:
@@ -530,47 +581,56 @@ class LinearisedTurbine:
 
     @cached_property
     def _mean_load(self) -> tuple[np.ndarray, float, float]:
-        """The generalised forces (q,) at the operating point, and the rotor's thrust and torque."""
+        """The generalised mean forces (dofs,), and the rotor's thrust [N] and torque [N m]."""
         loads = self._mean_loads
         files = self._derivatives
+        surge, roll = 0, 3
+        constant, per_thrust, per_torque = loads.model.T
         balanced = np.zeros(6, bool)
         if files.wind_speed == 0:
-            force = loads.force(0.0, 0.0, balanced)
-            force[:6] = loads.model[:6, 0]
+            force = loads.force(0.0, 0.0, balanced)  # without thrust and torque
+            force[:6] = constant[:6]
             return force, 0.0, 0.0
+
+        # The thrust comes from the study, the outputs, or else the support's balance in surge.
         balanced = self._balanced_components()
-        surge = (loads.balance[0] - loads.model[0, 0]) / loads.model[0, 1]
+        balance_thrust = (loads.balance[surge] - constant[surge]) / per_thrust[surge]
         thrusts = (self.files.entry.thrust, loads.rotor_thrust, loads.base_thrust)
-        thrust = _first_known(*thrusts, surge if balanced[0] else None)
+        thrust = _first_known(*thrusts, balance_thrust if balanced[surge] else None)
         if np.isnan(thrust):
             thrust = self._estimated_thrust()
-        elif files.mean_acceleration is None or not (balanced | loads.separation.measured)[0]:
+        elif files.mean_acceleration is None or not (balanced | loads.separation.measured)[surge]:
             self._notes.append(
                 f"the mean loads are those of a thrust of {thrust / 1e3:.4g} kN, without the drag"
                 " of the tower and the moment of wind shear"
             )
-        roll = (loads.balance[3] - loads.model[3] @ [1.0, thrust, 0.0]) / loads.model[3, 2]
-        torque = _first_known(loads.torque(thrust), roll if balanced[3] else None)
+
+        # The torque comes from the outputs, or else from the support's balance in roll.
+        without_torque = loads.model[roll] @ [1.0, thrust, 0.0]
+        balance_torque = (loads.balance[roll] - without_torque) / per_torque[roll]
+        torque = _first_known(loads.torque(thrust), balance_torque if balanced[roll] else None)
         if np.isnan(torque):
             self._notes.append("the mean rotor torque is omitted; make RotTorq an output")
             torque = 0.0
         return loads.force(thrust, torque, balanced), thrust, torque
 
     def _balanced_components(self) -> np.ndarray:
-        """Return the loads (6,) that the equation of motion of the support gives reliably."""
+        """Return whether the support's equation of motion gives each mean load (6,) reliably."""
         loads = self._mean_loads
         files = self._derivatives
+        surge, heave, pitch = 0, 2, 4
         if np.isnan(loads.balance).any():
             return np.zeros(6, bool)
         # In heave, a small error of the buoyancy would exceed the aerodynamic force.
-        components = files.free[:6] & (np.arange(6) != 2)
+        components = files.free[:6] & (np.arange(6) != heave)
         if self.candidates.certain or not files.is_supported:
             return components
         # The study's floater may differ from the linearised one. If it does not, the force that it
         # resists acts at the hub, or a little lower with the drag of the tower.
-        aerodynamic = loads.balance - loads.model[:6, 0]
-        height = aerodynamic[4] / aerodynamic[0] / loads.model[4, 1] * loads.model[0, 1]
-        return components & np.isin(range(6), [0, 4]) & (0.85 < height < 1.1)
+        constant, per_thrust, _ = loads.model[:6].T
+        aerodynamic = loads.balance - constant
+        arm_ratio = aerodynamic[pitch] / aerodynamic[surge] / per_thrust[pitch] * per_thrust[surge]
+        return components & np.isin(range(6), _SURGE_AND_PITCH) & (0.85 < arm_ratio < 1.1)
 
     def _estimated_thrust(self) -> float:
         """Return the thrust of FAST v7 files without a usable output, with a warning."""
@@ -599,19 +659,22 @@ class LinearisedTurbine:
         separated = self._separation
         files = self._derivatives
         force, thrust, torque = self._mean_load
+        weights = [1.0, thrust, torque]  # of the terms: constant, per thrust and per torque
         turbine = replace(
             self._unseparated,
             damping=self._damping,
             force=force,
             wind_force=loads.wind_force,
-            tower_drag=force[0] - loads.model[0] @ [1.0, thrust, torque]
-            if files.wind_speed
-            else 0.0,
+            # The surge force that the modelled loads do not explain
+            tower_drag=force[0] - loads.model[0] @ weights if files.wind_speed else 0.0,
         )
+
+        # Correct the columns of the tower modes for the mean acceleration, and replace those of the
+        # platform motions by the stiffness of a rigid-body displacement.
         stiffness = np.array(turbine.stiffness)
-        r = len(files.rigid_dofs)
-        acceleration = loads.accelerations @ [1.0, thrust, torque]
-        stiffness[:r, 6:r] -= separated.inertial_stiffness(acceleration)
+        rigid_count = len(files.rigid_dofs)
+        acceleration = loads.accelerations @ weights
+        stiffness[:rigid_count, 6:rigid_count] -= separated.inertial_stiffness(acceleration)
         stiffness[:, :6] = separation.rigid_body_stiffness(turbine, separated.structure.gravity)
         return replace(turbine, stiffness=stiffness)
 
@@ -624,7 +687,7 @@ class LinearisedTurbine:
             turbine = self._with_blade_inputs(turbine)
         turbine = replace(mounted(turbine, self._to_still_water), frame=Frame())
         if files.wind_speed:  # before the blade modes are condensed, since they respond to these
-            turbine = with_gradients(turbine, self._known.structure, files.wind_speed)[0]
+            turbine, _ = with_gradients(turbine, self._known.structure, files.wind_speed)
         # Without a spring, a degree of freedom above the tower cannot be condensed statically.
         soft = np.diag(turbine.stiffness) < SLOWEST_HELD**2 * np.diag(turbine.mass)
         kept = (*PLATFORM_DOFS, *TOWER_MODES, GENERATOR)
@@ -637,6 +700,7 @@ class LinearisedTurbine:
         """Take the wind gradients and the rotational sampling from the blade node inputs."""
         files = self._derivatives
         separated = self._separation
+        # The inputs give accelerations; the mass of turbine and support turns them into forces.
         mass = separated.mass + np.pad(separated.support_mass, (0, len(files.dofs) - 6))
         whole = second_order(files.record, reindex(mass, files.dofs, files.free_dofs, 0, 1))
         wind = wind_from_blade_inputs(self.files.records, whole, separated.structure.rotor.blades)
@@ -657,7 +721,8 @@ class LinearisedTurbine:
         files = self._derivatives
         separated = self._separation
         total = self._total_resistance(files.accelerations[:, :6])
-        turbine = replace(self._unseparated, damping=self._damping, force=self._mean_load[0])
+        force, _, _ = self._mean_load
+        turbine = replace(self._unseparated, damping=self._damping, force=force)
         of_turbine = separation.rigid_body_stiffness(turbine, separated.structure.gravity)[:6]
         return (total - of_turbine) * np.outer(files.free[:6], files.free[:6])
 
@@ -675,12 +740,13 @@ class LinearisedTurbine:
         record = self._elastic_record
         if record is None or not self._derivatives.free.all():
             return None
-        if self._masses[1].contents == "turbine":  # a fixed foundation, or one without mass
+        _, below = self._masses
+        if below.contents == "turbine":  # a fixed foundation, or one without mass
             return None
         return hull_modes(record, self._separation.mass, self._separation.support_mass)
 
     def _eigenvalue_notes(self) -> Iterator[str | Alert]:
-        """Put the turbine back on what was removed, and compare the modes with the files'."""
+        """Yield how well turbine and removed support together give the files' eigenvalues."""
         files = self._derivatives
         turbine = turbine_contribution(self._about_reference_point)
         support = ConstantMatrices(
@@ -695,11 +761,12 @@ class LinearisedTurbine:
             parts = [replace(turbine, **hull.base.equations(turbine)), support, hull.matrices]
             dofs += hull.base.modes
             record = self._elastic_record
+
         # The slow modes of a falling turbine are noise, and those with SubDyn are unreliable.
         slowest = SLOWEST_MOORED if files.is_supported and hull is None else SLOWEST_TOWER
-        if (worst := eigenvalue_error(record, parts, dofs, slowest)) is None:
+        if (worst_mode := eigenvalue_error(record, parts, dofs, slowest)) is None:
             return
-        error, period = worst
+        error, period = worst_mode
         if error < EIGENVALUE_RTOL:
             yield f"turbine and removed parts have the eigenvalues of the files within {error:.1%}"
             return
@@ -761,7 +828,7 @@ class LinearisedTurbine:
 
     def _removed_parts(self) -> tuple[ConstantMatrices, ...]:
         """Return the parts that were found below the tower, for reports."""
-        below = self._masses[1]
+        _, below = self._masses
         free = self._derivatives.free[:6]
         restoring = "supporting springs"
         if below.contents == "system":
@@ -773,6 +840,7 @@ class LinearisedTurbine:
             (restoring, "stiffness", self._support_stiffness * self._derivatives.is_supported),
             ("additional damping or drag", "damping", damping),
         )
+        # Parts whose translational terms are negligible beside the turbine's mass are left out.
         return tuple(
             ConstantMatrices(name, PLATFORM_DOFS, source=self.files.name, **{kind: matrix})
             for name, kind, matrix in parts

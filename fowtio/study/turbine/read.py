@@ -53,20 +53,23 @@ def with_turbine(
     if study.rotor and study.rotor.path:
         study.require_deck("a RotorTable")
     model, notes = with_blade_data(model, study, deck, known, files)
-    controller, table = _controller(study, deck)
+    controller, rotor_table = _controller(study, deck)
     closed_loop = isinstance(controller, RotorController) or study.parts.generic_controller
     points, rotors = _linearised(model, study, deck, known, files, closed_loop)
     if model.hull is None and study.options.hull_modes != 0:
         modes = next((point.base_modes for point in points if point.base_modes), None)
         model = replace(model, base_modes=modes)
         notes += substructure_notes(files, modes)
+
     # The points are sorted by wind speed. A controller or blade data take over those in wind.
-    calm = sum(row.entry.wind_speed == 0 for row in files)
-    in_wind = points[calm:] if closed_loop or study.parts.aerodyn else []
+    calm_count = sum(row.entry.wind_speed == 0 for row in files)
+    in_wind = points[calm_count:] if closed_loop or study.parts.aerodyn else []
     tables = [points[: len(points) - len(in_wind)]]
     if study.turbine is not None:
         tables.append([TurbinePoint(matrices=t) for t in study.turbine.table.turbines])
     tabulated = tuple(TabulatedTurbine.of(model, points) for points in tables if points)
+
+    # Unless the study lists the DOFs, the rotor has those of the deck or of the linearisations.
     if deck is not None and study.dofs in (None, ALL_DOFS) and not tabulated:
         elastic = (dof for dof in deck.elastodyn.rotor_dofs if dof in model.structure.rotor_dofs)
         model = replace(model, dofs=(*deck.elastodyn.dofs, *elastic))
@@ -74,28 +77,36 @@ def with_turbine(
         model = replace(model, dofs=(*model.dofs, *_common_rotor_dofs(model, points)))
     if model.aerodynamics is not None:
         notes += [note for point in in_wind for note in point.notes if isinstance(note, Alert)]
+
+    # Without a controller, rotor speed and blade pitch are held.
     if controller is None and in_wind:
         notes.append("with AeroFile, the linearisations in wind give only rotor speed and pitch")
-        held = held_turbine(study, files[calm:], in_wind)
+        held = held_turbine(study, files[calm_count:], in_wind)
         return replace(model, turbines=(*tabulated, held)), notes
     if controller is None:
         if deck is not None and deck.aerodynamics and not tabulated:
             notes.append(why_no_operation(deck))
         return replace(model, turbines=tabulated), notes
+
+    # With a controller, blade data, a rotor table or the linearised rotors give the loads.
     if model.equivalent_structure:
         model = replace(model, drivetrain=_drivetrain(study, rotors))
-    ratio = model.drivetrain.torque_ratio
+    torque_ratio = model.drivetrain.torque_ratio
     controlled = ControlledTurbine(
-        table=read_rotor_table(table) if table else None,
+        table=read_rotor_table(rotor_table) if rotor_table else None,
         loads=study.options.rotor_loads if closed_loop or study.rotor is None else "table",
-        linearised=tuple(rotor.derivatives(ratio) for rotor in rotors),
+        linearised=tuple(rotor.derivatives(torque_ratio) for rotor in rotors),
         inflow=dynamic_inflow(study, deck),
         control_step=_control_step(deck) if deck else ControlledTurbine.control_step,
     )
     if model.aerodynamics is None and rotors:
         pairs = zip(in_wind, rotors, strict=True)
-        remainders = [replace(point, matrices=rotor.remainder(ratio)) for point, rotor in pairs]
+        remainders = [
+            replace(point, matrices=rotor.remainder(torque_ratio)) for point, rotor in pairs
+        ]
         controlled = replace(controlled, remainder=TabulatedTurbine.of(model, remainders))
+
+    # A steady schedule becomes a controller if the study asks for one or frees the generator.
     if study.rotor and isinstance(controller, RotorSchedule):
         frees_generator = GENERATOR in model.dofs
         model = replace(model, dofs=tuple(dof for dof in model.dofs if dof != GENERATOR))
@@ -105,8 +116,8 @@ def with_turbine(
             notes.append(targets)
         elif frees_generator:
             controller = controlled.tuned(model, controller)
-    if study.parts.controller and table:
-        notes.append(f"the rotor performance table of the controller is {table}")
+    if study.parts.controller and rotor_table:
+        notes.append(f"the rotor performance table of the controller is {rotor_table}")
     notes += _inertia_alerts(model, rotors)
     turbines: tuple[TurbineModel, ...] = (*tabulated, controlled)
     return replace(model, turbines=turbines, controller=controller), notes
@@ -133,6 +144,8 @@ def _linearised(
             "WindInputs blades needs linearisations with node inputs (LinInputs = 2); a "
             "TurbineFile or RotorTable has none"
         )
+
+    # Files without a deck of their own are compared with the study's turbine and floater.
     floater = partial(subtracted_parts, deck) if deck else partial(model_parts, model)
     of_study = Candidates(known, floater)
     points = []
@@ -183,7 +196,10 @@ def _common_rotor_dofs(model: Model, points: Sequence[TurbinePoint]) -> list[str
 
 
 def _drivetrain(study: Study, rotors: Sequence[FreeRotor]) -> Drivetrain:
-    """Return a drivetrain with the controller's gear ratio, and all inertia of linearisations."""
+    """Return a drivetrain with ROSCO's gear ratio, whose generator has the rotor's inertia too.
+
+    The inertia is that of the first linearisation in wind.
+    """
     assert study.parts.controller is not None
     if not rotors:
         raise ModelError(f"{study.path}: ControllerFile needs linearisations in wind, or EDFile")
@@ -237,11 +253,13 @@ def _controller(
             cause = deck.blade_error if deck else "AeroFile is missing"
             raise ModelError(f"{study.path}: GenericController needs blade data; {cause}")
         return study.rotor.schedule, study.rotor.path
+
+    # The study names no controller, so its deck or its RotorTable gives the operation.
     if deck is None:
         return None, None
     servodyn = None if study.wind_speeds else deck.servodyn
     condition = deck.condition
-    ratio = read_input(deck.elastodyn.path).number("GBRatio", 1.0)
+    gear_ratio = read_input(deck.elastodyn.path).number("GBRatio", 1.0)
     if study.rotor is None:
         if study.wind_speeds or not deck.can_operate:
             return None, None
@@ -255,7 +273,7 @@ def _controller(
             )
             return fixed, table
         assert servodyn is not None
-        return deck_controller(servodyn, condition, ratio), table
+        return deck_controller(servodyn, condition, gear_ratio), table
     if servodyn and deck.has_torque_curve and GENERATOR not in (study.dofs or ()):
-        return deck_controller(servodyn, condition, ratio), study.rotor.path
+        return deck_controller(servodyn, condition, gear_ratio), study.rotor.path
     return study.rotor.schedule, study.rotor.path

@@ -134,6 +134,7 @@ class KnownTurbine:
             raise ValueError(
                 f"{files.name} has flexible blades, but not their pitch; make BldPitch1 an output"
             )
+        # The accelerations (dofs, 2) per unit collective flapwise and edgewise deflection
         accelerations = record.A[np.ix_(rates, positions)] @ collective
 
         def work(pitch: float) -> float:
@@ -151,7 +152,8 @@ def tower_alerts(files: LinFiles, turbine: TurbineMatrices, known: KnownTurbine)
         return
     rigid = condense(turbine, PLATFORM_DOFS + TOWER_MODES)
     parked = structural_matrices(known.elastodyn.structure, (name,))
-    ratio = np.diag(rigid.stiffness)[rigid.dofs.index(name)] / parked.stiffness[6, 6]
+    mode = 6  # it follows the platform motions
+    ratio = np.diag(rigid.stiffness)[rigid.dofs.index(name)] / parked.stiffness[mode, mode]
     if abs(ratio - 1) > TOWER_RTOL:
         yield files.warning(
             f"the tower's fore-aft stiffness is {ratio:.1f} times that of"
@@ -163,41 +165,45 @@ def tower_alerts(files: LinFiles, turbine: TurbineMatrices, known: KnownTurbine)
 def possible_masses(files: LinFiles, platform: np.ndarray, added: np.ndarray) -> list[Below]:
     """Return what files may contain below the tower, given a platform and its added mass (6, 6)."""
     zero = np.zeros((6, 6))
-    out = [Below("turbine", zero, zero), Below("dry", platform, zero)]
-    measured = files.inputs.added_mass
-    if measured is not None and measured[0, 0] > 1e-6 * platform[0, 0]:
-        out.append(Below("system", platform, measured))
+    candidates = [Below("turbine", zero, zero), Below("dry", platform, zero)]
+    added_in_files = files.inputs.added_mass
+    if added_in_files is not None and added_in_files[0, 0] > 1e-6 * platform[0, 0]:
+        candidates.append(Below("system", platform, added_in_files))
     if files.links("HydroDyn", FAST7):
-        out.append(Below("system", platform, added))
-    return out
+        candidates.append(Below("system", platform, added))
+    return candidates
 
 
 def missing_turbine_inputs(study: Study, files: Sequence[LinFiles]) -> Iterator[Problem]:
     """Yield what keeps the linearisations of a study without a deck from giving the turbine."""
-    unknown = [row for row in files if row.entry.deck is None]
-    yield from _missing_columns(study, unknown)
-    if study.parts.elastodyn or len(unknown) < len(files):
+    without_deck = [row for row in files if row.entry.deck is None]
+    yield from _missing_columns(study, without_deck)
+    if study.parts.elastodyn or len(without_deck) < len(files):
         return
     if not files:
         yield Problem(
             "LINEARISATIONS is missing: the table of the turbine's linearisation files", study.path
         )
         return
+
+    # One set of files must give the mass of all degrees of freedom that the others need.
     reference = _reference(files)
-    known = PLATFORM_DOFS + reference.inputs.modes if reference else ()
+    dofs_with_mass = PLATFORM_DOFS + reference.inputs.modes if reference else ()
     for row in files:
         needed = row.inputs.dofs if row.mass is None else row.inputs.modes
-        if not set(needed) <= set(known):
+        if not set(needed) <= set(dofs_with_mass):
             advice = row.advice("LinInputs 2 and all six platform motions", "MdlOrder 2")
             text = f"EDFile is missing: the files give no mass matrix for {row.name}; name an"
             text += f" ElastoDyn input file of the turbine, or linearise with {advice}"
             yield Problem(text, study.path, row.entry.line)
             return
+
+    # Files or study must give the dimensions without a default, and the tower's mode shapes.
     assert reference is not None
     required = [
         f.name for f in fields(TurbineGeometry) if f.default is f.default_factory is MISSING
     ]
-    missing = {*required, *known} - _geometry(study, reference).keys()
+    missing = {*required, *dofs_with_mass} - _geometry(study, reference).keys()
     for value in (value for value in GEOMETRY if value.key in missing):
         yield Problem(f"{value.name} is missing: {value.description}", study.path)
 
@@ -232,13 +238,17 @@ def identified_structure(
     reference = _reference(files)
     assert reference is not None
     inputs = reference.inputs
-    values = _geometry(study, reference)
-    point = values.pop("reference_point")
-    bare = _raised(TurbineGeometry(**values).structure(gravity), -point[2])
+    geometry = _geometry(study, reference)
+    point = geometry.pop("reference_point")
+    massless = _raised(TurbineGeometry(**geometry).structure(gravity), -point[2])
+
+    # Subtract the platform, with all masses about the reference point.
     body = rigid_mass(platform.mass, platform.centre, platform.inertia)
     candidates = possible_masses(reference, move_matrix(body, point), move_matrix(added, point))
-    mass = _turbine_mass(study, reference, candidates, bare)
-    structure = with_equivalent_masses(bare, mass, inputs.modes, inputs.point[6:])
+    mass = _turbine_mass(study, reference, candidates, massless)
+
+    # Fit equivalent masses, and keep the part of the matrix that they do not reproduce.
+    structure = with_equivalent_masses(massless, mass, inputs.modes, inputs.point[6:])
     residual = mass - structural_matrices(structure, inputs.modes, inputs.point[6:]).mass
     residual[2, 2] = residual[0, 0]  # what remains of the added mass in heave has no weight
     structure = replace(_raised(structure, point[2]), platform=platform, reference_point=point)
@@ -248,6 +258,10 @@ def identified_structure(
 
 
 def _notes(name: str, structure: TurbineStructure, mass: np.ndarray) -> Iterator[str | Alert]:
+    """Describe a turbine that was identified from the files `name`.
+
+    It warns if the turbine's `mass` matrix differs between surge, sway and heave.
+    """
     tower = structure.tower
     sensor = ", ".join(f"{v:z.2f}" for v in structure.accelerometer)
     yield (
@@ -267,7 +281,10 @@ def _notes(name: str, structure: TurbineStructure, mass: np.ndarray) -> Iterator
 
 
 def _reference(files: Sequence[LinFiles]) -> LinFiles | None:
-    """Return the files with a mass matrix that have the most motions and the least else."""
+    """Return the files that are best for identifying the turbine; None without a mass matrix.
+
+    The order of preference is: most tower modes, most platform motions, no moorings, least wind.
+    """
     return min(
         (row for row in files if row.mass is not None),
         key=lambda row: (
@@ -284,6 +301,7 @@ def _geometry(study: Study, files: LinFiles) -> dict[str, Any]:
     """Return the geometry of the files, with the values that the study gives in its place."""
     point = study.geometry.get("reference_point", np.zeros(3))
     geometry = files.inputs.geometry()
+    # The files measure heights from the reference point, and the study from still water.
     geometry |= {
         key: geometry[key] + point[2] for key in ("base_height", "top_height") if key in geometry
     }
@@ -293,15 +311,21 @@ def _geometry(study: Study, files: LinFiles) -> dict[str, Any]:
 def _turbine_mass(
     study: Study, files: LinFiles, candidates: Sequence[Below], bare: TurbineStructure
 ) -> np.ndarray:
-    """Return the mass matrix (r, r) of the upright turbine alone."""
+    """Return the mass matrix of the upright turbine alone, in platform motions and tower modes.
+
+    The `candidates` for the masses below the tower are subtracted in turn, until the rest is a
+    turbine; CaseError is raised if none fits. `bare` is the structure without masses.
+    """
     assert files.mass is not None
     inputs = files.inputs
     tower = bare.tower
     turn = platform_rotation(PLATFORM_DOFS + inputs.modes, inputs.axes)
     free = np.diag(files.mass) > 0  # the rows of locked motions are zero
+    # The tower-base loads, if they are outputs, measure the turbine's mass independently.
     above = inputs.mass_above(tower.base_height) if inputs.complete else np.full((6, 6), np.nan)
-    left = (files.mass[0, 0] - candidates[-1].mass(inputs.point)[0, 0]) / 1e3
-    reason = f"the remaining {left:.4g} t do not have the mass distribution of a turbine"
+    tonnes_left = (files.mass[0, 0] - candidates[-1].mass(inputs.point)[0, 0]) / 1e3
+    reason = f"the remaining {tonnes_left:.4g} t do not have the mass distribution of a turbine"
+
     for below in (candidate.mass(inputs.point) for candidate in candidates):
         mass = by_symmetry(turn.T @ (files.mass - below) @ turn, free, bare)
         error = np.nan_to_num(np.abs(mass[_FORE_AFT] / above[_FORE_AFT] - 1).max())

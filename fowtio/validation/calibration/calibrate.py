@@ -89,6 +89,8 @@ def calibrate(
     on = [on] if isinstance(on, str) else on
     chosen = _chosen_rows(study, on)
     wanted = [_parsed(c) for c in ([fit] if isinstance(fit, str | Coefficient) else fit)]
+
+    # The base model lacks table COEFFICIENTS, so that each trial can apply its own values.
     base = build(_with_table(study, ()))
     assert base.source is not None
     before = as_operating_points(with_coefficients(base, study))
@@ -96,9 +98,11 @@ def calibrate(
     observations = [_observation(before, row) for row in _rows(study)]
     used = _usable(study, observations, chosen)
     free, fixed = _coefficients(study, wanted, used)
-    marked, trials = _marked(study, chosen), count(1)
+    marked = _marked(study, chosen)
+    trials = count(1)
 
     def model_of(values: Sequence[float | None]) -> Model:
+        """Return the model with these values of the free coefficients."""
         rows = [
             replace(c, value=v, maximum=max(c.maximum, v or 0))
             for c, v in zip(free, values, strict=True)
@@ -107,7 +111,8 @@ def calibrate(
 
     def residuals(values: np.ndarray) -> np.ndarray:
         log.info(f"calibration: trial {next(trials)}")
-        model = model_of(values.clip(bounds[0]).tolist())
+        minima, _ = bounds
+        model = model_of(values.clip(minima).tolist())
         operating_points = assemble_model(model, [o.case for o in used], study.settings)
         return np.concatenate([o.residuals(operating_points) for o in used])
 
@@ -116,6 +121,8 @@ def calibrate(
     bounds = np.transpose([(c.minimum, c.maximum) for c in free])
     size = np.maximum(start, [_typical_size(c, before) for c in free])
     solution = estimate(residuals, start, bounds, size)
+
+    # A coefficient without effect on the residuals keeps the value that it had before the fit.
     fitted = [FittedCoefficient.of(c, start[k], solution, k) for k, c in enumerate(free)]
     model = model_of(
         [f.value if solution.effective[k] else free[k].value for k, f in enumerate(fitted)]
@@ -143,6 +150,7 @@ def _with_table(study: Study, rows: Sequence[Coefficient]) -> Study:
 
 
 def _parsed(given: Coefficient | str) -> Coefficient:
+    """Return a coefficient, parsing a text NAME:OF such as "AddBQuad:surge,sway"."""
     if isinstance(given, Coefficient):
         return given
     kind, _, of = given.partition(":")
@@ -161,7 +169,11 @@ def _names(row: Row) -> list[str]:
 
 
 def _chosen_rows(study: Study, on: Sequence[str]) -> list[int]:
-    """The indices of the calibration cases among `_rows`."""
+    """Return the indices of the calibration cases among the references and decay tests.
+
+    These are the rows that match a pattern of `on`, else those marked for calibration, else the
+    platform decays, else the first row.
+    """
     names = [_names(row) for row in _rows(study)]
     if not names:
         text = "there is nothing to fit to; add table DECAY TESTS or table REFERENCES"
@@ -194,6 +206,7 @@ def _marked(study: Study, chosen: Sequence[int]) -> Study:
 
 
 def _observation(operating_points: OperatingPoints, row: Row) -> Observation | None:
+    """Read a row for the fit; None unless it is a decay test or a record of excited motions."""
     if isinstance(row, DecayReference):
         return DecayObservation(compare_decay(operating_points, row))
     if is_solver_file(row.files[0]) or is_frequency_table(row.files[0], row.sheet):
@@ -288,6 +301,7 @@ def _changes(
     before: OperatingPoints,
     after: OperatingPoints,
 ) -> Iterator[Change]:
+    """Yield each statistic of each observed row, as predicted before and after the fit."""
     for row, observation in zip(rows, observations, strict=True):
         title = row.case if isinstance(row, Reference) else row.title
         pairs = (

@@ -137,14 +137,19 @@ def estimate(
 def _profile(
     jacobian: np.ndarray, misfit: np.ndarray, limits: np.ndarray, k: int, rise: float
 ) -> list[float]:
-    """The two steps of parameter k that raise the linearised χ² when the others are refitted."""
+    """Return the steps from parameter k to both ends of its profile confidence interval.
+
+    At each end, the linearised χ² has grown by `rise` after the other parameters are refitted.
+    `misfit` holds the residuals at the optimum. `limits` (2, parameters) are the steps to the lower
+    and upper bounds, at which the interval ends if χ² grows by less.
+    """
     others = np.arange(jacobian.shape[1]) != k
 
     def excess(step: float) -> float:
-        moved = misfit + step * jacobian[:, k]
+        residuals = misfit + step * jacobian[:, k]
         if others.any():
-            moved = lsq_linear(jacobian[:, others], -moved, limits[:, others], "bvls").fun
-        return moved @ moved - misfit @ misfit - rise
+            residuals = lsq_linear(jacobian[:, others], -residuals, limits[:, others], "bvls").fun
+        return residuals @ residuals - misfit @ misfit - rise
 
     ends = limits[:, k].clip(max=UNBOUNDED)
     return [brentq(excess, 0, e) if excess(e) > 0 else limits[i, k] for i, e in enumerate(ends)]

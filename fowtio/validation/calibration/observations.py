@@ -90,9 +90,16 @@ class RecordObservation:
 
     @cached_property
     def channels(self) -> list[str]:
-        """The platform motions that the study evaluates, unless secondary in either source."""
-        predicted, small = self.initial.statistics, set()
-        recorded = {name: np.concatenate(self._of(name)).std() for name in self.records.names}
+        """The platform motions to fit.
+
+        A motion is left out if it is small beside its main component in the records or in the
+        prediction, or if the study gives it no tolerance of σ or RAO.
+        """
+        predicted = self.initial.statistics
+        small = set()
+        recorded = {
+            name: np.concatenate(self._recorded_series(name)).std() for name in self.records.names
+        }
         for std in (recorded, dict(zip(predicted.names, predicted.std, strict=True))):
             small |= negligible(std, std, self.initial.model.structure.hub_height, SECONDARY)
         names = (n for n in PLATFORM if n in self.records.names and (n, "std") not in small)
@@ -104,7 +111,10 @@ class RecordObservation:
         """All platform motions that are not negligible: those not fitted can become worse."""
         names = [name for name in PLATFORM if name in self.records.names]
         model = dict(zip(self.initial.statistics.names, self.initial.statistics.std, strict=True))
-        std = {name: max(model[name], np.concatenate(self._of(name)).std()) for name in names}
+        std = {
+            name: max(model[name], np.concatenate(self._recorded_series(name)).std())
+            for name in names
+        }
         small = negligible(std, std, self.initial.model.structure.hub_height)
         return [name for name in names if name in self.channels or (name, "std") not in small]
 
@@ -112,36 +122,44 @@ class RecordObservation:
         """Return the errors of σ in all bands over their standard errors."""
         (result,) = solve_cases(operating_points, [self.case])
         errors = []
-        for name, (bands, std, sampling) in self._targets.items():
-            model = np.sqrt(bands @ self._model(result, name).sum(axis=0))
-            variance = sampling * model * std + MODEL_ERROR**2 * std @ std
-            errors.append((model - std) / np.sqrt(variance))
+        for name, (bands, recorded_std, sampling_variance) in self._targets.items():
+            model_std = np.sqrt(bands @ self._model(result, name).sum(axis=0))
+            # Sampling affects each band; the model error is relative to σ of all bands together.
+            variance = (
+                sampling_variance * model_std * recorded_std
+                + MODEL_ERROR**2 * recorded_std @ recorded_std
+            )
+            errors.append((model_std - recorded_std) / np.sqrt(variance))
         return np.concatenate(errors)
 
     def statistics(self, operating_points: OperatingPoints) -> Iterator[Statistic]:
-        """Yield the prediction of σ, of its part below the waves, and of the mean offset."""
+        """Yield recorded and predicted σ, low-frequency σ and mean of each platform motion.
+
+        The low-frequency σ covers the frequencies below the waves, and is given if they hold 5 to
+        95 % of the variance. The mean is given if it exceeds σ / 4.
+        """
         unchanged = operating_points.model is self.initial.model
         (result,) = [self.initial] if unchanged else solve_cases(operating_points, [self.case])
         weights = integration_weights(result.omega)
         for name in self._reported:
-            unit, predicted, series = (
-                PLATFORM[name],
-                result.statistics.select([name]),
-                self._of(name),
-            )
+            unit = PLATFORM[name]
+            predicted = result.statistics.select([name])
+            series = self._recorded_series(name)
             variance = np.mean([y.var() for y in series])
             yield Statistic(name, "σ", unit, np.sqrt(variance), predicted.std[0])
-            slow = self._periodogram(series, 0.0)[self._omega < self._first_wave].sum()
+
+            slow = self._periodogram(series, taper=0.0)[self._omega < self._first_wave].sum()
             if 0.05 * variance < slow < 0.95 * variance:
                 parts = weights * result.spectra[:, result.channels.index(name)]
                 model = np.interp(self._first_wave, result.omega, np.cumsum(parts) - parts / 2)
                 yield Statistic(name, "low-frequency σ", unit, np.sqrt(slow), np.sqrt(model))
+
             datum = self.records.datum[self.records.names.index(name)]
             mean = np.concatenate(series).mean() - datum
             if mean**2 > variance / 16 and self.reference.zero != MEAN_REMOVED:
                 yield Statistic(name, "mean", unit, mean, predicted.mean[0] - datum)
 
-    def _of(self, name: str) -> list[np.ndarray]:
+    def _recorded_series(self, name: str) -> list[np.ndarray]:
         k = self.records.names.index(name)
         return [y[:, k] for y in self.records.cut_channels]
 
@@ -203,7 +221,7 @@ class RecordObservation:
         """
         targets = {}
         for name in self.channels:
-            recorded = self._periodogram(self._of(name))
+            recorded = self._periodogram(self._recorded_series(name))
             bands = self._bands(name)
             bands = bands[bands @ recorded > MIN_VARIANCE * recorded.sum()]
             variance = bands @ recorded

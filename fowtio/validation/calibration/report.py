@@ -40,13 +40,15 @@ def study_path(study: Path, folder: Path) -> Path:
 
 def calibration_document(result: Calibration, path: Path) -> Document:
     """Return the report, with the calibrated study as an attachment whose final path is given."""
-    validation, text = validation_document(result.validation), result.study_text(path.parent)
+    validation = validation_document(result.validation)
+    study_text = result.study_text(path.parent)
     assert validation.cover is not None
     verdicts = [_fit_verdict(result), headline(result.validation.cases())]
     coefficients = _coefficients(result)
     changes = _changes(result)
     cases = "; ".join(case.title for case in result.fitted_cases)
-    lead, advice = f"The coefficients were fitted to {cases}.", _advice(result)
+    lead = f"The coefficients were fitted to {cases}."
+    advice = _advice(result)
     return replace(
         validation,
         name="calibration",
@@ -72,13 +74,14 @@ def calibration_document(result: Calibration, path: Path) -> Document:
             *(section for section in validation.sections if section.title != "Review"),
         ],
         sheets=[("Calibration", [coefficients, changes]), *validation.sheets],
-        attachments={**validation.attachments, path.name: lambda to: write_file(to, text)},
+        attachments={**validation.attachments, path.name: lambda to: write_file(to, study_text)},
         data=_data(result) | {"study": path, "validation": validation.data},
         passed=result.verdict == PASS and validation.passed,
     )
 
 
 def _data(result: Calibration) -> dict:
+    """Return the result of the fit for the JSON document."""
     return {
         "verdict": result.verdict,
         "passed": as_flag(result.verdict),
@@ -121,6 +124,7 @@ def _advice(result: Calibration) -> list[str]:
 
 
 def _coefficients(result: Calibration) -> Table:
+    """Tabulate the initial and fitted coefficients with their 95 % intervals."""
     rows = [
         {
             "Coefficient": c.name,
@@ -143,6 +147,7 @@ def _coefficients(result: Calibration) -> Table:
 
 
 def _changes(result: Calibration) -> Table:
+    """Tabulate the error of each statistic before and after the fit."""
     rows = []
     for change in sorted(result.changes, key=lambda change: change.use):
         unit, factor = ("%", 100.0) if change.unit == "-" else display_unit(change.unit)

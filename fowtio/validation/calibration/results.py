@@ -127,11 +127,14 @@ class Calibration:
     @property
     def fitted_cases(self) -> list[Case]:
         """The calibration cases with the checks of σ, period and damping of the fitted channels."""
-        every, cases = self.validation.evidence, []
+        evidence = self.validation.evidence
+        cases = []
         for k, names in self.fitted_channels.items():
-            fitted_checks = (c for c in every[k].checks if c.channel in names and c.stage != REPLAY)
+            fitted_checks = (
+                c for c in evidence[k].checks if c.channel in names and c.stage != REPLAY
+            )
             checks = tuple(c for c in fitted_checks if c.quantity in ("std", "period", "damping"))
-            cases.append(every[k]._replace(checks=checks))
+            cases.append(evidence[k]._replace(checks=checks))
         return cases
 
     @property
@@ -145,6 +148,7 @@ class Calibration:
         return [text for _, text in self._objections()]
 
     def _objections(self) -> Iterator[tuple[str, str]]:
+        """Yield a verdict and a sentence for each reason why the fit does not pass."""
         if not self.estimate.converged:
             yield FAIL, "The fit has not converged."
         for case in self.fitted_cases:
@@ -179,11 +183,13 @@ class Calibration:
             text = f"The data hardly separate {', '.join(pairs)}."
             remedy = "Add a case with another amplitude, or fit only one coefficient of a pair."
             yield "identifiability", text, remedy
+
         zero = ", ".join(c.name for c in self.coefficients if c.value == 0)
         if zero and self.estimate.probability < SIGNIFICANCE:
             text = f"The fit is poor with {zero} at zero; negative damping is not allowed."
             remedy = "Fit the drag of the members, or look for a missing excitation."
             yield "zero_damping", text, remedy
+
         fitted = {r.case for k, r in enumerate(self.study.references) if k in self.fitted_channels}
         if windy := [c.name for c in self.study.cases if c.name in fitted and c.turbulence]:
             text = f"Errors of the wind loads in {', '.join(windy)} enter the coefficients."

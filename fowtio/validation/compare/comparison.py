@@ -92,16 +92,16 @@ def _sources(
     items: Mapping[str, str | Path | StudyResults], case: str | None, discard: float | None
 ) -> tuple[ComparedSource, ...]:
     """Read all sources. Models take the conditions of a record, unless its load case is given."""
-    named = _references(items.values(), case)
+    references = _references(items.values(), case)
     models = {label: Path(str(item)) for label, item in items.items() if is_model(item)}
     sources = {
-        label: read_source(item, label, discard=discard, reference=named.get(str(item)))
+        label: read_source(item, label, discard=discard, reference=references.get(str(item)))
         for label, item in items.items()
         if label not in models
     }
     records = [source.path for source in sources.values() if source.kind == TIME_SERIES]
     for label, path in models.items():
-        names_record = named and path.suffix.lower() == ".fowt"
+        names_record = references and path.suffix.lower() == ".fowt"
         if records and case is None and not names_record:
             sources[label] = model_in_conditions(path, label, records[0], discard)
         else:
@@ -114,6 +114,7 @@ def _references(items: Iterable[object], case: str | None) -> dict[str, Referenc
     paths = {str(item): Path(item).resolve() for item in items if isinstance(item, str | Path)}
     rows = [r for p in paths.values() if p.suffix.lower() == ".fowt" for r in load(p).references]
     references: dict[str, Reference] = {}
+    # Where several rows name a file, the first counts, so the rows of `case` are put first.
     for row in sorted(rows, key=lambda row: row.case != case):
         files = {file.resolve() for file in row.files}
         references = {key: row for key, path in paths.items() if path in files} | references
@@ -121,24 +122,28 @@ def _references(items: Iterable[object], case: str | None) -> dict[str, Referenc
 
 
 def _cases(sources: Sequence[ComparedSource], wanted: str | None) -> list[CaseComparison]:
-    """Return the load cases that belong together."""
-    named = [s for s in sources if s.named_cases]
+    """Match the load cases of the sources, and return one comparison for each match.
+
+    They are matched by name: the `wanted` one, or else all shared names. If a source has no names
+    or none is shared, each source gives the load case with the most similar sea and wind.
+    """
+    with_names = [s for s in sources if s.named_cases]
     shared = [
         side.case
-        for side in (named[0].sides if named else ())
-        if all(side.case in {other.case for other in s.sides} for s in named)
+        for side in (with_names[0].sides if with_names else ())
+        if all(side.case in {other.case for other in s.sides} for s in with_names)
     ]
     if wanted is not None:
-        for source in named:
+        for source in with_names:
             names = [side.case for side in source.sides]
             if wanted not in names:
                 raise ModelError(
                     f"{source.path}: no load case {wanted!r}; there are {', '.join(names)}"
                 )
         shared = [wanted]
-    elif len(named) < len(sources) or not shared:
-        record = next((s for s in sources if not s.named_cases), sources[0]).sides[0]
-        sides = tuple(min(s.sides, key=lambda side: _distance(side, record)) for s in sources)
+    elif len(with_names) < len(sources) or not shared:
+        target = next((s for s in sources if not s.named_cases), sources[0]).sides[0]
+        sides = tuple(min(s.sides, key=lambda side: _distance(side, target)) for s in sources)
         name = ", ".join(dict.fromkeys(s.case for s in sides))
         return [CaseComparison(name=name, sides=sides)]
     return [
@@ -153,18 +158,18 @@ def _cases(sources: Sequence[ComparedSource], wanted: str | None) -> list[CaseCo
 
 
 def _distance(side: Side, other: Side) -> float:
-    """Return how much two load cases differ in sea and wind."""
-    out = 0.0
+    """Return the sum of the relative differences in wave height, wave period and wind speed."""
+    distance = 0.0
     for name, *_ in _CONDITIONS:
         a, b = getattr(side, name), getattr(other, name)
         if a is not None and b is not None:
-            out += abs(a - b) / max(abs(a), abs(b), 1.0)
-    return out
+            distance += abs(a - b) / max(abs(a), abs(b), 1.0)
+    return distance
 
 
 def _alerts(sources: Sequence[ComparedSource], cases: Sequence[CaseComparison]) -> list[Alert]:
     """Return the remarks on records, and the load cases whose sources differ in seas or winds."""
-    out = finding_alerts(f for source in sources for f in source.findings)
+    alerts = finding_alerts(f for source in sources for f in source.findings)
     for case in cases:
         texts = []
         for name, text, unit, relative, absolute in _CONDITIONS:
@@ -180,7 +185,7 @@ def _alerts(sources: Sequence[ComparedSource], cases: Sequence[CaseComparison]) 
         if texts:
             message = f"{case.name}: the conditions differ. {'; '.join(texts)}."
             remedy = "Differences of the results contain those of sea and wind."
-            out.append(
+            alerts.append(
                 Alert(severity=WARNING, code="conditions_differ", message=message, remedy=remedy)
             )
-    return out
+    return alerts

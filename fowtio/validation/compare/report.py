@@ -72,14 +72,14 @@ def case_table(
     channels: Sequence[str] = (),
     figures: Sequence[str] = FIGURES,
 ) -> Table:
-    """Return the figures of channels in one load case.
+    """Tabulate statistics of channels in one load case, with a column for each source.
 
     Parameters
     ----------
     channels : sequence of str
         By default all channels that two sources have.
     figures : sequence of str
-        Of `FIGURES`.
+        Names of the statistics, among `FIGURES`.
     """
     units, rows = case.units, []
     for figure in figures:
@@ -89,6 +89,7 @@ def case_table(
             shown = [None if v is None else v * factor for v in values]
             std = (case.sides[0].value(name, "std") or 0.0) * factor
             moving = [v for v in shown if v is not None and not at_rest(v, unit)]
+            # Channels at rest have no row, and only loads have a DEL.
             if moving and (figure != "equivalent" or units[name] in LOAD_UNITS):
                 label = f"{channel_label(name)}, {_HEADINGS.get(figure, figure)}"
                 rows.append((label, unit, *_with_differences(shown, std)))
@@ -120,7 +121,8 @@ def _columns(first: str, labels: Sequence[str], unit: str) -> tuple[Column, ...]
 def _with_differences(values: Sequence[float | None], scale: float = 0.0) -> list[float | None]:
     """Return values, each but the first followed by its difference from the first [%].
 
-    Per cent of the first value, or of the scale where that is larger; none for what is at rest.
+    A difference is relative to the first value, or to `scale` if that is larger. It is None for a
+    value that is zero or missing.
     """
     first = values[0]
     out = [first]
@@ -204,6 +206,7 @@ def _main_channels(case: CaseComparison) -> list[str]:
 
 
 def _data(comparison: Comparison) -> dict:
+    """Return the conditions and statistics of all load cases and sources for the JSON document."""
     cases = {
         case.name: {
             "conditions": {

@@ -153,9 +153,11 @@ def read_source(
         if not results.case_results:
             raise ModelError(f"{path}: no load case can be solved; fowtio check {path} says why")
         return _of_results(results.to_xarray(), label, path, "model")
+
     log.info(f"reading {path}")
     file = path / "results.nc" if (path / "results.nc").is_file() else path
-    recording, units = reference or RecordSetup(), STANDARD_CHANNELS | {WAVE: "m", WIND: "m/s"}
+    recording = reference or RecordSetup()
+    units = STANDARD_CHANNELS | {WAVE: "m", WIND: "m/s"}
     if file.is_file() and is_frequency_table(file, recording.sheet):
         table = read_frequency_table(file, recording, units)
         kind = "spectra of RAFT" if table.description == "RAFT" else "spectra"
@@ -165,6 +167,7 @@ def read_source(
             return _of_results(file_format.read(file), label, path, "results of fowtio")
         expected = "a study, a deck, results of fowtio, a time series, or a table of spectra"
         raise FormatError(file, None, expected, file_format.name)
+
     record = read_record(file, recording, units)
     if not record.values.keys() & STANDARD_CHANNELS.keys():
         present = ", ".join(record.names_in_file[:8])
@@ -198,7 +201,7 @@ def model_in_conditions(
 
 def _of_results(data: xr.Dataset, label: str, path: Path, kind: str) -> ComparedSource:
     """Return the load cases of a dataset of fowtio."""
-    periods = _periods(data, 0)
+    periods = _periods(data, point=0)
     sides = tuple(_of_case(data.sel(case=name), label) for name in data.case.values)
     return ComparedSource(
         label=label,
@@ -218,6 +221,11 @@ def _periods(data: xr.Dataset, point: int) -> dict[str, float]:
 
 
 def _of_case(data: xr.Dataset, label: str) -> Side:
+    """Return the statistics, spectra and RAOs of a results dataset with one selected load case.
+
+    The spectra of the dataset are per Hz, and are converted to per rad/s.
+    """
+    # Drop the frequencies and channels that this load case lacks; the dataset has NaN there.
     data = data.isel(
         frequency=np.isfinite(data.frequency.values), channel=np.isfinite(data["mean"].values)
     )
@@ -227,8 +235,9 @@ def _of_case(data: xr.Dataset, label: str) -> Side:
     periods = _periods(data, int(data.case_operating_point))
     natural = {mode: 2 * np.pi / period for mode, period in periods.items()}
     curves = partial(Curves, label=label, omega=omega, names=names, units=units, natural=natural)
-    heading = int(np.argmax(waves.max(axis=1)))
-    to_wave = data.rao.values[heading]
+
+    main_heading = int(np.argmax(waves.max(axis=1)))
+    to_wave = data.rao.values[main_heading]
     height, period = _sea(omega, waves.sum(axis=0))
     return Side(
         case=str(data.case.values),
@@ -246,13 +255,18 @@ def _of_case(data: xr.Dataset, label: str) -> Side:
 
 
 def _of_records(records: Records, label: str) -> Side:
-    """Return one record. Channels at rest have only a mean and a standard deviation."""
+    """Return the statistics, spectra and RAOs of a single time series.
+
+    Channels at rest have only a mean and a standard deviation.
+    """
     (file,) = records.files
     try:
         segment = choose_segment(records.duration)
     except ValueError as error:
         raise FormatError(file, None, "a record for spectra", str(error)) from None
     spectra = estimate(records.cut_waves, records.cut_channels, records.step, segment)
+
+    # The slices [1:] leave out the zero frequency. Spectra are converted to per rad/s.
     omega = 2 * np.pi * spectra.frequency[1:]
     units = tuple(STANDARD_CHANNELS[name] for name in records.names)
     curves = partial(Curves, label=label, omega=omega, names=records.names, units=units)
@@ -261,6 +275,7 @@ def _of_records(records: Records, label: str) -> Side:
         height, period = _sea(omega, spectra.input_spectrum[1:] / (2 * np.pi))
         rao = np.where(spectra.coherence > _COHERENT, spectra.coherent_rao, np.nan)
         transfer = curves(values=rao[1:])
+
     statistics = sample_statistics(records.cut_channels[0], records.step, records.names)
     names = (*records.names, *(channel.name for channel in records.at_rest))
     figures = {}
@@ -291,11 +306,13 @@ def _of_spectra(table: FrequencyTable, label: str) -> Side:
     spectra = np.stack([table.spectra[n] for n in names], 1)
     sea = table.spectra.get(WAVE, np.zeros_like(table.omega))
     unknown = np.full(len(names), np.nan)
-    spectral = stress_moments(spectra.T, table.omega)
-    statistics = moment_statistics(names, units, unknown, spectral, Settings.duration)
+    spectral_moments = stress_moments(spectra.T, table.omega)
+    statistics = moment_statistics(names, units, unknown, spectral_moments, Settings.duration)
     curves = partial(Curves, label=label, omega=table.omega, names=names, units=units)
-    energy = sea > 1e-4 * sea.max()
-    wave = np.where(energy, sea, np.nan)[:, None]
+
+    # The RAO magnitude is √(S_response / S_waves), where the waves have energy.
+    has_energy = sea > 1e-4 * sea.max()
+    wave = np.where(has_energy, sea, np.nan)[:, None]
     figures = {"std": statistics.std, "equivalent": statistics.equivalent_range}
     height, period = _sea(table.omega, sea) if sea.any() else (None, None)
     return Side(

@@ -155,6 +155,7 @@ def simulate_fmu(
 
 
 def _range_alerts(simulation: Simulation) -> Iterator[Alert]:
+    """Warn if the FMU's output Status.InRange shows that it has left its valid range."""
     if "Status.InRange" not in simulation.names:
         return
     is_outside = simulation.values[:, simulation.names.index("Status.InRange")] < 0.5
@@ -197,7 +198,10 @@ def _simulated_part(simulation: Simulation, reference: TimeSeries, discard: floa
 
 
 def _matches(simulation: Simulation, records: Records) -> Iterator[ChannelMatch]:
-    """Compare at the samples of the record, so that both sides miss the same peaks."""
+    """Yield the errors of each output of the FMU that has a varying channel in the record.
+
+    The outputs are interpolated to the samples of the record, so that both miss the same peaks.
+    """
     (recorded,) = records.cut_channels
     time = (records.start + np.arange(len(recorded))) * records.step
     outputs = [simulation.channels[channel] for channel in records.names]

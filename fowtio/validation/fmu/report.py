@@ -52,7 +52,7 @@ def write_simulation(
     headings = ["time [s]", *(f"{name} [{unit}]" for name, unit in units)]
     series = pd.DataFrame(np.column_stack([simulation.time, simulation.values]), columns=headings)
     optional = [folder / name for name in ("comparison.csv", "series.png", "series.svg")]
-    with atomic_folder(folder, lambda: optional) as temporary:
+    with atomic_folder(folder, outdated=lambda: optional) as temporary:
         write_csv(series, temporary / "series.csv", digits=9)
         if simulation.matches:
             write_csv(_match_frame(simulation.matches), temporary / "comparison.csv", digits=6)
@@ -99,6 +99,7 @@ def _shown_unit(unit: str, name: str) -> tuple[str, float]:
 
 
 def _match_table(simulation: ComparedSimulation) -> Table:
+    """Tabulate the errors of the FMU's outputs against the record, in display units."""
     rows = []
     for m in simulation.matches:
         unit, factor = _shown_unit(m.unit, m.name)
@@ -115,6 +116,7 @@ def _match_table(simulation: ComparedSimulation) -> Table:
 
 
 def _statistics_table(simulation: ComparedSimulation) -> Table:
+    """Tabulate the mean, σ and extremes of each output of the FMU, in display units."""
     rows = []
     outputs = zip(simulation.names, simulation.units, simulation.values.T, strict=True)
     for name, unit, in_si in outputs:
@@ -127,6 +129,7 @@ def _statistics_table(simulation: ComparedSimulation) -> Table:
 
 
 def _match_frame(matches: Sequence[ChannelMatch]) -> pd.DataFrame:
+    """Return the table of comparison.csv, with one row for each compared output."""
     fields = [
         *("name", "channel", "unit"),
         *("std", "std_reference", "std_error", "correlation", "difference"),
@@ -157,7 +160,8 @@ def _drawing(simulation: ComparedSimulation) -> Drawing:
 def _panel(simulation: ComparedSimulation, name: str) -> Panel:
     """Return one output, with the record if it has the channel."""
 
-    k, start = simulation.names.index(name), simulation.time[-1] - SHOWN
+    k = simulation.names.index(name)
+    start = simulation.time[-1] - SHOWN
     unit, factor = _shown_unit(simulation.units[k], name)
     channel = next((m.channel for m in simulation.matches if m.name == name), None)
     series = {"FMU": (simulation.time, simulation.values[:, k], BLUE, 1.1)}

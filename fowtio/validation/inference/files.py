@@ -42,6 +42,10 @@ def find_records(paths: Sequence[str | Path]) -> list[Path]:
 
 
 def _in_folder(path: Path) -> Iterator[Path]:
+    """Yield the time series below a folder, or the path itself if it is a file.
+
+    Hidden files, the outputs of single modules, and copies beside an .outb file are left out.
+    """
     if not path.is_dir():
         yield path
         return

@@ -80,9 +80,10 @@ def channel_conditions(record: Record, model: Model, discard: float | None) -> R
     settled = {name: values[is_settled] for name, values in record.values.items()}
     _require_stationary(settled, record.step)
 
+    # The helpers note in `origins` whether each condition was found in the channels or assumed.
     origins = {"current": ASSUMED}
-    wind = _wind(settled, record, origins)
-    sea = _sea(settled, record.step, model, origins)
+    wind = _infer_wind(settled, record, origins)
+    sea = _infer_sea(settled, record.step, model, origins)
     is_calm = wind is not None and not wind.speed
     released = _released(record.values, model) if is_calm else ""
     remarks = []
@@ -91,13 +92,14 @@ def channel_conditions(record: Record, model: Model, discard: float | None) -> R
     if sea is None and released:
         sea, origins["waves"] = SeaOfRecord(), ASSUMED
     origins["yaw error"] = CHANNELS if "NacYaw" in settled else ASSUMED
+
     inputs = [record.values[name] for name in (WAVE, WIND) if name in record.values]
     varying = [values for values in inputs if np.ptp(values)]
     return RecordConditions(
         file=Path(record.source),
         sea=sea,
         wind=wind,
-        parked=_parked(settled, record.step, wind, model, origins),
+        parked=_infer_parked(settled, record.step, wind, model, origins),
         nacelle_yaw=_whole_degrees(settled["NacYaw"].mean()) if "NacYaw" in settled else None,
         released=released if sea is not None and sea.kind == STILL else "",
         discard=float(discard),
@@ -130,8 +132,11 @@ def _is_turning(channels: Channels) -> bool:
     return "RotSpeed" in channels and bool(abs(channels["RotSpeed"].mean()) > _TURNING)
 
 
-def _wind(channels: Channels, record: Record, origins: dict[str, str]) -> WindOfRecord | None:
-    """Return the wind of the settled channels; None if it acts but is not recorded."""
+def _infer_wind(channels: Channels, record: Record, origins: dict[str, str]) -> WindOfRecord | None:
+    """Infer the hub wind from the `channels` after the transient; None if it acts but is unknown.
+
+    `record` includes the transient. Whether each condition was assumed is added to `origins`.
+    """
     origins["wind"] = CHANNELS if WIND in channels else ASSUMED
     origins["wind direction"] = CHANNELS if WIND_Y in channels else ASSUMED
     origins["wind shear"] = ASSUMED
@@ -139,6 +144,8 @@ def _wind(channels: Channels, record: Record, origins: dict[str, str]) -> WindOf
         is_heeled = np.mean(channels.get("PtfmPitch", 0.0)) > _HEELED
         is_pushed = is_heeled and "AeroDyn" in record.description
         return None if is_pushed or _is_turning(channels) else WindOfRecord()
+
+    # The horizontal velocity is the complex number u + i v.
     velocity = channels[WIND] + 1j * channels.get(WIND_Y, 0.0)
     if velocity.std() > max(abs(velocity.mean()), _CALM):
         return None  # this is the lateral turbulence of a wind across the x axis
@@ -148,6 +155,7 @@ def _wind(channels: Channels, record: Record, origins: dict[str, str]) -> WindOf
     # The mean of lateral turbulence over a part of a wind field is not quite zero.
     if abs(velocity.imag.mean()) < velocity.imag.std() / 4 and velocity.real.mean() > 0:
         heading = 0.0
+
     along = (velocity * np.exp(-1j * heading)).real
     is_steady = along.std() < _STEADY * along.mean()
     if is_steady:
@@ -157,13 +165,18 @@ def _wind(channels: Channels, record: Record, origins: dict[str, str]) -> WindOf
     return WindOfRecord(speed=along.mean(), excess=excess, std=along.std(), heading=heading)
 
 
-def _sea(
+def _infer_sea(
     channels: Channels, step: float, model: Model, origins: dict[str, str]
 ) -> SeaOfRecord | None:
+    """Infer the sea from the wave elevation and the platform motions; None without an elevation.
+
+    `step` is the time step [s]. Whether each condition was assumed is added to `origins`.
+    """
     if WAVE not in channels:
         return None
     origins["waves"] = CHANNELS
     elevation = channels[WAVE]
+    # By Froude scaling, lengths go with the square of the time scale.
     if elevation.std() < _STILL_WATER * model.time_scale**2:
         return SeaOfRecord()
 
@@ -174,10 +187,12 @@ def _sea(
     heading = estimate or 0.0
     if regular := sinusoid(elevation, step):
         amplitude, period = regular
+        # The height is 4 σ, and a sine of amplitude a has σ = a / √2.
         return SeaOfRecord(kind=REGULAR, height=8**0.5 * amplitude, period=period, heading=heading)
 
     origins["wave spreading"] = ASSUMED
-    period, band = 1 / median_frequency(elevation, step), flat_band(elevation, step)
+    period = 1 / median_frequency(elevation, step)
+    band = flat_band(elevation, step)
     return SeaOfRecord(
         kind=WHITE_NOISE if band else IRREGULAR,
         height=4 * elevation.std(),
@@ -189,14 +204,18 @@ def _sea(
     )
 
 
-def _parked(
+def _infer_parked(
     channels: Channels,
     step: float,
     wind: WindOfRecord | None,
     model: Model,
     origins: dict[str, str],
 ) -> Parked | None:
-    """Return the state of a rotor that produces no power; None in operation."""
+    """Return the state of a rotor that produces no power; None in operation.
+
+    The result is also None if the wind is unknown. `step` is the time step [s]. Whether each
+    condition was assumed is added to `origins`.
+    """
     speed, pitch = channels.get("RotSpeed"), channels.get("BldPitch1")
     origins["rotor state"] = ASSUMED if speed is None else CHANNELS
     origins["blade pitch"] = ASSUMED if pitch is None else CHANNELS
@@ -208,13 +227,15 @@ def _parked(
     elif pitch is not None:
         operates = abs(pitch.mean()) < FEATHERED
     else:
-        operates = _OPERATING_WINDS[0] < wind.speed / model.time_scale < _OPERATING_WINDS[1]
+        cut_in, cut_out = _OPERATING_WINDS
+        operates = cut_in < wind.speed / model.time_scale < cut_out  # at full scale
     if operates and wind.speed:
         return None
 
     parked = Parked() if wind.speed else model.standstill
     if pitch is not None:
         parked = replace(parked, blade_pitch=_whole_degrees(pitch.mean()))
+    # The integral of the rotor speed is the angle through which the rotor has turned.
     if speed is not None and np.ptp(np.cumsum(speed)) * step > _LOCKED:
         return replace(parked, idling=True, azimuth=None)
     if "Azimuth" in channels:
@@ -223,7 +244,8 @@ def _parked(
 
 
 def _released(channels: Channels, model: Model) -> str:
-    """Return the motion that starts farthest from its mean, if it decays; otherwise nothing."""
+    """Return the channel that was released in a free decay; empty if the record is no decay."""
+    # Deviations from the mean are relative to a usual release, with Froude-scaled lengths.
     deviations = {}
     for name, usual in _USUAL_RELEASE.items():
         if name in channels:
@@ -231,8 +253,9 @@ def _released(channels: Channels, model: Model) -> str:
             deviations[name] = np.abs(channels[name] - channels[name].mean()) / size
     if not deviations:
         return ""
+
+    # A simulation starts at its largest deviation. In a basin, the floater is pulled there first.
     name = max(deviations, key=lambda name: deviations[name][0])
-    # In a basin, the floater is pulled first.
     if deviations[name][0] < 0.5 * deviations[name].max():
         name = max(deviations, key=lambda name: deviations[name].max())
     after_release = deviations[name][deviations[name].argmax() :]
@@ -240,6 +263,6 @@ def _released(channels: Channels, model: Model) -> str:
         return ""
     if WAVE in channels:
         return name
-    # Waves that were not recorded would keep the motion up.
+    # Waves that were not recorded would keep the motion up, so its peaks must not grow again.
     peaks = np.array([part.max() for part in np.array_split(after_release, 6)])
     return name if np.all(peaks[2:] < peaks[:-2] + 0.02 * peaks[0]) else ""

@@ -56,19 +56,28 @@ def with_inputs(conditions: RecordConditions, primary: Path, model: Model) -> Re
     return conditions
 
 
-def _known(conditions: RecordConditions, *names: str) -> RecordConditions:
+def _mark_from_inputs(conditions: RecordConditions, *names: str) -> RecordConditions:
     return replace(conditions, origins={**conditions.origins, **dict.fromkeys(names, INPUT_FILES)})
 
 
 def _with_sea(conditions: RecordConditions, primary: Path, model: Model) -> RecordConditions:
-    water, recorded = read_deck_sea(primary), conditions.sea
-    conditions = _known(replace(conditions, current=water.current or Current()), "current")
+    """Return the conditions with the waves, current and wave probe of the deck `primary`.
+
+    ModelError is raised if the recorded height, period or heading of the waves contradicts the
+    deck.
+    """
+    water = read_deck_sea(primary)
+    recorded = conditions.sea
+    conditions = _mark_from_inputs(
+        replace(conditions, current=water.current or Current()), "current"
+    )
     probe = water.input.number("WaveElevxi", 0.0), water.input.number("WaveElevyi", 0.0)
     conditions = replace(conditions, probe=probe)
     if water.current and not water.current.still:
         conditions = replace(conditions, released="")  # the floater drifts to its mean position
     if water.sea is None:  # the waves came from a routine, or from a file that is missing
         return conditions
+
     sea = replace(_described([water.sea, *water.more_seas], model.time_scale), deck=primary)
     if recorded is not None and conditions.origins["waves"] == CHANNELS:
         allowed = max(_SEA_MISMATCH, 1.5 * recorded.scatter)
@@ -81,19 +90,20 @@ def _with_sea(conditions: RecordConditions, primary: Path, model: Model) -> Reco
             )
         has_one_heading = not (sea.spreading or water.more_seas)
         is_evident = conditions.origins.get("wave heading") == CHANNELS and not any(probe)
-        turn = abs(remainder(sea.heading - recorded.heading, tau))
-        if has_one_heading and is_evident and turn > _HEADING_MISMATCH:
+        heading_difference = abs(remainder(sea.heading - recorded.heading, tau))
+        if has_one_heading and is_evident and heading_difference > _HEADING_MISMATCH:
             raise ModelError(
                 f"{water.input.path.name} gives a heading of {np.degrees(sea.heading):.0f}°, but"
                 f" surge and sway show {np.degrees(recorded.heading):.0f}°"
             )
+
     released = conditions.released if sea.kind == STILL else ""
     conditions = replace(conditions, sea=sea, released=released)
-    return _known(conditions, "waves", "wave heading", "wave spreading")
+    return _mark_from_inputs(conditions, "waves", "wave heading", "wave spreading")
 
 
 def _described(seas: list[SeaState], time_scale: float) -> SeaOfRecord:
-    """Return the figures of simultaneous seas that their record would show."""
+    """Return the height 4 σ and the median period of simultaneous seas, as a record would show."""
     main = seas[0]
     # Regular waves are bands that are narrower than the spacing of any grid.
     bands = [2 * np.pi * np.linspace(*sea.band, 50) for sea in seas if sea.band]
@@ -102,6 +112,7 @@ def _described(seas: list[SeaState], time_scale: float) -> SeaOfRecord:
     variance = np.cumsum(sum(wave_spectrum(sea, omega) for sea in seas) * np.gradient(omega))
     if not variance[-1]:
         return SeaOfRecord()
+
     kind = IRREGULAR
     if main.band and len(seas) == 1:
         kind = REGULAR if main.regular else WHITE_NOISE
@@ -115,7 +126,13 @@ def _described(seas: list[SeaState], time_scale: float) -> SeaOfRecord:
 
 
 def _with_wind(conditions: RecordConditions, primary: Path, model: Model) -> RecordConditions:
-    main, recorded = read_input(primary, PRIMARY), conditions.wind
+    """Return the conditions with the hub wind of the deck `primary`.
+
+    ModelError is raised if the recorded wind contradicts the deck. If the wind file cannot be read,
+    the recorded wind is extrapolated to the hub instead.
+    """
+    main = read_input(primary, PRIMARY)
+    recorded = conditions.wind
     is_recorded = conditions.origins["wind"] == CHANNELS
     hub, field = HubWind(), None
     if main.integer("CompInflow") and main.integer("CompAero"):
@@ -133,6 +150,7 @@ def _with_wind(conditions: RecordConditions, primary: Path, model: Model) -> Rec
             at_hub = replace(recorded, speed=recorded.speed * height_ratio**model.shear)
             return _with_direction(conditions, at_hub, inflow.heading)
         if recorded and is_recorded:
+            # Compare the x components at the height of the recorded wind.
             expected = hub.speed / height_ratio**hub.shear
             along_x = expected * np.cos(hub.heading), recorded.speed * np.cos(recorded.heading)
             allowed = _WIND_MISMATCH * hub.speed + recorded.std / 2
@@ -143,35 +161,47 @@ def _with_wind(conditions: RecordConditions, primary: Path, model: Model) -> Rec
                 )
     elif recorded and recorded.speed and not main.integer("CompInflow"):
         raise ModelError(f"{primary.name} has no wind, but the record has {recorded.speed:.3g} m/s")
+
     wind = WindOfRecord(
         speed=hub.speed, std=hub.std, heading=hub.heading, shear=hub.shear, field=field
     )
     released = "" if wind.speed else conditions.released
     conditions = replace(conditions, wind=wind, released=released)
-    return _known(conditions, "wind", "wind direction", "wind shear")
+    return _mark_from_inputs(conditions, "wind", "wind direction", "wind shear")
 
 
 def _with_direction(
     conditions: RecordConditions, recorded: WindOfRecord, heading: float
 ) -> RecordConditions:
-    """Complete a wind of which only the component along x may have been recorded."""
+    """Complete a wind of which only the component along x may have been recorded.
+
+    `heading` is the deck's wind direction [rad]. More than 60° from the x axis, the wind is
+    unknown.
+    """
     if conditions.origins["wind direction"] == CHANNELS:
         return replace(conditions, wind=recorded)
     share = abs(np.cos(heading))
     if share < 0.5:
         return replace(conditions, wind=None)
     wind = replace(recorded, speed=recorded.speed / share, heading=heading)
-    return _known(replace(conditions, wind=wind), "wind direction")
+    return _mark_from_inputs(replace(conditions, wind=wind), "wind direction")
 
 
 def _with_rotor(conditions: RecordConditions, primary: Path, model: Model) -> RecordConditions:
-    """The channels show best what the rotor did: a controller can keep it feathered."""
-    turbine, origins = read_deck_condition(primary), conditions.origins
+    """Complete nacelle yaw, rotor state and blade pitch from the deck `primary`.
+
+    The channels take precedence, because a controller can keep the rotor feathered.
+    """
+    turbine = read_deck_condition(primary)
+    origins = conditions.origins
     if origins["yaw error"] != CHANNELS:
-        conditions = _known(replace(conditions, nacelle_yaw=turbine.nacelle_yaw), "yaw error")
+        conditions = _mark_from_inputs(
+            replace(conditions, nacelle_yaw=turbine.nacelle_yaw), "yaw error"
+        )
+
     parked = conditions.parked
     if origins["rotor state"] != CHANNELS:
-        conditions = _known(conditions, "rotor state")
+        conditions = _mark_from_inputs(conditions, "rotor state")
         if turbine.state in ("parked", "idling"):
             parked = parked or Parked()
         elif conditions.wind and conditions.wind.speed:
@@ -181,7 +211,7 @@ def _with_rotor(conditions: RecordConditions, primary: Path, model: Model) -> Re
             parked = replace(parked, idling=turbine.state == "idling", azimuth=turbine.azimuth)
         if origins["blade pitch"] != CHANNELS and turbine.held_pitch is not None:
             parked = replace(parked, blade_pitch=turbine.held_pitch)
-            conditions = _known(conditions, "blade pitch")
+            conditions = _mark_from_inputs(conditions, "blade pitch")
     return replace(conditions, parked=parked)
 
 

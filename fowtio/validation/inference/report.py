@@ -34,16 +34,19 @@ def conditions_table(cases: Sequence[InferredCase]) -> Table | None:
 
 
 def _waves(case: InferredCase) -> str:
+    """Describe the waves of a load case for a table cell."""
     sea = case.sea
     if sea.kind == STILL:
         return case.kind
     size = f"Hs {sea.height:.3g} m, T50 {sea.period:.3g} s"
     if sea.kind == REGULAR:
+        # The stored height is 4 σ, which is √2 times the height of a regular wave.
         size = f"H {sea.height / np.sqrt(2):.3g} m, T {sea.period:.3g} s"
     return f"{case.kind.removesuffix(' waves')}, {size}, {np.degrees(sea.heading):z.0f}°"
 
 
 def _wind(case: InferredCase) -> str:
+    """Describe the wind of a load case for a table cell."""
     wind = case.wind
     if not wind.speed:
         return "none"

@@ -84,8 +84,8 @@ class InferredCase:
         wind, first = self.wind, self.records[0]
         if not wind.std:
             return None
-        named = turbulence_class(wind.speed, wind.std, first.duration - first.discard)
-        return named if named and first.parked is None else _rounded(wind.std / wind.speed)
+        iec_class = turbulence_class(wind.speed, wind.std, first.duration - first.discard)
+        return iec_class if iec_class and first.parked is None else _rounded(wind.std / wind.speed)
 
     @property
     def yaw_error(self) -> float:
@@ -153,7 +153,8 @@ def infer_study(
     original.require_one_floater()
     files = find_records(paths)
     model = build(replace(original, cases=(steady_case(0.0),)))
-    usable: dict[str, RecordConditions] = {}
+
+    usable: dict[str, RecordConditions] = {}  # by the digest of the channels, to find duplicates
     not_compared = []
     bar = ProgressBar("%d of %d records read", 0, len(files))
     for bar.done, file in enumerate(files):
@@ -167,6 +168,7 @@ def infer_study(
             not_compared.append(NotCompared((file,), error))
     if not usable:
         raise ModelError("\n".join(["no record can be compared.", *map(str, not_compared)]))
+
     cases = _cases(list(usable.values()))
     text = _study_text(original, cases, folder, tolerance)
     path = _write_beside_edits(folder, f"{original.path.stem}_records", text)
@@ -174,12 +176,17 @@ def infer_study(
 
 
 def _conditions(file: Path, study: Study, model: Model, discard: float | None) -> RecordConditions:
+    """Infer the conditions of a record from its channels and from the input files beside it.
+
+    ModelError is raised if waves or wind stay unknown, or if the model cannot operate in that wind.
+    """
     if '"' in str(file):
         raise ModelError("a study cannot name a file with a quotation mark. Rename it")
     record = read_record(file, RecordSetup(channels=study.channels), TELLING_CHANNELS)
     conditions = replace(channel_conditions(record, model, discard), file=file)
     if primary := primary_file(file):
         conditions = with_inputs(conditions, primary, model)
+
     remedy = "Put the input files of the run beside it, or give its load case in a study"
     remedy = " ".join(conditions.remarks) or remedy
     if conditions.sea is None:
@@ -196,12 +203,15 @@ def _conditions(file: Path, study: Study, model: Model, discard: float | None) -
 
 def _cases(records: Sequence[RecordConditions]) -> list[InferredCase]:
     """Group the seeds, and order the groups by wind speed and sea state."""
-    # The first record of a group gives its sea, so those with input files come first.
+    # The first record of a group gives its sea, so those with input files come first. Only they
+    # have a current.
     groups = [[record] for record in sorted(records, key=lambda record: record.current is None)]
     groups = _merged(groups, share=1.0)
     # Among many short seeds, the two most extreme ones often differ by more than the usual scatter.
     groups = _merged(groups, share=0.6)
     cases = sorted(map(_case, groups), key=lambda c: (c.wind.speed, c.sea.period, c.sea.height))
+
+    # Number the load cases that would have the same name.
     uses = Counter[str]()
     for k, case in enumerate(cases):
         uses[case.name] += 1
@@ -226,6 +236,7 @@ def _merged(groups: list[list[RecordConditions]], share: float) -> list[list[Rec
 
 
 def _case(records: Sequence[RecordConditions]) -> InferredCase:
+    """Combine the seeds of one condition into a load case, named after its mean wind or sea."""
     seas = [record.sea for record in records if record.sea]
     winds = [record.wind for record in records if record.wind]
     sea = replace(seas[0], height=_root_mean_square([sea.height for sea in seas]))
@@ -234,6 +245,7 @@ def _case(records: Sequence[RecordConditions]) -> InferredCase:
         speed=_rounded(np.mean([wind.speed for wind in winds])),
         std=_root_mean_square([wind.std for wind in winds]),
     )
+
     parked = records[0].parked
     if records[0].released:
         name = f"decay {records[0].released.removeprefix('Ptfm')}"
@@ -260,6 +272,7 @@ def _rounded(value: float | np.floating) -> float:
 def _study_text(
     original: Study, cases: Sequence[InferredCase], folder: Path, tolerance: float
 ) -> str:
+    """Return the text of a study in `folder` with the original model and the inferred cases."""
     stationary = [case for case in cases if not case.records[0].released]
     decays = [case.records[0] for case in cases if case.records[0].released]
     band = next((case.sea.band for case in stationary if case.sea.band), None)
@@ -274,7 +287,8 @@ def _study_text(
             {"channel": decay.released, "file": relative_path(decay.file, folder)}
             for decay in decays
         ]
-    if original.path == original.deck:
+
+    if original.path == original.deck:  # a deck alone, without a study file to edit
         values["deck"] = relative_path(original.path, folder)
         return text_by_schema(STUDY_FILE, original.title, values)
     file = EditedFile(STUDY_FILE, original.path, folder)
@@ -287,7 +301,11 @@ def _study_text(
 def _sea_columns(
     case: InferredCase, band: tuple[float, float] | None, folder: Path
 ) -> dict[str, Any]:
-    """A study has one `band` of white noise. Any other is taken from its records."""
+    """Return the name, waves and current of a row of LOAD CASES, with paths from `folder`.
+
+    A study has only one `band` of white noise [Hz]. White noise in another band takes its spectrum
+    from the records, as irregular waves without a deck do.
+    """
     sea, first = case.sea, case.records[0]
     row: dict[str, Any] = {"name": case.name, "current": None, "current_heading": None}
     if first.current is not None and (primary := primary_file(first.file)):
@@ -298,6 +316,7 @@ def _sea_columns(
         return row | {"spectrum": relative_path(sea.deck, folder).as_posix()}
     row["heading"] = sea.heading
     if sea.kind == REGULAR:
+        # The stored height is 4 σ, which is √2 times the height of a regular wave.
         height, period = _rounded(sea.height / np.sqrt(2)), _rounded(sea.period)
         return row | {"spectrum": "regular", "significant_height": height, "peak_period": period}
     if sea.band and band and np.allclose(sea.band, band, atol=0.005 * band[1]):
@@ -306,6 +325,7 @@ def _sea_columns(
 
 
 def _wind_columns(case: InferredCase) -> dict[str, Any]:
+    """Return the wind and the state of the turbine for a row of LOAD CASES."""
     wind, parked = case.wind, case.records[0].parked
     row: dict[str, Any] = {"wind_speed": wind.speed, "yaw_error": case.yaw_error}
     row["turbine"] = "operating"
@@ -322,6 +342,7 @@ def _wind_columns(case: InferredCase) -> dict[str, Any]:
 
 
 def _reference_row(case: InferredCase, folder: Path, tolerance: float) -> dict[str, Any]:
+    """Return the row of REFERENCES for the records of a load case, with paths from `folder`."""
     row = {
         "case": case.name,
         "files": _file_list([record.file for record in case.records], folder),
@@ -342,6 +363,7 @@ def _file_list(files: Sequence[Path], folder: Path) -> tuple[Path, ...]:
     """Return the paths from a folder, as one pattern if that matches these files and no others."""
     names = [file.resolve().as_posix() for file in files]
     start = _common_start(names)
+    # The common end is the common start of the reversed remainders.
     end = _common_start([name[len(start) :][::-1] for name in names])[::-1]
     pattern = f"{start}*{end}"
     if len(files) > 1 and [path.as_posix() for path in find_paths(".", pattern)] == names:

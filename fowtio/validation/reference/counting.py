@@ -32,7 +32,7 @@ class SampleStatistics:
 
 
 def sample_statistics(series: np.ndarray, step: float, names: Sequence[str]) -> SampleStatistics:
-    """Return the statistics of a time series (t, c) by rainflow counting."""
+    """Return the statistics of a time series (samples, channels), with rainflow-counted DELs."""
     mean = series.mean(axis=0)
     return SampleStatistics(
         mean=mean,

@@ -162,12 +162,16 @@ def reference_records(
     FormatError, ModelError
         The records cannot be read or are too short, or no channel of the model varies in them.
     """
-    units, findings = comparable_channels(result), list[ChannelFinding]()
-    wanted, waves = units | ROTOR | _INPUTS, _propagation(reference, result, findings)
+    units = comparable_channels(result)
+    findings: list[ChannelFinding] = []
+    units_to_read = units | ROTOR | _INPUTS
+    propagation = _propagation(reference, result, findings)
     sources = reference.files if sources is None else sources
     if not sources:
         raise ValueError(f"the reference of {reference.case!r} has neither files nor time series")
-    realisations = [read_record(source, reference, wanted, waves) for source in sources]
+    realisations = [
+        read_record(source, reference, units_to_read, propagation) for source in sources
+    ]
     _note_late_start(realisations, reference, findings)
     records = records_of(
         realisations,
@@ -179,6 +183,7 @@ def reference_records(
     )
     if reference.wind_height and records.wind:
         records = _with_wind_at_hub(records, reference.wind_height, result)
+
     _check_scale(records.files[0], records.waves[0], records.step, reference, result)
     if not records.names:
         first = realisations[0]
@@ -227,8 +232,11 @@ def records_of(
     datum = datum or {}
     findings: list[ChannelFinding] = []
     step = _common_step(realisations, findings)
-    realisations, start = [r.at_step(step) for r in realisations], round(discard / step)
+    realisations = [r.at_step(step) for r in realisations]
+    start = round(discard / step)
     _check_length(realisations, start, discard)
+
+    # `data` holds, by channel, one series for each record.
     data = _in_all(realisations, {**units, **ROTOR, **_INPUTS}, findings)
     data = {name: [y + datum.get(name, 0.0) for y in values] for name, values in data.items()}
     std = {n: max(float(np.std(y[start:])) for y in data[n]) for n in units if n in data}
@@ -237,7 +245,7 @@ def records_of(
         np.stack([data[n][k] for n in moving], axis=1) if moving else np.empty((len(r.time), 0))
         for k, r in enumerate(realisations)
     ]
-    used = {r.origins[n].name for r in realisations for n in (*std, *_INPUTS) if n in data}
+    used_columns = {r.origins[n].name for r in realisations for n in (*std, *_INPUTS) if n in data}
     return Records(
         files=tuple(r.source for r in realisations),
         step=step,
@@ -254,7 +262,7 @@ def records_of(
         channels=channels,
         datum=np.array([datum.get(n, 0.0) for n in moving]),
         unmatched=tuple(
-            dict.fromkeys(n for r in realisations for n in r.names_in_file if n not in used)
+            dict.fromkeys(n for r in realisations for n in r.names_in_file if n not in used_columns)
         ),
         missing=tuple(n for n in units if n not in data),
         at_rest=tuple(
@@ -281,9 +289,10 @@ def finding_alerts(findings: Iterable[ChannelFinding]) -> list[Alert]:
 
 
 def comparable_channels(result: LoadCaseResult) -> dict[str, str]:
-    """Return SI units by channel, without a fixed rotor and a blade at an unknown azimuth.
+    """Return the SI unit of each channel that can be compared with a record.
 
-    The prediction covers all azimuths then, whereas a record has one or a few revolutions.
+    The rotor channels are left out without a controller. So are the blade channels of a parked
+    rotor whose prediction covers all azimuths, because a record shows only a few of them.
     """
     point, statistics = result.point, result.statistics
     omitted = [*ROTOR_CHANNELS] if point.controlled is None else []
@@ -312,7 +321,10 @@ def check_recorded_sea(model: Model, case: LoadCase, reference: Reference) -> No
 def _check_scale(
     source: str, waves: np.ndarray, step: float, reference: Reference, result: LoadCaseResult
 ) -> None:
-    """Refuse waves whose period is implausible for the load case."""
+    """Raise ModelError if the median wave periods of record and load case differ twofold or more.
+
+    `waves` is the elevation in the file `source`, and `step` is its time step [s].
+    """
     spectrum = result.response.excitation.wave_spectrum.sum(axis=0)
     if np.ptp(waves) == 0 or not np.any(spectrum):
         return
@@ -334,7 +346,11 @@ def _check_scale(
 def _along_wind(
     data: dict[str, list[np.ndarray]], heading: float, findings: list[ChannelFinding]
 ) -> list[np.ndarray] | None:
-    """The longitudinal wind speed from its components in the global frame."""
+    """Return the wind speed along the `heading` [rad] in each record, from its global components.
+
+    The result is None without a wind channel. It is also None for an oblique wind without a y
+    component, which is noted in `findings`.
+    """
     cos, sin = np.cos(heading), np.sin(heading)
     if WIND not in data:
         return None
@@ -350,6 +366,10 @@ def _along_wind(
 def _propagation(
     reference: Reference, result: LoadCaseResult, findings: list[ChannelFinding]
 ) -> Propagation | None:
+    """Return what is needed to transfer the wave elevation from the probe to the origin.
+
+    With several wave headings the result is None, and an offset probe is noted in `findings`.
+    """
     headings, hydro = result.response.excitation.heading, result.point.system.hydro
     if len(headings) == 1:
         return Propagation(float(headings[0]), hydro.depth, hydro.gravity)
@@ -360,7 +380,10 @@ def _propagation(
 
 
 def _datum(reference: Reference, result: LoadCaseResult) -> dict[str, float]:
-    """The model's values at the zero of zeroed records."""
+    """Return, by channel, the value to add to records that were zeroed.
+
+    It is the model's value at rest, or its predicted mean if the means of the records were removed.
+    """
     if reference.zero is None:
         return {}
     if reference.zero != MEAN_REMOVED:
@@ -373,6 +396,7 @@ def _datum(reference: Reference, result: LoadCaseResult) -> dict[str, float]:
 
 
 def _common_step(records: Sequence[Record], findings: list[ChannelFinding]) -> float:
+    """Return the longest time step of the records [s], and note in `findings` if they differ."""
     steps = [record.step for record in records]
     if max(steps) > 1.001 * min(steps):
         text = (
@@ -427,7 +451,7 @@ def _moving(
 
     Those of the rotor are compared with their means, others with the largest of their unit.
     """
-    size: dict[str, float] = {}
+    size: dict[str, float] = {}  # by unit, and by name for the channels of the rotor
     for name, value in std.items():
         size[units[name]] = max(size.get(units[name], 0.0), value)
     size |= {name: abs(float(np.mean(data[name][0]))) for name in ROTOR_CHANNELS if name in data}

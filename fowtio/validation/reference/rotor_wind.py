@@ -62,14 +62,17 @@ def recorded_winds(
 def _field_and_start(
     point: OperatingPoint, records: Records, k: int, path: Path
 ) -> tuple[WindField, float]:
-    """Return a wind field, and its time [s] at which a record begins."""
+    """Read the wind field of record k; return it and its time [s] at which the record begins."""
     field = read_wind_field(path, point.structure.hub_height)
-    lateral = -point.turbine.frame.inverse.position[1]
+    lateral = -point.turbine.frame.inverse.position[1]  # y of the tower axis in the field
     require_rotor_inside(field, point.structure.rotor.diameter, lateral)
-    hub = records.wind_x[k] if records.wind_x else None
+
+    # The recorded wind is matched with that of the field on the tower axis, at the same height.
+    recorded_wind = records.wind_x[k] if records.wind_x else None
     height = records.wind_height or field.hub_height
     on_tower = replace(field, y=field.y - lateral, hub_height=height)
-    return field, start_in_field(on_tower, hub, records.step, point.operation.wind_heading)[0]
+    start, _ = start_in_field(on_tower, recorded_wind, records.step, point.operation.wind_heading)
+    return field, start
 
 
 def recorded_rotor_wind(
@@ -106,6 +109,7 @@ def recorded_rotor_wind(
             return None
         series = [_over_rotor(w, records.step, wind, point.rotor) for w in records.wind]
         return [(s, _within(w, s)) for w, s in zip(records.wind, series, strict=True)], HUB
+
     source, loads = load
     kind = "thrust" if source == THRUST else "torque"
     winds = [
@@ -128,24 +132,32 @@ def recorded_rotor_wind(
 def _wind_of_field(
     point: OperatingPoint, records: Records, k: int, path: Path
 ) -> tuple[np.ndarray, float]:
-    """Return the mean wind over the turning blades (t,) in a record, and that within the disk."""
+    """Return the rotor-effective wind (samples,) of record k from the wind field at `path`.
+
+    The second result is σ of the hub wind that averages out over the rotor disk [m/s].
+    """
     assert isinstance(point.rotor, RotorSensitivity)
     field, start = _field_and_start(point, records, k, path)
     time = np.arange(len(records.waves[k])) * records.step
     field = replace(field, y=field.y + point.turbine.frame.inverse.position[1])  # from the tower
     speed = records.rotor["RotSpeed"][k] if "RotSpeed" in records.rotor else point.rotor.rotor_speed
     azimuth = np.cumsum(np.broadcast_to(speed, len(time))) * records.step
+
     step = field.time[1]  # the samples cover the whole field, and a record that outlasts it
     samples = step * np.arange(max(len(field.time), np.ceil((start + time[-1]) / step) + 1))
     wind = wind_over_rotor(field, point.rotor, samples, np.interp(samples - start, time, azimuth))
-    effective, at_hub = np.interp(time + start, samples, wind), hub_wind(field)[:, 0]
+    effective = np.interp(time + start, samples, wind)
+    at_hub = hub_wind(field)[:, 0]  # the longitudinal component
     return effective, _within(at_hub, wind[-len(field.time) :])
 
 
 def _without_harmonics(
     point: OperatingPoint, records: Records, k: int, load: np.ndarray
 ) -> np.ndarray:
-    """Return a load (t,) without its periodic part, which an aeroelastic turbine has itself."""
+    """Subtract the blade-passing harmonics from a load (samples,) of record k, by least squares.
+
+    This is done only for an aeroelastic turbine, which generates these harmonics itself.
+    """
     if not point.system.linear_turbine.rotates:
         return load
     azimuth = cumulative_trapezoid(records.rotor["RotSpeed"][k], dx=records.step, initial=0)
@@ -161,11 +173,17 @@ def _wind_of_load(
     velocity: np.ndarray,
     hub: np.ndarray | None,
 ) -> tuple[np.ndarray, float]:
-    """Return the rotor-effective wind (t,) for speed, pitch and load, and that within the disk."""
+    """Return the rotor-effective wind (samples,) that gives a recorded load, and σ within the disk.
+
+    `rotor` holds the series of rotor speed, blade pitch and load, whose `kind` is "thrust" or
+    "torque". `velocity` is the wind speed that the blades lose by their own motion, and `hub` is
+    the recorded hub wind [m/s].
+    """
     turbine, in_wind = point.controlled, point.rotor_in_wind
     assert turbine is not None
     if kind == "thrust":
-        rotor = (rotor[0], rotor[1], rotor[2] / in_wind.thrust_factor)
+        speed, pitch, thrust = rotor
+        rotor = (speed, pitch, thrust / in_wind.thrust_factor)
 
     def effective(within: float, part: slice) -> np.ndarray:
         performance = turbine.performance(within)
@@ -180,7 +198,10 @@ def _wind_of_load(
 
 
 def _load(turbine: ControlledPoint, records: Records) -> tuple[str, Sequence[np.ndarray]] | None:
-    """Return the load of the rotor in the records [N m or N], and what it is."""
+    """Return the source of the best recorded rotor load, and its series [N m or N] in each record.
+
+    The result is None if the records lack rotor speed, blade pitch or a load.
+    """
     rotor = records.rotor
     if not {"RotSpeed", "BldPitch1"} <= set(rotor):
         return None
@@ -190,6 +211,7 @@ def _load(turbine: ControlledPoint, records: Records) -> tuple[str, Sequence[np.
         return THRUST, records.thrust
     if "GenTq" not in rotor:
         return None
+    # The aerodynamic torque balances the generator torque and the acceleration of the rotor.
     ratio, inertia = turbine.rotor.torque_ratio, turbine.rotor.inertia
     return GENERATOR, [
         _slow(ratio * torque + inertia * rate(speed, records.step), records.step)
@@ -198,24 +220,29 @@ def _load(turbine: ControlledPoint, records: Records) -> tuple[str, Sequence[np.
 
 
 def _blade_velocity(point: OperatingPoint, records: Records, k: int) -> np.ndarray:
-    """Return the loss of rotor-effective wind speed (t,) by the motion in a record [m/s].
+    """Return the loss of rotor-effective wind speed (samples,) by the motion in record k [m/s].
 
     It is that of the hub, and that of the flapping blades where the record has the thrust.
     """
     dofs = point.system.dofs
     rows = zip(dofs, motion_from_channels(point.outputs, dofs, records.names), strict=True)
-    moved = {dof: records.channels[k] @ row for dof, row in rows if row.any()}
-    if not moved or point.system.rotor is None:
+    motions = {dof: records.channels[k] @ row for dof, row in rows if row.any()}
+    if not motions or point.system.rotor is None:
         return np.zeros(len(records.waves[k]))
+
     if records.thrust is not None and _FLAP in dofs:
         recorded = ((dof, MOTION_CHANNELS[dof][0]) for dof in ROTOR_SIGNALS)
         signals = {dof: records.rotor[name][k] for dof, name in recorded if name in records.rotor}
-        known = moved | signals | {"rotor_thrust": records.thrust[k]}
-        moved[_FLAP] = _flapping(point, known, records.step)
-    nacelle, motion = point.system.rotor.nacelle, np.stack(list(moved.values()))
-    loss = rate(nacelle.rows(list(moved))[2] @ motion, records.step)
+        known = motions | signals | {"rotor_thrust": records.thrust[k]}
+        motions[_FLAP] = _flapping(point, known, records.step)
+
+    nacelle = point.system.rotor.nacelle
+    motion = np.stack(list(motions.values()))
+    _, _, blade_displacement = nacelle.rows(list(motions))
+    loss = rate(blade_displacement @ motion, records.step)
+    # A rotor that turns into the wind gains effective wind speed.
     if nacelle.facing is not None:
-        rotation_gain = reindex(nacelle.facing, nacelle.dofs, tuple(moved)) @ motion
+        rotation_gain = reindex(nacelle.facing, nacelle.dofs, tuple(motions)) @ motion
         loss -= rotation_gain - rotation_gain.mean()
     return loss
 
@@ -264,17 +291,20 @@ def _within(hub: np.ndarray, rotor: np.ndarray) -> float:
 def _over_rotor(
     hub: np.ndarray, step: float, wind: WindState, rotor: RotorSensitivity
 ) -> np.ndarray:
-    """Return a mean over the rotor (t,) that fits a wind at the hub (t,).
+    """Return a rotor-effective wind (samples,) that is consistent with the `hub` wind (samples,).
 
     It has the part that is coherent with the hub, and the rest of its spectrum with random phases.
     """
     count = len(hub)
-    omega = fourier.harmonics(count, step)[1:]
+    omega = fourier.harmonics(count, step)[1:]  # without the mean
     weights = rotor.weight * rotor.step / (rotor.weight @ rotor.step)
-    follows = np.exp(-np.outer(coherence_rate(wind, omega), rotor.radius)) @ weights
-    rest = rotor_spectra(wind, rotor, omega)[0] - follows**2 * wind_spectrum(wind, omega)
+    coherence = np.exp(-np.outer(coherence_rate(wind, omega), rotor.radius)) @ weights
+    collective, _, _ = rotor_spectra(wind, rotor, omega)
+    incoherent = collective - coherence**2 * wind_spectrum(wind, omega)
+
+    # A spectrum S gives the amplitudes √(2 S Δω), and the first harmonic equals Δω.
     phase = fourier.random_phasors(np.random.default_rng(0), len(omega))
-    lines = fourier.amplitudes(hub)
-    lines[1:] *= follows
-    lines[1:] += np.sqrt(2 * np.maximum(rest, 0.0) * omega[0]) * phase
-    return fourier.series(lines, count)
+    amplitudes = fourier.amplitudes(hub)
+    amplitudes[1:] *= coherence
+    amplitudes[1:] += np.sqrt(2 * np.maximum(incoherent, 0.0) * omega[0]) * phase
+    return fourier.series(amplitudes, count)

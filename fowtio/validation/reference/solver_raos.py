@@ -42,6 +42,8 @@ def solver_columns(path: Path, model: Model, heading: float) -> Columns:
         expected = f"RAOs at the heading of the load case, {np.degrees(heading):g}°"
         headings = ", ".join(f"{angle:g}" for angle in np.degrees(printed.heading))
         raise FormatError(path, None, expected, headings, "Set WaveDir to one of these")
+
+    # Transfer the RAOs from the file's reference point to the origin, and on to that of the model.
     raos = printed.raos[distance.argmin()]
     at_origin = np.linalg.solve(printed.motion, raos.T)
     amplitudes = np.abs(body_motions([HydroBody(position=model.reference_point)]) @ at_origin)
@@ -56,15 +58,17 @@ def solver_columns(path: Path, model: Model, heading: float) -> Columns:
 
 
 def _motions(path: Path, model: Model) -> PrintedMotions:
+    """Read the motion RAOs of a WAMIT or AQWA file; raise FormatError if it has none."""
     if not WAMIT_MOTIONS.recognises(path, read_head(path)):
         if printed := read_hydro(path).contents.motions:
             return printed
         raise FormatError(path, None, "a complete table of RAOs", "none", "Request them in the run")
     # A .4 file states no conventions, so it has those of the study's coefficients.
     source = model.source
-    given = source.study.hydro_options if source else {}
+    study_options = source.study.hydro_options if source else {}
     options = {
-        name: given[name] for name in given.keys() & {"length", "frequency", "body", "point"}
+        name: study_options[name]
+        for name in study_options.keys() & {"length", "frequency", "body", "point"}
     }
     if source and source.deck and source.deck.hydrodyn and not source.study.hydro:
         for file in source.deck.hydrodyn.files[:1]:

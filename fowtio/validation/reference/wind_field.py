@@ -32,11 +32,13 @@ def wind_over_rotor(
         [m/s]
     """
     angle = azimuth[:, None] + even_angles(rotor.blades)
-    arms = rotor.radius * np.stack([np.cos(angle), np.sin(angle)])[..., None]
-    now = np.rint(time / field.time[1])[:, None, None] % len(field.time)
-    row = (field.hub_height + arms[0] - field.z[0]) / (field.z[1] - field.z[0])
-    column = (arms[1] - field.y[0]) / (field.y[1] - field.y[0])
-    index = np.broadcast_arrays(now, row, column)
+    up, sideways = rotor.radius * np.stack([np.cos(angle), np.sin(angle)])[..., None]
+
+    # Interpolate the longitudinal wind at fractional grid indices (times, blades, radii).
+    sample = np.rint(time / field.time[1])[:, None, None] % len(field.time)
+    row = (field.hub_height + up - field.z[0]) / (field.z[1] - field.z[0])
+    column = (sideways - field.y[0]) / (field.y[1] - field.y[0])
+    index = np.broadcast_arrays(sample, row, column)
     wind = map_coordinates(field.velocity[..., 0], index, float, order=1, mode="nearest")
     return np.average(wind.mean(axis=1), axis=1, weights=rotor.weight * rotor.step)
 
@@ -65,15 +67,19 @@ def start_in_field(
     """
     if hub is None:
         return field.lead, 0.0
-    known = hub_wind(field) @ [np.cos(heading), -np.sin(heading), 0.0]
-    apart = float(field.time[1])
+    field_wind = hub_wind(field) @ [np.cos(heading), -np.sin(heading), 0.0]
+    field_step = float(field.time[1])
     time = np.arange(len(hub)) * step
-    recorded = np.interp(np.arange(min(int(time[-1] / apart), len(known))) * apart, time, hub)
-    recorded = recorded - recorded.mean()
-    padded = np.pad(recorded, (0, len(known) - len(recorded)))
-    products = fourier.filtered(
-        known - known.mean(), fourier.amplitudes(padded).conj() * len(known) / 2
+    recorded = np.interp(
+        np.arange(min(int(time[-1] / field_step), len(field_wind))) * field_step, time, hub
     )
-    best = int(np.argmax(products))
-    there = np.roll(known, -best)[: len(recorded)]
-    return best * apart, float(np.corrcoef(there, recorded)[0, 1])
+    recorded = recorded - recorded.mean()
+
+    # The record begins at the peak of the circular cross-correlation, which is found by FFT.
+    padded = np.pad(recorded, (0, len(field_wind) - len(recorded)))
+    cross_correlation = fourier.filtered(
+        field_wind - field_wind.mean(), fourier.amplitudes(padded).conj() * len(field_wind) / 2
+    )
+    lag = int(np.argmax(cross_correlation))
+    aligned = np.roll(field_wind, -lag)[: len(recorded)]
+    return lag * field_step, float(np.corrcoef(aligned, recorded)[0, 1])

@@ -52,17 +52,21 @@ BETTER = 0.03  # gain in agreement from which a shift counts
 def check_records(
     model: TransferModel, records: Records, small: set[tuple[str, str]]
 ) -> tuple[ChannelFinding, ...]:
-    """Check records against the response to waves that the model of their load case has."""
+    """Find repeated records, a wrong sea state, time shifts, and wrong signs or units.
+
+    `small` holds the negligible (channel, quantity) pairs.
+    """
     findings = _repeated(records)
     if np.any(model.waves):
         of_waves, of_wind = (s.sum(axis=0) for s in model.response_spectra(model.waves))
         coherent = of_waves - model.incoherent.sum(axis=0)
+        # Signs and units can be checked where a sixth of the variance follows the waves linearly.
         by_waves = [
-            n
-            for n, a, b in zip(records.names, coherent, of_waves + of_wind, strict=True)
-            if a > b / 6 and (n, "std") not in small
+            name
+            for name, linear, total in zip(records.names, coherent, of_waves + of_wind, strict=True)
+            if linear > total / 6 and (name, "std") not in small
         ]
-        findings += _sea(model, records)
+        findings += _sea_findings(model, records)
         if by_waves:
             findings += _agreement(model, records, by_waves)
     return tuple(dict.fromkeys(findings))
@@ -82,7 +86,10 @@ def _repeated(records: Records) -> list[ChannelFinding]:
 def check_constant(
     predicted: Statistics, records: Records, small: set[tuple[str, str]]
 ) -> tuple[ChannelFinding, ...]:
-    """Return a finding for each channel that is constant in the reference but not in the model."""
+    """Return a finding for each channel that is constant in the reference but not in the model.
+
+    `small` holds the (channel, quantity) pairs that are not evaluated.
+    """
     findings = []
     for name, mean, std, datum in records.at_rest:
         k = predicted.index(name)
@@ -109,7 +116,11 @@ class _Channel(NamedTuple):
     std: float
 
     def mistake(self, ratio: float, recorded_mean: float) -> str:
-        """Return the wrong sign or unit that explains a signed ratio of sizes, and the mean."""
+        """Name the wrong sign or unit that explains a recorded channel; empty if none does.
+
+        `ratio` is the recorded amplitude over that of the model, negative in opposite phase. The
+        correction must make both this ratio and the mean agree.
+        """
         # The inertia of a line can reverse its dynamic tension, but never the tension itself.
         if ratio < 0 and self.name.startswith(("T[", "T_a[")) and recorded_mean > -self.std:
             return ""
@@ -123,7 +134,7 @@ class _Channel(NamedTuple):
         return ""
 
 
-def _sea(model: TransferModel, records: Records) -> list[ChannelFinding]:
+def _sea_findings(model: TransferModel, records: Records) -> list[ChannelFinding]:
     """Report recorded waves whose height or period is not that of the load case."""
 
     def mean_frequency(hertz: np.ndarray, density: np.ndarray) -> float:
@@ -200,18 +211,22 @@ def _agreement(
     for k in np.flatnonzero(follows_waves):
         mean = predicted.mean[k] - records.datum[k]
         channel = _Channel(records.names[k], predicted.units[k], mean, predicted.std[k])
-        findings += _of_channel(channel, files, scores[:, k], sizes[:, k], means[:, k])
+        findings += _channel_findings(channel, files, scores[:, k], sizes[:, k], means[:, k])
     return findings
 
 
-def _of_channel(
+def _channel_findings(
     channel: _Channel,
     files: Sequence[str],
     scores: np.ndarray,
     sizes: np.ndarray,
     means: np.ndarray,
 ) -> Iterator[ChannelFinding]:
-    """Yield the mistakes that the records (s,) of a channel prove, or else how they differ."""
+    """Yield errors for a wrong sign or unit of a channel, or else hints on how it differs.
+
+    For each file, `scores` is the correlation with the model's response to the waves, `sizes` the
+    recorded amplitude over that of the model, and `means` the recorded mean.
+    """
     files_by_mistake: dict[str, list[str]] = {}
     for file, score, size, mean in zip(files, scores, sizes, means, strict=True):
         if abs(score) > AGREES and (mistake := channel.mistake(np.copysign(size, score), mean)):
@@ -248,6 +263,7 @@ class _Alignment:
     """
 
     def __init__(self, spectra: Estimate, model: TransferModel) -> None:
+        """Compare size and phase of the recorded response to waves with the model's RAOs."""
         has_waves = spectra.input_spectrum > 1e-2 * spectra.input_spectrum.max()
         in_band = (spectra.frequency >= model.band[0]) & (spectra.frequency <= model.frequency[-1])
         inside = has_waves & in_band
@@ -318,6 +334,7 @@ class _Alignment:
 
     def finding(self, file: str) -> ChannelFinding | None:
         """The finding on waves and time axis of the record, None without any."""
+        # A record that follows its own waves but not the model proves no fault of the data.
         if self.fraction.max() > COHERENT and not self.agrees:
             return None
         if not self.belongs:

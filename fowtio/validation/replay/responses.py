@@ -124,20 +124,25 @@ class Replay:
 
 
 def replay_waves(model: TransferModel, records: Records, reference: Estimate) -> Replay:
-    """Replay the records of one long-crested sea without wind."""
+    """Replay the records of one long-crested sea without wind, by the linear transfer functions.
+
+    `reference` holds the spectra that were estimated from the records.
+    """
     smoothed, unsmoothed, incoherent_rao = _rao(model)
     frequency = reference.frequency
-    # the waves before the cut still act after it
+    # The wave spectrum includes the discarded transient, whose waves still act afterwards.
     waves = estimate(
         records.waves, [w[:, None] for w in records.waves], records.step, model.segment
     ).input_spectrum[:, None]
     usable = (frequency >= model.band[0] / 3) & np.isfinite(smoothed).all(axis=1)
     spectrum = np.where(usable[:, None], np.nan_to_num(smoothed) ** 2 * waves, 0.0)
-    outside_waves = (model.incoherent - model.incoherent_in_waves).sum(axis=0) * model.spacing
+    outside_variance = (model.incoherent - model.incoherent_in_waves).sum(axis=0) * model.spacing
+
     to_wave = model.to_wave[model.main_heading]
     series = [_driven(w, to_wave, model, records) for w in records.waves]
 
     def response(linear: Sequence[np.ndarray]) -> RecordsResponse:
+        """Return σ and RAOs of linear time series, with the model's incoherent part added."""
         spectra = estimate(records.cut_waves, linear, records.step, model.segment)
         return RecordsResponse(
             std=np.hypot(spectra.std, model.std(model.incoherent)),
@@ -147,18 +152,20 @@ def replay_waves(model: TransferModel, records: Records, reference: Estimate) ->
     same_waves = response(series)
     random = np.random.default_rng(0)
     other_starts = [_after_random_waves(model, records, random) for _ in range(OTHER_STARTS)]
-    fine = (
+
+    # DELs and extremes follow from the response spectra on the model's finer frequencies.
+    fine_spectrum = (
         np.abs(to_wave) ** 2 * np.interp(model.frequency, frequency, waves[:, 0])[:, None]
         + model.incoherent
     )
-    std = np.sqrt(spectrum.sum(axis=0) * frequency[1] + outside_waves)
-    wind = _mean_wind_change(model, records)
-    mean = model.mean_with(model.point.system.wind_force * wind, wind)
+    std = np.sqrt(spectrum.sum(axis=0) * frequency[1] + outside_variance)
+    wind_change = _mean_wind_change(model, records)
+    mean = model.mean_with(model.point.system.wind_force * wind_change, wind_change)
     return Replay(
-        statistics=_statistics(model, fine, mean, std, records.duration),
+        statistics=_statistics(model, fine_spectrum, mean, std, records.duration),
         from_reference=(
             "the wave spectrum",
-            *(["the mean thrust and mean platform pitch"] if wind else []),
+            *(["the mean thrust and mean platform pitch"] if wind_change else []),
         ),
         rao=ModelRaos(
             magnitude=same_waves.rao,
@@ -205,10 +212,12 @@ def replay_simulated(
     means = [[one[name][mean_from:].mean() for name in model.names] for one in simulated]
     statistics = replace(of_all(by_record, model.names), mean=np.mean(means, axis=0))
     spectra = estimate(records.cut_waves, series, records.step, model.segment)
+
     of_waves, of_wind = model.response_spectra(_recorded_waves(model, reference))
-    # The phases of the other wind inputs are random, and so are the headings of the waves.
-    random = (model.of_cross_wind if source else of_wind) * ("field" not in winds[0])
-    random = model.std(random + of_waves * (len(model.waves) > 1)) ** 2
+    # The simulation draws at random what the records do not determine: the wind inputs that were
+    # not recorded, unless there is a wind field, and the waves if they have several headings.
+    random_wind = (model.of_cross_wind if source else of_wind) * ("field" not in winds[0])
+    random_variance = model.std(random_wind + of_waves * (len(model.waves) > 1)) ** 2
     return Replay(
         statistics=statistics,
         from_reference=(
@@ -217,7 +226,7 @@ def replay_simulated(
             *(["the azimuth of the rotor"] if "Azimuth" in records.rotor else []),
         ),
         each=by_record,
-        random_fraction=np.minimum(ratio(random, statistics.std**2), 1.0),
+        random_fraction=np.minimum(ratio(random_variance, statistics.std**2), 1.0),
         spectrum=spectra.output_spectrum,
         wave_spectrum=model.through_window(of_waves),
         series=series,
@@ -229,12 +238,12 @@ def replay_simulated(
 def _simulated(
     result: LoadCaseResult, records: Records, k: int, **wind: Any
 ) -> dict[str, np.ndarray]:
-    """Return the `simulate_channels` in the waves of a record."""
+    """Simulate all channels in the waves of record k; `wind` holds attributes of `Realisation`."""
     log.info(f"simulating record {k + 1} of {len(records.waves)}")
     waves = records.waves[k]
-    given = Realisation(count=len(waves), step=records.step, seed=k, elevation=waves, **wind)
+    realisation = Realisation(count=len(waves), step=records.step, seed=k, elevation=waves, **wind)
     try:
-        return simulate_channels(result, given)
+        return simulate_channels(result, realisation)
     except ModelError as error:
         raise ReplayError(f"the simulation of the model fails: {error}", k) from error
 
@@ -247,12 +256,13 @@ def _compared(series: Mapping[str, np.ndarray], records: Records) -> np.ndarray:
 def _statistics(
     model: TransferModel, spectrum: np.ndarray, mean: np.ndarray, std: np.ndarray, duration: float
 ) -> Statistics:
-    """Return the statistics of replayed spectra (k, c) per Hz in a record of a duration [s].
+    """Return the statistics of replayed spectra (frequencies, channels) per Hz in a duration [s].
 
-    The non-Gaussian parameters are those of the prediction. `std` is the part that a record
-    resolves.
+    The non-Gaussian parameters are those of the prediction. `std` is the standard deviation that a
+    record resolves; its square replaces the zeroth spectral moment.
     """
     predicted = model.prediction.statistics.select(model.names)
+    # The rotor harmonics are taken out of the spectrum, and added below as periodic loads.
     random = np.maximum(spectrum - model.lines, 0.0).T / (2 * np.pi)
     omega = 2 * np.pi * model.frequency
     shape = predicted.skewness, predicted.kurtosis
@@ -283,28 +293,30 @@ def wind_of_thrust(model: TransferModel, records: Records) -> tuple[list[dict[st
     the wind drives it by the drag of its tower too, which the thrust does not hold.
     """
     turbine = model.point.turbine
-    per_speed = float(
+    thrust_per_speed = float(
         turbine.wind_force @ turbine.frame.inverse.motion(turbine.dofs, ["surge"])[:, 0]
     )
-    held = per_speed > 0 and model.point.operation.parked is None and not model.point.controlled
-    if not held or records.thrust is None or "PtfmSurge" not in records.names:
+    is_held_rotor = (
+        thrust_per_speed > 0 and model.point.operation.parked is None and not model.point.controlled
+    )
+    if not is_held_rotor or records.thrust is None or "PtfmSurge" not in records.names:
         return [{}] * len(records.waves), ""
-    mean = model.point.wind_speed + _mean_wind_change(model, records)
-    top = THRUST_TOP / model.time_scale
+
+    mean_wind = model.point.wind_speed + _mean_wind_change(model, records)
+    cut_off = THRUST_TOP / model.time_scale
     arms = model.point.hub_displacement(model.prediction.model.structure, records.names)
-    out = []
+    winds = []
     for thrust, channels in zip(records.thrust, records.channels, strict=True):
-        hub = channels @ arms
-        effective = thrust * np.cos(model.prediction.model.structure.rotor.tilt) / per_speed
-        count = len(effective) - 1
+        hub_displacement = channels @ arms
+        effective = thrust * np.cos(model.prediction.model.structure.rotor.tilt) / thrust_per_speed
+        count = len(effective) - 1  # the last sample of a periodic record repeats the first
         hertz = np.fft.rfftfreq(count, records.step)
-        wind = fourier.amplitudes(effective[:count]) + 2j * np.pi * hertz * fourier.amplitudes(
-            hub[:count]
-        )
-        wind[0] = 2 * mean
-        series = fourier.series(wind * (hertz <= top), count)
-        out.append({"rotor_wind": np.append(series, series[0]), "known_below": top})
-    return out, "thrust and hub motion"
+        wind = fourier.amplitudes(effective[:count])
+        wind = wind + 2j * np.pi * hertz * fourier.amplitudes(hub_displacement[:count])
+        wind[0] = 2 * mean_wind  # the amplitude at zero frequency is twice the mean
+        series = fourier.series(wind * (hertz <= cut_off), count)
+        winds.append({"rotor_wind": np.append(series, series[0]), "known_below": cut_off})
+    return winds, "thrust and hub motion"
 
 
 def respond_with_quadratic_drag(
@@ -378,9 +390,11 @@ def _driven(
 def _after_random_waves(
     model: TransferModel, records: Records, random: np.random.Generator
 ) -> list[np.ndarray]:
-    """Channels (t, c) of each record if random waves of the load case precede it."""
-    step, heading = records.step, model.main_heading
-    colour = np.sqrt(model.waves[heading] / (2 * step))[:, None]  # of noise with unit variance
+    """Return the linear response (samples, channels) to each record after other, random waves."""
+    step = records.step
+    heading = model.main_heading
+    # This filter turns white noise of unit variance, whose spectrum is 2 Δt, into the sea state.
+    colour = np.sqrt(model.waves[heading] / (2 * step))[:, None]
     series = []
     for waves in records.waves:
         count = next_fast_len(len(waves) + round(MEMORY * model.time_scale / step), real=True)
@@ -401,15 +415,19 @@ def _recorded_waves(model: TransferModel, reference: Estimate) -> np.ndarray:
 
 def _mean_wind_change(model: TransferModel, records: Records) -> float:
     """Change of the wind speed [m/s] that gives the mean thrust of the records."""
-    point, per_speed = model.point, float(model.point.system.wind_force[0])
-    if records.thrust is None or per_speed <= 0 or point.mean.mooring is None:
+    point = model.point
+    surge = 0
+    thrust_per_speed = float(point.system.wind_force[surge])
+    if records.thrust is None or thrust_per_speed <= 0 or point.mean.mooring is None:
         return 0.0
     # the drag of a parked turbine's tower is no thrust
     if point.operation.parked is not None or "PtfmPitch" not in records.names:
         return 0.0
+
     column = records.names.index("PtfmPitch")
     pitch = np.mean([c[:, column].mean() for c in records.cut_channels])
     thrust = np.mean([t.mean() for t in records.cut(records.thrust)])
     thrust *= np.cos(model.prediction.model.structure.rotor.tilt - pitch)
-    pushed = thrust + point.turbine.tower_drag
-    return float((pushed + point.mean.mooring.force[0]) / per_speed)
+    # The mooring force is minus the model's mean load, so the sum is the load that the model lacks.
+    wind_load = thrust + point.turbine.tower_drag
+    return float((wind_load + point.mean.mooring.force[surge]) / thrust_per_speed)

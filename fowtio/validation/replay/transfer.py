@@ -124,10 +124,10 @@ class TransferModel:
 
     @cached_property
     def coherence(self) -> np.ndarray:
-        """Coherence (n, c) with the waves of the main heading through the window.
+        """Coherence (frequencies, channels) with the main waves, as Welch's method would show it.
 
-        It is below one where drag answers incoherently, and where the phase turns within the
-        window.
+        It is below one where drag causes an incoherent response, and where the phase of the RAO
+        changes within the bandwidth of the window.
         """
         waves, transfer = self.waves[self.main_heading][:, None], self.to_wave[self.main_heading]
         power = np.abs(transfer) ** 2 * waves + self.incoherent_in_waves
@@ -145,7 +145,10 @@ class TransferModel:
         return self._selected(smooth_like_welch(spectrum, self.spacing, self.segment, self.step))
 
     def _selected(self, values: np.ndarray) -> np.ndarray:
-        """Values from zero frequency on (k + 1, c) at the frequencies of the estimate (n, c)."""
+        """Pick the rows at the frequencies of the spectral estimate; NaN above those of the model.
+
+        `values` (frequencies + 1, channels) is on the model's uniform grid, starting at 0 Hz.
+        """
         estimated = np.fft.rfftfreq(round(self.segment / self.step), self.step)
         index = np.round(estimated / self.spacing).astype(int)
         out = np.full((len(index), values.shape[1]), np.nan, dtype=values.dtype)
@@ -154,23 +157,20 @@ class TransferModel:
         return out
 
     def response_spectra(self, waves: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
-        """Response spectra (k, c) per Hz that waves and drag cause, and that the wind causes.
+        """Return the spectra (frequencies, channels) per Hz due to waves and drag, and due to wind.
 
-        Parameters
-        ----------
-        waves : (m, k) array
-            Wave spectra per Hz.
+        `waves` (headings, frequencies) holds the wave spectra per Hz.
         """
         of_waves = np.einsum("mkc,mk->kc", np.abs(self.to_wave) ** 2, waves) + self.incoherent
         return of_waves, np.abs(self.to_wind) ** 2 * self.wind[:, None] + self.of_cross_wind
 
     def mean_with(self, force: np.ndarray, wind: float = 0.0) -> np.ndarray:
-        """Means (c) with another mean force.
+        """Return the means of the channels after a small change of the mean force and wind.
 
         Parameters
         ----------
-        force : (q,) array
-            Change on the degrees of freedom.
+        force : (dofs,) array
+            Change of the mean force on the degrees of freedom.
         wind : float
             Change of the mean wind speed [m/s].
         """
@@ -295,13 +295,13 @@ def interpolated(values: np.ndarray, omega: np.ndarray, frequency: np.ndarray) -
 
 
 def _in_bands(spectra: np.ndarray, omega: np.ndarray, frequency: np.ndarray) -> np.ndarray:
-    """Return the means of spectra (n, c) over the bands around evenly spaced frequencies (k,) [Hz].
+    """Average spectra (omega, channels) over bands around the multiples `frequency` of a step [Hz].
 
     The spectra are per rad/s, the means per Hz. A resonance that is narrower than a band keeps its
     energy.
     """
     step = 2 * np.pi * frequency[0]
     edges = 2 * np.pi * np.append(frequency, frequency[-1] + frequency[0]) - step / 2
-    below = cumulative_trapezoid(spectra * 2 * np.pi, omega, axis=0, initial=0)
-    means = np.diff(interpolated(below, omega, edges / (2 * np.pi)), axis=0) / step
+    cumulative = cumulative_trapezoid(spectra * 2 * np.pi, omega, axis=0, initial=0)
+    means = np.diff(interpolated(cumulative, omega, edges / (2 * np.pi)), axis=0) / step
     return np.maximum(means, 0.0)  # rounding

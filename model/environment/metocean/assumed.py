@@ -77,5 +77,5 @@ def paired_wind(height: NDArray, duration: NDArray, scale: float, shape: float) 
     fraction = duration[ascending] / duration[ascending].sum()
     cdf = np.cumsum(fraction) - fraction / 2
     speed = np.full(len(height), np.nan)
-    speed[ascending] = scale * (-np.log1p(-cdf)) ** (1 / shape)
+    speed[ascending] = scale * (-np.log1p(-cdf)) ** (1 / shape)  # inverse Weibull CDF
     return speed

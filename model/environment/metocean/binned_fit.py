@@ -126,8 +126,9 @@ def constant_fit(form: VariableForm, x: NDArray, method: str) -> dict[str, float
 
 def _weibull_start(form: VariableForm, x: NDArray) -> dict[str, float]:
     """Return Weibull parameters by maximum likelihood; any exponent gets the starting value 1."""
-    location = form.fixed.get(("location", 0), 0.0)
-    if "location" in form.forms and ("location", 0) not in form.fixed:
+    location_key = ("location", 0)  # the first and only coefficient of a constant parameter
+    location = form.fixed.get(location_key, 0.0)
+    if "location" in form.forms and location_key not in form.fixed:
         location = _likely_location(x)
     scale, shape = _weibull_likelihood(x - location)
     all_parameters = {"scale": scale, "shape": shape, "location": location, "exponent": 1.0}
@@ -176,7 +177,7 @@ def _likely_location(x: NDArray) -> float:
 
     # Closer to the smallest value than the spacing of values, the likelihood is unbounded.
     bounds = (np.log(max(span / len(x), 1e-6 * span)), np.log(5 * span))
-    return minimum - float(np.exp(_minimise(negative_log_likelihood, bounds, 1e-4)))
+    return minimum - float(np.exp(_minimise(negative_log_likelihood, bounds, tolerance=1e-4)))
 
 
 def _weibull_least_squares(form: VariableForm, x: NDArray) -> dict[str, float]:
@@ -200,16 +201,25 @@ def _weibull_least_squares(form: VariableForm, x: NDArray) -> dict[str, float]:
         error = float(weight @ (predicted - x) ** 2)
         return error, float(np.exp(y_mean - slope * z_mean)), 1 / float(slope)
 
+    def misfit(**parameters: float) -> float:
+        error, _, _ = regress(**parameters)
+        return error
+
+    # The keys of `form.fixed` are (parameter, coefficient); a constant has only coefficient 0.
     optional = [name for name in ("location", "exponent") if name in form.forms]
     known = {name: form.fixed[name, 0] for name in optional if (name, 0) in form.fixed}
     free = [name for name in optional if name not in known]
     if free == ["exponent"]:
         bounds = (np.log(0.05), np.log(50.0))
-        log_exponent = _minimise(lambda t: regress(exponent=float(np.exp(t)))[0], bounds, 1e-6)
+        log_exponent = _minimise(
+            lambda t: misfit(exponent=float(np.exp(t))), bounds, tolerance=1e-6
+        )
         known = {"exponent": float(np.exp(log_exponent))}
     elif free:  # the location lies a gap below the smallest value
         bounds = (np.log(1e-6 * x.mean()), np.log(5 * x.mean()))
-        log_gap = _minimise(lambda t: regress(location=float(x[0] - np.exp(t)))[0], bounds, 1e-6)
+        log_gap = _minimise(
+            lambda t: misfit(location=float(x[0] - np.exp(t))), bounds, tolerance=1e-6
+        )
         known = {"location": float(x[0] - np.exp(log_gap))}
     _, scale, shape = regress(**known)
     return {"scale": scale, "shape": shape} | known
@@ -261,7 +271,7 @@ def fit_classes(form: VariableForm, x: NDArray, given: NDArray, method: str) -> 
         name=form.name,
         family=form.family,
         forms=dict.fromkeys(form.forms, "constant"),
-        fixed={key: value for key, value in form.fixed.items() if key[0] in constant},
+        fixed={(name, k): value for (name, k), value in form.fixed.items() if name in constant},
     )
     fits = [constant_fit(within_class, x[group], method) for group in groups]
     return Classes(
@@ -287,10 +297,12 @@ def fit_form(form: VariableForm, name: str, classes: Classes) -> tuple[float, ..
     y = classes.parameters[name]
     weight = np.sqrt(classes.count)
     kind = form.forms[name]
+    # The indices 0, 1 and 2 stand for c1, c2 and c3.
     fixed = {index: value for (parameter, index), value in form.fixed.items() if parameter == name}
     if kind == "constant":
         return (fixed.get(0, float(np.average(y, weights=classes.count))),)
 
+    # A parameter that must be positive is kept above a tenth of its smallest class value.
     floor = -np.inf if name in ANY_SIGN else 0.1 * y.min()
     free = [index for index in (0, 1) if index not in fixed]
 
@@ -317,16 +329,21 @@ def fit_form(form: VariableForm, name: str, classes: Classes) -> tuple[float, ..
         error = np.sum((weight * (y - basis @ [c1, c2])) ** 2) if valid else 1e300
         return float(error), (float(c1), float(c2), float(c3))
 
+    def misfit(c3: float) -> float:
+        error, _ = solve(c3)
+        return error
+
     if 2 in fixed:  # c3
-        return solve(fixed[2])[1]
+        _, coefficients = solve(fixed[2])
+        return coefficients
 
     # Except in a power, c3 has the unit of 1 / x. A hyperbola with c3 < 0 would have a pole.
     scale = 1.0 if kind == "power" else 1 / max(x.mean(), 1e-12)
     grid = np.unique(np.abs(_EXPONENTS)) * scale if kind == "hyperbolic" else _EXPONENTS * scale
-    best = int(np.argmin([solve(c3)[0] for c3 in grid]))
+    best = int(np.argmin([misfit(c3) for c3 in grid]))
     low, high = grid[max(best - 1, 0)], grid[min(best + 1, len(grid) - 1)]
     if low < 0 < high:  # avoid c3 = 0, where every g is constant
         low, high = (low, -1e-3 * scale) if grid[best] < 0 else (1e-3 * scale, high)
-    refined = _minimise(lambda c3: solve(c3)[0], (low, high), 1e-8)
+    refined = _minimise(misfit, (low, high), tolerance=1e-8)
     _, coefficients = min(solve(refined), solve(grid[best]))
     return coefficients

@@ -65,15 +65,15 @@ def binned_states(
     wind, height, period = model.variables
 
     # Every node of the wind has its own nodes of Hs, and each of those has its own nodes of Tp.
-    wind_normal = _normal_edges(wind, None, np.divide(wind_edges, to_hub))
-    speed, p_speed = _bin_quadrature(wind, None, wind_normal, _WIND_NODES)
+    wind_normal = _normal_edges(wind, given=None, edges=np.divide(wind_edges, to_hub))
+    speed, p_speed = _bin_quadrature(wind, given=None, edges=wind_normal, nodes=_WIND_NODES)
     height_normal = _normal_edges(height, speed, height_edges)
     if model.unknown_dependence:  # a bin of wind has the seas of its own range of probabilities
         low = np.repeat(wind_normal[:-1], _WIND_NODES)[:, None]
         high = np.repeat(wind_normal[1:], _WIND_NODES)[:, None]
         height_normal = np.clip(height_normal, low, high)
     hs, p_hs = _bin_quadrature(height, speed, height_normal, _HEIGHT_NODES)
-    p_hs /= np.maximum(p_hs.sum(axis=-1, keepdims=True), 1e-300)
+    p_hs /= np.maximum(p_hs.sum(axis=-1, keepdims=True), 1e-300)  # undoes the loss by clipping
     tp, p_tp = _bin_quadrature(period, hs, _normal_edges(period, hs, period_edges), _PERIOD_NODES)
     weight = p_speed[:, None, None] * p_hs[:, :, None] * p_tp
 
@@ -149,4 +149,4 @@ def expected_sea(
     else:  # the mean of equally probable quantiles
         cdf = (np.arange(400) + 0.5) / 400
         hs = variable_from_normal(height, ndtri(cdf), speeds[:, None] / to_hub).mean(axis=-1)
-    return hs, variable_from_normal(period, 0.0, hs)
+    return hs, variable_from_normal(period, u=0.0, given=hs)  # u = 0 is the median

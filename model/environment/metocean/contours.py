@@ -114,8 +114,8 @@ def iform_surface(
     polar = np.linspace(0, np.pi, levels)[:, None]
     radius = np.ones_like(polar) if distribution.unknown_dependence else np.sin(polar)
     circle = radius[..., None] * unit_vector(np.linspace(0, 2 * np.pi, around))
-    first = np.broadcast_to(-np.cos(polar), circle.shape[:-1])
-    return to_physical(distribution, beta * np.concatenate([first[..., None], circle], axis=-1))
+    u_wind = np.broadcast_to(-np.cos(polar), circle.shape[:-1])
+    return to_physical(distribution, beta * np.concatenate([u_wind[..., None], circle], axis=-1))
 
 
 def isoline(
@@ -176,30 +176,35 @@ def crest(
     ValueError
         If the contour does not reach the value or the kind is unknown.
     """
-    first, radius = _isoline_radius(distribution, beta, value)
+    # In standard normal space, the states of one wind speed are a circle of (u_Hs, u_Tp).
+    u_wind, radius = _isoline_radius(distribution, beta, value)
     if kind == "max_hs":
-        return to_physical(distribution, np.array([first, radius, 0.0]))
+        return to_physical(distribution, np.array([u_wind, radius, 0.0]))
     sign = {"max_tp": 1.0, "min_tp": -1.0}
     if kind not in sign:
         raise ValueError(f"unknown kind of design point {kind!r}; use max_hs, max_tp or min_tp")
 
-    def period(u: NDArray) -> NDArray:
-        return sign[kind] * to_physical(distribution, np.insert(u, 0, first, axis=-1))[..., 2]
+    def signed_period(u: NDArray) -> NDArray:
+        """Return Tp at points u (..., 2) of the circle, negated if its minimum is sought."""
+        return sign[kind] * to_physical(distribution, np.insert(u, 0, u_wind, axis=-1))[..., 2]
 
-    angle = _maximise_on_circle(period, radius)
-    return to_physical(distribution, np.append(first, radius * unit_vector(angle)))
+    angle = _maximise_on_circle(signed_period, radius)
+    return to_physical(distribution, np.append(u_wind, radius * unit_vector(angle)))
 
 
 def highest_sea(distribution: JointDistribution, beta: float) -> NDArray:
     """Return (wind speed, Hs, Tp) with the largest Hs on the IFORM surface of radius beta."""
     if distribution.unknown_dependence:
+        # Wind speed and Hs are both extreme, and Tp has its median.
         return to_physical(distribution, [beta, beta, 0.0])
+
+    hs_column, tp_column = 1, 2
 
     # Hs does not depend on Tp, so its maximum is on the circle where Tp has its median.
     def state(u: NDArray) -> NDArray:
-        return to_physical(distribution, np.insert(u, 2, 0.0, axis=-1))
+        return to_physical(distribution, np.insert(u, tp_column, 0.0, axis=-1))
 
-    angle = _maximise_on_circle(lambda u: state(u)[..., 1], beta)
+    angle = _maximise_on_circle(lambda u: state(u)[..., hs_column], beta)
     return state(beta * unit_vector(angle))
 
 
@@ -336,8 +341,8 @@ def _isoline_radius(
             f"{', '.join(distribution.names)}"
         )
     # The first variable depends on no other, so their values do not matter here.
-    first = float(to_standard(distribution, np.full(3, value, dtype=float))[0])
-    if not abs(first) <= beta:
+    u1 = float(to_standard(distribution, np.full(3, value, dtype=float))[0])
+    if not abs(u1) <= beta:
         low, high = level_range(distribution, beta)
         name = "wind speed" if distribution.names[0] == WIND else distribution.names[0]
         raise ValueError(
@@ -345,8 +350,8 @@ def _isoline_radius(
             f"{high:.4g} (at the height of the fit)"
         )
     if distribution.unknown_dependence:  # the surface is a cylinder
-        return first, beta
-    return first, float(np.sqrt(beta**2 - first**2))
+        return u1, beta
+    return u1, float(np.sqrt(beta**2 - u1**2))
 
 
 def _maximise_on_circle(function: Callable[[NDArray], NDArray], radius: float) -> float:
@@ -375,6 +380,7 @@ def _highest_density_level(
     grid = np.stack(np.meshgrid(axis, axis, indexing="ij"), axis=-1)
     densities = density(distribution, to_physical(distribution, grid)).ravel()
 
+    # Accumulate the probabilities of the grid points from the lowest density upwards.
     order = np.argsort(densities)
     cumulative = np.cumsum(np.outer(weight, weight).ravel()[order])
     densities = densities[order]

@@ -152,8 +152,8 @@ def fit_joint(
 ) -> Fit:
     """Fit the joint distribution of Hs and, if the record has them, wind speed and wave period.
 
-    The forms are the `site_forms`, except for Hs, whose upper tail a plain Weibull distribution
-    underestimates in real records.
+    The distributions are those of `site_forms`. Hs may get an exponentiated Weibull distribution,
+    because a plain one underestimates the upper tail of real records.
 
     Parameters
     ----------
@@ -185,11 +185,11 @@ def fit_joint(
     else:
         # The likelihood follows the many low seas and misses storms (Haselsteiner and Thoben 2020).
         forms = dict.fromkeys(("scale", "shape", "exponent"), "constant")
-        alone = VariableForm(name=HEIGHT, family="weibull", forms=forms)
-        fitted = [fit_variable(alone, height, method="least_squares")]
+        marginal_form = VariableForm(name=HEIGHT, family="weibull", forms=forms)
+        fitted = [fit_variable(marginal_form, height, method="least_squares")]
 
     for name, values in states.items():
-        if name not in (WIND, HEIGHT):
+        if name not in (WIND, HEIGHT):  # a wave period
             fitted.append(_fit_period(replace(period_form, name=name), values, height, method))
     model = JointDistribution(variables=tuple(f.variable for f in fitted))
     return Fit(model=model, variables=tuple(fitted), count=len(height))
@@ -204,9 +204,10 @@ def _fit_period(
     extrapolates it to storms with periods of minutes.
     """
     fitted = fit_variable(form, period, height, method)
-    if fitted.variable.parameters["mean_log"].coefficients[2] <= _MAX_PERIOD_EXPONENT:
+    c3_index = 2
+    if fitted.variable.parameters["mean_log"].coefficients[c3_index] <= _MAX_PERIOD_EXPONENT:
         return fitted
-    limited = replace(form, fixed={**form.fixed, ("mean_log", 2): _MAX_PERIOD_EXPONENT})
+    limited = replace(form, fixed={**form.fixed, ("mean_log", c3_index): _MAX_PERIOD_EXPONENT})
     return fit_variable(limited, period, height, method)
 
 

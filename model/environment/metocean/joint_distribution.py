@@ -109,11 +109,12 @@ def form_value(form: str, c: Sequence[float] | NDArray, x: ArrayLike | None = No
     if form == "constant":
         return np.asarray(c[0], dtype=float)
     x = np.asarray(x, dtype=float)
+    c1, c2, c3 = c
     if form == "power":
-        return c[0] + c[1] * np.maximum(x, 0.0) ** c[2]
+        return c1 + c2 * np.maximum(x, 0.0) ** c3
     if form == "exponential":
-        return c[0] + c[1] * np.exp(c[2] * x)
-    return c[0] + c[1] / (1 + c[2] * x)
+        return c1 + c2 * np.exp(c3 * x)
+    return c1 + c2 / (1 + c3 * x)
 
 
 def form_gradient(form: str, c: Sequence[float] | NDArray, x: ArrayLike | None = None) -> NDArray:
@@ -137,14 +138,15 @@ def form_gradient(form: str, c: Sequence[float] | NDArray, x: ArrayLike | None =
         return np.ones((1, 1))
     x = np.asarray(x, dtype=float)
     one = np.ones_like(x)
+    _, c2, c3 = c
     if form == "power":
-        g = np.maximum(x, 0.0) ** c[2]
-        return np.stack([one, g, c[1] * g * np.log(np.maximum(x, _TINY))], axis=-1)
+        g = np.maximum(x, 0.0) ** c3
+        return np.stack([one, g, c2 * g * np.log(np.maximum(x, _TINY))], axis=-1)
     if form == "exponential":
-        g = np.exp(c[2] * x)
-        return np.stack([one, g, c[1] * x * g], axis=-1)
-    g = 1 / (1 + c[2] * x)
-    return np.stack([one, g, -c[1] * x * g**2], axis=-1)
+        g = np.exp(c3 * x)
+        return np.stack([one, g, c2 * x * g], axis=-1)
+    g = 1 / (1 + c3 * x)
+    return np.stack([one, g, -c2 * x * g**2], axis=-1)
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -307,7 +309,7 @@ def density(distribution: JointDistribution, x: ArrayLike) -> NDArray:
 
 
 def sample(distribution: JointDistribution, count: int, rng: np.random.Generator) -> NDArray:
-    """Return independent random states (count, d)."""
+    """Return independent random states (count, variables)."""
     return to_physical(distribution, rng.standard_normal((count, len(distribution.variables))))
 
 
@@ -488,9 +490,11 @@ def _std(p: Mapping[str, NDArray]) -> NDArray:
 def _log_complement(t: ArrayLike) -> NDArray:
     """Return ln(1 - e^t) of negative t (...) without loss of digits at either end."""
     t = np.asarray(t, dtype=float)
-    near = t > -0.7
+    near_zero = t > -0.7
     return np.where(
-        near, np.log(-np.expm1(np.where(near, t, -1.0))), np.log1p(-np.exp(np.where(near, -1.0, t)))
+        near_zero,
+        np.log(-np.expm1(np.where(near_zero, t, -1.0))),
+        np.log1p(-np.exp(np.where(near_zero, -1.0, t))),
     )
 
 

@@ -106,6 +106,8 @@ def fit_kriging(
     mean, std = values.mean(axis=0), values.std(axis=0)
     varying = np.flatnonzero(std > 1e-9 * np.abs(mean))  # a constant response needs only its mean
     standardised = (values - mean)[:, varying] / std[varying]
+
+    # Ward's clustering gives similar responses the same label.
     labels = np.zeros(len(varying))
     if len(varying) > 1:
         hierarchy = scipy.cluster.hierarchy
@@ -177,6 +179,7 @@ def _most_likely_kernel(
         d_nugget = nugget * np.trace(dl_dk)
         return loss / count, np.array([*gradient, d_leading_variance, d_nugget]) / count
 
+    # The order is that of `kernel_of`: inverse lengths, variance of the leading term, nugget.
     start = [0.2] * dimensions + [1.0] * leading + [0.1, 1e-3]
     bounds = [_SCALE_BOUNDS] * (dimensions + leading) + [_VARIANCE_BOUNDS, _NUGGET_BOUNDS]
     optimum = scipy.optimize.minimize(

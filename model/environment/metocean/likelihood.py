@@ -52,6 +52,7 @@ class Likelihood:
         given: NDArray | None,
         start: Mapping[str, Sequence[float]],
     ) -> None:
+        """Store the data, and convert the starting coefficients to a vector of coordinates."""
         self.form = form
         self.x = np.asarray(x, dtype=float)
         self.given = given

@@ -64,7 +64,9 @@ def representatives(
         members = (labels == np.unique(labels)[:, None]) * weight  # (clusters, points)
         centres = members @ points / members.sum(axis=1, keepdims=True)
     chosen = np.unique(nearest(centres, points))
-    return chosen, np.bincount(nearest(points, points[chosen]), weight, len(chosen))
+    return chosen, np.bincount(
+        nearest(points, points[chosen]), weights=weight, minlength=len(chosen)
+    )
 
 
 def minimax_sizes(errors: np.ndarray) -> np.ndarray:

@@ -133,6 +133,7 @@ def slow_drift(
     edges = first + stride * (np.arange(_COUNT + 1) - 0.5) + 0.5
     variance = np.diff(_interpolated(cumulative, np.clip(edges, 0, grid_size)))
 
+    # Sample the QTF at their pairs. It is zero outside its band of difference frequencies.
     kernel = drift.kernel(heading)
     transfer = np.zeros((grid_size, grid_size, 6), dtype=_Complex)
     transfer[..., kernel.dofs] = kernel.transfer
@@ -254,6 +255,8 @@ def drag_at_surface(drift: SlowDrift, rates: PlatformRates) -> DriftDrag:
     For Gaussian u and η its quadratic part is E[f'] u η + E[f'''] cov(u, η) u² / 2. By Price's
     theorem, E[f'''] / 2 is the derivative of E[f'] by the variance of u.
 
+    `drift` has the waves at the members, and `rates` the platform velocities in these waves.
+
     References
     ----------
     Chakrabarti, "Steady drift force on vertical cylinder: viscous vs. potential", Applied Ocean
@@ -327,6 +330,7 @@ def drag_in_groups(
     in_bands, std = relative_velocity(groups, rates)
     wave_velocity = _per_amplitude(in_bands, rates, drift.omega)  # W
     items, _, waves = wave_velocity.shape
+    # Only the DOFs that contribute to the relative velocity take part in the iteration.
     dofs = np.flatnonzero(_motion_fractions(groups, rates, std) > _MIN_FRACTION)
     drag = DriftDrag(
         omega=drift.omega,
@@ -356,7 +360,7 @@ def drag_in_groups(
         integral = weight @ platform_velocity.reshape(items, waves, waves * len(dofs))
         # The water has no slow velocity, so V is minus the velocity of the elements.
         g = -(integral.reshape(*wave_velocity.shape, len(dofs)) * motion).sum(axis=-1)
-        moment = (wave_velocity * g).real @ drift.variance[..., None]
+        moment = (wave_velocity * g).real @ drift.variance[..., None]  # Re ∫ S W g₀ dω
         g -= moment / (4 * std[..., None] ** 2) * wave_velocity.conj()
         drag = replace(drag, slow=g)
 
@@ -430,7 +434,10 @@ def _per_amplitude(values: np.ndarray, rates: PlatformRates, omega: np.ndarray) 
 
 
 def _interpolated(values: np.ndarray, index: np.ndarray) -> np.ndarray:
-    """Interpolate values (items, ...) linearly on their last axis, at indices (items, points)."""
+    """Interpolate values (items, ...) linearly on their last axis, at indices (items, points).
+
+    The indices are fractional positions along that axis.
+    """
     index = np.expand_dims(index, tuple(range(index.ndim - 1, values.ndim - 1)))
     below = np.minimum(index.astype(int), values.shape[-1] - 2)
     weight = (index - below).astype(values.real.dtype)

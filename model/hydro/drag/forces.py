@@ -136,7 +136,7 @@ class MorisonDrag(Force):
                 heading,
                 depth=self.depth,
                 gravity=self.gravity,
-                current=None if self.cutoff else self.current,
+                current=None if self.cutoff else self.current,  # the filter removes a steady flow
                 body=self.body,
                 designs=self.designs,
                 doppler=self.doppler,
@@ -168,7 +168,7 @@ class MorisonDrag(Force):
         self, record: PeriodicRecord, position: np.ndarray, result: np.ndarray
     ) -> NonlinearForce:
         """Return the quadratic drag of the relative velocity, about its linearised damping."""
-        return _QuadraticDrag(self, record, position[0], result)
+        return _QuadraticDrag(self, record, position[0], damping=result)
 
 
 def _signed_squares(velocity: np.ndarray, one_sided: np.ndarray) -> np.ndarray:
@@ -184,6 +184,7 @@ class _QuadraticDrag(NonlinearForce):
     def __init__(
         self, drag: MorisonDrag, record: PeriodicRecord, position: np.ndarray, damping: np.ndarray
     ) -> None:
+        """Synthesise the water velocity at the elements of a body at its mean `position`."""
         self.drag = drag
         self.position = position
         self.record = record
@@ -194,14 +195,17 @@ class _QuadraticDrag(NonlinearForce):
         self.elements = elements = problem.elements.rounded()
 
         # The water velocity (times, 2 × elements) is that of the filtered waves plus the current.
-        self.filter = np.r_[0.0, high_pass(record.omega[1:], drag.cutoff)][:, None]
-        water = self.filter * record.in_waves(elements.water[0].transpose(2, 0, 1))
+        self.filter = np.r_[0.0, high_pass(record.omega[1:], drag.cutoff)][:, None]  # no mean
+        design = 0  # a record has only one
+        water = self.filter * record.in_waves(elements.water[design].transpose(2, 0, 1))
         current = np.zeros(elements.factors.size) if elements.current is None else elements.current
         self.water = record.series(water.astype(np.complex64)) @ elements.selection
         self.water += current.ravel()
 
         # The drag of the current alone belongs to the static equilibrium.
-        self.steady = self._force(_signed_squares(current.reshape(1, -1), elements.one_sided[0]))
+        self.steady = self._force(
+            _signed_squares(current.reshape(1, -1), elements.one_sided[design])
+        )
 
     def _force(self, squares: np.ndarray) -> np.ndarray:
         """Return the force (times, dofs) on the body for |u| u (times, 2 × elements)."""
@@ -209,18 +213,22 @@ class _QuadraticDrag(NonlinearForce):
         return squares @ per_square.astype(squares.dtype)
 
     def residual(self, motion: np.ndarray) -> np.ndarray:
-        """Return the quadratic minus the linearised drag, as amplitudes (frequencies, dofs)."""
+        """Return the quadratic minus the linearised drag, as amplitudes (frequencies, dofs).
+
+        `motion` has the amplitudes of the displacement about the mean position, in the same shape.
+        """
         record = self.record
         velocity = record.rate(motion)
         angles = reindex(self.position + record.series(motion), self.drag.dofs, _ROTATIONS)
         levers = RotatedLevers(self.drag.members, record, angles)
 
         # Time series of the water velocity relative to the elements of the rotated hull.
+        design = 0  # a record has only one
         filtered = record.series(self.filter * velocity).astype(np.float32)
-        relative = self.water - filtered @ self.elements.motion[0].T
+        relative = self.water - filtered @ self.elements.motion[design].T
         relative -= levers.added_velocity(self.filter)
 
-        squares = _signed_squares(relative, self.elements.one_sided[0])
+        squares = _signed_squares(relative, self.elements.one_sided[design])
         force = self._force(squares) - self.steady
         force += reindex(levers.added_moment(squares), _ROTATIONS, self.drag.dofs)
         force += self.quadratic.force(record.series(velocity).T).T
@@ -247,7 +255,8 @@ class _LinearDrag(LinearisedForce):
         return drag_coefficients(self.problem, *velocity_products(self.problem, motion))
 
     def result(self, motion: Motion, coefficients: np.ndarray) -> np.ndarray:
-        return damping_and_force(self.problem, coefficients)[0]
+        damping, _ = damping_and_force(self.problem, coefficients)
+        return damping
 
 
 @dataclass(frozen=True, eq=False)
@@ -332,6 +341,7 @@ class ThirdOrderDrag(Force):
         """Return the force, which is evaluated once drag and moorings have converged."""
         if excitation.regular:  # the expansion is for Gaussian velocities
             return LinearTerms()
+        # With a QTF, `DriftDamping` has the quadratic term of an unfiltered drag.
         has_qtf = _has_qtf(excitation) and not self.drag.cutoff
         return _CubicDrag(self.drag.problem(excitation), self.drag, excitation.omega, has_qtf)
 
@@ -357,7 +367,7 @@ class _CubicDrag(LinearisedForce):
         return high_pass(self.omega, self.drag.cutoff).astype(np.complex64)
 
     def terms(self, coefficients: _CubicCoefficients) -> LinearTerms:
-        """Return the third-order terms behind the filter, with frequency as the second axis."""
+        """Return the high-pass filtered third-order terms, with frequency as the second axis."""
         terms = coefficients.terms
         stiffness = 1j * self.omega.astype(np.float32) * self.transfer * terms.damping
         return LinearTerms(
@@ -385,6 +395,7 @@ class _CubicDrag(LinearisedForce):
         return np.abs(coefficients.terms.kurtosis).max(axis=1)
 
     def _linear(self, motion: Motion) -> np.ndarray:
+        """Return the coefficients of the linearised drag for a motion."""
         motion = self.drag.filtered(motion)
         return drag_coefficients(self.problem, *velocity_products(self.problem, motion))
 
@@ -507,7 +518,7 @@ class SplashZoneDrag(Force):
     ) -> LinearTerms | LinearisedForce:
         """Return the linearised force, which has only a mean unless there is a current."""
         if _has_qtf(excitation) and not any(self.surface.current):
-            return LinearTerms()
+            return LinearTerms()  # `DriftDamping` already has the mean
         return _SplashZone(self.surface, excitation)
 
     def in_time(self, record: PeriodicRecord, position: np.ndarray, result: Any) -> NonlinearForce:
@@ -529,7 +540,7 @@ class _WettedDrag(NonlinearForce):
 
         # The velocity u and the elevation η of the water are relative to the members.
         body = np.hstack([record.rate(motion) @ surface.motion.T, motion @ surface.rise.T])
-        body[0] = 0.0  # the members are wetted up to the mean water level
+        body[0] = 0.0  # no mean motion: the members are wetted up to the mean water level
         velocity, elevation = np.hsplit(record.series(self.waves - body), [len(surface.motion)])
 
         squares = _signed_squares(velocity + surface.flow.ravel(), surface.members.one_sided)
@@ -557,7 +568,7 @@ class _SplashZone(LinearisedForce):
 
     def terms(self, coefficients: np.ndarray) -> LinearTerms:
         """Split the force of the relative motion into damping, stiffness and wave excitation."""
-        linear = coefficients[..., :-1]
+        linear, mean_force = coefficients[..., :-1], coefficients[..., -1]
         per_velocity, per_elevation = np.split(linear, [len(self.surface.motion)], axis=-1)
         stiffness = per_elevation @ self.surface.rise
         at_all_frequencies = 0j * self.omega[:, None, None]
@@ -565,7 +576,7 @@ class _SplashZone(LinearisedForce):
             damping=per_velocity @ self.surface.motion,
             dynamic_stiffness=stiffness[:, None] + at_all_frequencies,
             excitation=np.moveaxis(np.tensordot(linear, self.waves, axes=1), -1, 1),
-            mean_force=coefficients[..., -1],
+            mean_force=mean_force,
         )
 
     def update(self, motion: Motion, coefficients: np.ndarray | None) -> np.ndarray:
@@ -587,6 +598,7 @@ class _SplashZone(LinearisedForce):
         velocity = velocity * self.scale
         elevation = elevation / self.scale
 
+        # The last column is the mean force. The linear coefficients vanish without a current.
         updated = np.zeros((len(relative), len(PLATFORM.dofs), len(unit_waves) + 1))
         if self.has_mean:
             updated[..., -1] = surface.mean_force(velocity, elevation)

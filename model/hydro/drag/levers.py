@@ -43,5 +43,6 @@ class RotatedLevers:
 
         The drag F is K times the `squares` |u| u (times, 2 × elements) [m²/s²].
         """
+        # With Σ F rᵀ over the elements, the moment is a sum of cross products of matrix columns.
         force_by_lever = (squares @ (self.factors * self.products)).reshape(-1, 3, 3)
         return np.cross(self.displacement, force_by_lever, axis=1).sum(axis=2)

@@ -86,6 +86,7 @@ class DragElements:
 
         The relative velocity has the `covariance` (items, elements, 2, 2) [m²/s²].
         """
+        # A one-sided plate adds K u² along its axis, which is its first resisted direction.
         squares = self.one_sided[..., None] * covariance[..., 0]
         if self.current is not None:
             squares = squares + mean_drag_increase(covariance, self.current)
@@ -104,6 +105,7 @@ class DragElements:
         """
         water = np.ascontiguousarray(self.water[..., ::step])
         designs, distinct, headings, frequencies = water.shape
+        # The real matrix `selection` expands the distinct velocities, viewed as pairs of reals.
         along = self.selection.T @ as_real(water.reshape(designs, distinct, headings * frequencies))
         return along.view(water.dtype).reshape(
             designs, self.selection.shape[1], headings, frequencies
@@ -161,7 +163,7 @@ def elements_in_waves(
     indices, selection = _distinct_velocities(
         position.repeat(2, axis=1), design_directions, heading
     )
-    distinct_points = position[:, indices // 2].reshape(-1, 3)
+    distinct_points = position[:, indices // 2].reshape(-1, 3)  # two directions per element
     distinct_directions = design_directions[:, indices].reshape(-1, 3)
     water = np.empty((len(distinct_points), len(heading), len(omega)), dtype=complex)
     for column, angle in enumerate(heading):
@@ -217,11 +219,14 @@ def _distinct_velocities(
     keys = np.round(keys, _ALIKE) + 0.0  # turns -0.0 into 0.0, whose bytes differ
 
     # Number the keys in the order of their first appearance.
-    numbers: dict[bytes, int] = {}
-    number = np.array([numbers.setdefault(keys[k].tobytes(), len(numbers)) for k in with_flow], int)
-    indices = with_flow[np.unique(number, return_index=True)[1]]
+    index_of_key: dict[bytes, int] = {}
+    distinct_index = np.array(
+        [index_of_key.setdefault(keys[k].tobytes(), len(index_of_key)) for k in with_flow], int
+    )
+    _, first_occurrence = np.unique(distinct_index, return_index=True)
+    indices = with_flow[first_occurrence]
     selection = np.zeros((len(indices), count))
-    selection[number, with_flow] = sign[with_flow] * sign[indices[number]]
+    selection[distinct_index, with_flow] = sign[with_flow] * sign[indices[distinct_index]]
     return indices, selection
 
 
@@ -352,6 +357,7 @@ def _water_covariance(elements: DragElements, variance: np.ndarray) -> np.ndarra
     items = len(variance)
     designs, count = elements.factor.shape
     covariance = np.zeros((items, count, 2, 2))
+    # Only these elements have a covariance between their two directions.
     coupled, first, second, sign = _with_flow_in_both_directions(elements.selection)
 
     # Re(a b*) is a real dot product of (Re, Im) pairs, so each variance is needed twice.
@@ -387,8 +393,13 @@ def _with_flow_in_both_directions(selection: np.ndarray) -> tuple[np.ndarray, ..
     row_of_column[columns] = rows
 
     sign = column_sign[_FIRST] * column_sign[_SECOND]
-    both = np.flatnonzero(sign)
-    return both, row_of_column[_FIRST][both], row_of_column[_SECOND][both], sign[both]
+    elements = np.flatnonzero(sign)
+    return (
+        elements,
+        row_of_column[_FIRST][elements],
+        row_of_column[_SECOND][elements],
+        sign[elements],
+    )
 
 
 def coefficients_at_rest(problem: DragProblem) -> np.ndarray:
@@ -549,6 +560,7 @@ def _global_coefficients(elements: DragElements, covariance: np.ndarray) -> np.n
     coefficients = np.zeros_like(covariance)
     is_plate = elements.axial > 0
     mean_square = np.trace(covariance, axis1=2, axis2=3)
+    # A plate resists only the first of its two directions, and a strip both.
     for in_group, resisted in ((is_plate, [1.0, 0.0]), (~is_plate, [1.0, 1.0])):
         weight = elements.factor * in_group
         variance = (weight * mean_square).sum(axis=1) / np.maximum(weight.sum(axis=1), 1e-300)

@@ -82,7 +82,7 @@ class SurfaceDrag:
         amplitudes whose squared moduli add up to the variance.
         """
         covariance, cross_covariance = _covariances(velocity, elevation)
-        return (self.slope(covariance) @ cross_covariance).sum(axis=(1, 3))
+        return (self.slope(covariance) @ cross_covariance).sum(axis=(1, 3))  # over the elements
 
     def linear_force(self, velocity: np.ndarray, elevation: np.ndarray) -> np.ndarray:
         """Return the statistical linearisation of the drag f(u) per metre on the wetted length η.

@@ -178,7 +178,7 @@ class LagGrid:
         """Return ∫ series(t) e^{-iωt} dt (items, signals, frequencies); missing lags are zero."""
         padded = np.zeros((*series.shape[:2], _LAGS), _Real)
         np.multiply(series, _LAGS * self.step[:, None, None], out=padded[..., : series.shape[-1]])
-        lines = np.fft.rfft(padded, norm="forward")  # numpy is slow without this factor
+        lines = np.fft.rfft(padded, norm="forward")  # the faster norm; _LAGS above cancels it
         return np.ascontiguousarray(_on_last_axis(self._from_lines, lines))
 
 
@@ -255,6 +255,7 @@ def _merge_into_groups(
         reduction = np.exp(-(elements.current**2).sum(axis=1) / (2 * variance))
         factor *= np.maximum(reduction, _MIN_REDUCTION)
 
+    # The motion of a group is a weighted mean over its elements.
     correlation = _correlations(elements, cos, sin, motion, rates)
     weights, group_factor = _group_weights(factor, std, correlation)
     groups = weights.shape[1]

@@ -41,7 +41,7 @@ def drag_members(members: Members, density: float) -> DragMembers:
     for joint in members.joints:
         if not joint.drag:
             continue
-        area_vector = joint.outward(2, potential=True)
+        area_vector = joint.outward(power=2, potential=True)
         area = np.linalg.norm(area_vector)
         if area > 1e-9:
             factor = np.array([density / 4 * joint.drag * area])
@@ -64,7 +64,7 @@ def surface_drag(
         if member.start[2] <= 0 < member.end[2]:
             # One strip at the waterline has the length that a rise of one metre wets.
             waterline = np.array([member.fraction_below(0.0)])
-            cos_tilt = member.frame[2, 2:]
+            cos_tilt = member.frame[2, 2:]  # z component of the axis, as an array (1,)
             parts += _strips(member, waterline, density / cos_tilt)
     drag = joined_drag(parts)
     drag = drag.take(drag.factor > 0)
@@ -90,6 +90,7 @@ def _strips(member: StripMember, along: NDArray, rho_length: NDArray) -> Iterato
                 centre = position + width[:, 1 - side, None] / 2 * normal
                 yield from _faces(centre, normal, factors[:, side] / 2, face)
     else:
+        # The drag acts on the axis, with the larger K of the two sides and a weight for each.
         largest = factors.max(axis=1)
         yield DragMembers(
             position=position,

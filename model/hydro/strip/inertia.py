@@ -69,7 +69,7 @@ def inertia_elements(
 
     # A joint has loads only if it is submerged and has an exposed area.
     joints = [
-        joint for joint in members.joints if joint.position[2] <= 0 and joint.outward(2).any()
+        joint for joint in members.joints if joint.position[2] <= 0 and joint.outward(power=2).any()
     ]
     strips = [_wetted_strips(m, length_scale or members.length_scale, nodes) for m in floating]
     elements = _joined([*strips, *map(_joint, joints)])
@@ -154,7 +154,8 @@ def drift_members(members: Members, hydro: HydroCoefficients) -> DriftMembers | 
 
 def _buoyant(member: StripMember) -> Iterator[MemberShape]:
     """Yield a member with Cb times its section; if Cb varies, in parts that are nearly cones."""
-    for along in pairwise(np.linspace(0, 1, 13 if np.ptp(member.buoyancy) else 2)):
+    part_count = 12 if np.ptp(member.buoyancy) else 1
+    for along in pairwise(np.linspace(0, 1, part_count + 1)):
         size = between(member.size, along) * np.sqrt(between(member.buoyancy, along))[:, None]
         start, end = member.points(along)
         yield replace(member.resized(size), start=start, end=end)
@@ -162,6 +163,7 @@ def _buoyant(member: StripMember) -> Iterator[MemberShape]:
 
 def _joined(parts: Iterable[_InertiaElements]) -> _InertiaElements:
     """Concatenate sets of elements field by field; there may be none."""
+    # In their order, the fields are vectors (1 axis), tensors (2) or scalars (0) for each element.
     empty = [np.zeros((0, *[3] * axes)) for axes in (1, 2, 2, 2, 1, 0, 0)]
     return _InertiaElements(*map(np.concatenate, zip(empty, *parts, strict=True)))
 
@@ -171,7 +173,8 @@ def _wetted_strips(
 ) -> _InertiaElements:
     """Divide the wetted part of a member into strips, and return two Gauss points of each.
 
-    `length_scale` [m] limits their length. They also end at the `nodes` (nodes, 3) on the axis.
+    `length_scale` [m] limits the length of a strip. Strips also end at those of the `nodes`
+    (nodes, 3) that lie on the axis.
     """
     wet_fraction = member.fraction_below(0.0)
     count = int(np.ceil(wet_fraction * member.length * _STRIPS / length_scale))
@@ -233,10 +236,10 @@ def _strips(member: StripMember, along: NDArray, length: NDArray) -> _InertiaEle
 
 def _joint(joint: Joint) -> _InertiaElements:
     """Return a joint as one element, with the added mass of a half sphere on its exposed area."""
-    half_sphere = 2 / 3 * joint.outward(3)  # its volume V times the normal n
+    half_sphere = 2 / 3 * joint.outward(power=3)  # its volume V times the normal n
     volume = max(np.sqrt(half_sphere @ half_sphere), 1e-9)
     added = joint.added_mass * np.outer(half_sphere, half_sphere)[None] / volume  # AxCa V n nᵀ
-    area_vector = joint.outward(2)
+    area_vector = joint.outward(power=2)
     return _InertiaElements(
         position=joint.position[None],
         added=added,

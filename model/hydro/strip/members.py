@@ -167,7 +167,8 @@ class Members:
             return 0.0
         solids = Solids(self.segments)
         wet_fraction = np.array([segment.fraction_below(0.0) for segment in self.segments])
-        volume = solids.moments(0.0, wet_fraction)[:, 3, 3].sum()  # this moment is ∫ 1 dV
+        moments = solids.moments(first=0.0, last=wet_fraction)
+        volume = moments[:, 3, 3].sum()  # this moment is ∫ 1 dV
         return float(max(np.cbrt(volume), solids.length.max() / 10))
 
 
@@ -229,9 +230,9 @@ def growth_slices(members: Members) -> list[RigidBody]:
         mass_per_area = member.growth[end] * member.growth_density[end]
         if not mass_per_area:
             continue
-        disk = joint.outward(4)  # π R⁴ n
+        disk = joint.outward(power=4)  # π R⁴ n
         if disk.any():
-            area = np.linalg.norm(joint.outward(2))
+            area = np.linalg.norm(joint.outward(power=2))
             centre = np.append(joint.position, 1.0)
             pi_r4 = np.linalg.norm(disk)
             moments = area * np.outer(centre, centre)

@@ -110,10 +110,10 @@ class MemberShape:
         return self.fullness * slope * between(self.size, along)[:, ::-1]
 
     def resized(self, size: NDArray) -> Self:
-        """Return the member with another `size`."""
+        """Return the member with other extents (2, 2) [m]: at start and end, of sides A and B."""
         if self.sides is None:
             return replace(self, diameter=float(size[0, 0]), end_diameter=float(size[1, 0]))
-        first, last = np.sqrt(4 / np.pi * size.prod(axis=1)).tolist()
+        first, last = np.sqrt(4 / np.pi * size.prod(axis=1)).tolist()  # diameters of equal area
         sides, end_sides = ((a, b) for a, b in size.tolist())
         return replace(self, diameter=first, end_diameter=last, sides=sides, end_sides=end_sides)
 
@@ -128,7 +128,7 @@ class MemberShape:
     def panels(self, corners: int = _CORNERS) -> NDArray:
         """Return the closed surface (panels, 4, 3) with outward normals.
 
-        A circle is replaced by a polygon of equal area.
+        A circle is replaced by a polygon of equal area with that number of `corners`.
         """
         # The outline of a section of unit extents is a regular polygon with the area `fullness`.
         count = 4 if self.sides else corners
@@ -136,7 +136,8 @@ class MemberShape:
         radius = np.sqrt(2 * self.fullness / (count * np.sin(2 * np.pi / count)))
         outline = radius * np.stack([np.cos(angle), np.sin(angle)], axis=1)
         centres = np.array([self.start, self.end])[:, None]
-        start_ring, end_ring = centres + (outline * self.size[:, None]) @ self.frame[:2]
+        side_axes = self.frame[:2]
+        start_ring, end_ring = centres + (outline * self.size[:, None]) @ side_axes
 
         # The caps are fans of triangles, whose last corner is repeated.
         wall = (start_ring[:-1], start_ring[1:], end_ring[1:], end_ring[:-1])
@@ -232,7 +233,7 @@ def unit_stiffness(volume: float, centre: NDArray, waterplane: NDArray) -> NDArr
     """Return the hydrostatic stiffness (6, 6) divided by ρ g, for waterplane moments (4, 4)."""
     rise = np.zeros((6, 4))  # of a point of the waterplane: heave + y roll - x pitch
     rise[2, 3], rise[3, 1], rise[4, 0] = 1.0, 1.0, -1.0
-    return rise @ waterplane @ rise.T + weight_stiffness(-volume, centre, 1.0)
+    return rise @ waterplane @ rise.T + weight_stiffness(-volume, centre, gravity=1.0)
 
 
 def submerged(triangles: NDArray) -> NDArray:
@@ -252,6 +253,6 @@ def submerged(triangles: NDArray) -> NDArray:
         on_surface = apex + (base - apex) * apex[..., 2:] / (apex - base)[..., 2:]
         return np.concatenate([apex, on_surface], axis=1)
 
-    wet_tips = tips(wet_corners == 1, wet, [0, 1, 2])
-    reversed_dry_tips = tips(wet_corners == 2, ~wet, [0, 2, 1])
+    wet_tips = tips(wet_corners == 1, is_apex=wet, order=[0, 1, 2])
+    reversed_dry_tips = tips(wet_corners == 2, is_apex=~wet, order=[0, 2, 1])
     return np.concatenate([triangles[wet_corners >= 2], wet_tips, reversed_dry_tips])

@@ -133,7 +133,7 @@ def fit_radiation(
 
     # The kernel, with less weight where its data scatter.
     k = retardation_transform(hydro, omega)
-    peak = np.maximum(np.abs(k[floor == 1]).max(axis=0), 1e-300)
+    peak = np.maximum(np.abs(k[floor == 1]).max(axis=0), 1e-300)  # at the data's frequencies
     noise = _noise(hydro, omega) / peak
     trust = np.where(noise > _NOISY, _TARGET / np.maximum(noise, _NOISY), 1.0)
     known = KnownRadiation(omega=omega, k=k, floor=floor, trust=trust)
@@ -278,9 +278,11 @@ class _BlockProblem:
 def _fit_block(known: KnownRadiation, per_error: NDArray, block: list[int]) -> _PassiveFit:
     """Return the passive fit of G = K / (i omega) of one block with the fewest poles.
 
-    Poles are added where the error is largest. A single pair is also fitted afresh with every
-    number of poles. Data that are not causal or passive themselves may prevent the target from
-    being reached; then the fewest poles within two per cent of the smallest error are taken.
+    Poles are added where the error is largest. A block of one motion is also fitted afresh with
+    every number of poles. Data that are not causal or passive may prevent the target from being
+    reached; then the fewest poles within two per cent of the smallest error are taken.
+
+    `per_error` (frequencies, 6, 6) is the largest relative change of a response per error of K.
     """
     problem = _block_problem(known, per_error, block)
     low, high = known.omega[known.nodes][[0, -1]]
@@ -291,8 +293,8 @@ def _fit_block(known: KnownRadiation, per_error: NDArray, block: list[int]) -> _
             starts.append(starting_poles(order, 4 * low, high))
         if fits:
             error = np.abs(fits[-1].fit(problem.omega) - problem.g) * problem.error_weight
-            worst = problem.omega[error.max(axis=1).argmax()]
-            starts.append(np.append(fits[-1].fit.poles, (1j - START_DAMPING) * worst))
+            worst_omega = problem.omega[error.max(axis=1).argmax()]
+            starts.append(np.append(fits[-1].fit.poles, (1j - START_DAMPING) * worst_omega))
         fits.append(min((_fit_from(problem, poles) for poles in starts), key=lambda f: f.error))
         errors = [f.error for f in fits]
         if errors[-1] <= _TARGET or stalled(errors, _PATIENCE):

@@ -129,13 +129,17 @@ def min_damping(
     minima : list of float
         Frequencies of the negative local minima [rad/s].
     """
-    n, m = b.shape
+    states, dofs = b.shape
     pencil = np.block(
-        [[a, np.zeros((n, n)), b], [np.zeros((n, n)), -a.T, -c.T], [c, b.T, np.zeros((m, m))]]
+        [
+            [a, np.zeros((states, states)), b],
+            [np.zeros((states, states)), -a.T, -c.T],
+            [c, b.T, np.zeros((dofs, dofs))],
+        ]
     )
-    weight = np.concatenate([np.ones(2 * n), 1 / scale])  # balances the pencil
+    weight = np.concatenate([np.ones(2 * states), 1 / scale])  # balances the pencil
     pencil = pencil * weight[:, None] * weight
-    values = eigvals(pencil, block_diag(np.eye(2 * n), np.zeros((m, m))))
+    values = eigvals(pencil, block_diag(np.eye(2 * states), np.zeros((dofs, dofs))))
     values = values[np.isfinite(values)]
     crossings = np.abs(values.imag[np.abs(values.real) < 1e-6 * np.abs(values)])
     crossings = np.unique(crossings[(crossings > 0) & (crossings < 100 * top)])
@@ -153,7 +157,8 @@ def min_damping(
 def check_grid(poles: NDArray, omega: NDArray) -> NDArray:
     """Return frequencies [rad/s] that resolve the peak of every pole and both ends of omega.
 
-    Their number changes only the effort: `min_damping` finds what lies between them.
+    The number of frequencies affects only the effort, because `min_damping` finds any negative
+    damping between them.
     """
     top = omega.max()
     natural = np.abs(poles)[:, None]
@@ -243,7 +248,7 @@ def _minimum_change(root: NDArray, planes: NDArray, levels: NDArray) -> tuple[ND
     (C. L. Lawson and R. J. Hanson, Solving least squares problems, 1974, chapter 23).
     """
     g = planes @ root
-    length = np.maximum(np.linalg.norm(g, axis=1), 1e-300)
+    length = np.maximum(np.linalg.norm(g, axis=1), 1e-300)  # gives each plane a unit normal
     h = levels / length
     largest = max(np.abs(h).max(), 1e-300)  # makes the solution of order one
 

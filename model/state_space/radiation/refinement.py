@@ -206,6 +206,7 @@ class _Refinement:
         responses: ResponseSensitivity,
         limit: NDArray | None = None,
     ) -> None:
+        """List the pairs, build the bases, and express the given fits as the starting unknowns."""
         self.blocks = blocks
         self.known = known
         self.responses = responses
@@ -221,7 +222,8 @@ class _Refinement:
         # The basis of K = s G of each block is made orthonormal over all frequencies of the fit.
         s = 1j * np.concatenate([known.omega, responses.omega])
         self.bases = [RationalBasis(fit.poles) for fit in fits]
-        self.to_rational = [orthogonal(s[:, None] * basis(s))[1] for basis in self.bases]
+        orthogonalised = (orthogonal(s[:, None] * basis(s)) for basis in self.bases)
+        self.to_rational = [matrix for _, matrix in orthogonalised]
         self.at_data = [self._basis(known.omega, b) for b in range(len(fits))]
         self.at_responses = [self._basis(responses.omega, b) for b in range(len(fits))]
 
@@ -243,7 +245,7 @@ class _Refinement:
         offset = 0
         for block, (dofs, fit) in enumerate(zip(self.blocks, fits, strict=True)):
             rational = self.bases[block].coefficients(fit)
-            unknowns = np.linalg.lstsq(self.to_rational[block], rational, rcond=None)[0]
+            unknowns, *_ = np.linalg.lstsq(self.to_rational[block], rational, rcond=None)
 
             # The damping matrix is scaled by its diagonal peaks, because its units are mixed.
             scale = np.sqrt(np.abs(self.known.k[self.known.nodes][:, dofs, dofs]).max(axis=0))
@@ -263,7 +265,7 @@ class _Refinement:
         fits[block] = replace(
             old,
             poles=np.append(old.poles, pole_at(omega, omega * _DECAYS, old.poles)),
-            coefficients=np.pad(old.coefficients, ((0, 2), (0, 0))),
+            coefficients=np.pad(old.coefficients, ((0, 2), (0, 0))),  # zeros for the two new states
         )
         return _Refinement(fits, self.blocks, self.known, self.responses, self.limit)
 
@@ -369,8 +371,8 @@ class _Refinement:
     def _background(self) -> tuple[NDArray, NDArray]:
         """Return the normal equations of K at all frequencies with little weight.
 
-        The damping has more weight where it is small: that is where modes that are damped by drag
-        are.
+        The radiation damping has more weight where it is small, because the modes that only drag
+        damps lie at those frequencies.
         """
         damping = np.abs(self.k.real) / self.peak
         weight = (
@@ -428,7 +430,10 @@ def _solve(
 def _exactly_passive(
     problem: _Refinement, z: NDArray, equations: tuple[NDArray, NDArray]
 ) -> tuple[list[RationalFit], float]:
-    """Remove negative damping between grid points; return the fits and their minimum damping."""
+    """Remove negative damping between grid points; return the fits and their minimum damping.
+
+    The unknowns z solve the normal `equations`. The check grids of `problem` are extended in place.
+    """
     planes = None
     top = problem.known.omega.max() / 2
     for _ in range(_PASSIVITY_ROUNDS):

@@ -70,7 +70,7 @@ class Aerodynamics:
         if key not in self._performance:
             self._performance[key] = blade_performance(
                 self.blade_elements(rotor),
-                rotor_speed=1.0,
+                rotor_speed=1.0,  # any speed gives the same coefficients
                 air_density=air_density,
                 source="blades and aerofoils of AeroDyn",
             )

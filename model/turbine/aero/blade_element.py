@@ -196,6 +196,7 @@ def rotor_loads(
     # Momentum theory fails near standstill. As in AeroDyn, the induction fades out between the
     # tip-speed ratios 2 and 1.
     wake_share = np.clip(speed * rotor.radius / wind - 1, 0.0, 1.0)[..., None]
+    # Without a wake, the dummy ratio 1 avoids a division by zero.
     inflow_ratio = flow.axial / np.where(wake_share > 0, flow.tangential, flow.axial)
     wake = _Wake(rotor, inflow_ratio, flow.attitude, flow.from_shaft)
     axial_induction, tangential_induction = wake_share * np.array(wake.induction())
@@ -207,13 +208,13 @@ def rotor_loads(
     normal = force[..., 0]
     driving = -force[..., 1]
     span = blade.length
-    weights = np.where(wake.ends, 0.0, span) * blade.chord * flow.from_shaft
+    induction_weights = np.where(wake.ends, 0.0, span) * blade.chord * flow.from_shaft
     if rotor.wake.free_ends:
         span = np.where(wake.ends, 0.0, span)
     return RotorLoads(
         thrust=rotor.blades * (normal * np.cos(flow.local_cone)) @ span,
         torque=rotor.blades * driving @ (span * flow.from_shaft),
-        induction=axial_induction.mean(axis=0) @ weights / weights.sum(),
+        induction=axial_induction.mean(axis=0) @ induction_weights / induction_weights.sum(),
         normal=normal,
     )
 
@@ -292,12 +293,12 @@ def blade_performance(
     pitch = _PITCHES if pitch is None else np.asarray(pitch, dtype=float)
     wind = (rotor_speed * rotor.radius / ratio)[:, None]
     loads = rotor_loads(rotor, wind, rotor_speed, pitch, air_density)
-    force = air_density / 2 * np.pi * rotor.radius**2 * wind**2
+    reference_force = air_density / 2 * np.pi * rotor.radius**2 * wind**2
     return RotorPerformance(
         pitch=pitch,
         tip_speed_ratio=ratio,
-        power=ratio[:, None] * loads.torque / (force * rotor.radius),
-        thrust=loads.thrust / force,
+        power=ratio[:, None] * loads.torque / (reference_force * rotor.radius),
+        thrust=loads.thrust / reference_force,
         radius=rotor.radius,
         air_density=air_density,
         source=source,
@@ -335,14 +336,14 @@ def _flow(rotor: BladeElementRotor, wind: NDArray, speed: NDArray, pitch: NDArra
     # a curved blade that pitches turns part of its curve into the plane of rotation
     local_cone = rotor.cone + np.arcsin(np.sin(curve) * np.cos(pitch))
     axial = wind * np.cos(rotor.tilt) * np.cos(local_cone)
-    # wind along the tilted disk, at two azimuths that have the mean square of all
-    along = wind * np.sin(rotor.tilt) * np.sqrt(0.5)
+    # The wind in the tilted disk varies as sin ψ. The two values ±√½ have the same mean square.
+    in_plane_wind = wind * np.sin(rotor.tilt) * np.sqrt(0.5)
     return _Flow(
         from_shaft=from_shaft,
         local_cone=local_cone,
         attitude=blade.twist + np.arctan2(np.sin(pitch), np.cos(curve) * np.cos(pitch)),
         axial=np.stack([axial, axial]),
-        tangential=speed * from_shaft + np.stack([along, -along]),
+        tangential=speed * from_shaft + np.stack([in_plane_wind, -in_plane_wind]),
     )
 
 
@@ -381,7 +382,7 @@ class _Wake:
                 trial = (old + new) / 2
             else:
                 trial = new - new_residual * (new - old) / (new_residual - old_residual)
-            residual = self.residual(trial)[0]
+            residual, _, _ = self.residual(trial)
 
             # The root stays between old and new. Illinois halves the residual of an end that stays.
             crossed = residual * new_residual < 0

@@ -21,7 +21,7 @@ import numpy as np
 import scipy
 from numpy.typing import ArrayLike, NDArray
 
-from model.conventions import PLATFORM_DOFS, freeze, rotation, skew
+from model.conventions import freeze, rotation, skew
 from model.describe import brief_repr
 from model.dynamics.dofs import platform_rotation, reindex
 from model.environment.rotor_wind import rotor_sensitivity
@@ -260,6 +260,7 @@ def performance_in_turbulence(rotor: RotorPerformance, intensity: ArrayLike) -> 
     pitch = rotor.pitch
     intensity = np.broadcast_to(intensity, len(ratio))[:, None]
     thrust, torque = np.zeros((2, len(ratio), len(pitch)))
+    # Gauss-Hermite quadrature over the local wind, as a ratio to the mean wind.
     for node, weight in zip(nodes, weights / weights.sum(), strict=True):
         wind_ratio = np.maximum(1 + intensity * node, 0.1)
         local_ratio = np.clip(ratio / wind_ratio, ratio[0], ratio[-1])
@@ -316,8 +317,8 @@ def rotor_derivatives(
             f"{rotor_speed:g} rad/s must be positive"
         )
     ratio = rotor_speed * rotor.radius / wind_speed
-    _inside("tip speed ratio", ratio, rotor.tip_speed_ratio, 1.0, "")
-    _inside("blade pitch", pitch, rotor.pitch, 180 / np.pi, " deg")
+    _require_in_table("tip speed ratio", ratio, rotor.tip_speed_ratio, scale=1.0, unit="")
+    _require_in_table("blade pitch", pitch, rotor.pitch, scale=180 / np.pi, unit=" deg")
 
     force = rotor.pressure_area * wind_speed**2
     fields = {}
@@ -414,7 +415,7 @@ def operating_schedule(
     speed = np.clip(best_ratio * wind / rotor.radius, minimum_speed, rated_speed)
     ratio = speed * rotor.radius / wind
     for value in (ratio.min(), ratio.max()):
-        _inside("tip speed ratio", value, rotor.tip_speed_ratio, 1.0, "")
+        _require_in_table("tip speed ratio", value, rotor.tip_speed_ratio, scale=1.0, unit="")
 
     # The power (winds, pitches) on a fine grid from fine pitch towards feather
     pitch = np.linspace(fine, rotor.pitch[-1], 4001)
@@ -425,21 +426,22 @@ def operating_schedule(
         * rotor.torque_spline.ev(ratio[:, None], pitch)
     )
 
-    # From the pitch below rated power, the search goes to the first that does not exceed it.
+    # The search starts at fine pitch or, at the minimum speed, at the pitch of maximum power. It
+    # ends at the first pitch whose power is at most the rated power; index 0 if there is none.
     at_minimum_speed = (best_ratio * wind / rotor.radius < minimum_speed) & np.isfinite(rated_power)
     start = np.where(at_minimum_speed, np.argmax(power, axis=1), 0)
     beyond = np.arange(len(pitch)) >= start[:, None]
     above_rated = power[np.arange(len(wind)), start] > rated_power
-    first = np.argmax(beyond & (power <= rated_power), axis=1)
-    if np.any(above_rated & (first == 0)):
-        bad = wind[above_rated & (first == 0)][0]
+    end = np.argmax(beyond & (power <= rated_power), axis=1)
+    if np.any(above_rated & (end == 0)):
+        failing_wind = wind[above_rated & (end == 0)][0]
         raise ValueError(
             f"no pitch up to {np.degrees(rotor.pitch[-1]):g} deg holds {rated_power / 1e6:g} MW at "
-            f"{bad:g} m/s"
+            f"{failing_wind:g} m/s"
         )
     scheduled_pitch = pitch[start]
     scheduled_pitch[above_rated] = _crossing(
-        power[above_rated], pitch, first[above_rated], rated_power
+        power[above_rated], pitch, end[above_rated], rated_power
     )
 
     area = rotor.pressure_area
@@ -469,13 +471,14 @@ def rotor_frame(structure: TurbineStructure, dofs: Sequence[str], point: ArrayLi
     """
     position = dict(zip(dofs, np.asarray(point), strict=True))
     pose = upright_pose(structure, {mode: position.get(mode, 0.0) for mode in TOWER_MODES})
-    heel = rotation([position.get(dof, 0.0) for dof in PLATFORM_DOFS[3:]])
-    upright = pose.nacelle_motion(pose.apex[0], RIGID_ROTOR_DOFS)
+    heel = rotation([position.get(dof, 0.0) for dof in ("roll", "pitch", "yaw")])
+    (apex,) = pose.apex  # a batch of one pose
+    upright = pose.nacelle_motion(apex, RIGID_ROTOR_DOFS)
     # Platform motions are rotated into the heeled axes, and the hub's motion back into fixed axes.
     motion = np.kron(np.eye(2), heel) @ upright @ platform_rotation(RIGID_ROTOR_DOFS, heel).T
     return RotorFrame(
-        axis=heel @ pose.shaft[0, :, 0],
-        hub=heel @ pose.apex[0],
+        axis=heel @ pose.shaft[0, :, 0],  # the x axis of the shaft
+        hub=heel @ apex,
         arm=heel @ (pose.apex - pose.top)[0],
         motion=reindex(motion, RIGID_ROTOR_DOFS, tuple(dofs)),
     )
@@ -622,11 +625,16 @@ def operating_turbine(
         gradient_arm = rotor_sensitivity(
             blades.diameter, blades.blades, rotor.rotor_speed, rotor.wind_speed
         ).gradient_arm
+
+    # Newton's method finds the tower deflection. That changes the matrices by only about 1 %, so
+    # four steps suffice.
     deflection = np.zeros(len(modes))
-    # the deflection changes the matrices by its own slope, about 1e-2: four steps reach rounding
+    tower = slice(6, None)
     for _ in range(4 if modes else 1):
         turbine = _with_rotor_loads(structure, modes, rotor, deflection, gradient_arm, collective)
-        deflection = deflection + np.linalg.solve(turbine.stiffness[6:, 6:], turbine.force[6:])
+        deflection = deflection + np.linalg.solve(
+            turbine.stiffness[tower, tower], turbine.force[tower]
+        )
     return turbine
 
 
@@ -685,7 +693,7 @@ def best_point(rotor: RotorPerformance, fine_pitch: float | None) -> tuple[float
         if fine_pitch is None
         else np.array([fine_pitch])
     )
-    _inside("fine pitch", pitch[0], rotor.pitch, 180 / np.pi, " deg")
+    _require_in_table("fine pitch", pitch[0], rotor.pitch, scale=180 / np.pi, unit=" deg")
     power = ratio[:, None] * rotor.torque_spline(ratio, pitch)
     i, j = np.unravel_index(np.argmax(power), power.shape)
     return float(ratio[i]), float(pitch[j])
@@ -703,8 +711,11 @@ def _crossing(power: NDArray, pitch: NDArray, first: NDArray, level: float) -> N
     return pitch[before] + fraction * (pitch[first] - pitch[before])
 
 
-def _inside(what: str, value: float, grid: NDArray, scale: float, unit: str) -> None:
-    """Raise ValueError for a value outside the range of the table."""
+def _require_in_table(what: str, value: float, grid: NDArray, scale: float, unit: str) -> None:
+    """Raise ValueError for a value outside the range of the table.
+
+    The message names the quantity as `what`, and shows its values times `scale` in the `unit`.
+    """
     if not grid[0] - 1e-9 <= value <= grid[-1] + 1e-9:
         raise ValueError(
             f"{what} {value * scale:.4g} lies outside the rotor table ({grid[0] * scale:g} to "

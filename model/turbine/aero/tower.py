@@ -129,7 +129,8 @@ def with_tower_drag(
     motion = pose.tower_motion(turbine.dofs)
     factor = air_density / 2 * tower.areas(structure.tower)
     wind = np.tile([turbine.wind_speed, 0.0, 0.0], (len(factor), 1))
-    mean, slope = cross_flow_drag(factor, wind, np.array([0.0, 0.0, 1.0]))
+    mean, slope = cross_flow_drag(factor, wind, axis=np.array([0.0, 0.0, 1.0]))
+    # Virtual work over the nodes n, the directions k and l, and the DOFs i and j.
     return replace(
         turbine,
         force=turbine.force + np.einsum("nki,nk->i", motion, mean),

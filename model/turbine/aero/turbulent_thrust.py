@@ -127,9 +127,10 @@ def _thrust(rotor: RotorPerformance, speeds: NDArray, rotor_speed: float, pitch:
 def _pitch_of_thrust(
     rotor: RotorPerformance, wind_speed: float, rotor_speed: float, thrust: float
 ) -> float:
-    """Return the blade pitch [rad] towards feather at which the table has a thrust.
+    """Return the blade pitch [rad] at which the table gives a thrust [N].
 
-    If the table has less thrust, it is the pitch of its largest thrust.
+    The pitch lies on the feather side of the largest thrust. If even that thrust is too small, its
+    pitch is returned.
     """
     ratio = rotor_speed * rotor.radius / wind_speed
     if not rotor.tip_speed_ratio[0] <= ratio <= rotor.tip_speed_ratio[-1]:

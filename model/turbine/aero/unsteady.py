@@ -141,11 +141,12 @@ def unsteady_slopes(
     speed = np.maximum(speed, MIN_SPEED)
     attack = wrapped(np.asarray(attack, dtype=float))
     s = 1j * np.asarray(omega)[:, None] * blade.chord / (2 * speed)  # i times the reduced frequency
+    # Inactive sections get a dummy slope, which avoids a division by zero.
     slope = np.where(unsteady.active, unsteady.slope, 1.0)
     if unsteady.model in (GONZALEZ, MINNEMA_PIERCE):
         mach = np.minimum(speed / unsteady.sound_speed, MAX_MACH)
         effective, separation, added = _beddoes_leishman_filters(unsteady, s, slope, mach)
-        slope = slope / np.sqrt(1 - mach**2)
+        slope = slope / np.sqrt(1 - mach**2)  # Prandtl-Glauert
     else:
         effective, separation, added = _hgm_filters(unsteady, s)
 
@@ -266,7 +267,7 @@ class StaticRelations:
         attached = self.attached(effective)
         static, chordwise = self.static(effective)
         steady_point = self._kirchhoff(static, attached)
-        limit = np.zeros_like(static) if model == MINNEMA_PIERCE else static / 2
+        limit = np.zeros_like(static) if model == MINNEMA_PIERCE else static / 2  # at f = 1
         separated = np.divide(
             static - attached * steady_point, 1 - steady_point, out=limit, where=steady_point < 1
         )
@@ -279,7 +280,7 @@ class StaticRelations:
             chordwise = self.suction(attack, effective) * (np.sqrt(points[1]) - _CHORDWISE_OFFSET)
             return np.stack(_reflected(force, chordwise, attack))
 
-        drag = self.polar(effective)[1]
+        _, drag = self.polar(effective)
         if model == OYE:
             return np.stack([force, drag])
 
@@ -288,7 +289,7 @@ class StaticRelations:
         lift = force
         if model == HGM_VORTEX:  # its attached flow follows the polar where that is steeper
             force = static + (point - steady_point) * (attached - separated)
-            lift = _reflected(force, chordwise, attack)[0]
+            lift, _ = _reflected(force, chordwise, attack)
         return np.stack([lift, drag * (1 + separation_drag) + (attack - effective) * force])
 
 
@@ -303,17 +304,19 @@ def _ratio(static: NDArray, attached: NDArray) -> NDArray:
 
 
 def _gains(sections: StaticRelations, attack: NDArray, amplitude: float) -> tuple[NDArray, NDArray]:
-    """Slopes (sections, 2) of Cl and Cd through the effective angle and the separation points.
+    """Return the slopes of Cl and Cd due to the effective angle, and due to the separation points.
 
-    The first harmonic of a static relation is its slope averaged with the weight of a semicircle.
+    Both (sections, 2) are per radian of an oscillation with an `amplitude` about the angles of
+    `attack` [rad]. The first harmonic of a static relation is its slope averaged with the weight of
+    a semicircle.
     """
     edges = np.linspace(-1, 1, _INTERVALS + 1)
     centres = midpoints(edges)
     weight = np.sqrt(1 - centres**2)
-    weight /= weight.sum() * amplitude * (edges[1] - edges[0])
+    weight /= weight.sum() * amplitude * (edges[1] - edges[0])  # turns differences into slopes
 
-    # Across each interval of the oscillation, the two vary separately. The difference along one
-    # of them is averaged over both values of the other.
+    # In each interval of the oscillation, effective angle and separation points vary separately.
+    # The difference in one of them is averaged over both values of the other.
     low, middle, high = (attack[:, None] + amplitude * x for x in (edges[:-1], centres, edges[1:]))
     before, after = sections.separation(low), sections.separation(high)
     corners = [

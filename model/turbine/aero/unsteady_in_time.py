@@ -56,13 +56,13 @@ def unsteady_coefficients(
     speed = np.maximum(speed, MIN_SPEED)
     travel = 2 * speed * step / blade.chord  # semichords per step
     # Beyond the cut-out the model has no weight, and its states must not follow reversed flow.
-    limited = np.clip(attack, -unsteady.cutout, unsteady.cutout)
+    limited_attack = np.clip(attack, -unsteady.cutout, unsteady.cutout)
     if unsteady.model in (GONZALEZ, MINNEMA_PIERCE):
         mach = np.minimum(speed / unsteady.sound_speed, MAX_MACH)
-        lagging = _beddoes_leishman(blade, unsteady, limited, travel, mach)
+        lagging = _beddoes_leishman(blade, unsteady, limited_attack, travel, mach)
     else:
-        lagging = _hgm(blade, unsteady, limited, travel)
-    lagging[1] += unsteady.zero_lift_drag
+        lagging = _hgm(blade, unsteady, limited_attack, travel)
+    lagging[1] += unsteady.zero_lift_drag  # from Cd - Cd0 to Cd
     return polar + unsteady.share(attack) * (lagging - polar)
 
 
@@ -79,7 +79,8 @@ def _hgm(
     if unsteady.model != OYE:
         effective = _behind_shed_wake(unsteady, *_in_substeps(attack, travel))[::_SUBSTEPS]
         pressure_angle = _lagged(effective.copy(), travel / unsteady.pressure_lag)
-    point = _lagged(static.separation(pressure_angle.T)[0].T, travel / unsteady.separation_lag)
+    steady_point, _ = static.separation(pressure_angle.T)
+    point = _lagged(steady_point.T, travel / unsteady.separation_lag)
     point = point.clip(0, 1)  # the trapezoidal rule overshoots after a jump
     return static.coefficients(attack.T, effective.T, point.T[None]).mT
 
@@ -165,6 +166,7 @@ def _separation_points(steady: NDArray, steps: NDArray, rising: NDArray) -> NDAr
     points = steady.copy()
     for k in range(1, len(steps)):
         for n in range(steps.shape[1]):
+            # The state of the flow follows from point 0, that of the normal force.
             target = (steady[0, k, n] + steady[0, k - 1, n]) / 2
             if target >= points[0, k - 1, n]:  # the flow reattaches
                 factor = 0.75 if rising[k, n] else 0.5

@@ -27,7 +27,7 @@ class WakeTable:
     def __init__(self, rotor: BladeElementRotor, from_shaft: NDArray) -> None:
         self.rotor = rotor
         self.from_shaft = from_shaft
-        self._middle = _MIDDLE_RATIO * from_shaft / from_shaft[-1]  # tangential over axial flow
+        self._middle_speed_ratio = _MIDDLE_RATIO * from_shaft / from_shaft[-1]  # tangential / axial
         self._solved: dict[int, NDArray] = {}
 
     def _at_pitch(self, steps: int) -> NDArray:
@@ -39,9 +39,9 @@ class WakeTable:
         if steps not in self._solved:
             direction = np.linspace(1e-4, 1 - 1e-4, _DIRECTIONS + 1)[:, None]
             attitude = self.rotor.blade.twist + steps * _PITCH_STEP
-            flow = np.stack(
-                np.broadcast_arrays(direction, (1 - direction) * self._middle, attitude), -1
-            )
+            # Only the ratio of the two velocities matters.
+            axial, tangential = direction, (1 - direction) * self._middle_speed_ratio
+            flow = np.stack(np.broadcast_arrays(axial, tangential, attitude), axis=-1)
             induced = induced_velocity(self.rotor, flow, self.from_shaft)
             self._solved[steps] = induced / flow[..., :2]
         return self._solved[steps]
@@ -52,7 +52,11 @@ class WakeTable:
         The arguments (instants, sections) are the flow without a wake, as in `section_forces`.
         """
         valid = (axial > 0) & (tangential > 0)  # momentum theory does not apply to reversed flow
-        direction = np.divide(axial, axial + tangential / self._middle, out=0 * axial, where=valid)
+        # The coordinates of the table: the direction, from 0 for tangential to 1 for axial flow,
+        # and the blade pitch in steps.
+        direction = np.divide(
+            axial, axial + tangential / self._middle_speed_ratio, out=0 * axial, where=valid
+        )
         pitch = (attitude - self.rotor.blade.twist) / _PITCH_STEP
 
         lowest, highest = int(np.floor(pitch.min())), int(np.ceil(pitch.max()))

@@ -122,7 +122,7 @@ class BladeElementsInPose:
         K (r / R) tan(χ / 2) cos ψ, with the azimuth ψ from the downwind edge of the disk.
         `skew` (2, elements) holds the ratio of the wake angle χ to that of the wind, and K / R.
         """
-        local = np.einsum("...ij,...j->...i", self.axes, relative)
+        velocity = np.einsum("...ij,...j->...i", self.axes, relative)
 
         angle_ratio, gain = skew
         disk_wind = relative.mean(axis=(1, 2), keepdims=True)
@@ -132,8 +132,8 @@ class BladeElementsInPose:
         wake_angle = np.minimum(angle_ratio * np.arctan2(in_plane, axial), np.pi / 2)
         increase = gain * np.tan(wake_angle / 2) * (self.radial @ disk_wind.mT)[..., 0] / in_plane
 
-        others = np.stack(np.broadcast_arrays(self.attitude, increase), axis=-1)
-        return np.concatenate([local, others], axis=-1)
+        attitude_and_skew = np.stack(np.broadcast_arrays(self.attitude, increase), axis=-1)
+        return np.concatenate([velocity, attitude_and_skew], axis=-1)
 
     def loads(self, force: NDArray) -> NDArray:
         """Return the loads (poses, azimuths, rows) of forces (..., elements, 2) along the axes."""
@@ -197,6 +197,7 @@ class AerodynamicLoads:
         """
         elements = self.elements
         air = self.air
+        # The axial and tangential flow per standard deviation of each turbulence component.
         spread = elements.axes[0] @ (air.wind.axes * air.within * COMPONENT_RATIOS)
         floor = _MINIMUM_ANGLE**2 * (elements.relative[0] ** 2).sum(axis=-1) + 1e-12
         return np.linalg.cholesky(
@@ -210,7 +211,7 @@ class AerodynamicLoads:
         The velocity [m/s] is the expected value in the axial turbulence. The slopes (..., 2, 4) are
         central differences with respect to the flow; that of the skew is zero.
         """
-        flow = self.elements.flow(self.elements.relative, np.zeros(2))[0, ..., :SKEW]
+        flow = self.elements.flow(self.elements.relative, skew=np.zeros(2))[0, ..., :SKEW]
         if not self.air.operating:
             return np.zeros((*flow.shape[:2], 2)), np.zeros((*flow.shape[:2], 2, 4))
 
@@ -221,6 +222,7 @@ class AerodynamicLoads:
         attitude_step = np.full_like(axial_step, 0.01)
         steps = np.stack([axial_step, tangential_step, attitude_step], axis=-1) + 1e-9
 
+        # Seven flows are solved: the mean, then each of its three components raised, then lowered.
         changes = np.vstack([np.zeros(3), np.eye(3), -np.eye(3)])[:, None, None] * steps
         from_shaft = np.linalg.norm(self.elements.radial[0], axis=-1)
         induced = induced_velocity(self.blades, flow + changes, np.maximum(from_shaft, 1e-6))
@@ -354,7 +356,8 @@ class AerodynamicLoads:
         force = scale * (lift * across + drag * inflow)
 
         # α = atan2(axial, tangential) - attitude follows the flow and what that induces.
-        attack_per_flow = np.hstack([across / speed**2, np.tile([-1.0, 0.0], (len(speed), 1))])
+        per_attitude_and_skew = np.tile([-1.0, 0.0], (len(speed), 1))
+        attack_per_flow = np.hstack([across / speed**2, per_attitude_and_skew])
         return inflow_lag + force[..., None] * (attack_per_flow[:, None] @ (np.eye(4) + wake))
 
     @cached_property
@@ -411,6 +414,7 @@ class AerodynamicLoads:
         count = len(values)
         if self.state.kinematics.locked:
             return values
+        # Zero padding of the spectrum, without its Nyquist term.
         matrix = FINE * np.fft.irfft(np.fft.rfft(np.eye(count), axis=0)[:-1], FINE * count, axis=0)
         return np.tensordot(matrix, values, 1)
 
@@ -427,6 +431,7 @@ class AerodynamicLoads:
             harmonics = np.fft.rfft(variation, axis=0)
             lag = self.element_lag(self.state.rotor_speed * np.arange(len(harmonics)))
             force += np.fft.irfft((lag @ harmonics[..., None])[..., 0], len(force), axis=0)
+        # a: azimuth, e: element, p: row, i: component of the force
         return np.einsum("aepi,aei->ap", self.refined(self.unit_loads), force)
 
     def _tower_influence(self) -> NDArray:
@@ -539,9 +544,9 @@ class AerodynamicLoads:
         These are the longitudinal and the lateral wind speed, and the vertical and the lateral
         gradient of the longitudinal wind speed about the rotor apex.
         """
-        along, aside, up = self.air.wind.axes.T
+        along, lateral, up = self.air.wind.axes.T
         arm = position - self.state.pose.apex[0]
-        patterns = along, aside, (arm @ up)[..., None] * along, (arm @ aside)[..., None] * along
+        patterns = along, lateral, (arm @ up)[..., None] * along, (arm @ lateral)[..., None] * along
         return np.stack(np.broadcast_arrays(*patterns))
 
     @cached_property

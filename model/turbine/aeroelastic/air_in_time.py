@@ -61,6 +61,7 @@ class AirInTime:
         blocks = [slice(k, k + _BLOCK) for k in range(0, len(time), _BLOCK)]
         loads = np.empty((len(time), len(kinematics.rows)))
         flow = np.empty((len(time), len(kinematics.azimuth), *self.mean.flow.shape[1:]), np.float32)
+        # The flow without the wake is (instants, blades, elements, 4).
         for block in blocks:
             flow[block], loads[block] = self._flow_and_drag(
                 time[block], coordinates[block], rates[block]
@@ -94,6 +95,7 @@ class AirInTime:
         blade = self.air.aerodynamics.blade
         wind = self.air.wind
         pose = Pose(self.state.kinematics, coordinates)
+        # The velocities of points are finite differences to a slightly later pose.
         later = Pose(self.state.kinematics, coordinates + _INSTANT * rates)
 
         def varying_wind(points: NDArray, later_points: NDArray) -> NDArray:
@@ -134,7 +136,7 @@ class AirInTime:
         up = pose.platform[..., 2]
         height = np.einsum("tbei,ti->tbe", points - pose.origin[:, None, None], up)
         beside = np.nonzero(height < influence.tower.height[-1] + influence.tower.diameter[-1] / 2)
-        instant = beside[0]
+        instant, _, _ = beside
         height = height[beside]
 
         # Each point meets the flow around the section of the tower at its height.
@@ -149,6 +151,7 @@ class AirInTime:
         aside = np.cross(up[instant], wind)
         arm = points[beside] - centre
         speed = np.sqrt(np.vecdot(wind, wind))
+        # The disturbance along and across the wind, as fractions of its speed.
         u, v = influence.velocity(
             np.vecdot(arm, wind) / speed, np.vecdot(arm, aside) / speed, height
         )

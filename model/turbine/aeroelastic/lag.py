@@ -52,6 +52,8 @@ class Lag:
         self.speed = state.rotor_speed
         element_lag = loads.element_lag(self.speed * _RATIOS)
 
+        # The wind acts through weighted sums w of the flow components c, over azimuths a and
+        # elements e. They are evaluated for each wind input k.
         self.weights, per_sum = _wind_shapes(loads, element_lag)
         wind = loads.flow_change(loads.wind_patterns(loads.elements.points.position[0]))
         azimuths = len(self.weights)
@@ -60,7 +62,8 @@ class Lag:
         # The flow (azimuths, elements, 4, inputs) of displacements, velocities and wind sums
         d_position, d_velocity = (state.widened(flow) for flow in loads.flow_by_motion)
         d_position[..., [DRIVETRAIN, GENERATOR]] = 0.0  # the azimuth does not change mean loads
-        per_displacement = d_position @ columns[0] + d_velocity @ columns[1]
+        coordinates_per_dof, rates_per_dof = columns
+        per_displacement = d_position @ coordinates_per_dof + d_velocity @ rates_per_dof
         flow = np.concatenate([per_displacement, d_velocity @ rates, per_sum], axis=-1)
 
         def lag_loads(order: int) -> NDArray:
@@ -133,6 +136,7 @@ def _wind_shapes(loads: AerodynamicLoads, element_lag: NDArray) -> tuple[NDArray
     cholesky = np.kron(np.linalg.cholesky(correlation + 1e-9 * np.eye(len(radius))), np.eye(2))
 
     # The rows have different units, so each is divided by its quasi-steady load at four azimuths.
+    # Indices: azimuth a, row p, element e, force component i, flow component c, frequency f.
     unit_loads = loads.unit_loads[:: len(azimuth) // 4].transpose(0, 2, 1, 3)
     steady = np.einsum("apei,eic->apec", unit_loads, loads.slopes.mean(axis=0)[..., VELOCITY])
     size = np.linalg.norm(steady, axis=(2, 3))
@@ -142,12 +146,14 @@ def _wind_shapes(loads: AerodynamicLoads, element_lag: NDArray) -> tuple[NDArray
     lags = np.einsum("apei,feic->fapec", unit_loads, element_lag[_RANKED, ..., VELOCITY])
     lags = lags.reshape(-1, len(cholesky))
     gram = cholesky.T @ (lags.conj().T @ lags).real @ cholesky
-    directions = np.linalg.eigh(gram)[1][:, -_WIND_SHAPES:]
+    directions = np.linalg.eigh(gram).eigenvectors[:, -_WIND_SHAPES:]
     weights = np.linalg.solve(cholesky.T, directions).reshape(len(radius), 2, -1)
     shapes = (cholesky @ directions).reshape(len(radius), 2, -1)
 
     # Each shape along the blade has a collective, a cosine and a sine part of unit mean square.
-    parts = np.stack([azimuth**0, 2**0.5 * np.cos(azimuth), 2**0.5 * np.sin(azimuth)], axis=1)
+    parts = np.stack(
+        [np.ones_like(azimuth), 2**0.5 * np.cos(azimuth), 2**0.5 * np.sin(azimuth)], axis=1
+    )
     disk = len(azimuth), len(radius)
     winds = np.einsum("am,ecw->aecmw", parts, shapes).reshape(*disk, 2, -1)
     weights = np.einsum("am,ecw->aemwc", parts, weights).reshape(*disk, -1, 2)

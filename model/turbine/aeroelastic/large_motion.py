@@ -55,13 +55,15 @@ class LargeRotations(Force, NonlinearForce):
     def __init__(
         self, turbine: AeroelasticTurbine, platform: RigidBody, record: PeriodicRecord, weak: bool
     ) -> None:
+        """Replace the platform by point masses, and linearise the loads of all masses."""
         self.turbine = turbine
         self.record = record
         self.weak = weak
         self.dofs = turbine.dofs
         self.names = (*turbine.channels.names, "PtfmRoll", "PtfmPitch", "PtfmYaw")
 
-        # Seven point masses have the inertia of the platform: two on each principal axis.
+        # Seven point masses have the inertia of the platform: one at its centre, and two at
+        # ±1 m on each principal axis. The eigenvalues are the moments ∫ x² dm along these axes.
         moments, axes = np.linalg.eigh(
             np.trace(platform.inertia) / 2 * np.eye(3) - platform.inertia
         )
@@ -106,8 +108,10 @@ class LargeRotations(Force, NonlinearForce):
         loads[:, :3] += self.platform_masses @ platform
         loads[:, 3:6] += self.platform_masses @ np.cross(arms, platform)
 
-        sensed = (accelerations[-1][:, None] @ pose.shaft)[:, 0]
+        *_, imu_acceleration = accelerations
+        sensed = (imu_acceleration[:, None] @ pose.shaft)[:, 0]  # in the axes of the shaft
         loads[:, np.isin(kinematics.rows, ACCELERATIONS)] = sensed
+        # The aerodynamic hub loads and the equation of the generator get none of these loads.
         return loads * ~np.isin(kinematics.rows, (THRUST_ROW, TORQUE_ROW, COORDINATES[GENERATOR]))
 
     def _acceleration(self, series: NDArray) -> NDArray:
@@ -149,7 +153,7 @@ class LargeRotations(Force, NonlinearForce):
         mean = self.state.coordinates
         to_coordinates, _, _ = self.turbine.columns
         displacement = self.record.series(motion @ to_coordinates.T, _STEP)
-        displacement[:, [GENERATOR, PITCH]] = 0.0
+        displacement[:, [GENERATOR, PITCH]] = 0.0  # azimuth and blade pitch keep their means
         pose = Pose(self.state.kinematics, mean + displacement)
 
         loads = self._mass_loads(pose, list(map(self._acceleration, self._points(pose))))
@@ -160,6 +164,7 @@ class LargeRotations(Force, NonlinearForce):
 
         # OpenFAST reports Euler angles, which are not linear in the rotations of this model.
         angles = Rotation.from_matrix(pose.platform).as_euler("ZYX")[:, ::-1]
-        mean_angles, jacobian = euler_angles(mean[3:6])
-        angles -= mean_angles + displacement[:, 3:6] @ jacobian.T
+        rotations = slice(3, 6)
+        mean_angles, jacobian = euler_angles(mean[rotations])
+        angles -= mean_angles + displacement[:, rotations] @ jacobian.T
         return self.record.amplitudes(np.hstack([loads @ self.turbine.row_selection.T, angles]))

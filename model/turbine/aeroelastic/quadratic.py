@@ -53,8 +53,9 @@ def quadratic_forces(loads: AerodynamicLoads) -> NDArray:
     levels = np.reshape(np.meshgrid(nodes, nodes), (2, -1))
     probability = np.outer(weights, weights).ravel() / weights.sum() ** 2
 
-    std = air.within * COMPONENT_RATIOS[1:]
-    gusts = (air.wind.axes[:, 1:] * std) @ levels
+    v_and_w = slice(1, 3)
+    std = air.within * COMPONENT_RATIOS[v_and_w]
+    gusts = (air.wind.axes[:, v_and_w] * std) @ levels
     flow = loads.flow[..., VELOCITY, None] + loads.elements.axes[0] @ gusts
     axial, tangential = flow.transpose(2, 3, 0, 1)  # (gusts, azimuths, elements)
     forces = section_forces(blade, axial, tangential, loads.flow[..., ATTITUDE], air.density)
@@ -94,6 +95,7 @@ def product_spectra(
     pairs = (slow[_FIRST] * fast[_SECOND] + slow[_SECOND] * fast[_FIRST]) / 2
     rates = coherence_rate(wind, eddies)
     rate = rates.sum(axis=0)
-    # The loads interpolate a product between the nodes, but the blades meet interpolated factors.
+    # Interpolation on the wind grid loses variance. The loads will interpolate the product, but the
+    # blades meet interpolated factors, so the loss of the factors replaces that of the product.
     retained = grid.retained(wind, rates).prod(axis=0) / grid.retained(wind, rate)
     return pairs * retained * np.diff(edges, axis=0), rate

@@ -57,37 +57,44 @@ class WindOfField(RecordedWind):
         """
         turbine = self.turbine
         record = self.record
-        air = turbine.aerodynamic
+        aero = turbine.aerodynamic
         state = turbine.state
-        displaced = (self.offset + record.series(motion, self.step)) @ turbine.columns[0].T
+        to_coordinates, _, _ = turbine.columns
+        displacement = (self.offset + record.series(motion, self.step)) @ to_coordinates.T
 
         # The blades are interpolated between the azimuths of the kinematics.
         shares = turbine.kinematics.shares(self.azimuth)
-        hub = displaced @ state.widened(state.slope(state.varied.apex)).T
-        elements = np.tensordot(shares, air.elements.points.position[0], 1) + hub[:, None, None]
+        hub_shift = displacement @ state.widened(state.slope(state.varied.apex)).T
+        elements = (
+            np.tensordot(shares, aero.elements.points.position[0], 1) + hub_shift[:, None, None]
+        )
         wind = self.at(self.time, elements)
 
         # The same shares give their wind back to those azimuths, at which the weights are known.
         at_azimuths = shares.swapaxes(1, 2).astype(np.float32) @ wind.reshape(*wind.shape[:2], -1)
-        sums = at_azimuths.reshape(len(wind), -1) @ self._weights / wind.shape[1]
+        blade_count = wind.shape[1]
+        sums = at_azimuths.reshape(len(wind), -1) @ self._weights / blade_count
 
-        d_position = state.widened(state.slope(air.tower_points(state.varied)))
-        nodes = air.tower_points(state.pose) + np.tensordot(displaced, d_position, (1, 2))
-        sensitivity = air.tower_sensitivity @ air.air.wind.axes
-        tower = np.tensordot(self.at(self.time, nodes), sensitivity, ((1, 2), (0, 2)))
+        # The tower samples the wind at its displaced drag nodes.
+        d_position = state.widened(state.slope(aero.tower_points(state.varied)))
+        nodes = aero.tower_points(state.pose) + np.tensordot(displacement, d_position, (1, 2))
+        sensitivity = aero.tower_sensitivity @ aero.air.wind.axes
+        on_tower = np.tensordot(self.at(self.time, nodes), sensitivity, ((1, 2), (0, 2)))
 
         # The sums are the wind inputs, the loads of the blades, and the inputs of the lags.
-        sums, tower = record.amplitudes(sums), record.amplitudes(tower)
+        sums, on_tower = record.amplitudes(sums), record.amplitudes(on_tower)
         self.effective = sums[:, 0]
-        on_blades, lag_sums = np.split(sums[:, WIND_INPUTS:], [tower.shape[1]], axis=1)
+        on_blades, lag_sums = np.split(sums[:, WIND_INPUTS:], [on_tower.shape[1]], axis=1)
 
         # By Parseval's theorem, the effective wind speed has the variance Σ |amplitude|² / 2.
-        blade = air.air.aerodynamics.blade
+        blade = aero.air.aerodynamics.blade
         variance = np.average(wind[..., 0].var(axis=(0, 1)), weights=blade.radius * blade.length)
         self.within = max(variance - (np.abs(self.effective[1:]) ** 2).sum() / 2, 0.0) ** 0.5
 
         resolved = slice(len(self.time) // 2)  # below the Nyquist frequency of the sampling
-        parts = (part[resolved, ..., None] for part in (on_blades, lag_sums, tower, self.effective))
+        parts = (
+            part[resolved, ..., None] for part in (on_blades, lag_sums, on_tower, self.effective)
+        )
         loads = np.zeros((len(motion), len(turbine.wind_loads)), complex)
         loads[resolved] = turbine.wind_rows(record.omega[resolved], *parts)[..., 0]
         return loads

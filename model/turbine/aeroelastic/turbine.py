@@ -157,7 +157,7 @@ class AeroelasticTurbine(LinearTurbine):
 
     @property
     def may_stop(self) -> bool:
-        """Whether the periodic torque of an idling rotor exceeds that which its speed balances."""
+        """Whether the periodic torque can bring an idling rotor to rest, if inertia is ignored."""
         if not self.idling:
             return False
         k = self.dofs.index(_SPEED)
@@ -217,6 +217,7 @@ class AeroelasticTurbine(LinearTurbine):
         In closed loop, `rotor_speed` is the angular momentum of rotor and generator over their
         inertia. The generator then turns against the nacelle and the vibration of the rotor.
         """
+        # The empty name matches no coordinate, so the columns of the signals start as zeros.
         moving = tuple(dof if dof not in ROTOR_SIGNALS else "" for dof in self.dofs)
         rates = reindex(np.eye(len(COORDINATES)), COORDINATES, moving)
         position = rates.copy()
@@ -367,11 +368,11 @@ class AeroelasticTurbine(LinearTurbine):
     @cached_property
     def point(self) -> NDArray:
         """The mean state (dofs,) in the degrees of freedom."""
-        known = dict(zip(COORDINATES, self.state.coordinates, strict=True))
-        known[_SPEED] = self.state.rotor_speed
+        mean_by_name = dict(zip(COORDINATES, self.state.coordinates, strict=True))
+        mean_by_name[_SPEED] = self.state.rotor_speed
         if self.signals is not None:
-            known |= dict(zip(ROTOR_SIGNALS, self.signals, strict=True))
-        return np.array([known[dof] for dof in self.dofs])
+            mean_by_name |= dict(zip(ROTOR_SIGNALS, self.signals, strict=True))
+        return np.array([mean_by_name[dof] for dof in self.dofs])
 
     @cached_property
     def wind_loads(self) -> NDArray:
@@ -414,6 +415,7 @@ class AeroelasticTurbine(LinearTurbine):
         controls = None
         if self.operating and self.signals is None:
             controls = PitchInput(self.state.coordinates[PITCH], self.pitch_derivative[:dof_count])
+        longitudinal, gradients = 0, slice(2, None)  # among the wind inputs
         return TurbineMatrices(
             dofs=self.dofs,
             mass=loads.mass[:dof_count],
@@ -421,8 +423,8 @@ class AeroelasticTurbine(LinearTurbine):
             stiffness=loads.stiffness[:dof_count],
             force=loads.force[:dof_count],
             point=self.point,
-            wind_force=self.wind_loads[:dof_count, 0],
-            gradient_force=self.wind_loads[:dof_count, 2:].T,
+            wind_force=self.wind_loads[:dof_count, longitudinal],
+            gradient_force=self.wind_loads[:dof_count, gradients].T,
             wind_speed=self.air.wind.speed if self.air else 0.0,
             rotor_speed=self.state.rotor_speed,
             source=source,
@@ -462,13 +464,14 @@ class AeroelasticTurbine(LinearTurbine):
             aero.elements.points.position[0, at_blades].reshape(-1, 3),
             aero.tower_points(self.state.pose)[0],
         )
-        # Each component of the wind counts with its force in its own direction.
+        # The longitudinal and the lateral wind each count with the force in their own direction.
         weight = np.einsum("ik,nij,jk->kn", axes, forces, axes)[:2]
-        return ParkedSensitivity(position=np.vstack(points) @ axes[:, 1:], weight=weight)
+        across_wind = axes[:, 1:]
+        return ParkedSensitivity(position=np.vstack(points) @ across_wind, weight=weight)
 
     @property  # if it were cached, `plant` would keep the turbine's arrays in a reference cycle
     def nacelle(self) -> NacelleMotion:
-        """What the closed-loop simulation takes from the motion."""
+        """The motions per DOF that the closed-loop simulation of the rotor takes as inputs."""
         state = self.state
         pose = self.state.pose
         _, velocity, rates = self.columns
@@ -553,13 +556,15 @@ class AeroelasticTurbine(LinearTurbine):
         if self.signals is not None:
             # The simulation has its own lags of thrust and torque, so these are subtracted.
             per_displacement, per_velocity = self._relative_wind
-            relative = per_displacement + 1j * omega[:, None] * per_velocity
-            simulated = loads[:, self._hub_rows] * self._is_signal
-            simulated += self._hub_lag(omega)[..., None] * relative[:, None]
-            loads = self._balanced(loads - self._unit_hub_loads @ simulated, 0.0)
+            relative_wind = per_displacement + 1j * omega[:, None] * per_velocity
+            simulated_lag = loads[:, self._hub_rows] * self._is_signal
+            simulated_lag += self._hub_lag(omega)[..., None] * relative_wind[:, None]
+            loads = self._with_rotor_inertia(
+                loads - self._unit_hub_loads @ simulated_lag, simulated=0.0
+            )
         return real_product(self.row_selection, loads)
 
-    def _balanced(self, loads: NDArray, simulated: NDArray | float) -> NDArray:
+    def _with_rotor_inertia(self, loads: NDArray, simulated: NDArray | float) -> NDArray:
         """Add the inertia loads of the accelerating rotor to loads (frequencies, rows, inputs).
 
         The rotor is accelerated by their torque beyond the `simulated` one (inputs,).
@@ -577,9 +582,9 @@ class AeroelasticTurbine(LinearTurbine):
     @property
     def blade_weights(self) -> NDArray:
         """The `wind_weights` of the blade elements, including the inputs of the lags."""
-        effective = (
-            np.eye(len(self._needed))[self._hub_rows[_HUB_TORQUE]] / self._hub_per_wind[_HUB_TORQUE]
-        )
+        # The rotor-effective wind speed is the torque over that of a uniform wind of 1 m/s.
+        select_torque = np.eye(len(self._needed))[self._hub_rows[_HUB_TORQUE]]
+        effective = select_torque / self._hub_per_wind[_HUB_TORQUE]
         sums = None if self._lag is None else self._lag.weights
         return wind_weights(
             self.aerodynamic, effective if self.operating else None, self._needed, sums
@@ -606,6 +611,7 @@ class AeroelasticTurbine(LinearTurbine):
         sums = None if self._lag is None else self._lag.patterns
         if self.turbulence is not None:
             spectra, blades, tower = self._turbulent.inputs(omega)
+            # After its loads, `blades` has the weighted sums of the flow that drive the lags.
             blades, sums = np.split(blades, [tower.shape[1]], axis=1)
         effective = np.eye(len(spectra))[0]  # the first input is the rotor-effective wind speed
         return spectra, self.wind_rows(omega, blades, sums, tower, effective)
@@ -643,7 +649,9 @@ class AeroelasticTurbine(LinearTurbine):
             if self.signals is not None:
                 simulated_lag = self._unit_hub_loads @ self._hub_lag(omega)[..., None]
                 blades -= simulated_lag * effective[..., None, :]
-                blades = self._balanced(blades, self._hub_per_wind[_HUB_TORQUE] * effective)
+                blades = self._with_rotor_inertia(
+                    blades, self._hub_per_wind[_HUB_TORQUE] * effective
+                )
         return self._less_thrust(blades + tower, self._hub_per_wind[_HUB_THRUST] * effective)
 
     def excitation(
@@ -681,6 +689,7 @@ class AeroelasticTurbine(LinearTurbine):
         rotor = self.structure.rotor
         orders = np.arange(1, _HARMONICS * rotor.blades + 1)
         # The loads of equal blades cancel, except at multiples of the blade-passing frequency.
+        # A mass imbalance leaves a share of the other orders.
         passing = orders % rotor.blades == 0
         phases = np.exp(2j * np.pi / rotor.blades * np.outer(orders, range(rotor.blades)))
         imbalance = phases @ (rotor.imbalance or np.zeros(rotor.blades)) / rotor.blades
@@ -709,5 +718,6 @@ class AeroelasticTurbine(LinearTurbine):
         loads = amplitudes @ self.row_selection.T
         if self.signals is not None:  # the periodic torque accelerates the rotor
             momentum = self._structural.mass[GENERATOR, GENERATOR] * self.state.rotor_speed
+            # From J dΩ/dt = Q, the amplitude of the speed is Q / (i n Ω J).
             loads[:, self.dofs.index(_SPEED)] = amplitudes[:, GENERATOR] / (1j * orders * momentum)
         return orders, loads

@@ -92,6 +92,7 @@ class TurbulentLoads:
         needed: NDArray,
         speed_std: float = 0.0,
     ) -> None:
+        """Reduce the loads to principal ones, tabulate their coherence, and choose the inputs."""
         self.loads = loads
         self.wind = wind
         self.speed = loads.state.rotor_speed
@@ -99,12 +100,13 @@ class TurbulentLoads:
         self.grid = grid
         blades = loads.state.kinematics.structure.rotor.blades
         locked = loads.state.kinematics.locked
-        self.orders = blades * _TABULATED[: 1 if locked else None]
+        self.orders = blades * _TABULATED[: 1 if locked else None]  # a locked rotor has order 0
 
         on_tower = (loads.tower_sensitivity @ loads.air.wind.axes) * needed[:, None]
         self.quadratic = not loads.air.operating and loads.air.within > 0
         if self.quadratic:
-            # The products are divided by σ, so that all weights have the same unit.
+            # The products of gusts act as further wind components on parked and idling blades.
+            # They are divided by σ, so that all weights have the same unit.
             d_products = loads.unit_loads @ quadratic_forces(loads) * standard_deviation(wind)
             no_inputs = [(0, 0), (0, 0), (WIND_INPUTS, 0), (0, 0)]
             d_products = np.pad(d_products * needed[:, None], no_inputs)
@@ -193,11 +195,11 @@ class TurbulentLoads:
         width = np.diff(self._cells)
         edges = band_edges(omega)
         variance = np.moveaxis(self._densities(centre) * width, -1, 0)
-        blades = self.orders[1]
+        blades = self.orders[1]  # the lowest order above 0 is the number of blades
         for multiple in range(1, _ORDERS + 1):
             order = multiple * blades
-            spread = np.hypot(order * self.speed_std, 0.6 * width)
-            # The table falls with about the fourth power of the order, which is taken out.
+            spread = np.hypot(order * self.speed_std, 0.6 * width)  # the width smooths the cells
+            # The table falls about as order⁻⁴, so its product with order⁴ is interpolated.
             shares = interpolate([multiple], _TABULATED, np.diag((_TABULATED / multiple) ** 4))[0]
             used = np.flatnonzero(shares)
             for side, sign in enumerate((1, -1) if multiple <= _MIRRORED else (1,)):
@@ -210,16 +212,16 @@ class TurbulentLoads:
     def at_rotor_speeds(self, omega: NDArray) -> NDArray:
         """Return spectra (speeds, frequencies) at equally probable rotor speeds, over their mean.
 
-        All are taken as that of the first input. Both the frequencies of its harmonics and the
-        force per unit of the wind are proportional to the speed.
+        The spectrum of the first wind input represents all inputs. Both the frequencies of its
+        harmonics and the force per unit of the wind are proportional to the rotor speed.
         """
         # Fast changes of the speed only widen the harmonics. The slow rest is lognormal.
         steady = copy(self)
         steady.speed_std = _SWEPT * self.speed_std
-        first = steady.cross_spectra(omega, self.basis[:1])[:, 0].real @ self.basis[0]
+        first_spectrum = steady.cross_spectra(omega, self.basis[:1])[:, 0].real @ self.basis[0]
         ratio = np.exp(_LEVELS * np.sqrt(1 - _SWEPT**2) * self.speed_std / self.speed)[:, None]
-        spectra = np.interp(omega / ratio, omega, np.maximum(first, 1e-300)) * ratio
-        # The controller follows slower wind, and its simulation has the effect of that.
+        spectra = np.interp(omega / ratio, omega, np.maximum(first_spectrum, 1e-300)) * ratio
+        # Below 1P the result is 1: the closed-loop simulation already covers that slow wind.
         return np.where(omega > self.speed, spectra / spectra.mean(axis=0), 1.0)
 
     def _densities(self, offset: NDArray) -> NDArray:
@@ -400,19 +402,19 @@ def _coherent_sums(wind: WindState, grid: WindGrid, weights: NDArray) -> tuple[N
     table : (2, orders, components, rates, rank, rank) array
         The real and the imaginary part.
     """
-    used = np.flatnonzero(weights.any(axis=(0, 2, 3)))
-    distance = scipy.spatial.distance.cdist(grid.nodes[used], grid.nodes[used])
+    loaded_nodes = np.flatnonzero(weights.any(axis=(0, 2, 3)))
+    distance = scipy.spatial.distance.cdist(grid.nodes[loaded_nodes], grid.nodes[loaded_nodes])
     lowest = float(coherence_rate(wind, 0.0))
     rates = np.geomspace(lowest, max(_INCOHERENT / min(grid.spacing), 2 * lowest), _RATES)
 
     # A regular grid has few distinct distances. Without rotor averaging, the coherence is 1.
-    unique, index = np.unique(distance, return_inverse=True)
-    decay = np.exp(-np.outer(rates * (wind.averaging == "rotor"), unique))
+    distinct_distances, index = np.unique(distance, return_inverse=True)
+    decay = np.exp(-np.outer(rates * (wind.averaging == "rotor"), distinct_distances))
     coherence = _single(decay).take(index.reshape(distance.shape), axis=1)
 
     orders, _, rank, components = weights.shape
     table = np.zeros((2, orders, components, _RATES, rank, rank), dtype=np.float32)
-    for k, harmonic in enumerate(weights[:, used].transpose(0, 3, 2, 1)):
+    for k, harmonic in enumerate(weights[:, loaded_nodes].transpose(0, 3, 2, 1)):
         # The loads of the tower come last, and vanish except at the order 0.
         active = np.flatnonzero(harmonic.any(axis=(0, 2))).max(initial=0) + 1
         entries = table[:, k, ..., :active, :active]

@@ -109,7 +109,8 @@ class RotorInWind:
         integrator = self._steps[step]
 
         lead_in = inputs[-round(_LEAD * self.rotor.time_scale / step) :]
-        initial_wind = lead_in[: len(lead_in) // 4 + 1, 0].mean(axis=0)
+        lead_in_wind = lead_in[:, 0]
+        initial_wind = lead_in_wind[: len(lead_in) // 4 + 1].mean(axis=0)  # of the first quarter
         state, _ = integrator.integrate(integrator.start(initial_wind), lead_in)
 
         _, outputs = integrator.integrate(state, inputs)
@@ -206,6 +207,7 @@ def simulate_sample(
     if to_feedback is None:
         to_feedback = _feedback_response(wind, records, inputs, signals)
 
+    # Separate the signals into their means and the variation about the overall mean.
     weights = records.within_group
     means = records.by_group(signals.mean(axis=0) * weights).sum(axis=-1)
     minima = signals.min(axis=0)
@@ -275,7 +277,7 @@ def _feedback_response(
         change = wind.signals(perturbed, records.step) - signals[..., probed.ravel()]
         mean_change = np.einsum("gtkc,gc->gtk", records.by_group(change), weights)
         gain = fourier.amplitudes(mean_change, axis=1) / probe[:, None]
-        response[:, 1:, :, sensor] = gain[:, 1:]
+        response[:, 1:, :, sensor] = gain[:, 1:]  # the mean, harmonic 0, is not probed
     return response
 
 
@@ -369,6 +371,7 @@ class RotorStatistics:
 
     def equivalent_range(self, damage: NDArray, exponent: float) -> NDArray:
         """Return the DELs (signals,) at 1 Hz, from the `Sample.damage` (signals, records)."""
+        # Joining the records adds cycles between their extremes.
         between = [
             transition_damage(low, high, self.probability, exponent)
             for low, high in zip(self.minima, self.maxima, strict=True)
@@ -392,7 +395,8 @@ class RotorStatistics:
         scaled = np.clip(scale[..., None, :, None] * peaks, smallest, largest)
         saturated = np.isclose(peaks, largest, rtol=1e-9, atol=0.0)
         expected = (np.where(saturated, peaks, scaled) * probability).sum(axis=-1)
-        return expected[..., 0, :], expected[..., 1, :]
+        above, below = np.moveaxis(expected, -2, 0)
+        return above, below
 
 
 def rotor_statistics(sample: Sample, weights: NDArray | None = None) -> RotorStatistics:

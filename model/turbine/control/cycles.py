@@ -85,12 +85,12 @@ def transition_damage(
     # Probabilities (upper levels, lower levels) that a record passes the ends of an interval.
     above = (maxima > levels).astype(float)
     weighted_below = (minima < levels) * probability
-    both = above @ weighted_below.T
-    only_upper = (above @ probability)[:, None] - both
-    only_lower = weighted_below.sum(axis=1) - both
+    both_ends = above @ weighted_below.T
+    only_upper = (above @ probability)[:, None] - both_ends
+    only_lower = weighted_below.sum(axis=1) - both_ends
 
     # A record that passes only the lower end adds a crossing if the next record to pass any end
     # passes only the upper one.
-    crossings = only_upper * only_lower / np.maximum(only_upper + only_lower + both, 1e-300)
+    crossings = only_upper * only_lower / np.maximum(only_upper + only_lower + both_ends, 1e-300)
     weight = exponent * (exponent - 1) * np.maximum(levels - levels.T, 0.0) ** (exponent - 2)
     return max(float((weight * crossings).sum() * width**2), 0.0)

@@ -159,7 +159,7 @@ def _selected_turbulence(rng: np.random.Generator, count: int) -> tuple[NDArray,
 
     # Candidates with large excursions have a high score, and are more likely to be drawn.
     features = _features(candidates)
-    score = features[:, 0]
+    score = features[:, 0]  # the twelfth moment of the filtered wind speed
     probability = (_UNIFORM + (1 - _UNIFORM) * score) / len(score)
 
     # Draw several proposals from each of `count` equally probable strata of the score.

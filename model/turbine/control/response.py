@@ -277,9 +277,8 @@ def turbine_with_signals(
         sampling=sampling,
     )
     along = hub.thrust_row
-    return turbine, NacelleMotion(
-        dofs=turbine.dofs, along=along, pitch=hub.rotation[1], blades=along
-    )
+    _, about_y, _ = hub.rotation
+    return turbine, NacelleMotion(dofs=turbine.dofs, along=along, pitch=about_y, blades=along)
 
 
 def with_idle_dofs(

@@ -127,9 +127,9 @@ class RotorSchedule:
         region_2_torque = np.minimum(gain * region_2_speed**2, rated)
         cut_in_speed = (1 - _SLIP) * region_2_speed[0]
 
-        # The optimal law is part of the curve. The others take over when the blades pitch.
+        # The optimal law is part of the curve. The other laws take over when the blades pitch.
         exponent = TORQUE_LAWS[self.torque_law]
-        switch_pitch = np.pi if exponent > 0 else _SWITCH_PITCH
+        switch_pitch = np.pi if self.torque_law == "optimal" else _SWITCH_PITCH  # π: never
         speed_over_rated = np.linspace(0.99, 1.5, 52)
         region_3_torque = rated * speed_over_rated ** max(exponent, 0)
         return TorqueControl(
@@ -141,7 +141,7 @@ class RotorSchedule:
             transition=rated,
             optimal_gain=gain,
             switch_pitch=switch_pitch,
-            constant_power=exponent < 0,
+            constant_power=self.torque_law == "constant_power",
             rated_power=efficiency * self.rated_power,
             efficiency=1.0,
             curve_speed=np.r_[cut_in_speed, region_2_speed, self.rated_speed * speed_over_rated],
@@ -187,7 +187,7 @@ def at_constant_torque(
     winds = speed * rotor.radius / ratios
     points = []
     for pitch in pitches:
-        torques = mean_loads(rotor, winds, speed, pitch, 0.0)[1]
+        _, torques = mean_loads(rotor, winds, speed, pitch, within=0.0)
         if torques.max() > torque:
             # Stall makes the torque fall again; the running maximum selects the first crossing.
             wind = np.interp(torque, np.maximum.accumulate(torques), winds)

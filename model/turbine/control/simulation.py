@@ -225,6 +225,7 @@ class RotorStep:
     """
 
     def __init__(self, rotor: ControlledRotor, step: float, within: float = 0.0) -> None:
+        """Convert rotor and controller to the parameters of the compiled time step."""
         self.rotor = rotor
         self.step = float(step)
         self.control = rotor.controller
@@ -260,7 +261,10 @@ class RotorStep:
             estimator=self._estimator(),
         )
 
-        self.wake = time_step.Wake(0, 0.0, radius, rotor.induction_table)  # row 0: switched off
+        # Row 0 switches the dynamic inflow off.
+        self.wake = time_step.Wake(
+            row=0, time_constant=0.0, radius=radius, induction=rotor.induction_table
+        )
         if rotor.inflow is not None:
             lag = float(rotor.inflow.time_constant or 0.0)
             self.wake = self.wake._replace(row=self.size, time_constant=lag)
@@ -282,7 +286,7 @@ class RotorStep:
             bool(law.constant_power),
             _curve(law.curve_speed, law.curve_torque),
             self._filter(law.reference_filter),
-            law.tip_speed_ratio / self.rotor.assumed.radius,
+            law.tip_speed_ratio / self.rotor.assumed.radius,  # optimal rotor speed per wind speed
         )
         # The remaining fields are numbers with the same names in `TorqueControl`.
         copied = time_step.TorqueLaw._fields[len(derived) :]
@@ -307,8 +311,19 @@ class RotorStep:
         law = self.control.pitch
         smoother = self.control.smoother or _NO_SMOOTHER
         if law is None:  # a pitch rate of zero holds the blades
-            none = self._filter(PASS)
-            return time_step.PitchLaw(0.0, 0.0, 0.0, 0.0, 0.0, _curve(), _curve(), none, none, none)
+            no_filter = self._filter(PASS)
+            return time_step.PitchLaw(
+                speed=0.0,
+                highest=0.0,
+                rate=0.0,
+                smoother_torque_gain=0.0,
+                smoother_pitch_gain=0.0,
+                proportional=_curve(),
+                integral=_curve(),
+                schedule=no_filter,
+                actuator=no_filter,
+                smoother=no_filter,
+            )
         return time_step.PitchLaw(
             speed=float(law.speed),
             highest=float(law.highest),
@@ -325,7 +340,7 @@ class RotorStep:
     def _estimator(self) -> time_step.Estimator:
         """Return the parameters of the wind speed estimator for the compiled time step."""
         law = self.control.estimator or _NO_ESTIMATOR
-        gains = np.zeros((2, 3))
+        gains = np.zeros((2, 3))  # a placeholder; only the Kalman filter reads it
         if law.kind == "kalman":
             wind, gains = kalman_gains(self.rotor, self.step)
             # The time step expects a table that begins at a wind speed of zero.
@@ -368,7 +383,8 @@ class RotorStep:
                 b = matrix[:-1, -1:]
                 state[row : row + len(a)] = np.linalg.solve(np.eye(len(a)) - a, b) * value
 
-        if self.wake.row:  # in equilibrium, all states of the wake equal the induced velocity
+        has_dynamic_inflow = self.wake.row > 0
+        if has_dynamic_inflow:  # in equilibrium, all states of the wake equal the induced velocity
             induction = time_step.look_up(self.wake.induction, self.wake.radius, speed, wind, pitch)
             state[self.wake.row :] = wind * induction
         return state
@@ -410,7 +426,8 @@ class RotorStep:
     ) -> tuple[NDArray, NDArray]:
         """Advance the controller alone by one step, at given rotor speeds (cases,) [rad/s].
 
-        Returns the next states (states, cases) and the estimated wind speeds (cases,) [m/s].
+        The `inputs` (cases,) are wind speed, nacelle velocity and pitch rate. Returns the next
+        states (states, cases) and the estimated wind speeds (cases,) [m/s].
         """
         state = state.copy()
         state[time_step.SPEED] = speed
@@ -444,7 +461,7 @@ def steady_state(
         The final values of the `OUTPUTS`.
     """
     wind = np.atleast_1d(np.asarray(wind, dtype=float))
-    inputs = np.outer([1.0, 0.0, 0.0], wind)
+    inputs = np.outer([1.0, 0.0, 0.0], wind)  # without nacelle velocity and pitch rate
     state = RotorStep(rotor, step).start(wind)
 
     # To save time, most of the transient decays in long steps.

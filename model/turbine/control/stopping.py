@@ -66,7 +66,13 @@ class StoppingRotor:
         force = performance.pressure_area
         radius = performance.radius
         speed = _RATIOS[:, None] / radius
-        loads = rotor_loads(blades, 1.0, speed, _PITCHES, performance.air_density)
+        loads = rotor_loads(
+            blades,
+            wind_speed=1.0,
+            rotor_speed=speed,
+            pitch=_PITCHES,
+            air_density=performance.air_density,
+        )
         self.thrust = _spline(loads.thrust / force)
         self.torque = _spline(loads.torque / (force * radius))
         self.induction = _spline(loads.induction)
@@ -94,8 +100,9 @@ def _spline(values: NDArray) -> RectBivariateSpline:
 def continued(table: CoefficientTable, beyond: RectBivariateSpline) -> CoefficientTable:
     """Return a table of one coefficient with further cells, up to feather and standstill.
 
-    The given cells keep their values. The new ones are those of a `StoppingRotor`, plus the
-    difference between both at the edge of the table, which fades out so that no load jumps.
+    The cells of `table` keep their values. The new cells are those of `beyond`, a spline of a
+    `StoppingRotor`, plus the difference between table and spline at the edge of the table. That
+    difference fades out, so that no load jumps.
     """
     first_ratio, ratio_step, first_pitch, pitch_step, values = table
     old_ratios, old_pitches = values.shape[:2]

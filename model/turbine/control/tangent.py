@@ -153,7 +153,8 @@ def _plant(step: RotorStep, steady: NDArray, wind: float) -> Block:
     The Jacobian of the rates and outputs with respect to the states (speed, wake) and the inputs
     (pitch, torque, wind) is the matrix [[A, B], [C, D]].
     """
-    wake = [step.wake.row, step.wake.row + 1] if step.wake.row else []
+    has_dynamic_inflow = step.wake.row > 0
+    wake = [step.wake.row, step.wake.row + 1] if has_dynamic_inflow else []
     varied = [ts.SPEED, *wake, ts.PITCH, ts.TORQUE]
 
     def rates_and_outputs(values: NDArray) -> NDArray:
@@ -186,6 +187,7 @@ def _plant(step: RotorStep, steady: NDArray, wind: float) -> Block:
 def _sizes(step: RotorStep, steady: NDArray) -> NDArray:
     """Return a typical magnitude of each state, which scales its finite difference."""
     size = np.maximum(np.abs(steady[:, 0]), 0.1)
+    # Torque and estimated turbulence can be zero in the steady state, so they need other scales.
     size[ts.TORQUE] = max(size[ts.TORQUE], 1e-3 * step.rotor.inertia)
     size[ts.ESTIMATED_TURBULENCE] = size[ts.ESTIMATED_MEAN]
     # A saturated integrator must return to its limit within one step.
@@ -209,7 +211,7 @@ def _controller(step: RotorStep, steady: NDArray, wind: float) -> Block:
         new, _ = step.control_at(values[:n], speed, relative_wind + velocity, velocity, pitch_rate)
         return np.vstack([new, new[ts.PITCH], new[ts.TORQUE] / step.rotor.gear_ratio])
 
-    point = np.append(steady, [steady[ts.SPEED, 0], wind, 0.0, 0.0])
+    point = np.append(steady, [steady[ts.SPEED, 0], wind, 0.0, 0.0])  # the nacelle is at rest
     sizes = np.append(_sizes(step, steady), np.ones(len(MEASURED)))
     matrix = _jacobian(states_and_controls, point, sizes)
 

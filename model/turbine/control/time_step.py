@@ -494,12 +494,16 @@ def _optimal_torque(
     at_rated = law.optimal_gain * law.rated_speed**2
     kp = law.proportional
     ki = step * law.integral
-    upper, lower = state[TORQUE_INTEGRAL], state[LOW_INTEGRAL]
+    high_integral, low_integral = state[TORQUE_INTEGRAL], state[LOW_INTEGRAL]
     for c in range(len(speed)):
         error = reference[c] - speed[c]
-        upper[c], high = _limited_pi(upper[c], kp * error, ki * error, at_rated, law.transition)
+        high_integral[c], high = _limited_pi(
+            high_integral[c], kp * error, ki * error, at_rated, law.transition
+        )
         error = law.minimum_speed - speed[c]
-        lower[c], low = _limited_pi(lower[c], kp * error, ki * error, law.lowest, at_minimum)
+        low_integral[c], low = _limited_pi(
+            low_integral[c], kp * error, ki * error, law.lowest, at_minimum
+        )
 
         below_rated = low if low < at_minimum else law.optimal_gain * speed[c] ** 2
         out[c] = high if high >= _HIGH_TORQUE * at_rated else below_rated
@@ -516,16 +520,16 @@ def _control_torque(
     speed, wind, minimum_pitch = signals
     torque = state[TORQUE]
     integral = state[TORQUE_INTEGRAL]
-    rated, demand, reference = work[0], work[1], work[2]
+    rated_torque, demand, reference = work[0], work[1], work[2]
 
     # Above rated wind speed, either the torque or the power is constant.
     for c in range(len(speed)):
-        rated[c] = law.rated_torque
+        rated_torque[c] = law.rated_torque
         demand[c] = 0.0
     if law.constant_power:
         shaft_power = law.rated_power / law.efficiency
         for c in range(len(speed)):
-            rated[c] = _clip(shaft_power / speed[c], -np.inf, law.highest)
+            rated_torque[c] = _clip(shaft_power / speed[c], -np.inf, law.highest)
 
     # Below it, the demand depends on the mode.
     has_pi_control = law.mode != CURVE and law.mode != NO_TORQUE
@@ -540,18 +544,18 @@ def _control_torque(
         for c in range(len(speed)):
             error = reference[c] - speed[c]
             integral[c], demand[c] = _limited_pi(
-                integral[c], kp * error, step * ki * error, law.lowest, rated[c]
+                integral[c], kp * error, step * ki * error, law.lowest, rated_torque[c]
             )
 
     # The static laws recognise a wind above rated by the pitched blades.
     if law.mode in (CURVE, OPTIMAL):
         for c in range(len(speed)):
             above_rated = state[PITCH, c] >= minimum_pitch[c] + law.switch_pitch
-            demand[c] = rated[c] if above_rated else demand[c]
+            demand[c] = rated_torque[c] if above_rated else demand[c]
 
     if has_pi_control:  # only these modes limit the torque and its rate
         for c in range(len(speed)):
-            allowed = _clip(demand[c], law.lowest, _clip(rated[c], -np.inf, law.highest))
+            allowed = _clip(demand[c], law.lowest, _clip(rated_torque[c], -np.inf, law.highest))
             demand[c] = _clip(allowed, torque[c] - law.rate * step, torque[c] + law.rate * step)
 
     for c in range(len(speed)):
@@ -607,9 +611,9 @@ def _smooth_set_points(
     """
     shift = work[0]
     for c in range(len(fine)):
-        above = (state[PITCH, c] - fine[c]) * (law.smoother_torque_gain / _SMOOTHER_PITCH)
-        below = (1 - state[POWER, c] / rated_power) * law.smoother_pitch_gain
-        shift[c] = (above - below) * law.speed
+        pitch_excess = (state[PITCH, c] - fine[c]) * (law.smoother_torque_gain / _SMOOTHER_PITCH)
+        power_deficit = (1 - state[POWER, c] / rated_power) * law.smoother_pitch_gain
+        shift[c] = (pitch_excess - power_deficit) * law.speed
     _filter(law.smoother, state, shift, state[SHIFT], work[1:])
 
 
@@ -650,7 +654,7 @@ def _control(
             feedback[c] += gain[c] * motion[c]
 
     _control_torque(law.torque, step, state, (speed, estimate, minimum_pitch), scratch)
-    if law.pitch.rate > 0.0:
+    if law.pitch.rate > 0.0:  # a rate of zero stands for a fixed blade pitch
         _control_pitch(law.pitch, step, state, (speed, minimum_pitch, feedback), scratch)
     if law.pitch.smoother_torque_gain != 0.0 or law.pitch.smoother_pitch_gain != 0.0:
         _smooth_set_points(law.pitch, law.torque.rated_power, state, minimum_pitch, scratch)
@@ -684,7 +688,7 @@ def integrate(
             for c in range(len(relative_wind)):
                 out[t, row, c] = state[row, c]
 
-        if wake.row:
+        if wake.row:  # row 0 stands for no dynamic inflow
             _advance_wake(wake, step, state, relative_wind, wind, scratch)
         _accelerate(rotor, step, state, wind, out[t, _THRUST_OUTPUT], scratch)
         _control(law, rotor, step, state, inputs[t], out[t, _ESTIMATE_OUTPUT], scratch)

@@ -79,11 +79,12 @@ class GenericTuning:
         They give the rotor speed a natural frequency [rad/s] and a damping ratio, if the
         derivatives of the torque are linear in the wind speed. The true sensitivity to the blade
         pitch nearly vanishes at rated wind speed, and would give gains without bound.
-        Two damping ratios are those at both ends of the schedule, and linear in the wind between.
+        `damping_ratio` may also be a pair for both ends of the schedule, which is interpolated
+        linearly in the wind speed.
         """
         fit_winds = np.linspace(self.rated_wind, self.cut_out, 31)[1:]
-        d_speed = Polynomial.fit(fit_winds, self._at(fit_winds, "torque_speed"), 1)
-        d_pitch = Polynomial.fit(fit_winds, self._at(fit_winds, "torque_pitch"), 1)
+        d_speed = Polynomial.fit(fit_winds, self._at(fit_winds, "torque_speed"), deg=1)
+        d_pitch = Polynomial.fit(fit_winds, self._at(fit_winds, "torque_pitch"), deg=1)
         constant_power = self.rotor.controller.torque.constant_power
         slope = -self._torque / self._pitch.speed if constant_power else 0.0  # generator's dQ/dΩ
 
@@ -94,6 +95,7 @@ class GenericTuning:
 
         gains = []
         for wind, ratio in zip(winds, ratios, strict=True):
+            # `pitch_gains` reads only these two derivatives, so any point can carry them.
             fit = replace(self._points[0], torque_speed=d_speed(wind), torque_pitch=d_pitch(wind))
             gains.append(pitch_gains(fit, self.rotor.inertia, frequency, ratio, slope=slope))
         return -np.transpose(gains)  # as in ROSCO, they multiply the deficit of the speed
@@ -105,7 +107,7 @@ class GenericTuning:
         For a lower target, the `schedule` changes its sign in order to take damping away.
         """
         # With ω = 1 and ζ = 0, the gains are Q_Ω / Q_θ and J / Q_θ, and the decay is -Q_Ω / 2J.
-        proportional, integral = self.schedule(1.0, 0.0)
+        proportional, integral = self.schedule(frequency=1.0, damping_ratio=0.0)
         return -(proportional / integral)[[0, -1]] / 2
 
     def usual_frequency(self, platform_pitch: float) -> float:

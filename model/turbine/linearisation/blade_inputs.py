@@ -97,6 +97,7 @@ def wind_from_blade_inputs(
             "among its degrees of freedom"
         )
 
+    # The forces are (records, blades, nodes, dofs).
     force, azimuth = _node_forces(records, equations, blades)
     thrust = force[..., equations.dofs.index("surge")]
     radius = _radii(thrust, force[..., equations.dofs.index("pitch")], azimuth)
@@ -130,7 +131,7 @@ def sensitivity(wind: BladeWind, rotor_speed: float) -> RotorSensitivity:
     return RotorSensitivity(
         radius=wind.radius,
         weight=wind.thrust,
-        step=np.ones(len(wind.radius)),
+        step=np.ones(len(wind.radius)),  # the thrust is per node, not per length
         blades=wind.blades,
         rotor_speed=rotor_speed,
     )
@@ -154,7 +155,7 @@ def _node_forces(
     columns = np.array([[input_index[b, n] for n in nodes] for b in range(1, blades + 1)])
 
     pairs = list(zip(first.state_dof, first.state_rate, strict=True))
-    rates = [pairs.index((dof, 1)) for dof in equations.dofs]
+    rates = [pairs.index((dof, 1)) for dof in equations.dofs]  # the velocity states
     force = np.stack(
         [-np.einsum("ij,jbn->bni", equations.mass, r.B[rates][:, columns]) for r in records]
     )
@@ -173,5 +174,6 @@ def _radii(thrust: np.ndarray, moment: np.ndarray, azimuth: np.ndarray) -> np.nd
     radii = np.empty(nodes)
     for k in range(nodes):
         columns = np.stack([thrust[..., k].ravel(), cyclic_thrust[..., k].ravel()], axis=1)
-        radii[k] = np.linalg.lstsq(columns, moment[..., k].ravel(), rcond=None)[0][1]
+        fit, *_ = np.linalg.lstsq(columns, moment[..., k].ravel(), rcond=None)
+        _hub_height, radii[k] = fit
     return radii

@@ -112,7 +112,10 @@ def with_equivalent_masses(
     basis = (np.concatenate([taper, top.T @ head @ top]) / scale).reshape(12, -1).T
     norm = np.linalg.norm(basis, axis=0)
     lowest = np.where(np.arange(12) < 3, 1e-6, -np.inf)
-    fit = lsq_linear(basis / norm, (mass / scale).ravel(), (lowest, np.inf), "bvls").x / norm
+    solution = lsq_linear(
+        basis / norm, (mass / scale).ravel(), bounds=(lowest, np.inf), method="bvls"
+    )
+    fit = solution.x / norm
 
     density, head_mass, first_moment = fit[:2], fit[2], fit[3:6]
     centre = first_moment / head_mass
@@ -131,6 +134,7 @@ def by_symmetry(mass: NDArray, free: NDArray, structure: TurbineStructure) -> ND
     """
     surge, heave, pitch = 0, 2, 4
     total = mass[surge, surge]
+    # The couplings with pitch are -m x in heave and m z in surge.
     centre = np.array([-mass[heave, pitch] * free[heave], 0.0, mass[surge, pitch]]) / total
     tilt_inertia = mass[pitch, pitch] - total * centre @ centre
     yaw_inertia = total * (0.05 * structure.rotor.diameter) ** 2

@@ -144,7 +144,8 @@ class LoadInputs:
             for mesh in ("WAMIT", "Morison")
         )
         size = np.sqrt(np.diag(self.mass_rows)[:6])
-        members_contribute = np.abs(members[:3]).sum() > 1e-5 * size[0] ** 2
+        total_mass = size[0] ** 2
+        members_contribute = np.abs(members[:3]).sum() > 1e-5 * total_mass
         if body.shape != (6, 6) or members_contribute:
             return None
         asymmetry = np.abs((body - body.T) / np.outer(size, size)).max()
@@ -153,8 +154,8 @@ class LoadInputs:
     def mass_above(self, base_height: float) -> NDArray:
         """Return the mass matrix (6, 6) of the upright turbine, whatever its support is.
 
-        The tower-base loads measure its inertia. It is NaN without those of surge and pitch,
-        and so are the moments of inertia for which they are not outputs.
+        It follows from the outputs of the loads at the tower base, which is at `base_height` [m].
+        TwrBsFxt and TwrBsMyt are required. Moments of inertia whose outputs are missing are NaN.
         """
         surge, sway, heave, roll, pitch = range(5)
 
@@ -166,7 +167,7 @@ class LoadInputs:
                 outputs[k] = KILO * self.record.D[index, loads]
         outputs[[roll, pitch]] += base_height * np.array([-outputs[sway], outputs[surge]])
 
-        # They are -M a. Without the inertia of the elastic DOFs, that gives the rigid-body mass.
+        # These are -M a. Without the inertia of the elastic DOFs, that gives the rigid-body mass.
         accelerations = self.inverse_mass[:, :6]
         heel = np.kron(np.eye(2), self.axes)
         flexible = heel.T @ self.mass_rows[:6, 6:] @ accelerations[6:]
@@ -182,18 +183,21 @@ class LoadInputs:
 
     def geometry(self) -> dict[str, Any]:
         """Return what the inputs reveal of the fields of `TurbineGeometry`."""
+        # The five coefficients of a mode shape need at least five tower nodes.
         if not self.complete or len(self.columns("ED Tower X force")) < 5:
             return {}
         position, shapes = self._nodes("Tower")
         x = (np.arange(len(position)) + 0.5) / len(position)  # ElastoDyn's element midpoints
         length = len(position) * np.linalg.norm(np.diff(position, axis=0), axis=1).mean()
-        base = position[0, 2] - x[0] * length
+        heights = position[:, 2]
+        base = heights[0] - x[0] * length
         tower = {"base_height": base, "top_height": base + length}
 
         # A mode's five coefficients are fitted to its motion along x, or for side-side along y.
+        powers = polynomial(np.eye(5), x)  # x² to x⁶
         for k, mode in enumerate(self.modes):
             shape = shapes[:, k, int(mode.startswith("tower_ss"))]
-            tower[mode] = np.linalg.lstsq(polynomial(np.eye(5), x), shape)[0]
+            tower[mode] = np.linalg.lstsq(powers, shape)[0]
         return tower | self._rotor() | self._accelerometer()
 
     def _nodes(self, body: str) -> tuple[NDArray, NDArray]:
@@ -221,8 +225,9 @@ class LoadInputs:
         nodes = np.stack([self._on_nacelle(self._nodes(f"Blade {k}")[0]) for k in (1, 2, 3)])
         centre = nodes.mean(axis=0)
         radius = np.linalg.norm(nodes - centre, axis=-1).mean(axis=0)
-        shaft = np.cross(nodes[1, 1] - nodes[0, 1], nodes[2, 1] - nodes[0, 1])
-        shaft *= np.sign(shaft[0]) / np.linalg.norm(shaft)
+        on_blade1, on_blade2, on_blade3 = nodes[:, 1]  # the second node of each blade
+        shaft = np.cross(on_blade2 - on_blade1, on_blade3 - on_blade1)
+        shaft *= np.sign(shaft[0]) / np.linalg.norm(shaft)  # a unit vector that points downwind
 
         # The two innermost nodes deflect least. Their cone has its apex at the radius zero.
         slope = (centre[1] - centre[0]) / (radius[1] - radius[0])
@@ -239,19 +244,23 @@ class LoadInputs:
         }
 
     def _accelerometer(self) -> dict[str, Any]:
-        """Return the point nearest to the tower top that has the NcIMUTA outputs of the record."""
+        """Return the field `accelerometer` of `TurbineGeometry`; nothing without NcIMUTA outputs.
+
+        Of all positions that explain these outputs, that nearest to the tower top is taken.
+        """
         indices = [output_index(self.record, f"NcIMUTA{axis}s") for axis in "xyz"]
         if not (known := [index for index in indices if index is not None]):
             return {}
 
         # The outputs per unit acceleration of the whole turbine, in and about the tower top
         loads = "ED (Platform|Tower) [XYZ] (force|moment)"
-        top = self._nodes("Nacelle")[0][0]
+        nacelle_nodes, _ = self._nodes("Nacelle")
+        top = nacelle_nodes[0]
         outputs = self.record.D[known][:, self.columns(loads)]
         gains = outputs @ np.linalg.pinv(self.accelerations(loads)[: len(self.point)])
         gains = move_force(gains[:, :6] @ np.kron(np.eye(2), self.axes), top)
 
         # A sensor along d at the arm r has the gain d in translation, and r × d in rotation.
         direction, angular = gains[:, :3], gains[:, 3:]
-        arm = np.linalg.lstsq(-skew(direction).reshape(-1, 3), angular.ravel(), 1e-3)[0]
+        arm = np.linalg.lstsq(-skew(direction).reshape(-1, 3), angular.ravel(), rcond=1e-3)[0]
         return {"accelerometer": self._on_nacelle(top + arm)}

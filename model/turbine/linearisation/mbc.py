@@ -169,6 +169,7 @@ def azimuth_weights(azimuth: ArrayLike, blades: int) -> tuple[NDArray, float]:
     weights = np.ones(len(harmonic))
     if abs(harmonic.mean()) > _EQUAL_SPACING:
         conditions = np.array([weights, harmonic.real, harmonic.imag])
+        # Σ w = 1, and the real and the imaginary part of Σ w exp(i blades ψ) are zero.
         weights = np.linalg.lstsq(conditions, [1.0, 0.0, 0.0], rcond=0.1)[0].clip(0)
     weights = weights / weights.sum()
     return weights, float(abs(weights @ harmonic))
@@ -203,7 +204,7 @@ def multi_blade(records: Sequence[Linearisation], blades: int) -> tuple[Linearis
         for kind in ("state_names", "input_names", "output_names"):
             if getattr(other, kind) != getattr(first, kind):
                 raise ValueError(
-                    f"{other.source} has other {kind[:-6]}s than {first.source}; "
+                    f"{other.source} has other {kind.removesuffix('_names')}s than {first.source}; "
                     "average files of one run only"
                 )
 
@@ -245,7 +246,7 @@ def multi_blade(records: Sequence[Linearisation], blades: int) -> tuple[Linearis
         relative = rates - transform_rate @ fixed["state_point"][..., None]
         fixed["state_derivative"] = (inverse @ relative)[..., 0]
     means: dict[str, Any] = {name: np.tensordot(weights, v, 1) for name, v in fixed.items()}
-    return replace(
+    mean = replace(
         first,
         **(means | input_fields | output_fields),
         state_names=_renamed(first.state_names, states),
@@ -253,7 +254,8 @@ def multi_blade(records: Sequence[Linearisation], blades: int) -> tuple[Linearis
         state_rotating=np.zeros(len(first.A)),
         rotor_speed=float(np.mean([r.rotor_speed for r in records])),
         jacobians={},
-    ), a
+    )
+    return mean, a
 
 
 def mean_mass(records: Sequence[Linearisation], masses: Sequence[NDArray], blades: int) -> NDArray:
@@ -265,11 +267,11 @@ def mean_mass(records: Sequence[Linearisation], masses: Sequence[NDArray], blade
     states = blade_groups(first.state_names, first.state_rotating, blades)
     displacements = np.flatnonzero((np.array(first.state_dof) != "") & (first.state_rate == 0))
     # Platform motions come first and are not transformed, so it does not matter which are added.
-    added = len(masses[0]) - len(displacements)
+    added_dofs = len(masses[0]) - len(displacements)
     transform = np.tile(np.eye(len(masses[0])), (len(records), 1, 1))
     all_states, _ = _state_transformation(records, states)
-    transform[:, added:, added:] = all_states[:, displacements[:, None], displacements]
-    weights = azimuth_weights([record.azimuth for record in records], blades)[0]
+    transform[:, added_dofs:, added_dofs:] = all_states[:, displacements[:, None], displacements]
+    weights, _ = azimuth_weights([record.azimuth for record in records], blades)
     return np.tensordot(weights, np.linalg.solve(transform, masses @ transform), 1)
 
 
@@ -290,7 +292,7 @@ def _state_transformation(
     for group in states.indices:
         transform[:, group[:, None], group] = to_blades
         rate[:, group[:, None], group] = speed * slope
-        if group[0] in velocity_of:
+        if group[0] in velocity_of:  # a group of displacements
             velocities = np.array([velocity_of[k] for k in group])[:, None]
             transform[:, velocities, group] = speed * slope
             rate[:, velocities, group] = speed**2 * curvature
@@ -320,15 +322,17 @@ def _signals(
     renamed = _renamed(names, groups)
 
     # An orientation is a tuple, which is not averaged but taken from the first record.
-    given = [getattr(record, f"{kind}_point") for record in records]
-    points = np.array([[np.nan if isinstance(v, tuple) else v for v in row] for row in given])
+    record_points = [getattr(record, f"{kind}_point") for record in records]
+    points = np.array(
+        [[np.nan if isinstance(v, tuple) else v for v in row] for row in record_points]
+    )
     points[:, groups.indices] = points[:, groups.indices] @ np.linalg.inv(to_blades).swapaxes(1, 2)
     mean = weights @ points
     fields = {
         f"{kind}_names": tuple(renamed[k] for k in retained),
         f"{kind}_rotating": np.zeros(len(retained)),
         f"{kind}_point": tuple(
-            given[0][k] if np.isnan(mean[k]) else float(mean[k]) for k in retained
+            record_points[0][k] if np.isnan(mean[k]) else float(mean[k]) for k in retained
         ),
     }
     return groups, retained, fields

@@ -57,7 +57,8 @@ class MeanLoads:
         wind_speed = self.separation.files.wind_speed
         # Gravity acts as an acceleration in heave, and a wind as the opposite platform velocity.
         weight = -self.separation.structure.gravity * self.separation.mass[:, 2]
-        cross_wind = wind_speed * (np.eye(3)[0] - hub.axis[0] * hub.axis)
+        downwind = np.array([1.0, 0.0, 0.0])
+        cross_wind = wind_speed * (downwind - hub.axis[0] * hub.axis)  # normal to the shaft
         constant = weight + self.damping[:, :3] @ cross_wind
         return np.column_stack([constant, hub.thrust_row, hub.torque_row])
 
@@ -71,20 +72,21 @@ class MeanLoads:
         separation = self.separation
         files = separation.files
         if files.mean_acceleration is not None:
-            return np.outer(files.mean_acceleration, [1.0, 0.0, 0.0])
+            return np.outer(files.mean_acceleration, [1.0, 0.0, 0.0])  # only the constant term
 
         # The bent tower adds its elastic force to the modelled loads.
         rigid = len(files.rigid_dofs)
-        elastic = separation.stiffness[6:rigid, 6:rigid]
+        tower = slice(6, rigid)
+        elastic = separation.stiffness[tower, tower]
         if files.is_supported:  # in free fall, the weight does not soften the tower
             elastic = elastic - separation.weight_stiffness[6:]
         force = self.model[:rigid].copy()
-        force[6:, _CONSTANT] -= elastic @ files.point[6:rigid]
+        force[tower, _CONSTANT] -= elastic @ files.point[tower]
 
         support_mass = separation.support_mass
         support_force = self.support_force
         if support_force is None:  # unknown springs, which are taken to hold the platform
-            support_mass = 1e6 * separation.mass[:6, :6]
+            support_mass = 1e6 * separation.mass[:6, :6]  # so heavy that it does not accelerate
             support_force = np.zeros(6)
 
         # The load Y on the support is an output, or else M_s a - F_s. The lateral outputs are left
@@ -105,19 +107,21 @@ class MeanLoads:
         """The aerodynamic thrust [N] by the outputs of the rotor; NaN if they do not give it."""
         separation = self.separation
         files = separation.files
-        aerodynamic = files.output(AERODYNAMIC_THRUST)[0]
+        aerodynamic, _ = files.output(AERODYNAMIC_THRUST)
         if np.isfinite(aerodynamic):
             return aerodynamic
-        blades = np.array([dof.startswith(("flap", "edge")) for dof in files.dofs])
-        if blades.any() and files.mean_acceleration is None:
+        is_blade_dof = np.array([dof.startswith(("flap", "edge")) for dof in files.dofs])
+        if is_blade_dof.any() and files.mean_acceleration is None:
             return np.nan  # the blades accelerate by an unknown part of the thrust
 
         # The shaft carries the thrust less the weight and inertia of the rotor, flexing included.
         inertia = self._rotor_mass * separation.hub.thrust_row
-        inertia += separation.hub.axis @ separation.mass[:3] * blades
-        weight = separation.structure.gravity * inertia[2]
+        inertia += separation.hub.axis @ separation.mass[:3] * is_blade_dof
+        weight = separation.structure.gravity * inertia[2]  # gravity acts as a heave acceleration
+        # The three terms of the shaft force are the constant, per thrust and per torque.
         predicted = np.array([-weight, 1.0, 0.0]) - inertia @ self.accelerations
-        shaft_force = KILO * files.output(SHAFT_THRUST)[0]
+        shaft_output, _ = files.output(SHAFT_THRUST)
+        shaft_force = KILO * shaft_output
         return (shaft_force - predicted[_CONSTANT]) / predicted[_PER_THRUST]
 
     @property
@@ -132,9 +136,10 @@ class MeanLoads:
         # The shaft carries the force of a gust less the rotor's inertia. Moving upwind is a gust.
         column, sign = WIND, 1.0
         if files.input_point(WIND) is None:
-            column, sign = files.velocities.start, -1.0
+            column, sign = files.velocities.start, -1.0  # the surge velocity
         acceleration = sign * files.accelerations[:, column]
-        shaft_force = sign * KILO * files.output(SHAFT_THRUST)[1][column]
+        _, shaft_slopes = files.output(SHAFT_THRUST)
+        shaft_force = sign * KILO * shaft_slopes[column]
         rigid = len(files.rigid_dofs)
         force = self.wind_force[:3] - self.separation.mass[:3, rigid:] @ acceleration[rigid:]
         return (hub.axis @ force - shaft_force) / (hub.thrust_row @ acceleration)
@@ -179,14 +184,18 @@ class MeanLoads:
         of power and thrust coefficients, or the side-side moment at the tower base.
         """
         files = self.separation.files
-        candidates = [files.output("Rt(Aero|Fld)Mxh")[0]]
+        aerodynamic_torque, _ = files.output("Rt(Aero|Fld)Mxh")
+        candidates = [aerodynamic_torque]
 
         # A rotor that accelerates by an unknown amount does not pass its torque on.
-        reliable = files.mean_acceleration is not None or len(files.dofs) == len(files.rigid_dofs)
+        has_rigid_rotor = len(files.dofs) == len(files.rigid_dofs)
+        reliable = files.mean_acceleration is not None or has_rigid_rotor
         if reliable:
-            candidates.append(KILO * files.output("RotTorq|LSShftMx[as]|LSShftTq")[0])
+            shaft_torque, _ = files.output("RotTorq|LSShftMx[as]|LSShftTq")
+            candidates.append(KILO * shaft_torque)
 
-        thrust_coefficient, power_coefficient = (files.output(f"Rt(Aero|Fld)C{x}")[0] for x in "tp")
+        thrust_coefficient, _ = files.output("Rt(Aero|Fld)Ct")
+        power_coefficient, _ = files.output("Rt(Aero|Fld)Cp")
         if thrust_coefficient and files.record.rotor_speed:
             power = thrust * files.wind_speed * power_coefficient / thrust_coefficient
             candidates.append(power / files.record.rotor_speed)
@@ -219,11 +228,11 @@ class MeanLoads:
         modelled = (self.model @ terms)[:6]
         force = separation.mass @ self.accelerations @ terms
         if separation.files.mean_acceleration is None:
+            # The platform gets the modelled loads, and the rotor is taken to be in equilibrium.
             force[:6] = modelled
             force[len(separation.files.rigid_dofs) :] = 0.0
             return force
         base_load = np.where(balanced, self.balance, modelled) - force[:6]
-        force[:6] += separation.with_outputs(
-            base_load, separation.base_outputs[0], separation.measured
-        )
+        outputs, _ = separation.base_outputs
+        force[:6] += separation.with_outputs(base_load, outputs, separation.measured)
         return force

@@ -74,9 +74,8 @@ def state_space_modes(record: Linearisation, periodic: NDArray) -> tuple[NamedMo
 
     # Of the oscillating modes, the most structural ones are selected, at most one per displacement.
     participation = np.abs(left * right)
-    structural = participation[positions + rates].sum(axis=0) / participation.sum(axis=0).clip(
-        1e-300
-    )
+    total_participation = participation.sum(axis=0).clip(1e-300)
+    structural = participation[positions + rates].sum(axis=0) / total_participation
     oscillates = poles.imag > np.maximum(DRIFT, _OVERDAMPED * np.abs(poles))
     selected = np.flatnonzero(oscillates & (structural > _MIN_STRUCTURAL))
     selected = selected[np.argsort(-structural[selected])][: len(positions)]
@@ -154,7 +153,7 @@ def _names(
     # A DOF scores the share of its whole family, such as all flapwise nodes of a beam.
     same_family = np.equal.outer(np.array(families), np.array(families))
     score = np.abs(same_family @ factors)
-    score /= (score / same_family.sum(axis=1)[:, None]).sum(axis=0)
+    score /= (score / same_family.sum(axis=1)[:, None]).sum(axis=0)  # each family counts once
 
     # The generator turns with the rotor below 1P. Above, it turns against it in a torsional mode.
     if "generator_azimuth" in dofs:
@@ -165,6 +164,7 @@ def _names(
         score[torsion] += score[generator] * above_1p
         score[generator] = ~above_1p * (score[generator] + score[edge].max(axis=0, initial=0.0))
 
+    # Modes of the same family are numbered in their order, in place of the #.
     names = []
     order = Counter[str]()
     _, dof_of_mode = linear_sum_assignment(score.T, maximize=True)
@@ -217,12 +217,13 @@ def track(points: Sequence[NamedModes]) -> tuple[list[str], NDArray, NDArray]:
 
         # The best assignment continues the tracks, and a mode without a match begins a new one.
         pairs = zip(*linear_sum_assignment(score.clip(_MIN_SCORE), maximize=True), strict=True)
-        continued = {k: t for t, k in pairs if score[t, k] > _MIN_SCORE}
-        for k, t in continued.items():
+        track_of_mode = {k: t for t, k in pairs if score[t, k] > _MIN_SCORE}
+        for k, t in track_of_mode.items():
             tracks[t].append(_TrackedMode(p, k, mac[t, k]))
-        unmatched = [k for k in range(len(modes.names)) if k not in continued]
+        unmatched = [k for k in range(len(modes.names)) if k not in track_of_mode]
         tracks += [[_TrackedMode(p, k, np.nan)] for k in unmatched]
 
+    # Tabulate the tracks in the order of their mean frequency.
     tracks.sort(key=lambda members: np.mean([points[p].frequency[k] for p, k, _ in members]))
     index = np.full((len(tracks), len(points)), -1)
     mac = np.full(index.shape, np.nan)
@@ -230,11 +231,15 @@ def track(points: Sequence[NamedModes]) -> tuple[list[str], NDArray, NDArray]:
         for p, k, value in members:
             index[t, p] = k
             mac[t, p] = value
-    return _track_names([[points[p].names[k] for p, k, _ in t] for t in tracks]), index, mac
+    names_by_track = [[points[p].names[k] for p, k, _ in members] for members in tracks]
+    return _track_names(names_by_track), index, mac
 
 
 def _track_names(tracks: Sequence[Sequence[str]]) -> list[str]:
-    """Return distinct names by majority. Later points decide a tie, because their rotor turns."""
+    """Give each track a distinct name, by a majority of the names that its modes have.
+
+    Later operating points decide a tie, because the rotor may be at rest in the first.
+    """
     known = list(dict.fromkeys(name for names in tracks for name in names))
     votes = np.zeros((len(tracks), len(known)))
     for t, names in enumerate(tracks):

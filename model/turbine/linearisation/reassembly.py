@@ -58,7 +58,9 @@ def eigenvalue_error(
     states = [*positions, *velocities, *amplitudes, *rates]
     file_poles = np.linalg.eigvals(record.A[np.ix_(states, states)])
 
+    # Each pole of the parts is paired with a different pole of the record.
     distance = np.abs(file_poles / poles[:, None] - 1)
     modes, partners = linear_sum_assignment(distance)
     errors = distance[modes, partners]
-    return float(errors.max()), float(2 * np.pi / poles[modes[errors.argmax()]].imag)
+    worst_pole = poles[modes[errors.argmax()]]
+    return float(errors.max()), float(2 * np.pi / worst_pole.imag)

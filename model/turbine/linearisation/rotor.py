@@ -64,6 +64,7 @@ class FreeRotor:
     @cached_property
     def _shaft_row(self) -> NDArray:
         """The weights that turn forces on the `_rigid` turbine into N m of generator torque."""
+        # The force of a unit generator torque is condensed in the place of the wind force.
         driven = condense(
             replace(self.turbine, wind_force=self.torque_derivative), self._rigid.dofs
         )
@@ -82,7 +83,7 @@ class FreeRotor:
         hub = self._hub
         assert rigid.controls is not None
         # The thrust is the force on the platform along the shaft, less the drag of the tower.
-        along = hub.thrust_row * np.isin(rigid.dofs, PLATFORM_DOFS[:3])
+        along = hub.thrust_row * np.isin(rigid.dofs, ("surge", "sway", "heave"))
         along /= along @ along
         drag_slope = 2 * rigid.tower_drag / rigid.wind_speed
         d_wind = along @ rigid.wind_force - drag_slope * hub.axis[0]
@@ -91,8 +92,9 @@ class FreeRotor:
     def derivatives(self, torque_ratio: float) -> RotorDerivatives:
         """Return thrust, torque and their derivatives, given `Drivetrain.torque_ratio`.
 
-        What the linearisation says of the rotor speed is not used, because it contains the torque
-        control of its deck: thrust and torque grow with the square of wind and speed together.
+        The linearisation's derivatives with respect to the rotor speed Ω contain the torque control
+        of its deck, so they are not used. Instead, a load L is homogeneous of degree two in the
+        wind speed U and Ω, which gives Ω ∂L/∂Ω = 2 L - U ∂L/∂U.
         """
         rigid = self._rigid
         shaft = torque_ratio * self._shaft_row
@@ -151,6 +153,7 @@ class FreeRotor:
             controls=None,
         )
 
+        # The signals become DOFs. Rotor speed and power load nothing, so they need no mean.
         signals = {
             "blade_pitch": rotor.pitch,
             "generator_torque": self.generator_torque,
@@ -203,8 +206,8 @@ def performance_through(
 ) -> RotorPerformance:
     """Return coefficients that have the thrust, torque and derivatives of given operating points.
 
-    The differences from the coefficients that are there are continued linearly about each point.
-    Between the points they are averaged with weights that fall with the fourth power of the
+    The difference between each point and the table of `rotor` is continued linearly about that
+    point. These corrections are averaged with weights that fall with the fourth power of the
     distance [Shepard 1968].
 
     References
@@ -212,6 +215,7 @@ def performance_through(
     D. Shepard, A two-dimensional interpolation function for irregularly-spaced data, Proc. 23rd ACM
     National Conference (1968), 517-524.
     """
+    # Divide each cell of the table into `_FINER` cells along both axes.
     ratio, pitch = (
         np.interp(np.arange((len(x) - 1) * _FINER + 1) / _FINER, np.arange(len(x)), x)
         for x in (rotor.tip_speed_ratio, rotor.pitch)
@@ -246,8 +250,8 @@ def performance_through(
     return RotorPerformance(
         pitch=pitch,
         tip_speed_ratio=ratio,
-        thrust=corrected("thrust", rotor.thrust_spline, 1.0),
-        power=ratio[:, None] * corrected("torque", rotor.torque_spline, rotor.radius),
+        thrust=corrected("thrust", rotor.thrust_spline, arm=1.0),
+        power=ratio[:, None] * corrected("torque", rotor.torque_spline, arm=rotor.radius),
         radius=rotor.radius,
         air_density=rotor.air_density,
         source=f"{len(points)} linearisations",

@@ -145,8 +145,8 @@ class Separation:
 
     @property
     def misfit(self) -> float:
-        """The error of the masses, relative to the turbine's, as the first tower mode shows it."""
-        if not self._bending_loads.size:
+        """The relative error of the masses, from the balance of loads in the first tower mode."""
+        if not self._bending_loads.size:  # there is no tower mode
             return 0.0
         # As the tower bends, the inertia of turbine and support must balance the known loads.
         first_mode = 6
@@ -219,14 +219,24 @@ class Separation:
         held = files.is_supported & (-np.diag(files.accelerations)[:3] > SLOWEST_SUPPORT**2)
         for column in np.flatnonzero(held).tolist():
             error = _RELATIVE_ERROR * sizes[column] + noise
-            yield column, unchanged, np.zeros(rigid), (error + shear if column == _HEAVE else error)
+            yield (
+                column,
+                unchanged,
+                np.zeros(rigid),
+                (error + shear if column == _HEAVE else error),
+            )
             if column == _HEAVE and self.measured[_HEAVE]:
-                yield column, base_loads[[_HEAVE]], np.zeros(rigid), error + _VERTICAL_SHARE * shear
+                yield (
+                    column,
+                    base_loads[[_HEAVE]],
+                    np.zeros(rigid),
+                    error + _VERTICAL_SHARE * shear,
+                )
 
         # A bending tower has the `_bending_loads`. A massless support takes no load from it, so no
         # output is needed then.
         known = self.measured if self.support_mass.any() else files.free[:6]
-        for column, load in enumerate(self._bending_loads.T, 6):
+        for column, load in enumerate(self._bending_loads.T, start=6):  # the tower modes
             expected = np.pad(load, (0, rigid - 6))
             yield column, base_loads[known & not_yaw], expected, _BENDING_ERROR * sizes[column]
 
@@ -239,7 +249,7 @@ class Separation:
         rigid = len(self._scale)
         basis = list(np.pad(rigid_body_basis(), [(0, 0), (0, rigid - 6), (0, rigid - 6)]))
         for row, column in zip(*np.tril_indices(rigid), strict=True):
-            if row >= 6:
+            if row >= 6:  # a tower mode
                 entry = np.zeros((rigid, rigid))
                 entry[row, column] = entry[column, row] = 1.0
                 basis.append(entry)
@@ -259,14 +269,16 @@ class Separation:
         inertia = self.mass.copy()
         inertia[:6, :6] += self.unmeasured(self.support_mass)
         free = np.flatnonzero(self.files.free[:6])
-        for k, expected in enumerate(self._bending_loads.T, 6):
+        for k, expected in enumerate(self._bending_loads.T, start=6):  # the tower modes
             # The platform loads deviate by the rounding errors, and by unknown aerodynamic loads.
-            variance = (self.files.rounding * self.files.accelerations[:, k]) ** 2
-            aerodynamic = _BENDING_ERROR * np.linalg.norm(forces[:rigid, k] / self._scale)
-            covariance = (inertia * variance) @ inertia[free].T
-            observed = covariance[free] + np.diag((aerodynamic * self._scale[free]) ** 2)
+            rounding_variance = (self.files.rounding * self.files.accelerations[:, k]) ** 2
+            aerodynamic_std = _BENDING_ERROR * np.linalg.norm(forces[:rigid, k] / self._scale)
+            covariance = (inertia * rounding_variance) @ inertia[free].T
+            deviation_covariance = covariance[free] + np.diag(
+                (aerodynamic_std * self._scale[free]) ** 2
+            )
             deviation = (forces[:6, k] - expected)[free]
-            forces[:, k] -= covariance @ np.linalg.solve(observed, deviation)
+            forces[:, k] -= covariance @ np.linalg.solve(deviation_covariance, deviation)
         return -forces
 
 
@@ -282,9 +294,14 @@ def rigid_body_stiffness(turbine: TurbineMatrices, gravity: float) -> NDArray:
     finite rotation step and of any acceleration.
     """
     stiffness = np.zeros((len(turbine.dofs), 6))
-    stiffness[:, 3:] = turbine.mass[:, :3] @ skew(np.array([0.0, 0.0, gravity]))
-    stiffness[:, 3:] -= turbine.damping[:, :3] @ skew(np.array([turbine.wind_speed, 0.0, 0.0]))
-    stiffness[:6, 3:] += skew(turbine.force[:6].reshape(2, 3)).reshape(6, 3)
+    translations, rotations = slice(3), slice(3, 6)
+    wind = np.array([turbine.wind_speed, 0.0, 0.0])
+    force_and_moment = turbine.force[:6].reshape(2, 3)
+    stiffness[:, rotations] = turbine.mass[:, translations] @ skew(np.array([0.0, 0.0, gravity]))
+    stiffness[:, rotations] -= turbine.damping[:, translations] @ skew(wind)
+    stiffness[:6, rotations] += skew(force_and_moment).reshape(6, 3)
+
+    # Take the weight moment of the heel out of the column of yaw.
     weight_moment = gravity * turbine.mass[_SURGE, _PITCH]
     stiffness[_ROLL, _YAW] -= weight_moment * turbine.point[_PITCH]
     stiffness[_PITCH, _YAW] += weight_moment * turbine.point[_ROLL]
@@ -343,10 +360,13 @@ def is_rotor_damping(
     symmetry of the rotor, sway resembles heave, and yaw resembles tilt about the hub. Tilt adds
     9 to 13 % to the pitch damping of the 5 and 10 MW reference turbines.
     """
+    # The dampings are relative to that of the thrust at hub height. The tilt is the pitch damping
+    # less the part due to the translation of the hub.
     scale = thrust_slope * np.repeat([1.0, hub_height**2], 3)
     surge, sway, heave, roll, pitch, yaw = np.diag(damping)[:6] / scale
     coupling = damping[_SURGE, _PITCH] * damping[_PITCH, _SURGE]
     tilt = pitch - coupling / (surge * scale[_SURGE] * scale[_PITCH])
+    # One condition for each motion, from surge to yaw.
     plausible = [
         abs(surge - 1) < 0.06,
         abs(sway - heave) < 0.06,

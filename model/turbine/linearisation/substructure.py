@@ -66,6 +66,7 @@ def with_rigid_hull(record: Linearisation) -> Linearisation:
     return replace(
         rigid,
         state_derivative=record.state_derivative - to_states @ acceleration,
+        # An orientation, which has three numbers, stays as it is.
         output_point=tuple(
             mean - change if np.ndim(mean) == 0 else mean for mean, change in changes
         ),
@@ -98,6 +99,7 @@ def hull_modes(
     amplitudes, rates = subdyn_states(record)
     tower_states = [k for k, dof in zip(positions, dofs, strict=True) if dof in TOWER_MODES]
     load_inputs = input_columns(record, "ED Platform [XYZ] (force|moment)")
+    # The rates of the states per unit of each cause of a load on the interface.
     d_load = np.hstack([record.A[:, tower_states], record.B[:, load_inputs]])
     if not d_load.size:
         return None
@@ -123,7 +125,7 @@ def hull_modes(
     recoil_mass = recoil[:6].T @ momentum + mean_axes.T @ hull_mass @ mean_axes
     mass = force.T @ flexibility @ shape - shape.T @ recoil_mass @ shape
     damping = -force.T @ flexibility @ record.A[np.ix_(rates, rates)] @ shape
-    return _uncoupled(base_motion @ shape, mass, damping, hull_mass[0, 0])
+    return _uncoupled(base_motion @ shape, mass, damping, modal_mass=hull_mass[0, 0])
 
 
 def _of_unit_stiffness(shape: NDArray, force: NDArray) -> tuple[NDArray, NDArray]:

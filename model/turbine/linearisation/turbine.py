@@ -15,7 +15,7 @@ from dataclasses import dataclass, replace
 import numpy as np
 from numpy.typing import NDArray
 
-from model.conventions import PLATFORM_DOFS, freeze
+from model.conventions import freeze
 from model.turbine.linearisation.mbc import azimuth_average, quasi_static
 from model.turbine.linearisation.state_space import Linearisation
 
@@ -80,12 +80,14 @@ def in_model_axes(record: Linearisation, euler_angles: bool = False) -> Linearis
     """
     sign = np.array([-1.0 if d.startswith("tower_ss") else 1.0 for d in record.state_dof])
     transform = np.diag(sign)
-    if euler_angles and set(PLATFORM_DOFS[3:]) <= set(record.state_dof):
+    angles = ("roll", "pitch", "yaw")
+    if euler_angles and set(angles) <= set(record.state_dof):
         # Small changes of the three angles transform as their rates do.
         pairs = list(zip(record.state_dof, record.state_rate, strict=True))
-        indices = [[pairs.index((d, rate)) for d in PLATFORM_DOFS[3:]] for rate in (0, 1)]
-        axes = _euler_axes(record.state_point[indices[0]])
-        for rows in indices:
+        angle_states = [pairs.index((angle, 0)) for angle in angles]
+        rate_states = [pairs.index((angle, 1)) for angle in angles]
+        axes = _euler_axes(record.state_point[angle_states])
+        for rows in (angle_states, rate_states):
             transform[np.ix_(rows, rows)] = axes
     if np.array_equal(transform, np.eye(len(sign))):
         return record
@@ -119,15 +121,15 @@ def mechanical_dofs(record: Linearisation) -> tuple[tuple[str, ...], list[int], 
         If there are none, or one lacks its velocity.
     """
     pairs = list(zip(record.state_dof, record.state_rate, strict=True))
-    indices = [k for k, (dof, rate) in enumerate(pairs) if dof and not rate]
-    dofs = tuple(record.state_dof[k] for k in indices)
-    missing = [d for d in dofs if (d, 1) not in pairs]
+    positions = [k for k, (dof, rate) in enumerate(pairs) if dof and not rate]
+    dofs = tuple(record.state_dof[k] for k in positions)
+    missing = [d for d in dofs if (d, 1) not in pairs]  # a rate of 1 marks a velocity
     if missing or not dofs:
         raise ValueError(
             f"{record.source} lacks the velocity state of "
             f"{missing[0] if missing else 'every degree of freedom'}"
         )
-    return dofs, indices, [pairs.index((d, 1)) for d in dofs]
+    return dofs, positions, [pairs.index((d, 1)) for d in dofs]
 
 
 def fixed_frame(records: Sequence[Linearisation], blades: int = 3) -> Linearisation:
@@ -144,8 +146,8 @@ def fixed_frame(records: Sequence[Linearisation], blades: int = 3) -> Linearisat
         return mean
 
     # Few azimuths give a biased mean of the generator's acceleration, because the tower shadow is
-    # narrow. The speeds of one simulation bound the true mean over the time between them.
-    revolutions = 1 - 1 / len(records)
+    # narrow. The true mean is at most the range of the speeds over the time that the records span.
+    revolutions = 1 - 1 / len(records)  # from the first to the last of equally spaced azimuths
     bound = speed_range * abs(mean.rotor_speed) / (2 * np.pi * revolutions)
     dofs = np.array(mean.state_dof)
     is_velocity = mean.state_rate == 1

@@ -112,9 +112,10 @@ class Blade:
 
         slope = integral(curvature)
         nodes = self.root_radius + step * np.r_[0.0, np.arange(count) + 0.5, count]
-        products = np.einsum("nij,nik->njk", slope[1:-1], slope[1:-1])
+        midpoint_slope = slope[1:-1]
+        products = np.einsum("nij,nik->njk", midpoint_slope, midpoint_slope)
         return BladeModes(
-            shape=interpolate(radius, nodes, integral(slope[1:-1])),
+            shape=interpolate(radius, nodes, integral(midpoint_slope)),
             slope=interpolate(radius, nodes, slope),
             shortening=interpolate(radius, nodes, integral(products)),
         )

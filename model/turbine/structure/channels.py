@@ -123,6 +123,7 @@ def turbine_channels(
     heights = dict(
         zip(section_names(kinematics.sections), kinematics.heights.repeat(6), strict=True)
     )
+    # A load on the nacelle is known by its six platform rows, from which all other rows follow.
     twists = state.pose.nacelle_rows[0]
     return TurbineChannels(
         names=names,
@@ -158,6 +159,7 @@ def matrix_loads(
     all_components : bool
         Whether the forces of the yaw bearing are channels.
     """
+    # The empty name matches no coordinate, so the other DOFs do not move the structure.
     rigid_dofs = tuple(d if d in RIGID_ROTOR_DOFS else "" for d in turbine.dofs)
     azimuth = 2 * np.pi * np.arange(2 * structure.rotor.blades) / (2 * structure.rotor.blades)
     kinematics = Kinematics(
@@ -176,9 +178,8 @@ def matrix_loads(
     nacelle_load = turbine.force[:6] - structural.force[:6]
     d_position = _change_with_axes(state, channels.selection, nacelle_load)
     # A channel is the whole load on the platform, corrected by what acts below its section.
-    structural = structural.combined(
-        channels.selection - channels.transfer @ np.eye(6, len(kinematics.rows))
-    )
+    platform_rows = np.eye(6, len(kinematics.rows))
+    structural = structural.combined(channels.selection - channels.transfer @ platform_rows)
 
     def with_channels(matrix: NDArray, correction: NDArray) -> NDArray:
         whole_load = channels.transfer @ matrix[:6]
@@ -214,7 +215,8 @@ def _drag_below(
     unit_force_x, unit_moment_y = np.eye(6)[[0, 4]]
     loads = share_below[:, None] * (unit_force_x + np.outer(centre, unit_moment_y))
     loads = loads @ turbine.frame.motion(PLATFORM_DOFS)
-    return (channels.transfer * loads).sum(axis=1) * np.isfinite(channels.heights)
+    is_tower_section = np.isfinite(channels.heights)
+    return (channels.transfer * loads).sum(axis=1) * is_tower_section
 
 
 def _change_with_axes(state: MeanState, selection: NDArray, load: NDArray) -> NDArray:

@@ -144,7 +144,9 @@ def constrained_dofs(free: Sequence[str], point: NDArray, offset: NDArray) -> tu
     if not free:  # a floater that is held altogether still needs equations for its loads
         return PLATFORM_DOFS
     locked = ~np.isin(PLATFORM_DOFS, free)
-    moves = Frame(tuple(point)).motion(PLATFORM_DOFS)[:, ~locked | (offset != 0)].any(axis=1)
+    nonzero_at_point = ~locked | (offset != 0)
+    # A rotation about the point also translates the origin.
+    moves = Frame(tuple(point)).motion(PLATFORM_DOFS)[:, nonzero_at_point].any(axis=1)
     return tuple(PLATFORM_DOFS[k] for k in np.flatnonzero(locked & moves))
 
 
@@ -163,4 +165,5 @@ def constraint_contribution(
         stiffness=PENALTY_FREQUENCY**2 * inertia,
         point=offset,
     )
-    return replace(springs, source="penalty springs", **Frame(tuple(point)).equations(springs))
+    about_origin = Frame(tuple(point)).equations(springs)
+    return replace(springs, source="penalty springs", **about_origin)

@@ -69,11 +69,11 @@ def damper_contributions(
     origin = {"platform": -np.inf, "tower": structure.tower.base_height, "nacelle": np.inf}
     return [
         DamperTerms(
-            _contribution(damper, number, structure, structure.frame(heading)),
-            origin[damper.part] + damper.position[2],
+            matrices=_contribution(damper, number, structure, structure.frame(heading)),
+            height=origin[damper.part] + damper.position[2],
         )
         for number, damper in enumerate(dampers, start=1)
-        if len(damper.axis)
+        if len(damper.axis)  # a damper without axes does not move
     ]
 
 

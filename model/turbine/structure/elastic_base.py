@@ -61,9 +61,9 @@ class TowerBase:
         base_motion = np.hstack([np.eye(6), self.motion]).reshape(2, 3, -1)
         load = reindex(part.force, part.dofs, PLATFORM_DOFS).reshape(2, 3)
         geometric = geometric_stiffness(base_motion, load)
-        geometric[3:6] = geometric_stiffness(base_motion[:1], load[:1])[
-            3:6
-        ]  # a moment has no lever
+        of_force_alone = geometric_stiffness(base_motion[:1], load[:1])
+        rotations = slice(3, 6)
+        geometric[rotations] = of_force_alone[rotations]  # a moment has no lever
         geometric = reindex(geometric, (*PLATFORM_DOFS, *self.modes), dofs, 0, 1)
 
         point = reindex(part.point, part.dofs, dofs)

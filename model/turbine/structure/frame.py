@@ -78,8 +78,9 @@ class Frame:
         motion = self.motion(dofs)
         force = local.force @ motion
         point = self.inverse.motion(dofs) @ local.point
-        lever = skew(reindex(force, dofs, PLATFORM_DOFS[:3])) @ skew(self.position)
-        geometric = reindex(lever, PLATFORM_DOFS[3:], dofs, 0, 1)
+        translations, rotations = PLATFORM_DOFS[:3], PLATFORM_DOFS[3:]
+        moment_per_rotation = skew(reindex(force, dofs, translations)) @ skew(self.position)
+        geometric = reindex(moment_per_rotation, rotations, dofs, 0, 1)
         return {
             "mass": motion.T @ local.mass @ motion,
             "damping": motion.T @ local.damping @ motion,

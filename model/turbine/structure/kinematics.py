@@ -69,6 +69,7 @@ _TOWER_BASE = _HUB.stop + len(ACCELERATIONS)  # its first row
 YAW_BEARING = range(_TOWER_BASE + 6, _TOWER_BASE + 12)
 """The rows of the six loads of the yaw bearing."""
 _UP = np.array([0.0, 0.0, 1.0])
+_X, _Y, _Z = range(3)
 _ALONG_X, _ABOUT_X, _ABOUT_Z = 0, 3, 5  # among the six `_twists` of a set of axes
 
 
@@ -170,8 +171,8 @@ class Kinematics:
         """
         free = np.isin(TOWER_MODES, self.dofs)
         fore_aft_free, side_side_free = free[:2], free[2:]
-        wind_axes = about_axis(self.heading, 2)
-        axis_of_mode = [0, 0, 1, 1]  # x for the fore-aft modes, y for the side-side modes
+        wind_axes = about_axis(self.heading, _Z)
+        axis_of_mode = [_X, _X, _Y, _Y]  # two fore-aft and two side-side modes
         if np.array_equal(fore_aft_free, side_side_free) and not self.turning_tower:
             return np.eye(3)[axis_of_mode], np.kron(wind_axes[:2, :2], np.eye(2))
         return wind_axes.T[axis_of_mode], np.eye(4)
@@ -195,7 +196,7 @@ class Kinematics:
         height = np.append(modes.height, self.heights)
         x = (height - tower.base_height) / tower.length
         shape = polynomial(tower.modes, x)
-        slope = polynomial(tower.modes, x, 1) / tower.length
+        slope = polynomial(tower.modes, x, derivative=1) / tower.length
         shape[x == 1] = 1.0  # the coefficients of a file sum to 1 only within their rounding
 
         nodes = np.r_[tower.base_height, modes.height, tower.top_height]
@@ -292,16 +293,18 @@ class Pose:
         # The nacelle yaws on the inclined tower top, and carries the tilted shaft.
         yaw = kinematics.heading + structure.yaw + coordinates[:, YAW]
         top_axes = self._section_axes[:, 1]
-        self.nacelle = top_axes @ about_axis(yaw, 2)
-        self.shaft = self.nacelle @ about_axis(-rotor.tilt, 1)
+        self.nacelle = top_axes @ about_axis(yaw, _Z)
+        self.shaft = self.nacelle @ about_axis(-rotor.tilt, _Y)
         self.apex = self.on_nacelle(rotor.apex)
         self.hub = self.apex + rotor.hub_offset * self.shaft[..., 0]
 
         # The blade turns with the generator and the torsion of the drivetrain.
         self.azimuth = kinematics.azimuth + coordinates[:, [GENERATOR, DRIVETRAIN]].sum(1)[:, None]
-        self.coned = self.shaft[:, None] @ about_axis(self.azimuth, 0) @ about_axis(rotor.cone, 1)
-        self.pitched = self.coned @ about_axis(-coordinates[:, PITCH, None], 2)
-        self.mbc = np.stack([self.azimuth**0, np.cos(self.azimuth), np.sin(self.azimuth)], axis=-1)
+        self.coned = self.shaft[:, None] @ about_axis(self.azimuth, _X) @ about_axis(rotor.cone, _Y)
+        self.pitched = self.coned @ about_axis(-coordinates[:, PITCH, None], _Z)
+        self.mbc = np.stack(
+            [np.ones_like(self.azimuth), np.cos(self.azimuth), np.sin(self.azimuth)], axis=-1
+        )
         self.deflection = self.mbc @ coordinates[:, BLADES].reshape(-1, 3, 3).swapaxes(1, 2)
 
     @property  # if it were cached, pose and points would keep their arrays in a reference cycle
@@ -333,7 +336,7 @@ class Pose:
         sinking = np.tensordot(deflection, shortening, (1, 2))
 
         # The axis keeps its length, so a point sinks with the square of the deflection.
-        local += np.append(structure.reference_point[:2], 0.0)
+        local += np.append(structure.reference_point[:2], 0.0)  # x and y of the tower axis
         local[..., 2] = height - (sinking @ deflection[..., None])[..., 0] / 2
         points = self.origin[:, None] + local @ self.platform.mT
         return points, self.platform[:, None] @ rotation(section_rotation), sinking
@@ -379,9 +382,9 @@ class Pose:
         twists = self.nacelle_rows[:, None]
         motion = twists[..., :3] + np.cross(twists[..., 3:], self.tower[:, :, None])
         motion *= self.kinematics.tower_shares[..., None]
-        motion[:, :, TOWER] = (
-            self.platform[:, None] @ self._bending(slice(self.tower.shape[1]))
-        ).mT
+        # The modes bend the tower instead of moving it rigidly.
+        nodes = slice(self.tower.shape[1])
+        motion[:, :, TOWER] = (self.platform[:, None] @ self._bending(nodes)).mT
         return motion
 
     def nacelle_loads(self, position: NDArray, force: NDArray) -> NDArray:
@@ -419,7 +422,7 @@ class Pose:
         kinematics = self.kinematics
         tip = kinematics.blade_modes(kinematics.structure.rotor.node_radius).shape[-1]
         pitched = tip @ self.coordinates[:, BLADES].reshape(-1, 3, 3)
-        coned = about_axis(-self.coordinates[:, PITCH], 2)[:, :2, :2] @ pitched
+        coned = about_axis(-self.coordinates[:, PITCH], _Z)[:, :2, :2] @ pitched
         return reindex(coned.reshape(-1, 6), multi_blade_rows(TIP_DEFLECTIONS), kinematics.rows)
 
 
@@ -436,7 +439,7 @@ def upright_pose(
     centred = replace(structure, reference_point=np.zeros(3))
     coordinates = np.array([position.get(name, 0.0) for name in COORDINATES])
     coordinates[[*range(6), DRIVETRAIN, GENERATOR]] = 0.0
-    return Pose(Kinematics(centred, (), 0.0, azimuths), coordinates[None])
+    return Pose(Kinematics(centred, dofs=(), heading=0.0, azimuth=azimuths), coordinates[None])
 
 
 class BladePoints:
@@ -501,16 +504,20 @@ class BladePoints:
         # Work in the rigid motion of the hub. Σ r × F is the antisymmetric part of Σ r Fᵀ.
         products = self.position.swapaxes(2, 3) @ force
         moment = (products - products.swapaxes(2, 3))[..., [1, 2, 0], [2, 0, 1]]
-        total = force.sum(axis=2)
+        total_force = force.sum(axis=2)
         blades = structure.rotor.blades
-        loads = blades * np.concatenate([total, moment], axis=2) @ pose.rotor_rows.swapaxes(1, 2)
+        loads = (
+            blades * np.concatenate([total_force, moment], axis=2) @ pose.rotor_rows.swapaxes(1, 2)
+        )
 
         # Work in the blade modes: by deflection, by shortening, and by rotation of the prebend
-        local = force @ pose.pitched
-        modal = np.tensordot(local[..., :2], self.modes.shape, 2)
-        modal -= (local[..., None, :, 2] @ self._sinking)[..., 0, :]
+        local_force = force @ pose.pitched
+        modal = np.tensordot(local_force[..., :2], self.modes.shape, 2)
+        modal -= (local_force[..., None, :, 2] @ self._sinking)[..., 0, :]
         if self._prebend.any():
-            lever = self._prebend * local
+            # With the slopes s, the prebend points along (1 - sx²/2, -sx sy/2, -sx). The couple is
+            # minus the derivative of its work with respect to sx and sy.
+            lever = self._prebend * local_force
             couple = lever[..., :2] * self.slope[..., :1] / 2
             couple[..., 0] += (lever[..., :2] * self.slope).sum(axis=-1) / 2 + lever[..., 2]
             modal -= np.tensordot(couple, self.modes.slope, 2)
@@ -519,9 +526,9 @@ class BladePoints:
         # Root loads in the pitched axes. Their multi-blade parts are Fourier coefficients: the
         # means of the load times 1, 2 cos ψ and 2 sin ψ.
         root = pose.apex[:, None] + structure.root_radius * pose.pitched[..., 2]
-        about_root = moment - np.cross(root, total)
-        at_root = np.stack([total, about_root], axis=2) @ pose.pitched
-        at_root = at_root.reshape(*total.shape[:2], 6)[..., : len(ROOT_LOADS)]
+        about_root = moment - np.cross(root, total_force)
+        at_root = np.stack([total_force, about_root], axis=2) @ pose.pitched
+        at_root = at_root.reshape(*total_force.shape[:2], 6)[..., : len(ROOT_LOADS)]
         channels = reindex(at_root, ROOT_LOADS, pose.kinematics.blade_channels)
         loads[..., pose.kinematics.blade_rows] = _outer(channels, pose.mbc * [1.0, 2.0, 2.0])
         return loads

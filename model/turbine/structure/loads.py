@@ -72,15 +72,16 @@ class MeanState:
         position = self.coordinates
         velocities = np.eye(len(COORDINATES), len(kinematics.rows))
         velocities[PITCH] = 0.0  # the inertia loads of the pitching blade are neglected
-        velocities[3:6, 3:6] = attitude_rate(position[3:6]).T
+        velocities[3:6, 3:6] = attitude_rate(position[3:6]).T  # angular velocity per angle rate
 
         # Multi-blade coordinates stay fixed in space, so a blade that turns changes its deflection.
         bending = np.kron(np.eye(3), _BY_AZIMUTH) @ position[BLADES]
         velocities[[DRIVETRAIN, GENERATOR], BLADES] = bending
 
         # The rotations of the tower top do not commute, which the rows of the modes neglect.
+        # The difference is added as a rotation in the three moment rows of the yaw bearing.
         _, _, slopes, _ = kinematics.tower_points
-        top = kinematics.structure.tower.nodes + 1
+        top = kinematics.structure.tower.nodes + 1  # it follows the nodes and the base
         slope = slopes[top]
         angle = slope @ position[TOWER]
         twist = rotation(angle).T @ (rotation_rate(angle) - np.eye(3)) @ slope
@@ -209,8 +210,11 @@ def _gyroscopic(state: MeanState) -> NDArray:
 
     # A rotation rate ω of the nacelle changes the angular momentum H of the shafts by ω × H.
     inertia = rotor.hub_inertia + drivetrain.gear_ratio * drivetrain.generator_inertia
-    angular = pose.nacelle_rows[0, :, 3:]
-    spinning = np.cross(state.velocities @ angular, inertia * pose.shaft[0, :, 0]) @ angular.T
+    nacelle_rotation = pose.nacelle_rows[0, :, 3:]
+    shaft_axis = pose.shaft[0, :, 0]
+    spinning = (
+        np.cross(state.velocities @ nacelle_rotation, inertia * shaft_axis) @ nacelle_rotation.T
+    )
     return state.rotor_speed * state.widened(blade.loads(coriolis).mean(axis=1) + spinning)
 
 
@@ -218,7 +222,7 @@ def _springs(kinematics: Kinematics, rotor_speed: float) -> tuple[NDArray, NDArr
     """Return elastic stiffness and structural damping (rows, coordinates) at a speed [rad/s]."""
     structure = kinematics.structure
     rotor = structure.rotor
-    mixing = kinematics.tower_axes[1]
+    _, mixing = kinematics.tower_axes  # amplitudes of the tower modes per coordinate
     stiffness, damping = np.zeros((2, len(kinematics.rows), len(COORDINATES)))
     stiffness[TOWER, TOWER] = mixing.T @ kinematics.modes.stiffness @ mixing
     damping[TOWER, TOWER] = mixing.T @ kinematics.modes.damping @ mixing

@@ -73,10 +73,13 @@ def mass_matrix(pose: Pose, velocities: NDArray) -> NDArray:
     # Hub and generator have inertia about the shaft only, and spin at different rates.
     shaft = pose.shaft[0, :, 0]
     drivetrain = structure.drivetrain
-    hub = pose.rotor_rows[0, :, 3:] @ shaft
-    generator = twists[:, 3:] @ shaft
-    generator[GENERATOR] = drivetrain.gear_ratio
-    for inertia, spin in ((rotor.hub_inertia, hub), (drivetrain.generator_inertia, generator)):
+    hub_spin = pose.rotor_rows[0, :, 3:] @ shaft
+    generator_spin = twists[:, 3:] @ shaft
+    generator_spin[GENERATOR] = drivetrain.gear_ratio
+    for inertia, spin in (
+        (rotor.hub_inertia, hub_spin),
+        (drivetrain.generator_inertia, generator_spin),
+    ):
         mass += inertia * np.outer(spin, velocities @ spin)
     return mass
 
@@ -136,9 +139,10 @@ def elastodyn_mass(
 
     # The mass is computed upright, for all coordinates before the blade pitch, and then heeled.
     position = dict(zip(COORDINATES, [*basis @ point, pitch], strict=True))
-    mass = _mass_of(upright_pose(_without_generator(structure), position, azimuth), PITCH)[:PITCH]
+    pose = upright_pose(_without_generator(structure), position, azimuth)
+    mass = _mass_of(pose, count=PITCH)[:PITCH]
     mass[GENERATOR, GENERATOR] += structure.drivetrain.inertia
-    heel = platform_rotation(dofs, rotation(reindex(point, dofs, PLATFORM_DOFS[3:])))
+    heel = platform_rotation(dofs, rotation(reindex(point, dofs, ("roll", "pitch", "yaw"))))
     return heel @ basis.T @ mass @ basis @ heel.T
 
 
@@ -147,9 +151,10 @@ def rotor_nacelle(structure: TurbineStructure) -> RigidBody:
 
     It does not depend on the azimuth for three and more blades.
     """
-    pose = upright_pose(_without_generator(structure), {})
+    pose = upright_pose(_without_generator(structure), position={})
     # The rows of the yaw bearing hold the inertia of all that lies above it.
-    about_top = _mass_of(pose, 6)[YAW_BEARING] @ pose.nacelle_rows[0, YAW_BEARING].T
+    per_platform_motion = _mass_of(pose, count=len(PLATFORM_DOFS))[YAW_BEARING]
+    about_top = per_platform_motion @ pose.nacelle_rows[0, YAW_BEARING].T
     mass = about_top[0, 0]
     centre = _first_moment(about_top) / mass if mass > 0 else np.zeros(3)
     return RigidBody(
@@ -187,7 +192,7 @@ def structural_matrices(
     rigid = replace(_without_generator(structure), blade=None)
     pose = upright_pose(rigid, position)
     tower = pose.kinematics.modes
-    dof_count = TOWER.stop
+    dof_count = TOWER.stop  # six platform motions and all four tower modes
     mass = _mass_of(pose, dof_count)[:dof_count]
     point = pose.coordinates[0, :dof_count]
     stiffness = np.pad(tower.stiffness, (6, 0))
@@ -212,21 +217,21 @@ def _weight_stiffness(pose: Pose, mass: NDArray) -> NDArray:
     tower top and the shortening of the bent tower reduce.
     """
     tower = pose.kinematics.modes
-    moment = _first_moment(mass)
+    first_moment = _first_moment(mass)
     surge, sway, roll, pitch, yaw = 0, 1, 3, 4, 5
     tilts = slice(roll, yaw)
 
     # A rotation of the platform, or a bent tower, moves the centre of mass sideways.
     stiffness = np.zeros_like(mass)
-    stiffness[roll, roll] = stiffness[pitch, pitch] = -moment[2]
-    stiffness[tilts, yaw] = moment[:2]
+    stiffness[roll, roll] = stiffness[pitch, pitch] = -first_moment[2]
+    stiffness[tilts, yaw] = first_moment[:2]
     stiffness[tilts, TOWER] = mass[sway, TOWER], -mass[surge, TOWER]
     stiffness[TOWER, tilts] = stiffness[tilts, TOWER].T
 
     # Bending lowers all masses, and tips the head (nacelle and rotor) about the tower top.
     head_mass = mass[0, 0] - tower.mass.sum()
     top_height = pose.kinematics.structure.tower.top_height
-    head_moment = moment[2] - tower.mass @ pose.tower[0, :, 2] - head_mass * top_height
+    head_moment = first_moment[2] - tower.mass @ pose.tower[0, :, 2] - head_mass * top_height
     top_rotation = pose.nacelle_rows[0, TOWER, 3:]
     shortening = np.tensordot(tower.mass, tower.shortening, 1) + head_mass * tower.top_shortening
     stiffness[TOWER, TOWER] = -shortening - head_moment * top_rotation @ top_rotation.T
@@ -264,7 +269,7 @@ def tower_bending(tower: Tower, frame: Frame, dofs: Sequence[str], heights: Arra
     """
     x = np.clip((np.asarray(heights, dtype=float) - tower.base_height) / tower.length, 0.0, 1.0)
     shape = polynomial(tower.modes, x)
-    slope = polynomial(tower.modes, x, 1) / tower.length
+    slope = polynomial(tower.modes, x, derivative=1) / tower.length
     shape[x == 1] = 1.0  # the coefficients of a file sum to 1 only within their rounding
 
     # Fore-aft modes deflect along the frame's x axis, and side-side modes along its y axis.
@@ -308,7 +313,7 @@ def gradient_forces(structure: TurbineStructure, turbine: TurbineMatrices, arm: 
 
     load = reindex(turbine.wind_force, turbine.dofs, PLATFORM_DOFS)
     hub = structure.rotor.apex + [0.0, 0.0, structure.tower.top_height]
-    thrust = load[0] / shaft[0]
+    thrust = load[0] / shaft[0]  # from its component in surge
     torque = shaft @ move_force(load, hub)[3:] if "roll" in turbine.dofs else 0.0
     on_hub = np.hstack([torque / 2 * across, -thrust * arm * across])
     return on_hub @ tower_top_motion(structure, turbine.dofs, structure.rotor.apex)

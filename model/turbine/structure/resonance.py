@@ -74,7 +74,8 @@ def tower_on_lower_branch(
 
     Tower and rotor modes of similar frequency couple into two branches that share the bending of
     the tower. A name that follows the larger `participation` (dofs, modes) would change branch just
-    where the coupling is strongest. The lower branch therefore keeps it down to `TOWER_SHARE`.
+    where the coupling is strongest. The lower branch therefore takes the tower's name if the
+    tower's participation in it is at least `TOWER_SHARE`.
     """
     renamed = list(names)
     for tower in ("tower_fa1", "tower_ss1"):

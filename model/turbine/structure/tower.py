@@ -176,8 +176,8 @@ def tower_modes(tower: Tower, names: Sequence[str]) -> TowerModes:
     x = (np.arange(tower.nodes) + 0.5) / tower.nodes
     mass = np.interp(x, tower.station, tower.mass_density) * step
     shape = polynomial(coefficients, x)
-    slope = polynomial(coefficients, x, 1) / length
-    curvature = polynomial(coefficients, x, 2) / length**2
+    slope = polynomial(coefficients, x, derivative=1) / length
+    curvature = polynomial(coefficients, x, derivative=2) / length**2
 
     # Modes in different planes are not coupled.
     fore_aft = np.array([n.startswith("tower_fa") for n in names], dtype=bool)

@@ -171,12 +171,12 @@ def tower_matrices(
             f"{elements} elements are too few for a tower; give two or more, typically 60"
         )
     height = np.linspace(tower.base_height, tower.top_height, elements + 1)
-    size = 6 + 4 * elements
+    size = 6 + 4 * elements  # the platform, then deflection and slope of each node in two planes
     mass, elastic, geometric = np.zeros((3, size, size))
 
     for plane, rigidity in zip(PLANES, (tower.stiffness_fa, tower.stiffness_ss), strict=True):
         inertia, bending, weight = _plane_matrices(tower, rigidity, head.mass, elements)
-        motion = _absolute(height, plane, size)
+        motion = _absolute_nodal_motion(height, plane, size)
         mass += motion.T @ inertia @ motion
         elastic += motion.T @ bending @ motion
         geometric -= gravity * motion.T @ weight @ motion
@@ -191,8 +191,9 @@ def tower_matrices(
 
     # The head adds its inertia, and its centre of mass sinks as the tower top tilts.
     jacobian = _head_jacobian(tower, head, size)
-    mass += head.mass * jacobian[:3].T @ jacobian[:3] + jacobian[3:].T @ head.inertia @ jacobian[3:]
-    head_tilt = jacobian[3:5]
+    translation, rotation = jacobian[:3], jacobian[3:]
+    mass += head.mass * translation.T @ translation + rotation.T @ head.inertia @ rotation
+    head_tilt = rotation[:2]  # about x and y
     geometric -= gravity * head.mass * head.centre[2] * head_tilt.T @ head_tilt
     elastic[:6], elastic[:, :6] = 0.0, 0.0  # rigid motions do not strain the tower: rounding only
     return TowerMatrices(height=height, mass=mass, elastic=elastic, geometric=geometric)
@@ -334,7 +335,7 @@ def _tower_mass(tower: Tower, elements: int) -> float:
     return float(np.sum(density @ _GAUSS_WEIGHTS) / 2 * tower.length / elements)
 
 
-def _absolute(height: NDArray, plane: str, size: int) -> NDArray:
+def _absolute_nodal_motion(height: NDArray, plane: str, size: int) -> NDArray:
     """Return absolute deflection and slope of each node in a plane, per unit of all `size` DOFs."""
     nodal_dofs = 2 * (len(height) - 1)
     motion = np.zeros((nodal_dofs + 2, size))
@@ -416,6 +417,7 @@ def _lowest_modes(
         raise ValueError(
             "the tower buckles under the weight it carries, or its platform capsizes"
         ) from None
+    # The values are 1 / (ω² + shift), and are also the modal masses of the vectors.
     return 1 / values[::-1] - shift, vectors[:, ::-1] / np.sqrt(values[::-1])
 
 

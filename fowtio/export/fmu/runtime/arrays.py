@@ -50,7 +50,8 @@ RANK = 5
 
 def model_arrays(d: Description) -> dict:
     """Return all arrays of a model by name."""
-    inside, limited = d.inside, d.reach is not None
+    inside = d.inside
+    has_range = d.reach is not None
     out = {
         "wind_speed": d.wind_speed,
         "column_start": d.column_start,
@@ -63,12 +64,12 @@ def model_arrays(d: Description) -> dict:
         "range.column": _positions(d.columns, ["in_range"]),
         "range.any_sea": inside.any_sea,
         "range.reach": [] if d.reach is None else np.minimum(d.reach, UNBOUNDED),
-        "range.deviation": [d.rows.index(name) for name in DEVIATIONS if limited],
+        "range.deviation": [d.rows.index(name) for name in DEVIATIONS if has_range],
     }
     for k, point in enumerate(d.points):
         out |= grouped(f"point{k}", _modal(point))
     out |= _variables(d) | _wind(d)
-    for group, table, arrays in (
+    for group, table, arrays_of in (
         ("sea", inside.sea, _sea),
         ("sea_noise", inside.sea_noise, _noise),
         ("drag", inside.drag, _drag),
@@ -77,7 +78,7 @@ def model_arrays(d: Description) -> dict:
         ("line_drag", inside.line_drag, _line_drag),
         ("periodic", inside.periodic, _periodic),
     ):
-        out |= {} if table is None else grouped(group, arrays(d, table))  # type: ignore[arg-type]
+        out |= {} if table is None else grouped(group, arrays_of(d, table))  # type: ignore[arg-type]
     return out if inside.rotor is None else out | rotor_arrays(inside.rotor, d.columns, d.rows)
 
 
@@ -108,7 +109,7 @@ def _variables(d: Description) -> dict:
         "constant": [v.start for v in d.of_kind("constant")],
         "input.start": [v.start for v in inputs],
         "input.column": d.input_column,
-        "input.role": [_role(v.name, d.columns[d.input_column[v.index]]) for v in inputs],
+        "input.role": [_input_role(v.name, d.columns[d.input_column[v.index]]) for v in inputs],
         "parameter.start": [v.start for v in parameters],
         "parameter.low": [-UNBOUNDED if v.low is None else v.low for v in parameters],
         "parameter.high": [UNBOUNDED if v.high is None else v.high for v in parameters],
@@ -118,7 +119,8 @@ def _variables(d: Description) -> dict:
     }
 
 
-def _role(name: str, column: str) -> int:
+def _input_role(name: str, column: str) -> int:
+    """Return the role in model.h of an input, from its names in the FMU and the state space."""
     if name.startswith("Wave.Elevation"):
         return ELEVATION_INPUT
     if name.startswith("Wave."):
@@ -129,6 +131,7 @@ def _role(name: str, column: str) -> int:
 
 
 def _wind(d: Description) -> dict:
+    """Return the arrays of the wind input, its averaging filter and the internal turbulence."""
     out: dict = {"wind.column": _positions(d.columns, ["wind"]), "wind.memory": WIND_MEMORY}
     if d.inside.wind_filter is not None:
         out["wind.filter"] = d.inside.wind_filter.T
@@ -174,16 +177,18 @@ def _drag(d: Description, drag: HullDrag) -> dict:
 
 
 def _morison(d: Description, table: MorisonTable) -> dict:
+    """Return the arrays for Morison's drag in the flow of the internal sea."""
     arrays = {
         "wavenumber": table.wavenumber,
         "profile": table.profile,
         "exciting": table.exciting,
-        "drift": table.drift + 0j,
+        "drift": table.drift + 0j,  # the runtime expects complex numbers
     }
     return arrays if table.noise is None else arrays | grouped("noise", _noise(d, table.noise))
 
 
 def _tension(d: Description, table: TensionTable) -> dict:
+    """Return the table of line tensions, with the output rows of tensions and offsets."""
     return {
         "table": table.coefficients,
         "row": indices(d.rows, table.outputs),
@@ -202,6 +207,7 @@ def _line_drag(d: Description, points: Sequence[LineDrag]) -> dict:
 
 
 def _periodic(d: Description, table: PeriodicTable) -> dict:
+    """Return the arrays of the loads that repeat with the rotor azimuth."""
     return {
         "order": table.orders,
         "column": indices(d.columns, table.columns),
@@ -221,6 +227,8 @@ def pack_arrays(token: str, arrays: Mapping[str, ArrayLike]) -> bytes:
     ModelError
         A number is not finite.
     """
+    # The header holds the number of arrays and the token. Each array follows with its name, its
+    # shape padded to `RANK` axes, and its values as little-endian doubles.
     parts = [struct.pack("<I48s", len(arrays), token.encode())]
     for name, values in arrays.items():
         array = np.asarray(values)

@@ -64,6 +64,7 @@ PLATFORMS = {
 
 def this_platform() -> str:
     """Return the platform of this computer, of PLATFORMS; empty for another."""
+    # Each operating system has a platform for x86 (index 0) and one for ARM (index 1).
     machine = {"x86_64": 0, "amd64": 0, "arm64": 1, "aarch64": 1}.get(host.machine().lower())
     known = {
         "linux": ("linux64", "aarch64"),
@@ -82,17 +83,17 @@ def target_platforms(names: str) -> tuple[str, ...]:
         A name is not known, or this computer is none of PLATFORMS.
     """
     groups = {"host": [this_platform()], "all": list(PLATFORMS)} | {n: [n] for n in PLATFORMS}
-    out = []
+    platforms = []
     for name in map(str.strip, names.split(",")):
         if name not in groups:
             raise ModelError(f"platform {name!r} is unknown; there are {', '.join(groups)}")
-        out += groups[name]
-    if "" in out:
+        platforms += groups[name]
+    if "" in platforms:  # `this_platform` does not know the host
         raise ModelError(
             f"this computer ({sys.platform}, {host.machine()}) is no target of the export; choose"
             f" one with --platform: {', '.join(PLATFORMS)}"
         )
-    return tuple(dict.fromkeys(out))
+    return tuple(dict.fromkeys(platforms))
 
 
 def runtime_sources(version: str) -> list[Path]:
@@ -117,8 +118,10 @@ def runtime_binary(platform: str, version: str) -> bytes:
     key = hashlib.sha256(b"".join(parts)).hexdigest()[:16]
     entry = cache_folder() / f"fmi{version[0]}-{platform}-{key}"
     stored = entry.read_bytes() if os.access(entry, os.R_OK) else b""
-    if hashlib.sha256(stored[:-32]).digest() == stored[-32:]:
-        return stored[:-32]
+    cached_binary, checksum = stored[:-32], stored[-32:]
+    if hashlib.sha256(cached_binary).digest() == checksum:
+        return cached_binary
+
     compiler = find_compiler(platform)
     log.info(f"compiling the FMI {version} runtime for {platform}, which is needed once")
     with tempfile.TemporaryDirectory() as scratch:

@@ -77,6 +77,7 @@ class BladedController:
         self._folder = tempfile.TemporaryDirectory(ignore_cleanup_errors=True)
         if is_current_rosco(self.path):
             self.parameters = write_parameters(self.parameters, Path(self._folder.name))
+
         external = external_controllers(self.parameters)
         require_permission(external, allowed)
         for loaded in (chosen, *external):
@@ -89,6 +90,7 @@ class BladedController:
             raise ModelError(
                 f"{self.path}: no controller with a Bladed interface: {error}"
             ) from None
+
         # A relative name would let the controller write its logs into the working directory. ROSCO
         # cuts the name at its suffix; without one, all its logs would have the same name.
         self._log_root = _native_path(Path(self._folder.name, "fowtio.SrvD")) + b"\0\0"

@@ -37,6 +37,7 @@ def table_inputs(runner: Runner, table: TimeSeries, time: np.ndarray) -> dict[st
         if name not in offered:
             hint = f"Its inputs are: {', '.join(offered) or 'none'}"
             raise FormatError(table.source, None, f"an input of {runner.path.name}", name, hint)
+        # The FMU needs the wave elevation in advance.
         ahead = runner.constant("Wave.TimeShift") if name.startswith("Wave.Elevation") else 0.0
         values = table.channel(name) * _factor_to_si(
             table, name, runner.variables[name].unit or "1"
@@ -46,11 +47,13 @@ def table_inputs(runner: Runner, table: TimeSeries, time: np.ndarray) -> dict[st
 
 
 def _factor_to_si(table: TimeSeries, name: str, si_unit: str) -> float:
+    """Return the factor from a column's unit to `si_unit`, which must have the same dimension."""
     unit = table.unit(name)
     if unit in ("", "-", si_unit):
         return 1.0
-    given, needed = channel_unit(unit), channel_unit(si_unit)
+    given, needed = channel_unit(unit), channel_unit(si_unit)  # each is (dimension, factor)
     if given is None or needed is None or given[0] != needed[0]:
         expected = f"{name} in {si_unit} or another unit of that quantity"
         raise FormatError(table.source, expected=expected, found=unit)
-    return given[1]
+    _, factor = given
+    return factor

@@ -167,6 +167,7 @@ class Runner:
     ) -> tuple[np.ndarray, np.ndarray, np.ndarray, np.ndarray]:
         """Matrices A, B, C, D between inputs and outputs, from directional derivatives."""
         rates = [v for v in self.description.modelVariables if v.derivative is not None]
+        # In FMI, the attribute `derivative` of a rate refers to its state.
         known = [v.derivative for v in rates] + [self.variables[n] for n in inputs]
         unknown = [v.valueReference for v in rates + [self.variables[n] for n in outputs]]
         with self._instance() as instance:
@@ -174,8 +175,9 @@ class Runner:
             columns = [
                 instance.getDirectionalDerivative(unknown, [v.valueReference], [1.0]) for v in known
             ]
-        whole, n = np.array(columns).T, len(rates)
-        return whole[:n, :n], whole[:n, n:], whole[n:, :n], whole[n:, n:]
+        jacobian = np.array(columns).T  # [[A, B], [C, D]]
+        n = len(rates)
+        return jacobian[:n, :n], jacobian[:n, n:], jacobian[n:, :n], jacobian[n:, n:]
 
     @contextmanager
     def _instance(self) -> Iterator[_FmpyInstance]:
@@ -242,7 +244,7 @@ class Runner:
         control: BladedController | None,
     ) -> np.ndarray:
         """Initialise an instance, step through time, and return the values (steps + 1, outputs)."""
-        if ahead := INTERPOLATION in self.variables:  # inputs are those at the end of steps
+        if interpolates := INTERPOLATION in self.variables:  # inputs are those at the end of steps
             start[INTERPOLATION] = 1
         if self.version == "2.0":
             instance.setupExperiment(startTime=0.0)
@@ -257,13 +259,13 @@ class Runner:
         table = np.zeros((steps + 1, len(inputs)))
         for k, values in enumerate(inputs.values()):
             table[:, k] = values
-        put = self._access(instance, inputs, "Set")
-        get = self._access(instance, outputs, "Get")
-        put(table[0])
+        set_inputs = self._access(instance, inputs, "Set")
+        get_outputs = self._access(instance, outputs, "Get")
+        set_inputs(table[0])
         instance.exitInitializationMode()
 
         out = np.empty((steps + 1, len(outputs)))
-        get(out[0])
+        get_outputs(out[0])
         if control is not None:
             names = [n for n in READS if n in self.variables]
             signals = np.empty(len(names))
@@ -275,9 +277,9 @@ class Runner:
                 sense(signals)
                 demand[:] = control(k * step, step, dict(zip(names, signals, strict=True)))
                 command(demand)
-            put(table[k + 1] if ahead else table[k])
+            set_inputs(table[k + 1] if interpolates else table[k])
             instance.doStep(currentCommunicationPoint=k * step, communicationStepSize=step)
-            get(out[k + 1])
+            get_outputs(out[k + 1])
         instance.terminate()
         return out
 

@@ -96,11 +96,10 @@ def run_fmu(
         drive = _Drive() if record is None else _drive(runner, record, step, steps)
         if table is not None:
             drive = drive.overridden(table_inputs(runner, table, np.arange(steps + 1) * step))
-        if TURBULENCE in runner.variables and drive.inputs.keys() & {
-            "Wind.Speed",
-            "Wind.PointSpeed",
-        }:
-            drive.start[TURBULENCE] = 0.0  # also while the given wind equals its start value
+        wind_inputs = drive.inputs.keys() & {"Wind.Speed", "Wind.PointSpeed"}
+        if TURBULENCE in runner.variables and wind_inputs:
+            drive.start[TURBULENCE] = 0.0  # the given wind replaces the internal turbulence
+
         names = outputs or [n for n in runner.names("output") if runner.varies(n)]
         control = None
         if controller is not None:
@@ -126,7 +125,10 @@ def run_fmu(
 
 
 def _driving_record(runner: Runner, reference: TimeSeries) -> Record:
-    """Read the waves, and the channels that tell the wind if the FMU has that input."""
+    """Read the wave elevation of a reference and, for an FMU with a wind input, its wind.
+
+    If the FMU has a rotor table, the rotor signals and motions that reveal the wind are read too.
+    """
     if "Wave.Elevation" not in runner.variables:
         raise FormatError(
             runner.path,
@@ -148,13 +150,17 @@ def _driving_record(runner: Runner, reference: TimeSeries) -> Record:
 def _steps(
     runner: Runner, record: Record | None, duration: float | None, step: float | None
 ) -> tuple[float, int]:
-    """Step [s] and number of steps; with a record a fraction of its step, up to its duration."""
+    """Return the time step [s] and the number of steps.
+
+    With a record, the step is adjusted to divide that of the record, which also gives the default
+    duration.
+    """
     step = step or STEP
     if record is not None:
         step = record.step / max(1, round(record.step / step))
-        known = float(record.time[-1] - record.time[0])
-        # later waves are not known
-        duration = duration or known - runner.constant("Wave.TimeShift")
+        record_length = float(record.time[-1] - record.time[0])
+        # The FMU needs the waves in advance, so it stops before the record ends.
+        duration = duration or record_length - runner.constant("Wave.TimeShift")
     duration = duration or DURATION
     if duration / step > MAX_STEPS:
         raise ModelError(f"{duration:g} s in steps of {step:g} s exceed {MAX_STEPS:g} steps")
@@ -176,15 +182,19 @@ class _Drive:
 
 
 def _drive(runner: Runner, record: Record, step: float, steps: int) -> _Drive:
-    """Waves and wind of a record, on the steps of the FMU."""
+    """Return the waves and the wind of a record as inputs at the time steps of the FMU."""
     drive = _Drive()
     waves = record.values[WAVE]
     shift = runner.constant("Wave.TimeShift")
     drive.inputs["Wave.Elevation"] = _resampled(record, waves, step, steps, shift)
     drive.driven_by["Wave.Elevation"] = record.origins[WAVE].name
-    seas = {"Sea.Hs": 4 * float(waves.std()), "Swell.Hs": 0.0}  # drag follows them
-    known = {n: min(v, runner.largest(n)) for n, v in seas.items() if n in runner.variables}
-    drive.start.update(known)
+    # The FMU adapts its drag to these parameters, so they get the record's Hs = 4σ.
+    heights = {"Sea.Hs": 4 * float(waves.std()), "Swell.Hs": 0.0}
+    within_limits = {
+        n: min(v, runner.largest(n)) for n, v in heights.items() if n in runner.variables
+    }
+    drive.start.update(within_limits)
+
     if "Wind.Speed" not in runner.variables:
         return drive
     if WIND in record.values and is_smooth(record.values[WIND], record.step):
@@ -238,12 +248,13 @@ def _resampled(
 
 
 def _wind(record: Record, notes: dict) -> tuple[str, np.ndarray] | None:
-    """Wind over the rotor in a record, and the channels that tell it; None without.
+    """Return the names of the channels used, and the rotor-effective wind of a record; or None.
 
-    With a rotor table in the FMU it is the wind in which the rotor has its torque, less the motion
-    of the hub; otherwise that at the hub with the amplitudes of the average over the rotor.
+    If the FMU's `notes` have a rotor table, this is the relative wind that gives the recorded
+    torque, plus the velocity of the hub. Otherwise the wind at the hub is filtered to the
+    amplitudes of the average over the rotor.
     """
-    count = len(record.time) - 1
+    count = len(record.time) - 1  # the record is taken as periodic, ending on its first sample
     hertz = np.fft.rfftfreq(count, record.step)
     if "rotor" in notes and set(ROTOR) <= set(record.values):
         table = notes["rotor"]
@@ -256,17 +267,20 @@ def _wind(record: Record, notes: dict) -> tuple[str, np.ndarray] | None:
             air_density=table["air_density"],
         )
         torque, speed, pitch = (record.values[n] for n in ROTOR)
-        relative = wind_from_load(performance, speed, pitch, torque)
-        relative /= np.interp(relative.mean(), *notes.get("wind_factor", ([0.0], [1.0])))
-        centred = {"PtfmSurge": 1.0, "PtfmPitch": notes["hub_height_m"], "TTDspFA": 1.0}
-        arms = notes.get("hub_displacement", centred)  # FMUs of version 0.3 lack this note
-        hub = sum(record.values[n] * a for n, a in arms.items() if n in record.values)
-        hub_velocity = fourier.filtered((hub + 0 * speed)[:count], 2j * np.pi * hertz)
-        return ", ".join(ROTOR), relative + np.append(hub_velocity, hub_velocity[0])
+        relative_wind = wind_from_load(performance, speed, pitch, torque)
+        relative_wind /= np.interp(relative_wind.mean(), *notes.get("wind_factor", ([0.0], [1.0])))
+
+        default_arms = {"PtfmSurge": 1.0, "PtfmPitch": notes["hub_height_m"], "TTDspFA": 1.0}
+        arms = notes.get("hub_displacement", default_arms)  # FMUs of version 0.3 lack this note
+        hub_displacement = sum(record.values[n] * a for n, a in arms.items() if n in record.values)
+        # Adding 0 * speed gives an array even if the record has no motions.
+        hub_velocity = fourier.filtered((hub_displacement + 0 * speed)[:count], 2j * np.pi * hertz)
+        return ", ".join(ROTOR), relative_wind + np.append(hub_velocity, hub_velocity[0])
+
     if WIND not in record.values:
         return None
     gain = np.interp(hertz, notes.get("rotor_gain_hz", [0.0]), notes.get("rotor_gain", [1.0]))
-    gain[0] = 1.0
+    gain[0] = 1.0  # keeps the mean
     wind = fourier.filtered(record.values[WIND][:count], gain)
     return record.origins[WIND].name, np.append(wind, wind[0])
 

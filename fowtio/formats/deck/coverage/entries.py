@@ -97,16 +97,16 @@ def input_coverage(
     has_controller: bool = True,
     of_study: Mapping[str, float] | None = None,
 ) -> tuple[Entry, ...]:
-    """Return the entries of a file and of the active files that it names.
+    """Return whether each input is used, for a file and the active files that it names.
 
     Parameters
     ----------
     module : str
-        Name of the table for the file, such as "main" or "moordyn".
+        Name of the table of rules for the file, such as "main" or "moordyn".
     record : Recording, optional
-        Without it, inputs that the tables call used are assumed to be read.
+        The values that the readers took. Without it, all that the rules call used count as read.
     of_study : mapping, optional
-        Inputs that a study gives. In conditions, they replace those of the files.
+        Inputs that a study gives. In the conditions of rules, they replace those of the files.
 
     Raises
     ------
@@ -114,15 +114,20 @@ def input_coverage(
         The file itself cannot be read. Errors in the files that it names are left to the readers.
     """
     values = {key(name): value for name, value in (of_study or {}).items()}
-    deck = _Deck({}, record, has_controller, values)
+    deck = _Deck(files={}, record=record, has_controller=has_controller, of_study=values)
     deck.open(module, path)
     entries = [entry for file in deck.files.values() for entry in file.entries()]
+    # `entry.of` names the switches of which an input is a parameter; it shares their effect.
     switches = omissions(entries)
     return tuple(_parameter(entry, switches) if entry.of else entry for entry in entries)
 
 
 def _parameter(entry: Entry, switches: Sequence[Entry]) -> Entry:
-    """Give a parameter the effect of its switch, which is in the same file or in another module."""
+    """Return the entry of a parameter with the effect of the switch that it belongs to.
+
+    `switches` are the inputs that are set but not modelled. If `entry.of` names none of them, in
+    the same file or in another module, the parameter is inactive.
+    """
     for switch in switches:
         related = switch.path == entry.path or switch.module != entry.module
         if related and key(switch.name) in map(key, entry.of):
@@ -157,17 +162,22 @@ class _Deck:
     of_study: Mapping[str, float]
 
     def open(self, module: str, path: Path) -> None:
+        """Add a file to `files`, and recursively the active files that its inputs name."""
         if module == "aerodyn" and is_aerodyn14(read_input(path)):
             module = "aerodyn14"
         if (module, path) in self.files:
             return
         names = self.record.names[path] if self.record else {}
         file = self.files[module, path] = _File(self, module, path, file_items(module, path, names))
+
+        # The wave inputs of an old HydroDyn file are judged by the rules of SeaState.
         if module == "hydrodyn" and "wavemod" in file.values:  # before OpenFAST 4
             sea = input_table("seastate").by_name
             waves = [item for item in file.items if key(item.name) in sea]
             self.files["seastate", path] = _File(self, "seastate", path, waves)
             file.items = [item for item in file.items if key(item.name) not in sea]
+
+        # `rule.opens` is the module of the file that an input names.
         links = {key(name) for r in input_table(module).rules if r.opens for name in r.names}
         for item in (item for item in file.items if key(item.name) in links):
             if (rule := next(file.rules(item))) and rule.opens:
@@ -201,6 +211,7 @@ class _File:
             return read_input(self.path).files("AFNames", "NumAFfiles")
         count = self.values.get(f"num{key(item.name).removesuffix('files')}", 1)  # as NumNStC
         names = [unquote(text) for text in item.values[: int(count)]]
+        # ROSCO's table, and the files of ElastoDyn without an .fst file, may lie beside this file.
         alone = self.module == "elastodyn" and all(m != "main" for m, _ in self.deck.files)
         find = find_file_or_beside if alone or key(item.name) == "perffilename" else find_file
         return [path for name in names if name and (path := find(self.path.parent, name))]
@@ -216,7 +227,10 @@ class _File:
         return [r for r in rules if r.table in ("", item.section) or key(r.table) in item.row]
 
     def rules(self, item: Item) -> Iterator[Rule | None]:
-        """Yield the rules that apply, or None. A rule whose condition is undecidable applies."""
+        """Yield the first rule whose condition holds for an input, or None if there is none.
+
+        The search continues after a rule that is marked `also`. An undecidable condition holds.
+        """
         for rule in self.candidates(item):
             if not rule.when or self.holds(rule.when, item):
                 yield rule
@@ -233,6 +247,7 @@ class _File:
             return undecided
 
     def entries(self) -> Iterator[Entry]:
+        """Yield an entry for each input; the cells of a column with the same state share one."""
         seen = set()
         pairs = [(item, rule) for item in self.items for rule in self.rules(item)]
         for item, rule in pairs:
@@ -246,9 +261,9 @@ class _File:
                 yield Entry(name, value, self.path, item.line, self.module, *state)
 
     def _state(self, item: Item, rule: Rule | None) -> tuple[Any, ...]:
-        """Return the fields of an `Entry` from `state` on."""
+        """Return the state of an input under a rule, the reason, and further `Entry` fields."""
         record = self.deck.record
-        if rule is None and self.candidates(item):
+        if rule is None and self.candidates(item):  # it has rules, but none of them applies
             return NO_EFFECT, _INACTIVE
         if rule is None:
             return UNKNOWN, "It is ignored.", input_table(self.module).part
@@ -256,6 +271,8 @@ class _File:
             not record or (item.line, item.column) in record.taken[self.path]
         ):
             return USED, rule.text, rule.part
+
+        # From here on, no reader took the value, or the rule does not call it used.
         if rule.neutral and _value(item.values) in rule.neutral:
             return NO_EFFECT, "It has its neutral value."
         if rule.optional:
@@ -289,6 +306,7 @@ class _Scope(dict[str, object]):
         self.file, self.item = file, item
 
     def __missing__(self, name: str) -> object:
+        """Look a name up in the table row, the study, the file and the deck; 0 if it is absent."""
         file, item = self.file, self.item
         if name in SPECIAL_NAMES:
             return SPECIAL_NAMES[name](file, item)

@@ -39,7 +39,9 @@ class Item(NamedTuple):
 
 
 def file_items(module: str, path: Path, names: Mapping[int, Sequence[str]]) -> list[Item]:
-    """Return the values of a file; `names` are those of `Recording.names`.
+    """Return every named value and table cell in the input file of a module, such as "moordyn".
+
+    `names` maps line numbers to the names that a reader gave to values by their position.
 
     Raises
     ------
@@ -68,29 +70,34 @@ def file_items(module: str, path: Path, names: Mapping[int, Sequence[str]]) -> l
 def _named_items(
     lines: Sequence[str], names: Mapping[int, Sequence[str]], first: int
 ) -> Iterator[Item]:
-    """Yield the values and cells of an OpenFAST-style file, from line number `first`."""
-    heading: Sequence[str] = ()
-    channels, lines = False, [usual_form(line) for line in lines]
+    """Yield the values and cells of an OpenFAST-style file, from line number `first`.
+
+    `names` maps line numbers to the names that a reader gave to values by their position. They take
+    precedence over the names in the file.
+    """
+    heading: Sequence[str] = ()  # column names of the current table
+    in_channel_list = False
+    lines = [usual_form(line) for line in lines]
     for i, line in enumerate(lines[first - 1 :], first):
+        # Skip output channels, comments, lines of units and blank lines.
         ends = ends_channels(line)
-        channels = not ends and (channels or bool(CHANNEL_LIST.match(line)))
-        if channels or ends or is_comment(line) or line.lstrip()[:1] in "(":
+        in_channel_list = not ends and (in_channel_list or bool(CHANNEL_LIST.match(line)))
+        if in_channel_list or ends or is_comment(line) or line.lstrip()[:1] in "(":
             continue
+
         parts = tokens(line.split("!")[0])
         if is_rule(line):
             heading = ()
         elif i < len(lines) and lines[i].lstrip().startswith("("):  # the units follow
             heading = list(takewhile(lambda word: word[0] not in "[(", parts))
-        elif len(names.get(i, ())) > 1:
+        elif len(names.get(i, ())) > 1:  # a table row that a reader has named
             heading = ()  # as in OpenFAST, rows beyond the count of a table are no input
             yield from _cells(names[i], parts, i)
         elif heading and all(map(is_number, parts[:2])):
             yield from _cells(heading, parts, i)
         else:
-            values, name = named_value([part.rstrip("-:") or part for part in parts]) or (
-                parts[:1],
-                "",
-            )
+            words = [part.rstrip("-:") or part for part in parts]
+            values, name = named_value(words) or (parts[:1], "")
             if values and (name := names.get(i, [name])[0]):
                 heading = ()
                 yield Item(name, [*values, *_further_rows(lines[i:], name)], i)
@@ -117,18 +124,20 @@ def _cells(
 
 
 def _mooring_items(file: MooringFile) -> Iterator[Item]:
+    """Yield the table cells, the options and the unknown sections of a mooring file."""
     for section, rows in file.rows.items():
         for line, cells in rows:
             yield from _cells(file.columns[section], list(cells), line, section)
     lines = included_lines(file.path)
     for line, value in file.options.values():
-        yield Item(tokens(lines[line - 1])[1], [value], line, section="options")
+        name_as_written = tokens(lines[line - 1])[1]
+        yield Item(name_as_written, [value], line, section="options")
     for line, title in file.other_sections:
         yield Item(f"section {title}", [""], line)
 
 
 def _map_items(file: MooringFile) -> Iterator[Item]:
-    """Yield the cells, with each option and line flag under its own name."""
+    """Yield the table cells of a MAP++ file, then its options and line flags by their names."""
     for item in _mooring_items(file):
         if "options" not in item.section and (item.section != "lines" or item.column < _MAP_FLAGS):
             yield item

@@ -164,8 +164,11 @@ def input_table(module: str) -> RuleTable:
 
 
 def _rule(row: dict[str, Any]) -> Rule:
+    """Return the rule of a YAML row, removing from `row` the keys that need conversion."""
+    # Exactly one of the keys used, no_effect and not_modelled lists the names of the inputs.
     (state,) = (state for state in STATES if state.replace(" ", "_") in row)
-    words, neutral = row.pop(state.replace(" ", "_")).split(), row.pop("neutral", [])
+    words = row.pop(state.replace(" ", "_")).split()
+    neutral = row.pop("neutral", [])
     return Rule(
         state=state,
         names=tuple(name for word in words for name in _expanded(word)),

@@ -40,7 +40,7 @@ _PLATFORM = re.compile(r"[-_]?(win32|win64|x64|glin32|glin64)$")
 
 
 def baseline_control(library: str, deck: Path) -> Discon | None:
-    """Return the controller of a library by its name, None for another.
+    """Return the published NREL 5 MW controller with a library's name, or None if there is none.
 
     Parameters
     ----------
@@ -54,14 +54,14 @@ def baseline_control(library: str, deck: Path) -> Discon | None:
         return None
     proportional, integral, constant_power = gains
     pitch = np.radians(np.arange(0.0, 91.0, 2.0))
-    # the published law multiplies the whole pitch command, not its change, by 1 / (1 + pitch /
-    # doubled)
-    falling = -_RATIO / (1 + 2 * pitch / _DOUBLED)
+    # The published law divides the whole pitch command by 1 + θ/θ_K, so that the gains for small
+    # changes are divided by 1 + 2 θ/θ_K. They are negative, as in ROSCO, and per rotor speed.
+    gain_factor = -_RATIO / (1 + 2 * pitch / _DOUBLED)
     control = PitchControl(
         speed=_REFERENCE / _RATIO,
         schedule=pitch,
-        proportional=proportional * falling,
-        integral=integral * falling,
+        proportional=proportional * gain_factor,
+        integral=integral * gain_factor,
         lowest=0.0,
         highest=_MAX_PITCH,
         fine=0.0,
@@ -113,20 +113,28 @@ def _stem(library: str) -> str:
 
 
 def _torque_control(constant_power: bool) -> TorqueControl:
-    rated = _POWER / _REFERENCE
-    top = _POWER / _RATED if constant_power else rated
+    """Return the torque curve of the NREL 5 MW turbine, referred to the rotor shaft.
+
+    In region 3 it holds the power if `constant_power` is true, and otherwise the torque.
+    """
+    ramp_start, ramp_end = _RAMP  # region 1½
+    rated_torque = _POWER / _REFERENCE
+
+    # Region 2½ is a line through the synchronous speed. It begins on the parabola of region 2.
+    end_torque = _POWER / _RATED if constant_power else rated_torque
     synchronous = _RATED / (1 + _SLIP)
-    slope = top / (_RATED - synchronous)
-    switch = (slope - np.sqrt(slope * (slope - 4 * _OPTIMAL * synchronous))) / (2 * _OPTIMAL)
-    quadratic, above = np.linspace(_RAMP[1], switch, 30), np.linspace(_RATED, 1.5 * _RATED, 30)
+    slope = end_torque / (_RATED - synchronous)
+    transition = (slope - np.sqrt(slope * (slope - 4 * _OPTIMAL * synchronous))) / (2 * _OPTIMAL)
+    region_2_speed = np.linspace(ramp_end, transition, 30)
+    region_3_speed = np.linspace(_RATED, 1.5 * _RATED, 30)
     return TorqueControl(
         mode="curve",
         rated_speed=_REFERENCE / _RATIO,
-        minimum_speed=_RAMP[0] / _RATIO,
-        rated_torque=rated * _RATIO,
+        minimum_speed=ramp_start / _RATIO,
+        rated_torque=rated_torque * _RATIO,
         lowest=0.0,
         highest=_MAX_TORQUE * _RATIO,
-        transition=rated * _RATIO,
+        transition=rated_torque * _RATIO,
         rate=_TORQUE_RATE * _RATIO,
         proportional=0.0,
         integral=0.0,
@@ -136,13 +144,15 @@ def _torque_control(constant_power: bool) -> TorqueControl:
         constant_power=constant_power,
         rated_power=_POWER * _EFFICIENCY,
         efficiency=_EFFICIENCY,
-        curve_speed=np.concatenate([[0.0, _RAMP[0]], quadratic, above]) / _RATIO,
+        curve_speed=np.concatenate([[0.0, ramp_start], region_2_speed, region_3_speed]) / _RATIO,
         curve_torque=_RATIO
         * np.concatenate(
             [
                 [0.0, 0.0],
-                _OPTIMAL * quadratic**2,
-                _POWER / above if constant_power else np.full(len(above), rated),
+                _OPTIMAL * region_2_speed**2,
+                _POWER / region_3_speed
+                if constant_power
+                else np.full(len(region_3_speed), rated_torque),
             ]
         ),
     )

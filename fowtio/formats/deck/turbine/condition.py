@@ -57,24 +57,29 @@ class Condition:
 
 def read_condition(elastodyn: InputFile, servodyn: ServoDyn | None, duration: float) -> Condition:
     """Return the state in the middle of a run of this duration [s]; raise FormatError."""
-    speed, azimuth, time = None, None, duration / 2
+    time = duration / 2
+    fixed_speed = azimuth = None
     if not elastodyn.flag("GenDOF", True):
-        speed = elastodyn.number("RotSpeed") * np.pi / 30
-    if speed == 0:
+        fixed_speed = elastodyn.number("RotSpeed") * np.pi / 30
+    if fixed_speed == 0:
         azimuth = radians(elastodyn.number("Azimuth", 0.0) - elastodyn.number("AzimB1Up", 0.0))
-    pitch: float | None = elastodyn.number("BlPitch(1)")
-    yaw, generating = elastodyn.number("NacYaw", 0.0), False
+    held_pitch: float | None = elastodyn.number("BlPitch(1)")
+    yaw = elastodyn.number("NacYaw", 0.0)
+    generating = False
+
     if servodyn is not None:
         servo = read_input(servodyn.path)
-        pitch, generating = _pitch(servo, time, pitch), _generating(servo, time)
+        held_pitch = _pitch(servo, time, held_pitch)
+        generating = _generating(servo, time)
+        # The yaw spring pulls the nacelle to its neutral angle, or to the end of a manoeuvre.
         if elastodyn.flag("YawDOF", False) and servo.number("YawSpr", 0.0) > 0:
             yaw = servo.number("NacYawF" if _begun(servo, "TYawManS", time) else "YawNeut", yaw)
         braking = servo.integer("HSSBrMode", 0) == 1 and _begun(servo, "THSSBrDp", time)
-        if speed is None and braking and servo.number("HSSBrTqF") > 0:
-            speed = 0.0
+        if fixed_speed is None and braking and servo.number("HSSBrTqF") > 0:
+            fixed_speed = 0.0
     return Condition(
-        fixed_speed=speed,
-        held_pitch=None if pitch is None else radians(pitch),
+        fixed_speed=fixed_speed,
+        held_pitch=None if held_pitch is None else radians(held_pitch),
         generating=generating,
         azimuth=azimuth,
         nacelle_yaw=radians(yaw),

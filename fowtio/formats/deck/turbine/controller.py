@@ -13,24 +13,34 @@ from model.turbine.control.controller import PASS, MotionFeedback, RotorControll
 
 
 def deck_controller(servodyn: ServoDyn, condition: Condition, gear_ratio: float) -> RotorController:
-    """Return the library's controller, or the simple variable-speed control.
+    """Return the controller of ServoDyn's library (DLL), or its simple variable-speed control.
 
-    The switches that park a turbine do not apply, so that a study can still operate it.
+    If the deck's turbine operates, a disconnected generator or a held pitch switches that control
+    loop off. These switches are ignored in other states, so that a study can still operate a
+    turbine that the deck parks.
     """
     curve = _curve_control(servodyn.torque_curve, gear_ratio) if servodyn.torque_curve else None
     operating = condition.state == "operating"
-    pitch = condition.held_pitch
+    held_pitch = condition.held_pitch
     if servodyn.discon is None:
         assert curve is not None
-        return RotorController(speed_filter=PASS, pitch=None, held_pitch=pitch or 0.0, torque=curve)
+        return RotorController(
+            speed_filter=PASS, pitch=None, held_pitch=held_pitch or 0.0, torque=curve
+        )
+
     controller = with_generator(servodyn.discon.controller, servodyn)
     torque = curve or controller.torque
     if operating and not condition.generating:
         torque = replace(torque, mode="none")
-    if operating and pitch is not None:
+    if operating and held_pitch is not None:
         off = MotionFeedback()
         controller = replace(
-            controller, pitch=None, held_pitch=pitch, smoother=None, floating=off, tower_damper=off
+            controller,
+            pitch=None,
+            held_pitch=held_pitch,
+            smoother=None,
+            floating=off,
+            tower_damper=off,
         )
     return replace(controller, torque=torque)
 
@@ -52,21 +62,22 @@ def _with_efficiency(law: TorqueControl, efficiency: float) -> TorqueControl:
     )
 
 
-def _curve_control(law: VariableSpeed, ratio: float) -> TorqueControl:
+def _curve_control(law: VariableSpeed, gear_ratio: float) -> TorqueControl:
+    """Return ServoDyn's simple variable-speed control, referred to the rotor shaft."""
     speed, torque = law.curve()
-    rated = law.rated_torque * ratio
+    rated_torque = law.rated_torque * gear_ratio
     return TorqueControl(
         mode="curve",
-        rated_speed=law.rated_speed / ratio,
+        rated_speed=law.rated_speed / gear_ratio,
         minimum_speed=0.0,
-        rated_torque=rated,
-        highest=rated,
-        transition=rated,
-        optimal_gain=law.optimal_gain * ratio**3,
+        rated_torque=rated_torque,
+        highest=rated_torque,
+        transition=rated_torque,
+        optimal_gain=law.optimal_gain * gear_ratio**3,
         switch_pitch=np.pi,  # never
         constant_power=False,
         rated_power=law.rated_torque * law.rated_speed * law.efficiency,
         efficiency=law.efficiency,
-        curve_speed=speed / ratio,
-        curve_torque=torque * ratio,
+        curve_speed=speed / gear_ratio,
+        curve_torque=torque * gear_ratio,
     )

@@ -101,7 +101,8 @@ def read_elastodyn(
         raise deck.error("NumBl", "1 to 3 blades")
     replaced: dict[Path, Problem] = {}
 
-    def named(name: str) -> Path:
+    def linked_file(name: str) -> Path:
+        """Return the file that an input names; note in `replaced` if a substitute is used."""
         text = deck.text(name)
         beside = None if of_deck else find_file_or_beside(deck.path.parent, text)
         if beside is None or deck.optional_file(name):
@@ -110,8 +111,8 @@ def read_elastodyn(
         replaced.setdefault(beside, deck.note(name, note))
         return beside
 
-    tower = read_input(named("TwrFile"), TOWER)
-    blade_files = list(beams[:blades]) or [named(f"BldFile({k + 1})") for k in range(blades)]
+    tower = read_input(linked_file("TwrFile"), TOWER)
+    blade_files = list(beams[:blades]) or [linked_file(f"BldFile({k + 1})") for k in range(blades)]
     structure = TurbineStructure(
         tower=_tower(deck, tower, notes),
         nacelle=_nacelle(deck),
@@ -120,7 +121,7 @@ def read_elastodyn(
         accelerometer=deck.vector("NcIMUxn", "NcIMUyn", "NcIMUzn"),
         gravity=gravity,
         reference_point=np.array([deck.number(f"PtfmRef{c}t", 0.0) for c in "xyz"]),
-        blade=_blade(deck, named, bool(beams), notes),
+        blade=_blade(deck, linked_file, bool(beams), notes),
         drivetrain=Drivetrain(
             generator_inertia=deck.number("GenIner", 0.0),
             gear_ratio=deck.number("GBRatio", 1.0),
@@ -129,6 +130,8 @@ def read_elastodyn(
             damping=deck.number("DTTorDmp", 0.0),
         ),
     )
+
+    # A platform motion that is switched off stays at its initial value.
     dofs = tuple(dof for dof, flag in STRUCTURE_FLAGS.items() if deck.flag(flag))
     initial = [0.0 if d in dofs else deck.number(f"Ptfm{d.title()}", 0.0) for d in PLATFORM_DOFS]
     if locked := [flag for flag in PLATFORM_FLAGS if not deck.flag(flag)]:
@@ -156,9 +159,10 @@ def read_elastodyn(
 
 
 def _tower(deck: InputFile, tower: InputFile, notes: list[Problem]) -> Tower:
+    """Return the tower from ElastoDyn's main and tower files; append doubts to `notes`."""
     columns = "HtFract TMassDen TwFAStif TwSSStif"
     table = tower.table(header="HtFract", rows=tower.integer("NTwInpSt"), columns=columns)
-    if len(table) == 1:  # a uniform tower
+    if len(table) == 1:  # a uniform tower: repeat its only station at HtFract 1
         top = ["1", *table.rows[0][1:]]
         table = replace(table, rows=[*table.rows, top], numbers_of_lines=table.numbers_of_lines * 2)
     _check_stations(table, "HtFract", distinct=True)
@@ -185,7 +189,10 @@ def _tower(deck: InputFile, tower: InputFile, notes: list[Problem]) -> Tower:
 
 
 def _mode_shape(file: InputFile, group: str, notes: list[Problem]) -> np.ndarray:
-    """Return the coefficients of a mode shape, whose sum is 1 within OpenFAST's tolerance."""
+    """Return the coefficients of x² to x⁶ of a mode shape, such as the `group` TwFAM1Sh.
+
+    They must sum to 1 within OpenFAST's tolerance. A smaller deviation is appended to `notes`.
+    """
     shape = np.array([file.number(f"{group}({k})") for k in range(2, 7)])
     first, total = f"{group}(2)", shape.sum()
     if abs(total - 1) > _SHAPE_SUM:
@@ -225,39 +232,47 @@ def _nacelle(deck: InputFile) -> RigidBody:
 
     The file's yaw inertia is about the yaw axis.
     """
-    mass, bearing = deck.number("NacMass"), deck.number("YawBrMass")
+    mass, bearing_mass = deck.number("NacMass"), deck.number("YawBrMass")
     centre = deck.vector("NacCMxn", "NacCMyn", "NacCMzn")
-    minimum = mass * (centre[0] ** 2 + centre[1] ** 2)
-    yaw = deck.number("NacYIner") - minimum
-    if yaw < 0:
-        expected = f"at least {minimum:.4g} (mass times offset squared)"
+    offset_inertia = mass * (centre[0] ** 2 + centre[1] ** 2)
+    yaw_inertia = deck.number("NacYIner") - offset_inertia
+    if yaw_inertia < 0:
+        expected = f"at least {offset_inertia:.4g} (mass times offset squared)"
         raise deck.error("NacYIner", expected)
-    total = mass + bearing
-    joint = mass * centre / total if total > 0 else centre
-    spread = mass * np.outer(centre - joint, centre - joint) + bearing * np.outer(joint, joint)
-    inertia = np.diag([0, 0, yaw]) + np.trace(spread) * np.eye(3) - spread
-    return RigidBody(mass=total, centre=joint, inertia=inertia)
+
+    # The parallel-axis theorem joins the nacelle and the bearing, a point mass at the tower top.
+    total = mass + bearing_mass
+    centroid = mass * centre / total if total > 0 else centre
+    arm = centre - centroid
+    second_moments = mass * np.outer(arm, arm) + bearing_mass * np.outer(centroid, centroid)
+    inertia = np.diag([0, 0, yaw_inertia]) + np.trace(second_moments) * np.eye(3) - second_moments
+    return RigidBody(mass=total, centre=centroid, inertia=inertia)
 
 
 def _rotor(
-    deck: InputFile, blade_files: Sequence[Path], beams: bool, notes: list[Problem]
+    deck: InputFile, blade_files: Sequence[Path], is_beamdyn: bool, notes: list[Problem]
 ) -> Rotor:
-    """Return the rotor with blades alike: the mean of theirs."""
+    """Return the rotor with the mean mass distribution and cone angle of its blades.
+
+    The differences between the blades remain as `imbalance`. Remarks are appended to `notes`.
+    """
     hub_radius, tip_radius = deck.number("HubRad"), deck.number("TipRad")
     if not 0 <= hub_radius < tip_radius:
         expected = f"TipRad above HubRad ({hub_radius:g})"
         raise deck.error("TipRad", expected)
-    x = _blade_nodes(deck)
-    step = (tip_radius - hub_radius) / len(x)
-    read = _beam_mass if beams else blade_mass
-    density = {path: read(path, x, notes) for path in dict.fromkeys(blade_files)}
+
+    span_fraction = _blade_nodes(deck)
+    element_length = (tip_radius - hub_radius) / len(span_fraction)
+    read = _beam_mass if is_beamdyn else blade_mass
+    density = {path: read(path, span_fraction, notes) for path in dict.fromkeys(blade_files)}
     blades = np.arange(1, len(blade_files) + 1)
-    tip = np.array([deck.number(f"TipMass({k})", 0.0) for k in blades])
+    tip_mass = np.array([deck.number(f"TipMass({k})", 0.0) for k in blades])
     cone = np.radians([deck.number(f"PreCone({k})") for k in blades])
-    mass = np.array([density[path] * step for path in blade_files])
+    mass = np.array([density[path] * element_length for path in blade_files])
+
     tilt, overhang = np.radians(deck.number("ShftTilt")), deck.number("OverHang")
-    radius = np.append(hub_radius + x * (tip_radius - hub_radius), tip_radius)
-    moments = np.column_stack([mass, tip]) @ radius
+    radius = np.append(hub_radius + span_fraction * (tip_radius - hub_radius), tip_radius)
+    moments = np.column_stack([mass, tip_mass]) @ radius  # the first moment of mass of each blade
     return Rotor(
         blades=len(blade_files),
         tilt=tilt,
@@ -269,7 +284,7 @@ def _rotor(
         hub_inertia=deck.number("HubIner"),
         hub_offset=deck.number("HubCM"),
         node_radius=radius,
-        node_mass=np.append(mass.mean(axis=0), tip.mean()),
+        node_mass=np.append(mass.mean(axis=0), tip_mass.mean()),
         diameter=2 * tip_radius * np.cos(cone.mean()),
         imbalance=tuple((moments / moments.mean() - 1).tolist()) if np.ptp(moments) else (),
     )
@@ -282,11 +297,13 @@ def _blade_nodes(deck: InputFile) -> np.ndarray:
 
 
 def _blade(
-    deck: InputFile, named: Callable[[str], Path], beams: bool, notes: list[Problem]
+    deck: InputFile, linked_file: Callable[[str], Path], is_beamdyn: bool, notes: list[Problem]
 ) -> Blade | None:
     """Return stiffness and modes of the first blade; None if no mode has usable data.
 
     Faulty data are an error only if ElastoDyn's switch makes their mode free.
+
+    `linked_file` returns the file that an input names. Remarks are appended to `notes`.
     """
     nodes = _blade_nodes(deck)
     has_three_blades = deck.integer("NumBl") == 3
@@ -294,22 +311,22 @@ def _blade(
     for mode, (switch, column, factor, shape, damping, tuner) in zip(
         BLADE_MODES, _BLADE_INPUTS, strict=True
     ):
-        needed = has_three_blades and not beams and deck.flag(switch, False)
+        needed = has_three_blades and not is_beamdyn and deck.flag(switch, False)
         try:
-            blade = read_input(named("BldFile(1)"), BLADE)
+            blade = read_input(linked_file("BldFile(1)"), BLADE)
             table = _blade_table(blade)
             station = table.numbers("BlFract")
             twist = np.interp(nodes, station, np.radians(table.numbers("StrcTwst")))
             mode_data[mode] = (
                 np.interp(nodes, station, _positive(table, column)) * blade.positive(factor),
-                _mode_shape(blade, shape, notes if needed or beams else []),
+                _mode_shape(blade, shape, notes if needed or is_beamdyn else []),
                 blade.number(damping) / 100,
                 blade.positive(tuner) if tuner else 1.0,
             )
         except FormatError as error:
             if needed:
                 raise
-            if beams:
+            if is_beamdyn:
                 text = f"BeamDyn's blades are rigid where ElastoDyn's data are unusable: {error}"
                 notes.append(Problem(text, deck.path))
     if not mode_data:
@@ -320,12 +337,13 @@ def _blade(
     stiffness, modes, ratios, tuners = zip(
         *(mode_data.get(mode, stand_in) for mode in BLADE_MODES), strict=True
     )
+    first_flap_stiffness, _, edge_stiffness = stiffness
     return Blade(
         root_radius=deck.number("HubRad"),
         length=deck.number("TipRad") - deck.number("HubRad"),
         twist=twist,
-        stiffness_flap=stiffness[0],
-        stiffness_edge=stiffness[2],
+        stiffness_flap=first_flap_stiffness,
+        stiffness_edge=edge_stiffness,
         modes=np.array(modes),
         damping_ratio=np.array(ratios),
         stiffness_tuner=np.array(tuners),
@@ -357,11 +375,12 @@ def _beam_mass(path: Path, x: np.ndarray, notes: list[Problem]) -> np.ndarray:
     blade = read_input(read_input(path).file("BldFile"))
     rows = [row for row in map(plain_numbers, blade.lines) if len(row) in (1, 6)]
     starts = [k for k, row in enumerate(rows) if len(row) == 1 and k + 12 < len(rows)]
+    mass_row = 7  # the first row of the mass matrix, which begins with the mass per length
     count = blade.integer("station_total")
-    if len(starts) != count or any(len(rows[k + 7]) != 6 for k in starts):
+    if len(starts) != count or any(len(rows[k + mass_row]) != 6 for k in starts):
         expected = f"{count} stations with two matrices of 6 rows each"
         raise blade.error("station_total", expected, str(len(starts)))
-    return np.interp(x, [rows[k][0] for k in starts], [rows[k + 7][0] for k in starts])
+    return np.interp(x, [rows[k][0] for k in starts], [rows[k + mass_row][0] for k in starts])
 
 
 def _platform(deck: InputFile) -> RigidBody:

@@ -85,16 +85,17 @@ class VariableSpeed:
     efficiency: float
 
     def curve(self) -> tuple[np.ndarray, np.ndarray]:
-        """Return speeds (k) [rad/s] and torques (k) [N m] of the static curve."""
+        """Return generator speeds [rad/s] and torques [N m] along regions 2, 2½ and 3."""
         synchronous = self.rated_speed / (1 + self.slip)
         slope = self.rated_torque / (self.rated_speed - synchronous)
-        root = slope * (slope - 4 * self.optimal_gain * synchronous)
-        switch = self.rated_speed
-        if self.optimal_gain > 0 and root > 0:
-            switch = (slope - np.sqrt(root)) / (2 * self.optimal_gain)
-        low = np.linspace(0, switch, 50)
-        speed = np.append(low, [self.rated_speed, 10 * self.rated_speed])
-        torque = np.append(self.optimal_gain * low**2, [self.rated_torque] * 2)
+        # Region 2 ends where its parabola meets the line of region 2½: K ω² = slope (ω - ω_sync).
+        discriminant = slope * (slope - 4 * self.optimal_gain * synchronous)
+        transition_speed = self.rated_speed
+        if self.optimal_gain > 0 and discriminant > 0:
+            transition_speed = (slope - np.sqrt(discriminant)) / (2 * self.optimal_gain)
+        region_2 = np.linspace(0, transition_speed, 50)
+        speed = np.append(region_2, [self.rated_speed, 10 * self.rated_speed])
+        torque = np.append(self.optimal_gain * region_2**2, [self.rated_torque] * 2)
         return speed, torque
 
 
@@ -139,12 +140,17 @@ def read_servodyn(path: str | Path) -> ServoDyn:
     FormatError
     """
     deck = read_input(path, SERVO)
-    modes = [deck.integer(name, 0) for name in ("PCMode", "VSContrl")]
-    controller = "none" if not any(modes) else "Bladed-style library" if 5 in modes else "built-in"
+    pitch_mode, torque_mode = (deck.integer(name, 0) for name in ("PCMode", "VSContrl"))
+    uses_library = 5 in (pitch_mode, torque_mode)
+    if uses_library:
+        controller = "Bladed-style library"
+    else:
+        controller = "built-in" if pitch_mode or torque_mode else "none"
+
     controller_input = deck.optional_file("DLL_InFile")
     discon, notes = None, []
     try:
-        discon = _discon(controller_input, deck) if 5 in modes else None
+        discon = _discon(controller_input, deck) if uses_library else None
     except FormatError as error:  # load cases without wind need no controller
         notes.append(Problem(f"the controller is not used: {error}"))
     return ServoDyn(
@@ -157,7 +163,7 @@ def read_servodyn(path: str | Path) -> ServoDyn:
         controller=controller,
         controller_input=controller_input,
         discon=discon,
-        torque_curve=_variable_speed(deck) if modes[1] == 1 else None,
+        torque_curve=_variable_speed(deck) if torque_mode == 1 else None,
         notes=tuple(notes),
     )
 
@@ -170,6 +176,7 @@ def _discon(path: Path | None, deck: InputFile) -> Discon | None:
 
 
 def _variable_speed(deck: InputFile) -> VariableSpeed:
+    """Return ServoDyn's inputs of the simple variable-speed control in SI units."""
     rpm = np.pi / 30
     return VariableSpeed(
         rated_speed=deck.number("VS_RtGnSp") * rpm,
