@@ -11,6 +11,7 @@ from collections import Counter
 from pathlib import Path
 
 import pytest
+from markdown.extensions.toc import slugify
 
 ROOT = Path(__file__).resolve().parent.parent
 SOURCES = [
@@ -248,3 +249,15 @@ def test_check_and_the_workers_of_loads_import_no_library_for_tables_or_figures(
         [sys.executable, "-c", script], capture_output=True, text=True, cwd=oc4_folder, check=True
     )
     assert done.stdout.splitlines()[-1] == "imported"
+
+
+def test_the_sections_of_the_theory_that_modules_name_exist():
+    pointers = {
+        pointer
+        for path in (ROOT / "model").rglob("*.py")
+        for pointer in re.findall(r"(docs/[\w/-]+\.md)#([\w-]+)", path.read_text(encoding="utf-8"))
+    }
+    assert pointers
+    for page, anchor in pointers:
+        headings = re.findall(r"(?m)^#+ (.*)", (ROOT / page).read_text(encoding="utf-8"))
+        assert anchor in [slugify(heading, "-") for heading in headings], page

@@ -108,7 +108,7 @@ def simulate_channels(result: LoadCaseResult, given: Realisation) -> dict[str, n
     Raises
     ------
     ModelError
-        The iteration does not converge, or a force has no value in the motion.
+        The iteration does not converge, or the motion leaves the range of a force model.
     """
     point = result.point
     rng = np.random.default_rng(given.seed)

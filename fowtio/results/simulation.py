@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
@@ -36,6 +37,8 @@ _FEWEST_SAMPLES = 10
 _SAME_WIND = 0.02  # relative difference between the mean wind speeds of field and load case
 _SCATTER_CHANNELS = ("PtfmSurge", "PtfmPitch", "TwrBsMyt", "RotSpeed")
 _NOISE = 1e-6  # in SI units; a smaller standard deviation is due to rounding
+# These alerts concern the statistics of `run`; a record has the forces that they lack.
+_OF_LINEAR_STATISTICS = ("taut_line", "stiffening")
 HUB_WIND = "Wind1VelX"
 _INPUT_UNITS = {WAVE: "m", "RotorWind": "m/s", HUB_WIND: "m/s"}
 
@@ -59,7 +62,9 @@ def simulated_series(
 ) -> TimeSeries:
     """Return the time series of a solved load case; see `simulate`."""
     field = None if wind is None else _checked_field(result, Path(wind))
-    known: dict[str, np.ndarray] = {}
+
+    # The instants are those of given waves, or else they follow from duration and step.
+    known: dict[str, np.ndarray] = {}  # the recorded wave elevation and azimuth
     if waves is None:
         step = resolving_step(result) if step is None else step
         if duration is None:
@@ -78,6 +83,8 @@ def simulated_series(
         raise ModelError(f"expected a seed of 0 or more; found {seed}")
     if field is not None and not field.periodic and time[-1] + field.lead > field.duration:
         raise ModelError(f"{wind}: the field ends before {time[-1]:g} s, and does not repeat")
+
+    # At time zero, the field has already passed the origin by its `lead` [s], as in InflowWind.
     given = Realisation(
         count=len(time),
         step=time[1] - time[0],
@@ -143,7 +150,9 @@ def resolving_step(item: LoadCaseResult) -> float:
     m0, _, _, m4 = statistics.moments[statistics.std > _NOISE].T
     # A sine with the same ratio of curvature to amplitude has the frequency (m4 / m0)^¼.
     longest = 1 / (_SAMPLES_PER_PEAK * np.max((m4 / m0) ** 0.25, initial=1 / 6))
-    steps = np.array([1, 2, 2.5, 5]) / 10 ** -np.floor(np.log10(longest))
+    steps = np.array([1, 2, 2.5, 5]) / 10 ** -np.floor(
+        np.log10(longest)
+    )  # round ones of its decade
     return float(steps[steps <= longest * (1 + 1e-9)][-1])
 
 
@@ -160,30 +169,57 @@ def _scatter(result: LoadCaseResult, duration: float) -> dict[str, float]:
     }
 
 
+def _record_alerts(result: LoadCaseResult, step: float, duration: float) -> Iterator[Alert]:
+    """Warn if a record with this time step and duration [s] misses peaks or rotor positions."""
+    needed_step = resolving_step(result)
+    if step > 2 * needed_step:
+        yield Alert(
+            severity=WARNING,
+            code="history_step",
+            message=f"The time step of {step:g} s misses peaks of the fastest channels: their DELs"
+            " are low.",
+            remedy=f"Use a time step of {needed_step:g} s, also in given waves.",
+        )
+
+    point = result.point
+    is_averaged_at_rest = point.operation.parked is not None and point.system.linear_turbine.rotates
+    revolutions = abs(point.turbine.rotor_speed) * duration / (2 * np.pi)
+    if result.case.wind_speed and is_averaged_at_rest and revolutions < 1:
+        yield Alert(
+            severity=WARNING,
+            code="record_azimuth",
+            message="The rotor makes less than one revolution, so the record misses some of its"
+            " positions. Loads of blades and yaw bearing, and side-to-side loads of the tower, can"
+            " be much larger there.",
+            remedy="Simulate several seeds, or a parked rotor with several values of Azimuth.",
+        )
+
+
 def write_simulation_of(
-    model: Model, folder: Path, case: str | None, seed: int, **given: Any
+    model: Model, folder: Path, case: LoadCase | str | None, seed: int, **given: Any
 ) -> Document:
-    """Write the time series of `simulate` as OpenFAST's binary output and as CSV."""
+    """Write the time series of `simulate` as OpenFAST's binary output and as CSV.
+
+    `given` holds the duration, step, waves and wind, as in `simulated_series`.
+    """
     result = analysed_case(model, case)
     name = result.case.name
     alerts = concerning(all_alerts(model, [result]), [name])
     require_plausible(alerts)
     series = simulated_series(result, seed=seed, **given)
     step = series.time[1] - series.time[0]
-    if step > 2 * (needed := resolving_step(result)):
-        text = (
-            f"The time step of {step:g} s misses peaks of the fastest channels: their DELs are low."
-        )
-        remedy = f"Use a time step of {needed:g} s, also in given waves."
-        alerts += (Alert(severity=WARNING, code="history_step", message=text, remedy=remedy),)
+    duration = len(series.time) * step
+    alerts = tuple(alert for alert in alerts if alert.code not in _OF_LINEAR_STATISTICS)
+    alerts += tuple(_record_alerts(result, step, duration))
+
     # The files of given waves have another name, because the waves may be those of a simulation.
     stem = f"{'replay' if given.get('waves') else 'history'}_{safe_name(name)}_seed{seed}"
     with atomic_folder(folder) as temporary:
         table = write_series_csv(series, temporary / f"{stem}.csv")
         binary = write_outb(series, temporary / f"{stem}.outb")
     files = [folder / table.name, folder / binary.name]
+
     summary = [f"{name}: {len(series.names)} channels in {len(series.time)} steps of {step:g} s."]
-    duration = len(series.time) * step
     if scatter := _scatter(result, duration):
         listed = ", ".join(f"{100 * value:.0f} % ({channel})" for channel, value in scatter.items())
         summary.append(

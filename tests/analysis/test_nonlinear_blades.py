@@ -7,9 +7,10 @@ import pytest
 
 import fowtio
 from fowtio.analysis.simulation import Realisation, simulate_channels
-from fowtio.results.simulation import analysed_case
+from fowtio.results.simulation import analysed_case, write_simulation_of
 from model.conventions import PLATFORM_DOFS
 from model.turbine.aero.aerodynamics import Parked
+from model.turbine.aero.blade_element import HIGHEST_TIP_SPEED_RATIO
 from validation.tools.scorecard.paired import paired_cases, score_record
 
 pytestmark = pytest.mark.extended
@@ -55,6 +56,21 @@ def test_the_thrust_of_a_chosen_rotor_table_is_not_replaced(model, monkeypatch):
     by_table = replace(model, turbines=(replace(model.turbines[-1], loads="table"),))
     monkeypatch.setattr(BLADES, lambda _: pytest.fail("the blades replace the table"))
     fowtio.simulate(by_table, GENTLE, duration=200.0)
+
+
+def test_lulls_beyond_the_rotor_table_converge(model, monkeypatch):
+    monkeypatch.setattr("model.dynamics.harmonic_balance.MAX_PASSES", 15)
+    cut_in = replace(GENTLE, wind_speed=3.0, turbulence="A")
+    series = fowtio.simulate(model, cut_in, duration=300.0)
+    tip_speed = series.channel("RotSpeed") * np.pi / 30 * model.rotor.diameter / 2
+    assert np.any(tip_speed / (3.0 + series.channel("RotorWind")) > HIGHEST_TIP_SPEED_RATIO)
+
+
+@pytest.mark.parametrize(("azimuth", "warned"), [(None, True), (0.4, False)])
+def test_a_record_of_a_rotor_at_an_unknown_azimuth_is_flagged(model, tmp_path, azimuth, warned):
+    case = replace(GENTLE, parked=Parked(azimuth=azimuth))
+    document = write_simulation_of(model, tmp_path, case, seed=1, duration=200.0)
+    assert ("record_azimuth" in [alert.code for alert in document.alerts]) == warned
 
 
 def test_passes_that_do_not_converge_are_an_error(model, monkeypatch):

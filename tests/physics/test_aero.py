@@ -503,3 +503,20 @@ def test_turbulence_over_the_disk_adds_the_curvature_of_the_thrust():
     )
     gusty = performance_in_turbulence(rotor, 0.15)
     np.testing.assert_allclose(gusty.thrust, 0.7 * (1 + 0.15**2), rtol=1e-12)
+
+
+def test_the_end_of_the_table_adds_no_mean_load():
+    """A coefficient proportional to λ gives a load proportional to U, whose mean does not change."""
+    ratio, pitch = np.arange(2.0, 15.0, 0.5), np.radians(np.arange(-2.0, 20.0))
+    linear = np.outer(0.1 * ratio, np.ones_like(pitch))
+    rotor = RotorPerformance(
+        pitch=pitch,
+        tip_speed_ratio=ratio,
+        power=ratio[:, None] * linear,
+        thrust=linear,
+        radius=63.0,
+    )
+    gusty = performance_in_turbulence(rotor, 0.15)
+    upper = ratio > 4  # no gust reaches the lower end of the table
+    np.testing.assert_allclose(gusty.thrust[upper], rotor.thrust[upper], rtol=1e-10)
+    np.testing.assert_allclose(gusty.power[upper], rotor.power[upper], rtol=1e-10)

@@ -8,6 +8,7 @@ import pytest
 import fowtio
 from model.dynamics.excitation import calm, input_spectra
 from model.environment.sea import SeaState
+from model.mooring.line_drag import QuadraticLineDrag
 from model.mooring.quasi_static import QuasiStaticMooring
 from model.mooring.system import mooring_state
 from model.system.response import solve
@@ -101,3 +102,20 @@ def test_the_curvature_of_a_tension_is_that_of_the_catenary(oc4):
     expected = -weight * np.diff(span, 2)[0] / ((span[2] - span[0]) / 2) ** 3
     curvature = point.outputs.curvature[point.outputs.names.index("T[2]")]
     assert curvature[0, 0] == pytest.approx(expected, rel=0.05)
+
+
+def test_dynamic_tension_follows_the_stiffness_until_the_line_comes_taut(oc4):
+    drag = object.__new__(QuadraticLineDrag)  # the ratio needs no record
+    drag.system = oc4
+    drag.mean_shape = mooring_state(oc4, np.zeros(6))
+    direction = np.pad(drag.mean_shape.tension_gradient[1, :3], (0, 3))
+    direction /= np.linalg.norm(direction)
+    distances = np.linspace(-6.0, 30.0, 13)
+    ahead, behind = (
+        mooring_state(oc4, np.outer(distances + change, direction)).fairlead_tension[:, 1]
+        for change in (0.01, -0.01)
+    )
+    ratio = (ahead - behind) / (ahead - behind)[distances == 0]
+    assert ratio.max() > 4
+    scaling = drag._stiffness_ratio(1, np.outer(distances, direction))
+    assert scaling == pytest.approx(np.minimum(ratio, 2.0), rel=1e-3)  # central differences

@@ -235,7 +235,7 @@ def _air_gap(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
         yield f"The keel, {keel:.1f} m deep, leaves the water in {case_name!r}."
 
 
-@check("loads", "slack_line", f"Slack lines cause snap loads. {_SIMULATE}")
+@check("loads", "slack_line", "Slack lines cause snap loads; check them with fowtio openfast.")
 def _slack_lines(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     if model.mooring is not None:
         yield from slack_lines(item.statistics, model.mooring.line_names, item.case.name)

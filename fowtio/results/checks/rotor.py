@@ -158,14 +158,14 @@ def _idling_at_rest(model: Model, point: OperatingPoint) -> Iterator[Finding]:
         )
 
 
-@check("point", "blade_stall", _SIMULATE)
+@check("point", "blade_stall", "Simulate several seeds with fowtio simulate or fowtio openfast.")
 def _stall_in_gusts(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """The vibration grows during such a gust, but the model has the mean damping at all times."""
     if (share := point.system.linear_turbine.stalled_share) > _STALLED:
         yield (
             f"Gusts stall a blade, so that its damping is negative for {100 * share:.0f} % of the "
             f"time ({point.label.lower()}). The DEL and the extremes of the edgewise moment "
-            "RootMxb1 can be too low by a quarter or more."
+            "RootMxb1 can be too low by a quarter or more in the frequency domain."
         )
 
 

@@ -33,6 +33,7 @@ _EDGE = 1e-6  # rad, distance from inflow angles at which the balance is singula
 # propeller brake, and wind that turns the section backwards.
 _INTERVALS = ((_EDGE, np.pi / 2 - _EDGE), (-np.pi / 4, -_EDGE), (np.pi / 2 + _EDGE, np.pi - _EDGE))
 _RATIOS = np.concatenate([np.arange(2, 10, 0.25), np.arange(10, 15, 0.5), np.arange(15, 23.0)])
+HIGHEST_TIP_SPEED_RATIO = _RATIOS[-1]  # of `blade_performance`
 _PITCHES = np.radians(np.arange(-5.0, 41.0, 1.25))
 _MAX_AXIAL, _MAX_TANGENTIAL = 1.5, 1.0  # magnitudes of the induction factors
 

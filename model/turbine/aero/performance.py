@@ -262,10 +262,24 @@ def performance_in_turbulence(rotor: RotorPerformance, intensity: ArrayLike) -> 
     thrust, torque = np.zeros((2, len(ratio), len(pitch)))
     for node, weight in zip(nodes, weights / weights.sum(), strict=True):
         wind_ratio = np.maximum(1 + intensity * node, 0.1)
-        local_ratio = np.clip(ratio / wind_ratio, ratio[0], ratio[-1])
-        thrust += weight * wind_ratio**2 * rotor.thrust_spline.ev(local_ratio, pitch)
-        torque += weight * wind_ratio**2 * rotor.torque_spline.ev(local_ratio, pitch)
+        local_ratio = np.maximum(ratio / wind_ratio, ratio[0])
+        thrust += weight * wind_ratio**2 * _continued(rotor.thrust_spline, local_ratio, pitch)
+        torque += weight * wind_ratio**2 * _continued(rotor.torque_spline, local_ratio, pitch)
     return replace(rotor, thrust=thrust, power=ratio * torque)
+
+
+def _continued(
+    spline: scipy.interpolate.RectBivariateSpline, ratio: NDArray, pitch: ArrayLike
+) -> NDArray:
+    """Return a thrust or torque coefficient, also above the table's highest tip speed ratio.
+
+    There it is extrapolated linearly. Holding it would make a kink, which turbulence turns into a
+    mean load. The tip speed ratios and the blade pitches [rad] are broadcast.
+    """
+    ratio_knots, _ = spline.get_knots()
+    highest = ratio_knots[-1]
+    within_table = np.minimum(ratio, highest)
+    return spline.ev(within_table, pitch) + spline.ev(highest, pitch, dx=1) * (ratio - within_table)
 
 
 def mean_loads(
@@ -278,10 +292,10 @@ def mean_loads(
     """
     nodes, weights = np.polynomial.hermite_e.hermegauss(9)
     local_wind = np.maximum(wind + within * nodes[:, None], 0.1 * wind)
-    ratio = np.clip(np.multiply(speed, rotor.radius) / local_wind, *rotor.tip_speed_ratio[[0, -1]])
+    ratio = np.maximum(np.multiply(speed, rotor.radius) / local_wind, rotor.tip_speed_ratio[0])
     coefficients = (
-        rotor.thrust_spline.ev(ratio, pitch),
-        rotor.radius * rotor.torque_spline.ev(ratio, pitch),
+        _continued(rotor.thrust_spline, ratio, pitch),
+        rotor.radius * _continued(rotor.torque_spline, ratio, pitch),
     )
     return rotor.pressure_area * weights / weights.sum() @ (np.array(coefficients) * local_wind**2)
 

@@ -13,6 +13,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from model.dynamics.force import Force, NonlinearForce
+from model.turbine.aero.blade_element import HIGHEST_TIP_SPEED_RATIO
 from model.turbine.aeroelastic.air_in_time import AirInTime
 from model.turbine.aeroelastic.sampled_wind import WindOfField
 from model.turbine.control.in_record import WIND_CORRECTION, WIND_STEP
@@ -20,6 +21,7 @@ from model.turbine.structure.kinematics import DRIVETRAIN, GENERATOR
 from model.turbine.structure.loads import LinearLoads
 
 _SEAM = (1.0, 5.0)  # s at full scale from the ends of a record, over which the correction sets in
+_LULL = (0.85 * HIGHEST_TIP_SPEED_RATIO, HIGHEST_TIP_SPEED_RATIO)  # over these, it fades out
 
 
 class NonlinearBlades(Force, NonlinearForce):
@@ -74,7 +76,7 @@ class NonlinearBlades(Force, NonlinearForce):
             # The torque that remains on the generator becomes wind for the controller's simulation.
             wind_per_torque, thrust = turbine.equivalent_wind(self.record.omega)
             wanted = correction + wind_per_torque * loads[:, GENERATOR]
-            change = self._without_seam(wanted) - correction
+            change = self._attainable(wanted) - correction
             loads -= (change / wind_per_torque)[:, None] * thrust  # the table will add this thrust
             correction = correction + change
         loads -= self._linear(turbine.with_air, motion)
@@ -119,14 +121,21 @@ class NonlinearBlades(Force, NonlinearForce):
                 loads[band] = (lag @ motion[band, :, None])[..., 0]
         return loads
 
-    def _without_seam(self, correction: NDArray) -> NDArray:
-        """Return the amplitudes of a correction that fades to its mean at the ends of the record.
+    def _attainable(self, correction: NDArray) -> NDArray:
+        """Return the amplitudes of a wind correction that fades where it cannot balance the torque.
 
-        The simulated rotor speed has a small jump there, which no torque can balance.
+        It would grow from pass to pass in two places. In a lull, the tip speed ratio leaves the
+        rotor table, whose torque then hardly follows the wind. At the ends of the record, the
+        simulated rotor speed has a small jump.
         """
         record = self.record
+        mean = self.turbine.matrices
+        wind_speed = mean.wind_speed + record.series(self.wind.effective, WIND_STEP)
+        tip_speed = mean.rotor_speed * self.turbine.structure.rotor.diameter / 2
+        in_table = np.interp(tip_speed / np.maximum(wind_speed, 1e-6), _LULL, (1.0, 0.0))
+        series = in_table * record.series(correction, WIND_STEP)
+
         time = self.wind.time
         from_ends = np.minimum(time, record.period - time) / record.time_scale
-        series = record.series(correction, WIND_STEP)
         weight = np.interp(from_ends, _SEAM, (0.0, 1.0))
         return record.amplitudes(weight * series + (1 - weight) * series.mean())

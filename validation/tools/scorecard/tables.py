@@ -85,10 +85,12 @@ def readme_accuracy(scores: pd.DataFrame) -> str:
             studies.str.endswith("_files"),
         )
     )
+    of_decks = scores[~studies.str.contains("_files")]
     return (
         f"**Accuracy:** From a deck, {decks} channels have their mean, standard deviation and"
-        " fatigue load within 5 % of OpenFAST, plus its sampling error. From `.lin` files, it is"
-        f" {with_blades} with blade data and {files} without"
+        " fatigue load within 5 % of OpenFAST, plus its sampling error (typically"
+        f" {of_decks['std_interval'].median():.0f} %). From `.lin` files, it is"
+        f" {with_blades} with blade data and {files} without. {peak_score(scores)[:-1]}"
         " ([scorecard](docs/validation/validation.md), [limits](docs/reference/limits.md))."
     )
 
