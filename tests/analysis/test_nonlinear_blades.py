@@ -58,7 +58,8 @@ def test_the_thrust_of_a_chosen_rotor_table_is_not_replaced(model, monkeypatch):
     fowtio.simulate(by_table, GENTLE, duration=200.0)
 
 
-def test_lulls_beyond_the_rotor_table_converge(model, monkeypatch):
+def test_lulls_beyond_the_rotor_table_converge(oc4_folder, monkeypatch):
+    model = fowtio.build(oc4_folder.parent / "scorecard" / "semi_15mw" / "study.fowt")
     monkeypatch.setattr("model.dynamics.harmonic_balance.MAX_PASSES", 15)
     cut_in = replace(GENTLE, wind_speed=3.0, turbulence="A")
     series = fowtio.simulate(model, cut_in, duration=300.0)

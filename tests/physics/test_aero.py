@@ -506,7 +506,7 @@ def test_turbulence_over_the_disk_adds_the_curvature_of_the_thrust():
 
 
 def test_the_end_of_the_table_adds_no_mean_load():
-    """A coefficient proportional to λ gives a load proportional to U, whose mean does not change."""
+    """A coefficient proportional to λ gives a load proportional to U, whose mean is unchanged."""
     ratio, pitch = np.arange(2.0, 15.0, 0.5), np.radians(np.arange(-2.0, 20.0))
     linear = np.outer(0.1 * ratio, np.ones_like(pitch))
     rotor = RotorPerformance(

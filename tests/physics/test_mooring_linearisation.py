@@ -106,13 +106,13 @@ def test_the_curvature_of_a_tension_is_that_of_the_catenary(oc4):
 
 def test_dynamic_tension_follows_the_stiffness_until_the_line_comes_taut(oc4):
     drag = object.__new__(QuadraticLineDrag)  # the ratio needs no record
-    drag.system = oc4
-    drag.mean_shape = mooring_state(oc4, np.zeros(6))
+    drag.system = mooring = oc4.model.mooring
+    drag.mean_shape = mooring_state(mooring, np.zeros(6))
     direction = np.pad(drag.mean_shape.tension_gradient[1, :3], (0, 3))
     direction /= np.linalg.norm(direction)
     distances = np.linspace(-6.0, 30.0, 13)
     ahead, behind = (
-        mooring_state(oc4, np.outer(distances + change, direction)).fairlead_tension[:, 1]
+        mooring_state(mooring, np.outer(distances + change, direction)).fairlead_tension[:, 1]
         for change in (0.01, -0.01)
     )
     ratio = (ahead - behind) / (ahead - behind)[distances == 0]
