@@ -177,7 +177,7 @@ def _idling_at_rest(model: Model, point: OperatingPoint) -> Iterator[Finding]:
         )
 
 
-@check("point", "blade_stall", _SIMULATE)
+@check("point", "blade_stall", "Simulate several seeds with fowtio simulate or fowtio openfast.")
 def _stall_in_gusts(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """Report if gusts make the damping of a blade negative for a noticeable part of the time.
 
@@ -187,7 +187,7 @@ def _stall_in_gusts(model: Model, point: OperatingPoint) -> Iterator[Finding]:
         yield (
             f"Gusts stall a blade, so that its damping is negative for {100 * share:.0f} % of the "
             f"time ({point.label.lower()}). The DEL and the extremes of the edgewise moment "
-            "RootMxb1 can be too low by a quarter or more."
+            "RootMxb1 can be too low by a quarter or more in the frequency domain."
         )
 
 
