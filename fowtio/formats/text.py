@@ -341,6 +341,7 @@ def fixed_width_table(lines: Sequence[str], shape: tuple[int, int]) -> np.ndarra
     table = np.zeros(len(cells))
     zero_cell = _ZERO_OF.sub(b"0", cells[0]).replace(b"-0.", b" 0.").replace(b"-", b"+")
     filled = cells != zero_cell
+    filled[0] = True  # it may be NaN or asterisks, which equal the "zero" that is made of them
     try:
         table[filled] = cells[filled].astype(float)
     except ValueError:

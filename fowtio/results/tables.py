@@ -372,9 +372,9 @@ def is_simulated(item: LoadCaseResult) -> bool:
 
 
 def rotor_operation(loads: Sequence[LoadCaseResult]) -> Table | None:
-    """Return the statistics of the rotor channels; None unless they have standard errors."""
+    """Return the statistics of the rotor channels; None without a closed-loop simulation."""
     rows = []
-    for item in (item for item in loads if item.rotor and item.rotor.standard_error):
+    for item in filter(is_simulated, loads):
         statistics = item.statistics.select(ROTOR_CHANNELS)
         values = np.transpose(
             [statistics.mean, statistics.std, statistics.minimum, statistics.maximum]
@@ -395,8 +395,8 @@ def rotor_operation(loads: Sequence[LoadCaseResult]) -> Table | None:
 
 
 def standard_errors(item: LoadCaseResult) -> Table | None:
-    """Return the sampling errors of the statistics; None without a closed-loop simulation."""
-    if not is_simulated(item):
+    """Return the sampling errors of the statistics; None unless they were estimated."""
+    if not (item.rotor and item.rotor.standard_error):
         return None
     statistics = item.all_statistics
     rows = []

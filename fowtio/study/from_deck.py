@@ -258,13 +258,14 @@ def _operation(settings: Mapping[str, str]) -> dict[str, Any]:
     gear_ratio = float(settings.get("WE_GearboxRatio", 1.0))
     generator_speed = float(settings["PC_RefSpd"])
     mode = settings.get("VS_ConstPower", settings.get("VS_ControlMode", "1")).split()[0]
+    holds_power = int(mode) % 2 == 1  # before ROSCO 2.9, the odd values of VS_ControlMode did
     return {
         "rated_power": float(f"{float(settings['VS_RtTq']) * generator_speed:.5g}"),
         "rated_speed": _rounded(generator_speed / gear_ratio, _RPM),
         "minimum_speed": _rounded(float(settings.get("VS_MinOMSpd", 0.0)) / gear_ratio, _RPM)
         or None,
         "fine_pitch": _rounded(float(settings.get("PC_FinePit", 0.0)), _DEGREE),
-        "torque_law": "constant_torque" if mode == "0" else "constant_power",
+        "torque_law": "constant_power" if holds_power else "constant_torque",
     }
 
 

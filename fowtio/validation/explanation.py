@@ -252,7 +252,8 @@ def _peaks_inside(prediction: LoadCaseResult, channel: str, low: float, high: fl
         names.append(f"the resonance of {' and '.join(modes)}")
     if point.controlled is not None:
         rotor_hertz = prediction.statistics.select(["RotSpeed"]).mean[0] / (2 * np.pi)
-        harmonics = (1, 2) if channel.startswith("Root") else (3, 6)
+        blades = point.structure.rotor.blades
+        harmonics = (1, 2) if channel.startswith("Root") else (blades, 2 * blades)
         names += [f"{n}P" for n in harmonics if low < n * rotor_hertz < high]
     return names
 

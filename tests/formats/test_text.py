@@ -169,3 +169,8 @@ def test_files_are_found_as_windows_writes_their_names(tmp_path):
     assert [p.name for p in find_paths(tmp_path, "Run/m.*.lin")] == ["m.2.lin", "m.10.lin"]
     assert len(find_paths(tmp_path, "RUN\\m.*.LIN")) == 3
     assert find_paths(tmp_path, "Run/n.*") == ()
+
+
+@pytest.mark.parametrize("word", ["NaN", "Infinity", "*********"])
+def test_a_first_cell_without_a_number_is_not_taken_for_zero(word):
+    assert fixed_width_table([f"{word:>10}  1.00E+00"], (1, 2)) is None

@@ -176,6 +176,10 @@ def test_a_long_table_has_the_dels_and_the_extremes_of_all_its_rows(oc4, monkeyp
         for x in (0.03, 0.0)
     )
     assert exact.interpolation is None
+    three_hours = replace(fowtio.load_site("sardinia"), state_duration=3.0)
+    at_site = fowtio.fatigue_study(quick, three_hours, cases=cases, settings=found.settings)
+    assert at_site.interpolation is not None
+    assert at_site.loads.statistics.duration == 3 * 3600
     assert found.interpolation.solved < found.interpolation.rows == 41
     assert cases[-1] in found.loads.cases
     assert found.coverage == pytest.approx(exact.coverage)

@@ -6,6 +6,7 @@ import itertools
 import shutil
 from dataclasses import replace
 from pathlib import Path
+from types import SimpleNamespace
 
 import numpy as np
 import pytest
@@ -15,7 +16,7 @@ import fowtio.design.optimisation.archive as history
 from fowtio.design.optimisation.archive import Archive
 from fowtio.design.optimisation.evaluate import evaluate
 from fowtio.design.optimisation.genetic import algorithm_of, evolve
-from fowtio.design.optimisation.run import designs_of, optimise_study
+from fowtio.design.optimisation.run import designs_of, optimise_study, relative_values
 from fowtio.design.optimisation.search import pareto_front, polish, search
 from fowtio.errors import CaseError, ModelError
 from fowtio.parallel import workers
@@ -443,3 +444,10 @@ def test_a_site_gives_the_load_cases_of_operation():
     wind = site.model.variables[0]
     low, high = (variable_to_normal(wind, u / site.to_hub) for u in (site.cut_in, site.cut_out))
     assert sum(probabilities.values()) == pytest.approx(ndtr(high) - ndtr(low), abs=0.005)
+
+
+def test_objectives_relative_to_the_reference():
+    stage = SimpleNamespace(objectives=("cost", "damage"), relative_to="reference")
+    archive = SimpleNamespace(values_of=lambda names, rows: np.array([[6.0, 0.5]]))
+    ratios = relative_values(stage, archive, np.array([0]), {}, {"damage": 0.25, "cost": 8.0})
+    assert ratios.tolist() == [[0.75, 2.0]]

@@ -263,3 +263,8 @@ def test_a_study_with_an_entry_of_an_earlier_version_is_still_read(trial, caplog
     study.write_text(study.read_text().replace("END of study", '"DEFAULT" DirectLin\nEND'))
     assert [case.name for case in fowtio.load(study).cases] == ["sea"]
     assert "DirectLin is no longer used" in caplog.text
+
+
+def test_a_surplus_cell_does_not_fill_absent_columns(read):
+    text = "--- BOAT FILE\n\n3 Length\n1 NCrew\nName Share\nAnne 7"
+    assert read(f"{text} cook\n")["crew"] == read(f"{text}\n")["crew"] != ()

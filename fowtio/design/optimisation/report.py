@@ -282,7 +282,9 @@ def _stage(result: OptimisationResult, findings: Findings, name: str) -> dict:
     archive = stage.archive
     pareto = {row: _design(result, stage, row) for row in stage.front}
     if definition.relative_to in result.stages and pareto:
-        relative = relative_values(definition, archive, stage.front, result.stages)
+        relative = relative_values(
+            definition, archive, stage.front, result.stages, result.reference_values
+        )
         for design, values in zip(pareto.values(), relative, strict=True):
             design["relative"] = dict(zip(definition.objectives, values, strict=True))
     best = None if stage.best is None else _design(result, stage, stage.best)

@@ -187,7 +187,14 @@ def optimise_study(
         with prefixed(f"stage {stage.name}"):
             _search(stage, archive, start_indices)
             done[stage.name] = _result(
-                stage, constraints, archive, study, done, start, model.effort.changed
+                stage,
+                constraints,
+                archive,
+                study,
+                done,
+                reference_values,
+                start,
+                model.effort.changed,
             )
     return OptimisationResult(
         study=study,
@@ -265,6 +272,7 @@ def _result(
     archive: Archive,
     study: OptimisationStudy,
     done: dict[str, StageResult],
+    reference_values: Mapping[str, float],
     start: float,
     changed: int,
 ) -> StageResult:
@@ -296,7 +304,7 @@ def _result(
         front = pareto_front(archive, stage.objectives, sorted(archive.visited))
         if study.polish:
             front = polish_front(archive, stage.objectives, front)
-        picks = _picks(stage, archive, front, done)
+        picks = _picks(stage, front, relative_values(stage, archive, front, done, reference_values))
     return StageResult(
         stage=stage,
         space=archive.space,
@@ -310,15 +318,12 @@ def _result(
     )
 
 
-def _picks(
-    stage: Stage, archive: Archive, front: np.ndarray, done: dict[str, StageResult]
-) -> np.ndarray:
+def _picks(stage: Stage, front: np.ndarray, values: np.ndarray) -> np.ndarray:
     """Return the rows of the front whose relative objectives are within the stage's Picks.
 
     They are thinned evenly to MAX_PICKS. If there are none, the five nearest to the ideal point are
-    returned. `done` has the earlier stages, to one of which the objectives may be relative.
+    returned. `values` (front, objectives) are the `relative_values` of the front.
     """
-    values = relative_values(stage, archive, front, done)
     if stage.picks is not None:
         inside = np.all(values <= np.array(stage.picks), axis=1)
         if inside.any():
@@ -335,14 +340,20 @@ def ideal_distance(values: np.ndarray, front: np.ndarray) -> np.ndarray:
 
 
 def relative_values(
-    stage: Stage, archive: Archive, rows: np.ndarray, done: dict[str, StageResult]
+    stage: Stage,
+    archive: Archive,
+    rows: np.ndarray,
+    done: dict[str, StageResult],
+    reference_values: Mapping[str, float],
 ) -> np.ndarray:
-    """Return the objectives (rows, objectives) over those of the optimum that RelativeTo names.
+    """Return the objectives (rows, objectives) over those of the design that RelativeTo names.
 
-    `done` has the finished stages. Without such an optimum, the objectives are not divided. A
-    quantity that was not computed for the optimum gives NaN.
+    That is the reference, or the optimum of a finished stage in `done`. Without such a design, the
+    objectives are not divided. A quantity that was not computed for it gives NaN.
     """
     values = archive.values_of(stage.objectives, rows)
+    if stage.relative_to == "reference":
+        return values / np.array([reference_values.get(name, np.nan) for name in stage.objectives])
     base = done.get(stage.relative_to or "")
     if base is None or base.best is None:
         return values

@@ -158,7 +158,7 @@ def optima_table(result: OptimisationResult, findings: Findings) -> Table:
     }
     pareto_stages = ", ".join(n for n, s in result.stages.items() if s.best is None)
     note = (
-        f"Stage {pareto_stages} has one selected design for each objective. "
+        f"Stage {pareto_stages} is represented by one of its selected designs. "
         if pareto_stages
         else ""
     )
@@ -175,9 +175,9 @@ def front_table(result: OptimisationResult, name: str, *, picked: bool) -> Table
     definition, archive = stage.stage, stage.archive
     objectives = definition.objectives
     rows = stage.picks if picked else stage.front
-    base = definition.relative_to if definition.relative_to in result.stages else None
-    relative = relative_values(definition, archive, rows, result.stages)
-    # Columns f1, f2, ... hold the objectives over those of the optimum of the base stage.
+    base = definition.relative_to
+    relative = relative_values(definition, archive, rows, result.stages, result.reference_values)
+    # Columns f1, f2, ... hold the objectives over those of the design that RelativeTo names.
     ratios = [f"f{k + 1}" for k in range(len(objectives) if base else 0)]
     cells: Cells = {
         "Design [:.0f]": np.arange(len(rows)) + 1.0,
@@ -186,8 +186,9 @@ def front_table(result: OptimisationResult, name: str, *, picked: bool) -> Table
         **quantity_cells(archive.names, lambda n: archive.value(n, rows)),
     }
 
+    base_design = "the reference" if base == "reference" else f"the optimum of stage {base}"
     legend = "; ".join(
-        f"{f}: {said(n)} over that of the optimum of stage {base}"
+        f"{f}: {said(n)} over that of {base_design}"
         for f, n in zip(ratios, objectives, strict=False)
     )
     kind, title = ("picks", "picked designs") if picked else ("front", "Pareto front")

@@ -252,7 +252,7 @@ def _wamit(
     """
     # The suffix of a full QTF ends in d (difference) or s (sum); other files have mean drift.
     kind = path.suffix.lower()[-1:]
-    is_full_qtf = kind in "ds"
+    is_full_qtf = kind in ("d", "s")
     data = read_wamit_second_order(path) if is_full_qtf else read_wamit_drift(path)
     period = as_period(path, data.period, frequency, length, water.depth, water.gravity)
 

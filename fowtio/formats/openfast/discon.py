@@ -141,7 +141,8 @@ def write_parameters(path: Path, folder: Path) -> Path:
     values = {}
     for name, mode in (("PerfFileName", "WE_Mode"), ("OL_Filename", "OL_Mode")):
         if file.integer(mode, 0) or file.optional_file(name):
-            copy_path(file.file(name), inside(folder, f"{name}.txt"))
+            table = find_file_or_beside(file.path.parent, file.text(name, "")) or file.file(name)
+            copy_path(table, inside(folder, f"{name}.txt"))
             values[name] = f'"{name}.txt"'
 
     # An external controller is not copied, so it needs absolute paths.
@@ -480,7 +481,7 @@ def _describe(content: Discon) -> list[tuple[str, str]]:
         ("rated", f"{torque.rated_power / 1e6:.4g} MW at {speed:.4g} rpm of the rotor"),
         ("torque", f"{law} below rated wind, {above} above"),
         ("pitch", f"PI, {len(pitch.schedule)} gains" if pitch else "fixed"),
-        ("feedback of the nacelle's motion", str(len(controller.feedback)) or "none"),
+        ("feedback of the nacelle's motion", str(len(controller.feedback) or "none")),
         ("rotor performance table", table),
     ]
 

@@ -1,5 +1,5 @@
 """Fatigue and ultimate loads over a lifetime at a site.
 
-`study` has the damage of tower base and moorings, `ultimate` the largest loads, `rainflow` the
-check of the spectral method by counting. `tables`, `figures` and `report` present them.
+`study` has the damage of tower base and moorings, and `ultimate` the largest loads.
+`tables`, `figures` and `report` present them.
 """

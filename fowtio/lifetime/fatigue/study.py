@@ -289,7 +289,7 @@ def _analyse(
     of_site = site is not None and all(case.design_case for case in cases)
     try:
         if sampler.tolerance and not of_site and is_long(cases):
-            return *table_loads(sampler, cases), alerts
+            return *table_loads(replace(sampler, settings=settings), cases), alerts
         table = load_table(model, cases, settings, sampler.ropes, sampler.work)
     except ModelError as error:
         if causes := basis_alerts(cases):  # nearly steady wind can prevent convergence

@@ -150,8 +150,8 @@ def _current(model: Model, case: LoadCase) -> Iterator[Finding]:
     flow = current_velocity(replace(profile, depth=model.depth), drag.position[:, 2])
     if not np.any(steady_drag(drag, flow)):
         yield (
-            "The current exerts no force, because no member with drag is exposed to it. It acts"
-            " neither on the potential flow nor on AddBQuad or the mooring lines."
+            "The current exerts no force on the hull, because no member with drag is exposed to it."
+            " It acts neither on the potential flow nor on AddBQuad."
         )
 
 

@@ -544,7 +544,7 @@ def _rows(table: TableSchema, contents: Contents, line: int | None, written: Any
         problems_before = len(contents.problems)
         row = {}
         for column, index in columns:
-            cell = unquote(cells[index]) if index < len(cells) else None
+            cell = unquote(cells[index]) if index < len(header) else None
             row[column.key] = _value(column, contents, table.key, row_line, cell)
             if not _is_blank(column, contents, cell):
                 contents.cells.add((row_line, column.key))
@@ -577,5 +577,5 @@ def _columns(
         return []
 
     extra = [Value(name, name, table.further, default=None) for name in unknown if table.further]
-    absent = len(indices)  # an index beyond the headings
+    absent = len(header)  # an index beyond the headings
     return [(c, indices.get(c.name.lower(), absent)) for c in (*table.columns, *extra)]

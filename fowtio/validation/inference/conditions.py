@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
-from math import isclose
+from math import isclose, remainder, tau
 from pathlib import Path
 
 from model.environment.current import Current
@@ -53,7 +53,7 @@ class SeaOfRecord:
             (self.kind, self.spreading) == (other.kind, other.spreading)
             and isclose(self.height, other.height, rel_tol=scatter)
             and isclose(self.period, other.period, rel_tol=scatter / 2)
-            and isclose(self.heading, other.heading, abs_tol=_ANGLE)
+            and _same_direction(self.heading, other.heading)
         )
 
 
@@ -86,7 +86,7 @@ class WindOfRecord:
         return (
             isclose(*speeds, rel_tol=_ROUNDING, abs_tol=scatter)
             and isclose(self.std, other.std, rel_tol=_INTENSITY_SCATTER)
-            and isclose(self.heading, other.heading, abs_tol=_ANGLE)
+            and _same_direction(self.heading, other.heading)
             and isclose(self.shear or 0.0, other.shear or 0.0, abs_tol=_ROUNDING)
         )
 
@@ -152,7 +152,12 @@ class RecordConditions:
             (self.parked, self.current) == (other.parked, other.current)
             and (self.probe, self.wind_height) == (other.probe, other.wind_height)
             and (not self.switches or not other.switches or self.switches == other.switches)
-            and isclose(self.nacelle_yaw or 0.0, other.nacelle_yaw or 0.0, abs_tol=_ANGLE)
+            and _same_direction(self.nacelle_yaw or 0.0, other.nacelle_yaw or 0.0)
             and isclose(self.duration, other.duration, rel_tol=0.5)
             and self.excitation != other.excitation
         )
+
+
+def _same_direction(first: float, second: float) -> bool:
+    """Return whether two angles [rad] nearly agree, apart from whole turns."""
+    return abs(remainder(first - second, tau)) <= _ANGLE

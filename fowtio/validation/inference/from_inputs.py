@@ -183,7 +183,9 @@ def _with_direction(
     share = abs(np.cos(heading))
     if share < 0.5:
         return replace(conditions, wind=None)
-    wind = replace(recorded, speed=recorded.speed / share, heading=heading)
+    wind = replace(
+        recorded, speed=recorded.speed / share, excess=recorded.excess / share, heading=heading
+    )
     return _mark_from_inputs(replace(conditions, wind=wind), "wind direction")
 
 
