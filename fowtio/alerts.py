@@ -140,6 +140,7 @@ def has_errors(alerts: Iterable[Alert], case: str | None = None) -> bool:
     case : str, optional
         Only errors that concern this load case.
     """
+    # `states` names the load cases that an alert concerns; if it is empty, it concerns all.
     return any(
         a.severity == ERROR and (case is None or not a.states or case in a.states) for a in alerts
     )
@@ -203,7 +204,7 @@ def by_cause(alerts: Iterable[Alert]) -> list[Alert]:
         worst = max(group, key=seriousness)
         members = [a for g, root in zip(groups, roots, strict=True) if root is group for a in g]
 
-        # The remedy of the worst alert mentions the alerts that it stands for.
+        # The remedy of the worst alert mentions the other alerts and their load cases (`states`).
         states = dict.fromkeys(name for alert in group for name in alert.states)
         remedy = worst.remedy
         if others := [name for name in states if name not in worst.states]:
@@ -225,6 +226,8 @@ def _explains(group: list[Alert], alert: Alert) -> bool:
     The group must concern a load case of the alert. Between alerts of the same code, the larger
     effect is the cause. A warning never explains an error, which it would hide.
     """
+    # `states` names an alert's load cases (empty for all); `effect` is its estimated relative
+    # error.
     cause = group[0]
     return (
         alert.code in _CONSEQUENCES.get(cause.code, "").split()

@@ -314,10 +314,11 @@ def _with_result_path(error: Exception, workspace: Path, folder: Path) -> OSErro
 
 
 def _exchange(workspace: Path, folder: Path, outdated: Iterable[Path]) -> None:
-    """Move new files to their destinations and earlier ones into the workspace, or change nothing.
+    """Move the files of workspace/new into `folder`, all together or not at all.
 
-    The journal exists while files move. Whoever finds one in an abandoned workspace moves them
-    back.
+    The files that they replace, and the `outdated` ones, move to workspace/old. A journal lists the
+    new files meanwhile, so that a later process can undo an interrupted exchange. Its stamp proves
+    that it was written in this workspace.
     """
     new, old, journal = (workspace / name for name in ("new", "old", "journal"))
     files, outdated = _files(new), list(outdated)
@@ -352,7 +353,11 @@ def _stamp(workspace: Path) -> list[int]:
 
 
 def _is_own(workspace: Path) -> bool:
-    """Check if a workspace belongs to this user and its journal, if any, was written in it."""
+    """Check if a workspace belongs to this user and its journal, if any, was written in it.
+
+    A workspace is a temporary folder whose journal lists file moves to undo. The stamp is an inode
+    and a change time, which a journal planted by an archive or a repository cannot match.
+    """
     try:
         journal = inside(workspace, "journal")
         return workspace.lstat().st_uid == os.geteuid() and (
@@ -389,6 +394,7 @@ def _exclusive(folder: Path) -> Iterator[None]:
     """Keep other writers out of a folder, and remove the workspaces of killed processes."""
     with _locked(folder):
         for workspace in filter(_is_folder, folder.glob(f"{_PREFIX}*")):
+            # A running process holds the lock of its workspace, so a free lock shows that it died.
             with _locked(workspace, wait=False) as abandoned:
                 if abandoned and _is_own(workspace):
                     _restore(workspace, folder)

@@ -105,7 +105,10 @@ class OperatingGust:
             )
 
     def table(self, model: Model, case: LoadCase) -> UniformWindTable:
-        """Return the wind; the gust is the same at all heights."""
+        """Return the wind over time in IEC's extreme operating gust, which is equal at all heights.
+
+        A magnitude that is a text is the turbulence class, from which the standard gives the gust.
+        """
         magnitude, turbine = self.magnitude, model.structure
         if isinstance(magnitude, str):
             classes = magnitude, model.options.wind_class.upper()

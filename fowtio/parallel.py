@@ -107,7 +107,7 @@ def _load(file: Path) -> dict[str, np.ndarray]:
 
 
 def claim_folder(folder: Path, name: str, text: str) -> None:
-    """Reserve a folder for the results of one description of the work.
+    """Mark a folder with a `text` that describes the inputs, so that only the same run resumes.
 
     Parameters
     ----------

@@ -44,7 +44,7 @@ trace.log.addHandler(_TracePrinter())
 
 @contextmanager
 def traced() -> Iterator[None]:
-    """Trace the iterations of a block."""
+    """Log the details of iterations (level DEBUG) within a `with` block."""
     level = log.level
     log.setLevel(logging.DEBUG)
     try:
@@ -89,7 +89,7 @@ class ProgressBar:
 
 @contextmanager
 def handled_by(handler: logging.Handler) -> Iterator[None]:
-    """Pass the messages of a block to a handler, and close it afterwards."""
+    """Pass the log messages within a `with` block to a handler, and close it afterwards."""
     level = log.level
     log.setLevel(min(log.getEffectiveLevel(), logging.INFO))
     log.addHandler(handler)
@@ -102,7 +102,7 @@ def handled_by(handler: logging.Handler) -> Iterator[None]:
 
 
 def sent_to(receive: Progress, level: int = logging.INFO) -> AbstractContextManager[None]:
-    """Pass the text of each message of a block to a function."""
+    """Pass the text of each log message within a `with` block to a function."""
 
     class Callback(logging.Handler):
         def emit(self, record: logging.LogRecord) -> None:

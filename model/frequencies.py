@@ -120,7 +120,7 @@ def unresolved_peaks(omega: NDArray, spectra: NDArray, tolerance: float) -> list
     # Find the local maxima. Each lies at omega[k + 1], between step[k] and step[k + 1].
     step = np.diff(omega)
     inner = spectra[:, 1:-1]
-    smooth = (step[1:] < 100 * step[:-1]) & (step[:-1] < 100 * step[1:])  # not at an edge
+    smooth = (step[1:] < 100 * step[:-1]) & (step[:-1] < 100 * step[1:])  # no spectral jump
     channel, k = np.nonzero((inner > spectra[:, :-2]) & (inner >= spectra[:, 2:]) & smooth)
     top = np.maximum(inner[channel, k].astype(float), 1e-250)
 

@@ -44,6 +44,9 @@ def differences(first: object, second: object, name: str = "") -> list[str]:
 def fingerprint(*values: object, packages: tuple[str, ...] | None = None) -> bytes:
     """Return a key that is equal for equal contents, whatever the identity of the objects.
 
+    With `packages`, only plain data and the dataclasses of these top-level packages are accepted.
+    Without them, any other object counts by its `repr`.
+
     Raises
     ------
     TypeError

@@ -158,7 +158,9 @@ def point_statistics(
 ) -> Statistics:
     """Return the statistics of all channels and resultants, within the controller's limits.
 
-    `spectra` are the PSDs of the channels and their projections, if they are already computed.
+    A resultant is a horizontal vector, such as the tower-base moment; its projections are its
+    components in several directions. `spectra` are the PSDs of the channels and their projections,
+    if they are already computed.
     """
     unlimited = statistics(
         point.outputs,
@@ -173,7 +175,11 @@ def point_statistics(
 
 
 def with_rotor(model: Model, point: OperatingPoint, rotor: RotorSimulation | None) -> System:
-    """Return the system of an operating point with its simulated rotor and `added_damping`."""
+    """Return the equations of motion of an operating point, ready to be solved.
+
+    They get the linearised response of the closed-loop simulation `rotor`, if there is one, and a
+    damping for moored motions that have none.
+    """
     system = point.system
     if rotor is not None:
         assert point.controlled is not None

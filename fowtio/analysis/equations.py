@@ -34,7 +34,11 @@ from model.turbine.structure.turbine import TurbineMatrices
 
 
 def equations_of_motion(model: Model, operation: Operation, point: TurbinePoint) -> System:
-    """Assemble the equations of motion with a mounted turbine."""
+    """Assemble the equations of motion of platform, turbine and moorings in one operation.
+
+    `point` has the turbine's matrices in the frame of the platform. For an elastic hull, `hull` has
+    the equations of its modes and `base` says how they move the turbine; otherwise both are None.
+    """
     hull = model.hull_loads
     base = model.tower_base
     if base is not None:
@@ -42,7 +46,9 @@ def equations_of_motion(model: Model, operation: Operation, point: TurbinePoint)
     structure = point.linear_turbine.structure
     turbine = point.matrices
     heel = point.linear_turbine.heel
-    if model.closed_loop:  # the same channels in all load cases
+    if model.closed_loop:
+        # Missing rotor signals become uncoupled DOFs, so that all load cases have the same
+        # channels.
         idle = [name for name in ROTOR_SIGNALS if name not in turbine.dofs]
         turbine = with_idle_dofs(turbine, idle, np.zeros(len(idle)))
 

@@ -20,7 +20,8 @@ from model.hydro.slow_drift import waves_on_grid, with_drift_of
 def wave_drift(model: Model, point: OperatingPoint, case: LoadCase) -> QTF | None:
     """Return the difference-frequency QTF of a load case.
 
-    With surface drag alone it is zero, and provides the frequencies for that drag.
+    The drag between still water and the wave surface is evaluated on the frequencies of this QTF. A
+    model with that drag but without drift forces therefore gets a QTF of zeros.
     """
     if model.drift_members is not None:
         return drift_of_members(model.drift_members, point, case.seas, model.drift)

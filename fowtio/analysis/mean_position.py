@@ -83,7 +83,10 @@ class _Change(NamedTuple):
 
 
 def _largest_change(model: Model, operation: Operation, state: Equilibrium) -> _Change:
-    """Return the change from linearisation to equilibrium that is largest for its tolerance."""
+    """Return the DOF whose equilibrium is farthest from where the turbine was linearised.
+
+    The result holds the distance over its tolerance, the name of the DOF, and the distance.
+    """
     radius = model.rotor.diameter / 2
     turbine = state.turbine.matrices
     position = state.position

@@ -53,8 +53,8 @@ def drift_of_members(
     Parameters
     ----------
     mean : QTF, optional
-        Mean horizontal forces, as of `fowtio bem`. Without them the columns scatter waves one by
-        one.
+        Mean drift forces from a panel method, such as `fowtio bem`. Without them, the mean drift is
+        estimated from the waves that each column scatters alone.
 
     Returns
     -------

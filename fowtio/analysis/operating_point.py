@@ -188,6 +188,7 @@ class OperatingPoint:
         if self.mounted_turbine.displaced or system.rotor is None:
             return wind
         linearised_at = reindex(self.turbine.point, self.turbine.dofs, system.dofs)
+        # The platform pitch adds to the shaft tilt, which changes the wind along the shaft.
         factor = system.rotor.nacelle.axial_wind(system.dofs, self.mean.offset - linearised_at)
         return replace(wind, speed=factor * wind.speed, wind_factor=factor * wind.wind_factor)
 
@@ -390,6 +391,7 @@ def _with_channels(model: Model, operation: Operation, state: Equilibrium) -> Op
     # The rotor response of the system also includes the modes of an elastic hull.
     if controlled is not None and system.rotor is not None:
         controlled = replace(controlled, response=system.rotor)
+    # The cosine and sine parts of the blade loads, and the other blades' loads, are kept apart.
     standard_names = [name for name in outputs.names if name not in CYCLIC_ROWS + OTHER_BLADES]
     return OperatingPoint(
         wind_speed=operation.wind_speed,

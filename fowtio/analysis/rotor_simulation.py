@@ -82,7 +82,8 @@ class RotorSimulator:
     def reference_sea(self, seas: Sequence[SeaState]) -> SeaState | None:
         """Return a JONSWAP sea that moves the hub about as fast as the seas of a load case do.
 
-        The result is None if it would be more than twice as high as those seas.
+        The hub velocity is rounded, so that similar load cases can share one rotor simulation. The
+        result is None if it would be more than twice as high as those seas.
         """
         rotor = self.controlled.rotor
         hydro = self.point.system.hydro
@@ -166,7 +167,12 @@ class RotorSimulator:
         return replace(simulation, wind=self.point.rotor_in_wind, response=response)
 
     def _simulate(self, seas: Sequence[SeaState]) -> RotorSimulation:
-        """Iterate the rotor simulation with the floater's response, without the cache."""
+        """Iterate the rotor simulation with the floater's response, without the cache.
+
+        The rotor is simulated in time in random records of wind and waves, and the floater is
+        solved in the frequency domain. The start is the rotor response with a fixed hub
+        (`_at_rest`).
+        """
         point = self.point
         controlled = self.controlled
         settings = self.settings
@@ -189,8 +195,9 @@ class RotorSimulator:
     def _standard_errors(
         self, simulation: RotorSimulation, sample: Sample, full_response: Response
     ) -> dict[str, np.ndarray]:
-        """Return the sampling errors of the `ESTIMATES` by channel, as their σ over `replicates`.
+        """Return, by channel, the sampling errors of mean, σ, DEL and extremes (`ESTIMATES`).
 
+        They are the σ over replicates, which are reweightings of the simulated records `sample`.
         Each replicate also has its error of the mean thrust and torque in the equilibrium. Only the
         response to the inputs of the simulation varies; the remaining spectra are constant.
         """
@@ -232,7 +239,10 @@ class RotorSimulator:
 
 
 def _static_response(point: OperatingPoint) -> np.ndarray:
-    """Return the change of the equilibrium (dofs, signals) per unit of the `ROTOR_SIGNALS`."""
+    """Return the change of the equilibrium (dofs, signals) per unit of the `ROTOR_SIGNALS`.
+
+    The signals, such as rotor speed, blade pitch and thrust, are among the DOFs of the system.
+    """
     is_signal = np.isin(point.system.dofs, ROTOR_SIGNALS)
     stiffness = point.mean.stiffness[~is_signal]
     response = np.zeros((len(is_signal), len(ROTOR_SIGNALS)))

@@ -100,10 +100,12 @@ class Realisation:
 
 
 def simulate_channels(result: LoadCaseResult, given: Realisation) -> dict[str, np.ndarray]:
-    """Return Wave1Elev, RotorWind about its mean, and all channels (t,), in SI units.
+    """Simulate a load case with its nonlinear forces, and return time series by channel, in SI.
 
-    The response is periodic. Unless the given waves and wind repeat, its beginning is therefore
-    the response to their end, and must be discarded as a transient is.
+    They include Wave1Elev, and RotorWind about its mean. `given` holds the time steps and any known
+    waves and wind; the rest is random. The response is periodic. Unless the given waves and wind
+    repeat, its beginning is therefore the response to their end, and must be discarded as a
+    transient is.
 
     Raises
     ------
@@ -158,9 +160,11 @@ def _unknowns(result: LoadCaseResult) -> tuple[str, ...]:
 
 
 def _initial_position(result: LoadCaseResult, offsets: Mapping[str, float]) -> InitialPosition:
-    """Return the start of all free platform motions, at ElastoDyn's reference point.
+    """Return the initial condition of a free decay, from `offsets` [m, rad] by platform motion.
 
-    As in OpenFAST, a flexible tower starts with the deflection that it has in the equilibrium.
+    It consists of a matrix (channels, dofs) and the values of these channels at time zero, so the
+    offsets apply at ElastoDyn's reference point. As in OpenFAST, a flexible tower starts with the
+    deflection that it has in the equilibrium.
     """
     system = result.point.system
     outputs = result.point.outputs
@@ -177,8 +181,9 @@ def _initial_position(result: LoadCaseResult, offsets: Mapping[str, float]) -> I
 def _samples_per_period(result: LoadCaseResult, given: Realisation) -> int:
     """Return the number of time steps after which the simulation repeats.
 
-    If the given waves and wind repeat, it is their period. Otherwise a transition is appended, in
-    which they return to their beginning.
+    `given` holds the known waves and wind at `given.count` time steps. If the given waves and wind
+    repeat, it is their period. Otherwise a transition is appended, in which they return to their
+    beginning.
     """
     time_scale = result.model.time_scale
     shortest = round(SHORTEST_PERIOD * time_scale / given.step)
@@ -208,10 +213,11 @@ def _samples_per_period(result: LoadCaseResult, given: Realisation) -> int:
 
 
 def _amplitudes(series: np.ndarray, samples: int, count: int) -> np.ndarray:
-    """Return `count` amplitudes of a series (t,) about its mean, in a period of some samples.
+    """Return the first `count` complex Fourier amplitudes of a time series, without its mean.
 
-    A shorter series continues with the values that its spectrum makes most likely (kriging). Loads
-    precede the waves at the origin by some seconds, so a kink would disturb the end of the series.
+    The period is `samples` time steps. A shorter series continues with the values that its spectrum
+    makes most likely (kriging). Loads precede the waves at the origin by some seconds, so a kink
+    would disturb the end of the series.
     """
     series = series[:samples] - series[:samples].mean()
     gap = samples - len(series)
@@ -231,7 +237,7 @@ def _amplitudes(series: np.ndarray, samples: int, count: int) -> np.ndarray:
 def _wave_record(
     result: LoadCaseResult, given: Realisation, samples: int, rng: np.random.Generator
 ) -> PeriodicRecord:
-    """Return the waves up to the highest frequency of the result and of the wind.
+    """Return the wave amplitudes (harmonics, headings) of a period of `samples` time steps.
 
     As in OpenFAST, the amplitudes are those of the spectrum, and each harmonic has one heading.
     """
@@ -240,8 +246,9 @@ def _wave_record(
     highest = min(sea.omega[-1], np.pi / WIND_STEP / result.model.time_scale)
     if not result.case.wind_speed:  # the waves have no frequency that the series does not resolve
         highest = min(highest, np.pi / min(given.step, _LONGEST_STEP * result.model.time_scale))
-    # The pull must end within a fraction of the period of the tower. Turning blades pass tower and
-    # eddies so quickly that a longer step would fold their loads onto low frequencies.
+    # Two cases need the shortest time step. Before a free decay, the force that displaces the
+    # platform must end within a fraction of the tower's period. Turning blades pass tower and
+    # eddies so quickly that a longer step would alias their loads onto low frequencies.
     in_field = result.point.system.linear_turbine.turbulence and given.rotor_wind is None
     if given.release or (in_field and result.point.operation.parked is None):
         highest = np.pi / WIND_STEP / result.model.time_scale
@@ -257,6 +264,7 @@ def _wave_record(
     # Each harmonic draws its heading from the cumulative distribution of its energy.
     # Where the sea has no energy, given waves have its mean distribution over the headings.
     shares = (variance + 1e-9 * variance.mean(axis=0)).cumsum(axis=1)
+    # Multiples of the golden ratio cover the interval from 0 to 1 evenly.
     level = (rng.random() + _GOLDEN * np.arange(len(omega))) % 1 * shares[:, -1]
     chosen = (shares >= level[:, None]).argmax(axis=1)
     waves = np.eye(len(sea.heading))[chosen] * elevation[:, None]
@@ -270,7 +278,11 @@ def _wind(
     samples: int,
     rng: np.random.Generator,
 ) -> RecordedWind:
-    """Return the given wind field or a random one, or else the wind inputs of the result."""
+    """Return the wind of a periodic simulation of `samples` time steps.
+
+    In turbulence, blade elements sample the given wind field or a random one. Otherwise, or if the
+    rotor-effective wind is given, the wind is drawn from the input spectra of `result`.
+    """
     point = result.point
     turbine = point.system.linear_turbine
     azimuth: np.ndarray | float = rng.uniform(0, 2 * np.pi)
@@ -282,6 +294,7 @@ def _wind(
             record.time(WIND_STEP), last % samples * given.step, np.unwrap(given.azimuth)[last]
         )
 
+    # This is the static equilibrium in the turbine's own degrees of freedom.
     base = point.system.of_turbine @ point.mean.offset
     position = reindex(base, point.system.dofs, turbine.dofs)
     if given.rotor_wind is None and (
@@ -298,12 +311,17 @@ def _wind(
     if given.rotor_wind is not None:
         known = int(record.omega.searchsorted(2 * np.pi * given.known_below))
         inputs[:known, 0] = _amplitudes(given.rotor_wind, samples, known)
+        # Harmonic 0 is twice the mean.
         inputs[0, 0] = 2 * (given.rotor_wind.mean() - point.wind_speed)
     return WindOfInputs(turbine, record, azimuth, given.within, spectra, inputs)
 
 
 def _forces(result: LoadCaseResult, wind: RecordedWind) -> list[Force]:
-    """Return the forces of a simulation, in which nonlinear ones replace the statistical ones."""
+    """Return the forces of a time simulation of a load case.
+
+    Forces that exist only as spectra or statistical averages (`_SPECTRAL`) are replaced by their
+    counterparts in the simulated waves and wind.
+    """
     model = result.model
     point = result.point
     record = wind.record
@@ -331,7 +349,11 @@ def _forces(result: LoadCaseResult, wind: RecordedWind) -> list[Force]:
 def _channels(
     result: LoadCaseResult, outputs: LinearOutputs, record: PeriodicRecord, solved: PeriodicResponse
 ) -> np.ndarray:
-    """Return the Fourier amplitudes (harmonics, channels) of the channels with their means."""
+    """Return the Fourier amplitudes (harmonics, channels) of the channels with their means.
+
+    Each channel is the sum of its linear responses to the waves of `record` and to the motion in
+    `solved`, and of what the nonlinear forces add to it.
+    """
     grid = record.grid
     response = result.response
 

@@ -107,6 +107,7 @@ def can_batch(model: Model, case: LoadCase, settings: Settings) -> bool:
     """
     second_order = model.drift or model.drift_members or model.sum_forces or model.surface_drag
     has_current = case.current or model.current
+    # Only an elastic hull has a `tower_base`.
     if model.closed_loop or second_order or has_current or model.tower_base:
         return False
 

@@ -106,6 +106,7 @@ def cost_study(name: str | Path) -> CostStudy:
 
 def _ballast(file: CostFile, hull: Hull, mooring: MooringSystem) -> float:
     """Return the ballast [kg] that brings a hull to its draft; raise ValueError when it sinks."""
+    # The hull carries the `hanging_fraction` of the lines' weight in water.
     line_mass = float((mooring.length * mooring.weight_per_length).sum()) / file.gravity
     carried = hull.steel_mass + file.turbine_mass + file.hanging_fraction * line_mass
     displaced = file.density * hull.volume

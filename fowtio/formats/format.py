@@ -75,6 +75,7 @@ class SeveralBodies(FormatError):
         actual: str = "",
         what: str = "body",
     ) -> None:
+        # `names` lists the bodies in the file, and `what` is the format's word for a body.
         self.names = tuple(map(str, names))
         listing = ", ".join(
             f"{k}: {name}" if name != str(k) else name for k, name in enumerate(self.names, start=1)
@@ -105,17 +106,14 @@ def head_lines(head: bytes) -> list[str]:
 
 
 def span(values: Iterable[float], unit: str, factor: float = 1.0) -> str:
-    """Return the range of finite values as text, such as '0 to 60 s'.
+    """Return the range of the values times a `factor` as text, such as '0 to 60 s'.
 
-    Returns
-    -------
-    str
-        'none' without finite values.
+    NaN is ignored. Without other values, the text is 'none'.
     """
-    finite = [float(v) * factor for v in values if v == v]  # NaN differs from itself
-    if not finite:
+    known = [float(v) * factor for v in values if v == v]  # NaN differs from itself
+    if not known:
         return "none"
-    low, high = f"{min(finite):.6g}", f"{max(finite):.6g}"
+    low, high = f"{min(known):.6g}", f"{max(known):.6g}"
     return f"{low if low == high else f'{low} to {high}'} {unit}".strip()
 
 

@@ -78,7 +78,7 @@ class TimeSeries:
         Parameters
         ----------
         name : str
-            In any case.
+            Name of the channel, in upper or lower case.
 
         Returns
         -------
@@ -96,7 +96,7 @@ class TimeSeries:
         Parameters
         ----------
         name : str
-            In any case.
+            Name of the channel, in upper or lower case.
 
         Returns
         -------
@@ -131,7 +131,7 @@ def checked_series(
     Parameters
     ----------
     time : (n,) array
-        [s]
+        Time of each sample [s].
     data : (n, channels) array
 
     Raises

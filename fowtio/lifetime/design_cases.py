@@ -318,14 +318,17 @@ def _parked(site: Site, return_period: float) -> Iterator[LoadCase]:
     """Yield idling in extreme wind in the highest sea: DLC 6.1, 6.2 and 6.3."""
     extreme_current = _current(site.extreme_current, site.one_year_current, site.normal_current)
     one_year_current = _current(site.one_year_current) or extreme_current
-    surges = sorted({site.lowest_water or site.low_tide, site.highest_water or site.high_tide})
+    storm_levels = sorted(
+        {site.lowest_water or site.low_tide, site.highest_water or site.high_tide}
+    )
     for design_case, years, yaw_errors, current, levels, safety in (
-        ("6.1", return_period, _SMALL, extreme_current, surges, NORMAL),
-        ("6.2", return_period, _ALL_ROUND, extreme_current, surges, ABNORMAL),
+        ("6.1", return_period, _SMALL, extreme_current, storm_levels, NORMAL),
+        ("6.2", return_period, _ALL_ROUND, extreme_current, storm_levels, ABNORMAL),
         ("6.3", 1.0, _LARGE, one_year_current, _tides(site), NORMAL),
     ):
         _, speed = hub_wind_range(site, years)
         if site.wind_class:
+            # The class gives the 50-year mean of ten minutes, which is converted to an hourly one.
             fraction = _ONE_YEAR if years == 1 else 1.0
             speed = fraction * _HOURLY * REFERENCE_SPEED[_wind_class(site)]
         _, height, period = highest_sea(site.model, site_reliability_index(site, years))

@@ -52,13 +52,16 @@ class Gains:
 def gains(item: LoadCaseResult) -> Gains:
     """Return the squared RAOs of a solved load case, and the spectral moments of other loads.
 
-    The RAOs omit the wave forces due to drag and those on the mooring lines.
+    They serve to interpolate between load cases. The squared RAOs (channels, headings, bands) are
+    averaged over the frequency bands between `EDGES`. The other loads are those of wind, rotation
+    and second-order forces. The RAOs omit the wave forces due to drag and those on the mooring
+    lines.
     """
     outputs = item.point.outputs
     channels = item.channels
     omega = item.omega
 
-    # A resultant needs its projection on the diagonal beside its two components.
+    # The response of a horizontal vector in any direction follows from those at 0°, 90° and 45°.
     diagonals = [projection_names(vector)[2] for vector in resultant_names(outputs)]
     names = [*outputs.names, *diagonals]
     all_names = with_projections(outputs).names

@@ -83,7 +83,9 @@ class Handover:
 
 
 def hand_over(lifetime: FatigueStudy, work: Work | None = None) -> Handover | None:
-    """Select and weight load cases; None if the deck does not describe the whole model.
+    """Select a few weighted load cases with which OpenFAST can verify the lifetime loads.
+
+    The result is None if the deck does not describe the whole model.
 
     OpenFAST has one wave spectrum, and without a controller it needs the rotor speed and pitch of a
     linearisation. Load cases that must be changed for this are solved again before the weighting.
@@ -112,6 +114,7 @@ def hand_over(lifetime: FatigueStudy, work: Work | None = None) -> Handover | No
             table = load_table(loads.model, cases, loads.settings, work=work)
     else:
         table = replace(table, cases=tuple(cases))
+    # Adjust the hours so that the selected load cases reproduce the damage of the lifetime.
     table = _calibrated(table, loads) if table.hours.any() else table
     return Handover(
         study=study,
@@ -194,6 +197,7 @@ def _shares_per_hour(table: LoadTable, whole: LoadTable) -> np.ndarray:
     columns = [np.full((len(table.cases), 1), 1 / hours.sum())]
     for name in _fatigue_channels(whole):
         exponent = whole.statistics.exponent[whole.statistics.index(name)]
+        # The damage is proportional to hours × DELᵐ. A resultant takes every tenth direction.
         total = hours @ whole.dels(name, step=10) ** exponent
         strong = total > 0.3 * total.max()
         columns.append(table.dels(name, step=10)[:, strong] ** exponent / total[strong])
@@ -212,7 +216,8 @@ def _representatives(loads: LoadTable, count: int) -> dict[LoadCase, float]:
     rates = _shares_per_hour(loads, loads)
     mean_rate = rates.mean(axis=1)
     speed = np.array([case.wind_speed for case in loads.cases])
-    # A doubled damage rate and 4 m/s are each as far as a different distribution over the parts.
+    # The coordinates are the distribution of the damage over the channels, its rate, and the wind
+    # speed. A doubled rate and a difference of 4 m/s each count as a distance of 1.
     points = np.column_stack([np.sqrt(rates / mean_rate[:, None]), np.log2(mean_rate), speed / 4])
     chosen, weights = representatives(points, hours * mean_rate, count)
     return {loads.cases[k]: float(w / mean_rate[k]) for k, w in zip(chosen, weights, strict=True)}
@@ -246,7 +251,7 @@ def _for_openfast(case: LoadCase, speeds: Sequence[float]) -> LoadCase:
 
 
 def with_handover(document: Document, handover: Handover | None, folder: Path) -> Document:
-    """Return a document that also describes the study and writes it into its folder."""
+    """Return the document with the study file of load cases for OpenFAST, and notes on it."""
     if handover is None:
         return document
     path = folder / FILE

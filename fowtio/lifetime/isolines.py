@@ -68,16 +68,10 @@ def site_isolines(
     speeds: Sequence[float],
     replicates: Sequence[JointDistribution] = (),
 ) -> tuple[Isoline, ...]:
-    """Isolines of the contour of a site.
+    """Return the Hs-Tp curves of a site's contour of a return period [years], by hub wind speed.
 
-    Parameters
-    ----------
-    return_period : float
-        [years]
-    speeds : sequence of float
-        Hub wind speeds [m/s]; those beyond the contour are left out.
-    replicates : sequence of JointDistribution
-        Bootstrap replicates of the distribution, for the interval of the largest Hs.
+    `speeds` [m/s] beyond the contour are left out. The bootstrap `replicates` of the distribution
+    give the confidence interval of the largest Hs.
     """
     beta = site_reliability_index(site, return_period)
     low, high = hub_wind_range(site, return_period)
@@ -87,7 +81,11 @@ def site_isolines(
 def _isoline(
     site: Site, beta: float, speed: float, replicates: Sequence[JointDistribution]
 ) -> Isoline:
-    """Return the isoline of a hub wind speed [m/s] on the contour of reliability index `beta`."""
+    """Return the isoline of a hub wind speed [m/s] on the contour of reliability index `beta`.
+
+    This is the curve of Hs and Tp at that speed. The bootstrap `replicates` of the distribution
+    give the 95 % interval of its largest Hs.
+    """
     level = speed / site.to_hub  # the wind speed at the height of the distribution
     line = isoline(site.model, beta, level).copy()
     line[:, 0] = speed

@@ -147,6 +147,7 @@ def dominant_sea(case: LoadCase) -> SeaState:
 def operation_label(case: LoadCase) -> str:
     """Return whether the turbine runs, shuts down, is parked or idles."""
     if stop := case.shutdown:
+        # In a trip the generator torque vanishes at once; a stop takes `torque_time` to remove it.
         text = f"{'stop' if stop.torque_time else 'trip'} at {np.degrees(stop.pitch_rate):.2g}°/s"
         return f"{text}, {stop.delay:g} s into a gust" if stop.gust else text
     if case.parked is None:

@@ -129,7 +129,8 @@ class LoadTable:
     def dels(self, name: str, step: int = 1) -> np.ndarray:
         """Return the DELs (load cases, directions) of a resultant in every `step`-th direction.
 
-        A channel that is no resultant has a single column.
+        A resultant is a load with two components, such as the tower-base bending moment, which is
+        projected on each direction. Any other channel has a single column.
         """
         statistics = self.statistics
         channel = statistics.index(name)
@@ -180,7 +181,7 @@ def load_table(
 def table_of_rows(
     model: Model, cases: Sequence[LoadCase], settings: Settings, rows: Sequence[Row]
 ) -> LoadTable:
-    """Return the table of load cases with their rows; raise ModelError if all have failed."""
+    """Collect the results (`rows`) of load cases in a table; raise ModelError if all failed."""
     pairs = list(zip(cases, rows, strict=True))
     failed = tuple(Failure(case, row.failure) for case, row in pairs if row.statistics is None)
     solved = [row.statistics for row in rows if row.statistics is not None]

@@ -29,7 +29,7 @@ _TOWER_BASE = (*(f"TwrBs{load}t" for load in _LOADS), BASE_SHEAR, BASE_MOMENT)
 
 
 def section_channels(model: Model, available: Collection[str]) -> dict[str, tuple[str, ...]]:
-    """Return the available channels of each section, by its name in reports."""
+    """Return the available load channels of each cross-section, such as "Tower base"."""
     sections = {"Tower base": _TOWER_BASE}
     if model.tower_in_subdyn:
         joint = f"Tower at {model.tower.base_height:g} m"
@@ -50,7 +50,10 @@ def section_channels(model: Model, available: Collection[str]) -> dict[str, tupl
 
 
 def contemporaneous_loads(result: LoadCaseResult) -> Contemporaneous:
-    """Return the loads of all sections at the expected extremes of each."""
+    """Return the loads that act together when each load of a section has its expected extreme.
+
+    The sections are those of `section_channels`, such as the tower base and the blade root.
+    """
     point, response = result.point, result.response
     sections = section_channels(result.model, result.all_statistics.names)
     names = [name for section in sections.values() for name in section]
@@ -66,6 +69,7 @@ def contemporaneous_loads(result: LoadCaseResult) -> Contemporaneous:
         at_azimuth[:, channels.index(name), parts] = unit_vector(AZIMUTHS)
     covariance = at_azimuth @ channel_covariance(outputs, response) @ at_azimuth.mT
 
+    # The rotor harmonics, if there are any, are reduced to the same channels.
     periodic = None
     if (rotating := point.rotating(response)) and rotating.periodic:
         selection = reindex(np.eye(count), channels, point.outputs.names)
@@ -84,5 +88,6 @@ def of_any_blade(locked: LoadCaseResult) -> Contemporaneous:
         of_blade = statistics(outputs, response, locked.settings.duration, rainflow=False)
         of_blade = replace(of_blade, names=tuple(name[:-1] + "1" for name in outputs.names))
         covariance = channel_covariance(outputs, response)
+        # Where this blade has the more severe extreme, its loads replace those found so far.
         loads = loads.covering(expected_contemporaneous(of_blade, covariance))
     return loads

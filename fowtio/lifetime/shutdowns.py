@@ -106,7 +106,11 @@ def _records(
 
 
 def _with_extremes(stationary: Statistics, sampled: Contemporaneous) -> Statistics:
-    """Return statistics with sampled extremes; a channel without any keeps its mean."""
+    """Replace the extremes of the statistics before a shutdown by the simulated ones.
+
+    `sampled.values[side, i, j]` is channel j at the maximum or minimum (side) of channel i. The
+    extremes of a channel that was not simulated equal its mean.
+    """
     extremes = np.array([stationary.mean, stationary.mean])
     sampled_extremes = sampled.values.diagonal(axis1=1, axis2=2)  # each channel at its own extremes
     extremes[:, list(map(stationary.index, sampled.names))] = sampled_extremes
@@ -120,7 +124,10 @@ def _with_extremes(stationary: Statistics, sampled: Contemporaneous) -> Statisti
 
 
 def with_excursion(moorings: MooringLoads, sampled: Contemporaneous) -> MooringLoads:
-    """Return mooring loads whose envelope joins the extreme positions of a transient."""
+    """Return mooring loads with the outline of the floater's extreme positions in a shutdown.
+
+    `sampled.values[side, i, j]` is channel j at the maximum or minimum (side) of channel i.
+    """
     if moorings.extremes is None or OFFSET not in sampled.names:
         return moorings
 

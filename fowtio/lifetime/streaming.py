@@ -99,10 +99,12 @@ def solve_rows(
     with_gains: bool = False,
     simulations: int = 0,
 ) -> list[Row]:
-    """Return a row for every load case, solved `within_turbine_data`; see `load_table`.
+    """Solve load cases, and return for each a `Row` with its statistics or its failure.
 
-    The `Gains` of a row take about 0.3 MB, twenty times as much as the rest.
-    With a number of `simulations`, the extremes include those of `simulated_statistics`.
+    Wind speeds are limited to the range of the turbine data. `ropes` are the indices of the fibre
+    ropes, or None to omit the mooring loads. `work` runs the tasks and may store their results.
+    `with_gains` keeps the `Gains` for interpolation, about 0.3 MB or twenty times the rest of a
+    row. With a number of `simulations`, the extremes include those of `simulated_statistics`.
 
     Raises
     ------
@@ -190,6 +192,8 @@ def _solve_shutdowns(
     try:
         for result, contemporaneous, alerts in shutdown_loads(model, cases, settings):
             row = _row(result, alerts, extras)
+            # `contemporaneous` has all channels at the extremes of each during the shutdown. Its
+            # extreme positions give the envelope of the platform's excursion.
             moorings = row.moorings and with_excursion(row.moorings, contemporaneous)
             rows.append(replace(row, moorings=moorings, contemporaneous=contemporaneous))
     except _FAILURES as error:
@@ -203,6 +207,9 @@ def _solve_point(
     """Solve the load cases of one operating point; one that fails does not affect the others.
 
     `lowest` says whether this point has the lowest wind speed of all, which `point_alerts` needs.
+
+    A `Row` keeps the statistics of a load case or the reason for its failure. `extras` selects its
+    optional results, such as the mooring loads.
     """
     rows = {}
     for case in cases:
@@ -256,6 +263,7 @@ def _rows(operating_points: OperatingPoints, extras: _Extras) -> Iterator[tuple[
             except FowtioError as error:
                 yield result.case, Row(failure=str(error))
                 continue
+            # Widen the spectral extremes to include those of the time-domain simulations.
             result = replace(result, all_statistics=result.all_statistics.covering([simulated]))
 
         alerts = loads_alerts(operating_points.model, [result])
@@ -265,6 +273,8 @@ def _rows(operating_points: OperatingPoints, extras: _Extras) -> Iterator[tuple[
             continue
 
         row = replace(_row(result, alerts, extras), simulated=simulated)
+        # Load cases for ultimate loads also keep the values of all channels at the extremes of
+        # each, as an envelope over the positions of a locked rotor.
         if result.case.safety or is_extrapolated(result.case):
             candidates = locked_loads.pop(result.case, None) or [contemporaneous_loads(result)]
             row = replace(row, contemporaneous=reduce(Contemporaneous.covering, candidates))

@@ -60,6 +60,7 @@ def compare_decks(old: Path, new: Path) -> tuple[DeckChange, ...]:
     removed = {name.lower(): before for _, name, before, after in differences if not after}
     added = [(name.lower(), after) for _, name, before, after in differences if not before]
     moved = {name for name, after in added if _same(removed.get(name, ()), after)}
+    # Keep every changed value, and each removal or addition that is not part of such a move.
     changes = (
         DeckChange(file=file, name=name, old=_text(before, after), new=_text(after, before))
         for file, name, before, after in differences

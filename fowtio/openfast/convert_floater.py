@@ -41,13 +41,14 @@ _MOORDYN_COLUMNS = {  # of version 2, by their index in version 1; None is the n
 
 
 def convert_hydrodyn(deck: Deck, hydro: HydroDyn, sea: DeckSea, folder: Path) -> str:
-    """Convert HydroDyn's file with all of its matrices and tables."""
+    """Write HydroDyn's file for OpenFAST 5 into `folder`, and return its quoted path."""
     source = hydro.input
     values = {"PotMod": str(int(hydro.potential_flow))}
     if not source.has("HstMod"):  # earlier versions follow the free surface if waves are stretched
         values["HstMod"] = str(min(sea.input.integer("WaveStMod", 0), 1))
     if source.number("RdtnDT", None) not in (None, read_input(deck.path).number("DT")):
         values["RdtnDT"] = '"DEFAULT"'  # OpenFAST 5 accepts only the main time step
+    # A bundled template receives the values of the old file, overridden by those above.
     text = filled(form("HydroDyn.dat"), source, values)
     for name, matrix in _added_loads(hydro).items():
         text = set_matrix(text, name, matrix, digits=9)
@@ -62,6 +63,7 @@ def convert_hydrodyn(deck: Deck, hydro: HydroDyn, sea: DeckSea, folder: Path) ->
         "NMembers": source.table("NMembers", columns=MEMBERS),
     }.items():
         text = with_rows(text, count_name, table)
+    # A question mark follows the column names that only some versions of HydroDyn have.
     columns = ["Dpth", *coefficient_columns("Dpth").replace("?", "").split()]
     text = with_rows(text, "NCoefDpthCyl", depth, columns)
     for count_name in ("NFillGroups", "NMGDepths"):
@@ -81,6 +83,7 @@ def _added_loads(hydro: HydroDyn) -> dict[str, np.ndarray]:
     which HydroDyn now computes itself.
     """
     loads = additional_arrays(hydro.input, hydro.files)
+    # For an old file, the deck reader has already subtracted that moment in `hydro.stiffness`.
     return loads if hydro.restores_ballast else loads | {"AddCLin": hydro.stiffness}
 
 
@@ -132,6 +135,8 @@ def convert_feamooring(system: MooringSystem, source: Path, folder: Path) -> str
 def convert_moordyn(path: Path, folder: Path) -> str:
     """Convert a MoorDyn file; its output channels become the tensions at both ends of all lines.
 
+    The new file is written into `folder`, and its quoted path is returned for the main file.
+
     Raises
     ------
     FormatError
@@ -142,6 +147,7 @@ def convert_moordyn(path: Path, folder: Path) -> str:
     lines = _reordered(file) if is_version_1 else _without_outputs(file, folder)
     tensions = [f"{end}Ten{row[0]}" for end in ("Fair", "Anch") for _, row in file.rows["lines"]]
     lines += [rule("OUTPUTS"), *tensions, "END", rule("need this line")]
+    # The point type Connect is now called Free.
     return write_moved(_CONNECT.sub(r"\1Free", "\n".join(lines)), path, folder, "MoorDyn.dat")
 
 
@@ -149,6 +155,7 @@ def _without_outputs(file: MooringFile, folder: Path) -> list[str]:
     """Return the text lines of a MoorDyn 2 file before its outputs, with paths from `folder`."""
     lines = included_lines(file.path)
     # The stiffness EA (fourth column) and the options may hold unquoted file names.
+    # Rows and options are stored with their line number k, counted from 1.
     stiffnesses = [(k, row[3]) for k, row in file.rows["line types"]]
     for k, cell in (*stiffnesses, *file.options.values()):
         if not is_number(cell):

@@ -38,7 +38,11 @@ SIMULATION CONTROL: Echo=False QuasiStaticInit=False rhoinf quadrature=2 refine=
 
 
 def convert_elastodyn(path: Path, folder: Path, aerodyn: InputFile | None) -> str:
-    """Convert ElastoDyn's files. Before FAST 8.12, `aerodyn` gives the number of blade nodes."""
+    """Convert ElastoDyn's files. Before FAST 8.12, `aerodyn` gives the number of blade nodes.
+
+    The values are filled into a template (`form`) of OpenFAST 5, which is written to `folder`. The
+    result is the quoted path of the new primary file.
+    """
     source = read_input(path, ELASTODYN_MAIN)
     values = {"NBlGages": "0"}
     blades = source.integer("NumBl")
@@ -68,7 +72,10 @@ def _without_pitch_axis(blade: InputFile) -> str:
 
 
 def convert_beamdyn(path: Path, folder: Path, blade: int) -> str:
-    """Convert BeamDyn's files: the pitch actuator is gone and modal damping is new."""
+    """Write BeamDyn's files of a blade for OpenFAST 5; return the quoted path of the main one.
+
+    That version has no pitch actuator, and adds modal damping.
+    """
     source = read_input(path)
     material = read_input(source.file("BldFile"))
     lines = list(material.lines)
@@ -87,9 +94,9 @@ def convert_beamdyn(path: Path, folder: Path, blade: int) -> str:
 
 
 def convert_aerodyn(source: InputFile, folder: Path) -> str:
-    """Convert the main file of AeroDyn 15."""
+    """Write AeroDyn 15's main file to `folder` for OpenFAST 5, and return its quoted path."""
     lines = filled(form("AeroDyn.dat"), source, _aerodyn_switches(source)).split("\n")
-    # Replace the form's list of aerofoil files, which ends at the next separator.
+    # Replace the template's list of aerofoil files, which ends at the next separator.
     first = next(k for k, line in enumerate(lines) if " NumAFfiles " in line)
     last = next(k for k, line in enumerate(lines[first:], first) if is_rule(line))
     names = [f'"{path.absolute()}"' for path in source.files("AFNames", "NumAFfiles")]
@@ -125,7 +132,11 @@ def convert_inflowwind(path: Path, folder: Path) -> str:
 
 
 def convert_servodyn(path: Path, folder: Path, elastodyn: Path) -> str:
-    """Convert ServoDyn's file and its structural controls, including the earlier TMD files."""
+    """Convert ServoDyn's file and its structural controls, including the earlier TMD files.
+
+    The values are filled into a template (`form`) of OpenFAST 5, which is written to `folder`. The
+    result is the quoted path of the new file.
+    """
     source = read_input(path, SERVO)
     values = {}
     if not source.has("PitNeut(1)") and source.integer("PCMode") == 0:  # the initial pitch is held
@@ -161,7 +172,10 @@ def _structural_control(source: InputFile) -> str:
 
 
 def _sections(outline: str) -> list[str]:
-    """Return the lines of a form from an outline "TITLE: name name=value"; the default is 0."""
+    """Return the lines of an input-file template from rows such as "TITLE: name name=value".
+
+    An input without a value is 0.
+    """
     lines = []
     for row in outline.strip().split("\n"):
         title, _, names = row.rpartition(":")

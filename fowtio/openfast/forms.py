@@ -63,11 +63,12 @@ def form(name: str) -> str:
 
 
 def filled(text: str, source: InputFile, values: Mapping[str, str] | None = None) -> str:
-    """Return a form with the title and the values of `source`, overridden by `values`.
+    """Fill the `text` of a form, a bundled OpenFAST 5 input file, with the values of `source`.
 
-    Output settings and tables stay those of the form.
+    `values` overrides single inputs. Output settings and tables stay those of the form.
     """
     header, _, *lines = text.split("\n")
+    # Older inputs are matched by their names in OpenFAST 5. An entry is (line, tokens, name).
     entries = with_distinct_names(source).entries | source.entries
     source_values = {current_name(name).lower(): value for _, value, name in entries.values()}
 

@@ -340,6 +340,7 @@ def _structure(run: Run, point: OperatingPoint, pitch: float) -> dict[str, str]:
     values |= {"NacYaw": _yaw(run.case), "TTDspFA": "0", "TTDspSS": "0"}
 
     decimals = 2
+    # A free decay starts from the mean position plus its offsets and the resulting set-down.
     if isinstance(run.event, Release):
         decimals = 5  # a tension-leg platform is released by millimetres
         values |= {name: f"{mean.get(name, 0.0):.5f}" for name in ("TTDspFA", "TTDspSS")}
@@ -396,6 +397,7 @@ def _wind(run: Run, deck: Deck) -> dict[str, str]:
     case = run.case
     hub_height = f"{deck.elastodyn.structure.hub_height:.2f}"
     x, y, _ = deck.elastodyn.structure.reference_point
+    # A turbulence intensity above zero selects TurbSim's field. PropagationDir is clockwise.
     return {
         "WindType": "3" if run.intensity else "1",
         "PropagationDir": f"{_degrees(-case.wind_heading):g}",
@@ -410,7 +412,11 @@ def _wind(run: Run, deck: Deck) -> dict[str, str]:
 
 
 def _waves(run: Run, deck_sea: DeckSea) -> dict[str, str]:
-    """Return the wave and current inputs of a run, with one wave probe at the origin."""
+    """Return the wave and current inputs of a run, with one wave probe at the origin.
+
+    With `run.keeps_waves`, the sea state stays that of the deck. `run.period` is the time after
+    which the waves repeat [s].
+    """
     sea = run.case.sea
     values = {"NWaveElev": "1", "WaveElevxi": "0", "WaveElevyi": "0"}
     # A deck's regular waves (WaveMod 1) or wave files (5 to 7) keep their duration and seed.
@@ -439,6 +445,7 @@ def _directions(minimum: int, period: float, step: float) -> dict[str, str]:
     frequencies = scipy.fft.next_fast_len(needed)
     while not (counts := [n for n in candidates if frequencies % n == 0]):
         frequencies = scipy.fft.next_fast_len(frequencies + 1)
+    # WaveTMax is half a step short of 2 × frequencies steps, so that rounding up gives that number.
     return {"WaveNDir": str(counts[0]), "WaveTMax": f"{(2 * frequencies - 0.5) * step:.10g}"}
 
 
@@ -482,6 +489,8 @@ def _square_grid(source: InputFile, period: float) -> dict[str, str]:
     """Refine a kinematics grid in y for waves that do not run along x.
 
     If the grid exceeds the memory limit, first its time step and then its spacing are increased.
+
+    `source` is the input file of the sea, and `period` is the repeat period of the waves [s].
     """
     if not source.has("NY") or source.integer("NY") >= source.integer("NX"):
         return {}

@@ -82,7 +82,8 @@ def deck_changes(deck: Path, base: Path, mains: dict[str, Path]) -> dict[str, Se
 def _alerts(deck: Deck, runs: Sequence[Run]) -> Iterator[Alert]:
     """Warn of files that the deck lacks, and of aerodynamics that no run uses."""
     for missing in missing_files(deck):
-        # The structural control stays active if every run has a library in place of the deck's.
+        # StC_CMODE marks a missing controller library that commands the structural control. This
+        # needs no warning if every run loads another library in its place.
         if missing.name != "StC_CMODE" or not all(run.libraries for run in runs):
             text = f"The deck lacks {missing.file} ({missing.name})."
             yield Alert(severity=WARNING, code="missing_file", message=text, remedy=missing.effect)
@@ -198,7 +199,7 @@ def _comparison_document(study: Study) -> Document:
 
 
 def _input_document(study: Study, runs: Sequence[Run], folder: Path, lead: str) -> Document:
-    """Return the runs that are not compared with the model; `lead` gives the reason."""
+    """Return a report of the files of runs that are not compared; `lead` gives the reason."""
     mains = [folder / run.name / MAIN for run in runs]
     records = [record(folder, run) for run in runs if record(folder, run).exists()]
     references = reference_table(study, study.path.parent)

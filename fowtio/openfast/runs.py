@@ -232,10 +232,10 @@ def _with_event(
 def _rotor_switches(
     study: Study, deck: Deck, point: OperatingPoint
 ) -> tuple[tuple[str, bool], ...]:
-    """Return the switches of ElastoDyn in which the DOFs of a study differ from the deck.
+    """Return ElastoDyn's rotor DOF flags that the study changes, as pairs of name and value.
 
-    Linearisations can hold the flexibility of modes that are no degrees of freedom, so that only an
-    aeroelastic turbine switches any off.
+    Linearisations can hold the flexibility of modes that are no DOFs (`condensed`). With them,
+    flags are only switched on; an aeroelastic turbine also switches flags off.
     """
     if study.dofs in (None, ALL_DOFS):
         return ()
@@ -253,7 +253,11 @@ def _write_run(
     folder: Path,
     plan: Plan,
 ) -> Run:
-    """Write the input of a run, unless it has a record; return it with its deck and libraries."""
+    """Write the input of a run, unless it has a record; return it with its deck and libraries.
+
+    A record is the output file of a completed run. `source.deck` is the original deck, and `deck`
+    the one to run, which may have been converted to OpenFAST 5.
+    """
     assert source.deck is not None
     point = operating_points.point_of(run.case)
     run_folder = work_folder(folder, run.name)
@@ -315,7 +319,7 @@ def why_not_compared(runs: Sequence[Run], plan: Plan) -> str:
     """Return why the records cannot be compared with the model; empty if they can."""
     if (plan.duration or DURATION) < TEST_RUN:
         return f"Records shorter than {TEST_RUN:g} s are not compared with the model."
-    if any(run.keeps_turbine for run in runs):
+    if any(run.keeps_turbine for run in runs):  # they keep the deck's wind and turbine settings
         return (
             "The records are not compared with the model, which cannot represent the wind or the "
             "controller of this deck. Define load cases in a study file to compare them."
@@ -334,14 +338,14 @@ def run_all(runs: Sequence[Run], folder: Path, program: Path, *, jobs: int = 2) 
     Parameters
     ----------
     folder : Path
-        With their input files.
+        Contains the input files of each run in a subfolder, and receives the records (.outb).
     program : Path
         OpenFAST, with TurbSim beside it.
 
     Raises
     ------
     ModelError
-        With all runs that failed; the records of the others are kept.
+        Some runs have failed; the records of the others are kept.
     """
     missing = [run for run in runs if not record(folder, run).exists()]
     message = "OpenFAST: %d of %d runs done; this takes minutes for each hour"
@@ -539,7 +543,7 @@ def deck_checksum(deck: Deck) -> str:
 
 
 def _description(run: Run, deck: Deck) -> str:
-    """Return what a record depends on: the run and the contents of the deck."""
+    """Return a text of all inputs of a run, which tells whether its existing output is current."""
     case = run.case
     wind = (case.wind_speed, run.intensity, case.parked, case.current, case.wind_heading)
     seas = "; ".join(repr(sea) for sea in case.seas)

@@ -23,10 +23,11 @@ def turbsim_input(
 ) -> str:
     """Return the input of TurbSim for the wind of a load case.
 
-    Kaimal's spectrum and the coherence of IEC 61400-1. The standard has no coherence
+    The wind has Kaimal's spectrum and the coherence of IEC 61400-1. The standard has no coherence
     of lateral and vertical turbulence, which would then cancel over a rotor; that of the
     longitudinal component is used. The grid is the model's `WindGrid`; a wider field has more
-    columns. The keywords are the attributes of `Run`.
+    columns. `period` is the duration of the field [s], `step` OpenFAST's output step [s], and
+    `clearance` the width of the field on each side of the rotor [m].
     """
     hub_height, diameter = structure.hub_height, structure.rotor.diameter
     grid = WindGrid.around(diameter, hub_height, structure.tower.base_height, grid_points)

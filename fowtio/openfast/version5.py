@@ -34,6 +34,7 @@ def write_version_5(deck: Deck, folder: Path) -> Path:
     aerodyn = None if path is None else read_input(path)
     values = _solver(main) | _environment(deck, main, aerodyn)
     values |= _turbine_files(deck, main, aerodyn, folder) | _floater_files(deck, main, folder)
+    # The bundled oc4.fst is only the template; it takes the deck's values, with adapted paths.
     write_moved(filled(form("oc4.fst"), main, values), deck.path, folder, "main.fst")
     return folder / "main.fst"
 

@@ -215,7 +215,11 @@ def worth_drawing(names: Sequence[str], units: Sequence[str], size: ArrayLike) -
 
 
 def compared_channels(names: Sequence[str], units: Sequence[str], std: np.ndarray) -> list[int]:
-    """Return the indices of the channels whose σ is neither negligible nor zero in tables."""
+    """Return the indices of the channels whose σ is neither negligible nor zero in tables.
+
+    A channel is negligible beside much larger ones of the same unit, or below the fraction
+    `SECONDARY` of the largest component of its vector.
+    """
     std_by_name = dict(zip(names, std, strict=True))
     indices = []
     for k in worth_drawing(names, units, std):

@@ -190,7 +190,10 @@ def _marker(curve: Curve, units: float) -> str:
 
 
 def _style(curve: Curve, units: float) -> str:
-    """Return the attributes of a curve's path, for a number of units per pixel."""
+    """Return the SVG attributes of a filled band (a curve with `low`), of markers or of a line.
+
+    `units` is the number of SVG coordinate units per pixel.
+    """
     if curve.low is not None:
         return f'class="area" fill="{curve.colour}" fill-opacity="{curve.opacity:g}"'
     if curve.marker:
@@ -208,6 +211,7 @@ def _stroke(colour: str, width: float, dash: str, units: float) -> str:
 
 def _legend_symbol(curve: Curve, x: float, y: float) -> str:
     """Return the symbol of a curve in the legend, 22 pixels wide with its left end at x, y."""
+    # A curve with a lower edge `low` is a filled band, whose symbol is a rectangle.
     if curve.low is not None:
         data = f"M{x:g} {y - 4:g}h22v8h-22z"
     elif curve.marker:

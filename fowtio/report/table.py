@@ -190,7 +190,7 @@ class Table:
         Parameters
         ----------
         width : int, optional
-            Characters; by default as wide as the table is.
+            Largest number of characters in a line; by default there is no limit.
         """
         is_text = [
             all(isinstance(row[k], str) for row in self.rows) for k in range(len(self.columns))
@@ -434,7 +434,7 @@ def transposed(rows: Sequence[Mapping[str, Any]]) -> dict[str, list]:
 
 
 def joined(name: str, title: str, label: str, tables: Sequence[tuple[str, Table]]) -> Table:
-    """Return tables of one kind as one; a first column with the heading `label` has their keys."""
+    """Stack tables, given as (key, table) pairs; a new first column `label` holds the keys."""
     columns = tuple(dict.fromkeys(c for _, t in tables for c in t.columns))
     _, first_table = tables[0]
     rows = []

@@ -186,7 +186,10 @@ def _load_cases(loads: Sequence[LoadCaseResult]) -> dict[str, xr.Variable]:
 
 
 def _transfers(loads: Sequence[LoadCaseResult], names: Sequence[str]) -> dict[str, xr.Variable]:
-    """Return the transfer functions of the named channels to waves and to each wind input."""
+    """Return the transfer functions of the named channels to waves and to each wind input.
+
+    Channels, headings and frequencies that a load case lacks are NaN.
+    """
     channels = [item.channels for item in loads]
     return {
         name: variable(
@@ -206,6 +209,7 @@ def _transfers(loads: Sequence[LoadCaseResult], names: Sequence[str]) -> dict[st
 
 def _spectra(loads: Sequence[LoadCaseResult], names: Sequence[str]) -> dict[str, xr.Variable]:
     """Return the PSDs per Hz of the named channels: in total, due to waves, and due to wind."""
+    # Channels and frequencies that a load case lacks are filled with NaN.
     spectra = [
         _aligned(np.stack([i.spectra, *i.spectra_by_cause]), i.channels.names, names) for i in loads
     ]

@@ -116,7 +116,7 @@ def in_openfast_units(
 
 
 def _recorded(record: TimeSeries) -> tuple[np.ndarray, dict[str, np.ndarray]]:
-    """Return even instants, and the wave elevation and any azimuth at these, in SI units."""
+    """Return equally spaced times, and a record's wave elevation and any azimuth in SI units."""
     columns, _ = file_channels(record, {WAVE: "m", "Azimuth": "rad"})
     steps = np.diff(record.time)
     if WAVE not in columns or record.gaps or not np.allclose(steps, steps[:1], rtol=0.01):
@@ -149,6 +149,7 @@ def resolving_step(item: LoadCaseResult) -> float:
     statistics = item.statistics
     m0, _, _, m4 = statistics.moments[statistics.std > _NOISE].T
     # A sine with the same ratio of curvature to amplitude has the frequency (m4 / m0)^¼.
+    # The floor of 1/6 Hz gives the longest step of 0.5 s.
     longest = 1 / (_SAMPLES_PER_PEAK * np.max((m4 / m0) ** 0.25, initial=1 / 6))
     steps = np.array([1, 2, 2.5, 5]) / 10 ** -np.floor(
         np.log10(longest)
@@ -157,7 +158,7 @@ def resolving_step(item: LoadCaseResult) -> float:
 
 
 def _scatter(result: LoadCaseResult, duration: float) -> dict[str, float]:
-    """Return the `std_scatter` of the main channels that vary randomly."""
+    """Return the relative scatter of σ between records of a duration [s], for the main channels."""
     inputs = result.response.excitation
     if inputs.regular or not inputs.stacked().any():
         return {}

@@ -95,7 +95,8 @@ class _Solver:
     def __call__(self, task: _Task) -> _Outcome:
         """Solve one variant in one load case: by reuse, in full, or both ways to find the error.
 
-        A variant for which the reuse fails is solved in full.
+        Reuse takes the linearised turbine and the rotor simulation from the reference design. A
+        variant for which that fails is solved in full.
         """
         model = self.model
         try:
@@ -125,6 +126,7 @@ class _Solver:
                 result = self._in_full(self.model, case)
             except _NO_SOLUTION:
                 return []
+            # The extremes of a parked rotor at an unknown azimuth need further rotor positions.
             return [] if locked_rotors(result.point) else [result]
 
         references = memory_cached("reference design", f"{self.token} {case}", reference, count=2)
@@ -239,6 +241,7 @@ def sweep(
 def reuse_error(reused: Statistics, full: Statistics) -> float:
     """Return the largest relative error of σ, DEL, mean and extremes, without negligible channels.
 
+    `reused` was solved with the turbine of the reference design, and `full` without approximation.
     Mean and extremes are relative to the extreme that is farthest from zero.
     """
     of_rotor = np.isin(full.names, ROTOR_CHANNELS)
@@ -329,7 +332,8 @@ def _axes(reference: Any, values: Sequence[Any]) -> list[_Axis]:
     """Arrange the values of one parameter along axes that begin at its value in the model.
 
     Numbers, and arrays on one line through the `reference`, share an axis, on which the farthest
-    has the offset 1. Otherwise every value has an axis of its own.
+    has the offset 1. Otherwise every value has an axis of its own. An axis is a dictionary from the
+    index of a value to its offset from the `reference`.
     """
     separate_axes = [{index: 1.0} for index in range(len(values))]
     try:
@@ -375,9 +379,10 @@ class _Box:
         return all(self.axes) and len(self.checks()) < len(self.tasks("reuse"))
 
     def checks(self) -> list[_Task]:
-        """Return a task that solves each corner of the box both by reuse and in full.
+        """Return the tasks that find the error of reusing the reference turbine at the corners.
 
-        Corners near the reference design, and those with an interpolated error, need no check.
+        A corner combines the lowest or highest values of all parameters. It is solved both by reuse
+        and in full, unless it is near the reference design or has an interpolated error.
         """
 
         def is_distant(corner: _Variant) -> bool:
@@ -390,10 +395,12 @@ class _Box:
         return [_Task(self.case, c, "both") for c in corners if c not in self.interpolated]
 
     def shrunk(self, errors: Mapping[_Variant, float], tolerance: float) -> _Box:
-        """Return a smaller box, given the reuse errors at the corners of this one.
+        """Return narrower parameter ranges in which to reuse the turbine of the reference design.
 
-        A side is one end of one axis. The side with the largest product of mean error and distance
-        from the reference design moves inwards. A box without such sides becomes empty.
+        `errors` are those of the reuse at the corners of this box. An axis maps the indices of one
+        parameter's values to their offsets from the reference design, and a side is one of its
+        ends. The side with the largest product of mean error and offset moves inwards. A box
+        without such sides becomes empty.
         """
 
         def badness(side: tuple[int, int]) -> float:
@@ -425,7 +432,9 @@ class _Box:
     ) -> Iterator[tuple[_Variant, float]]:
         """Yield the new corners of a shrunk box, each with an upper bound of its reuse error.
 
-        Along the axis `dimension`, the side at the index `end` has moved to the index `inner`.
+        A box is a range of each swept parameter, and `errors` are those of reusing the reference
+        turbine at its corners. One limit of parameter `dimension` has moved from the value with
+        the index `end` to that with the index `inner`.
 
         The largest magnitude of linear errors is convex, so linear interpolation overestimates it.
         """

@@ -578,7 +578,10 @@ def mass_and_stiffness(operating_points: OperatingPoints) -> Table:
 
 
 def subtracted_parts(operating_points: OperatingPoints, point: OperatingPoint) -> Table | None:
-    """Return the parts subtracted from the linearisation; None without any."""
+    """Tabulate the terms that were subtracted from OpenFAST's linearisation to leave the turbine.
+
+    The result is None if there are none.
+    """
     if not point.subtracted_parts:
         return None
     where = operating_points.label(point)
@@ -658,7 +661,10 @@ def _contribution_columns() -> tuple[Column, ...]:
 
 
 def _contribution(part: ConstantMatrices, force: np.ndarray) -> tuple:
-    """Return the row of one part of the equation of motion, with its force (dofs,)."""
+    """Return a table row with the mass, stiffness and `force` (dofs,) of a part, such as moorings.
+
+    `_CONTRIBUTIONS` lists the entries that are shown, with the factors to their display units.
+    """
     values = {"mass": np.diag(part.mass), "stiffness": np.diag(part.stiffness), "force": force}
     entries = (
         float(values[kind][part.dofs.index(dof)]) * factor if dof in part.dofs else 0.0

@@ -182,9 +182,9 @@ def _by_harmonic_balance(
 
 
 def _in_trial_sea(result: LoadCaseResult) -> LoadCaseResult:
-    """Return a linearisation from which the drag of dynamic lines can be iterated.
+    """Return the load case solved in a nominal sea, as a start for iterating the line drag.
 
-    In that of still water, the modes of the lines are undamped.
+    In still water the linearised drag vanishes, so the modes of dynamic lines would be undamped.
     """
     scale = result.model.time_scale
     sea = SeaState(significant_height=_TRIAL_HEIGHT * scale**2, peak_period=_TRIAL_PERIOD * scale)

@@ -149,7 +149,7 @@ COST_FILE = Schema(
 
 
 def read_cost(name: str | Path) -> CostFile:
-    """Contents of a cost file.
+    """Read and check a cost file: hull layout, mooring line, anchors, prices and financing.
 
     Raises
     ------
@@ -160,12 +160,15 @@ def read_cost(name: str | Path) -> CostFile:
     """
     contents = read_by_schema(COST_FILE, name)
     soils = tuple(DRAG_SOILS if contents["anchor"] == "drag" else PILE_SOILS)
+    # Anchor and soil are compared only if both were read without a problem.
     if contents.sound("anchor", "soil") and contents["soil"] not in (None, *soils):
         text = f"Soil is {contents['soil']!r}, expected one of {', '.join(soils)} for this anchor"
         contents.problem("soil", text)
     contents.raise_problems()
     mass = contents["line_mass"]
     volume = contents["line_volume"] or mass / STEEL_DENSITY
+    # `make` fills a dataclass with the file's values of the same names. `contents.lines` has the
+    # line numbers of only those inputs that the file gives.
     return contents.make(
         CostFile,
         path=contents.path,

@@ -108,7 +108,7 @@ def _differences(deck: Deck, wind: HubWind) -> Iterator[str]:
 
 
 def _alert(message: str, effect: float | None = None) -> Alert:
-    """Return a warning about the load case "deck"; for `effect`, see `Alert`."""
+    """Return a warning about the load case "deck"; `effect` is the estimated relative error."""
     remedy = "Check the deck, or give the load case in a study."
     return Alert(
         severity=WARNING,

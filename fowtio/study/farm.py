@@ -98,6 +98,8 @@ def read_layout(contents: Contents) -> FarmLayout | None:
 
     if not floaters:
         for key, name in (("shared_mooring", "SharedMooring"), ("winds", "table WINDS")):
+            # `sound` is false if these inputs already have a problem, which may have hidden
+            # floaters.
             if contents[key] and contents.sound("floaters", "deck"):
                 contents.problem(key, f"{name} needs floaters: add table FLOATERS")
         return None
@@ -126,7 +128,11 @@ def _check_floaters(contents: Contents, floaters: Sequence[FloaterEntry]) -> Non
 def _check_winds(
     contents: Contents, winds: Sequence[WindEntry], floater_names: Sequence[str]
 ) -> None:
-    """Note the rows of table WINDS that repeat another, or name an unknown load case or floater."""
+    """Note the rows of table WINDS that repeat another, or name an unknown load case or floater.
+
+    Names are checked only against `sound` tables, those without a problem, because faulty rows have
+    been dropped from the others.
+    """
     cases = dict.fromkeys(row["name"] for row in contents["cases"])
     seen = set()
     for wind in winds:

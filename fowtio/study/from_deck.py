@@ -254,7 +254,10 @@ def _controller_settings(path: Path) -> dict[str, str]:
 
 
 def _operation(settings: Mapping[str, str]) -> dict[str, Any]:
-    """Operation of the turbine from ROSCO's settings, which are those of the generator."""
+    """Return the rotor's rating, speed range, fine pitch and torque law from ROSCO's inputs.
+
+    The speeds and the torque among these `settings` refer to the generator shaft.
+    """
     gear_ratio = float(settings.get("WE_GearboxRatio", 1.0))
     generator_speed = float(settings["PC_RefSpd"])
     mode = settings.get("VS_ConstPower", settings.get("VS_ControlMode", "1")).split()[0]

@@ -28,7 +28,7 @@ MAX_TIDE = 20.0  # m; twice the highest on Earth, so a larger water level is a d
 
 
 def turbulence_kind(classes: Sequence[str], intensity: Kind) -> Kind:
-    """Turbulence as a class or an intensity."""
+    """Return the type of an input that is either a turbulence class, such as B, or an intensity."""
 
     def read(written: object, folder: Path) -> str | float:
         word = str(written).upper()
@@ -379,6 +379,7 @@ def _row_parked(row: dict[str, Any], wind_speed: float, given: set[str]) -> Park
     parked = Parked(idling=row["turbine"] == "idling", **{key: row[key] for key in _PARKED})
     if wind_speed > 0:
         return parked if stopped else None
+    # In calm air, only a yaw error, a blade pitch or an azimuth in the row overrides the deck.
     yawed = stopped and row["yaw_error"] != 0
     return parked if yawed or given & {"blade_pitch", "azimuth"} else None
 
@@ -413,7 +414,7 @@ def parse_load_cases(contents: Contents, deck: Path | None = None) -> tuple[Load
     Parameters
     ----------
     contents : Contents
-        With the table `LOAD_CASES` and the values `NOISE_BAND`.
+        The parsed file, with the table `LOAD_CASES` and the values `NOISE_BAND`.
     deck : Path, optional
         Primary file for the spectrum `FROM_DECK`.
     """
@@ -423,6 +424,7 @@ def parse_load_cases(contents: Contents, deck: Path | None = None) -> tuple[Load
         name: str | None, wind_speed: float, turbulence: str | float | None, line: int, **cells: Any
     ) -> LoadCase:
         """Return the load case of one row; `cells` has its further columns by key."""
+        # `contents.cells` has the line and key of every cell that is not blank.
         given = {key for key in cells if (line, key) in contents.cells}
         spectrum = cells["spectrum"]
         if isinstance(spectrum, Path):

@@ -362,6 +362,8 @@ def load_optimisation(name: str | Path) -> OptimisationStudy:
     --------
     >>> fowtio.load_optimisation("tuscany").title
     """
+    # Problems are collected and raised together. `contents.sound(key)` is true if that input has
+    # none so far, and `contents.rows(key, make)` converts each row of a table.
     contents = read_by_schema(OPTIMISATION_FILE, name)
     cases = _load_cases(contents)
     probabilities = {r["name"]: r["share"] for r in contents["cases"] if r["share"] is not None}
@@ -393,6 +395,7 @@ def load_optimisation(name: str | Path) -> OptimisationStudy:
     settings["del_method"] = settings["del_method"] or (
         "rainflow" if contents["hull"] else "dirlik"
     )
+    # All other fields are the file's values of the same names.
     return contents.make(
         OptimisationStudy,
         path=contents.path,
@@ -419,6 +422,7 @@ def _dimensions(contents: Contents) -> dict[str, tuple[float | None, str]]:
     Without a HullFile, the designs are parametric semisubmersibles. Inputs that do not suit the
     kind of design are noted as problems in the `contents`.
     """
+    # The input HullFile is not `sound` if a problem has already been noted for it.
     if not contents.sound("hull"):
         return {}
     if contents["hull"] is None:
@@ -474,8 +478,12 @@ def site_cases(site: Site) -> list[tuple[LoadCase, float]]:
 
 
 def _load_cases(contents: Contents) -> tuple[LoadCase, ...]:
-    """Read the load cases, and refuse inflow that has no effect on the turbine's matrices."""
+    """Read the load cases of an optimisation file, and note their problems in `contents`.
+
+    Without a HullFile, the turbine has tabulated matrices, which ignore shear and yaw error.
+    """
     cases = parse_load_cases(contents)
+    # An empty table is reported only if no other problem has been noted for it.
     if not cases and contents.sound("cases"):
         contents.problem("cases", "the file names no load cases")
     for case in () if contents["hull"] else cases:
@@ -502,7 +510,11 @@ def _published(name: str, stage: str, line: int, **values: Any) -> Published:
 def _spaces(
     contents: Contents, dimensions: Mapping[str, tuple[float | None, str]]
 ) -> dict[str, tuple[DesignVariable, ...]]:
-    """Return the design variables by the name of their space, and note invalid rows."""
+    """Return the design variables by the name of their space, and note invalid rows.
+
+    A space is a named set of variables to search. `dimensions` gives the value and unit of
+    everything that can be varied.
+    """
     spaces: dict[str, tuple[DesignVariable, ...]] = {}
 
     def add(space: str, line: int, **values: Any) -> None:

@@ -269,7 +269,10 @@ GEOMETRY = (
 
 
 def read_geometry(contents: Contents) -> dict[str, Any]:
-    """Return the values of GEOMETRY that a study gives, and note those that cannot be used."""
+    """Return the turbine's dimensions and tower mode shapes that a study file gives.
+
+    Values that cannot be used are noted as problems in `contents`, the parsed file.
+    """
     values = {v.key: contents[v.key] for v in GEOMETRY if contents[v.key] is not None}
     decks = [contents["deck"], contents["elastodyn"]]
     if all(decks):
@@ -329,24 +332,16 @@ ROTOR = entries(RotorEntry, optional=True)
 
 
 def rotor_entry(contents: Contents, *, generic: bool = False) -> RotorEntry | None:
-    """Rotor table of a study; problems are added to its contents.
+    """Return the rotor table and rated values that a study gives; None if it needs neither.
 
-    Parameters
-    ----------
-    contents : Contents
-        With the values `ROTOR`.
-    generic : bool
-        Whether the generic controller needs these values, even without a table.
-
-    Returns
-    -------
-    RotorEntry or None
-        None when the study needs none.
+    `generic` says that the generic controller needs the rated values even without a RotorTable (the
+    key "path"). Missing values are noted as problems in `contents`, the parsed study file.
     """
     if contents["path"] is None and not generic:
         return None
     needed_by = "GenericController" if generic else "RotorTable"
     for value in (v for v in ROTOR if v.key in ("rated_power", "rated_speed")):
+        # `sound` means that no problem has been reported for this input yet.
         if contents[value.key] is None and contents.sound(value.key):
             contents.problem(value.key, f"{value.name} is missing; the {needed_by} needs it")
     return contents.make(RotorEntry)

@@ -215,14 +215,18 @@ def matches(pattern: str, name: str) -> bool:
     Parameters
     ----------
     pattern : str
-        In which * stands for any text; the case of letters does not matter.
+        A name in which * stands for any text; the case of letters does not matter.
     """
     parts = ".*".join(re.escape(p) for p in pattern.split("*"))
     return re.fullmatch(parts, name, re.IGNORECASE) is not None
 
 
 def channel_name(line: int, **values: Any) -> ChannelName:
-    """Return a row of table CHANNELS; raise ValueError."""
+    """Return a row of table CHANNELS; raise ValueError.
+
+    The row maps a `channel` of the model to its `name` in the records. The name "-" excludes the
+    channel, and # stands for a number in both. `line` is not used.
+    """
     row = ChannelName(**values)
     if row.name == "-":
         return row._replace(name="")
@@ -236,14 +240,14 @@ def channel_name(line: int, **values: Any) -> ChannelName:
 def read_references(
     contents: Contents, channels: tuple[ChannelName, ...]
 ) -> tuple[tuple[Reference, ...], tuple[DecayReference, ...]]:
-    """References of a study; problems are added to its contents.
+    """Return the reference time series and decay tests of a study; note problems in `contents`.
 
     Load cases with the spectrum "reference" receive that of their first reference.
 
     Parameters
     ----------
     contents : Contents
-        With `REFERENCE_TABLES`.
+        The parsed study file, which includes the `REFERENCE_TABLES`.
 
     Returns
     -------
@@ -269,6 +273,7 @@ def read_references(
     def decay(**values: Any) -> DecayReference:
         return DecayReference(channels=channels, **values)
 
+    # Tolerances are read only if table REFERENCES has rows and no problem was noted in it.
     compared = contents["references"] and contents.sound("references")
     tolerances = contents.rows("tolerances", tolerance) if compared else ()
     return contents.rows("references", reference), contents.rows("decays", decay)

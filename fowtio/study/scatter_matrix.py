@@ -90,7 +90,9 @@ def _with_wind(
 ) -> Iterator[tuple[int, list[str], float]]:
     """Divide every entry among the wind speeds that have the same quantiles as its Hs.
 
-    `height` is the index of Hs among the cells. At a given Hs, the period is independent of wind.
+    An entry has a line number, `cells` (wind speed, row bin, column bin) and an occurrence.
+    `height` is the index of Hs among the cells. Each of the `winds` has a speed and the cumulative
+    probabilities at the ends of its bin. At a given Hs, the period is independent of the wind.
     """
     total = sum(entry for _, _, entry in entries)
     for line, cells, entry in entries:
@@ -109,7 +111,7 @@ def _warning(message: str, remedy: str) -> Alert:
 
 
 def _ambiguity_alerts(rows: Rows, entries: list[tuple[int, list[str], float]]) -> Iterator[Alert]:
-    """Warn of corners, classes and sums that may mean something else than what is read."""
+    """Warn of top left cells (corners), bins and totals of a scatter matrix that may be misread."""
     for line, (first, *_) in rows:
         # A digit that belongs to neither the name of a quantity nor the wind speed
         if _AXIS.search(first) and re.search(r"\d", _WIND.sub("", _AXIS.sub("", first))):
@@ -128,7 +130,10 @@ def _ambiguity_alerts(rows: Rows, entries: list[tuple[int, list[str], float]]) -
 
 
 def _conditional_alerts(entries: list[tuple[int, list[str], float]]) -> Iterator[Alert]:
-    """Warn if the matrix of every wind speed adds up to 1 or 100 % by itself."""
+    """Warn if the matrix of every wind speed adds up to 1 or 100 % by itself.
+
+    Each of the `entries` is a line number, its bins (wind speed, row, column) and its occurrence.
+    """
     sums: dict[str, float] = defaultdict(float)
     for _, (wind_speed, _, _), entry in entries:
         sums[wind_speed] += entry
@@ -148,7 +153,11 @@ def _axes(path: Path, line: int, corner: str) -> list[str]:
 
 
 def _entries(path: Path, rows: Rows, axes: list[str]) -> Iterator[tuple[int, list[str], float]]:
-    """Yield the line, the wind speed with both classes, and the entry of every occupied cell."""
+    """Yield line number, [wind speed, row bin, column bin] and value of each non-zero cell.
+
+    Bins are given by their midpoints. `axes` names the quantities of rows and columns, such as Hs
+    and Tp, which the top left cell (corner) of every matrix must repeat.
+    """
     wind, columns = "", list[str | None]()
     for line, (first, *cells) in rows:
         if _AXIS.search(first):  # a corner begins a new matrix
@@ -169,7 +178,10 @@ def _entries(path: Path, rows: Rows, axes: list[str]) -> Iterator[tuple[int, lis
 
 
 def _wind_speed(path: Path, line: int, corner: str) -> str:
-    """Return the wind speed [m/s] of a corner, which may be a class with a unit; empty without."""
+    """Return the wind speed [m/s] in the top left cell of a scatter matrix; empty without one.
+
+    For a range, as in "Hs / Tp U=11-13 m/s", it is the midpoint.
+    """
     if not (match := _WIND.search(_AXIS.sub("", corner))):
         return ""
     speed_class, _, _, written_unit = match.groups()
@@ -182,7 +194,7 @@ def _wind_speed(path: Path, line: int, corner: str) -> str:
 
 
 def _middle(path: Path, line: int, cell: str) -> str:
-    """Return the middle of a class such as "1.5" or "1-2"; empty for a sum."""
+    """Return the midpoint of a scatter-matrix bin such as "1.5" or "1-2"; empty for a total."""
     if cell.lower().strip() in _TOTALS:
         return ""
     if not (match := _CLASS.fullmatch(cell.strip())):

@@ -179,6 +179,7 @@ def load_site(name: str | Path) -> Site:
     --------
     >>> fowtio.load_site("sardinia").depth
     """
+    # Problems are collected and raised together. `contents.sound` is true of inputs without any.
     contents = read_by_schema(SITE_FILE, name)
     if contents.sound("cut_in", "cut_out") and contents["cut_in"] >= contents["cut_out"]:
         text = f"CutIn {contents['cut_in']:g} is not below CutOut {contents['cut_out']:g}"
@@ -203,7 +204,10 @@ def load_site(name: str | Path) -> Site:
 
 
 def _check_ascending(contents: Contents, *keys: str) -> None:
-    """Note a problem if one of the given values is below the one before it."""
+    """Note a problem if the values of the inputs `keys` do not ascend in this order.
+
+    Inputs that are absent, or that already have a problem, are skipped.
+    """
     names = {value.key: value.name for value in entries(Site)}
     given = [key for key in keys if contents.sound(key) and contents[key] is not None]
     for lower, upper in pairwise(given):
@@ -248,7 +252,11 @@ def site_text(site: Site) -> str:
 
 
 def _joint_distribution(contents: Contents) -> JointDistribution | None:
-    """Joint distribution of the table of parameters; None after noting what is wrong with it."""
+    """Return the joint distribution of wind and waves in a site file; None if it has problems.
+
+    Each row gives one parameter of a variable's distribution, as a function of the type `form` of
+    the variable `given`.
+    """
     variables: dict[str, tuple[str, dict[str, Dependence]]] = {}
 
     def add(
@@ -270,6 +278,7 @@ def _joint_distribution(contents: Contents) -> JointDistribution | None:
         chosen = tuple(c for c in coefficients.values() if c is not None)[: FORMS[form]]
         parameters[parameter] = Dependence(form=form, coefficients=chosen, given=given)
 
+    # This calls `add` for each row. An error is noted as a problem, which makes `sound` false.
     contents.rows("parameters", add)
     if not contents.sound("parameters"):
         return None

@@ -407,8 +407,8 @@ class Study:
     def wind_speeds(self) -> tuple[float, ...]:
         """Wind speeds above 0 [m/s] with a linearisation or matrices of the turbine, ascending.
 
-        Empty where linearisations with the generator free leave the turbine to the deck's
-        controller, in any wind.
+        The result is empty if the linearisations have the generator DOF and the deck can operate
+        with a controller, because the deck then models the turbine at any wind speed.
         """
         speeds = {e.wind_speed for e in self.linearisations}
         if self.turbine is not None:
@@ -649,6 +649,7 @@ def _linearisations(contents: Contents) -> tuple[LinearisationEntry, ...]:
 def _hydro_options(contents: Contents) -> dict[str, Any]:
     """Return the study's keyword arguments of `read_hydro`, and note those that conflict."""
     given = [value for value in _HYDRO if contents[value.key] is not None]
+    # `sound` tells an absent HydroFile from a faulty one, which has already been reported.
     for value in given if contents.sound("hydro") and contents["hydro"] is None else ():
         if value.name != "HydroRepair":
             contents.problem(value.key, f"{value.name} describes a HydroFile, but none is named")
@@ -706,6 +707,7 @@ def _check_wind_speeds(
     contents: Contents, cases: Sequence[LoadCase], linearisations: Sequence[LinearisationEntry]
 ) -> None:
     """Note load cases at wind speeds for which the study does not give the turbine."""
+    # Skip the check if the linearisations, TurbineFile or RotorTable already have a problem.
     if not contents.sound("linearisations", "turbine", "path"):
         return
     speeds = [row["wind_speed"] for row in contents["linearisations"] if row["wind_speed"] > 0]

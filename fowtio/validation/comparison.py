@@ -210,7 +210,7 @@ def _compare_records(
         return _compare_means(prediction, reference, records)
     if omega := regular_frequency(prediction, records):
         return _compare_regular(prediction, reference, records, omega)
-    needed_duration = FEWEST * _shortest_segment(prediction, records)
+    needed_duration = FEWEST * _shortest_segment(prediction, records)  # for Welch's method
     if lacks_waves:
         text = (
             "without the wave elevation there are no RAOs and no replay, and sea state, signs and"
@@ -266,6 +266,7 @@ def _compare_regular(
     errors = _prediction_errors(prediction, steady)
     recorded_raos, rao_figures = regular_figures(prediction, steady, omega)
     sampling = sampling_figures(prediction, records)
+    # These are fields of `ChannelComparison`, each with one value per channel.
     figures = {"prediction": errors, "mean_interval": sampling["mean_interval"], **rao_figures}
     return RegularValidation(
         **_validation_fields(REGULAR, prediction, reference, records, errors, figures),
@@ -277,7 +278,7 @@ def _compare_regular(
 
 
 def _shortest_segment(prediction: LoadCaseResult, records: Records) -> float:
-    """Length [s] that the segments of the spectra need at least."""
+    """Return the minimum length [s] of the segments for Welch's spectral estimate."""
     shortest = SHORTEST_SEGMENT * records.time_scale
     point = prediction.point
     if point.controlled is None and not np.any(prediction.response.excitation.wind_spectrum):
@@ -345,13 +346,16 @@ def _without_transient(records: Records, modes: Modes) -> Records:
 
 
 def _field_of_deck(deck: Deck, records: Records, heading: float) -> tuple[Path, ...]:
-    """Return the wind field that a deck names, if the only record was made with it."""
+    """Return the deck's turbulent wind file if the only record was made with it, or else ().
+
+    The hub winds of file and record must correlate. `heading` is the wind direction [rad].
+    """
     path = None if deck.inflow is None else deck.inflow.field
     if path is None or not path.is_file() or records.wind_x is None or len(records.wind_x) > 1:
         return ()
     field = read_wind_field(path, deck.elastodyn.structure.hub_height)
-    _, agreement = start_in_field(field, records.wind_x[0], records.step, heading)
-    return (path,) if agreement > SAME else ()
+    _, wind_correlation = start_in_field(field, records.wind_x[0], records.step, heading)
+    return (path,) if wind_correlation > SAME else ()
 
 
 def is_excited(prediction: LoadCaseResult, records: Records) -> bool:
@@ -370,7 +374,10 @@ def is_excited(prediction: LoadCaseResult, records: Records) -> bool:
 
 
 def _segment(modes: Modes, records: Records) -> float:
-    """Length of the segments [s] for the narrowest resonance and the shortest record."""
+    """Return the segment length [s] for Welch's method.
+
+    It is chosen from the width of the narrowest resonance and the length of the shortest record.
+    """
     # The segment is chosen at full scale. A resonance has the half-power bandwidth 2 ζ f.
     scale = records.time_scale
     hertz = scale * modes.frequency / (2 * np.pi)
@@ -405,7 +412,11 @@ def _compare(
     spectra: Estimate,
     replay: Replay,
 ) -> SpectralValidation:
-    """Compare the prediction with the whole records, and the replay with their stationary part."""
+    """Compare the prediction with the whole records, and the replay with their stationary part.
+
+    The prediction is the result of the load case. The replay is the response of the model to the
+    recorded waves and wind. `figures` collects fields of `ChannelComparison`, by channel.
+    """
     kind = WAVES if model.in_long_crested_waves else SPECTRA
     histories, correlations = _histories(stationary, replay)
     by_record = _statistics_by_record(stationary)
@@ -434,6 +445,7 @@ def _compare(
         ]
         figures["in_each_record"] = list(zip(*errors_by_record, strict=True))
 
+    # A finite record lacks the slowest part of the wind's variance, which goes into its mean.
     resolved_share = seen_by_record(model.frequency, records.duration)
     return SpectralValidation(
         **_validation_fields(kind, model.prediction, reference, records, errors, figures),
@@ -465,6 +477,7 @@ def _compare_means(
     """Compare records without waves and turbulence with the static equilibrium."""
     recorded = of_all(_statistics_by_record(records), records.names)
     static = prediction.point.outputs.select(records.names).mean
+    # `datum` holds the values at rest that were added to zeroed records; otherwise it is zero.
     errors = list(
         map(_mean_errors, static - records.datum, recorded.mean - records.datum, recorded.std)
     )
@@ -522,6 +535,7 @@ def _validation_fields(
         at_rest = fields[finding.subject]
         at_rest["prediction"] = replace(at_rest["prediction"], std_error=np.inf)
 
+    # `kind`, such as MEAN or SPECTRA, says what the records allow to be compared.
     def channel(name: str, kind: str) -> ChannelComparison:
         comparison = ChannelComparison(
             name=name,
@@ -589,6 +603,7 @@ def _amplitude_errors(
     """
     frequency = spectra.frequency
     whole_band = _band(model)
+    # Variants of the model, such as quadratic drag; "same_waves" is the linear model itself.
     other_raos = {name: r.rao for name, r in replay.responses.items() if name != "same_waves"}
     if replay.rao is not None:
         recorded = np.nan_to_num(spectra.energy_rao)
@@ -633,7 +648,11 @@ def _amplitude_errors(
 def _scatter(
     model: TransferModel, records: Records, spectra: Estimate, replay: Replay
 ) -> np.ndarray:
-    """Return the RAO error (channels,) that incoherent response can cause, at the 95 % level."""
+    """Return the RAO error (channels,) that incoherent response can cause, at the 95 % level.
+
+    A replay is the response of the model to the recorded waves. The part of a record that follows
+    neither it nor the waves acts as noise in the estimated RAO.
+    """
     recorded = records.cut_channels
     coherence_with_replay = [
         estimate(
@@ -705,7 +724,11 @@ def _resonance(
 def _record_figures(
     model: TransferModel, records: Records, spectra: Estimate
 ) -> dict[str, np.ndarray]:
-    """Return seed scatter, error of the mean at rest, coherence and kurtosis of each channel."""
+    """Return seed scatter, error of the mean, coherence and excess kurtosis of each channel.
+
+    The keys are fields of `ChannelComparison`. The means are measured from `records.datum`, the
+    values at rest that were added to zeroed records.
+    """
     inside = spectra.frequency == spectra.frequency.clip(*_band(model))
     deviations = [y - y.mean(axis=0) for y in records.cut_channels]
     means = model.mean - records.datum, spectra.mean - records.datum
@@ -722,6 +745,7 @@ def _record_figures(
 def _histories(records: Records, replay: Replay) -> tuple[ComparedHistories, np.ndarray]:
     """Return the first record beside its replay, and each channel's correlation in all records."""
     reference = records.cut_channels
+    # The replay is the model's response to the recorded inputs, with quadratic drag if available.
     simulated = replay.responses.get("quadratic_drag", replay).series
     first = ComparedHistories(
         time=(records.start + np.arange(len(reference[0]))) * records.step,

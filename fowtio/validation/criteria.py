@@ -66,6 +66,7 @@ class Check:
         """PASS, INCONCLUSIVE, FAIL or NOT_EVALUATED."""
         if self.negligible or self.tolerance is None:
             return NOT_EVALUATED
+        # An obstacle is a reason why the reference data allow no conclusion.
         if self.obstacle or np.isnan(self.error):
             return INCONCLUSIVE
         if abs(self.error) <= self.tolerance:
@@ -117,8 +118,10 @@ def negligible(
     """
     small = set()
     for name in std:
+        # This is the largest σ among the components of the vector to which the channel belongs.
         main_std = main_component(name, std)
         level = 1.0 if name == "BldPitch1" else mean[name]  # the mean pitch is 0 below rated
+        # σ is negligible beside that of the main component, or if the channel is nearly constant.
         if std[name] <= max(secondary * main_std, RESOLUTION * level):
             small.add((name, "std"))
         smallest = small_difference(name, mean, std, hub_height)

@@ -80,7 +80,11 @@ class DecayComparison:
 
     @reported
     def checks(self) -> tuple[Check, ...]:
-        """The checks of the period, and of the damping at the amplitude with the larger error."""
+        """The checks of the period, and of the damping at the amplitude with the larger error.
+
+        The damping is compared at the amplitudes `fit.levels`. An `obstacle` is a reason why the
+        record allows no conclusion.
+        """
         period = Check(
             stage=DECAY,
             channel=self.channel,

@@ -109,6 +109,7 @@ def sampling_figures(prediction: LoadCaseResult, records: Records) -> dict[str, 
     mean_interval = np.maximum(half_width(batch_means), 1.96 * np.sqrt(slow_variance))
     pooled = np.concatenate(series)
     mean = pooled.mean(axis=0) - records.datum
+    # A mean near zero is no usable scale for an error, so a fraction of σ is its lower limit.
     mean_scale = np.maximum(np.abs(mean), SMALL_MEAN * pooled.std(axis=0))
 
     # On average, samples reach sinc(f Δt) of the peak of a sine. Here f is (m4 / m0)^¼.
@@ -156,12 +157,14 @@ def with_checks(
     small: set[tuple[str, str]],
     difference: float,
 ) -> ChannelComparison:
-    """Return a channel with a check of every error that the comparison gives, the RAO first.
+    """Return a compared channel with a check of each of its errors against the tolerance.
 
     `kind` is that of the `Validation`. `small` holds the negligible (channel, quantity) pairs, and
     `difference` is the largest negligible difference of the means; see `negligible_quantities`.
     """
     has_mean = reference.zero != MEAN_REMOVED or channel.name in NEVER_ZEROED
+    # Each stage lists (quantity, error, uncertainty). The prediction uses the load case alone, and
+    # the replay the recorded waves and wind.
     stages: dict[str, Iterable[tuple[str, float, float]]] = {}
     if kind in (WAVES, REGULAR, TABLE):
         stages[RAO] = [("rao", channel.rao_error, channel.rao_uncertainty)]
@@ -181,6 +184,7 @@ def with_checks(
             negligible=(channel.name, "mean" if quantity == "mean" else "std") in small,
         )
         if check.uncertainty > max(WIDEST, check.tolerance or 0.0):
+            # So wide an uncertainty allows no pass, but a clear failure remains one.
             check = _obstructed(check, TOO_SHORT)
         if quantity == "mean" and check.verdict in (FAIL, INCONCLUSIVE):
             means = getattr(channel, stage)  # channel.prediction or channel.replay
@@ -208,7 +212,8 @@ def _predicted(c: ChannelComparison) -> Iterator[tuple[str, float, float]]:
         ("std", c.prediction.std_error, c.interval, c.record_bias),
         ("equivalent", c.prediction.equivalent_error, c.equivalent_interval, c.step_bias),
     ):
-        # A lightly damped channel may still ring from the start of a simulation.
+        # The intervals are 95 % half widths due to the record length. `start_interval` is that due
+        # to the initial state, from which a lightly damped channel may still ring.
         sampling = np.fmax(interval * (1 + error), c.start_interval)
         yield quantity, error, sampling + bias * (error > 0)
 
@@ -217,15 +222,20 @@ def _replayed(c: ChannelComparison) -> Iterator[tuple[str, float, float]]:
     """Yield quantity, error and uncertainty of the replayed mean, σ and DEL of a channel.
 
     The replay has the same waves and wind as the records, so the sampling error of these cancels.
+
+    Intervals are half widths at the 95 % level. `interval` (σ) and `equivalent_interval` (DEL) are
+    due to the record length, `start_interval` to the unknown initial state, and
+    `interval_in_records` to the response that follows neither the recorded waves nor the wind.
     """
-    if c.in_each_record:  # both sides are time series
+    if c.in_each_record:  # the replay is a simulation of each record
         std_uncertainty = c.interval_in_records
         del_uncertainty = c.equivalent_interval * std_uncertainty / (c.interval or 1.0)
-    else:  # the replay of the time series shows the error of the estimated input spectra
+    else:  # a spectral replay; its gap to the replay in time shows the error of the input spectra
         std_uncertainty = (
             np.fmin(abs(c.std_error - c.std_error_same_waves), c.interval) + c.start_interval
         )
         del_uncertainty = max(c.equivalent_interval, c.start_interval)
+        # Samples miss peaks and so lower the reference's DEL, which can explain a positive error.
         del_uncertainty += c.step_bias * (c.equivalent_error > 0)
     yield "mean", c.mean_error, c.mean_interval
     yield "std", c.std_error, std_uncertainty

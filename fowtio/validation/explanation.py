@@ -73,7 +73,11 @@ _ASSUMED = {  # by the name of a condition that a record did not tell
 def with_assumptions(
     comparison: Validation, assumed: Collection[str], is_parked: bool
 ) -> Validation:
-    """Add to each difference those assumed conditions, given by name, that can cause it."""
+    """Add assumed conditions to the possible causes of each difference from the reference.
+
+    `assumed` names the conditions that the records did not show, such as "yaw error". Each has a
+    sentence and a regular expression of the channels that it affects.
+    """
     omissions = [_ASSUMED[name] for name in assumed if name in _ASSUMED]
     if is_parked and "yaw error" in assumed:  # it turns feathered blades broadside to the wind
         omissions.append(_Omission(_ASSUMED["yaw error"].text, ".*"))
@@ -156,7 +160,11 @@ def _concerns(alert: Alert, channel: str) -> bool:
 def _evidence(
     comparison: Validation, prediction: LoadCaseResult, channel: ChannelComparison, check: Check
 ) -> tuple[tuple[float, float] | None, set[str], str]:
-    """Return the band [Hz] of a difference, the frequency ranges that it touches, and a text."""
+    """Locate in frequency the difference between model and reference that a check has found.
+
+    Returns its band [Hz] or None, its ranges (MEAN, or SLOW, WAVE and FAST for below, at and above
+    the wave frequencies), and a sentence for the report.
+    """
     if np.isinf(channel.prediction.std_error):
         return None, set(), "The channel is constant in the reference."
     if check.quantity == "mean":
@@ -208,6 +216,7 @@ def _excess(
         is_inside = hertz == hertz.clip(*comparison.band)
         return np.where(is_inside, error, 0.0) ** 2 * comparison.estimate.input_spectrum
 
+    # Only a replay that was simulated in time has statistics of `each` record.
     is_simulated = check.stage == REPLAY and replay.each
     model = np.nan_to_num(
         (replay.spectrum if is_simulated else comparison.predicted_spectrum)[:, k]
@@ -272,7 +281,10 @@ def _omissions_of_reference(
 
 
 def _default_conditions(prediction: LoadCaseResult) -> Iterator[_Omission]:
-    """Yield the conditions that the load case leaves to the model, and that no channel shows."""
+    """Yield a default current or wind shear as a possible cause of differences from a record.
+
+    Each item has a sentence, a pattern of the affected channels, and the affected frequency ranges.
+    """
     model, case = prediction.model, prediction.case
     if case.current is None:
         is_still = model.current is None or model.current.still
@@ -285,7 +297,11 @@ def _default_conditions(prediction: LoadCaseResult) -> Iterator[_Omission]:
 
 
 def _omissions(prediction: LoadCaseResult, header: str) -> Iterator[_Omission]:
-    """Yield what the model leaves out, unless the header of the record shows the same omission."""
+    """Yield what the model leaves out, unless the header of the record shows the same omission.
+
+    Each item has a sentence, a pattern of the affected channels, and the affected ranges: the MEAN,
+    or the frequencies below (SLOW), at (WAVE) and above (FAST) those of the waves.
+    """
     model, point, case = prediction.model, prediction.point, prediction.case
     dofs = [dof for dof in point.system.dofs if dof not in point.system.constrained]
     if model.mooring is not None and prediction.response.lines is None:

@@ -75,8 +75,9 @@ def drawings(
 
 
 def _groups(comparison: SpectralValidation) -> dict[str, list[str]]:
-    """Channels of each figure by its label."""
+    """Divide the channels among three figures: motions, tower and other channels."""
     std = {c.name: c.std_reference for c in comparison.channels}
+    # The line tension with the largest σ is shown with the motions.
     main_tension = sorted(tension_names(std), key=lambda name: -std[name])[:1]
     motions, tower = _present(comparison, (*MOTIONS, *main_tension)), _present(comparison, TOWER)
     others = [n for n in std if n not in (*motions, *tower)]
@@ -92,7 +93,10 @@ def _present(comparison: SpectralValidation, names: Sequence[str]) -> list[str]:
 def _panels(
     comparison: Validation, names: Sequence[str], panel: Callable[[int, str, float], Panel]
 ) -> Chart:
-    """Return a panel for each channel, made from its index, its display unit and their factor."""
+    """Return a chart with a panel for each of the named channels.
+
+    `panel` draws a channel, given its index, its display unit and the factor from SI to that unit.
+    """
     known = [c.name for c in comparison.channels]
     indices = [known.index(name) for name in names]
     panels = [panel(k, *display_unit(comparison.channels[k].unit)) for k in indices]
@@ -113,8 +117,9 @@ def _drawing(
 
 
 def _table_figure(comparison: TableValidation) -> Drawing:
-    """Spectra or RAOs of a table with those of the model."""
+    """Draw the spectra or RAOs of a reference table beside those of the model."""
     table = comparison.table
+    # The model is shown only within the frequency range of the table.
     inside = np.isclose(comparison.omega, comparison.omega.clip(*table.omega[[0, -1]]))
     table_hertz = table.omega / (2 * np.pi)
     hertz = comparison.omega[inside] / (2 * np.pi)
@@ -212,6 +217,7 @@ def _magnitude(
         ("model, unsmoothed", raos.unsmoothed, BLUE, DOTTED, 0.8),
         ("model", raos.magnitude, BLUE, "", 2.2),
     ]
+    # The model may also have been run in the recorded waves with these further effects.
     for name, text, colour in (
         ("quadratic_drag", "quadratic drag", AMBER),
         ("memory", "and HydroDyn's memory", ORANGE),
@@ -230,7 +236,10 @@ def _magnitude(
 def _phase_and_coherence(
     estimate: Estimate, raos: ModelRaos, inside: np.ndarray, k: int
 ) -> list[Plot]:
-    """Plot the phase and the coherence of channel k at the frequencies of the mask `inside`."""
+    """Plot the phase and the coherence of channel k at the frequencies of the mask `inside`.
+
+    `estimate` holds the spectra of the reference records, and `raos` the model's RAOs.
+    """
     hertz = estimate.frequency[inside]
     rao = estimate.coherent_rao[inside, k]
     phase = np.degrees(np.angle(rao))
@@ -238,10 +247,15 @@ def _phase_and_coherence(
     # The confidence region of a complex RAO H is a circle, which spans ±arcsin(radius / |H|).
     relative_radius = estimate.coherent_radius()[inside, k] / np.maximum(np.abs(rao), 1e-300)
     spread = np.degrees(np.arcsin(np.clip(relative_radius, 0, 1)))
+    # The band is interrupted on both sides of each place where the phase wraps around at ±180°.
     beside_jump = np.isnan(without_jumps(phase)) | np.isnan(without_jumps(phase[::-1])[::-1])
-    middle = np.where(beside_jump, np.nan, phase)
+    band_centre = np.where(beside_jump, np.nan, phase)
     bounds = Curve(
-        x=hertz, y=middle + spread, low=middle - spread, label="reference, 95 %", colour=GREY
+        x=hertz,
+        y=band_centre + spread,
+        low=band_centre - spread,
+        label="reference, 95 %",
+        colour=GREY,
     )
 
     def pair(model: np.ndarray, reference: np.ndarray) -> list[Curve]:
@@ -259,11 +273,12 @@ def _phase_and_coherence(
 
 
 def _spectra_figure(comparison: SpectralValidation, names: Sequence[str], label: str) -> Drawing:
-    """Spectra with confidence bounds."""
+    """Draw the spectra of the named channels; `label` names their group, such as "motions"."""
     estimate = comparison.estimate
     highest_hertz = min(
         0.5 / comparison.step, (0.3 if comparison.kind == WAVES else 1) / comparison.time_scale
     )
+    # The frequencies are multiples of 1 / segment length. The lowest two are left out.
     inside = (estimate.frequency >= 1.5 / estimate.segment) & (estimate.frequency <= highest_hertz)
     x = _hertz(estimate.frequency[inside])
 
@@ -284,6 +299,7 @@ def _spectra_figure(comparison: SpectralValidation, names: Sequence[str], label:
 def _spectrum(comparison: SpectralValidation, inside: np.ndarray, k: int, factor: float) -> Plot:
     """Plot the spectra of channel k at the frequencies of the mask `inside`.
 
+    The prediction uses only the load case; the replay is the model in the recorded waves and wind.
     `factor` converts the channel from SI to its display unit.
     """
     estimate, replay = comparison.estimate, comparison.replay
@@ -364,8 +380,10 @@ def _decay_figure(decays: Sequence[DecayComparison]) -> Drawing:
 
 
 def _decay(decay: DecayComparison) -> Panel:
-    """Return the history of a decay test."""
+    """Plot a recorded free decay about its equilibrium, and the decay of the model."""
     unit, factor = display_unit(decay.unit)
+    # The model has its own period and damping. Its initial amplitude, phase and drift are those
+    # that were fitted to the record.
     shape = (decay.damping_linear, decay.damping_quadratic, decay.fit.start, decay.fit.phase)
     model = amplitude_history(decay.fit.time, 2 * np.pi / decay.period, *shape)
     model = (model + decay.fit.drift * (decay.fit.time - decay.fit.time[0])) * factor
@@ -394,7 +412,10 @@ def _decay(decay: DecayComparison) -> Panel:
 
 
 def _damping(decay: DecayComparison) -> Panel:
-    """Return the damping ratio over the amplitude."""
+    """Plot the damping ratio of a free decay against its amplitude.
+
+    The curves are the single cycles of the reference record, the fit to that record, and the model.
+    """
     unit, factor = display_unit(decay.unit)
     amplitude, cycle_amplitude = decay.model.amplitude * factor, decay.fit.amplitude * factor
     fit, model = 100 * decay.fit.damping(decay.model.amplitude), 100 * decay.model.damping

@@ -28,7 +28,10 @@ _LEGEND = {
 
 
 def heat_map(cases: Sequence[Case], stage: str) -> HeatMap:
-    """Return the errors of a stage by case, quantity and channel, coloured by their tolerances."""
+    """Return the errors of a stage by case, quantity and channel, coloured by their tolerances.
+
+    `stage` is the kind of comparison: RAO, PREDICTION, REPLAY or DECAY.
+    """
     # The case with the most checks sets the order of the quantities and the channels.
     checks = [c for case in sorted(cases, key=lambda case: -len(case.checks)) for c in case.checks]
     labels = list(dict.fromkeys(check.label for check in checks))

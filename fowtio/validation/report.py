@@ -74,6 +74,7 @@ def validation_document(study: StudyValidation, *, strict: bool = False) -> Docu
     source = study.operating_points.model.source
     inputs = _inputs(study)
     assert source is not None  # references belong to a study file
+    # Cases to which coefficients were fitted get a verdict of their own.
     fitted = study.cases(CALIBRATION)
     cases = study.cases() + fitted
     verdicts = [brief_verdict(study), *([headline(fitted, CALIBRATION)] if fitted else [])]
@@ -269,6 +270,7 @@ def _conditions(study: StudyValidation, comparison: Validation) -> str:
 def _case_section(study: StudyValidation, comparison: Validation) -> Section:
     """Return the section of one load case, without the cover figure and the table of RAOs."""
     conditions = ("Conditions", _conditions(study, comparison))
+    # The overlay shows model and reference together. `_portrait` names the figure on the cover.
     overlay = overlays.overlay_name(comparison)
     content: list[Block] = [
         Rows("Reference data", [conditions, *tables.provenance(comparison)]),

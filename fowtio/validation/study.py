@@ -251,7 +251,7 @@ def _assembled(study: Study) -> tuple[OperatingPoints, dict[str, FowtioError]]:
 def _compare_row(
     task: tuple[OperatingPoints, Reference | DecayReference], quadratic_drag: bool
 ) -> list[Outcome]:
-    """Compare a row of the study, without those seeds that cannot be read or replayed."""
+    """Compare the model with one reference or decay test, omitting seeds that cause an error."""
     operating_points, row = task
     try:
         if isinstance(row, DecayReference):

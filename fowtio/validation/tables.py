@@ -87,7 +87,10 @@ def all_checks(cases: Sequence[Case]) -> Table:
 
 
 def channel_tables(comparison: Validation) -> tuple[Table, ...]:
-    """Return the errors of every channel: of the RAOs, of the prediction and of the replay."""
+    """Return the errors of every channel: of the RAOs, of the prediction and of the replay.
+
+    The prediction solves the load case; the replay is the model in the recorded waves and wind.
+    """
     taken = "only the wave spectrum" if comparison.reference.gives_spectrum else "nothing"
     note = f"These are the results of fowtio run; {taken} is taken from the reference."
     if comparison.kind == MEAN:
@@ -103,6 +106,7 @@ def channel_tables(comparison: Validation) -> tuple[Table, ...]:
         note = (
             f"The replay takes from the reference: {'; '.join(comparison.replay.from_reference)}."
         )
+        # Only a replay in the time domain has statistics of each record.
         if comparison.replay.each:
             note += f" {_COUNTED}"
         tables.append(_statistics(comparison, REPLAY, note))
@@ -132,7 +136,7 @@ def rao_table(comparison: Validation) -> Table | None:
 
 
 def _statistics(comparison: Validation, stage: str, note: str) -> Table:
-    """Values, errors and verdicts of one stage, taken from its checks."""
+    """Tabulate the values, errors and verdicts by channel for the `stage` PREDICTION or REPLAY."""
     checks = {(c.channel, c.quantity): c for c in comparison.checks if c.stage == stage}
 
     def error(quantity: str, channel: ChannelComparison) -> float | None:
@@ -152,6 +156,7 @@ def _statistics(comparison: Validation, stage: str, note: str) -> Table:
             else worst_verdict
         )
 
+    # Channels that hardly vary are listed only if one of their checks matters.
     constant = [c for c in comparison.constant if verdict(c) != "negligible"]
     channels = (*comparison.channels, *constant)
     labels = {check.quantity: check.label for check in checks.values()}
@@ -240,7 +245,7 @@ def findings(cases: Sequence[Case]) -> Table | None:
 
 
 def differences(comparisons: Sequence[Validation], verdict: str) -> Table | None:
-    """Return the channels whose worst check has a verdict, with their explanations."""
+    """Tabulate and explain the channels whose worst verdict is `verdict`: FAIL or INCONCLUSIVE."""
     rows = [
         {
             "Case": comparison.title,
@@ -317,12 +322,18 @@ def _mapping(comparison: Validation) -> Table:
 
 
 def spectra_numbers(comparison: SpectralValidation) -> Numbers:
-    """Return the spectra of reference and model by channel, as numbers for workbook and CSV."""
+    """Return the spectra of reference and model by channel, as numbers for workbook and CSV.
+
+    Where the model has RAOs, which needs one long-crested sea without turbulence, these replace the
+    spectra. The reference then gives |H|₂ = √(Syy / Sηη) with its confidence bounds, and |H₁| =
+    |Sηy| / Sηη, for the channel y and the wave elevation η.
+    """
     estimate, replay = comparison.estimate, comparison.replay
     hertz = estimate.frequency
     highest_hertz = (
         0.2 / comparison.time_scale if comparison.kind == WAVES else 0.5 / comparison.step
     )
+    # The frequencies are multiples of 1 / segment length, so the first condition drops 0 Hz.
     inside = (hertz > 0.5 / estimate.segment) & (hertz <= highest_hertz)
     if replay.rao is not None:
         low, high = estimate.energy_bounds()

@@ -79,6 +79,7 @@ class Elimination:
     """
 
     def __init__(self, matrix: Band) -> None:
+        """Factorise a block tridiagonal matrix as L D U; `inverse` holds the blocks of D⁻¹."""
         self.level = matrix.level
         self.rows = matrix.rows
         self.inverse = [np.linalg.inv(matrix.block(0, 0))]
@@ -116,7 +117,8 @@ class Elimination:
     def spectra(self, force: Band) -> Band:
         """Return the band of A⁻¹ S A⁻ᴴ, the cross spectra of x for forces with the spectra S.
 
-        Forces on different levels must be uncorrelated: only the diagonal blocks of S are read.
+        A = L D U is block tridiagonal, with one block row for each level. Forces on different
+        levels must be uncorrelated: only the diagonal blocks of S are read.
         """
         # Forward sweep: the spectra of g = L⁻¹ f, the force on a level and those carried to it.
         carried = [force.block(0, 0)]
@@ -130,6 +132,7 @@ class Elimination:
         for k in reversed(range(last)):
             inverse, upper = self.inverse[k], self.upper[k]
             # Each is the cross spectrum of two vectors; `with_next` is that of x[k] and x[k + 1].
+            # `_diagonal` holds the diagonal blocks of A⁻¹.
             next_with_force = -self._diagonal[k + 1] @ self.lower[k] @ carried[k]  # x[k + 1], g[k]
             with_force = inverse @ carried[k] - upper @ next_with_force  # x[k], g[k]
             with_next = inverse @ _adjoint(next_with_force) - upper @ out.block(k + 1, k + 1)

@@ -133,13 +133,17 @@ def solve_coupled(
 
     # Divide the coupled result into one solution for each part.
     solutions = []
-    for block, stage_1 in zip(equations.blocks, terms, strict=True):
+    for block, iterated_terms in zip(equations.blocks, terms, strict=True):
         part = block.part
         fields = solution_fields(block.equations, motion.of_block(block), block.iterates)
+        # The linearisation of a part has the corrections that were held fixed in the last
+        # iteration, the iterated terms, and the dynamic stiffness of the links and the other
+        # bodies.
         fields |= {
             "offset": reindex(motion.mean - start, dofs, part.dofs),
             "convergence": {i.force.name: convergence[i.force.name] for i in block.iterates},
-            "linearised": left_hand_side(block.equations.held + stage_1) + motion.of_others(block),
+            "linearised": left_hand_side(block.equations.held + iterated_terms)
+            + motion.of_others(block),
         }
         solutions.append(
             Solution(dofs=part.dofs, excitation=part.excitation, **batch.take(fields, 0))
@@ -162,7 +166,11 @@ class _Block:
     index: np.ndarray
 
     def __init__(self, part: Part, position: np.ndarray, linked: Dofs) -> None:
-        """Linearise a part about a position (1, dofs), and retain the DOFs on which links act."""
+        """Linearise a part about a position (1, dofs), and retain the DOFs on which links act.
+
+        The part is a body or a link between bodies. The `linked` DOFs and those of iterated forces,
+        such as drag, remain unknowns of the equations. The solver may condense the others.
+        """
         self.part = part
         cases = part.excitation.batched()
         terms, iterated, retained = linearised(part.forces, part.dofs, position, cases, linked)
@@ -183,7 +191,12 @@ class _Equations:
     def __init__(
         self, bodies: Sequence[Part], links: Sequence[Part], dofs: Dofs, position: np.ndarray
     ) -> None:
-        """Linearise all parts about a position (1, dofs), and number the coupled unknowns."""
+        """Linearise all parts about a position (1, dofs), and number the coupled unknowns.
+
+        Links, such as mooring lines, connect the bodies. The level of a body is its distance,
+        counted in links, from a body at the edge of the farm. Each part's DOFs that are retained
+        after its condensation are the unknowns.
+        """
         self.dofs = dofs
         self.position = position
         linked = tuple(dof for link in links for dof in link.dofs)
@@ -259,8 +272,9 @@ class _Motion:
     ) -> None:
         """Assemble and factorise the coupled equations, and solve them for the waves.
 
-        `systems` holds the result of `Equations.with_terms` for each part, and `mean` (1, dofs) is
-        the mean position of all bodies.
+        For each body or link, `systems` holds its dynamic stiffness and loads [Z | F] with the
+        shape (dofs, dofs + inputs, 1, frequencies), and the amplitudes (1, inputs, frequencies) of
+        its inputs. `mean` (1, dofs) is the mean position of all bodies.
         """
         first = equations.blocks[0]
         self.equations = equations
@@ -274,7 +288,7 @@ class _Motion:
         self.spectra = {}  # cross spectra of these loads, if there are any
 
         headings, frequencies = first.part.phase.shape
-        coupled = Band(equations.level, frequencies)
+        coupled = Band(equations.level, frequencies)  # an empty block tridiagonal matrix
         wave_loads = np.zeros((frequencies, len(equations.level), headings), dtype=complex)
         for block, (system, amplitudes) in systems.items():
             # The columns are the retained DOFs, the waves and the local inputs.
@@ -313,13 +327,18 @@ class _Motion:
         return self.known[block]
 
     def _of_block(self, block: _Block) -> Motion:
-        """Return the motion of a part due to waves, its local inputs and those of other bodies."""
-        index = block.index
+        """Return the motion of a part due to waves, its local inputs and those of other bodies.
+
+        The local inputs are the part's own wind and incoherent forces. `factors.inverse_at` gives
+        the receptance (frequencies, dofs, dofs) of its DOFs in the coupled system.
+        """
+        index = block.index  # positions of the part's free DOFs among the coupled unknowns
         factors = self.factors
         retained = block.equations.retained
         free = tuple(retained[k] for k in block.rows)
 
         loads = self.loads[block]
+        # Dividing by the phase refers the motion to the waves at this part.
         to_waves = self.to_waves[:, index] / block.part.phase.T[:, None]
         to_local = factors.inverse_at(index) @ loads if loads.size else loads
         to_others = self._motion_due_to_others(block)  # per uncorrelated input whose PSD is 1
@@ -341,6 +360,8 @@ class _Motion:
 
         It is the factor F (frequencies, dofs, components) of the cross spectra F Fᴴ.
         """
+        # `self.spectra` has the cross spectra of these loads for each part that has any, and
+        # `without_waves` those of the motion that they cause together.
         other_loaded_parts = self.spectra.keys() - {block}
         if not other_loaded_parts:
             return np.zeros((len(self.omega), len(block.index), 0))

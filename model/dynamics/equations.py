@@ -50,6 +50,7 @@ class Equations:
         omega: np.ndarray,
         spectra: np.ndarray,
     ) -> None:
+        """Eliminate all but the `retained` DOFs from the `constant` terms in advance."""
         self.dofs = dofs
         self.retained = retained
         self.constant = constant
@@ -57,8 +58,10 @@ class Equations:
         self.order = (*retained, *(dof for dof in dofs if dof not in retained))
         self.omega = omega
         self.weights = integration_weights(omega)
+        # The RMS amplitude √(S Δω) of each wave or wind input in each frequency bin.
         self.amplitude = np.sqrt(spectra * self.weights)
         self.condensed, self.recovery = self._condense()
+        # The cross spectra of the random forces that are uncorrelated with these inputs.
         self.incoherent = LinearTerms(residual_psd=constant.residual_psd).reindexed(dofs, retained)
         self.hold(LinearTerms())  # assembles `system`, as yet without iterated terms
 
@@ -117,7 +120,11 @@ class Equations:
         return folded
 
     def _add(self, system: np.ndarray, terms: LinearTerms) -> np.ndarray:
-        """Add terms in place to [Z | F], where Z = K + iω B - ω² M + ..., and return it."""
+        """Add terms in place to [Z | F], where Z = K + iω B - ω² M + ..., and return it.
+
+        `system` is (dofs, dofs + inputs, cases, frequencies), whereas the terms have their cases
+        and frequencies first. F has one column for each wave or wind input.
+        """
         size = len(system)
         for part, matrix, factor in (
             (system.real, terms.stiffness, 1.0),
@@ -170,7 +177,11 @@ class Equations:
         return self._add(self.system.copy(), terms), self.system_amplitude
 
     def solve(self, terms: LinearTerms) -> Motion:
-        """Return the motion of the retained DOFs with terms in addition to the held ones."""
+        """Solve Z x = F for the retained DOFs, with the `terms` of the current iteration added.
+
+        `self.system` is [Z | F] with the constant terms and with `self.held`, the terms that
+        several iterations have in common.
+        """
         size = len(self.retained)
         system, amplitude = self.system, self.system_amplitude
         mean = reindex(self.mean_position(terms), self.dofs, self.retained)

@@ -269,7 +269,7 @@ class Force:
     def in_time(
         self, record: PeriodicRecord, position: np.ndarray, result: Any
     ) -> LinearTerms | NonlinearForce:
-        """Return the force in a record, about the equilibrium position (1, dofs).
+        """Return the force for a time series, about the equilibrium position (1, dofs).
 
         The `result` is that of its linearisation in the sea state of the record, if it is iterated.
         By default the force keeps that linearisation, or returns itself if it is nonlinear.
@@ -282,7 +282,8 @@ class Force:
         if isinstance(self, NonlinearForce):
             return self
         terms = self.linearise(position, record.grid.batched())
-        # Unless a force overrides `result`, that holds its converged coefficients.
+        # Unless the force overrides the method `result`, the argument `result` holds its converged
+        # coefficients. With an axis of load cases added, they give the linear terms.
         if isinstance(terms, LinearisedForce) and type(terms).result is LinearisedForce.result:
             terms = terms.terms(batch.take(result, np.newaxis))  # type: ignore[arg-type]
         # The inputs after the wave headings are wind, which a record does not contain.

@@ -79,7 +79,8 @@ def solve_periodic(
     """Return the periodic response of forces to a record, by harmonic balance.
 
     The motion solves x = Z⁻¹ (F + r(x)), with the linear terms Z and F and the nonlinear residuals
-    r. Each pass evaluates the weak residuals once, and iterates the others to convergence.
+    r. A residual is weak if it depends little on the motion. Each pass evaluates the weak residuals
+    once, and iterates the others to convergence.
 
     Parameters
     ----------
@@ -146,7 +147,7 @@ def solve_periodic(
     # Each pass updates `motion`, so the return values are not needed here.
     for tolerance in TOLERANCES:
         next_pass(motion, tolerance)
-    if any(part.repeated for part in nonlinear):
+    if any(part.repeated for part in nonlinear):  # some weak residuals need further passes
         _fixed_point(
             next_pass,
             motion,
@@ -176,6 +177,7 @@ def _split_forces(
     """Return the sum of all linear terms in a record, and the nonlinear forces with their DOFs.
 
     The sum includes the `linear_part` of each nonlinear force, so only its residual remains.
+    `results` holds each force's result of the spectral solution in the same sea state, by name.
     """
     terms = LinearTerms()
     nonlinear: dict[NonlinearForce, Dofs] = {}
@@ -222,7 +224,11 @@ class _TrialDamping(NonlinearForce):
     """
 
     def __init__(self, terms: LinearTerms, start: InitialPosition, record: PeriodicRecord) -> None:
-        """Choose a diagonal damping for the DOFs that the initial position prescribes."""
+        """Choose a diagonal damping for the DOFs that the initial position prescribes.
+
+        The damping only helps a free decay to converge. It is added to the linear terms, and
+        `residual` cancels it, so the solution does not change.
+        """
         assert terms.mass is not None
         assert terms.stiffness is not None
         critical = 2 * np.sqrt(np.abs(np.diag(terms.mass) * np.diag(terms.stiffness)))
@@ -243,8 +249,9 @@ def _pull_to_start(
 ) -> Callable[[NDArray], NDArray]:
     """Return a function that corrects a motion (harmonics, dofs) to rest at `start` at time zero.
 
-    Before time zero, the forces exp(t / τ) and t exp(t / τ) act along each row. Their phases differ
-    at every frequency, so together they can give any mode any position and velocity.
+    `start` prescribes the values of the combinations `start.rows` (combinations, dofs) of the DOFs.
+    Before time zero, the forces exp(t / τ) and t exp(t / τ) act along each. Their phases differ at
+    every frequency, so together they can give any mode any position and velocity.
     """
     omega = record.omega
     exponential = 1 / (1 - 1j * omega * _PULL_RISE * record.time_scale)  # its Fourier transform

@@ -53,7 +53,9 @@ class Iterate:
     ) -> None:
         """Begin with the initial coefficients of a force.
 
-        Its terms are expressed on the `retained` DOFs, and checked against `Excitation.sizes`.
+        `position` (cases, dofs) is where the force is linearised. Its terms are expressed on the
+        `retained` DOFs. Their shapes are checked against `sizes`, the numbers of load cases "b",
+        frequencies "n" and inputs "r", and against the number of DOFs "d".
         """
         self.force = force
         self.linearised = linearised
@@ -113,16 +115,20 @@ class IteratedEquations(Protocol):
 def converge(
     equations: IteratedEquations, iterates: Sequence[Iterate], settings: Settings
 ) -> tuple[Any, Any, dict[str, Convergence]]:
-    """Return the final motion, the terms of stage 1 in it, and the convergence of each force.
+    """Iterate the statistical linearisation of all forces until it agrees with the motion.
 
-    Stage 1 converges to `settings.tolerance`. The higher stages are corrections to it and converge
-    to the square root of that tolerance, which also suffices for stage 1 while they change.
+    Forces of stage 1, such as the hull drag, are updated in every step and converge to
+    `settings.tolerance`. Higher stages, such as line dynamics, are corrections and converge to its
+    square root, which also suffices for stage 1 while they change.
+
+    Returns the final motion, the summed linear terms of stage 1, and each force's convergence.
     """
     first_stage = [item for item in iterates if item.linearised.stage <= 1]
     higher_stages = [item for item in iterates if item.linearised.stage > 1]
     coarse_tolerance = np.sqrt(settings.tolerance)
     limit = settings.max_iterations
     mixer = _Anderson(count=len(equations.amplitude))
+    # `hold` keeps the summed terms of the higher stages in all following solutions.
     equations.hold(equations.total(higher_stages))
     motion = equations.solve(equations.total(first_stage))
     for tolerance in (coarse_tolerance, settings.tolerance):
@@ -132,6 +138,7 @@ def converge(
                 changed = _update_higher_stage(higher_stages, motion, coarse_tolerance, limit)
                 if not changed.any():
                     break
+                # Anderson acceleration must take no difference across this change of the equations.
                 mixer.interrupt(changed)
                 equations.hold(equations.total(higher_stages))
             motion = equations.solve(equations.total(first_stage))
@@ -178,9 +185,11 @@ def _update_first_stage(
 def _update_higher_stage(
     iterates: Sequence[Iterate], motion: Motion, tolerance: float, limit: int
 ) -> np.ndarray:
-    """Update the lowest of the higher stages that has not converged.
+    """Linearise again the forces of the lowest stage above 1 that has not converged.
 
-    The result (cases,) tells in which load cases any coefficients have changed.
+    The stage of a force is its place in the order of updates. A load case is pending while its
+    residual exceeds the `tolerance` and it has had fewer than `limit` updates. The result (cases,)
+    tells in which load cases any coefficients have changed.
     """
     changed = np.zeros(len(motion.mean), dtype=bool)
     for stage in sorted({item.linearised.stage for item in iterates}):

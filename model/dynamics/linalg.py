@@ -102,7 +102,11 @@ def _eliminate(
 
 @kernel
 def _divide_row(work: np.ndarray, k: int, factor: np.ndarray) -> None:
-    """Divide row k of the work array of `_eliminate` by its pivot, to the right of the pivot."""
+    """Divide row k of the work array of `_eliminate` by its pivot, to the right of the pivot.
+
+    `work` is (rows, columns, real and imaginary part, lanes), with one system in each lane.
+    `factor` (2, lanes) is scratch space for the reciprocal of the pivot.
+    """
     for lane in range(work.shape[3]):  # factor = 1 / (x + iy)
         x, y = work[k, k, _RE, lane], work[k, k, _IM, lane]
         square = np.float64(x) * x + np.float64(y) * y

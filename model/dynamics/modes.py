@@ -406,7 +406,7 @@ def _undamped_modes(
         # Re + Im turns a complex conjugate pair of vectors into two independent real shapes.
         values, shapes = unsymmetric_values.real[order], (vectors.real + vectors.imag)[:, order]
     _require_restoring(dofs, mass, stiffness, values, shapes)
-    restrained = values > DRIFT**2
+    restrained = values > DRIFT**2  # natural periods below one hour
     return np.sqrt(values[restrained]), shapes[:, restrained]
 
 

@@ -131,6 +131,7 @@ class Solution:
         omega = self.excitation.omega
         size = len(self.retained)
         zeros = np.zeros((*self.offset.shape[:-1], 1, size, size))  # the shape, even without terms
+        # Statistically linearised forces, such as drag, are stored on the `retained` DOFs only.
         iterated = self.linearised.impedance(omega, index) + zeros
         iterated = reindex(iterated, self.retained, self.dofs, -2, -1)
         return self.constant.impedance(omega, index) + iterated
@@ -237,6 +238,7 @@ def _solve_chunk(
     reduced = equations.folded(distinct_inputs) if folding_pays else equations
     motion, terms, convergence = converge(reduced, iterates, settings)
     if reduced is not equations:  # the transfer functions of the single inputs are still needed
+        # The converged forces are those that `reduced` has assembled (`held`), plus `terms`.
         equations.hold(reduced.held)
         motion = equations.solve(terms)
     return solution_fields(equations, motion, iterates) | {
@@ -326,7 +328,10 @@ def total_terms(parts: Sequence[tuple[Dofs, LinearTerms]], dofs: Dofs) -> Linear
 def linear_terms(
     forces: Sequence[Force], dofs: Dofs, position: np.ndarray, excitation: Excitation
 ) -> LinearTerms:
-    """Return the sum of forces about a position (dofs,), with their initial coefficients."""
+    """Return the summed linear terms of forces about a position (dofs,), without iterating.
+
+    A force that depends on the response, such as drag, takes its starting coefficients.
+    """
     excitation = excitation.batched()
     constant, iterated, _ = linearised(forces, dofs, position[None], excitation)
     total = total_terms(constant, dofs)

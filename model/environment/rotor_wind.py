@@ -252,6 +252,8 @@ def _harmonic_spectra(
     `offset` is the distance from that harmonic [rad/s]. The thrust takes the wind's azimuthal mode
     of the same order. The rotating lever of a moment makes it take the two neighbouring modes.
     """
+    # Each table gives an azimuthal Fourier mode of the coherence exp(-rate distance), summed over
+    # pairs of radii with their weights in that load.
     thrust, moment = rotor.mode_tables
     rate = coherence_rate(wind, offset)
     coherence = [thrust(order, rate), moment(order - 1, rate) + moment(order + 1, rate)]

@@ -457,7 +457,11 @@ def _enhancement(x: NDArray, gamma: NDArray | float) -> NDArray:
 
 
 def _exact_factor(n: float, m: float, gamma: float) -> float:
-    """Return the factor that restores the area of a `_unit_shape` after its peak enhancement."""
+    """Return the factor that restores the area of a `_unit_shape` after its peak enhancement.
+
+    The shape is proportional to x⁻ⁿ exp(-(n / m) x⁻ᵐ), with x = ω / ω_p. JONSWAP's enhancement by
+    `gamma` has the width 0.07 below the peak and 0.09 above it.
+    """
     if gamma == 1:
         return 1.0
     added_area = 0.0

@@ -186,13 +186,17 @@ class HullModes:
     """
 
     def __init__(self, hull: ElasticHull, hydro: HydroCoefficients, mooring: MooringSystem | None):
-        """Place the masses and the strips on the frame, and reduce it to its modes."""
+        """Place the masses and the strips on the frame, and reduce it to its modes.
+
+        The modes are deformations relative to the mean axes, the mass-weighted best fit of a rigid
+        motion to the hull. Each mass is fixed to the section of the frame nearest to its anchor.
+        """
         self.hull = hull
         self.hydro = hydro
         self.mooring = mooring
         mesh = hull.frame.mesh
 
-        # An influence field jumps at its section, so no strip may span one.
+        # The virtual displacement that gives a section load jumps there, so no strip may span it.
         output_nodes = [
             mesh.ends[element, index // 6] for element, index in self._at_ends(hull.outputs)
         ]
@@ -234,13 +238,18 @@ class HullModes:
         mesh = self.hull.frame.mesh
         with_axes = rigid_motion(self.points)
         momentum = self.mass @ with_axes
+        # `work_of` gives Uᵀ M N, and `work` below gives Nᵀ M N.
         coupling = mesh.unit.work_of(self.points, self.anchors, momentum) @ rigid
         mass = mesh.mass_matrix(self.points, self.anchors, self.mass) - coupling - coupling.T
         mass += rigid.T @ work(with_axes, momentum) @ rigid
         return mass
 
     def _collect_masses(self) -> None:
-        """Gather all masses and added masses in `points`, `anchors`, `mass` and `weight`."""
+        """Gather all masses and added masses in `points`, `anchors`, `mass` and `weight`.
+
+        Each mass matrix (6, 6) refers to its point, and is fixed to the section of the frame that
+        is nearest to its anchor.
+        """
         beam_masses = (AttachedMass(body.centre, body) for body in self.hull.frame.mesh.masses)
         anchors, bodies = zip(*beam_masses, *self.hull.masses, strict=True)
         mass = np.zeros((len(bodies), 6, 6))
@@ -262,8 +271,9 @@ class HullModes:
     def _weights_of_mean_axes(self) -> tuple[NDArray, NDArray, NDArray]:
         """Return points and anchors (points, 3), and the weights (points, 6, 6) of the mean axes.
 
-        The axes are the least-squares fit x = Σ Wᵀ u to the motions u of the points. With their
-        masses M and rigid motions N, the weights are W = M N (Σ Nᵀ M N)⁻¹.
+        The mean axes follow the rigid motion x = Σ Wᵀ u that best fits the motions u of the points,
+        each of which is fixed to the frame at its anchor. With their masses M and rigid motions N,
+        the weights are W = M N (Σ Nᵀ M N)⁻¹.
 
         The nonlinear moorings act on these axes. Stiff tendons must find their fairleads there, so
         a fairlead counts as the mass K / ω₀² that resists a wave as much as its lines do.

@@ -136,6 +136,8 @@ class Fields:
         """
         anchors = np.reshape(points if anchors is None else anchors, (-1, 3))
         element, at_node, shapes = self.mesh.sampling(np.reshape(points, (-1, 3)), anchors)
+        # An influence field jumps at its section, so the end motions just `inside` an element can
+        # differ from the `nodal` ones. A point at a node takes the latter.
         return shapes @ np.stack([self.inside, self.nodal])[at_node, element]
 
     def work_of(self, points: NDArray, anchors: NDArray, loads: NDArray) -> NDArray:
@@ -434,6 +436,9 @@ class FrameMesh:
         A section load is given by its element, and by its index among the twelve loads on the
         ends. It is the load of the part towards the end on that towards the start, so that tension
         is positive.
+
+        A field is a displacement of the whole frame. The work of any loads on an influence field
+        equals the section load that they cause.
         """
         element, index = np.reshape(loads, (-1, 2)).astype(int).T
         at_start = index < 6

@@ -72,6 +72,7 @@ class HullLoads(Force):
         self.low_frequency = low_frequency
 
         # The motion per DOF at each place where a load acts.
+        # An anchor is the point at which a mass or a potential-flow body is fixed to the frame.
         self.at_fairleads = body.displacement(modes.fairleads)[..., _ELASTIC]
         self.at_masses = body.motion(modes.points, modes.anchors)
         self.at_strips = body.displacement(modes.in_waves.position) if modes.in_waves else None
@@ -87,6 +88,7 @@ class HullLoads(Force):
         # that way. The mean axes would not serve, because tendons draw them to their fairleads.
         self.momentum = work(self.at_masses[..., _RIGID], modes.mass @ self.at_masses)
         self.rigid_fit = np.linalg.solve(self.momentum[:, _RIGID], self.momentum)
+        # If potential flow gives only the resultant, strip theory estimates its distribution.
         if modes.in_waves and modes.hull.is_estimated:
             # The potential flow acts on the rigid fit, and the strips on the remaining motion.
             self.flows.append((modes.hydro, self.rigid_fit))
@@ -99,10 +101,14 @@ class HullLoads(Force):
 
     @cached_property
     def constant(self) -> ConstantMatrices:
-        """Return structure, masses, added mass at infinite frequency, weight and hydrostatics."""
+        """Return the hull's modal matrices with added mass A∞, weight and hydrostatics.
+
+        The mask `beyond_rigid` removes the 6 × 6 platform block, which the rigid model has.
+        """
         modes, hydro, platform = self.modes, self.modes.hydro, self.platform
 
-        # What the point masses lack of the rigid hull's mass is distributed as they are.
+        # The point masses give Σ Jᵀ m J, with their motions J. What they lack of the rigid hull's
+        # mass moves with `rigid_fit` (6, dofs), the rigid motion of equal momentum to each DOF.
         rigid = rigid_mass(platform.mass, platform.centre, platform.inertia)
         missing = rigid + infinite_added_mass(hydro) - self.momentum[:, _RIGID]
         mass = work(self.at_masses, modes.mass @ self.at_masses)
@@ -110,8 +116,8 @@ class HullLoads(Force):
 
         force, stiffness = self._vertical_loads()
         for (anchor, body), motion in zip(modes.hull.bodies, self.at_bodies, strict=True):
-            # `_vertical_loads` has the stiffness of the buoyancy at the anchor. That of an equal
-            # weight removes it from the hydrostatic matrix, so that it counts only once.
+            # `_vertical_loads` has the stiffness of the buoyancy at the body's attachment point,
+            # `anchor`. That of an equal weight removes it from the hydrostatic matrix.
             lever = weight_stiffness(hydro.density * (body.volume or 0.0), anchor, hydro.gravity)
             stiffness += motion.T @ (body.hydrostatic_stiffness + lever) @ motion
         if modes.in_still_water:
@@ -119,7 +125,7 @@ class HullLoads(Force):
             force += buoyancy
             stiffness += restoring
 
-        modal = slice(6, 6 + len(modes.dofs))  # without the influence fields
+        modal = slice(6, 6 + len(modes.dofs))  # the rows of section loads follow the modes
         damping = np.zeros_like(stiffness)
         damping[modal, modal] = modes.damping
         stiffness[modal, modal] += modes.stiffness
@@ -142,13 +148,15 @@ class HullLoads(Force):
         """
         modes, hydro, platform = self.modes, self.modes.hydro, self.platform
 
-        # The platform's weight works on the rigid fit, and the weights of its parts on the rest.
+        # `rigid_fit` (6, dofs) is the rigid motion with the same momentum as each DOF. The whole
+        # platform's weight works on that motion, and the weights of its parts on the rest.
         translation = self.at_masses[:, :3]
         displacements = [
             translation - translation[..., _RIGID] @ self.rigid_fit,
             point_motion([platform.centre]) @ self.rigid_fit,
         ]
         forces = [-np.outer(modes.weight, _UP), -platform.mass * hydro.gravity * _UP[None]]
+        # The anchor of a body is the point at which it is attached to the beam frame.
         for anchor, body in modes.hull.bodies:
             buoyancy = hydro.density * hydro.gravity * (body.volume or 0.0)
             centre = np.append(np.asarray(body.centre_of_buoyancy)[:2], anchor[2])
@@ -201,6 +209,7 @@ class HullLoads(Force):
         """Return force (dofs,) and stiffness (dofs, dofs) of the lines on the undeformed hull."""
         assert self.modes.lines is not None
         # Each fairlead is a floater of its own, moved by the platform and by the modes.
+        # `at_fairleads` (fairleads, 3, modes) is its displacement in each elastic mode.
         count = len(self.at_fairleads)
         state = mooring_state(self.modes.lines, np.tile(position[_RIGID], count))
         line_force = state.force.reshape(count, 6)[:, :3]
@@ -208,6 +217,7 @@ class HullLoads(Force):
         motion[..., _RIGID] = np.eye(6)
         motion[:, :3, _ELASTIC] = self.at_fairleads
 
+        # The mask `beyond_rigid` removes the 6 × 6 platform block, which the rigid model has.
         jacobian = motion.reshape(6 * count, -1)
         stiffness = jacobian.T @ state.stiffness @ jacobian * self.beyond_rigid
         stiffness += geometric_stiffness(motion[:, :3], line_force)
@@ -219,10 +229,11 @@ class HullLoads(Force):
         return force, stiffness
 
     def linearise(self, position: NDArray, excitation: Excitation) -> LinearTerms:
-        """Return the wave loads, the radiation memory, and the lines."""
+        """Return wave excitation, radiation and mooring stiffness of the hull's elastic modes."""
         omega, heading, hydro = excitation.omega, excitation.heading, self.modes.hydro
         _, line_stiffness = self.static(position)
         terms = LinearTerms(stiffness=line_stiffness)
+        # `in_waves` are the strips of the members on which Morison's inertia force acts.
         if self.modes.in_waves and len(heading):
             force = wave_force_on(
                 self.modes.in_waves,
@@ -235,7 +246,8 @@ class HullLoads(Force):
             )
             terms += LinearTerms(excitation=force.transpose(1, 2, 0))
 
-        # Each potential-flow body is projected on the DOFs. Influence fields only have rows.
+        # Each potential-flow body is projected on the DOFs by its `motion` (6, dofs). Section loads
+        # are outputs, with rows but no columns. The mask removes the rigid hull's own 6 × 6 block.
         columns = 6 + len(self.modes.dofs)
         beyond_rigid = self.beyond_rigid[:, :columns]
         for coefficients, motion in self.flows:

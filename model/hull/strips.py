@@ -94,10 +94,11 @@ def _with_ideal_flow(
 def hydrostatic_elements(
     members: Members, hydro: HydroCoefficients, nodes: NDArray, *, estimate: bool
 ) -> InertiaElements | None:
-    """Return elements whose `inertia` and `pressure_area` give the load of any linear pressure.
+    """Return the strips that distribute the hydrostatic pressure over the members.
 
-    A member is a closed body with Cb times its section. The strips end at the `nodes` [m]. Members
-    in the potential flow are included only with `estimate`.
+    Their `pressure_area` gives the force per pressure, and their `inertia` that of its gradient. A
+    member is a closed body whose section is scaled by its buoyancy coefficient Cb. The strips end
+    at the `nodes` [m]. Members in the potential flow are included only with `estimate`.
     """
     closed = [
         StripMember.of(

@@ -134,6 +134,8 @@ def rao_errors(hydro: HydroCoefficients) -> NDArray | None:
     The RAOs solve (-ω² (M + A) + iω B + C) x = X with the file's own coefficients. The result is
     None unless the file has RAOs, mass, stiffness and excitation.
     """
+    # The RAOs that the diffraction program has printed. They refer to a reference point of the
+    # body, whose motion per motion of the origin is `printed.motion` (6, 6).
     printed = hydro.contents.motions
     stiffness = hydro.hydrostatic_stiffness
     if printed is None or printed.mass is None or stiffness is None or hydro.heading is None:

@@ -90,7 +90,7 @@ class SecondOrderInRecord(Force, NonlinearForce):
     weak = True
 
     def residual(self, motion: np.ndarray) -> np.ndarray:
-        """Return the forces (frequencies, 6), which do not depend on the motion."""
+        """Return the amplitudes (harmonics, 6) of the second-order wave forces, for any motion."""
         record = self.record
         step = record.time()[1]
         by_heading = record.series(record.waves)  # elevations (times, headings)

@@ -67,6 +67,7 @@ def hull_flow(panels: ArrayLike, sunk: ArrayLike | None = None) -> HullFlow:
         The panels for infinite frequency, with any deck at still water lowered below it [m].
     """
     panels = np.asarray(panels, dtype=float)
+    # The free surface acts as a rigid lid at zero frequency, and has φ = 0 at infinite frequency.
     lid, open_surface = _potentials(panels)
     if sunk is not None:
         _, open_surface = _potentials(np.asarray(sunk, dtype=float))

@@ -163,10 +163,12 @@ class QTF:
         """Return the QTF T of one heading [rad] with the products T Tᴴ that force spectra need."""
         transfer = self.on_grid(heading)
         peak = np.abs(transfer).max(axis=(0, 1))
+        # Loads that are mere noise beside the largest force or moment are dropped.
         dofs = np.flatnonzero(peak > _NOISE * largest_of_kind(peak))
         transfer = transfer[..., dofs]
 
-        # Arrange T as (force frequencies, grid, dofs).
+        # Each wave ω and its partner ω' cause a force at their difference or sum frequency. Arrange
+        # T(ω', ω) as (force frequencies, waves ω, dofs).
         wave = np.arange(len(self.grid))
         partner = self.pairs(wave + 1) - 1  # `pairs` pads with 0, so this is -1 outside the grid
         paired = np.where(partner[..., None] < 0, 0j, transfer[partner, wave])

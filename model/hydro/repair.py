@@ -191,6 +191,8 @@ def _repair_asymmetry(tables: Tables) -> None:
 
     for name in ("added mass", "radiation damping"):
         values = tables.by_name[name]
+        # Entry (i, j) is measured against √(d_i d_j), where d is the peak of the diagonal over all
+        # frequencies without spikes (`magnitude`), or the local value if that is larger.
         scale = np.sqrt(np.maximum(magnitude(_diagonal(values)), np.abs(_diagonal(values))))
         asymmetry = np.abs(values - values.mT) / (scale[:, :, None] * scale[:, None, :])
         stands_out = asymmetry > ASYMMETRY + 5 * mean_of_neighbours(asymmetry)
@@ -244,7 +246,9 @@ def _repair_spikes(tables: Tables) -> None:
     threshold = np.full((len(omega), 1, 1), SPIKE_HEIGHT)
     threshold[[0, -1]] = 2.0  # at the ends, the curve is extrapolated
 
-    # A spike is high beside the variation of its coefficient, and has smooth neighbours.
+    # A spike departs from the line through its neighbours by much of its coefficient's variation
+    # over all frequencies, and by far more than their curvature explains. `magnitude` is the peak
+    # over the frequencies, without single spikes.
     complex_mass = tables.added_mass - 1j * tables.damping / omega[:, None, None]
     diagonal = _diagonal(complex_mass)
     variation = magnitude(diagonal - np.median(diagonal.real, axis=0)) + 0.05 * magnitude(diagonal)

@@ -136,6 +136,8 @@ class LinearOutputs:
         """
         if excitation.wind_loads is None:
             return self.wind[:, :count, None]
+        # `wind_loads` (frequencies, turbine loads, inputs) depends on the frequency. `of_turbine`
+        # combines these loads into channels, with the weights `turbine_rows`.
         feedthrough = np.moveaxis(self.of_turbine(excitation.wind_loads[..., :count]), 0, -1)
         # Channels that do not come from the turbine keep their constant coefficients.
         not_of_turbine = ~self.turbine_rows.any(axis=1, keepdims=True)
@@ -323,7 +325,8 @@ def join_outputs(parts: Sequence[LinearOutputs]) -> LinearOutputs:
         key: np.concatenate([getattr(part, key) for part in parts], axis)
         for key, axis in _CHANNEL_AXIS.items()
     }
-    # Parts without a turbine have no columns for its rows, and get zeros.
+    # `turbine_rows` (channels, turbine loads) has the weight of each load of the turbine in each
+    # channel. Parts without a turbine have no columns, and are padded with zeros.
     count = max(part.turbine_rows.shape[1] for part in parts)
     rows = (np.pad(p.turbine_rows, [(0, 0), (0, count - p.turbine_rows.shape[1])]) for p in parts)
     return replace(
@@ -444,7 +447,11 @@ class DynamicChannels:
     """
 
     def __init__(self, outputs: LinearOutputs, response: Response) -> None:
-        """Find the indices of these channels, and compute their output matrix."""
+        """Find the channels that are not polynomials in ω, and compute their output matrix.
+
+        These are the channels of frequency-dependent forces such as dynamic mooring lines. If the
+        turbine has unsteady aerodynamics (`lag`), all channels are treated in this way.
+        """
         forces = (force for force in outputs.force_channels(response) if force.dynamic is not None)
         matches = (force.among(outputs.names) for force in forces)
         of_forces = {k for channels, _ in matches for k in channels}
@@ -483,6 +490,8 @@ def _transfer(outputs: LinearOutputs, response: Response, dynamic: DynamicChanne
     """
     motion = response.motion
     omega = response.excitation.omega
+    # For most channels, C is a polynomial in ω. `dynamic` handles the others: those of forces such
+    # as dynamic lines or, with unsteady aerodynamics, all channels.
     if dynamic.all:
         transfer = dynamic.motion_transfer()
     else:
@@ -528,6 +537,7 @@ def _incoherent_spectra(
     psd = np.zeros((*spectra.shape[:-2], len(outputs.names)))
     if not np.any(spectra):
         return psd
+    # `dynamic` handles the channels that are not such polynomials in ω, which may be all.
     if dynamic.all:
         return dynamic.incoherent()
 
@@ -673,6 +683,7 @@ def _turbine_outputs(system: System, mean: MeanPosition, turbine: LinearTurbine)
         wind=turbine.wind_loads[of_channels],
         mean=mean_load,
     )
+    # The lag is the frequency-dependent load of dynamic inflow and unsteady aerofoils.
     lag = partial(_lag, turbine, system.dofs) if turbine.has_lag else None
     return replace(outputs, turbine_rows=np.eye(len(loads.force))[of_channels], lag=lag)
 

@@ -52,6 +52,8 @@ class Contemporaneous:
         `name` is that channel, and `side` is `MAXIMUM` or `MINIMUM`.
         """
         k = self.names.index(name)
+        # `values[side, k]` has all channels at the extreme of k, and `slope[k]` their regression on
+        # k.
         values = self.values[side, k] + self.slope[k] * (level - self.values[side, k, k])
         by_name = dict(zip(self.names, values.tolist(), strict=True))
 
@@ -166,8 +168,8 @@ def _likeliest_direction(mean: NDArray, covariance: NDArray, magnitude: float) -
 def at_extremes(records: Sequence[Mapping[str, NDArray]], names: Sequence[str]) -> NDArray:
     """Return the values of all named channels and resultants at the extremes of each.
 
-    A record holds the time series of the channels. The result (records, 2, names, names) has the
-    layout of `Contemporaneous.values` for each record.
+    A record holds the time series of the channels. Element [record, side, i, j] of the result is
+    channel j at the maximum (side 0) or the minimum (side 1) of channel i.
     """
     samples = []
     for record in records:
@@ -184,6 +186,8 @@ def sampled_contemporaneous(
     Each extreme is the mean over a number `most_severe` of the worst records. The other channels
     are those of the record whose extreme is nearest to that mean. An average over a few records
     would mix different phases of a transient.
+
+    `samples[record, side, i, j]` is channel j at the maximum (side 0) or minimum (1) of channel i.
     """
     extremes = samples.diagonal(axis1=-2, axis2=-1)  # (records, maximum and minimum, channels)
     levels = _SIGNS * np.sort(_SIGNS * extremes, axis=0)[-most_severe:].mean(axis=0)

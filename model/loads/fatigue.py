@@ -98,6 +98,7 @@ def range_distribution(
     has_variance = m[..., 0] > 0
     m0, m1, m2, m4 = (np.where(has_variance, m[..., k], 1.0) for k in range(4))
     irregularity = np.clip(m2 / np.sqrt(m0 * m4), 1e-12, 1.0)
+    # Each method describes the amplitude over σ as a weighted sum of Weibull distributions.
     weight, scale, shape = _PARTS[method](m0, m1, m2, m4, irregularity)
     rate = np.sqrt(m2 / m0 if method == "narrow_band" else m4 / m2)  # of upcrossings or of peaks
 
@@ -239,7 +240,7 @@ def damage_rate(ranges: RangeDistribution, curve: SNCurve, factor: float = 1.0) 
     Returns
     -------
     (...) array
-        [1/s]
+        Damage rate [1/s]; a damage of 1 is failure.
     """
     steep = (factor / MEGAPASCAL) ** curve.slope * 10**-curve.intercept
     damage = steep * range_moment(ranges, curve.slope)

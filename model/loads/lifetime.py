@@ -72,7 +72,8 @@ def _incoherent_moments(outputs: LinearOutputs, response: Response) -> np.ndarra
     """Return the moments (..., 4, channels) due to motions that no input causes linearly.
 
     For a channel Σ (iω)ʲ Rⱼ x with real Rⱼ, the moment of order n is Σ Rⱼ Re{iʲ⁻ᵏ Mₙ₊ⱼ₊ₖ} Rₖᵀ,
-    where M are the moments of the cross spectra of x. Only `DynamicChannels` need their spectra.
+    where M are the moments of the cross spectra of x. R₀, R₁ and R₂ multiply position, velocity
+    and acceleration. `DynamicChannels` lack this form, so their spectra are integrated instead.
     """
     omega = response.excitation.omega
     spectra = response.incoherent

@@ -118,7 +118,7 @@ def cable_loads(
 ) -> list[CableLoads]:
     """Return the loads along the lines with bending stiffness, with extremes in a duration [s].
 
-    The other arguments are those of `tension_along`.
+    `state` is the static state of the moorings at the mean position of the `response`.
     """
     omega = response.excitation.omega
     # The weights (frequencies, 2) give the spectral moments m0 and m2 in Hz.
@@ -126,6 +126,8 @@ def cable_loads(
     cables = []
     for mesh, motion, grid in _legs(system, state, response, system.cables):
         curvature, curvature_max = _curvature(mesh, motion, grid, response, weights, duration)
+        # The transfer functions of the element tensions, interpolated to the response's
+        # frequencies.
         tension = _on_grid(_tension(system, mesh, motion, grid), grid, response)
         for k in mesh.lines[system.cables[mesh.lines]]:
             on_cable = mesh.line == k
@@ -175,6 +177,7 @@ def _legs(
             leg, waves = shapes[key][k], legs.waves[design, k]
             # Of all drives, only the waves move the water, and only the platform the fairleads.
             wave_columns = slice(leg.shapes.shape[-1], None)  # they follow those of the shapes
+            # `legs.motion` is that of the nodes relative to the water, hence the minus sign.
             water = -legs.motion[design, k, ..., wave_columns] @ waves[:, None]
             water = np.pad(water, [(0, 0)] * 3 + [(lines.motions, 0)])
             fairleads = np.pad(legs.fairleads[design, k], [(0, 0), (0, waves.shape[-1])])
@@ -266,6 +269,7 @@ def _cross_spectra(per_drive: np.ndarray, response: Response) -> np.ndarray:
     H (..., outputs, drives, frequencies) is `per_drive`. S holds the cross spectra of the drives,
     which are the platform motions and the waves.
     """
+    # The drives per wave or wind input (drives, inputs, frequencies), and the PSDs of these inputs.
     drives = _drives(response, per_drive.shape[-2])
     inputs = response.excitation.stacked(drives.shape[1])
     spectra = np.einsum("grn,hrn->ngh", drives * inputs, drives.conj())

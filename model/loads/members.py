@@ -58,7 +58,12 @@ class MemberLoads:
         drag: str,
         channels: tuple[list[str], list[str], NDArray] | None = None,
     ) -> None:
-        """Build the influence fields, the matrices `rows` and `direct`, and the drag on them."""
+        """Prepare the matrices (channels, fields) that turn generalised forces into section loads.
+
+        A section load is the work of all loads on a virtual displacement, its influence field. The
+        fields are the six rigid-body motions, the elastic modes, and these influence fields.
+        `channels` holds names, units and factors (channels, loads) of combinations of the `loads`.
+        """
         assert system.hull is not None
         units = ["N m" if load.component > 2 else "N" for load in loads]  # forces come first
         plain_loads = [load.name for load in loads], units, np.eye(len(loads))
@@ -74,6 +79,7 @@ class MemberLoads:
         self.moving = system.hull.dofs if self.loads.flows else PLATFORM.dofs
 
         # These amplitudes of the modes move the tower base as the influence fields do.
+        # Subtracting them in `rows` holds the base still, so the turbine's loads do no work.
         mode_count = len(modes.dofs)
         compliance = np.diag(modes.stiffness) ** -0.5
         base = body.base * np.repeat([[1.0], [SHAPE_LEVER]], 3, axis=0)
@@ -100,9 +106,10 @@ class MemberLoads:
         self._in_waves: tuple[bytes, NDArray] | None = None
 
     def outputs(self) -> LinearOutputs:
-        """Return the channels, with the constant matrices of the hull and the static lines.
+        """Return the section loads as channels that are linear in the motion of the hull.
 
-        What depends on the response is added later, by `of_water` and `of_lines`.
+        They include the constant matrices of the hull and the static mooring lines. What depends on
+        the response is added later, by `of_water` and `of_lines`.
         """
         system = self.system
         body = self.loads.body
@@ -110,6 +117,8 @@ class MemberLoads:
         force, stiffness = constant.static(self.position)
         line_force, line_stiffness = self.loads.static(self.position[None])
 
+        # `rows` turns generalised forces on the hull into the channels. `direct` does so for forces
+        # that are not in the equations of the elastic modes, such as drag.
         mean = self.rows @ (force + line_force).ravel()
         if system.current is not None:
             mean += self.direct @ steady_drag(system.drag, system.current, body)
@@ -138,6 +147,7 @@ class MemberLoads:
         def dynamic(channels: NDArray, omega: NDArray) -> NDArray:
             """Return the loads (..., channels, motions + headings, frequencies) of the water."""
             at = grid.omega.searchsorted(omega)
+            # `rows` turns the generalised forces of the potential flow into section loads.
             loads = np.tensordot(self.rows[channels], self._potential(waves)[..., at], 1)
             for name in self.drags.keys() & response.forces:
                 coefficients = np.atleast_2d(response.forces[name])
@@ -145,6 +155,7 @@ class MemberLoads:
                 loads = loads + np.moveaxis(drag if is_batch else drag[0], -3, -1)
             return loads
 
+        # The result has only this term. `moving` names the DOFs of its motions.
         return self._added(self.moving, dynamic=dynamic)
 
     def _drag(
@@ -158,7 +169,7 @@ class MemberLoads:
         drag = self.drags[name].linearise(self.position, waves)
         assert isinstance(drag, LinearisedForce)
         terms = drag.terms(coefficients)
-        to_channels = self.direct[channels]
+        to_channels = self.direct[channels]  # section loads per unit of the generalised forces
         motions = len(self.moving)
         shape = (len(coefficients), len(at), len(channels), motions + len(waves.heading))
         loads = np.zeros(shape, complex)
@@ -178,7 +189,8 @@ class MemberLoads:
     def _potential(self, waves: Excitation) -> NDArray:
         """Return the radiation and wave loads (fields, motions + headings, frequencies).
 
-        They are per unit of each motion and wave. The result for the last grid is cached.
+        The fields are the hull's rigid-body motions, modes and influence fields of section loads.
+        The loads are per unit of each motion and wave. The result for the last grid is cached.
         """
         key = waves.omega.tobytes() + waves.heading.tobytes()
         if self._in_waves is None or self._in_waves[0] != key:  # the cache is (key, loads)
@@ -203,6 +215,8 @@ class MemberLoads:
         pull *= np.isin(mooring.end_b, mooring.points["vessel"])[:, None]  # only lines on the hull
         direction = pull / np.maximum(state.fairlead_tension, 1.0)[:, None]
         fairleads = self.loads.body.displacement(mooring.position[mooring.end_b])
+        # The work of line l along the axes a is a generalised force on each displacement field r of
+        # the hull. `direct` turns these forces into section loads.
         return self.direct @ np.einsum("la,lar->rl", direction, fairleads)
 
     def of_lines(self, response: Response) -> ForceChannels:
@@ -213,8 +227,8 @@ class MemberLoads:
         """
         state = self.mean.mooring
         if state is None:
-            return self._added(dofs=())
-        per_tension = self._per_tension
+            return self._added(dofs=())  # without moorings, all terms are zero
+        per_tension = self._per_tension  # section loads (channels, lines) per unit tension
         lines = np.arange(len(state.fairlead_tension))
         tensions = response.force_channels[0]  # the channels of the moorings come first
         offset = reindex(response.offset, response.dofs, tensions.dofs)
@@ -222,6 +236,7 @@ class MemberLoads:
 
         def dynamic(channels: NDArray, omega: NDArray) -> NDArray:
             assert tensions.dynamic is not None
+            # Sum over the lines l, for each channel r, input g and frequency n.
             return np.einsum(
                 "rl,...lgn->...rgn", per_tension[channels], tensions.dynamic(lines, omega)
             )

@@ -111,7 +111,8 @@ def _tension_cumulants(outputs: LinearOutputs, response: Response) -> tuple[np.n
         fourth[..., curved] = 12 * (cp.mT @ (qc @ qcp))[..., 0, 0] + 3 * _trace(qcqc, qcqc)
 
     if response.restoring is not None and (kinked := response.restoring.kinked) is not None:
-        # The table of a tension with a kink has its curvature already.
+        # Where seabed friction at times reduces a tension to zero, that tension is tabulated in
+        # `kinked`. The table contains the curvature already, which must not count twice.
         tension_names = response.force_channels[0].names  # the moorings come first
         is_smooth = ~reindex(kinked, tension_names, outputs.names, -2).any(axis=-1)
         return third * is_smooth, fourth * is_smooth
@@ -126,6 +127,7 @@ def _drift_cumulants(
     `to_waves` (..., channels, frequencies) are the first-order transfer functions. Each load case
     is computed in the band of frequencies in which its own waves have energy.
     """
+    # Cumulants need fewer frequencies than variances do, so the uniform grid is thinned.
     grid = sea.drift.grid[::_EVERY]
     step = _EVERY * sea.drift.step
     spectrum = sea.waves[..., 0, ::_EVERY]

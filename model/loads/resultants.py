@@ -44,7 +44,11 @@ def resultant_names(outputs: LinearOutputs) -> list[str]:
 
 
 def with_projections(outputs: LinearOutputs) -> LinearOutputs:
-    """Append the projections of each vector to the channels; a missing component is zero."""
+    """Append the projections of each vector to the channels; a missing component is zero.
+
+    The vectors are horizontal, such as the offset or the tower-base moment. Their projections x cos
+    θ + y sin θ in five directions θ determine their statistics in all directions.
+    """
     parts = [outputs]
     for vector in resultant_names(outputs):
         present = [c for c in COMPONENTS[vector] if c in outputs.names]
@@ -59,7 +63,11 @@ def with_projections(outputs: LinearOutputs) -> LinearOutputs:
 
 
 def projection_rows(outputs: LinearOutputs) -> np.ndarray:
-    """Return the matrix that gives the channels of `with_projections` from the given channels."""
+    """Return the matrix that gives the channels of `with_projections` from the given channels.
+
+    Its rows are the identity, then the projections x cos θ + y sin θ of each horizontal vector,
+    such as the tower-base moment, that are not yet channels.
+    """
     names = np.array(outputs.names)
     rows = list(np.eye(len(names)))
     for vector in resultant_names(outputs):
@@ -82,8 +90,9 @@ def directional_dels(
 ) -> np.ndarray:
     """Return the DELs (..., directions) at 1 Hz of a vector in the `searched_directions`.
 
-    The cross-spectral moments (..., 4, 2, 2) are those of its components, the range factors
-    (..., 4) those of the `rainflow_directions`.
+    `cross_moments` (..., 4, 2, 2) are four spectral moments of its x and y components, which give
+    Dirlik's DEL for the Wöhler `exponent`. That is corrected by `factors` (..., 4), the ratios of
+    the rainflow DEL to Dirlik's in the four `rainflow_directions`.
     """
     ranges = range_distribution(directional_moments(cross_moments), nonlinearity=nonlinearity)
     factor = directional_factors(searched_directions(), cross_moments, factors)
@@ -121,6 +130,9 @@ def directional_factors(
     The new directions are the vectors `rows` (directions, 2), of any length. A rainflow direction
     has the weight m1 / sin² α, with its first spectral moment m1 and its angle α to the new
     direction. A direction with little load therefore has little influence.
+
+    A range factor is the rainflow DEL of a horizontal vector's projection over Dirlik's DEL.
+    `cross_moments` (..., 4, 2, 2) are four spectral moments of the vector's x and y components.
     """
     counted = rainflow_directions(cross_moments)
     m1 = np.einsum("...ki,...ij,...kj->...k", counted, cross_moments[..., 1, :, :], counted)
@@ -130,7 +142,7 @@ def directional_factors(
 
 
 def directional_moments(cross_moments: np.ndarray) -> np.ndarray:
-    """Return the spectral moments (..., directions, 4) in the searched directions.
+    """Return four spectral moments (..., directions, 4) of a horizontal vector, every 2 degrees.
 
     `cross_moments` (..., 4, 2, 2) are those of a vector's two components. Normal to a response in
     one direction, the moments are only rounding errors, and are set to zero.

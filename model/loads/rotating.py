@@ -143,8 +143,9 @@ def _periodic_response(
 ) -> list[NDArray]:
     """Return the amplitudes (..., channels, orders) that the periodic loads cause in each group.
 
-    An amplitude is the root mean square over the rotor speed, with the phase of the mean. The
-    weights (orders, frequencies) are the probabilities from `_line_weights`.
+    `groups` are sets of output channels, and the orders are the harmonics nP of the rotor speed. As
+    that speed varies, `weights` (orders, frequencies) is the probability that a harmonic lies at
+    each frequency. An amplitude is the root mean square over these, with the phase of the mean.
     """
     index = np.flatnonzero(weights.any(axis=0))
     weights = weights.T[index, None]

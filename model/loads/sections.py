@@ -64,7 +64,11 @@ def with_extras(
 
 
 def _modal_loads(system: System, mean: MeanPosition, structure: TurbineStructure) -> LinearOutputs:
-    """Return shear C q along x and moment C q L of the modal stiffness C and the tower length L."""
+    """Return tower-base shear and moment, as estimated from the first tower modes alone.
+
+    The shear along x is the modal stiffness times the tower-top deflection. The moment is that
+    shear times the length of the tower.
+    """
     shear = np.zeros(len(system.dofs))
     x_components = system.turbine.frame.axes[0, :2]  # of the fore-aft and side-to-side axes
     for name, along in zip(("tower_fa1", "tower_ss1"), x_components, strict=True):

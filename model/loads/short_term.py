@@ -20,7 +20,9 @@ def equivalent_std(
 ) -> np.ndarray:
     """Return the σ (...) with which `exceedance` has a given expected extreme above the mean.
 
-    It includes what skewness, kurtosis and harmonics add to the extreme in a duration [s].
+    It includes what skewness, kurtosis and harmonics add to the extreme in a duration [s]. `rate`
+    is that of upcrossings of the mean [1/s], and the load's amplitude grows as that of a Gaussian
+    process to the power `nonlinearity`.
     """
     return extreme / nonlinear_amplitude(peak_factor(rate, duration), 1.0, nonlinearity)
 
@@ -51,7 +53,9 @@ def vector_parameters(statistics: Statistics, name: str) -> np.ndarray:
 def time_above(limit: float, parameters: np.ndarray) -> np.ndarray:
     """Return the fraction of time (...) with a Gaussian vector's magnitude above a limit.
 
-    The `vector_parameters` (..., 4) describe it. The major axis is integrated in closed form.
+    The `parameters` (..., 4) are the magnitude of its mean, σ along the major and the minor axis,
+    and the squared cosine of the angle from the major axis to the mean. The major axis is
+    integrated in closed form.
     """
     size, major, minor, cosine_squared = np.moveaxis(parameters, -1, 0)
     cosine_squared = np.clip(cosine_squared, 0.0, 1.0)

@@ -258,6 +258,7 @@ class Statistics:
     def select(self, names: Sequence[str]) -> Statistics:
         """Return the statistics of some channels, in the given order."""
         index = np.array([self.index(name) for name in names], dtype=int)
+        # The two mappings are keyed by resultant; `_CHANNEL_AXIS` lists the array attributes.
         return replace(
             self,
             names=tuple(names),
@@ -308,6 +309,7 @@ def statistics(
     cyclic_psd = np.zeros((len(to_extended), len(omega)))
     if rotating is not None:
         cyclic_psd = to_extended**2 @ rotating.spectra.mT
+    # A varying rotor speed modulates the spectra, which changes the kurtosis.
     speed_factors = rotating.speed_factors if rotating and rotor else None
     if spectra is None and (rainflow or speed_factors is not None):
         spectra = channel_spectra(extended, response)
@@ -355,8 +357,9 @@ def _random_statistics(
 ) -> Statistics:
     """Return the statistics of the random part of channels, without their periodic loads.
 
-    The spectral moments (..., channels, 4) are given. `rotor` and `modulated` contribute to the
-    skewness and the kurtosis; see `channel_shape`.
+    The spectral moments (..., channels, 4) are given. Skewness and kurtosis depend on the simulated
+    thrust of `rotor`, and on `modulated`: the channels' PSDs with their factors at equally probable
+    rotor speeds.
     """
     m0, _, m2, m4 = np.moveaxis(moments, -1, 0)
     thrust = rotor.cumulants if rotor else None
@@ -386,7 +389,7 @@ def channel_spectra(outputs: LinearOutputs, response: Response) -> np.ndarray:
 
 
 def with_periodic(random: Statistics, periodic: Harmonics | None) -> Statistics:
-    """Add harmonics to the moments, the extremes and Dirlik's DEL of random channels."""
+    """Add the rotor's periodic loads (1P, 3P, ...) to the moments, extremes and Dirlik's DEL."""
     if periodic is None:
         return random
     deviations = np.stack([random.extreme, random.extreme_below], axis=-1)
@@ -414,9 +417,9 @@ def _with_kinks(
 ) -> Statistics:
     """Correct the statistics of tensions that seabed friction reduces to zero at times.
 
-    `tensions` (..., channels, levels) tabulates each tension over the `LEVELS` of its linear part,
-    and is zero for channels without a kink. The extremes are mapped through this table. The DELs
-    change only if PSDs (..., channels, frequencies) are given; see `model.loads.kinks`.
+    `tensions` (..., channels, levels) is the true tension where the linearised one lies `LEVELS`
+    standard deviations from its mean; it is zero for unaffected channels. The extremes are mapped
+    through this table. The DELs change only if PSDs (..., channels, frequencies) are given.
     """
     std = linear.std
     above, below = linear.extreme.copy(), linear.extreme_below.copy()
@@ -580,7 +583,7 @@ def _resultant(
     spectra: np.ndarray | None,
     omega: np.ndarray,
 ) -> Statistics:
-    """Return the statistics (..., 1) of a resultant from those of its random projections.
+    """Return the statistics (..., 1) of the magnitude of a load with x and y components.
 
     The projection on each searched direction is treated as a channel, and the worst one is taken.
     The harmonics and the PSDs (..., channels, frequencies) belong to `channels`. Without PSDs, the

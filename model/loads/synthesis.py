@@ -89,7 +89,8 @@ def synthesised_del(
         wanted_duration = samples / SAMPLES_PER_UPCROSSING * upcrossing_period
         channel, weight, duration, revolutions = _records(wanted_duration, periodic.fundamental)
 
-        # The filter f^(1/m) of the control variate, for variances and for amplitudes.
+        # `_damage_rate` takes the load times f^(1/m), whose known m-th moment corrects the sampling
+        # error. These are the factors for variances and for amplitudes.
         random_filter = frequency ** (2 / m)
         periodic_filter = periodic.frequency ** (1 / m)
         chunk_size = _CHUNK // samples

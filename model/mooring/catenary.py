@@ -291,6 +291,9 @@ def _grounded(h: NDArray, v: NDArray, e: NDArray, cb: NDArray) -> tuple[NDArray,
 
         x = g + h asinh(v / h) + e (h - cb g² / 2 + max(cb g - h, 0)² / (2 cb))
         z = t - h + e v² / 2
+
+    The spans x, z are in units of the length, and the forces h, v at the upper end in units of the
+    line's weight. e is that weight over EA, and cb the seabed friction coefficient.
     """
     t = np.sqrt(h * h + v * v)
     grounded = 1 - v
@@ -340,6 +343,9 @@ def _suspended(h: NDArray, v: NDArray, e: NDArray) -> tuple[NDArray, ...]:
 
         x = h (asinh(v / h) - asinh((v - 1) / h) + e)
         z = t - t_lower + e (v - 1/2)
+
+    The spans x, z are in units of the length, and the forces h, v at the upper end in units of the
+    line's weight. e is that weight over EA.
     """
     v_lower = v - 1
     t = np.sqrt(h * h + v * v)
@@ -364,7 +370,12 @@ def _suspended(h: NDArray, v: NDArray, e: NDArray) -> tuple[NDArray, ...]:
 def _span_and_flexibility(
     h: NDArray, v: NDArray, e: NDArray, cb: NDArray, on_seabed: NDArray
 ) -> tuple[NDArray, ...]:
-    """Return x, z, dx/dh, dx/dv, dz/dh, dz/dv of lines that are either grounded or suspended."""
+    """Return x, z, dx/dh, dx/dv, dz/dh, dz/dv of lines that are either grounded or suspended.
+
+    x, z are the spans over the length, and h, v the forces at the upper end over the line's weight.
+    e is that weight over EA, and cb the friction coefficient. With v < 1, a part of the line rests
+    on the seabed if its lower end does (`on_seabed`).
+    """
     contact = on_seabed & (v < 1)
     if contact.all():
         return _grounded(h, v, e, cb)
@@ -393,7 +404,8 @@ def _solve(
 
     Returns h, v, whether a part of each line lies on the seabed, and the flexibility.
 
-    The module's docstring defines the scaled symbols.
+    The spans are in units of the length, and the forces h, v at the upper end in units of the
+    line's weight. e is that weight over EA, and cb the seabed friction coefficient.
     """
     h, v = _first_guess(x, z, e, on_seabed) if guess is None else guess
     closed_form, h, v = _closed_forms(x, z, e, cb, on_seabed, h, v)
@@ -417,7 +429,10 @@ def _solve(
 
 
 def _first_guess(x: NDArray, z: NDArray, e: NDArray, on_seabed: NDArray) -> tuple[NDArray, NDArray]:
-    """Return the end forces (h, v) from which Newton's method starts for the spans x and z."""
+    """Return the end forces (h, v) from which Newton's method starts for the spans x and z.
+
+    Spans are in units of the line's length, and forces in units of its weight; e is weight / EA.
+    """
     # Jonkman's values, from the catenary parameter λ, which is at least 0.2.
     lambda_squared = 3 * ((1 - z * z) / np.maximum(x, _NOTHING) ** 2 - 1)
     lambda_ = np.sqrt(np.maximum(lambda_squared, 0.04))
@@ -444,6 +459,8 @@ def _taut_tension(stretch: NDArray, cosine: NDArray, e: NDArray) -> NDArray:
 
     It is the positive root of e t³ - stretch t² - cosine² / 24 = 0, where `stretch` is the length
     of the chord less 1, and `cosine` is that of its inclination.
+
+    Lengths are in units of the line's length, and t in units of its weight; e is weight / EA.
     """
     sag_term = cosine**2 / 24
     e = np.maximum(e, 1e-15)
@@ -502,7 +519,8 @@ def _closed_flexibility(
 ) -> tuple[NDArray, tuple[NDArray, ...]]:
     """Return h and the flexibility, with the exact limits for slack, flat and vertical lines.
 
-    `closed_form` marks these lines. The module's docstring defines the scaled symbols.
+    `closed_form` marks these lines. The spans x, z are in units of the length, and the end forces
+    h, v in units of the line's weight. e is weight / EA, and cb the seabed friction coefficient.
     """
     dx_dh, dx_dv, dz_dh, dz_dv = (np.array(entry) for entry in flexibility)
     h_vanishes = closed_form & (h <= _TINY)
@@ -536,7 +554,8 @@ def _newton(
 ) -> tuple[NDArray, NDArray, NDArray]:
     """Return h, v after Newton steps towards the spans x, z, and which lines have not converged.
 
-    Lines that are marked as solved in `closed_form` keep their forces.
+    The spans are in units of the length, and the end forces h, v in units of the line's weight. e
+    is weight / EA, and cb the seabed friction. Lines marked in `closed_form` keep their forces.
     """
     any_closed = closed_form.any()
     for _ in range(max_steps):
@@ -568,7 +587,11 @@ def _newton(
 def _bisection(
     x: NDArray, z: NDArray, e: NDArray, cb: NDArray, on_seabed: NDArray
 ) -> tuple[NDArray, NDArray]:
-    """Return h, v by bisection on log h; x grows with h when z is held, so this always succeeds."""
+    """Return h, v by bisection on log h; x grows with h when z is held, so this always succeeds.
+
+    The spans x, z are in units of the length, and the forces h, v at the upper end in units of the
+    line's weight. e is that weight over EA, and cb the seabed friction coefficient.
+    """
     low = np.full(x.shape, np.log(1e-30))
     high = np.log(np.minimum((x + 1) / np.maximum(e, 1e-15) + cb + 1, 1e15))
     for _ in range(100):
@@ -587,6 +610,8 @@ def _vertical_force(h: NDArray, z: NDArray, e: NDArray, contact: NDArray | bool)
 
     z(v) is convex with seabed `contact` and concave without, so Newton's method converges from
     above and from below, respectively.
+
+    z is in units of the line's length, and the forces in units of its weight; e is weight / EA.
     """
     v = np.where(contact, np.sqrt(z * z + 2 * h * z), 0.5)
     for _ in range(60):
@@ -606,7 +631,11 @@ def _vertical_force(h: NDArray, z: NDArray, e: NDArray, contact: NDArray | bool)
 
 
 def _inverse_flexibility(dx_dh: NDArray, dx_dv: NDArray, dz_dh: NDArray, dz_dv: NDArray) -> NDArray:
-    """Return the stiffness d(h, v) / d(x, z) (2, 2, ...), also where a flexibility is infinite."""
+    """Return the stiffness d(h, v) / d(x, z) (2, 2, ...), also where a flexibility is infinite.
+
+    h, v are a line's horizontal and vertical end force, and x, z its spans. dx/dh is infinite for a
+    slack line, and dz/dv for one that lies flat on the seabed; that stiffness is then zero.
+    """
     stiffness = np.zeros((2, 2) + np.shape(dx_dh))
     slack, flat = np.isinf(dx_dh), np.isinf(dz_dv)
     regular: NDArray | bool = True
@@ -634,7 +663,11 @@ def _both_ends(
     flexibility: tuple[NDArray, ...],
     cb: NDArray,
 ) -> _ScaledLines:
-    """Return forces and stiffness at both ends, from the solution (h, v) at the upper end."""
+    """Return forces and stiffness at both ends, from the solution (h, v) at the upper end.
+
+    The span x is in units of the length, and the horizontal and vertical forces h, v in units of
+    the line's weight. `flexibility` is (dx/dh, dx/dv, dz/dh, dz/dv), and cb the seabed friction.
+    """
     upper = _inverse_flexibility(*flexibility)
 
     # The lower end has the forces (h, v - 1) if the line hangs, else (h - cb (1 - v), 0).
@@ -723,6 +756,8 @@ def _merge_touching(
     """Return the lines, with those marked as `touching` solved with their sag on the seabed.
 
     Also returns d(upper h, upper v, lower h, lower v) / d(clearance) (4, ...), zero for the others.
+
+    The spans x, z and the `clearance` of the lower end are over the length; e is weight / EA.
     """
     solved, slopes = _touching(x[touching], z[touching], e[touching], clearance[touching])
     merged = _ScaledLines(*(np.array(quantity) for quantity in lines))
@@ -740,6 +775,9 @@ def _touching(
 
     Such a line is two grounded catenaries with the same h. Also returns the derivatives (4, lines)
     of upper h, upper v, lower h and lower v with respect to the clearance.
+
+    The spans x, z are in units of the length, and the horizontal and vertical end forces h, v in
+    units of the line's weight. e is that weight over EA.
     """
     upper, lower = 0, 1
     h, v = _touching_forces(x, np.stack([clearance + z, clearance]), e)
@@ -786,6 +824,8 @@ def _touching_forces(x: NDArray, heights: NDArray, e: NDArray) -> tuple[NDArray,
 
     The ends are at `heights` (2, lines) above it. Newton's method solves
     x = 1 + e h + Σ (h asinh(v / h) - v) for h, with the sum over both hanging parts.
+
+    Lengths are in units of the line's length, and forces in units of its weight; e is weight / EA.
     """
     # A slack line hangs vertically from both ends, with lengths s of s + e s² / 2 = height.
     hanging = 2 * heights / (1 + np.sqrt(1 + 2 * e * heights))

@@ -67,7 +67,12 @@ def anchor_channels(
 def solved_tensions(
     restoring: MeanRestoring, lines: LineResponse | None, dofs: Dofs, numbers: Iterable[int] = ()
 ) -> ForceChannels:
-    """Return the tensions in a sea, from the results of the quasi-static and the dynamic force."""
+    """Return the tensions in a sea, from the results of the quasi-static and the dynamic force.
+
+    The channels are the tensions at the fairleads, then at the anchors, of the lines with these
+    `numbers`. `lines` is None for quasi-static moorings. The nonlinearity is the power with which a
+    tension's amplitude grows with that of the waves; it is 1 without line dynamics.
+    """
     shape = restoring.tension.shape
     names = tension_names(shape[-1] // 2, numbers)
     if lines is None:

@@ -89,6 +89,8 @@ class Legs:
 
         `values` is (cases, legs, frequencies, any, imposed shapes), at the frequencies with the
         indices `at`.
+
+        The imposed shapes are the displacements of the fairleads, followed by those of the water.
         """
         fairlead_count = self.fairleads.shape[-2]
         per_motion = values[..., :fairlead_count] @ self.fairleads[:, :, None]
@@ -180,10 +182,15 @@ def lines_and_shapes(
 
     `heading` are the wave directions [rad], and `omega` [rad/s] replaces the coarse `FREQUENCIES`.
     The second result has the meshes and shapes of the legs, under the keys of `PlatformLines.legs`.
+
+    A leg is a group of connected lines. Its shapes are its modes with fixed ends, and the
+    displacements that fairleads and water impose.
     """
     spans = solve_spans(system, state.point_position)
     assert system.dynamics is not None
     heading = np.asarray(heading if system.dynamics.in_waves else (), dtype=float)
+    # The interpolation between the frequencies is tested at the `probes`. `bands` indexes the
+    # frequencies at which the drag is iterated.
     if omega is None:
         omega = _coarse_frequencies(system)
         probes = _PROBES * system.frequency_scale
@@ -254,13 +261,16 @@ def _reduced_leg(
     """Project the equations of one leg on its shapes; the arrays lack the axes (offsets, legs).
 
     `jacobian` (points, 2, 3, dofs) is displacement and rotation of the points per platform motion.
+
+    The shapes are the modes with fixed ends, in uncoupled groups of the sizes `leg.blocks`,
+    followed by the displacements that the fairleads impose.
     """
     stiffness, mass = 0, 2  # among the matrices
     mesh = leg.mesh
     mode_count = sum(leg.blocks)
     shape_count = leg.shapes.shape[-1]
 
-    # The virtual work of the `pulls` gives the end tensions, as further equations.
+    # Each of the `pulls` moves one end along its line, so its virtual work is the tension there.
     virtual_shapes = np.concatenate([leg.shapes, leg.pulls], axis=-1)
     virtual = mesh.node_motion(virtual_shapes)
     matrices = leg_matrices(system, mesh, virtual_shapes, leg.shapes)

@@ -88,7 +88,11 @@ def in_bands(lines: PlatformLines, omega: np.ndarray) -> np.ndarray:
 
 
 def in_probes(lines: PlatformLines, omega: np.ndarray) -> np.ndarray:
-    """Return the weights (probes, len(omega)) that lump values at the probe frequencies."""
+    """Return the weights (probes, len(omega)) that lump values at the probe frequencies.
+
+    The probes lie between the frequencies at which the lines are solved, and test the interpolation
+    there. Each value at omega [rad/s] is shared linearly between its two neighbours.
+    """
     if not len(lines.probes):
         return np.zeros((0, len(omega)))
     # Two further nodes take what lies outside the range of the probes, and are then dropped.
@@ -132,7 +136,7 @@ def line_response(
     spectra : (2, cases, bands, inputs, inputs) complex array
         Covariance of platform motions and waves, and of their rates, in the bands of `in_bands`.
     start : Drag, optional
-        Coefficients to start from.
+        Coefficients of the linearised drag from which its iteration starts.
     """
     coefficients = converged_drag(lines, spectra, start, _TOLERANCE)
     force, tension = _end_loads(lines, coefficients)
@@ -149,7 +153,7 @@ def line_response(
         nonlinearity=_nonlinearity(lines, tension[..., lines.bands, :], higher_tension, covariance),
         coefficients=coefficients,
         error=np.zeros(len(force)),
-        resolved=not len(lines.probes),
+        resolved=not len(lines.probes),  # only interpolated lines have probe frequencies
     )
 
 
@@ -195,7 +199,8 @@ def _end_loads(
 ) -> tuple[np.ndarray, np.ndarray]:
     """Return the transfer functions of the loads at the ends of all legs, less their static part.
 
-    `at` selects among the frequencies, followed by the probes; by default all frequencies.
+    `coefficients` is the linearised drag. `at` indexes `lines.omega`, followed by the probe
+    frequencies that test the interpolation; by default it selects all of `lines.omega`.
 
     Returns
     -------
@@ -260,9 +265,10 @@ def converged_drag(
     tolerance : float
         Last change over the largest coefficient of a leg. The error that is left is a fifth of it.
     """
-    # The lowest frequency is FREQUENCIES[0] √(g / h), so this is a fraction of √(g h).
+    # The first guess is a fraction of √(g h) in the water depth h, which is recovered from the
+    # lowest frequency, FREQUENCIES[0] √(g / h).
     first_speed = _FIRST_SPEED * STANDARD_GRAVITY * FREQUENCIES[0] / lines.omega[0]
-    bands = lines.bands
+    bands = lines.bands  # indices of the frequencies at which the drag is iterated
     _, rate_covariance = spectra
     converged = {}
     for key, legs in lines.legs.items():
@@ -357,6 +363,8 @@ def _uncoupled_blocks(legs: Legs) -> Iterator[tuple[np.ndarray, np.ndarray, np.n
     A spatial leg is one group. A plane leg has the motions in its plane, which alone change the
     tensions, and those across it. The water drives both.
     """
+    # The columns of the matrices are the modes, the fairlead coordinates and the shapes of the
+    # water's motion. The rows are the modes and the end loads. `blocks` counts the modes by group.
     mode_count = sum(legs.blocks)
     fairlead_count = legs.fairleads.shape[2]
     equation_count, shape_count = legs.matrices.shape[-2:]

@@ -50,7 +50,12 @@ class QuadraticLineDrag(NonlinearForce):
         record: PeriodicRecord,
         linear_part: LinearTerms,
     ):
-        """Prepare the legs, their mean shape and their linear dynamic tension in the record."""
+        """Prepare the legs, their mean shape and their linear dynamic tension in the record.
+
+        `lines` has the modal models of the legs (sets of connected lines), and `response` their
+        linearised solution in the sea state. Its mean offset differs from the static `equilibrium`
+        (dofs,) by `drift`. `linear_part` is the linearised force of the lines on the platform.
+        """
         self.linear_part = linear_part
         line_count = lines.gradient.shape[2]
         self.names = tension_names(line_count)
@@ -78,6 +83,8 @@ class QuadraticLineDrag(NonlinearForce):
         """
         force = np.zeros_like(motion)
         tension = np.zeros((len(motion), 2, len(self.names) // 2), complex)
+        # A leg is a set of connected lines. A group holds the legs of one layout, and its `band` is
+        # the slice of harmonics in which their drag is nonlinear.
         for group in self.groups:
             legs = group.legs
             loads = group.end_loads(motion)
@@ -143,6 +150,10 @@ class _LegsInRecord:
 
         `coefficients` (legs, 3, nodes) are those of the linearised drag [m/s], and `grid` are the
         frequencies [rad/s] at which the legs have their wave loads and rope stiffness.
+
+        A leg moves in shapes: its modes with fixed ends, then the motions that fairleads and water
+        impose. Its equations are those of the modes, then those of the loads at its ends. `virtual`
+        projects the forces on the nodes onto these equations.
         """
         self.legs = legs
         self.record = record
@@ -160,6 +171,7 @@ class _LegsInRecord:
         stiffness, damping, mass, *ropes = legs.matrices.swapaxes(0, 1)
         damping = damping + self.virtual.mT @ (drag * self.node_motion)
         impedance = polynomial([stiffness, damping, mass], omega)
+        # Each viscoelastic rope adds its stiffness per EA times a frequency-dependent change of EA.
         stiffening = interpolate(omega, grid, legs.stiffening[..., : len(grid)], axis=-1)
         for rope, factor in zip(ropes, stiffening.swapaxes(0, 1), strict=True):
             impedance += rope[:, None] * factor[..., None, None]
@@ -194,16 +206,18 @@ class _LegsInRecord:
         speed[:, :, :2] = np.sqrt((relative[:, :, :2] ** 2).sum(axis=2, keepdims=True))
         force = legs.drag[:, None] * (self.coefficients[:, None] * velocity - speed * relative)
 
+        # Virtual work turns the nodal forces into loads on the modes and on the ends of each leg.
         loads = force.reshape(*force.shape[:2], -1) @ self.virtual
         return record.amplitudes(loads.swapaxes(0, 1))[self.band].swapaxes(0, 1)
 
     def end_loads(self, motion: NDArray) -> NDArray:
-        """Return what the residual drag adds to the fairlead forces and the end tensions.
+        """Return what the quadratic less the linear drag adds to fairlead forces and end tensions.
 
         `motion` has the amplitudes (harmonics, dofs) of the platform. The result has the shape
         (harmonics in the band, legs, end loads). Raises ValueError if the drag does not converge.
         """
         modes, ends = slice(self.mode_count), slice(self.mode_count, None)
+        # The motions of the fairleads and of the water are given, and load the modes of each leg.
         imposed = np.concatenate([motion[self.band] @ self.legs.fairleads.mT, self.water], axis=2)
         linear_load = -(self.imposed_to_modes @ imposed[..., None])[..., 0]
 

@@ -78,7 +78,11 @@ class DynamicMooring(Force):
     def in_time(
         self, record: PeriodicRecord, position: np.ndarray, result: LineResponse
     ) -> NonlinearForce:
-        """Return the lines at the mean offset of the sea state, with quadratic drag."""
+        """Return the lines as a nonlinear force with quadratic drag in a periodic time series.
+
+        `result` is their linearised response in the same sea state. It supplies the mean offset,
+        and the linear part of the force, which is interpolated to the frequencies of the `record`.
+        """
         assert result.offset is not None
         lines = self._cached_lines(result.offset, record.heading, record.grid.omega)
         linear = _terms(result.force @ at_frequencies(result.omega, record.grid.omega))
@@ -190,7 +194,8 @@ class _LinearLines(LinearisedForce):
         self.interpolation = at_frequencies(self.lines.omega, self.omega)
         self.fairleads = [legs.fairleads for legs in self.lines.legs.values()]
 
-        # Weights that sum a spectrum to the variances in the bands, then to those of the rate.
+        # The line drag is iterated in a few frequency bands. These weights sum a spectrum to the
+        # variances of the displacement in the bands, and then to those of the velocity.
         weights = in_bands(self.lines, self.omega)
         self.bands = np.concatenate([weights, weights * self.omega**2]).T
 
@@ -215,8 +220,11 @@ class _LinearLines(LinearisedForce):
         covariance = self._input_covariance(motion)
         spectra = self._band_covariance(covariance)
         response = replace(line_response(lines, spectra, coefficients.drag), offset=self.offsets)
+        # Resolved lines were solved at the frequencies of the load case, without interpolation.
         if response.resolved:
             return response
+        # The error is tested at probe frequencies halfway between those of the lines. The
+        # covariance of motions and waves is lumped at these probes.
         probed = np.moveaxis(covariance @ in_probes(lines, self.omega).T, -1, 1)
         without_rates, _ = spectra
         return replace(response, error=interpolation_error(lines, response, without_rates, probed))
@@ -229,7 +237,8 @@ class _LinearLines(LinearisedForce):
 
     def _input_covariance(self, motion: Motion) -> np.ndarray:
         """Return the covariance (cases, inputs, inputs, frequencies) of motions and waves."""
-        # The waves of each heading are the first uncorrelated inputs of the motion.
+        # The inputs of the lines (the last axis of `gradient`) are the platform motions and then
+        # the wave headings. These waves are also the first uncorrelated inputs of the motion.
         headings = self.lines.gradient.shape[-1] - self.lines.motions
         is_wave = np.eye(headings, motion.amplitude.shape[1])
         waves = is_wave[..., None] * motion.amplitude[:, None]

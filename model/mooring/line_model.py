@@ -65,7 +65,11 @@ class LegShapes:
 def leg_shapes(
     system: MooringSystem, spans: Spans, mesh: Mesh, coordinates: Coordinates
 ) -> LegShapes:
-    """Return the Craig-Bampton basis of one leg of a mooring system with `dynamics`."""
+    """Return the Craig-Bampton basis of one leg of a mooring system with `dynamics`.
+
+    It consists of modes with fixed ends, and the static shapes that moving fairleads impose. The
+    `coordinates` come in threes: first the free ones, then the held ones of anchors and fairleads.
+    """
     motions = coordinates.motions
     free_count = coordinates.free
     matrices = leg_matrices(system, mesh, motions, motions)
@@ -164,6 +168,7 @@ def mesh_response(
     mesh = leg.mesh
     free_count = leg.coordinates.free
     free = leg.coordinates.motions[..., :free_count]
+    # The static shapes of the fairleads follow the `sum(leg.blocks)` modes with fixed ends.
     imposed = leg.shapes[..., sum(leg.blocks) :] @ fairleads
     motions = np.concatenate([free, imposed], axis=-1)
     node_motion = _flat(mesh.node_motion(motions))
@@ -232,9 +237,10 @@ def _side_by_side(stack: NDArray) -> NDArray:
 
 
 def _blocks(system: MooringSystem, mesh: Mesh) -> tuple[list[list[int]], tuple[int, ...]]:
-    """Return the axes of the groups of motions that do not couple, and their numbers of shapes.
+    """Return the uncoupled groups of directions of a leg, and how many modes to keep for each.
 
-    The result must not depend on the offset, so that the legs of all load cases form one batch.
+    A plane leg has two groups, in and across its plane, and a spatial leg has one. The result must
+    not depend on the offset, so that the legs of all load cases form one batch.
     """
     along, up, across = range(3)
     lines = len(mesh.lines)
@@ -304,6 +310,7 @@ def _tension_shapes(spans: Spans, mesh: Mesh, inner: NDArray, stiffness: NDArray
     Each pulls one end outwards along its line by one unit: first the ends b, then the ends a.
     `inner` are the motions of the nodes within the lines, which come first in the `stiffness`.
     """
+    # Both arrays have the axes (lines, ends a and b), and are reordered to all b, then all a.
     end_nodes = mesh.ends.T[::-1].ravel()
     force = spans.force[mesh.lines].swapaxes(0, 1)[::-1].reshape(-1, 3)
     tension = np.linalg.norm(force, axis=-1, keepdims=True)

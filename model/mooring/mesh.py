@@ -153,7 +153,9 @@ class Mesh:
     def hinges(self) -> tuple[NDArray, NDArray, NDArray]:
         """Nodes that resist bending, and the indices of what lies before and after them.
 
-        These indices count the elements, followed by the clamps.
+        Each side of such a node is an element, or a clamp that holds the direction of a cable's
+        end. The indices count the elements, followed by the clamps. Element e joins the nodes
+        `first[e]` and `first[e] + 1`.
         """
         elements = np.arange(len(self.first))
         before, after = np.full((2, len(self.line)), -1)  # -1 remains beyond a pinned end
@@ -173,7 +175,11 @@ class Mesh:
         return (tangent[after] - tangent[before]) / self.node_length[nodes, None]
 
     def curvature_change(self, motions: NDArray) -> NDArray:
-        """Return the change (hinges, 3, motions) of `curvature` in motions."""
+        """Return the change (hinges, 3, motions) of the curvature at the nodes that resist bending.
+
+        Each column of `motions` (nodes + joints, 3, motions) holds displacements of the nodes and
+        rotations of the joints. The curvature is the jump of the tangent at a node, per length.
+        """
         nodes, before, after = self.hinges
         if not len(nodes):
             return motions[:0]
@@ -196,7 +202,11 @@ class Mesh:
         return (self.node_axes.swapaxes(0, 1) @ motions[: len(self.position)]).swapaxes(0, 1)
 
     def deformation(self, motions: NDArray) -> NDArray:
-        """Return the deformations (springs, motions) of elements, hinges, seabed and joints."""
+        """Return the deformations (springs, motions) of elements, hinges, seabed and joints.
+
+        Each column of `motions` (nodes + joints, 3, motions) holds displacements of the nodes and
+        rotations of the joints. The rows of the result match the stiffnesses in `springs`.
+        """
         nodes = len(self.position)
         resting = self.gap <= 0
         off_seabed = self.seabed[resting, None] @ motions[:nodes][resting]
@@ -297,7 +307,11 @@ def solve_combined(factors: NDArray, matrices: NDArray, loads: NDArray) -> NDArr
 def leg_meshes(
     system: MooringSystem, state: MooringState, spans: Spans
 ) -> list[tuple[Mesh, Coordinates]]:
-    """Return mesh and coordinates of each leg of one design, given its static solution."""
+    """Return mesh and coordinates of each leg of one design, given its static solution.
+
+    A leg is a set of lines that connect points join. `spans` holds the catenaries of all lines.
+    Cables have a bending stiffness, and get a finer mesh near clamps and touchdown points.
+    """
 
     def nodes_at(fractions: NDArray) -> list[_LineNodes]:
         positions, tensions = spans.profile(fractions)
@@ -460,7 +474,7 @@ def _catenary_mesh(
     line = np.repeat(lines, [len(nodes[k].fraction) for k in lines])
     normal, gap = _seabed_gap(system, spans, line, fraction, position)
 
-    first = np.flatnonzero(np.diff(line) == 0)  # node of each element
+    first = np.flatnonzero(np.diff(line) == 0)  # the first node of each element
     line_weight = np.abs(system.weight_per_length) * system.length
     element_tension = (tension[first] + tension[first + 1]) / 2
     connectors = state.point_position[points]
@@ -500,12 +514,15 @@ def _coordinates(
     the coordinates, and `joints` are the sorted indices of the points that also rotate.
     """
     node_count = len(mesh.position)
+    # The end nodes of the lines and the nodes of the connect points, which come last, are tied to
+    # points of the mooring system. The inner nodes move independently.
     tied_node = np.r_[mesh.ends.ravel(), len(mesh.line) : node_count]
     tied_point = np.r_[system.ends[mesh.lines].ravel(), mesh.points]
     owner = system.owner[tied_point]  # the point whose coordinates move each tied node
     inner = np.setdiff1d(np.arange(node_count), tied_node)
 
     # Each triple of coordinates is (point, whether it is a rotation).
+    # Those of connect points are free, and those of anchors and fairleads are held.
     triples = [(point, False) for point in np.unique(owner)] + [(point, True) for point in joints]
     free = [(point, rotates) for point, rotates in triples if point in mesh.points]
     held = [(point, rotates) for point, rotates in triples if point not in mesh.points]
@@ -532,7 +549,10 @@ def _coordinates(
 def _with_joints(
     system: MooringSystem, state: MooringState, spans: Spans, mesh: Mesh
 ) -> tuple[Mesh, Coordinates]:
-    """Return the mesh with its joints, and the coordinates that tie its nodes together."""
+    """Return the mesh with its joints, and the coordinates that tie its nodes together.
+
+    A joint is a point that has rotations as well as translations.
+    """
     assert system.dynamics is not None
     position = state.point_position
     owner = system.owner  # the point whose coordinates move a point
@@ -588,7 +608,7 @@ def _clamp_tangents(
 def _equilibrium(
     system: MooringSystem, state: MooringState, start: Mesh, coordinates: Coordinates
 ) -> Mesh:
-    """Return the equilibrium of a mesh by Newton's method.
+    """Return the static shape of a cable with bending, by Newton's method from its catenary.
 
     The tensions are separate unknowns, because those computed from the strain are far off after a
     step in which stiff elements rotate. Without convergence, the result is the `start`, marked as
@@ -605,7 +625,9 @@ def _equilibrium(
     mesh = start
     total_step = np.zeros(coordinates.free)
     for _ in range(_MAX_STEPS):
-        # The deflections of `Mesh.springs`. The geometric ones have stiffness but no force.
+        # The mesh is a set of springs: geometric (two per element, without force), axial, bending,
+        # seabed and joint. `deformation` (springs, coordinates) is the Jacobian of their
+        # deflections.
         deformation = mesh.deformation(motions)
         stretch = mesh.stretched - rest_length
         deflections = [

@@ -94,7 +94,7 @@ class LineDynamics:
             if name != "in_waves":
                 shape = np.shape(self.drag)
                 if name == "clamp":
-                    shape += (2, 3)
+                    shape += (2, 3)  # the tangent vector at which each end is clamped
                 object.__setattr__(self, name, frozen(np.zeros(shape) if value is None else value))
 
     @property

@@ -181,7 +181,8 @@ class QuasiStaticMooring(Force):
 
         The three Gauss-Hermite points of `averaged` do not resolve this kink, and the mean slope
         would give up to 15 % too little standard deviation. Such a tension gets the slope that
-        reproduces its variance, and its table in `kinked`.
+        reproduces its variance. `kinked` tabulates it where the linearised fairlead tension lies
+        `LEVELS` standard deviations from its mean.
         """
         fairlead_gradient, anchor_gradient = np.split(restoring.gradient, 2, axis=1)
         fairlead_mean, anchor_mean = np.split(restoring.tension, 2, axis=1)
@@ -257,10 +258,13 @@ class _Catenaries(NonlinearForce):
         linear = self.restoring
         displacement = self.record.series(motion, _CATENARY_STEP)
         position = self.position + displacement
+        # The instants are solved in blocks, each starting from its solution in the previous call.
         offsets = np.array_split(position, len(self.blocks))
         self.blocks = list(map(self._solved, offsets, self.blocks))
 
         force = np.vstack([block.force for block in self.blocks])
+        # The equations already have the linear force -K x and the `steady` force of the
+        # equilibrium.
         force += displacement @ linear.stiffness.T - self.steady
         tension = np.block(
             [[block.fairlead_tension, block.anchor_tension] for block in self.blocks]
@@ -306,6 +310,8 @@ class _AveragedMooring(LinearisedForce):
         return self.force.averaged(self.position, no_motion)
 
     def initial(self) -> _Coefficients:
+        """Start the iteration from the mooring loads of a floater at rest."""
+        # The trust radius limits the relative change of the covariance if the iteration stalls.
         radius = np.full(1, INITIAL_RADIUS)
         return _Coefficients(
             self.rest,

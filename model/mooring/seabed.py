@@ -126,14 +126,16 @@ def solve_contact(
     friction: NDArray,
     suspended: NDArray,
 ) -> Contact:
-    """Solve heavy lines (...) on a slope, in the units of `Contact`.
+    """Return touchdown tensions and hanging lengths of heavy lines (...) on a sloping seabed.
 
     Friction acts only on lines with an end on the seabed, and lowers the tension towards that end.
+
+    Lengths are fractions of the line's length, and forces of its weight.
 
     Parameters
     ----------
     distance : (...) array
-        Between the ends, measured along the seabed.
+        Distance between the ends, measured along the seabed.
     clearance : (2, ...) array
         Height of ends a and b, normal to the seabed.
     angle : (...) array
@@ -174,7 +176,8 @@ def _resting(
     """Return touchdown tensions and hanging lengths (2, lines) of lines that rest on a slope.
 
     The unknown is the tension at the touchdown point of the higher end. It is varied from a `guess`
-    until the line spans the `distance`. Units and other arguments are as in `solve_contact`.
+    until the line spans the `distance`. As in `solve_contact`, the line has unit length and weight,
+    `e` is its weight over EA, and `clearance` (2, lines) the height of its ends above the seabed.
     """
     # The ends are ordered so that b is the higher above the seabed.
     a, b = 0, 1
@@ -215,6 +218,9 @@ def _reach(
     The ends are at `heights` (2, ...) above the seabed, and end b is the higher. From its touchdown
     point, the tension falls by `loss` per grounded length. Also returns the touchdown tensions and
     the hanging lengths (2, ...) of ends a and b.
+
+    Lengths are fractions of the line's length, and forces of its weight. `e` is that weight over
+    EA, and `angle` the rise of the seabed from a to b [rad].
     """
     height_a, height_b = heights
     hanging_b, reach_b = _hanging(tension_b, height_b, angle, e)
@@ -244,6 +250,9 @@ def _hanging(
     """Return the unstretched length of a hanging part, and the distance it spans along a slope.
 
     It leaves the slope tangentially with a `tension`, and ends at a `height` normal to it.
+
+    Lengths are fractions of the line's length, and forces of its weight. `e` is that weight over
+    EA, and `angle` the rise of the slope [rad].
     """
     cosine, sine = np.cos(angle), np.sin(angle)
     # Newton's method starts near the length of an inextensible catenary on a flat seabed.
@@ -273,9 +282,10 @@ def contact_profile(
     """Return x, z from end a and the tension (..., points) along lines that rest on a slope.
 
     `part` (..., points) are fractions of the length, x (...) is the horizontal distance of the
-    ends, and e is the weight over EA. The units are those of `Contact`.
+    ends, and e is the weight over EA. The line has unit length and unit weight.
     """
     a, b = 0, 1
+    # The horizontal and vertical components of the tension, each at ends a and b.
     h, v = contact.pull[..., None]
     e = e[..., None]
     tension, hanging, angle = (array[..., None] for array in contact)

@@ -368,7 +368,11 @@ def _body_coordinates(system: MooringSystem) -> Iterator[tuple[NDArray, slice, s
 
 
 def _free_motion(system: MooringSystem, position: NDArray) -> NDArray:
-    """Return d(position) / d(free coordinates) (..., points, 3, free)."""
+    """Return d(position) / d(free coordinates) (..., points, 3, free).
+
+    The free coordinates are three translations for each single connect point, then six motions for
+    each free body. A body's rotations are multiplied by its size, so that all are lengths.
+    """
     single = system.points["single"]
     jacobian = np.zeros((*position.shape, 3 * len(single) + 6 * len(system.bodies)))
     coordinates = np.arange(3 * len(single)).reshape(-1, 3)  # x, y and z of each single point
@@ -380,7 +384,11 @@ def _free_motion(system: MooringSystem, position: NDArray) -> NDArray:
 
 
 def _moved(system: MooringSystem, position: NDArray, step: NDArray) -> NDArray:
-    """Return the positions after a step (..., free) of the free coordinates."""
+    """Return the positions after a step (..., free) of the free coordinates.
+
+    The step has three translations for each single connect point, then six motions for each free
+    body. A body's rotations are multiplied by its size, so that all entries are lengths.
+    """
     moved = np.array(position)
     single = system.points["single"]
     moved[..., single, :] += step[..., : 3 * len(single)].reshape(*step.shape[:-1], len(single), 3)
@@ -489,7 +497,11 @@ def _mean_diagonal(matrix: NDArray) -> NDArray:
 
 
 def _damped_step(force: NDArray, stiffness: NDArray, damping: NDArray, limit: NDArray) -> NDArray:
-    """Return the Newton step of the free coordinates, shortened to their limits (free,)."""
+    """Return the Newton step of the free coordinates, shortened to their limits (free,).
+
+    The free coordinates are those of connect points and free bodies. The step solves
+    (stiffness + damping I) step = force, so `damping` (...) [N/m] is numerical, not physical.
+    """
     n = force.shape[-1]
     # slack lines leave directions without stiffness
     floor = 1e-10 * _mean_diagonal(stiffness) + 1e-6
@@ -524,7 +536,12 @@ class _Balance:
     def __init__(
         self, system: MooringSystem, position: NDArray, near: LineState | EndForces | None
     ):
-        """Solve the lines, and sum the unbalanced forces on the free coordinates."""
+        """Solve the lines, and sum the unbalanced forces on the free coordinates.
+
+        These are the motions of connect points and free bodies, at a trial `position`
+        (..., points, 3). `near` is a first guess of the line forces. The imbalance is judged
+        against `scale` [N].
+        """
         self.system = system
         self.position = position
         self.lifted, self.normal, sunk = _on_seabed(system, position)
@@ -562,6 +579,9 @@ def _free_stiffness(
     force_jacobian: NDArray,
 ) -> NDArray:
     """Return -d(force on the free coordinates) / d(coordinates) (..., free, coordinates).
+
+    The free coordinates are the motions of connect points and free bodies. A body's rotations are
+    multiplied by its size, so that all are lengths.
 
     Parameters
     ----------
@@ -701,6 +721,7 @@ def _with_derivatives(
     vessel = system.points["vessel"]
 
     # Each d_ is a derivative with respect to the platform's and then the free coordinates.
+    # The free coordinates are the motions of connect points and free bodies.
     d_fairleads = vessel_motion(system, loads.offset)
     d_position = np.zeros((*position.shape, system.motions))
     d_position[..., vessel, :, :] = d_fairleads

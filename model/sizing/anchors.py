@@ -88,7 +88,7 @@ def drag_anchor(
 
     References
     ----------
-    [1], equation 8.1, inverted.
+    The source thesis (docs/validation/source_results.md), equation 8.1, inverted.
     """
     load = _design_load(horizontal, vertical, safety)
     if vertical > UPLIFT_TOLERANCE * horizontal:
@@ -122,7 +122,7 @@ def drag_anchor_mass(capacity: ArrayLike, soil: str = "mk5_very_soft_clay") -> n
 def suction_pile(
     horizontal: float, vertical: float = 0.0, soil: str = "medium_clay", safety: float = SAFETY
 ) -> Anchor:
-    """Return the suction pile that holds a line; its mass is that of the shell, as in [1].
+    """Return the suction pile that holds a line; its mass is that of the shell.
 
     Parameters
     ----------
@@ -140,7 +140,7 @@ def suction_pile(
 
     References
     ----------
-    [1], equation 8.2.
+    The source thesis (docs/validation/source_results.md), equation 8.2.
     """
     load = _design_load(horizontal, vertical, safety)
     length, diameter, wall, mass = (float(x) for x in suction_pile_size(load, soil))

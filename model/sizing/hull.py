@@ -139,7 +139,7 @@ class Hull:
 
     @cached_property
     def waterplane(self) -> NDArray:
-        """Moments (4, 4) of the waterplane area [m², m³, m⁴]."""
+        """Moments ∫ p pᵀ dA (4, 4) of the waterplane, p = (x, y, z, 1); holes count negative."""
         solids = _Solids([m for m in self.members if m.pierces])
         rise = solids.axis[:, 2]
         at_waterline = -solids.start[:, 2] / rise  # fraction of the length
@@ -154,10 +154,11 @@ class Hull:
 
     @cached_property
     def steel(self) -> NDArray:
-        """Mass moments (members, 4, 4) of the walls and end plates [kg, kg m, kg m²]."""
+        """Mass moments ∫ p pᵀ dm (members, 4, 4) of walls and end plates, p = (x, y, z, 1)."""
         solids = _Solids(self.members)
         shell = solids.moments() - solids.moments(inset=solids.wall)
         thickness = solids.wall / solids.length  # of a plate, as a fraction of the length
+        # The fractions of the two end sections that are closed by plates.
         start_share, end_share = np.array([m.plated for m in self.members]).T[..., None, None]
         start_plate = start_share * solids.moments(first=0.0, last=thickness, inset=solids.wall)
         end_plate = end_share * solids.moments(first=1.0 - thickness, last=1.0, inset=solids.wall)
@@ -189,7 +190,7 @@ class Hull:
         float
             Elevation of the surface of the ballast [m].
         (4, 4) array
-            Its mass moments.
+            Its mass moments ∫ p pᵀ dm, with p = (x, y, z, 1).
 
         Raises
         ------
@@ -211,6 +212,7 @@ class Hull:
             # A translation S in homogeneous coordinates changes the moments M to S M Sᵀ.
             shift = np.tile(np.eye(4), (len(half_height), 1, 1))
             shift[:, 2, 3] = (fraction - 1) * half_height
+            # `sign` is -1 for a hole, such as a moonpool, which is subtracted with its wall.
             moments = shift @ tanks.moments(first=0.0, last=along, inset=tanks.sign * tanks.wall)
             return self.ballast_density * np.einsum(
                 "m,mij,mkj->ik", tanks.sign * across, moments, shift

@@ -149,7 +149,7 @@ class _Legs:
 
     @classmethod
     def of(cls, fairleads: np.ndarray, sections: Sequence[LineSection], water: Water) -> _Legs:
-        """Solve one leg from slack to the breaking load of its rope."""
+        """Tabulate the forces of one leg over its span, from slack to the rope's breaking load."""
         height = water["depth"] + fairleads[0, 2]
         length = sum(section.length for section in sections)
         rope = [section.kind for section in sections].index("polyester")
@@ -185,7 +185,11 @@ class _Legs:
         return np.hypot(*to_anchor.T), to_anchor[:, 0] / np.hypot(*to_anchor.T)
 
     def offset(self, span: float, load: float) -> float:
-        """Return the surge under a load [N] of either sign; infinite if the legs do not hold it."""
+        """Return the surge under a load [N] of either sign; infinite if the legs do not hold it.
+
+        `span` is the horizontal distance from anchor to fairlead at rest [m]. The force of each leg
+        is interpolated in the table of `self.horizontal` over `self.span`.
+        """
 
         def unbalanced(surge: float) -> float:
             spans, cosine = self.spans(span, surge)
@@ -371,7 +375,8 @@ def _place_anchors(
 ) -> tuple[_Legs, float]:
     """Return semi-taut legs with the span at rest that gives an offset under the load.
 
-    For a given span, the chain on the seabed becomes longer or shorter.
+    The span is the horizontal distance from anchor to fairlead [m], and `legs.span` its tabulated
+    values. With a `given_span`, the chain on the seabed becomes longer or shorter to suit it.
     """
     # The offset falls as the span grows. It is made finite and monotonic, and then inverted.
     offsets = np.array([min(legs.offset(span, load), span) for span in legs.span])

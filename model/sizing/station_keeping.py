@@ -77,14 +77,17 @@ def chain(diameter: float) -> tuple[LineType, float]:
     """Return R4 studless chain of a nominal diameter [m], and its breaking load [N]."""
     line = LineType(
         mass_per_length=COMPONENTS["studless_chain"].mass * diameter**2,
-        diameter=1.8 * diameter,
+        diameter=1.8 * diameter,  # of a cylinder with the same volume
         axial_stiffness=85.6e9 * diameter**2 - 39.3e6 * diameter**3,
     )
     return line, COMPONENTS["studless_chain"].breaking_load(diameter)
 
 
 def strand(diameter: float) -> tuple[LineType, float]:
-    """Return spiral strand of a nominal diameter [m], and its breaking load [N]."""
+    """Return spiral strand of a nominal diameter [m], and its breaking load [N].
+
+    The line has the volume-equivalent diameter. The factors are those of MoorPy 1.2 (MoorProps).
+    """
     line = LineType(
         mass_per_length=COMPONENTS["spiral_strand_wire"].mass * diameter**2,
         diameter=1.18 * diameter,
@@ -136,6 +139,8 @@ def catenary_mooring(
     fairleads = np.asarray(fairleads, dtype=float)
     water = Water(depth=depth, density=density, gravity=gravity)
     height = depth + float(fairleads[0, 2])
+    # `DYNAMICS` is the peak load over the steady one. The upwind line carries more than that peak,
+    # because the other lines pull with the load.
     horizontal = _UPWIND_FACTOR * DYNAMICS * load
     for size in SIZES:
         line, strength = chain(float(size))
@@ -178,9 +183,10 @@ def given_mooring(
     anchor_radius, length : float
         Distance of the anchors from the tower axis, and unstretched length of a line [m].
     kind : str
-        A key of LINES.
+        The material, "chain" or "wire".
     diameter : float, optional
-        Nominal [m]; by default the smallest that holds twice the load with its safety.
+        Nominal diameter [m]; by default the smallest that holds `DYNAMICS` times the load with the
+        safety factor `SAFETY`.
     depth, density, gravity : float
         Water depth [m], water density [kg/m³] and acceleration of gravity [m/s²].
 
@@ -357,7 +363,11 @@ def yaw_stiffness_in_wind(mass: ArrayLike, damping: ArrayLike, stiffness: ArrayL
 def _summary(
     kind: str, mooring: MooringSystem, load: float, diameter: float, strength: float
 ) -> StationKeeping:
-    """Return the proposal of single lines: catenaries under the steady load, tendons at rest."""
+    """Describe a mooring of uniform lines by its section, largest tension and surge offset.
+
+    Catenaries are evaluated under the steady horizontal `load` [N], and tendons at rest. `diameter`
+    is the nominal one [m], and `strength` the breaking load [N].
+    """
     if kind in LINES:  # catenaries of chain or wire
         state = state_under_thrust(mooring, load)
     else:

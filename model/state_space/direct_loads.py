@@ -53,8 +53,10 @@ def with_direct_loads(
 ) -> ExcitationFit:
     """Add the other wave loads as outputs to the filter of the platform loads, by least squares.
 
-    The weights are the amplitudes in the sea of the load case, and those in a short sea, which fall
-    as ω^-2.5 up to the end of the band.
+    The filter is a state space from the wave elevation to loads. The other loads are mostly the
+    terms of line tensions that follow the waves directly. The weights are the amplitudes in the sea
+    of the load case, and those in a sea of short waves, which fall as ω^-2.5 up to the end of the
+    band.
 
     Parameters
     ----------
@@ -74,7 +76,7 @@ def with_direct_loads(
     sea = sea * waves.omega ** (2 / 3)  # leads from σ to a DEL with the Wöhler exponent 3
     amplitude = _amplitudes(waves.omega, sea)[:, None]
     inverse_std = _inverse_std(amplitude * raos, fitted.outputs.units)
-    if fitted.resonant:
+    if fitted.resonant:  # the mooring lines have weakly damped resonances
         waves = _with_missed_responses(fit, fitted, waves, column, raos, amplitude * inverse_std)
 
     _, high = fitted.band
@@ -123,11 +125,12 @@ def _with_missed_responses(
     raos: NDArray,
     weight: NDArray,
 ) -> WaveForce:
-    """Add the error that the fit of the platform loads leaves in channels, as direct terms.
+    """Return the wave loads with terms that cancel the wave filter's error in the channels.
 
-    A line resonance amplifies this error where the coefficients are not causal. A channel gets a
-    term if its error times the `weight` (frequencies, channels) exceeds the tolerance. The `raos`
-    are the exact responses to the heading with the index `column`.
+    A resonance of a mooring line amplifies the error of the filter `fit` where the hydrodynamic
+    data are not causal. A channel gets a term directly from the waves if its error times the
+    `weight` (frequencies, channels) exceeds the tolerance. The `raos` are the exact responses to
+    the heading with the index `column`.
     """
     omega = waves.omega
     loads = waves.at(omega, column)
@@ -157,9 +160,10 @@ def _added_poles(
 ) -> NDArray:
     """Return the further poles [rad/s] that a basis needs, by matching pursuit (Pati et al., 1993).
 
-    The orthonormal `basis` (frequencies, functions) and the `loads` (frequencies, loads) include
-    the `weight`. The factors `in_sea` turn errors of these loads into fractions of σ. `step` is the
-    spacing of omega [rad/s].
+    The wave `loads` (frequencies, loads) are to be fitted in the orthonormal `basis`
+    (frequencies, functions); both include the `weight`. The factors `in_sea` turn errors of these
+    loads into fractions of their channels' standard deviations. `step` is the spacing of omega
+    [rad/s].
     """
     poles = np.zeros(0, dtype=complex)
     errors = []

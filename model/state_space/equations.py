@@ -128,14 +128,15 @@ class LinearEquations:
     def motion_loads(self, omega: NDArray) -> NDArray:
         """Return the loads (frequencies, loads, dofs) per unit motion, at omega [rad/s].
 
-        The forces are minus the dynamic stiffness K + iω B − ω² M. The output matrix of the
-        channels follows them. Remainder and rotor add to both.
+        The loads are the forces on the DOFs, −(K + iω B − ω² M), followed by the output channels.
+        The rotor and the `remainder`, such as dynamic mooring lines, add to these.
         """
         s = 1j * omega[:, None, None]
         damping = self.damping + platform_matrix(self.dofs, self.radiation(omega))
         impedance = self.stiffness + s * damping + s**2 * self.mass
         loads = np.concatenate([-impedance, self.outputs.rows(omega)], axis=1)
         if self.remainder is not None:
+            # The remainder is per unit velocity, so `drive` is iω; for a rotor signal it is 1.
             loads += self.remainder(omega) * self.drive(omega)
         if self.rotor is not None:
             loads += self.rotor_loads(omega)[..., : len(SENSED)] @ self.sensed(omega)
@@ -146,6 +147,8 @@ class LinearEquations:
 
         Returns the motions (frequencies, dofs, loads) and the channels (frequencies, channels,
         loads). The loss factor η adds the hysteretic damping i η K.
+
+        A load is either a force on a DOF or a term that adds directly to an output channel.
         """
         dofs = len(self.dofs)
         unit_forces, unit_direct_terms = np.split(np.eye(dofs + len(self.outputs.names)), [dofs])
@@ -206,6 +209,7 @@ def solved_equations(system: System, outputs: LinearOutputs, response: Response)
     octave_above = remainder[np.abs(omega - 2 * omega[0]).argmin()].real
     static = lowest * np.isclose(lowest, octave_above, rtol=0.1, atol=0.0)
     static_forces, static_channels = np.split(static, [len(dofs)])
+    # The rest is stored per unit velocity: `drive` is iω for a motion and 1 for a rotor signal.
     per_drive = (remainder - static) / known.drive(omega)
     return replace(
         known,

@@ -189,7 +189,11 @@ class WaveForce:
         )
 
     def at(self, omega: ArrayLike, column: int) -> NDArray:
-        """Return the loads (frequencies, loads) at omega [rad/s] from the heading `column`."""
+        """Return the complex loads (frequencies, loads) per metre of wave amplitude.
+
+        `omega` is in rad/s, and `column` is the index of the wave heading. The six platform loads
+        come first: potential flow plus linearised drag, and zero in the locked motions.
+        """
         omega = np.asarray(omega, dtype=float)
         potential = excitation_at(
             self.hydro, omega, self.heading[column], low_frequency=self.low_frequency
@@ -214,6 +218,7 @@ def wave_loads(equations: LinearEquations, response: Response, raos: NDArray) ->
     heading = response.excitation.heading
     dofs = len(equations.dofs)
 
+    # A vector of loads has the force on each DOF, followed by the value of each output channel.
     per_motion = equations.motion_loads(omega)
     motion = response.to_wave[..., None]
     totals = np.pad(raos, ((0, 0), (0, 0), (dofs, 0)))
@@ -321,8 +326,10 @@ def _importance(force: NDArray, targets: ForceTargets, scale: float) -> NDArray:
     It is the largest share that the load has in any response, because a load with little effect
     needs little accuracy. The platform forces count fully. `scale` is the `froude_factor`.
     """
+    # The weighted relative change (frequencies, responses, loads) of a response per unit load.
     relative_gain = (targets.weight * targets.inverse_size)[..., None] * targets.gain
     share = np.abs(relative_gain * force[:, None]).max(axis=(0, 1), initial=0.0)
+    # A load whose whole effect is below a fifth of the allowed error is not fitted.
     importance = np.minimum(share, 1.0) * (share > _TARGET / 5)
     importance[:6][acting_forces(force[:, :6], scale)] = 1.0
     return importance
@@ -418,7 +425,8 @@ def fit_excitation(
 def _with_more_poles(fit: _ForceFit, hopeless: float) -> tuple[float, _ForceFit]:
     """Return the smallest error and its fit after poles are added where the error is largest.
 
-    It ends early where the error stays above `hopeless`.
+    The search ends when the error meets the target, stalls, or still exceeds the level `hopeless`
+    after `_HOPELESS_POLES` added poles.
     """
     fits = []
     for _ in range(_MAX_ADDED_POLES + 1):
@@ -428,6 +436,7 @@ def _with_more_poles(fit: _ForceFit, hopeless: float) -> tuple[float, _ForceFit]
         is_hopeless = len(fits) > _HOPELESS_POLES and min(errors) > hopeless
         if error <= _TARGET or stalled(errors, _PATIENCE) or is_hopeless:
             break
+        # The decay rates to choose from grow in proportion to the frequency above 2 rad/s.
         decays = max(1.0, worst_omega / 2) * _DECAYS
         fit = fit.with_pole(pole_at(worst_omega, decays, fit.poles))
     return min(fits, key=lambda f: f[0])
@@ -438,6 +447,7 @@ def _impulse_response(omega: NDArray, force: NDArray, shift: float) -> NDArray:
 
     The force F (frequencies, loads) at omega [rad/s] is normalised by its peak.
     """
+    # The given frequencies reach `_HIGHEST` times as far as the band of the fitted responses.
     band_end = omega[-1] / _HIGHEST
     nyquist = np.pi / _SAMPLE
     grid = np.linspace(0.0, nyquist, 4096)
@@ -479,6 +489,7 @@ def _impulse_poles(omega: NDArray, force: NDArray, shift: float, order: int) -> 
     poles = np.log(discrete[usable]) / _SAMPLE
     frequency = np.where(np.abs(poles.imag) <= 1e-9, 0.0, poles.imag)
     stable_poles = np.minimum(poles.real, -_MIN_DECAY) + 1j * frequency
+    # Fixed real poles cover the low frequencies that the impulse response does not resolve.
     return np.concatenate([-_SLOW_DECAYS + 0j, stable_poles])
 
 
@@ -500,7 +511,11 @@ class _ForceFit:
         poles: NDArray,
         shift: float,
     ) -> None:
-        """Build the basis of the poles, and the weighted equations of the two aims of the fit."""
+        """Build the basis of the poles, and the weighted equations of the two aims of the fit.
+
+        `fit_excitation` describes the arguments. `targets.gain` is the response per unit load, and
+        `targets.inverse_size` is one over the exact response, or zero where it does not count.
+        """
         self.arguments = omega, force, in_band, targets, force_weight, acting
         self.omega = targets.omega
         self.in_band = np.flatnonzero(in_band)
@@ -571,9 +586,10 @@ class _ForceFit:
     def _normal_equations(self, weight: NDArray) -> tuple[NDArray, NDArray]:
         """Return matrix and right side of the normal equations, for weights (frequencies,).
 
-        At one frequency, the force f has the cost |R f − r|² + |W (f − f₀)|², with the weighted
-        ratio matrix R, the force weights W, and the wanted values r and f₀. It contributes the
-        square Rᵀ R + W² and the target Rᵀ r + W² f₀.
+        At one frequency, the fitted wave force f (real parts, then imaginary parts) has the cost |R
+        f − r|² + |W (f − f₀)|². R f are the weighted ratios of the fitted to the exact responses,
+        and r their ideal values. f₀ is the exact delayed force, with the weights W. Each frequency
+        contributes `square` = Rᵀ R + W² and `target` = Rᵀ r + W² f₀.
         """
         size = self.force_weight.shape[1]  # twice the number of loads
         matrix = self.ratio_matrix * weight[:, None, None]

@@ -32,7 +32,7 @@ def with_exciting_drag(waves: WaveForce) -> WaveForce:
 
 
 def drag_growth(waves: WaveForce, reference: WaveForce, spectrum: NDArray) -> NDArray:
-    """Return the relative growth (6,) of the exciting drag from a reference, by least squares.
+    """Return the relative increase (6,) of the waves' drag force over that of a reference case.
 
     The growth g minimises Σ S Δω |F − (1 + g) F₀|², where F is the drag of `waves` and F₀ that of
     the reference. The wave spectrum S (headings, frequencies) has the grid of `waves`; the
@@ -49,7 +49,11 @@ def drag_growth(waves: WaveForce, reference: WaveForce, spectrum: NDArray) -> ND
 
 
 def grown_filter(fit: ExcitationFit, growth: NDArray) -> ExcitationFit:
-    """Return a wave filter whose platform forces include the growth (6,) of the exciting drag."""
+    """Return the wave filter for an operating point with more drag than the fitted load case.
+
+    The exciting drag is the part of the wave force that is due to linearised drag. It is multiplied
+    by 1 + `growth` (6,) in the platform forces.
+    """
     is_drag = np.isin([*PLATFORM_DOFS, *fit.others], EXCITING_DRAG)
     if not is_drag.any():
         return fit

@@ -145,6 +145,7 @@ def hull_drag(
     first_direction = np.array([[1.0], [0.0]])
     columns = quadratic.matrix.T @ quadratic.motion
     motion = np.vstack([motion, first_direction * quadratic.motion[:, None]])
+    # The squared velocities with which the drag is averaged over the random flow of each response.
     squares = [
         _squares(problem, response, motion)
         for problem, response in zip(problems, responses, strict=True)
@@ -197,6 +198,7 @@ def _terms(force: Force, response: Response) -> LinearTerms:
     linearised = force.linearise(response.offset, response.excitation.batched())
     if not isinstance(linearised, LinearisedForce):
         return linearised
+    # The terms depend on the motion, so the coefficients are evaluated for this response.
     return linearised.terms(linearised.update(_platform_motion(response), coefficients=None))
 
 
@@ -222,9 +224,10 @@ def exciting_drag(drag: MorisonDrag, response: Response) -> NDArray:
 def _squares(problem: DragProblem, response: Response, element_motion: NDArray) -> NDArray:
     """Return the squared velocities (elements, 3, 2) of the averaged drag in a load case [m²/s²].
 
-    They are the squared Borgman coefficients b² of both directions, and the limit L² of the
-    module's docstring, each due to the waves and due to the turbulence. `element_motion`
-    (elements, 2, 6) gives the velocities of the elements.
+    The second axis holds the squared Borgman coefficients b² of both directions, and then L², where
+    L is `COVERED` standard deviations of the element's own velocity. Below L the linearised drag
+    suffices. The last axis separates the parts due to waves and turbulence. `element_motion`
+    (elements, 2, 6) is the velocity of the elements per platform velocity.
     """
 
     def squares_of(motion: Motion) -> NDArray:
@@ -297,12 +300,13 @@ def with_fewer_elements(drag: HullDrag) -> HullDrag:
 
 
 def _sampled_forces(drag: HullDrag) -> NDArray:
-    """Return normalised drag forces (samples, elements) from which elements can be selected.
+    """Return normalised drag forces (samples, elements) to which `with_fewer_elements` is fitted.
 
     Random platform velocities are applied in still water, in the averaged flow of the load case,
     and in random waves. Each component of the resulting force is one sample.
     """
-    # In these coordinates all motions have a similar drag, even a spar's pitch about its middle.
+    # The `basis` normalises Σ K Tᵀ T, with the drag factor K and the motion T of each element. All
+    # its motions then have a similar drag, even a spar's pitch about its centre of drag.
     factor = np.linalg.norm(drag.force, axis=2) / (np.linalg.norm(drag.motion, axis=2) + 1e-300)
     values, vectors = np.linalg.eigh(np.einsum("ea,eai,eaj->ij", factor, drag.motion, drag.motion))
     resisted = values > 1e-12 * values.max()
@@ -337,4 +341,5 @@ def _sampled_waves(drag: HullDrag) -> NDArray:
     # The velocity is the gradient of the potential exp(k (z - i x)), with x along the waves.
     gradient = np.stack([-1j * np.cos(heading), -1j * np.sin(heading), np.ones(_SAMPLES)])
     potential = np.exp(2 * np.pi / wavelength * (drag.position @ gradient) + 1j * phase)
+    # e: element, a: resisted direction, i: global axis, s: sample
     return np.einsum("eai,is,es->sea", drag.direction, gradient, potential).real

@@ -59,6 +59,9 @@ class LineDrag:
         Each tension T gets two states. The high-pass filter is fast = T − slow, with
         slow' = corner fast. The all-pass filter is quadrature = fast − 2 lag, with
         lag' = centre (fast − lag). T itself loses the variance that the nonlinearity will add.
+
+        The fast part and its quadrature give the envelope of T, which the quadratic drag of the
+        line raises to the power 1 + `growth`.
         """
         added = 2 * len(self.outputs)
         tensions = [space.outputs.index(name) for name in self.outputs]
@@ -92,10 +95,11 @@ class LineDrag:
 def line_drag(
     outputs: tuple[str, ...], nonlinearity: NDArray, omega: NDArray, spectra: NDArray, corner: float
 ) -> LineDrag:
-    """Return the amplitude nonlinearity of tensions with the spectra (frequencies, tensions).
+    """Return the parameters by which quadratic line drag amplifies large cycles of the tensions.
 
-    `nonlinearity` (tensions,) is the power of the amplitude, whose added variance the spectra
-    include. `corner` [rad/s] separates the fast part of a tension from the slow one.
+    The amplitude of a tension grows as that of the motion to the power `nonlinearity` (tensions,).
+    The `spectra` (frequencies, tensions) include the variance that this adds. A high-pass filter
+    with the `corner` [rad/s] separates the wave-frequency part of a tension from the slow drift.
     """
     high_pass = integration_weights(omega) * omega**2 / (omega**2 + corner**2)
     linear_bands = high_pass[:, None] * spectra / nonlinear_variance_factor(nonlinearity)
@@ -106,6 +110,7 @@ def line_drag(
     return LineDrag(
         outputs=outputs,
         growth=(nonlinearity - 1) * varies,
+        # At this amplitude, the nonlinear and the linear tension are equal.
         amplitude=np.where(varies, _REFERENCE * np.sqrt(variance), 1.0),
         centre=np.maximum(median_frequency, 2 * corner),
         corner=corner,

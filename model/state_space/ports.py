@@ -111,6 +111,8 @@ def floater_space(
 
     # Each port drives a combination of the inputs of the plant.
     per_port = np.array([[port.acts.get(name, 0.0) for port in ports] for name in plant.inputs])
+    # All operating points share the states of structure, radiation and wave filters. A simulation
+    # passes from one point to the next through these. The displacements come first.
     shared = np.isin(list(plant.states), reduction.common_states)
     structure, *_ = reduction.blocks()
     settable = structure.states  # its displacements and velocities
@@ -143,10 +145,13 @@ def _combine_motions(matrix: NDArray, per_motion: NDArray) -> NDArray:
 
 
 def with_thrust_slope(space: StateSpace, tangent: Block) -> StateSpace:
-    """Return a floater whose states include the aerodynamic damping of a rotor's tangent plant.
+    """Return a floater whose state matrix includes the aerodynamic damping of a rotor.
 
     The thrust is an input, so the floater alone would lack this damping. The further input
     `SENSED_BLEND` subtracts the same force again, which leaves the nonlinear thrust unchanged.
+
+    `tangent` is the linearised rotor. The sensed wind is the relative wind due to the motion, and
+    `SENSED_BLEND` is the value of it from which the nonlinear thrust was computed.
     """
     entry = list(tangent.outputs).index("rotor_thrust"), list(tangent.inputs).index("relative_wind")
     slope = tangent.d[entry]  # ∂T/∂U [N s/m]
@@ -204,9 +209,10 @@ def wind_ports(speed: float) -> list[Port]:
 
 
 def rotor_ports(system: System, mean: MeanPosition, rotor: ControlledRotor) -> list[Port]:
-    """Return the ports for the signals of a controlled rotor, and for its aerodynamic torque.
+    """Return the co-simulation inputs for the rotor signals and for the aerodynamic torque.
 
-    The difference of the two torques accelerates the rotor, which causes inertial loads.
+    `Port.acts` holds the gains from such an input to the inputs of the floater. Aerodynamic less
+    generator torque gives the rotor an acceleration (`SPEED_RATE`), which causes inertial loads.
     """
     means = dict(zip(system.dofs, mean.offset, strict=True))
     ports = []
@@ -224,7 +230,8 @@ def rotor_ports(system: System, mean: MeanPosition, rotor: ControlledRotor) -> l
 def shaft_torque(system: System, mean: MeanPosition, drivetrain: Drivetrain) -> LinearOutputs:
     """Return the torque of the low-speed shaft, which drives and accelerates the generator.
 
-    It is torque_ratio Q_generator + J d(Ω + slip)/dt, where Ω and Q_generator are DOFs.
+    It is torque_ratio Q_generator + J d(Ω + slip)/dt, where the rotor speed Ω and Q_generator are
+    DOFs. The slip is the generator speed on the low-speed shaft less Ω.
     """
     speed = np.isin(system.dofs, "rotor_speed")
     torque = np.isin(system.dofs, "generator_torque")
@@ -300,6 +307,7 @@ def _section_loads(
     heel = attitude(reindex(turbine.point, turbine.dofs, PLATFORM_DOFS[3:]))
     rotated = about_origin @ np.kron(np.eye(2), heel.T)
 
+    # `sections.transfer` gives the channels per unit force and moment about the origin.
     is_below = sections.heights < position[2]
     return reindex((rotated @ sections.transfer.T) * is_below, sections.names, channels.names)
 
@@ -359,6 +367,7 @@ def kinematic_outputs(
     if system.turbine.wind_speed > 0:
         # The first row is the fore-aft translation, and the first wind input is the wind speed.
         hub = nacelle_motion(structure, system.turbine.frame, system.dofs, structure.rotor.apex)[:1]
+        # `of_turbine` adds the motion that an elastic hull gives the tower base.
         relative_wind = channels(
             {"relative_wind": "m/s"},
             velocity=-hub @ system.of_turbine,
@@ -387,6 +396,7 @@ def _feedback_outputs(system: System) -> Iterator[LinearOutputs]:
     yield make_outputs(DEVIATIONS, units, dofs, position=platform)
     yield make_outputs(DRAG_VELOCITIES, [f"{unit}/s" for unit in units], dofs, velocity=platform)
     if system.rotor is not None:
+        # Output matrices of relative wind, nacelle velocity, nacelle pitch rate and generator slip.
         position, velocity = system.sensed
         units = ["m/s", "m/s", "rad/s", "rad/s"]
         yield make_outputs(SENSED_ROWS, units, dofs, position=position, velocity=velocity)

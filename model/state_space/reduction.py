@@ -89,6 +89,8 @@ class Reduction:
         """Return the unconnected blocks: structure, radiation, wave filters, and the other fits."""
         units = self.equations.loads
         blocks = [self._structure(), self._radiation()]
+        # A wave filter turns an elevation into the six platform forces and the loads named in
+        # `fit.others`. Its matrix is [[A, B], [C, 0]].
         for name, fit in self.excitation.items():
             matrix = np.block([[fit.a, fit.b[:, None]], [fit.c, np.zeros((len(fit.c), 1))]])
             states = numbered(f"{name}_filter", len(fit.a))
@@ -112,9 +114,10 @@ class Reduction:
         inputs : Signals
             The inputs that follow the wave elevations. The rotor responds to "wind".
         loads : (loads, inputs) array
-            Per unit of these inputs, with constant rotor signals.
+            Forces and direct terms of the channels per unit input, with constant rotor signals.
         rotor : Block or None
-            From the `SENSED`, and from some of the inputs, to the rotor signals.
+            The controlled rotor, from relative wind, nacelle motion and generator slip (`SENSED`)
+            and some of the inputs to its signals: speed, blade pitch, torque, power and thrust.
         sensors : Signals
             Internal signals that become further outputs.
         loaded : bool
@@ -150,6 +153,8 @@ class Reduction:
         """
         equations = self.equations
         channels = equations.outputs
+        # The DOFs that are not `moving` are rotor signals, such as the thrust. Their columns in the
+        # equations of the structure move to the right-hand side.
         is_moving = np.isin(equations.dofs, equations.moving)
         matrices = np.stack([equations.stiffness, equations.damping, equations.mass])
         signal_forces = np.hstack(list(-matrices * np.outer(is_moving, ~is_moving)))
@@ -164,7 +169,9 @@ class Reduction:
     def _structure(self) -> Block:
         """Return M x'' + B x' + K x = f as a block from the forces f to x, x' and x''."""
         equations = self.equations
+        # The DOFs that become states; the others are rotor signals, such as the thrust.
         dofs = equations.moving
+        # The radiation fit corrects the added mass at infinite frequency.
         mass = equations.mass + platform_matrix(equations.dofs, self.radiation.added_mass_change)
         matrices = np.stack([mass, equations.damping, equations.stiffness])
         mass, damping, stiffness = reindex(matrices, equations.dofs, dofs, 1, 2)
@@ -232,7 +239,10 @@ def reduce_equations(
     jointly: bool = True,
     like: Reduction | None = None,
 ) -> Reduction:
-    """Fit radiation, the remaining forces and the wave loads, each by its effect on the channels.
+    """Fit state spaces to the frequency-dependent terms, each by its effect on the channels.
+
+    The terms are radiation, wave loads, unsteady wind loads (`wind_lag`), and the remaining forces
+    due to the motion (`remainder`), such as those of dynamic mooring lines.
 
     Parameters
     ----------
@@ -249,7 +259,7 @@ def reduce_equations(
     elevations : bool
         False omits the elevation inputs. Their waves still weight the other fits.
     fit_rotor : bool
-        For a rotor that is known only by its frequency response.
+        Whether to fit the rotor too, which is needed if only its frequency response is known.
     long_shift : bool
         Fit the wave loads with `LONG_SHIFT`, which needs more states.
     lead_time : float, optional
@@ -324,22 +334,29 @@ def _radiation_fit(
     omega = fitting_frequencies(equations, data, natural, RADIATION_STEP)
     loads = waves.loads(equations, omega, indices)[..., 0]
     sensitivity = response_sensitivity(equations, omega, loads, data, natural)
+    # Data far above the band get little weight, because their irregular frequencies would limit
+    # the accuracy of the whole fit.
     _, band_top = equations.band
     nodes = data[data < NEAR_BAND * band_top]
     return fit_radiation(equations.system.hydro, sensitivity, data=nodes)
 
 
 def _with_missed_line_loads(equations: LinearEquations, fit: Block, waves: WaveForce) -> WaveForce:
-    """Add to the wave loads of every heading what the remainder's `fit` misses of dynamic lines."""
-    of_lines = line_loads(equations)
-    if not of_lines.any():
+    """Return the wave loads, corrected for the error of a fit of the mooring line dynamics.
+
+    `fit` is the state space fitted to `equations.remainder`, which contains the dynamic lines. Its
+    error in the motion that the waves of each heading cause is added to their loads.
+    """
+    # A mask of the loads to which dynamic lines contribute: platform forces and tensions.
+    is_line_load = line_loads(equations)
+    if not is_line_load.any():
         return waves
-    names = tuple(compress(equations.loads, of_lines))
+    names = tuple(compress(equations.loads, is_line_load))
     columns = range(len(waves.heading))
     loads = waves.loads(equations, waves.omega, columns)
     missed = missed_line_loads(equations, fit, waves.omega, loads)
     for column in columns:
-        waves = waves.plus(column, names, missed[:, of_lines, column])
+        waves = waves.plus(column, names, missed[:, is_line_load, column])
     return waves
 
 

@@ -59,7 +59,11 @@ class RemainderFitter:
     """
 
     def __init__(self, equations: LinearEquations, omega: NDArray, wave_loads: NDArray) -> None:
-        """Solve the equations for all excitations, and weight each load by its effect on them."""
+        """Solve the equations for all excitations, and weight each load by its effect on them.
+
+        The excitations are the `wave_loads` (frequencies, loads, headings), the wind inputs, the
+        rotor's controls, and a unit force on each moving DOF.
+        """
         self.equations = equations
         self.omega = omega
         self.first_wind = wave_loads.shape[2]
@@ -67,6 +71,7 @@ class RemainderFitter:
         if equations.rotor is not None:
             control_loads = equations.rotor_loads(omega)[..., len(SENSED) :]
             loads = np.dstack([loads, control_loads])
+        # The DOFs and the output channels per unit load, (frequencies, dofs or channels, loads).
         motion, gain = equations.responses(omega)
 
         # An error is relative to the response of a channel, or to a part of its peak if that is
@@ -84,19 +89,26 @@ class RemainderFitter:
         moving = [equations.dofs.index(dof) for dof in equations.moving]
         weights += [np.abs(motion[:, k] / motion[:, k, k, None]) for k in moving]
 
+        # The mask `line_loads` selects the loads of dynamic mooring lines. They count least above
+        # the band, where lines have too many resonances to follow.
         above_band = np.where(line_loads(equations), _LINES_ABOVE_BAND, _ABOVE_BAND)
         band_weight = np.where(in_band[:, None], 1, above_band)
         self.per_load = np.stack(weights, axis=2) * band_weight[..., None]
         self.motion = np.concatenate([motion @ loads, motion[..., moving]], axis=2)
 
     def remainder(self) -> Block:
-        """Fit the remainder of the equations, from velocities and rotor signals to the loads."""
+        """Fit a state space to the frequency-dependent loads other than radiation and control.
+
+        Examples are dynamic mooring lines and unsteady aerodynamics. The inputs are the velocities
+        of the mechanical (`moving`) DOFs, and the values of the rotor signals.
+        """
         equations = self.equations
         assert equations.remainder is not None
         inputs: dict[str, str] = {}
         for dof in equations.dofs:
             derivative = 1 if dof in equations.moving else 0
             inputs |= motion_signals([dof], derivative)
+        # The amplitudes of these inputs under each excitation weight the fit.
         drive = equations.drive(self.omega).mT * self.motion
         fit = self._fit("memory", equations.remainder(self.omega), drive, inputs, equations.loads)
 
@@ -113,13 +125,14 @@ class RemainderFitter:
         return self._fit("lag", equations.wind_lag(self.omega), drive, WINDS, equations.loads)
 
     def rotor(self) -> Block:
-        """Fit the rotor signals per unit of the `SENSED`.
+        """Fit a state space from wind and nacelle motion (`SENSED`) to the rotor's `SIGNALS`.
 
         The inertial loads need the rate of the rotor speed, which must therefore be a state. So the
         speed is fitted with the lead 1 + s / decay, and then passes the inverse first-order lag.
         """
         equations = self.equations
         assert equations.rotor is not None
+        # The inputs (frequencies, sensed, excitations) under each wave, wind or other excitation.
         drive = equations.sensed(self.omega) @ self.motion
         drive[:, 0, self.first_wind] += 1.0  # the wind itself is part of the relative wind
 
@@ -130,6 +143,7 @@ class RemainderFitter:
         lead[:, 0, 0] += 1j * self.omega / decay  # only the speed, which is the first signal
         values = equations.rotor(self.omega) * lead
         signals = [equations.dofs.index(name) for name in SIGNALS]
+        # An error of a signal is weighted by its effect on the responses, after the lag.
         per_load = self.per_load[:, signals] / np.abs(lead)
         leading_speed = {"leading_speed": SIGNALS[speed]}
         outputs = leading_speed | {name: SIGNALS[name] for name in others}
@@ -149,6 +163,7 @@ class RemainderFitter:
         """
         error = self.equations.motion_loads(self.omega) - fitted.motion_loads(self.omega)
         loads = np.einsum("nlq,nq->nl", error, self.motion[..., wave])
+        # Keep the loads that change a response by more than twice the relative tolerance.
         matters = (np.abs(loads) * self.per_load[..., wave]).max(axis=0) > 2 * _TOLERANCE
         return tuple(compress(self.equations.loads, matters)), loads[:, matters]
 
@@ -163,9 +178,11 @@ class RemainderFitter:
     ) -> Block:
         """Fit a transfer matrix `values` (frequencies, outputs, inputs), with poles for each input.
 
-        `drive` (frequencies, inputs, excitations) holds the amplitudes of the inputs. `per_load`
-        replaces the attribute of that name if the outputs are not the loads. The names of the
-        states begin with `prefix`.
+        `drive` (frequencies, inputs, excitations) holds the amplitudes of the inputs under each
+        excitation of the floater, such as a wave heading. `per_load`
+        (frequencies, outputs, excitations) is the largest relative change of a response per unit
+        error of an output; by default the outputs are the loads. The names of the states begin with
+        `prefix`.
         """
         if per_load is None:
             per_load = self.per_load
@@ -176,6 +193,7 @@ class RemainderFitter:
             weight = (per_load * np.abs(drive[:, k, None])).max(axis=2)
             matters = (weight * np.abs(values[..., k])).max(axis=0) > _TOLERANCE / 3
 
+            # Weakly damped resonances of the mooring lines need more poles.
             resonant = self.equations.resonant and name.removesuffix("_velocity") in PLATFORM_DOFS
             search = _resonant_poles if resonant and matters.any() else _fewest_poles
             fit = search(self.omega, values[:, matters, k], weight[:, matters])
@@ -207,15 +225,17 @@ def with_exact_tensions(equations: LinearEquations, fit: Block) -> Transfer:
 def missed_line_loads(
     equations: LinearEquations, fit: Block, omega: NDArray, loads: NDArray
 ) -> NDArray:
-    """Return the `line_loads` (frequencies, loads, inputs) that a fit of the remainder misses.
+    """Return the loads (frequencies, loads, inputs) of dynamic mooring lines that a `fit` misses.
 
     `analyse` interpolates the impedance of lines across their weakly damped resonances. That is not
     causal, so no stable fit follows it. Waves and turbulence, whose `loads` of the same shape are
     known in advance, can supply the difference.
     """
     assert equations.remainder is not None
+    # `remainder` is the exact load per velocity, and `line_loads` is a mask of the lines' loads.
     error = (equations.remainder(omega) - fit(omega)) * line_loads(equations)[:, None]
     receptance, _ = equations.responses(omega)
+    # `receptance @ loads` is the motion, which the factor `drive` = iω turns into a velocity.
     return (error * equations.drive(omega)) @ receptance @ loads
 
 

@@ -107,6 +107,7 @@ class ResponseSensitivity:
     natural: NDArray
 
     def __post_init__(self) -> None:
+        """Make the arrays read-only, and check them for n frequencies, r responses and k modes."""
         freeze(
             self,
             omega=("n",),
@@ -124,7 +125,7 @@ class ResponseSensitivity:
         return self.gain @ np.linalg.inv(np.eye(6) + change @ self.compliance)
 
     def to_radiation(self, omega: NDArray) -> NDArray:
-        """Return the largest relative change of a response per unit error of K.
+        """Return the largest relative change of a response per error of the radiation kernel K.
 
         Parameters
         ----------
@@ -137,6 +138,7 @@ class ResponseSensitivity:
         (frequencies, 6, 6) array
         """
         # An error of K[i, j] is a force i per velocity j.
+        # `gain` is each response per platform force, and `inverse_size` is 1 over that response.
         per_force = np.abs(self.gain * self.inverse_size[..., None])
         velocity = self.omega[:, None, None] * np.abs(self.motion)
         change = (per_force[..., None] * velocity[..., None, :]).max(axis=1)
@@ -176,10 +178,11 @@ def excited(size: NDArray, units: Sequence[str], peak: NDArray | None = None) ->
 def fitting_frequencies(
     equations: LinearEquations, data: NDArray, natural: NDArray, step: float
 ) -> NDArray:
-    """Return the frequencies [rad/s] of the data in the band, others between, and at resonances.
+    """Return the frequencies [rad/s] at which a state-space fit is compared with the exact model.
 
-    `data` and `natural` are the frequencies of the coefficients and of the modes. `step` is the
-    largest spacing at full scale.
+    Within the band of the equations, they are those of the hydrodynamic `data`, others between them
+    at most `step` apart at full scale, and clusters at the `natural` frequencies and the data's
+    ends.
     """
     low, high = equations.band
     scale = froude_factor(equations.system.hydro)
@@ -206,12 +209,15 @@ def response_sensitivity(
     platform = unit_platform_forces(equations.dofs)  # (dofs, 6)
     forces = slice(len(equations.dofs))  # among the loads
     at_nodes = np.isin(omega, data)
+    # The DOFs and the channels per unit load, (frequencies, dofs or channels, loads)
     motion, gain = equations.responses(omega)
     # A little more damping reveals the resonances that are too sharp to be followed.
     _, damped_gain = equations.responses(omega, _CHANNEL_LOSS)
     damped_motion, _ = equations.responses(omega, _PLATFORM_LOSS)
 
     # The channels in waves, and under the wind speed, which is the first wind input.
+    # An error δK of the radiation changes a response by -iω gain δK motion. `inverses` holds the
+    # reciprocal responses, which make that change relative.
     gains, motions, inverses = [], [], []
     for loads in (wave_loads[..., None], equations.wind_loads(omega)[..., :1]):
         exact = (gain @ loads)[..., 0]
@@ -269,14 +275,15 @@ def force_targets(
     # the wave force would have to make up for it.
     change = gain_of(replace(exact, radiation=fitted.radiation)) - gain
     unaffected = np.linalg.norm(change, axis=2) < _FOLLOWED * np.linalg.norm(gain, axis=2)
+    # Nor do sharp resonances count, which a little added damping changes much.
     valid = unaffected & _smooth(response, damped)
     at_nodes = np.isin(omega, data)
-    used, inverse = _relevant(response, valid, exact.outputs.units, at_nodes)
+    used, reciprocal_response = _relevant(response, valid, exact.outputs.units, at_nodes)
     response = response[:, used]
     valid = valid[:, used]
 
     # Where a response is too small to be relevant, it keeps a weight in proportion to its size.
-    relevant = inverse != 0
+    relevant = reciprocal_response != 0
     weight = np.minimum(np.abs(response) / (SMALL * np.abs(response[at_nodes]).max(axis=0)), 1.0)
     return ForceTargets(
         omega=omega,
@@ -296,11 +303,13 @@ def _smooth(exact: NDArray, damped: NDArray) -> NDArray:
 def _relevant(
     response: NDArray, smooth: NDArray, units: Sequence[str], at_nodes: NDArray
 ) -> tuple[NDArray, NDArray]:
-    """Select the responses (frequencies, channels) that are `smooth` and large enough to count.
+    """Select the responses (frequencies, channels) whose relative errors count in a fit.
 
     Returns a mask of the channels that count anywhere, and their reciprocal responses, which are
     zero elsewhere. The peaks are taken at the frequencies of the data, `at_nodes`, since the peak
     of an undamped resonance depends on the distance between frequencies.
+
+    A response counts where it is large enough and the mask `smooth` shows no sharp resonance.
     """
     size = np.abs(response)
     # The margin is for comparisons at other frequencies, where the peaks may be lower.

@@ -62,6 +62,8 @@ class StateSpace:
         """Fill in the defaults, make the arrays read-only, and check their shapes."""
         inputs = len(self.inputs)
         outputs = len(self.outputs)
+        # `initial` gives the states from those that all operating points have in common, and
+        # `self.shared` is the reverse map. `start` holds the inputs at the operating point.
         shared = np.shape(self.initial)[1]
         # The defaults depend on these sizes. The class is frozen, so they are set through vars().
         for name, size in (("start", inputs), ("shared_mean", shared)):

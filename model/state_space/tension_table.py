@@ -76,6 +76,7 @@ class TensionTable:
         drift, covariance : (6,), (6, 6) array
             Mean and covariance of the motion about this position in the load case.
         """
+        # `self.motion` (2, 6) gives the horizontal offset of the fairleads, the table's argument.
         table_tension, _ = self._tangent(self.motion @ offset)
         table_slope = self._mean_slope(offset + drift, covariance)
         tensions = [space.outputs.index(name) for name in self.outputs]
@@ -115,7 +116,11 @@ class TensionTable:
         return slope
 
     def _tangent(self, at: NDArray) -> tuple[NDArray, NDArray]:
-        """Return values (..., tensions) and slopes (..., tensions, 6) at offsets (..., 2) [m]."""
+        """Interpolate the tensions (..., tensions) at horizontal fairlead offsets (..., 2) [m].
+
+        Also returns their slopes (..., tensions, 6) with respect to the platform motions.
+        `self.motion` (2, 6) is the fairlead offset per unit of these.
+        """
         cells = len(self.coefficients) - 3  # a cubic spline has three further coefficients
         knots = np.arange(-3.0, cells + 4)
         spline = NdBSpline((knots, knots), self.coefficients, k=3)

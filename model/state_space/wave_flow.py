@@ -68,7 +68,11 @@ def fit_flow(
 
 
 def with_flow(space: StateSpace, drag: HullDrag, flow: NDArray, growth: NDArray) -> StateSpace:
-    """Append the outputs of `fit_flow` to a state space whose exciting drag has a growth (6,)."""
+    """Append the linearised wave drag and the water velocities to the outputs of a state space.
+
+    `flow` (6 + 2 elements, filter states) is their output matrix from `fit_flow`. `growth` (6,) is
+    the relative increase of that drag from the fitted load case to this operating point.
+    """
     # The states of the wave filters are the last of the shared states.
     filter_states = space.shared[len(space.shared) - flow.shape[1] :]
     output_matrix = flow @ filter_states

@@ -129,6 +129,8 @@ class System:
             mass=self.mass,
             damping=self.damping,
             stiffness=self.stiffness,
+            # Each part has its force at its own linearisation point; the sum is that at zero
+            # offset.
             force=sum(part.force + part.stiffness @ part.point for part in self.parts),
         )
 
@@ -417,6 +419,11 @@ class FreeFloater:
     def __init__(
         self, system: System, mean: MeanPosition, drag_damping: np.ndarray | None = None
     ) -> None:
+        """Prepare the unforced equations about the mean position, with a linear drag (6, 6).
+
+        The structural DOFs come first, followed by the signals of a controlled rotor, such as its
+        speed.
+        """
         self.system = system
         self.signals = tuple(dof for dof in ROTOR_SIGNALS if dof in system.dofs)
         self.dofs = tuple(dof for dof in system.dofs if dof not in self.signals)
@@ -546,7 +553,7 @@ def natural_modes(
         slow=system.hydro.frequency_scale,
     )
 
-    # The modes of a hull alone mix under a turbine, so they are numbered again.
+    # Under a turbine, the elastic modes of the hull mix, so they are renumbered by frequency.
     hull_names = system.tower_base.modes if system.tower_base else ()
     ascending_names = iter(hull_names)
     names = tuple(next(ascending_names) if name in hull_names else name for name in modes.names)

@@ -60,7 +60,10 @@ class ClosedLoopSolution:
     residual: float
 
     def motion(self) -> NDArray:
-        """Return the Fourier amplitudes (f, q, c) of all motions in the records."""
+        """Return the Fourier amplitudes (harmonics, dofs, records) of the simulated motions.
+
+        They include the response to the residual thrust, which the linear rotor does not explain.
+        """
         identity = np.eye(len(self.response.dofs))
         residual = residual_thrust(self.sample, self.rotor)
         motion, _ = _outputs_in_records(
@@ -127,6 +130,8 @@ def summarise(solution: ClosedLoopSolution, exponent: int) -> RotorSimulation:
     winds = equivalent_winds(rotor, records, residual_thrust(sample, rotor))
     by_group = [records.by_group(values) for values in (*winds, records.within_group)]
     groups = zip(*by_group, strict=True)
+    # Only the slow harmonics make responses non-Gaussian. Every slow response to the wind is a
+    # combination of the few transfer functions in `to_wind`.
     slow_omega = records.omega[:_NON_GAUSSIAN]
     to_wind = _spanning_transfers(response, rotor)
     return RotorSimulation(
@@ -159,7 +164,12 @@ class _Floater:
         self._d_motion, self._d_wind = rotor.equations(omega, dofs)
 
     def with_rotor(self, rotor: RotorResponse) -> Response:
-        """Return the response to the waves and the rotor-effective wind with another rotor."""
+        """Return the response to the waves and the rotor-effective wind with another rotor.
+
+        A rotor changes only the equations of its signals (speed, thrust and so on), so the motion
+        is updated by the Woodbury identity. `_d_motion` and `_d_wind` are the old rotor's signals
+        per unit motion and wind, and `_receptance` is the motion per unit added to each signal.
+        """
         base = self.response
         d_motion, d_wind = rotor.equations(base.excitation.omega, base.dofs)
         gain_change = d_motion - self._d_motion
@@ -208,9 +218,11 @@ def solve_closed_loop(
     solve_with: Callable[[RotorResponse], Response],
     start: RotorResponse,
 ) -> ClosedLoopSolution:
-    """Iterate rotor and floater until the residual is below `PASS_TOLERANCE`.
+    """Couple the rotor, simulated in time, with the floater in the frequency domain.
 
-    The iteration ends after `MAX_PASSES` in any case; the caller reports a larger residual.
+    Each pass simulates the rotor in the last motion, fits a linear rotor to it, and solves the
+    floater. The iteration ends when σ of hub displacement, nacelle pitch and thrust changes by less
+    than `PASS_TOLERANCE`, or after `MAX_PASSES`; the caller reports a larger change.
 
     Parameters
     ----------
@@ -271,8 +283,9 @@ def simulate_pass(
 ) -> Sample:
     """Simulate the rotor on a floater that waves, wind and a residual thrust drive.
 
-    The `thrust` [N] is given by Fourier amplitudes (harmonics, records). `to_feedback` is the
-    `Sample.to_feedback` of an earlier pass, which hardly changes.
+    `thrust` [N] is the part that the linear `rotor` does not explain, as Fourier amplitudes
+    (harmonics, records). `to_feedback` is the rotor's response to the nacelle motion that the
+    controller feeds back. It hardly changes, so that of an earlier pass can be given.
     """
     sensors = rotor.nacelle.sensors(records.omega, response.dofs)
     velocity, linear_velocity = _outputs_in_records(response, rotor, records, thrust, sensors)
@@ -310,6 +323,9 @@ def _outputs_in_records(
 
     Both are Fourier amplitudes (harmonics, outputs, records), for an output matrix
     (..., outputs, dofs) and amplitudes of the thrust (harmonics, records) [N].
+
+    The records are realisations of wind and waves. The residual thrust is the part that the linear
+    rotor does not explain; it is applied as an equivalent wind.
     """
 
     def at_harmonics(transfer: NDArray) -> NDArray:

@@ -52,7 +52,10 @@ class Margins:
 
     @property
     def modulus(self) -> tuple[float, float]:
-        """The least distance of L from -1, negative if the loop is unstable, and its frequency."""
+        """The least distance of L from -1, negative if the loop is unstable, and its frequency.
+
+        This is the modulus margin of the loop gain L in the Nyquist plot.
+        """
         # The nearest point may lie between two frequencies, so -1 is projected on each segment.
         start = 1 + self.gain[:-1]
         step = np.diff(self.gain)

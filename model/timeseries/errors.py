@@ -96,6 +96,7 @@ def amplitude_scatter(
     """
     variance = spectrum * (1 - coherence**2).clip(1e-12) / (4 * averages)
     total = variance.sum(axis=0)
+    # The Hann window correlates neighbours: `_HANN_BINS` frequencies make one independent value.
     freedom = (1 / ((variance / total) ** 2).sum(axis=0) / _HANN_BINS).clip(1)
     return np.sqrt(total / spectrum.sum(axis=0) * chdtri(freedom, 1 - level) / freedom)
 

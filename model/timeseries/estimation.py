@@ -80,9 +80,9 @@ class Estimate:
         return 2 * self.averages
 
     def energy_bounds(self, level: float = 0.95) -> tuple[np.ndarray, np.ndarray]:
-        """Return lower and upper confidence bounds (frequencies, channels) of |H|2.
+        """Return lower and upper confidence bounds (frequencies, channels) of √(S_yy / S_xx).
 
-        The logarithm of S_yy / S_xx has the variance 2 (1 - γ²) / averages.
+        The logarithm of S_yy / S_xx has the variance 2 (1 - γ²) / averages, with the coherence γ².
         """
         spread = np.exp(
             scipy.special.ndtri((1 + level) / 2)
@@ -93,7 +93,9 @@ class Estimate:
     def coherent_radius(self, level: float = 0.95) -> np.ndarray:
         """Return the radius (frequencies, channels) of the confidence circle around H1.
 
-        r² = 2 / (n - 2) F(2, n - 2) (1 - γ²) S_yy / S_xx with n degrees of freedom.
+        H1 = S_xy / S_xx is the complex RAO. The radius is r² = 2 / (n - 2) F (1 - γ²) S_yy / S_xx,
+        with n degrees of freedom, the coherence γ², and the quantile F of the F(2, n - 2)
+        distribution.
         """
         n = self.degrees_of_freedom
         scale = 2 / (n - 2) * scipy.special.fdtri(2, n - 2, level)

@@ -148,6 +148,7 @@ def _farm_point(
         positions.append(position)
         return list(map(position.alone, farm.names, systems))
 
+    # This calls `balance` in its iteration, so the last of the `positions` is the final one.
     points = coupled_points(models, local_cases, settings, balance)
     for name, point in zip(farm.names, points, strict=True):
         try:
@@ -164,7 +165,8 @@ def solve_farm_case(
 ) -> FarmCaseResult:
     """Return the response and the statistics of all floaters and lines in a load case.
 
-    The extremes cover the `locked_rotors` of all turbines.
+    A parked rotor at an unknown azimuth is also solved in several locked positions, and the
+    extremes cover them all.
 
     Raises
     ------
@@ -267,7 +269,10 @@ class _FloaterCase:
 def _floaters(
     farm: Farm, case: LoadCase, point: FarmPoint, settings: Settings
 ) -> Iterator[_FloaterCase]:
-    """Yield each floater with its QTF and its rotor simulation, for which the others are held."""
+    """Yield each floater with the load case in its own axes, its QTF and its rotor simulation.
+
+    Each rotor is simulated with the other floaters fixed at their mean positions.
+    """
     for floater, local_point in zip(farm.floaters, point.points, strict=True):
         local_case = floater.own_case(case)
         with prefixed(floater.name):

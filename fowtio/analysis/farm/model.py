@@ -52,6 +52,7 @@ class Floater:
 
     def own_case(self, case: LoadCase) -> LoadCase:
         """Return a load case in the axes of the floater, with its own wind."""
+        # `winds` can give this floater another wind in a load case. The current remains the farm's.
         if operation := self.winds.get(case.name):
             case = replace(case, **operation._replace(current=case.current)._asdict())
         if not self.heading:

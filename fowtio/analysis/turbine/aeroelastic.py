@@ -43,6 +43,8 @@ def aeroelastic_turbine(
 
     `within` is the standard deviation of the wind within the disk [m/s]; by default the blades meet
     all of the turbulence. Without `inflow`, the wake is in equilibrium.
+
+    `position` maps the names of the degrees of freedom to their mean values; missing ones are zero.
     """
     has_wind_loads = operation.wind_speed > 0 and model.aerodynamics is not None
     parked = operation.parked or (None if has_wind_loads else model.standstill)

@@ -149,7 +149,7 @@ class ControlledTurbine:
             gear_ratio=model.drivetrain.gear_ratio,
             gearbox_efficiency=model.drivetrain.efficiency,
             control_step=self.control_step,
-            known=self._from_table(model),
+            known=self._from_table(model),  # the coefficients that the wind speed estimator uses
             inflow=self.inflow,
         )
         # An equal rotor from the cache has already computed its tables.
@@ -170,7 +170,10 @@ class ControlledTurbine:
         return rotor_performance(self.table, model.rotor.diameter / 2, model.air_density, speed)
 
     def _performance(self, model: Model, speed: float | None = None) -> RotorPerformance:
-        """Return the coefficients of the blades or the table, fitted to any linearisations."""
+        """Return the rotor's power and thrust coefficients, from its blades or its table.
+
+        They are fitted to any linearisations. `speed` is the wind speed [m/s] for the table.
+        """
         performance = self._from_table(model, speed)
         if model.aerodynamics is not None and (self.loads == "blades" or performance is None):
             performance = _rigid_performance(model)
@@ -269,7 +272,11 @@ class _ClosedLoop:
         )
 
     def first_estimate(self) -> TurbinePoint:
-        """Return the upright turbine with the steady operating curves averaged over the wind."""
+        """Return the upright turbine with the steady operating curves averaged over the wind.
+
+        This starts the search for the equilibrium. The result's `displaced` simulates the rotor and
+        linearises the turbine at a given position of the floater.
+        """
         # The Gaussian wind speed is averaged by Gauss-Hermite quadrature.
         nodes, weights = np.polynomial.hermite_e.hermegauss(9)
         winds = np.maximum(self.speed + self.wind_std * nodes, 0.1 * self.speed)
@@ -293,7 +300,7 @@ class _ClosedLoop:
             self.operation,
             self.settings,
             position,
-            within=self.within,
+            within=self.within,  # σ of the wind speed over the rotor disk
             inflow=self.rotor.inflow,
         )
         return replace(turbine, signals=signals)
@@ -320,8 +327,13 @@ class _ClosedLoop:
         return replace(point, response=replace(point.response, nacelle=nacelle))
 
     def _displaced(self, point: ControlledPoint, position: Position) -> TurbinePoint:
-        """Linearise the turbine at a new position, without repeating the rotor simulation."""
+        """Linearise the turbine at a new position, without repeating the rotor simulation.
+
+        `point` holds the results of that simulation. The result's `displaced` calls this method
+        again, for the next iteration of the equilibrium.
+        """
         turbine = replace(self._aeroelastic(position, point.means), speed_std=point.speed_std)
+        # The nacelle model is that of the new position, but keeps the linearised controller.
         nacelle = replace(turbine.nacelle, controller=point.response.nacelle.controller)
         return TurbinePoint(
             matrices=turbine.matrices,
@@ -336,6 +348,7 @@ class _ClosedLoop:
         point = self._simulate(wind_factor=np.cos(self.operation.yaw_error))
 
         # The passive turbine has all loads except the thrust and torque, which the signals supply.
+        # `remainder` holds the linearisations less these two loads, or None with a rotor table.
         remainder = self.turbine.remainder
         if remainder is None:
             passive = self._on_structure(point.means)
@@ -368,6 +381,7 @@ class _ClosedLoop:
         torque = mean["generator_torque"] * self.rotor.torque_ratio
         loads = replace(self._derivatives(means, self.speed), thrust=thrust, torque=torque)
         turbine = operating_turbine(structure, self.model.tower_modes, loads, collective=False)
+        # `thrust_row` and `torque_row` are the generalised forces of a unit thrust and torque.
         hub = rotor_frame(structure, turbine.dofs, turbine.point)
         # The rotor turns freely, so its inertia about the shaft does not roll with the nacelle.
         spinning_mass = spinning_inertia(structure) * np.outer(hub.torque_row, hub.torque_row)
@@ -385,7 +399,7 @@ class _ClosedLoop:
             refinement=1 if self.model.aerodynamics else 2,
             rotor=self.rotor,
             speed=wind_factor * self.speed,
-            within=self.within,
+            within=self.within,  # σ of the wind speed over the rotor disk
             wind_factor=wind_factor,
             thrust_factor=thrust_factor,
         )

@@ -45,7 +45,7 @@ class HeldTurbine:
         return operation.parked is None and lowest < operation.wind_speed < highest
 
     def at(self, model: Model, operation: Operation, settings: Settings) -> TurbinePoint:
-        """Return the turbine in an operating condition that this model covers."""
+        """Linearise the blade model at the rotor speed and pitch of the .lin files."""
         rotor_speed, pitch, force_of_files = (
             float(np.interp(operation.wind_speed, self.wind_speeds, values))
             for values in (self.rotor_speeds, self.blade_pitches, self.surge_forces)
@@ -82,13 +82,15 @@ def held_point(
     alerts: tuple[Alert, ...] = (),
     position: Position | None = None,
 ) -> TurbinePoint:
-    """Return the turbine in a position, at a `held` rotor_speed [rad/s] and blade_pitch [rad].
+    """Linearise the turbine without a controller, at a fixed rotor speed and blade pitch.
 
-    `position` gives the other degrees of freedom, zero by default. The `alerts` join the notes.
+    `held` has "rotor_speed" [rad/s] and "blade_pitch" [rad]. `position` gives the other degrees of
+    freedom, zero by default. The `alerts` join the notes.
     """
     position = {**(position or {}), **held}
     turbine = aeroelastic_turbine(model, operation, settings, position, inflow=inflow)
     note = held_note("blades and aerofoils of AeroDyn", operation.wind_speed, **held)
+    # With this function, the caller can linearise again about another position.
     displaced = partial(held_point, model, operation, settings, held, inflow, alerts)
     return TurbinePoint(
         matrices=turbine.matrices, notes=(note, *alerts), mounted=turbine, displaced=displaced

@@ -46,7 +46,10 @@ class ParkedTurbine:
 def _at_position(
     model: Model, operation: Operation, settings: Settings, position: Position
 ) -> TurbinePoint:
-    """Linearise the parked or idling turbine at a position, with a limited tip-speed ratio."""
+    """Linearise the parked or idling turbine at a position, with a limited tip-speed ratio.
+
+    `position` holds the mean displacements by DOF and, if the rotor idles, its speed [rad/s].
+    """
     top_speed = _HIGHEST_RATIO * operation.wind_speed / (model.rotor.diameter / 2)
     rotor_state = {
         "rotor_speed": float(np.clip(position.get("rotor_speed", 0.0), -top_speed, top_speed)),
@@ -64,6 +67,7 @@ def _at_position(
         matrices=replace(turbine.matrices, wind_speed=operation.wind_speed),
         notes=(note,),
         mounted=turbine,
+        # With this function, the caller can linearise again about another position.
         displaced=partial(_at_position, model, operation, settings),
     )
 

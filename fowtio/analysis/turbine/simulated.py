@@ -37,6 +37,7 @@ def sampled_wind(
     [rad]. `start` is the time in the `field` at which the record begins [s]; without a field, a
     random one is drawn. The result is None in steady wind or without blade elements.
     """
+    # The modes of an elastic hull are left out.
     position = reindex(position, turbine.dofs, _on_rigid_base(turbine).dofs)
     turbine = _on_rigid_base(turbine)
     if not (isinstance(turbine, AeroelasticTurbine) and turbine.turbulence and turbine.grid):
@@ -66,6 +67,7 @@ def turbine_residuals(
     if isinstance(wind, WindOfField) and not has_given_hub_loads(model, operation):
         forces = [NonlinearBlades(wind)]
     if isinstance(on_base := _on_rigid_base(turbine), AeroelasticTurbine):
+        # Small rotations give a correction that hardly changes the motion.
         weak = variance < _LARGE_ROTATION**2
         forces.append(LargeRotations(on_base, model.platform, wind.record, weak))
     if isinstance(turbine, TurbineOnHull):

@@ -112,7 +112,10 @@ class TabulatedTurbine:
         return same[:1] or ([below[-1], above[0]] if below and above else [])
 
     def _adapted(self, point: TurbinePoint, model: Model) -> TurbinePoint:
-        """Return a point with the degrees of freedom and the structure of a model."""
+        """Adapt the stored matrices of one wind speed to the DOFs and the structure of `model`.
+
+        The model may have been changed since the matrices were read for `self.structure`.
+        """
         turbine = point.matrices
         notes = point.notes
 
@@ -171,7 +174,8 @@ def with_structure(
 ) -> TurbineMatrices:
     """Return turbine matrices with the terms of the `old` structure replaced by the `new` one's.
 
-    Both structures are linearised at the tower deflection of the turbine.
+    Both structures are linearised at the tower deflection in `turbine.point`, the displacement
+    about which the matrices hold.
     """
     modes = [dof for dof in turbine.dofs if dof in TOWER_MODES]
     deflection = [turbine.point[turbine.dofs.index(mode)] for mode in modes]

@@ -23,6 +23,9 @@ def with_gradients(
 ) -> tuple[TurbineMatrices, RotorSensitivity | ParkedSensitivity]:
     """Return the turbine with the forces of wind gradients, and its sensitivity to turbulence.
 
+    The gradients are the vertical and lateral ones across the rotor. The sensitivity says how much
+    the wind at each part of the rotor contributes to the loads.
+
     `speed` is the mean wind speed [m/s]. A turbine that already has these forces, or that is
     parked, is returned unchanged.
     """
@@ -46,6 +49,7 @@ def _gradient_forces(
     """
     vertical, lateral = range(2)
     forces = gradient_forces(structure, turbine, rotor.gradient_arm)
+    # This is the thrust sensitivity per length, times element length, times the mode shape r².
     modal_weight = rotor.weight * rotor.step * rotor.radius**2
     radius = modal_weight @ rotor.radius / modal_weight.sum()
     for dof, force in zip(turbine.dofs, turbine.wind_force, strict=True):

@@ -100,17 +100,17 @@ def _chebyshev_points(low: float, high: float, count: int) -> np.ndarray:
 
 
 def plan_axes(plan: DatabasePlan, counts: Sequence[int] | None = None) -> list[np.ndarray]:
-    """Return the Chebyshev points of a plan.
+    """Return the three axes of the database's grid of semisubmersibles, as Chebyshev points.
 
     Parameters
     ----------
     counts : (3) sequence of int, optional
-        Numbers of points, by default the plan's.
+        Number of points on each axis, by default that of the plan.
 
     Returns
     -------
     list of array
-        Diameter, radius and draft [m].
+        Column diameters, radii of the column axes from the centre, and drafts [m].
     """
     bounds = [getattr(plan, name) for name in DIMENSIONS]
     counts = counts or [count for *_, count in bounds]
@@ -120,17 +120,17 @@ def plan_axes(plan: DatabasePlan, counts: Sequence[int] | None = None) -> list[n
 
 
 def plan_sizes(plan: DatabasePlan, counts: Sequence[int] | None = None) -> np.ndarray:
-    """Return the hulls of a plan.
+    """Return the dimensions of every semisubmersible on the grid of a coefficient database.
 
     Parameters
     ----------
     counts : (3) sequence of int, optional
-        Numbers of points, by default the plan's.
+        Number of values of each dimension, by default that of the plan.
 
     Returns
     -------
     (k, 3) array
-        Diameter, radius and draft [m], draft running fastest.
+        Column diameter, radius of the column axes and draft [m]; the draft varies fastest.
     """
     return np.stack(np.meshgrid(*plan_axes(plan, counts), indexing="ij"), axis=-1).reshape(-1, 3)
 
@@ -138,15 +138,18 @@ def plan_sizes(plan: DatabasePlan, counts: Sequence[int] | None = None) -> np.nd
 def plan_frequencies(plan: DatabasePlan, size: np.ndarray) -> np.ndarray:
     """Return the frequencies at which a hull is solved.
 
+    All hulls share the plan's non-dimensional frequencies, which are about ω √(radius / g).
+    `plan.stretch` adjusts them so that the resonances between the columns coincide.
+
     Parameters
     ----------
     size : sequence
-        Diameter, radius, ... [m].
+        Column diameter, radius of the column axes and draft [m].
 
     Returns
     -------
     (n) array
-        [rad/s]
+        Angular frequencies [rad/s].
     """
     diameter, radius = size[0], size[1]
     return hull_frequency(
@@ -170,7 +173,7 @@ def fingerprint(plan: DatabasePlan) -> str:
 def solve_plan(
     plan: DatabasePlan, folder: str | Path, *, jobs: int = 2, dask: str | None = None
 ) -> tuple[HydroDatabase, float]:
-    """Return the database of a plan.
+    """Solve a grid of semisubmersibles with Capytaine, and return their coefficient database.
 
     Parameters
     ----------
@@ -226,14 +229,14 @@ def _solve_task(plan: DatabasePlan, task: tuple) -> dict[str, np.ndarray]:
 def solve_size(
     plan: DatabasePlan, size: np.ndarray, depth: float, rows: int | None = None
 ) -> dict[str, np.ndarray]:
-    """Return the packed coefficients of one hull.
+    """Solve one semisubmersible on two meshes, and return its extrapolated coefficients.
 
     Parameters
     ----------
     size : (3) array
-        Diameter, radius and draft [m].
+        Column diameter, radius of the column axes and draft [m].
     depth : float
-        Of the water [m].
+        Water depth [m].
     rows : int, optional
         Number of frequencies, the lowest first; by default all, and zero and infinity too.
 
@@ -293,6 +296,7 @@ def reduced(matrix: np.ndarray) -> np.ndarray:
     Parameters
     ----------
     matrix : (..., 6, 6) array
+        Added mass or radiation damping, from surge (1) to yaw (6).
 
     Returns
     -------

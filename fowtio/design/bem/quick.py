@@ -95,6 +95,7 @@ def _wave_force(
     Fuchs's force on a column. `columns` holds x, y and radius [m] of each waterline circle.
     """
     widest = max(radius for *_, radius in columns)
+    # `SHORTEST` is the largest wavenumber times radius; in deep water, ω² = g k.
     omega_limit = np.sqrt(water["gravity"] * SHORTEST / widest)
     omega = OMEGA[omega_limit >= OMEGA]
     radius = panel_radius(flow.centre, columns) * (hull.family != "barge")  # 0: no round column

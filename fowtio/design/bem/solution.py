@@ -95,7 +95,7 @@ def _frequencies(bem: dict) -> np.ndarray:
 
 
 def _description(hull: HullFile) -> str:
-    """Return everything that the solutions of a hull depend on."""
+    """Return a text of all inputs of a hull, which tells whether stored solutions are current."""
     text = json.dumps([_FORM, hull.kind, hull.shape, hull.bem], sort_keys=True)
     if hull.hull is not None:  # the braces depend on the height of the tower base
         text += repr([np.round(m.end, 6).tolist() for m in hull.hull.wetted])
@@ -257,21 +257,21 @@ def full_circle(
 
     Parameters
     ----------
-    heading : (m) array
-        [rad]
-    force : (m, n, 6) array
+    heading : (headings,) array
+        Wave headings that were solved [rad].
+    force : (headings, frequencies, 6) array
 
     Returns
     -------
-    (k) array
+    (all headings,) array
         Headings [rad], on both sides of the plane y = 0 when the hull is symmetric about it.
-    (k, n, 6) array
+    (all headings, frequencies, 6) array
     """
     order = np.argsort(heading)
     heading, force = heading[order], force[order]
     if symmetry == "none" or heading[0] < -1e-9:
         return heading, force
     has_image = (heading > 1e-9) & (heading <= np.pi + 1e-9)
-    # At the opposite heading, sway, roll and yaw change their signs.
+    # At the mirrored heading, sway, roll and yaw change their signs.
     mirrored = force[has_image][::-1] * np.array([1.0, -1, 1, -1, 1, -1])
     return np.concatenate([-heading[has_image][::-1], heading]), np.concatenate([mirrored, force])

@@ -102,12 +102,12 @@ class BemBody:
 
 
 def capytaine_body(mesh: HullMesh, *, lid: bool = True) -> BemBody:
-    """Return the body of a mesh, with its symmetries, about the origin.
+    """Return Capytaine's body of a mesh, with its symmetries and six motions about the origin.
 
     Parameters
     ----------
     lid : bool
-        Use the mesh's lid.
+        Whether to include the panels on the inner waterplane, which remove irregular frequencies.
     """
     cpt = load_capytaine()
 
@@ -154,7 +154,7 @@ def extrapolated(coarse: np.ndarray, fine: np.ndarray) -> np.ndarray:
 
 
 def solve_frequency(body: BemBody, omega: float, settings: BemSettings) -> dict[str, np.ndarray]:
-    """Return the solution at one frequency, with the time factor e^{+iωt}.
+    """Solve radiation and diffraction at one frequency, with the time factor e^{+iωt}.
 
     Frequencies 0 and inf are solved in deep water and give the added mass alone. Where k h > DEEP
     the water counts as deep (tanh k h = 1 to 1e-4): the Green function is then quicker and the same
@@ -163,15 +163,16 @@ def solve_frequency(body: BemBody, omega: float, settings: BemSettings) -> dict[
     Parameters
     ----------
     omega : float
-        [rad/s]
+        Wave frequency [rad/s].
 
     Returns
     -------
     dict
-        added_mass (6, 6) and pressure_damping (6, 6) from the pressure on the hull; asymmetry of
-        the added mass over its largest element; excitation (m, 6); circle (b, 6), the excitation at
-        the headings that `far_field` takes; kochin (t, 6 + m), Kochin functions at the directions
-        FAR_FIELD of motions with unit velocity and of waves scattered at the hull [m³/s].
+        "added_mass" and "pressure_damping" (6, 6) come from the pressure on the hull. "asymmetry"
+        is that of the added mass over its largest element. "excitation" (headings, 6) is at the
+        headings of the settings, and "circle" at the evenly spaced ones that `far_field` takes.
+        "kochin" (directions, 6 + headings) has the Kochin functions at FAR_FIELD, of motions with
+        unit velocity and of the scattered waves [m³/s].
     """
     cpt = load_capytaine()
     solver = cpt.BEMSolver(method=settings.method, green_function=green_function())
@@ -215,14 +216,15 @@ def solve_frequency(body: BemBody, omega: float, settings: BemSettings) -> dict[
 
 
 def far_field(circle: np.ndarray, symmetry: str, omega: float, settings: BemSettings) -> np.ndarray:
-    """Return the radiation damping that goes with the excitation by waves from all around.
+    """Return the radiation damping from the wave excitation, by Haskind's relation.
 
     Parameters
     ----------
     circle : (b, 6) array
-        From `solve_frequency`.
+        Excitation at b evenly spaced headings, which the hull's `symmetry` extends to a full
+        circle.
     omega : float
-        [rad/s]
+        Wave frequency [rad/s].
 
     Returns
     -------

@@ -62,11 +62,11 @@ def write_study(
     Parameters
     ----------
     title : str
-        Says what the hull is.
+        Description of the hull, which completes the title "<turbine> on <title>".
     hull_text : str
-        Is written beside the study as "hull.toml".
+        Contents of the hull file, which is written beside the study as "hull.toml".
     values : mapping
-        Of the study file, by key. A load case in white noise is added to its "cases".
+        Inputs of the study file by key. A load case in white noise is added to its "cases".
     """
     _, turbine_title = TURBINES[turbine]
     title = f"{turbine_title} on {title}"
@@ -175,7 +175,10 @@ def _with_modes(text: str, modes: np.ndarray) -> str:
 
 
 def _elastodyn(body: RigidBody, turbine: str, text: str) -> str:
-    """Return ElastoDyn's `text` with the platform `body`, for operation at rated rotor speed."""
+    """Return ElastoDyn's `text` with the platform `body`, for operation at rated rotor speed.
+
+    `turbine` names a bundled turbine. The DOFs of blades, tower and generator are switched on.
+    """
     rated = read_turbine(turbine).schedule.rotor_speed.max()
     values = {
         "PtfmMass": _digits(body.mass),
@@ -232,6 +235,8 @@ def _member_tables(cylinders: Sequence[Member]) -> tuple[list[str], ...]:
                 f"{number:7d} {location} {axial_values.index(coefficient) + 1:11d}           0"
             )
         sizes = " ".join(f"{diameters.index(d) + 1:11d}" for d in ends[k - 1])
+        # The columns after the section IDs are MSecGeom, MSpinOrient, MDivSize, MCoefMod, MHstLMod
+        # and PropPot.
         members.append(
             f"{k:8d} {2 * k - 1:9d} {2 * k:9d} {sizes}        1         0.0"
             f" {max(2.0, m.diameter / 4):8.2f}        3        1    TRUE   ! {m.name}"
@@ -241,6 +246,7 @@ def _member_tables(cylinders: Sequence[Member]) -> tuple[list[str], ...]:
             f"{k:5d} {_digits(m.drag)} {_digits(m.drag)}" + " 0.00" * 22 + " 1.00" * 4
         )
     sections = [f"{k:9d} {_digits(d):>10}     0.06000" for k, d in enumerate(diameters, start=1)]
+    # The columns after the ID are AxCd, AxCa, AxCp, AxFDMod, AxVnCOff and AxFDLoFSc.
     axial = [
         f"{k:5d} {_digits(v):>8}     0.00     1.00      0        0.00       1.00"
         for k, v in enumerate(axial_values, start=1)

@@ -118,6 +118,7 @@ class NewStudy:
                 f"the maximum thrust heels the floater by {np.degrees(self.heel):.1f} deg; designs "
                 f"usually stay below {np.degrees(_MAX_HEEL):.0f}"
             )
+        # Without a `source` of coefficients, the quick approximation is used.
         if self.source is None:
             # The largest errors of docs/validation/coefficient_validation.md
             error = {"barge": 26, "semi": 10}.get(file.kind, 3)
@@ -125,6 +126,7 @@ class NewStudy:
                 f"the hydrodynamic coefficients are approximate: in waves longer than 9 s, the"
                 f" excitation errs by up to {error} %; use --coefficients bem for a final design"
             )
+        # The legs of a delta connection (crowfoot) between line and hull add yaw stiffness.
         given_legs = file.mooring["delta"]
         if (
             given_legs
@@ -140,6 +142,7 @@ class NewStudy:
     def model(self, options: Options = HULL_OPTIONS) -> Model:
         """Return the model, whose tower has the mode shapes on this floater by finite elements."""
         structure = self.turbine.structure
+        # This is the yaw stiffness that the delta connections (crowfeet) of the lines add.
         legs = leg_stiffness(self.moorings, self.legs)
         shapes = bending_modes(
             structure.tower,
@@ -202,7 +205,7 @@ def new_study(
     site : str, optional
         Site file, or name of one that comes with fowtio, for the load cases.
     coefficients : {"quick", "bem", "database"}
-        Hydrodynamic coefficients in seconds, by Capytaine, or from the bundled database.
+        Source of the hydrodynamic coefficients: an approximation, Capytaine or the database.
     current : float
         Speed of the surface current that acts together with the greatest thrust [m/s].
     jobs : int
@@ -352,6 +355,7 @@ def initial_cases(turbine: Turbine, site: Site | None) -> list[dict]:
     storm = list(_STORM)
     turbulence = site.turbulence if site else "B"
     if site is not None:
+        # `to_hub` is the factor from the site's wind speed to that at this turbine's hub.
         to_hub = replace(site, hub_height=turbine.structure.hub_height).to_hub
         seas = list(zip(*expected_sea(site.model, to_hub, speeds), strict=True))
         beta = reliability_index(RETURN_PERIOD, site.state_duration)
@@ -363,6 +367,7 @@ def initial_cases(turbine: Turbine, site: Site | None) -> list[dict]:
         for name, speed, sea in zip(_OPERATION, speeds, seas, strict=True)
     ]
     storm_wind, *storm_sea = storm
+    # The turbulence intensity of 0.11 is that of the extreme wind model of IEC 61400-1.
     return [*rows, _row("storm", storm_wind, storm_sea, turbulence=0.11, turbine="parked")]
 
 

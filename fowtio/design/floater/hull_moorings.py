@@ -81,7 +81,7 @@ def _require_applicable(settings: dict, hull: Hull) -> None:
 
 
 def leg_length(hull: HullFile, moorings: StationKeeping, stiffness: float) -> float:
-    """Return the length of the two legs in which every line ends at the hull.
+    """Return the length of the two legs of the bridle (delta) that joins each line to the hull.
 
     Parameters
     ----------
@@ -93,7 +93,7 @@ def leg_length(hull: HullFile, moorings: StationKeeping, stiffness: float) -> fl
     Returns
     -------
     float
-        In whole 5 m; 0 for lines without legs [m].
+        The length [m], found in steps of 5 m; 0 for lines without a bridle.
 
     Raises
     ------
@@ -135,12 +135,12 @@ def leg_stiffness(moorings: StationKeeping, length: float) -> np.ndarray:
     Parameters
     ----------
     length : float
-        Of the legs [m].
+        Length of the two legs of each bridle (delta connection) [m].
 
     Returns
     -------
     (6, 6) array
-        [N m/rad]
+        Zero except for the yaw term [N m/rad].
     """
     stiffness = np.zeros((6, 6))
     if not length:

@@ -34,9 +34,9 @@ def model_of(
     Parameters
     ----------
     hydro : HydroCoefficients
-        Of the hull. They also give the water and gravity.
+        Potential-flow coefficients of the hull. They also give water density, depth and gravity.
     options : Options
-        As in a study file. Those of the rotor's loads and inflow have no effect.
+        Modelling options of a study file. Those for the rotor's loads and inflow have no effect.
     legs : (6, 6) array, optional
         Stiffness of the bridles in which the mooring lines end.
     """

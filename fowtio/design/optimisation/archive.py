@@ -68,7 +68,7 @@ class Archive:
         distinct = dict(zip(keys, indices, strict=True))
         new = [index for key, index in distinct.items() if key not in self.known]
 
-        # Saving after each part lets an interrupted search resume.
+        # Saving after every `self.part` designs lets an interrupted search resume.
         size = self.part or max(len(new), 1)
         for k in range(0, len(new), size):
             part = np.array(new[k : k + size])
@@ -102,7 +102,7 @@ class Archive:
         return self.violation == 0
 
     def evaluation(self, rows: np.ndarray) -> Evaluation:
-        """Return the evaluation of rows."""
+        """Return the stored results of the designs with the indices `rows` in the archive."""
         return Evaluation(
             names=self.names,
             values=self.values[rows],

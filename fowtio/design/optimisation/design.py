@@ -146,9 +146,10 @@ class Design:
         return dict(zip(modes.names, modes.frequency, strict=True)).get(dof, np.nan)
 
     def frequency_margin(self, case: str) -> float:
-        """Return the `tower_margin` from the rotor speed of a load case to rated; NaN if parked.
+        """Return the margin of the tower modes to 1P and blade passing; NaN if parked.
 
-        At one speed alone, a search could move the mode into resonance at the rated speed.
+        It covers the rotor speeds from that of the load case to rated. At one speed alone, a search
+        could move a mode into resonance at the rated speed.
         """
         point = self.result(case).point
         rated = read_turbine(self.study.turbine).schedule.rotor_speed.max()
@@ -211,6 +212,7 @@ class Design:
         turbine = read_turbine(self.study.turbine)
         loads = self.loads
         power = turbine.efficiency * turbine.schedule.power
+        # Parked load cases produce nothing, and the mean heel reduces the wind along the shaft.
         energy = yearly_energy(
             PowerCurve(wind_speed=turbine.schedule.wind_speed, power=power),
             [case.wind_speed for case in loads.cases],

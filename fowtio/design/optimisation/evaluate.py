@@ -108,7 +108,7 @@ def _evaluate_chunk(
 
 
 def needed_cases(study: OptimisationStudy, quantities: Sequence[str]) -> list[LoadCase]:
-    """Return the load cases that quantities need.
+    """Return the load cases that must be solved to evaluate the named objectives or constraints.
 
     Responses need the load case in their name, "quantity:case", or else that of the cost. Lifetime
     quantities need all load cases with hours.

@@ -58,6 +58,8 @@ class Step(Mutation):
     ) -> np.ndarray:
         """Return the grid indices X (designs, variables) after random steps within the bounds."""
         x = X.astype(int)
+        # This is pymoo's mutation hook, with the bounds xl and xu. The mask `change` selects about
+        # half of the variables of each design, and at least one.
         change = chosen(x.shape, chance=0.5, random_state=random_state)
         step = np.round(random_state.normal(size=x.shape) * STEP_SIZE * (problem.xu - problem.xl))
         return np.where(change, np.clip(x + step, problem.xl, problem.xu).astype(int), x)
@@ -188,6 +190,7 @@ def evolve(
             asked[0].X = np.asarray(start)
             start = None  # only in the first generation
         values, violation = evaluate(asked.get("X").astype(int))
+        # Pass the objectives F and the violation G to pymoo. Infeasible designs get the worst F.
         evaluated = StaticProblem(
             problem, F=np.where(violation[:, None] > 0, WORST, values), G=violation[:, None]
         )

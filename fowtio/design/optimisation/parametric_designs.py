@@ -133,7 +133,11 @@ class ParametricDesigns(DesignModel):
         return _OnGrid(**{f.name: getattr(hydro, f.name) for f in fields(hydro) if f.init})
 
     def _moored(self, hull: Hull, source: HydroSource, radius: float, length: float) -> Foundation:
-        """Return a hull on the cost file's lines, given anchor `radius` and line `length` [m]."""
+        """Return a hull on the cost file's lines, given anchor `radius` and line `length` [m].
+
+        `source` gives the hydrodynamic coefficients of a hull. It is called only when the model is
+        built, which a design that fails at rest does not need.
+        """
         cost = self.study.cost
         turbine = tabulated_turbine(cost.gravity)
         floater = ten_megawatt_floater(hull, radius, length, line=cost.line, **cost.water)
@@ -175,7 +179,10 @@ class ParametricDesigns(DesignModel):
         )
 
     def _study_values(self, folder: Path) -> dict[str, Any]:
-        """Add the matrices of the turbine and the frequencies of the search."""
+        """Return the inputs of a design's study file, and write the files they name into `folder`.
+
+        These files hold the turbine's matrices and the frequencies that the optimisation used.
+        """
         matrices = Path("input", MATRICES)
         copy_path(turbine_folder() / MATRICES, folder / matrices)
         frequencies = Path("input", "frequencies.txt")

@@ -275,7 +275,11 @@ def _design(result: OptimisationResult, stage: StageResult, row: int) -> dict:
 
 
 def _stage(result: OptimisationResult, findings: Findings, name: str) -> dict:
-    """Return the settings and results of a stage as data for the JSON file."""
+    """Return the settings and results of a stage as data for the JSON file.
+
+    Designs are identified by their rows in the archive of all evaluations. `found` is the best of
+    the search, and `best` that after the local search; both are None with several objectives.
+    """
     stage = result.stages[name]
     shown = findings.shown[name]
     definition = stage.stage
@@ -328,7 +332,10 @@ def _constraint(constraint: Constraint, shown: Shown) -> dict:
 
 
 def _sensitivity(objective: str, sensitivity: Sensitivity) -> dict:
-    """Return the objective over the steps of one variable, as data for the JSON file."""
+    """Return the objective over the steps of one variable, as data for the JSON file.
+
+    "not_allowed" names, for each grid step from the optimum, the constraints that it violates.
+    """
     return {
         "variable": sensitivity.variable.name,
         "relative_to": sensitivity.variable.relative_to,

@@ -123,7 +123,7 @@ def optimise_study(
     folder : Path, optional
         Keeps the history; a run in the same folder continues from it.
     stages : sequence of str, optional
-        Only these and those that they build on.
+        Names of the stages to run, together with the stages they depend on; by default all.
     fresh : bool
         Start again, without the history in the folder.
     mapper : callable, optional
@@ -146,6 +146,7 @@ def optimise_study(
     >>> result = fowtio.optimise_study(fowtio.load_optimisation("tuscany"))  # doctest: +SKIP
     """
     log.info("reading coefficients and turbine")
+    # `model` builds the designs. Its `effort` holds the settings of the search that suit them.
     model = designs_of(study)
     wanted = _with_their_bases(study, stages)
     used = {stage.space for stage in study.stages if stage.name in wanted}
@@ -166,6 +167,9 @@ def optimise_study(
             _, _, base_name = stage.space.partition(":")
             base = done[base_name]
             space = base.space.reduced(base.archive.designs[base.selected])
+        # The archive evaluates designs and stores their objectives, constraints and the quantities
+        # that every report shows. It is saved after `part` designs, and refuses a history file with
+        # another digest of the inputs.
         shown = [n.format(study.cost_case) for n in SHOWN]
         names = tuple(
             dict.fromkeys([*stage.objectives, *(c.quantity for c in constraints), *shown])
@@ -283,6 +287,7 @@ def _result(
     feasible.
     """
     objective = stage.objectives[0]
+    # Designs are row indices of the archive. `polish` is the local search among their neighbours.
     members = np.unique(np.concatenate(archive.generations))
     if not archive.feasible[members].any():
         raise ModelError(
@@ -319,10 +324,11 @@ def _result(
 
 
 def _picks(stage: Stage, front: np.ndarray, values: np.ndarray) -> np.ndarray:
-    """Return the rows of the front whose relative objectives are within the stage's Picks.
+    """Select a few designs of a Pareto `front`; both are given as row indices of the archive.
 
-    They are thinned evenly to MAX_PICKS. If there are none, the five nearest to the ideal point are
-    returned. `values` (front, objectives) are the `relative_values` of the front.
+    `values` (front, objectives) are their `relative_values`, and `stage.picks` has an upper limit
+    for each objective. The designs within these limits are thinned evenly to MAX_PICKS. If there
+    are none, the five nearest to the ideal point are returned.
     """
     if stage.picks is not None:
         inside = np.all(values <= np.array(stage.picks), axis=1)
@@ -401,6 +407,7 @@ def _reference_names(study: OptimisationStudy) -> list[str]:
         + [c.quantity for c in study.constraints]
         + [n.format(study.cost_case) for n in SHOWN]
     )
+    # A name may have arguments after a colon, such as the load case in "mean_pitch:rated".
     return list(
         dict.fromkeys(
             n
@@ -421,6 +428,8 @@ def _with_their_bases(study: OptimisationStudy, stages: Sequence[str] | None) ->
             raise ModelError(f"{study.path}: no stage {name!r}; there are {', '.join(known)}")
     wanted = list(stages)
     for name in wanted:  # the list grows by the bases
+        # A stage can take from another its space ("reduced:STAGE"), the design to which its
+        # objectives are relative, or the limit of a constraint.
         stage = study.stage(name)
         _, _, reduced_from = stage.space.partition(":")
         bases = [reduced_from, stage.relative_to]

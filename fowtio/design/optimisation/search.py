@@ -28,6 +28,7 @@ def search(
 ) -> None:
     """Run a search by the method "ga", "nsga2" or "grid", and archive every generation.
 
+    `archive` evaluates and stores the designs, each given by its indices on the grid of variables.
     The keywords are as in `Stage`. The first generation includes the grid indices `start`, if any.
 
     Raises ModelError when the library of the genetic algorithms is not installed.
@@ -87,7 +88,9 @@ def every_design(archive: Archive) -> None:
 
 
 def polish(archive: Archive, objective: str, row: int, changed: int = 2) -> int:
-    """Descend on the grid from a row of the archive, and return the row of the local minimum.
+    """Move from a design to its best feasible neighbour until the objective no longer falls.
+
+    `row` and the result are indices into the archive of evaluated designs.
 
     Neighbours differ by one step in at most `changed` variables.
     """

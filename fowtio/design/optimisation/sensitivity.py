@@ -103,7 +103,11 @@ class Findings:
 
 
 def findings_of(result: OptimisationResult) -> Findings:
-    """Analyse the reference and one design of each stage, and vary each optimum, for a report."""
+    """Analyse the reference and one design of each stage, and vary each optimum, for a report.
+
+    A stage with several objectives has no optimum. Of the designs picked from its Pareto front, the
+    one nearest to the ideal point is shown.
+    """
 
     def show(label: str, design: Design) -> Shown:
         loads = result.model.site_loads(design)
@@ -142,7 +146,7 @@ def widest_space(result: OptimisationResult, name: str) -> DesignSpace:
 def broken(
     constraints: Sequence[Constraint], evaluation: Evaluation, row: int
 ) -> tuple[Constraint | str, ...]:
-    """Return the constraints that a row violates, or the reason why it was not evaluated."""
+    """Return the constraints that design number `row` violates, or why it was not evaluated."""
     if evaluation.reason[row]:
         return (evaluation.reason[row],)
     return tuple(
@@ -178,6 +182,7 @@ def sensitivities(result: OptimisationResult, name: str) -> tuple[Sensitivity, .
     )
     indices = centre + moves[:, None] * np.eye(len(centre), dtype=int)[variables]
     designs = space.designs(indices)
+    # The stage's archive evaluates only new designs, and keeps them in its history.
     if result.model.effort.keeps_sensitivity and space is stage.space:
         evaluation = stage.archive.evaluation(stage.archive.rows(indices))
     else:

@@ -16,7 +16,10 @@ SLIGHT = 0.5  # per cent of the objective: smaller changes are reported as sligh
 
 
 def sensitivity_statement(result: OptimisationResult, findings: Findings, name: str) -> str:
-    """Return sentences on how the objective of the stage `name` changes with each variable."""
+    """Return sentences on how the objective of the stage `name` changes with each variable.
+
+    Each variable alone is moved some grid steps from the optimum.
+    """
     objective = result.stages[name].stage.objectives[0]
     sensitivities = findings.sensitivities[name]
     spans = {}  # changes of the objective [%] by the description of the variable

@@ -143,6 +143,8 @@ def quantity_cells(names: Sequence[str], values: Callable[[str], Iterable]) -> C
 def optima_table(result: OptimisationResult, findings: Findings) -> Table:
     """Return the reference and the design of every stage with all objectives."""
     objectives = [n for s in result.stages.values() for n in s.stage.objectives]
+    # Beside the objectives, the table has cost, mass and mean offsets (SHOWN), and the frequency
+    # margin and anchor utilisation (CHECKED), in the load case that the costs refer to.
     shown = [n.format(result.study.cost_case) for n in SHOWN]
     checked = [f"{name}:{result.study.cost_case}" for name in CHECKED]
     names = list(dict.fromkeys([*objectives, *shown, *checked]))
@@ -167,9 +169,9 @@ def optima_table(result: OptimisationResult, findings: Findings) -> Table:
 
 
 def front_table(result: OptimisationResult, name: str, *, picked: bool) -> Table:
-    """Return the Pareto front of a stage, or its picks alone.
+    """Return the table of a stage's Pareto front, or only of the designs `picked` from it.
 
-    With dimensions, relative objectives and quantities.
+    Each row has the dimensions of a design, its relative objectives and its computed quantities.
     """
     stage = result.stages[name]
     definition, archive = stage.stage, stage.archive
@@ -198,7 +200,10 @@ def front_table(result: OptimisationResult, name: str, *, picked: bool) -> Table
 
 
 def constraint_table(result: OptimisationResult, findings: Findings, name: str) -> Table:
-    """Return the constraints of a stage with the value of its design and the margin."""
+    """Return the constraints of a stage with the value of its design and the margin.
+
+    The design is the stage's optimum, or the selected Pareto design nearest to the ideal point.
+    """
     stage, shown = result.stages[name], findings.shown[name]
     rows = []
     for c in stage.constraints:
@@ -311,6 +316,7 @@ def search_gap(result: OptimisationResult, name: str) -> float | None:
     if stage.stage.method != "ga" or not (grid_searches or result.study.polish):
         return None
     objective = stage.stage.objectives[0]
+    # `found` and `best` are the rows of the optimum before and after the local search.
     assert stage.found is not None
     optima = [
         o.archive.value(objective, o.best) for o in (stage, *grid_searches) if o.best is not None

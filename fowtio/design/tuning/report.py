@@ -214,6 +214,7 @@ def tuning_alerts(tuning: Tuning) -> Iterator[Alert]:
     trial = tuning.after or tuning.before
     low_margin, too_fast = tuning.shortfalls(trial) > 0
     if low_margin:
+        # Each wind speed has a modulus margin (negative if unstable) and its frequency [rad/s].
         moduli = [margins.modulus for margins in trial.margins]
         worst = int(np.argmin([margin for margin, _ in moduli]))
         _, critical_omega = moduli[worst]
@@ -235,6 +236,7 @@ def tuning_alerts(tuning: Tuning) -> Iterator[Alert]:
             else "Lower the gains, or search for them.",
         )
 
+    # A load case without a solution has the reason in place of its statistics.
     failure = trial.responses[trial.fastest_case]
     if isinstance(failure, str):
         message = f"The limit of the rotor speed could not be checked: {failure}"

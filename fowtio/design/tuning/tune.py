@@ -225,7 +225,8 @@ class _Evaluator:
         return float(self.has_feedback and self.pitch_frequency > 0)
 
     def gains(self, targets: Targets) -> dict[str, Any]:
-        """Return the gains for some targets, by ROSCO's names."""
+        """Return ROSCO's inputs by name, for a target frequency, damping and floating feedback."""
+        # ROSCO's generic tuning gives gains per rotor speed; its inputs are per generator speed.
         schedule = self.generic.schedule(targets.omega, (targets.zeta, targets.zeta_cut_out))
         proportional, integral = schedule / self.model.drivetrain.gear_ratio
         floating = targets.feedback * self.generic.floating_gain(self.model.structure.hub_height)
@@ -262,6 +263,8 @@ class _Evaluator:
         drags = [_drag_damping(results, speed) for speed in speeds]
         margins = []
         for point, loop, drag in zip(self.points, self.loops, drags, strict=True):
+            # Only the new controller is linearised again; `loop` keeps the linear floater and
+            # rotor.
             wind = point.rotor_in_wind
             rotor = replace(wind.rotor, controller=model.controller)
             controller = replace(wind, rotor=rotor).tangent.controller
@@ -324,6 +327,9 @@ def _search(evaluator: _Evaluator, limits: Tuning, critical: Sequence[LoadCase])
 
     The overspeed is limited in the load cases of the DEL and in the `critical` ones.
     M. J. D. Powell, Advances in Optimization and Numerical Analysis, Kluwer, 1994, 51-67 (COBYLA).
+
+    The `margin` and `overspeed` of `limits` are the constraints. A decay is the rate ζ ω [1/s] of
+    the rotor speed mode. The search ends near its constraints, so _RESERVE tightens them.
     """
     trials: list[Trial] = []
     corner = evaluator.pitch_frequency
@@ -377,7 +383,8 @@ def _with_best_trial(evaluator: _Evaluator, tuning: Tuning) -> Tuning:
     # The rotor is usually fastest at cut-out, or where it is with the given controller.
     critical = [max(cases, key=lambda case: case.wind_speed), before.fastest_case]
     candidates = [before, *_search(evaluator, tuning, critical)]
-    # Further load cases can only worsen a trial, so only the one that leads needs all of them.
+    # Trials rank by margin, then overspeed, then DEL. Their `responses` hold the load cases solved
+    # so far. Further load cases can only worsen a trial, so only the leader needs all of them.
     while len((best := min(candidates, key=tuning.rank)).responses) < len(cases):
         log.info("tuning: checking the best trial up to cut-out")
         candidates[candidates.index(best)] = _with_responses(best, cases)
@@ -413,13 +420,14 @@ def tune(
     omega, zeta : float, optional
         Natural frequency [rad/s] and damping ratio of the rotor speed on a fixed foundation.
     zeta_cut_out : float, optional
-        With these: the damping ratio at cut-out, if it differs from `zeta` at rated wind speed.
+        The damping ratio at cut-out, if it differs from `zeta` at rated wind speed.
     feedback, corner : float, optional
-        With these: the factor on ROSCO's generic floating feedback, by default 1, and the corner
-        frequency of its filter [rad/s], by default that of the platform pitch.
+        The factor on ROSCO's generic floating feedback, by default 1, and the corner frequency of
+        its filter [rad/s], by default that of the platform pitch. Like `zeta_cut_out`, they need
+        `omega` and `zeta`.
     search : bool
-        Without `omega` and `zeta`, whether all five are searched for the lowest DEL of the
-        tower-base moment.
+        Without `omega` and `zeta`, whether the five parameters above are searched for the lowest
+        DEL of the tower-base moment.
     margin, overspeed : float
         Required modulus margin, and limit of the rotor speed over the rated speed.
     wind_speeds : sequence of float
@@ -480,6 +488,7 @@ def tune(
     operating = pitching or pitching_cases(of_study, 0.0)
     added = cases_to_cut_out(model, operating, generic.rated_wind, generic.cut_out)
     fatigue_cases = named_cases or evenly_spread(given)
+    # The added load cases give the DEL if the study has none, or no turbulent one for a search.
     if not given or (search and not any(case.turbulence for case in fatigue_cases)):
         fatigue_cases = evenly_spread(added)
     checked_cases = (

@@ -103,7 +103,7 @@ class ChannelError:
 
 
 def channel_errors(linearised: Linearised) -> list[ChannelError]:
-    """Return the errors at each wind speed, for each of the ways in which waves can enter.
+    """Return the FMU's errors against `analyse`, by wind speed, kind of wave input and channel.
 
     The nonlinear rotor is replaced by the frequency response that `analyse` has for it.
     """
@@ -119,7 +119,7 @@ def channel_errors(linearised: Linearised) -> list[ChannelError]:
 
 
 def accuracy_alerts(errors: list[ChannelError]) -> Iterator[Alert]:
-    """Yield a warning if a channel is outside the tolerance, and those for what is not compared."""
+    """Warn of channels whose error exceeds the tolerance (`excess` > 1), and of omitted parts."""
     # In ascending order, the largest error of a channel overwrites its others.
     worst = {e.channel: e for e in sorted(errors, key=lambda e: e.excess) if e.excess > 1}
     listed = "; ".join(
@@ -138,6 +138,7 @@ def accuracy_alerts(errors: list[ChannelError]) -> Iterator[Alert]:
             "hydrodynamic coefficients. If you gave --order, raise it.",
         )
 
+    # The parts are the response at undamped resonances and to waves above the fitted band.
     for part, (what, remedy) in _NOT_COMPARED.items():
         ascending = sorted(errors, key=lambda e: getattr(e, part))
         shares = {e.channel: getattr(e, part) for e in ascending}
@@ -169,6 +170,7 @@ def lead_errors(linearised: Linearised) -> list[ChannelError]:
     spectrum = solved.result.response.excitation.wave_spectrum.sum(axis=0)
     if not spectrum.any():
         spectrum = broad_spectrum(equations, omega)
+    # This mask of the frequencies leaves out those near undamped resonances.
     damped = beside_resonances(omega, undamped_frequencies(space.a, omega[[0, -1]]))
     weights = _variance_weights(omega, channels.names) * spectrum[:, None]
 
@@ -181,6 +183,7 @@ def lead_errors(linearised: Linearised) -> list[ChannelError]:
     _, per_load = equations.responses(omega)
     plain, fatigue = range(2)  # the rows of `rms`
     errors = []
+    # Each elevation input belongs to one wave heading, whose index is `column`.
     for name, column in linearised.columns.items():
         exact = (per_load @ linearised.exact_waves.loads(equations, omega, [column]))[..., 0]
         fitted = per_input[..., space.inputs.index(name)]
@@ -213,7 +216,10 @@ def largest_errors(errors: Sequence[ChannelError]) -> str:
 
 
 def lead_alerts(errors: Sequence[ChannelError], lead_time: float) -> Iterator[Alert]:
-    """Yield the errors that a chosen lead time [s] leaves, as a warning if they are large."""
+    """Yield the errors that a chosen lead time [s] leaves, as a warning if they are large.
+
+    The lead time is how far in advance the FMU receives the wave elevation.
+    """
     if not errors:
         return
     large = max(e.error for e in errors) > LEAD_TOLERANCE
@@ -264,6 +270,7 @@ def _uncorrelated_inputs(
     amplitude = np.sqrt(psd).T[:, None]
     forces = spectral_factor(incoherent_forces(response))
 
+    # The response to waves and wind is the transfer function times the root of the input spectrum.
     coherent = np.moveaxis(solved.channels.transfer, -1, 0) * amplitude
     _, per_load = solved.equations.responses(omega)
     per_force = per_load[..., : len(response.dofs)]
@@ -288,8 +295,10 @@ def _errors_at_point(linearised: Linearised, k: int, ways: list[str]) -> Iterato
     channels = solved.channels
     headings = slice(channels.headings)  # among the sources
     gain = _closed_loop(space, solved)[:, : len(channels.names)]
+    # Spectral amplitudes by source: the response in `analyse`, the waves, and the other inputs.
     exact, sea, others = _uncorrelated_inputs(linearised, k)
     weights = _variance_weights(omega, channels.names)
+    # This mask of the frequencies leaves out those near undamped resonances.
     damped = beside_resonances(omega, undamped_frequencies(space.a, omega[[0, -1]]))
 
     def rms(amplitudes: np.ndarray, at: np.ndarray | slice = damped) -> np.ndarray:
@@ -333,7 +342,7 @@ def _errors_at_point(linearised: Linearised, k: int, ways: list[str]) -> Iterato
 def _closed_loop(space: StateSpace, solved: SolvedCase) -> np.ndarray:
     """Return the transfer functions (frequencies, outputs, inputs) with a linear rotor in the loop.
 
-    The states receive loads that are linear in time within each part of a step.
+    The FMU takes its loads as linear in time within each sub-step, which has the gain `hold`.
     """
     omega = solved.result.omega
     rotor = solved.equations.system.rotor
@@ -364,9 +373,9 @@ def _closed_loop(space: StateSpace, solved: SolvedCase) -> np.ndarray:
 
 
 def _wind_columns(linearised: Linearised, k: int) -> np.ndarray:
-    """Return the inputs of state space k per wind input of `analyse`.
+    """Return the inputs of the FMU's state space at operating point k per unit of turbulence.
 
-    The shape is (frequencies, inputs, wind inputs). The gains of the FMU's synthesis are included.
+    The shape is (frequencies, inputs, wind inputs of `analyse`).
     """
     reduction = linearised.reductions[k]
     inputs = linearised.linear[k].inputs
@@ -376,16 +385,19 @@ def _wind_columns(linearised: Linearised, k: int) -> np.ndarray:
     columns[:, np.equal(inputs, "wind"), 0] = 1.0  # the first is the rotor-effective wind speed
 
     omega = result.omega
+    # The FMU synthesises turbulence up to `NOISE_TOP`. Interpolating that series attenuates it
+    # (`series_gain`), and it is amplified beforehand to compensate (`emphasis`).
     synthesised = omega <= 2 * np.pi * NOISE_TOP
     gain = emphasis(omega, result.point) * series_gain(omega, result.point) * synthesised
     return columns * gain[:, None, None]
 
 
 def _wave_columns(linearised: Linearised, k: int, way: str) -> tuple[np.ndarray, np.ndarray]:
-    """Return the inputs of state space k per metre of wave, and which headings can enter.
+    """Return the inputs of the FMU's state space at operating point k per metre of wave amplitude.
 
-    The inputs have the shape (frequencies, inputs, headings). `way` is "elevation", "sea" or
-    "wave_force".
+    The shape is (frequencies, inputs, headings). The second result marks the headings that the FMU
+    can represent. `way` says how it gets the waves: from an "elevation" input, from its own
+    synthesised "sea", or from "wave_force" inputs.
     """
     solved = linearised.solved[k]
     space = linearised.linear[k]

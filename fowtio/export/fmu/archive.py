@@ -82,7 +82,10 @@ def _pack(files: Mapping[str, bytes], path: Path) -> None:
 
 
 def _text_files(d: Description, version: str) -> dict[str, bytes]:
-    """Return all members of the archive but the data file, the binaries and their result."""
+    """Return the FMU's XML files, sources, documentation and icon, by their path in the archive.
+
+    `version` is that of FMI, "2.0" or "3.0".
+    """
     templates = template_folder("fmu")
     connections = _connections(d)
     environment = jinja2.Environment(
@@ -127,7 +130,7 @@ def _text_files(d: Description, version: str) -> dict[str, bytes]:
 
 
 def _about(d: Description) -> dict:
-    """What programs read from an FMU beside its description."""
+    """Return the metadata that is stored in the FMU as resources/fowtio.json."""
     return {
         "fowtio": fowtio.__version__,
         "title": d.title,
@@ -145,7 +148,11 @@ def _documented(d: Description) -> list[tuple[str, list[FmuVariable]]]:
 
 
 def _model_structure(d: Description) -> dict:
-    """Return the units and FMI's ModelStructure, in which a variable is given by its position."""
+    """Return the units and FMI's ModelStructure for the template of modelDescription.xml.
+
+    Variables are given by their index in `d.variables`. The `feeds` of a variable are the inputs
+    that act on it without delay, and "initial" lists FMI's InitialUnknowns.
+    """
     index = {v.name: k for k, v in enumerate(d.variables)}
     states = [index[v.name] for v in d.of_kind("state")]
     used_units = {v.unit for v in d.variables}
@@ -184,6 +191,7 @@ def _coupled_states(d: Description, index: int, states: list[int]) -> list[int]:
     """
     if d.inside.drag is not None:  # the nonlinear drag couples all modes
         return states
+    # `d.points` holds the state space of each operating point in modal form, real poles first.
     real_poles = len(d.points[0].real)
     if index < real_poles:
         return states[index : index + 1]

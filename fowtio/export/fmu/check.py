@@ -132,7 +132,10 @@ def check_fmu(exported: Exported) -> list[Finding]:
 
 
 def check_releases(exported: Exported, path: Path) -> Finding:
-    """Release every initial value of the binary, and name the one with the largest error."""
+    """Start the FMU from each initial value (`Initial.*`) in turn, and report the largest error.
+
+    The motion at the start is checked and, where possible, the free decay that follows.
+    """
     # The checks leave the range of linear drag on purpose, so the log would mislead.
     with Runner(path, silent=True) as runner:
         errors = release_errors(exported, runner)
@@ -156,10 +159,11 @@ def check_file(path: str | Path) -> list[Finding]:
 
 
 def _simulation_findings(exported: Exported, path: Path) -> Iterator[Finding]:
-    """Compare the RAOs of an FMU without a nonlinear rotor, and inputs and load case of any FMU."""
+    """Simulate the FMU, and yield the checks of its RAOs, its inputs and its load case."""
     linearised = exported.linearised
     groups = linearised.groups
     if linearised.inside.rotor is None:
+        # Waves can enter as forces, or through each elevation input (the keys of `columns`).
         drives = ["wave_force"] if "wave_force" in groups else []
         for drive in (*drives, *(linearised.columns if "elevation" in groups else ())):
             name = f"{path.name}: responses to {drive.replace('_', ' ')}"
@@ -171,6 +175,7 @@ def _simulation_findings(exported: Exported, path: Path) -> Iterator[Finding]:
     if reason := _not_simulated(exported):
         yield Finding(name=name, passed=None, text=f"it is not simulated, because {reason}")
     elif statistics := simulate_load_case(exported, path):
+        # An `excess` above 1 is an error beyond both the sampling error and the tolerance.
         if any(statistic.excess > 1 for statistic in statistics):
             # Rare events make the scatter of few hours an uncertain measure of their error.
             statistics = simulate_load_case(exported, path, MORE_SEEDS)
@@ -191,7 +196,10 @@ def check_inputs(exported: Exported, path: Path) -> Finding:
 def _judged(
     name: str, statistics: Sequence[SimulatedStatistic], left_out: Sequence[str]
 ) -> Finding:
-    """Return the finding that names all statistics beyond their tolerance, or else the worst."""
+    """Return the finding that names all statistics beyond their tolerance, or else the worst.
+
+    `excess` is the error beyond sampling over the tolerance. `left_out` names uncompared channels.
+    """
     ranked = sorted(statistics, key=lambda statistic: -statistic.excess)
     failed = [statistic for statistic in ranked if statistic.excess > 1]
     text = f"largest error beyond sampling: {', '.join(map(str, failed or ranked[:1]))}"
@@ -364,6 +372,7 @@ def compare_responses(
     inputs = {input_name(column)[0]: amplitude for column, amplitude in columns.items()}
     channels = _linear_channels(exported)
 
+    # Transients must fall to exp(-DECAY), for which about `LONGEST_START` seconds are allowed.
     slowest_decay = -np.linalg.eigvals(space.a).real.max()
     with Runner(path, silent=True) as runner:
         if slowest_decay * LONGEST_START > DECAY or not exported.description.linear:
@@ -377,6 +386,7 @@ def compare_responses(
     modes = exported.description.points[linearised.case_index]
     gain = (modes.d + modes.state_response(omega))[:, rows]
     model = np.sum([gain[..., space.inputs.index(n)] * v[:, None] for n, v in columns.items()], 0)
+    # Only responses that are large enough count in the comparison.
     counted = excited(np.abs(model), [space.output_units[k] for k in rows])
     return RaoComparison(
         omega=omega, channels=tuple(channels), fmu=fmu, model=model, counted=counted

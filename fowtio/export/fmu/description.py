@@ -217,12 +217,20 @@ def describe(
     ----------
     identifier : str
         C identifier, the name of the binary.
+    case_index : int
+        Index of the state space of the exported load case, which gives the start values.
+    reach : (6,) array, optional
+        Deviations of the platform from its mean position beyond which the FMU is out of range.
+    inside : FmuTables, optional
+        Parts of the FMU beside the state spaces, such as its own sea, drag and rotor.
     inputs : collection of str, optional
         Inputs of the state spaces that are inputs of the FMU, by default all.
     hidden : collection of str
         Outputs of the state spaces that are not outputs of the FMU.
     model_exchange : bool
         Whether Model Exchange is offered beside Co-Simulation; its states are then variables.
+    part : float
+        Longest internal substep while the FMU's own sea or wind changes [s].
     notes : dict, optional
         Written into the FMU as JSON.
     """
@@ -286,10 +294,11 @@ def _extra_states(scheduled: bool, inside: FmuTables) -> tuple[str, ...]:
 
 
 def _stable_step(modal: ModalForm) -> float:
-    """Step size, at most that of co-simulation, with which explicit Euler is stable [s].
+    """Return a step size [s], at most LARGEST_PART, with which explicit Euler is stable.
 
-    |1 + h l| < 1 for a pole l = -s + i w holds for h < 2 s / |l|^2. Of a mode without damping that
-    leaves nothing, so any mode may double within the default experiment.
+    A pair of poles λ = -decay ± i frequency needs a step below 2 decay / |λ|², and a real pole one
+    below 2 / |λ|. No step suits an undamped mode, so it may double in amplitude within
+    DEFAULT_STOP, the default duration of a simulation.
     """
     decay = np.maximum(modal.decay, np.log(2) / DEFAULT_STOP)
     limits_of_pairs = 2 * decay / (modal.decay**2 + modal.frequency**2)
@@ -315,7 +324,8 @@ class _Signal:
 def _signals(space: StateSpace, inside: FmuTables, has_range: bool) -> list[_Signal]:
     """Return the signals that the runtime computes or reads, for the parts that the FMU contains.
 
-    `has_range` says whether the FMU reports that it has left its range of validity.
+    A signal is an input of the state space that may be repeated as an `output`. `inside` has the
+    FMU's optional parts, such as its own sea. `has_range` adds the flag for the range of validity.
     """
     added = []
     if inside.sea is not None:
@@ -401,7 +411,10 @@ def _outputs(
     fmu_inputs: Sequence[str],
     hidden: Collection[str],
 ) -> list[FmuVariable]:
-    """Return the output variables, each with the inputs that it follows at any operating point."""
+    """Return the FMU's output variables, without those that are `hidden`.
+
+    `feeds` names the inputs with direct feedthrough (D ≠ 0) at any of the operating `points`.
+    """
     has_feedthrough = np.any([point.d for point in points], axis=0)
     input_names = {input_name(name)[0] for name in fmu_inputs}
     variables = []
@@ -463,7 +476,11 @@ def _feeds(space: StateSpace, row: np.ndarray, fmu_inputs: Sequence[str]) -> tup
 def _parameters(
     space: StateSpace, inside: FmuTables, has_inputs: bool, case_index: int
 ) -> list[FmuVariable]:
-    """Return all parameters of the FMU: first the real ones, then the integers."""
+    """Return all parameters of the FMU: first the real ones, then the integers.
+
+    `inside` has the FMU's optional parts, such as its own sea and turbulence. `case_index` is the
+    index of the exported load case among the operating points.
+    """
     variables = []
     if inside.sea is not None:
         variables += _sea_parameters(inside.sea)
@@ -525,7 +542,11 @@ def _integer(name: str, start: int, high: int, text: str) -> FmuVariable:
 
 
 def _sea_parameters(table: SeaTable) -> list[FmuVariable]:
-    """Parameters of every internal sea, in the order of sea.h, and the seed of all."""
+    """Return the parameters of the sea and swell that the FMU generates, and their common seed.
+
+    Their order must be that of sea.h in the C runtime. `table` has the headings at which wave
+    forces are known, and in `start` the sea states that give the default values.
+    """
     low, high = float(table.heading[0]), float(table.heading[-1])
     is_full_turn = high - low > ROUND
     max_spreading = NARROWEST if is_full_turn else 0.0  # spreading needs the forces of all headings
@@ -570,7 +591,11 @@ def _sea_parameters(table: SeaTable) -> list[FmuVariable]:
 
 
 def _wind_parameters(table: TurbulenceTable) -> list[FmuVariable]:
-    """Parameters of the internal wind."""
+    """Return the parameters of the wind that the FMU generates itself.
+
+    Wind.GradientIntensity serves an importer that supplies the rotor-effective wind speed. It adds
+    only the variation of the turbulence over the rotor.
+    """
     offset = "added to the wind speed"
     intensity = "of the internal wind; 0: steady; its start value ends when a wind input changes"
     gradient = (

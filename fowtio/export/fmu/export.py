@@ -123,13 +123,13 @@ def export_fmu(
         Points where something is attached, from the origin [m]: their motions
         become outputs, forces there become inputs.
     headings : sequence of float
-        Of the waves that elevations from outside belong to [rad], by default that of the load case.
+        Wave heading of each elevation input [rad], by default that of the load case.
         The inputs are Wave.Elevation, Wave.Elevation2, ...
     lead_time : float, optional
         Time by which these elevations are known in advance [s], 0 or more. By default it is as long
         as full accuracy requires, 20 to 60 s.
     wind_speeds : sequence of float, optional
-        Of the operating points beside that of the load case [m/s], by default those of the study.
+        Wind speeds of further operating points [m/s], by default those of the study.
     moorings : bool
         False leaves the mooring lines out; their fairleads are then points.
     model_exchange : bool
@@ -238,7 +238,7 @@ def export_study(study: Path, path: Path | None = None, **options: Any) -> Expor
 def parse_options(
     fmi: str, inputs: str, interface: str, points: Sequence[str], headings: Sequence[float]
 ) -> dict:
-    """Return options of `export_fmu` from texts.
+    """Return the keyword arguments of `export_fmu` for the options of the command line.
 
     Parameters
     ----------
@@ -247,16 +247,16 @@ def parse_options(
     inputs : str
         Groups of inputs, separated by commas, or "all".
     interface : str
-        "cs" or "both".
+        "cs" for Co-Simulation, or "both" to add Model Exchange.
     points : sequence of str
         Such as "crane=20,0,15".
     headings : sequence of float
-        [deg]
+        Wave headings of the elevation inputs [deg].
 
     Raises
     ------
     ModelError
-        A text is another one.
+        An option has an invalid value.
     """
     versions = {"2": VERSIONS[:1], "3": VERSIONS[1:], "both": VERSIONS}
     if fmi.removesuffix(".0") not in versions:
@@ -295,10 +295,11 @@ def _describe(
 ) -> Description:
     """Return the description of the FMU, in which the signals of its nonlinear parts are hidden."""
     model = linearised.result.model
-    inside = linearised.inside
+    tables = linearised.inside
     input_groups = {*linearised.groups, "point"}
-    filters = inside.line_drag[0].rows if inside.line_drag else ()
-    flow = flow_rows(inside.drag) if inside.drag else ()
+    # These outputs of the state space only feed the nonlinear drag of lines and hull.
+    filters = tables.line_drag[0].rows if tables.line_drag else ()
+    flow = flow_rows(tables.drag) if tables.drag else ()
     return describe(
         *linearised.spaces,
         # A C identifier has only word characters and does not begin with a digit.
@@ -306,8 +307,8 @@ def _describe(
         title=_title(model, linearised),
         wind_speed=[point.wind_speed for point in linearised.points],
         case_index=linearised.case_index,
-        reach=linearised.reach,
-        inside=inside,
+        reach=linearised.reach,  # largest platform motions for which the model is nearly linear
+        inside=tables,
         inputs=[name for name in linearised.spaces[0].inputs if _input_group(name) in input_groups],
         hidden=(
             *DEVIATIONS,
@@ -319,8 +320,8 @@ def _describe(
             *flow,
         ),
         # A controller has time steps of its own, which Model Exchange does not allow.
-        model_exchange=model_exchange and not inside.controlled,
-        part=longest_part(linearised.point),
+        model_exchange=model_exchange and not tables.controlled,
+        part=longest_part(linearised.point),  # longest sub-step [s]
         notes=_notes(model, linearised) | {"omitted": [alert.message for alert in omitted]},
     )
 
@@ -387,6 +388,7 @@ def _coefficients(linearised: Linearised) -> dict:
     performance = controlled.performance(controlled.within)  # averaged over the turbulent disk
     values = {k: np.asarray(v) for k, v in vars(performance).items()}
     table_keys = ("pitch", "tip_speed_ratio", "power", "thrust", "radius", "air_density")
+    # At each operating point, a factor on the wind speed adapts the table to the actual rotor.
     factors = [(p.wind_speed, round(p.rotor_in_wind.wind_factor, 6)) for p in linearised.points]
     return {
         "rotor": {name: values[name].round(6).tolist() for name in table_keys},

@@ -62,15 +62,18 @@ def input_responses(
 ) -> list[InputResponse]:
     """Drive every input of an FMU, and return the errors of its responses.
 
+    The errors are relative to the frequency-domain model, or to the commanded torque or power.
+
     Parameters
     ----------
     channels : mapping of str to str
-        The outputs to compare, by their channels.
+        Name of the FMU's output for each OpenFAST channel that is compared.
     steady : mapping of str to float
         Parameters that switch the FMU's own loads off; those that it lacks are ignored.
     """
     description = exported.description
     start = {n: value for n, value in {**steady, **_NO_WAVES}.items() if n in runner.variables}
+    # These are the names that the FMU's inputs have in the state space.
     columns = [description.columns[k] for k in description.input_column]
     driven = [column for column in columns if column not in COMMANDS]
     responses = _oscillation_errors(exported, runner, driven, channels, start) if driven else []
@@ -88,7 +91,9 @@ def _oscillation_errors(
 ) -> list[InputResponse]:
     """Oscillate the inputs `columns` one by one, and return the worst output of each.
 
-    `channels` gives the FMU's output for each channel, and `start` holds its parameters.
+    The FMU's simulated amplitudes are compared with the frequency-domain solution. `columns` names
+    the inputs as the state space does, `channels` gives the FMU's output for each channel, and
+    `start` holds the FMU's parameters.
     """
     linearised = exported.linearised
     names = [input_name(column)[0] for column in columns]
@@ -99,6 +104,8 @@ def _oscillation_errors(
 
     equations = _open_loop(linearised, rotor)
     rows = [equations.outputs.names.index(channel) for channel in channels]
+    # `gain` (frequencies, channels, loads) is the response to unit loads, and `loads` (inputs,
+    # frequencies, loads) are those that each oscillating input applies.
     _, per_load = equations.responses(omega)
     gain = per_load[:, rows]
     per_unit = _input_loads(linearised, equations, omega)
@@ -140,7 +147,10 @@ def _tangent(linearised: Linearised) -> TangentRotor | None:
 
 
 def _steady_input(runner: Runner, name: str, rotor: TangentRotor | None) -> float:
-    """Return the value of an input in still water and steady wind."""
+    """Return the value of the FMU's input `name` in still water and steady wind.
+
+    Blade pitch and generator torque (`CONTROLS`) take the steady values of the linearised `rotor`.
+    """
     if name.startswith("Wave."):
         return 1e-12  # any value but zero ends the random forces of the internal sea
     for control in CONTROLS:
@@ -168,6 +178,7 @@ def _simulated_responses(
     clearance = np.abs(candidates[:, None] - linearised.point.modes.frequency).min(axis=1)
     omega = np.sort(candidates[np.argsort(-clearance)[:_FREQUENCIES]])
 
+    # The input is ramped up and the response settles; only the last `_RECORD` steps are evaluated.
     steps = _RAMP + _SETTLING + round(linearised.reduction.time_advance / step) + _RECORD
     samples = np.arange(steps + 1)
     phasors = np.exp(1j * np.outer(omega, step * samples))
@@ -193,7 +204,10 @@ def _simulated_responses(
 
 
 def _open_loop(linearised: Linearised, rotor: TangentRotor | None) -> LinearEquations:
-    """Return the equations without a controller, and without moorings if the FMU has none."""
+    """Return the frequency-domain equations with which the FMU's responses are compared.
+
+    They have no controller, and no moorings if the FMU has none.
+    """
     equations = linearised.solved[linearised.case_index].equations
     point = linearised.point
     if rotor is not None:
@@ -201,6 +215,7 @@ def _open_loop(linearised: Linearised, rotor: TangentRotor | None) -> LinearEqua
 
     mooring, static_state = point.system.mooring, point.mean.mooring
     averaged = linearised.result.response.restoring
+    # An FMU with moorings has a table of line tensions.
     if linearised.inside.tension or mooring is None or static_state is None or averaged is None:
         return equations
     # The mean line forces still act at the fairleads, so the stiffness of their levers remains.
@@ -212,7 +227,10 @@ def _open_loop(linearised: Linearised, rotor: TangentRotor | None) -> LinearEqua
 def _input_loads(
     linearised: Linearised, equations: LinearEquations, omega: NDArray
 ) -> dict[str, NDArray]:
-    """Return the loads (frequencies, loads) per unit of each input, by its column."""
+    """Return the complex loads (frequencies, loads) that a unit amplitude of each FMU input exerts.
+
+    The keys are the names of the inputs in the state space; the last axis is `equations.loads`.
+    """
     point, names = linearised.point, tuple(equations.loads)
     constant = np.ones((len(omega), 1), dtype=complex)
     # Forces act equally at all frequencies.
@@ -223,7 +241,8 @@ def _input_loads(
     ):
         loads[port.name] = constant * [port.acts[name] for name in names]
 
-    # Wave elevations.
+    # A wave elevation gives the exact wave loads with the FMU's delay. If the user has chosen the
+    # lead time, the fitted filter gives the loads instead.
     waves = linearised.exact_waves
     for name, fit in linearised.reduction.excitation.items():
         if linearised.lead_time is None:

@@ -127,6 +127,7 @@ def inside_of(
     points = [case.result.point for case in solved]
     sea = _sea_table(solved[case_index]) if "sea" in groups else None
     rotor = _rotor(result.model, points, case_index, controller)
+    # This filter turns the wind measured at the hub into the average over the rotor.
     wind_filter = None
     if "wind" in groups and result.point.rotor and (rotor is not None or len(points) > 1):
         winds = [(nominal_wind(result.model, p.wind_speed), p.rotor) for p in points if p.rotor]
@@ -146,6 +147,7 @@ def inside_of(
         tension=None if reach is None else _tensions(points, case_index, reach),
         line_drag=tuple(map(_line_drag, solved)) if result.response.lines is not None else None,
         wind_filter=wind_filter,
+        # Forces that are fixed for the exported sea make the FMU valid only near that sea.
         any_sea=not (dynamic_lines or _has_forces_of_its_sea(result)),
     )
 
@@ -157,7 +159,10 @@ def _has_forces_of_its_sea(result: LoadCaseResult) -> bool:
 
 
 def load_columns(inside: FmuTables, equations: LinearEquations) -> dict[str, str]:
-    """Return names and units of the loads on the platform and of those that the tables write."""
+    """Return names and units of the loads that must be inputs of the FMU's state space.
+
+    These are the platform forces, and the loads of its internal sea, turbulence and nP harmonics.
+    """
     tables = (
         inside.sea,
         inside.periodic,
@@ -235,7 +240,10 @@ def _sea_headings(hydro: HydroCoefficients, case: LoadCase) -> np.ndarray:
 
 
 def _sea_table(solved: SolvedCase) -> SeaTable:
-    """Return the wave loads of the internal sea, which starts as the load case's JONSWAP seas."""
+    """Tabulate the wave loads over heading and frequency for the waves that the FMU generates.
+
+    The FMU has two JONSWAP seas, whose parameters start at those of the load case.
+    """
     result = solved.result
     waves = solved.waves
     first, *others = result.case.seas
@@ -249,6 +257,7 @@ def _sea_table(solved: SolvedCase) -> SeaTable:
         nodes = np.union1d(nodes, waves.omega[waves.omega < nodes[-1]])
     omega = np.unique(np.clip(_subdivided(nodes, SEA_STEP), *waves.omega[[0, -1]]))
 
+    # Take the slow-drift QTF including drag, and the loads of the nearest solved headings.
     drift = _damped_drift(result)
     heading = _sea_headings(result.model.hydro, result.case)
     columns = separation(heading, waves.heading).argmin(axis=1)
@@ -273,13 +282,18 @@ def hull_exciting_drag(solved: SolvedCase) -> np.ndarray:
 
 
 def _morison_table(solved: SolvedCase, sea: SeaTable, drag: HullDrag) -> MorisonTable | None:
-    """Table for drag in the actual flow; None if the FMU lacks the kinematics of the model."""
+    """Return the wave kinematics with which the FMU evaluates Morison's drag in the time domain.
+
+    The result is None if the drag ignores the water velocity, or needs what the FMU lacks: drag at
+    the free surface, or the Doppler shift of a current.
+    """
     result = solved.result
     model = result.model
     system = result.point.system
     hydro = system.hydro
     if not follows_water(model.options.drag_model) or system.surface_drag or any(system.doppler):
         return None
+    # This is the linearised drag (headings, frequencies, 6) that the wave loads already contain.
     exciting = hull_exciting_drag(solved)
     columns = separation(sea.heading, solved.waves.heading).argmin(axis=1)
     k = wavenumber(sea.omega, hydro.depth, hydro.gravity)
@@ -385,7 +399,11 @@ def nominal_wind(model: Model, speed: float) -> WindState:
 
 
 def turbulent_loads(reduction: Reduction, spectra: Excitation) -> np.ndarray:
-    """Return the loads (frequencies, loads, wind inputs) that the table of turbulence must add."""
+    """Return the turbulent loads that the fitted state space does not produce by itself.
+
+    They are complex amplitudes (frequencies, loads, wind inputs) per unit of each wind input of
+    `spectra`. The loads are the forces on the DOFs, followed by the direct terms of the channels.
+    """
     equations = reduction.equations
     omega = spectra.omega
     uniform_wind_loads = np.tile(equations.steady_wind_loads + 0j, (len(omega), 1, 1))
@@ -397,13 +415,14 @@ def turbulent_loads(reduction: Reduction, spectra: Excitation) -> np.ndarray:
         )
         loads = np.hstack([forces, np.moveaxis(equations.outputs.to_wind(spectra), -1, 0)])
 
-    # The table also supplies what the fit of dynamic lines misses in the resulting motion.
+    # With dynamic lines (`line_loads` is a mask of their loads), add the error that their rational
+    # fit, the `remainder`, makes in the motion due to the wind.
     if reduction.remainder is not None and line_loads(equations).any():
         total_loads = loads.copy()
         total_loads[..., 0] += equations.rotor_loads(omega)[..., 0] if equations.rotor else 0.0
         loads = loads + missed_line_loads(equations, reduction.remainder, omega, total_loads)
 
-    # The first wind input drives the input "wind" of the state space, which has its own loads.
+    # The first input is the uniform wind. The state space applies its loads, so subtract them.
     if reduction.wind_lag is not None:
         uniform_wind_loads += reduction.wind_lag(omega)
     loads[..., 0] -= uniform_wind_loads[..., 0]
@@ -413,7 +432,11 @@ def turbulent_loads(reduction: Reduction, spectra: Excitation) -> np.ndarray:
 def _turbulence_table(
     solved: Sequence[SolvedCase], reductions: Sequence[Reduction], case_index: int
 ) -> TurbulenceTable:
-    """Return the spectra of wind speed and turbulent loads at each operating point, in bands."""
+    """Return the spectra of wind speed and turbulent loads at each operating point, in bands.
+
+    The FMU synthesises its turbulence from the square roots of these spectra, the factors.
+    `case_index` is the exported load case among those `solved`, and sets the bands.
+    """
     # The centres of the bands are harmonics of the period after which the wind repeats.
     omega = solved[case_index].result.omega
     top = min(NOISE_TOP, omega[-1] / (2 * np.pi)) * REPEAT_PERIOD
@@ -438,6 +461,7 @@ def _turbulence_table(
         wind = np.tile(first_input_only, (len(grid), 1, 1))
         wind_spectra = spectra.stacked()[len(spectra.heading) :]
         amplitude = np.sqrt(wind_spectra * density).T
+        # Compensate for the attenuation by the FMU's interpolation in time.
         amplitude *= emphasis(grid, point)[:, None]
         factors.append(np.dstack([wind, loads]) * amplitude[..., None])
         scales.append(intensity * point.wind_speed)
@@ -476,7 +500,10 @@ def _in_turbulence(result: LoadCaseResult) -> tuple[OperatingPoint, float]:
 
 
 def _periodic_table(solved: Sequence[SolvedCase]) -> PeriodicTable | None:
-    """Table of the periodic loads of a rotor that turns, up to `NOISE_TOP`."""
+    """Return the rotor's nP loads up to `NOISE_TOP` [Hz]; None unless it turns in all load cases.
+
+    The loads are the forces on the DOFs, followed by the direct terms of the output channels.
+    """
     turbines = [case.equations.system.linear_turbine for case in solved]
     speed = np.array([turbine.matrices.rotor_speed for turbine in turbines])
     if not (speed.all() and all(turbine.rotates for turbine in turbines)):
@@ -491,12 +518,13 @@ def _periodic_table(solved: Sequence[SolvedCase]) -> PeriodicTable | None:
         forces = reindex(turbine_loads[: len(turbine.dofs)], turbine.dofs, equations.dofs, 0)
         loads = np.vstack([forces, equations.outputs.of_turbine(turbine_loads)]).T
         if "rotor_speed" not in equations.moving and "rotor_speed" in equations.dofs:
-            # The speed is a signal, which equals its force. Its ripple causes inertial loads.
+            # The rotor speed has no equation of motion here, so its entry in `loads` is the speed
+            # ripple itself. The acceleration of this ripple causes inertial loads.
             k = equations.dofs.index("rotor_speed")
             acceleration = 1j * orders * rotor_speed * loads[:, k]
             per_acceleration = np.append(-equations.damping[:, k], equations.outputs.velocity[:, k])
             loads = loads + np.outer(acceleration, per_acceleration)
-        # The amplitudes make up for the interpolation in time.
+        # The FMU interpolates loads linearly in time, which attenuates them by `hold_gain`.
         frequency = np.minimum(orders * abs(rotor_speed), 2 * np.pi * NOISE_TOP)
         amplitudes.append(loads / hold_gain(frequency, case.result.point)[:, None])
 
@@ -522,9 +550,11 @@ def _rotor(
     """
     if (controlled := points[case_index].controlled) is None:
         return None
+    # The thrust and torque coefficients allow for the σ of the wind `within` the rotor disk.
     performance = controlled.performance(controlled.within)
     stopping = None
     if model.aerodynamics is not None:
+        # Blade elements extend these coefficients to feather and standstill, for a shutdown.
         blades = model.aerodynamics.blade_elements(model.rotor)
         stopping = StoppingRotor(blades, points[case_index].structure, performance)
     return rotor_table(
@@ -538,9 +568,10 @@ def _rotor(
 
 
 def _tensions(points: Sequence[OperatingPoint], case_index: int, reach: np.ndarray) -> TensionTable:
-    """Return the widest table of tensions around the mean positions that the lines allow.
+    """Tabulate the line tensions over surge and sway, around the mean positions of all `points`.
 
-    `reach` (6,) holds the largest platform motions for which the model is nearly linear.
+    `reach` (6,) holds the largest platform motions for which the model is nearly linear. The
+    table shrinks until all lines reach its corners. `case_index` is the exported operating point.
     """
     means = np.array([to_platform(point.system, point.mean.offset) for point in points])
     extent = np.minimum(_BEYOND_REACH * reach[:2], _WIDEST)  # in surge and sway
@@ -557,7 +588,10 @@ def _tensions(points: Sequence[OperatingPoint], case_index: int, reach: np.ndarr
 
 
 def _line_drag(solved: SolvedCase) -> LineDrag:
-    """Return the amplitude nonlinearity of the dynamic line tensions in a load case."""
+    """Return how drag makes the dynamic line tensions grow nonlinearly with their amplitude.
+
+    This applies to the tension above `HIGH_PASS`, a frequency between surge mode and waves.
+    """
     channels = solved.channels
     result = solved.result
     tensions = is_tension(solved.equations.outputs.names)

@@ -139,7 +139,10 @@ def linearise(
     order: int | None = None,
     allow_unstable: bool = False,
 ) -> Linearised:
-    """Reduce the model about one of its load cases; see `export_fmu` for arguments and errors."""
+    """Return the state spaces of an FMU, one for each wind speed, and its nonlinear tables.
+
+    `name` is the exported load case. See `export_fmu` for the other arguments and the errors.
+    """
     case = (
         _default_case(operating_points.cases) if name is None else operating_points.named_case(name)
     )
@@ -170,6 +173,7 @@ def linearise(
         solved[case_index] = replace(
             solved[case_index], waves=with_exciting_drag(solved[case_index].waves)
         )
+    # Only their linearised drag differs; `growth` is its relative change at each wind speed.
     growth = [_drag_growth(at_speed, solved[case_index]) for at_speed in solved]
     columns = heading_columns("elevation", headings, solved[case_index].waves.heading)
     reductions = _reductions(
@@ -183,6 +187,7 @@ def linearise(
     held = point.system.mooring if moorings else None
     # Under Froude scaling, frequencies vary as 1/√length.
     length_scale = froude_factor(operating_points.model.hydro) ** -2
+    # `reach` is the deviation of each platform DOF up to which the model stays nearly linear.
     reach = ports.linear_range(held, point.mean, PLATFORM_DOFS, length_scale)
     inside = inside_of(
         solved, reductions, case_index, groups, reach if held else None, controller, dynamic_lines
@@ -209,6 +214,8 @@ def linearise(
         and inside.drag
         and follows_water(operating_points.model.options.drag_model)
     ):
+        # Quadratic drag needs the water velocities, which are fitted as outputs of the wave
+        # filters.
         flow = fit_flow(
             reductions[case_index], columns, inside.drag, hull_exciting_drag(solved[case_index])
         )
@@ -316,7 +323,7 @@ def _solved(
 
 
 def fitted_channels(point: OperatingPoint) -> LinearOutputs:
-    """Return the channels of `run`, the cyclic root moments, anchor tensions and shaft torque."""
+    """Return the usual output channels, cyclic root moments, anchor tensions and shaft torque."""
     parts = [point.cyclic]
     if point.controlled is not None:
         parts.append(ports.shaft_torque(point.system, point.mean, point.structure.drivetrain))
@@ -340,10 +347,12 @@ def _reductions(
     elevations: bool,
     lead_time: float | None,
 ) -> list[Reduction]:
-    """Fit radiation and wave loads in the load case, and all other forces at each wind speed.
+    """Return rational fits of the frequency-dependent forces, for each wind speed in `solved`.
 
-    `columns` gives the index of the heading of each elevation input. `growth` holds, for each wind
-    speed, the relative growth of the exciting drag from that of the exported load case.
+    Radiation and wave loads are fitted only in the exported load case, `solved[case_index]`. The
+    linearised drag by which waves excite the hull differs at the other wind speeds; `growth` has
+    its relative change (6,) at each. `columns` gives the heading index of each elevation input. See
+    `reduce_equations` for `elevations` and `lead_time`.
     """
     exported_fits = solved[case_index].reduced(
         columns, elevations=elevations, lead_time=lead_time, jointly=False
@@ -385,6 +394,9 @@ def _state_space(
 
     `reference` is the operating point of the exported load case, `loads` are the inputs that the
     FMU's tables drive, and `attached` are the points at which external forces act.
+
+    `reduction` has the rational fits of the frequency-dependent forces, and `groups` names the
+    kinds of inputs. Without `moorings`, the fairleads become points for external forces.
     """
     point = result.point
     equations = reduction.equations
@@ -394,6 +406,7 @@ def _state_space(
     if not moorings:
         system = replace(system, mooring=None)
 
+    # The first inputs are the wave elevations. A port `acts` on inputs of the fits with a factor.
     inputs = [Port(name=name, unit="m", acts={name: 1.0}) for name in reduction.excitation]
     inputs += loads
     inputs += ports.wind_ports(point.wind_speed) if point.wind_speed else []
@@ -408,6 +421,7 @@ def _state_space(
     space = ports.floater_space(reduction, inputs, outputs, offset)
     if point.controlled is None:
         return space
+    # The thrust of a controlled rotor is an input, so the floater alone lacks aerodynamic damping.
     return ports.with_thrust_slope(space, point.rotor_in_wind.tangent.plant)
 
 
@@ -427,8 +441,9 @@ def _with_moorings(
 ) -> StateSpace:
     """Return the state space of operating point k, adapted to the moorings of the FMU.
 
-    With a table of tensions, the outputs lose the linear part that the table supplies. The table's
-    origin is the mean position of `reference`. Without one, the mooring stiffness is removed.
+    If the FMU has moorings, `inside.tension` tabulates their tensions over the platform offset from
+    the mean position of `reference`. The tension outputs then lose the linear part that this table
+    supplies. If the importer models the moorings, their stiffness is removed.
     """
     point = result.point
     restoring = result.response.restoring
@@ -437,12 +452,15 @@ def _with_moorings(
     if restoring is None or mooring is None or static_state is None:
         return space
     if inside.tension is None:
-        # A feedback cancels the stiffness of the lines, except that of their rotating levers.
+        # Feeding the platform displacements back to the force inputs cancels the stiffness of the
+        # lines, except the part due to the rotation of the fairleads' lever arms.
         levers = ports.lever_stiffness(mooring, static_state)
         return space.fed_back(WAVE_FORCES, DEVIATIONS, restoring.stiffness - levers)
 
+    # The nonlinear drag of dynamic lines needs the high-pass filtered tensions as further outputs.
     space = inside.line_drag[k].filtered(space) if inside.line_drag else space
     position, origin = (to_platform(p.system, p.mean.offset) for p in (point, reference))
+    # `restoring` has the mean and the covariance of the platform position in the load case.
     drift = restoring.mean - position
     return inside.tension.complement(space, position - origin, drift, restoring.covariance)
 

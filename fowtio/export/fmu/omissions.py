@@ -40,7 +40,11 @@ def has_waves(case: LoadCase) -> bool:
 def omission_alerts(
     model: Model, result: LoadCaseResult, groups: Collection[str]
 ) -> Iterator[Alert]:
-    """Yield what an FMU with some groups of inputs omits; its check does not measure this."""
+    """Yield an alert for each effect in a load case that its exported FMU omits or simplifies.
+
+    `groups` are the kinds of input chosen for the export, such as "sea" or "wave_force". The check
+    of the FMU does not measure these omissions.
+    """
     if not has_waves(result.case):
         yield from _still_water_alerts(model, result, groups)
     for severity, text in (*_in_waves(result, groups), *_in_forces(result, groups)):
@@ -70,7 +74,10 @@ def _still_water_alerts(
 
 
 def _in_waves(result: LoadCaseResult, groups: Collection[str]) -> Iterator[tuple[str, str]]:
-    """Yield the severity and the text of each simplification of the waves."""
+    """Yield the severity and the text of each simplification of the waves.
+
+    Each text completes "The FMU ...". `groups` has "sea" if the FMU generates its own waves.
+    """
     seas = [sea for sea in result.case.seas if sea.kind != "still"]
     internal = "sea" in groups
     if result.drift is not None or result.model.sum_forces is not None:
@@ -85,7 +92,10 @@ def _in_waves(result: LoadCaseResult, groups: Collection[str]) -> Iterator[tuple
 
 
 def _in_forces(result: LoadCaseResult, groups: Collection[str]) -> Iterator[tuple[str, str]]:
-    """Yield the severity and the text of each simplification of forces other than the waves'."""
+    """Yield the severity and the text of each simplification of forces other than the waves'.
+
+    Each text completes "The FMU ...". `groups` has "turbulence" if the FMU generates its own.
+    """
     point = result.point
     turbine = point.system.linear_turbine
     forces = [] if result.model.mooring is None else ["the mooring stiffness"]

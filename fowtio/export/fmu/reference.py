@@ -85,7 +85,8 @@ def _csv(names: list[str], time: np.ndarray | list[float], values: np.ndarray) -
 def _simulate(fmu: _Instance, inputs: dict[int, float], outputs: Sequence[int]) -> np.ndarray:
     """Run the default experiment, and return the values (times, outputs) every `INTERVAL`.
 
-    The constant `inputs` and the `outputs` are identified by their value references.
+    The constant `inputs` and the `outputs` are identified by their value references. The time
+    step is `LARGEST_PART` [s].
     """
     rows = []
     try:

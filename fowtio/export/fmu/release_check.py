@@ -32,16 +32,18 @@ def checks_drag(exported: Exported) -> bool:
 
 
 def release_errors(exported: Exported, runner: Runner) -> dict[str, float]:
-    """Return the relative error of the release of each parameter `Initial.*`.
+    """Check each initial condition `Initial.*` of an FMU by a free decay; return relative errors.
 
-    It is that of the displacements and velocities at the start or, if it is larger and
-    `checks_drag` holds, that of the platform velocities in the decay.
+    The first displacements and velocities are compared with the state space. If the FMU's quadratic
+    drag can be checked, the `decay_error` is found too, and the larger error counts.
     """
     releases = _Releases(exported, runner)
     space = releases.space
     errors = {}
     for k, state in enumerate(space.initial_names):
         name = initial_name(state)
+        # Each unit has a typical size of release. Column k of `initial` is the state per unit of
+        # it.
         size = releases.sizes[space.initial_units[k]]
         errors[name] = releases.start_error({name: size}, size * space.initial[:, k])
         if checks_drag(exported):
@@ -58,6 +60,8 @@ class _Releases:
         self.space = linearised.spaces[linearised.case_index]
         self.drag = drag_of([linearised.result])
         self.step = _STEP / scale
+        # `sizes` has the initial displacement or velocity for each unit. The parameters in `calm`
+        # switch off waves, turbulence and periodic rotor loads.
         self.sizes = {unit: size * scale ** FROUDE_POWERS[unit] for unit, size in _SIZES.items()}
         self.calm = {name: 0.0 for name in _CALM if name in runner.variables}
         # Displacements and velocities that depend on the states alone, by their rows.
@@ -77,6 +81,8 @@ class _Releases:
 
         The decay is repeated with linear drag and with force inputs that replace that drag by
         Morison's drag of all members. Both decays should be equal.
+
+        `release` has the values of the FMU's parameters `Initial.*` by name.
         """
         assert self.drag is not None
         space = self.space
@@ -87,6 +93,7 @@ class _Releases:
         # The outputs belong to the reference point of the platform, and the drag to the origin.
         at_origin = space.c[[space.outputs.index(name) for name in DRAG_VELOCITIES]]
         velocity = decay @ (at_origin @ np.linalg.pinv(space.c[rows])).T
+        # The first term is the quadratic drag; the second cancels the FMU's linear drag, -B v.
         force = self.drag.element_forces(velocity).sum(axis=1) + velocity @ self.drag.damping[0].T
         inputs = {input_name(name)[0]: force[:, k] for k, name in enumerate(WAVE_FORCES)}
         repeated = self._run(_STEPS, rows, release | {"Settings.LinearDrag": 1}, inputs)

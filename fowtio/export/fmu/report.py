@@ -71,6 +71,7 @@ def _percentages(error: ChannelError) -> tuple[float, ...]:
 def _error_table(errors: Sequence[ChannelError], title: str) -> Table | None:
     """Return the largest errors of each channel, and where they occur; the worst comes first."""
     worst: dict[str, ChannelError] = {}
+    # `excess` is the error as a multiple of its tolerance.
     for error in sorted(errors, key=lambda e: -e.excess):
         worst.setdefault(error.channel, error)
     rows = [(e.channel, *_percentages(e), e.wind_speed, _WAVES[e.waves]) for e in worst.values()]

@@ -232,7 +232,10 @@ class FmuTables:
 
 
 def drift_table(drift: QTF | None, heading: float) -> np.ndarray:
-    """Return the QTF of one heading at multiples of `DRIFT_STEP`, rotated to waves along x."""
+    """Return the QTF of one heading at multiples of `DRIFT_STEP`, rotated to waves along x.
+
+    Its shape is (frequencies, frequencies, 6). It is empty if there is no slow drift.
+    """
     if drift is None or drift.band[1] <= 0:
         return np.zeros((0, 0, 6), dtype=complex)
     top = min(drift.omega[-1], 2 * np.pi * SEA_TOP)
@@ -254,25 +257,18 @@ def rotor_table(
     step: float,
     stopping: StoppingRotor | None = None,
 ) -> FmuRotor:
-    """Rotor and drivetrain of a controlled turbine.
+    """Return the FMU's nonlinear rotor, with coefficients over tip-speed ratio and blade pitch.
 
-    Parameters
-    ----------
-    winds, speeds : (k,) sequence of RotorInWind, of float
-        At the operating points, and their mean wind speeds [m/s].
-    performance : RotorPerformance
-        Coefficients, those in turbulence if there is some.
-    controller : bool
-        Whether the controller acts inside.
-    step : float
-        Of the controller [s].
-    stopping : StoppingRotor, optional
-        Continues the coefficients to feather and standstill.
+    `winds` holds the rotor at each operating point, and `speeds` the mean wind speeds [m/s] there.
+    `controller` says whether the controller acts inside the FMU, with the time `step` [s].
+    `stopping` extends the coefficients of `performance` to feather and standstill.
     """
     rotor = winds[0].rotor
     states, _ = steady_state(rotor, [wind.speed for wind in winds], step)
     known = rotor.known or performance  # the coefficients in the controller's wind estimator
     control = RotorStep(rotor, step)
+    # Factors on wind and thrust, and an offset of the wind speed [m/s], adapt the coefficients of
+    # the upright, rigid rotor to the mean state of the turbine at each operating point.
     factors = [
         (wind.wind_factor, wind.thrust_factor, wind.speed - wind.wind_factor * speed)
         for wind, speed in zip(winds, speeds, strict=True)

@@ -117,7 +117,11 @@ def omission_alerts(model: LinearModel, result: LoadCaseResult, waves: bool) -> 
 
 
 def _std_changes(model: LinearModel, result: LoadCaseResult) -> dict[str, float]:
-    """Return the relative errors of σ, with all waves assigned to the input of nearest heading."""
+    """Return, by channel, the relative error in σ of the state space against the load case.
+
+    All waves are assigned to the input of the nearest heading. The inputs of the state space begin
+    with the waves, followed by the wind.
+    """
     spectra = result.response.excitation
     wave_inputs = len(model.headings)
     wind_inputs = sum(name not in CONTROLS for name in model.inputs[wave_inputs:])

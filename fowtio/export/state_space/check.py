@@ -59,7 +59,12 @@ class ResponseCheck:
 
     @cached_property
     def errors(self) -> dict[str, np.ndarray]:
-        """The errors (channels, inputs) that `to_pandas` explains; NaN without a response."""
+        """The errors (channels, inputs) of the state space against the frequency-domain model.
+
+        Both responses are (frequencies, channels, inputs). "error" is relative to the response at
+        each frequency, and "error_of_peak" to its peak. A channel that an input hardly excites has
+        NaN.
+        """
         magnitude, difference = np.abs(self.reference), np.abs(self.exported - self.reference)
         units = list(self.channels.values())
         by_input = np.moveaxis(magnitude, 2, 0)

@@ -161,6 +161,7 @@ def _fitted_model(
     if not (headings or point.wind_speed):
         raise ModelError(f"load case {result.case.name!r} has no wind, so it needs a wave input")
 
+    # `columns` maps the name of each wave input to the index of its heading in the response.
     response, columns = response_to(result, headings or sea_headings)
     indices = list(columns.values())
     solved = solved_case(result, _outputs(result), response)
@@ -222,9 +223,10 @@ def _wind_inputs(result: LoadCaseResult) -> dict[str, str]:
 
 
 def _assembled(result: LoadCaseResult, reduction: Reduction, loop: Loop) -> LinearModel:
-    """Connect the fits with the rotor, and add the operating point and a description."""
+    """Join the rational fits of `reduction` and the rotor of `loop` into one state space."""
     equations = loop.equations
     point = result.point
+    # Beside the waves, the inputs are wind and controls. `loads` has a column per unit of each.
     winds = _wind_inputs(result)
     inputs = winds | {name: CONTROLS[name] for name in loop.controls}
     control_loads = [loop.loads.get(name, np.zeros(len(equations.loads))) for name in loop.controls]
@@ -233,6 +235,7 @@ def _assembled(result: LoadCaseResult, reduction: Reduction, loop: Loop) -> Line
         inputs, loads, loop.rotor, loop.sensors
     )
 
+    # The signals are deviations from these means, which become the operating point.
     channel_means = result.statistics.select(point.outputs.names).mean
     means = {
         **dict(zip(equations.dofs, point.mean.offset + result.response.offset, strict=True)),
@@ -267,9 +270,11 @@ def _reference(
     omega = result.omega
     wave_count = wave_loads.shape[2]
     wind_count = len(_wind_inputs(result))
+    # Collect the loads (frequencies, loads, inputs) of waves, wind and controls, in this order.
     loads = [wave_loads, equations.wind_loads(omega)[..., :wind_count]]
     loads += [np.tile(load[:, None], (len(omega), 1, 1)) for load in loop.loads.values()]
     if loop.rotor is not None:
+        # The rotor's controls follow the `SENSED` motions among its inputs.
         loads.append(equations.rotor_loads(omega)[..., len(SENSED) :])
     _, per_load = equations.responses(omega)
     reference = per_load @ np.concatenate(loads, axis=2)

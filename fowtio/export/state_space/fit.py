@@ -46,7 +46,11 @@ class SolvedCase:
     widened: Response | None = None
 
     def reduced(self, columns: Mapping[str, int], **options: Any) -> Reduction:
-        """Fit the terms that depend on the frequency; see `reduce_equations`."""
+        """Approximate the frequency-dependent forces by rational functions, for a state space.
+
+        `columns` maps the name of each wave elevation input to the index of its heading. The
+        `options` are those of `reduce_equations`.
+        """
         result = self.result
         log.info(f"fitting the state space: {result.point.label}")
         options.setdefault("sea", result.response.excitation.wave_spectrum.sum(axis=0))
@@ -61,7 +65,11 @@ class SolvedCase:
 
 
 def solved_case(result: LoadCaseResult, outputs: LinearOutputs, response: Response) -> SolvedCase:
-    """Return the equations of some channels in the response of a result, or in a similar one."""
+    """Return the linear equations and wave loads of a load case, for fitting a state space.
+
+    `outputs` defines the channels. Every force is linearised as in `response`, which is that of
+    `result` or a similar solution at the same operating point.
+    """
     system = result.point.system
     system = replace(system, rotor=result.rotor.response) if result.rotor else system
     channels = channel_response(outputs, response)
@@ -104,7 +112,10 @@ def heading_columns(name: str, headings: Sequence[float], known: np.ndarray) -> 
 def response_to(
     result: LoadCaseResult, headings: Sequence[float]
 ) -> tuple[Response, dict[str, int]]:
-    """Return a response that has the headings [rad], and their indices by the name of the input."""
+    """Return the response of a load case, solved again if it lacks some wave `headings` [rad].
+
+    The second result maps the name of each wave input to its index among the response's headings.
+    """
     check_headings(result.model.hydro, headings)
     response = result.response
     is_solved = (separation(headings, response.excitation.heading) < 1e-9).any(axis=1)

@@ -52,7 +52,7 @@ def with_closed_loop(result: LoadCaseResult, equations: LinearEquations) -> Line
 def rotor_loop(result: LoadCaseResult, reduction: Reduction, *, closed: bool) -> Loop:
     """Return the rotor and controller of a load case, in closed or open loop.
 
-    The `reduction` must have been fitted in closed loop.
+    `reduction` holds the state-space fits of the load case, and must be that of the closed loop.
     """
     point, equations = result.point, reduction.equations
     if point.controlled is None:
@@ -63,6 +63,7 @@ def rotor_loop(result: LoadCaseResult, reduction: Reduction, *, closed: bool) ->
     if rotor := reduction.rotor:  # only a rotor in turbulence is fitted
         text = "closed loop, best linear approximation in the turbulence"
         return Loop(equations=equations, description=text, rotor=rotor, sensors=MEASURED)
+    # In steady wind, rotor and controller are linearised about their steady state.
     tangent = point.controlled.in_wind.tangent
     rotor = tangent.loop(closed=closed)
     return Loop(
@@ -86,6 +87,7 @@ def _with_pitch_input(result: LoadCaseResult, equations: LinearEquations) -> Loo
     turbine = point.system.linear_turbine
     pitch = turbine.matrices.controls
     assert pitch is not None
+    # Per radian of blade pitch: the forces on the DOFs, and the feedthrough to the channels.
     forces = reindex(pitch.force, turbine.dofs, point.system.dofs)
     direct = point.outputs.of_turbine(turbine.pitch_derivative[:, None])[:, 0]
     return Loop(

@@ -75,9 +75,10 @@ class LinearModel:
         return "\n".join([head, self.description, *(f"{a.severity}: {a}" for a in self.alerts)])
 
     def frequency_response(self, omega: ArrayLike) -> np.ndarray:
-        """Return the responses (k, p, m) at frequencies (k,) [rad/s], with the phases of RAOs.
+        """Return the transfer functions (frequencies, outputs, inputs) at `omega` [rad/s].
 
-        The columns of the waves are those of C (iω - A)⁻¹ B + D times exp(iω `time_advance`).
+        They are C (iω - A)⁻¹ B + D. The first inputs are the wave elevations, which the model takes
+        `time_advance` ahead; a factor exp(iω `time_advance`) gives them the phases of RAOs.
         """
         response = self.D + state_response(self.A, self.B, self.C, omega)
         advance = np.exp(1j * np.atleast_1d(omega) * self.time_advance)
@@ -125,7 +126,10 @@ def variables(model: LinearModel) -> dict[str, Any]:
 
 
 def about_point(block: Block, point: Mapping[str, float], description: str) -> LinearModel:
-    """Return a block with the operating point of its signals, which is zero if not given."""
+    """Return the state space `block` as a `LinearModel` with an operating point.
+
+    `point` gives the values of states, inputs and outputs by name; all others are zero.
+    """
     x0, u0, y0 = (
         np.array([point.get(name, 0.0) for name in names])
         for names in (block.states, block.inputs, block.outputs)

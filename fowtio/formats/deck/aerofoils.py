@@ -202,7 +202,7 @@ def _positive(source: InputFile, name: str, default: float) -> float:
 
 
 def _linear_rows(source: InputFile, angle: np.ndarray, normal: np.ndarray, start: int) -> slice:
-    """Return the rows of a polar in the middle of the range of attached flow.
+    """Return the rows of a polar to which the lift slope is fitted: attached flow, less its ends.
 
     `normal` is the normal force coefficient at each `angle` [rad]. Unless the file gives alphaLower
     and alphaUpper, the range extends both ways from `start`, the row of minimum drag.

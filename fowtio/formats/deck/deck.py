@@ -194,7 +194,11 @@ class Deck:
 
     @property
     def library_controller(self) -> Discon | None:
-        """ROSCO, or a published controller if the rotor is that of the NREL 5 MW turbine."""
+        """The settings of the controller in ServoDyn's library, or None if they are unknown.
+
+        ROSCO's come from its input file. A baseline controller is known only by the name of its
+        library, so its published gains are accepted only for the rotor of the NREL 5 MW turbine.
+        """
         if self.servodyn is None:
             return None
         structure = self.elastodyn.structure
@@ -382,6 +386,7 @@ def read_deck_sea(path: Path) -> DeckSea:
         if hydrodyn_sea is None:
             raise primary.error("CompHydro", "a deck with waves")
         sea = hydrodyn_sea
+    # Only waves that interact with the current need the water depth and gravity.
     if not sea.interaction:
         return sea
     depth, _ = _water(primary, sea)

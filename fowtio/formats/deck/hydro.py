@@ -120,6 +120,7 @@ def _potential_hydro(
 def _all_bodies(hydrodyn: HydroDyn, options: dict[str, Any]) -> HydroCoefficients:
     """Return the coefficients of all potential-flow bodies about the origin."""
     parts = [_of_file(file, hydrodyn.yaw, options) for file in hydrodyn.files]
+    # The wave phases of each file refer to its own position, and are moved to the origin.
     phase_origins = np.array([file.waves.position for file in hydrodyn.files])
     try:
         hydro = (

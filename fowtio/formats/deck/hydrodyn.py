@@ -196,6 +196,7 @@ def _files(deck: InputFile) -> tuple[PotentialFile, ...]:
             coefficients=_stem(deck, unquote(stem)),
             length_scale=length,
             bodies=group,
+            # With NBodyMod 2, wave phases and headings refer to the body, not to the origin.
             waves=group[0] if coupling == _AT_ORIGIN else HydroBody(),
         )
         for group, stem, length in zip(groups, stems, lengths, strict=False)

@@ -141,6 +141,7 @@ def _of_field(source: InputFile, height: float, duration: float) -> HubWind:
     # The direction of the mean wind is rounded to 0.1 degrees.
     angle = float(np.radians(np.degrees(np.arctan2(v.mean(), u.mean())).round(1)))
     along = u * np.cos(angle) + v * np.sin(angle)
+    # `grid` keeps the geometry of the field, with only its first time step.
     return HubWind(
         speed=float(along.mean()),
         std=float(along.std()),

@@ -205,7 +205,7 @@ def _shape(tables: _Tables, row: _Row) -> tuple[MemberShape, MemberShape, list[i
 
 
 def _section(row: _Row, rectangular: bool) -> np.ndarray:
-    """Return the outer and inner extents (2, 2) of a section [m]."""
+    """Return the outer (row 0) and inner (row 1) size [m]: sides A and B, or the diameter twice."""
     size = np.array([row.number(f"Prop{side}") for side in ("AB" if rectangular else "DD")])
     wall, what = row.number("PropThck"), "side" if rectangular else "diameter"
     if size.min() <= 0 or not 0 <= 2 * wall <= size.min():

@@ -179,6 +179,8 @@ def _of_bodies(deck: Deck, name: str, suffix: str, use: str) -> QTF:
     for file in module.files:
         path = _file_beside(module, file.coefficients, suffix, name)
         body_forces = _wamit(path, deck, _step(deck), file.length_scale)
+        # A file's headings and phases refer to its own wave axes, `file.waves`. The reference yaw
+        # of the platform, `module.yaw`, turns all bodies and headings.
         for part, body in zip(body_forces, file.bodies, strict=False):
             parts.append(replace(part, heading=part.heading + file.waves.rotation))
             bodies.append(replace(body, rotation=body.rotation + module.yaw))

@@ -110,6 +110,7 @@ def deck_sea(deck: InputFile) -> DeckSea:
 
 def on_current(sea: DeckSea, depth: float, gravity: float) -> DeckSea:
     """Return the waves as the current of the deck changes them (WvCrntMod)."""
+    # `interaction` is WvCrntMod, and `sea.sea` the first sea state of the deck.
     if not (sea.interaction and sea.current and sea.sea):
         return sea
     u, v, _ = current_velocity(sea.current, 0.0)  # at the still-water level

@@ -285,7 +285,11 @@ def _element_bodies(kind: str, beam: Beam, joints: np.ndarray) -> Iterator[Rigid
 
 
 def _table(deck: InputFile, count: str, columns: str) -> InputTable:
-    """Return the table below a count, with its columns named by their position."""
+    """Return the table whose number of rows is the input `count`, such as NJoints.
+
+    The blank-separated names in `columns` replace the file's headings. They are also recorded for
+    the list of inputs that fowtio uses.
+    """
     if not deck.integer(count):
         return InputTable(deck.path, columns.split(), [], [])
     table = replace(deck.table(count), columns=columns.split())
@@ -329,6 +333,7 @@ def _property_sets(deck: InputFile, section: _Section, used: bool) -> dict[int, 
 
     The table is read in either case, so that the input coverage learns its column names.
     """
+    # `section.counts` lists the names that the table's row count may have.
     count_name = next((name for name in section.counts.split() if deck.has(name)), "")
     if not count_name:
         return {}

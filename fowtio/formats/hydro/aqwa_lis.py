@@ -117,7 +117,7 @@ def read_aqwa_bodies(path: str | Path, body: BodyChoice) -> tuple[list[HydroBody
 def _listing(
     path: str | Path, body: BodyChoice
 ) -> tuple[list[str], dict[str, float], list[_ListingPage], list[int]]:
-    """Return lines, water, pages and the numbers of the chosen structures."""
+    """Read a .LIS file; return its lines, water properties, pages and chosen structure numbers."""
     lines = [line.replace("\t", " ") for line in read_lines(path)]
     water = {name: _lis_value(path, lines, label) for name, label in _WATER.items()}
     pages = _pages(lines)
@@ -160,12 +160,13 @@ def aqwa_coefficients(
     Parameters
     ----------
     bodies : sequence of HydroBody
-        At their centres of gravity, the reference points of AQWA's matrices, forces and wave phase.
-    heading : (m,) array
-        [deg]
-    omega : (n,) array
-        [rad/s]
-    forces : sequence of (m, n, 6) array
+        The structures, whose positions are their centres of gravity. AQWA's matrices, forces and
+        wave phases refer to these points.
+    heading : (headings,) array
+        Wave headings [deg].
+    omega : (frequencies,) array
+        Wave frequencies [rad/s].
+    forces : sequence of (headings, frequencies, 6) array
         Excitation of each body, e^{+iωt}.
     **fields
         Those of `coefficients`, and as far as the file has them, the stiffness of `buoyancy` and
@@ -190,6 +191,9 @@ def _separate_additional(bodies: Sequence[HydroBody], fields: dict) -> HydroCont
     """Remove the AQWA user's additional matrices from `fields`, and return them as contents.
 
     The additional stiffness is the total minus that of buoyancy, which alone remains in `fields`.
+
+    The `HydroContents` also say what the stiffness includes. "buoyancy" is in `fields` only if the
+    file lists it separately; otherwise the rows of heave, roll and pitch are taken as buoyancy.
     """
     matrices = {name: fields.pop(name) for name in ADDITIONAL if name in fields}
     total, buoyancy = fields.get("hydrostatic_stiffness"), fields.pop("buoyancy", None)
@@ -538,6 +542,7 @@ def _lis_table(
     # Check the order of the rows, and take the headings out so that all rows have one length.
     for k, (row, line) in enumerate(zip(rows, line_indices, strict=True)):
         m, n = divmod(k, len(omega))
+        # The tolerances allow for rounding to two decimals in degrees and three in rad/s.
         wrong_heading = len(row) == 15 and abs(row.pop(2) - heading[m]) > 0.006
         if wrong_heading or abs(row[1] - omega[n]) > 6e-4:
             wrong_row = f"heading or frequency of {lines[line].strip()[:30]}"

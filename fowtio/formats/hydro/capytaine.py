@@ -306,7 +306,11 @@ def _stiffness(
 
 
 def _contents(data: xr.Dataset, weight: tuple | None) -> HydroContents:
-    """Return whether the weight was excluded from the stiffness, subtracted, or may remain."""
+    """Return whether the weight was excluded from the stiffness, subtracted, or may remain.
+
+    `weight` is the mass and centre of mass, if the user gives them. Files that fowtio wrote state
+    in an attribute whether their stiffness includes the weight.
+    """
     stated = data.get("hydrostatic_stiffness", data).attrs.get("weight")
     if stated == "excluded":
         return HydroContents()

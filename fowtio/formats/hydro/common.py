@@ -92,26 +92,9 @@ def coefficient_table(
 
 
 def wave_number(path: str | Path, omega: np.ndarray, depth: float, gravity: float) -> np.ndarray:
-    """Return the wavenumber of linear waves in the water that a file describes.
+    """Return the wavenumbers [rad/m] of linear waves at the frequencies `omega` [rad/s].
 
-    Parameters
-    ----------
-    omega : (n,) array
-        [rad/s]
-    depth : float
-        [m]
-    gravity : float
-        [m/s²]
-
-    Returns
-    -------
-    (n,) array
-        [rad/m]
-
-    Raises
-    ------
-    FormatError
-        Depth or gravity is not positive.
+    FormatError is raised for the file `path` unless its depth [m] and gravity [m/s²] are positive.
     """
     if not (depth > 0 and gravity > 0):
         raise FormatError(
@@ -125,22 +108,10 @@ def wave_number(path: str | Path, omega: np.ndarray, depth: float, gravity: floa
 def phase_to_origin(
     force: np.ndarray, heading: np.ndarray, wavenumber: np.ndarray, point: np.ndarray
 ) -> np.ndarray:
-    """Return forces that refer to a wave crest at a point, referred to a crest at the origin.
+    """Refer the phases of wave forces to a crest at the origin instead of one at `point` [m].
 
-    Parameters
-    ----------
-    force : (m, n, 6) array
-        Convention e^{+iωt}.
-    heading : (m,) array
-        [rad]
-    wavenumber : (n,) array
-        [rad/m]
-    point : (2,) or (3,) array
-        [m]
-
-    Returns
-    -------
-    (m, n, 6) array
+    `force` (headings, frequencies, 6) has the convention e^{+iωt}. `heading` [rad] and `wavenumber`
+    [rad/m] belong to its first two axes.
     """
     return force * wave_phase(point, heading, wavenumber)[..., None]
 
@@ -148,23 +119,10 @@ def phase_to_origin(
 def stiffness_about(
     stiffness: np.ndarray, centre: np.ndarray, point: np.ndarray, displaced_weight: float
 ) -> np.ndarray:
-    """Return a buoyancy stiffness about another point.
+    """Transfer a buoyancy stiffness (6, 6) from the reference point `centre` to `point` [m].
 
-    The displaced weight acts upwards through the body, so the moment about a point moves with the
-    point: about a point below, the roll and pitch stiffness is larger by the weight times the
-    distance.
-
-    Parameters
-    ----------
-    stiffness : (6, 6) array
-    centre, point : (3,) array
-        Present and wanted reference point [m].
-    displaced_weight : float
-        [N]
-
-    Returns
-    -------
-    (6, 6) array
+    The buoyancy `displaced_weight` [N] gains a lever arm: about a lower point, the roll and pitch
+    stiffness is larger by the buoyancy times the distance.
     """
     offset = np.subtract(point, centre)
     # A weight is passed in place of a mass, so the gravity is 1.
@@ -174,21 +132,9 @@ def stiffness_about(
 def without_weight(
     stiffness: np.ndarray, mass: float, centre: np.ndarray, point: np.ndarray, gravity: float
 ) -> np.ndarray:
-    """Return a hydrostatic stiffness without the contribution of the weight.
+    """Return a hydrostatic stiffness (6, 6) without the restoring moment of the body's weight.
 
-    Parameters
-    ----------
-    stiffness : (6, 6) array
-    mass : float
-        [kg]
-    centre, point : (3,) array
-        Centre of the mass and reference point of the stiffness [m].
-    gravity : float
-        [m/s²]
-
-    Returns
-    -------
-    (6, 6) array
+    The `mass` [kg] lies at `centre` [m], and the stiffness refers to `point` [m].
     """
     return stiffness - weight_stiffness(mass, np.subtract(centre, point), gravity)
 

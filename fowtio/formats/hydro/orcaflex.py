@@ -78,7 +78,7 @@ def read_orcaflex(
     Returns
     -------
     HydroCoefficients
-        About the vessel's origin, crest there.
+        Moments are about the vessel's origin, and phases refer to a wave crest there.
 
     Raises
     ------
@@ -220,7 +220,11 @@ def _frequency(path: Path, vessel: dict) -> Callable[[np.ndarray], np.ndarray]:
 def _radiation(
     path: Path, draught_data: dict, to_omega: Callable[[np.ndarray], np.ndarray], by_period: bool
 ) -> dict:
-    """Return omega, added mass, damping and limits; frequency zero and infinity are the limits."""
+    """Return the frequencies, added mass and radiation damping of a draught, in SI units.
+
+    `to_omega` converts the file's frequencies, or its periods if `by_period`, to rad/s. The added
+    mass at zero and at infinite frequency is returned separately.
+    """
     method = _get(path, draught_data, "AMDMethod")
     if method != "Frequency dependent":
         raise FormatError(path, expected="AMDMethod 'Frequency dependent'", found=method)

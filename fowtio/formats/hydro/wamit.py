@@ -125,6 +125,7 @@ def radiation_of(
 
     # An entry matters if |A_ij| > 0.001 sqrt(A_ii A_jj) at half of the periods that give it.
     mass = np.abs(np.nan_to_num(matrices[0]))
+    # `magnitude` is the largest value over the periods, without single spikes.
     root_diagonal = np.sqrt(magnitude(np.einsum("nii->ni", mass)))
     is_large = mass > 1e-3 * np.outer(root_diagonal, root_diagonal)
     matters = is_large.any(axis=0) & (is_large.sum(axis=0) >= 0.5 * seen.sum(axis=0))
@@ -134,7 +135,11 @@ def radiation_of(
 
 
 def _given(path: str | Path, shape: tuple[int, ...], index: tuple, lines: np.ndarray) -> np.ndarray:
-    """Return the mask of the entries that rows give, or raise FormatError for a repeated one."""
+    """Return the mask of the entries that rows give, or raise FormatError for a repeated one.
+
+    `index` holds, for each axis of an array of this `shape`, the index of every row of the file.
+    `lines` are the line numbers of the rows.
+    """
     count = np.zeros(shape, dtype=int)
     np.add.at(count, index, 1)
     if count.max() > 1:
@@ -282,6 +287,8 @@ def read_wamit_motions(
 
 def printed_motions(table: WamitExcitation, body: HydroBody, length: float) -> PrintedMotions:
     """Return dimensional RAOs. WAMIT multiplies rotations by its length scale [m]."""
+    # RAOs are read like exciting forces, so `table.force` (headings, periods, 6) holds motions.
+    # Periods of 0 and -1 stand for infinite and zero frequency.
     waves = table.period > 0
     return PrintedMotions(
         omega=2 * np.pi / table.period[waves],
@@ -298,7 +305,10 @@ def _bodies(
     rotation: ArrayLike | None,
     volume: ArrayLike | None,
 ) -> list[HydroBody]:
-    """Return the bodies that the options describe; the files say nothing about them."""
+    """Return `count` bodies with the user's reference points, rotations about z and volumes.
+
+    WAMIT's coefficient files do not state these. `per_body` splits an option among the bodies.
+    """
     rows = zip(
         per_body(path, "a point", np.zeros(3 * count) if point is None else point, count, 3),
         per_body(path, "a rotation", rotation, count),
@@ -317,7 +327,8 @@ def length_powers(length: float, power: int, size: int = 6) -> np.ndarray:
 def _doubts(fields: dict, frequency: str, lacks_points: bool) -> list[Note]:
     """Return notes on assumed reference points, absent excitation and a misread first column.
 
-    `fields` are the coefficients, and `frequency` is the assumed meaning of the first column.
+    `fields` are those of `HydroCoefficients`, with the excitation as (headings, frequencies,
+    modes). `frequency` is the assumed meaning of the file's first column, such as "period".
     """
     texts = []
     if lacks_points:
@@ -379,7 +390,7 @@ def dimensional_radiation(
     length : float
         WAMIT's ULEN [m].
     density : float
-        [kg/m³]
+        Water density [kg/m³].
 
     Returns
     -------
@@ -396,6 +407,7 @@ def dimensional_radiation(
         raise FormatError(path, expected="added mass and damping at finite periods", found="none")
     omega = 2 * np.pi / radiation.period[is_wave]
     order = np.argsort(omega)
+    # WAMIT divides A by ρ L^k and B by ρ L^k ω, where k is 3 plus the number of rotational indices.
     powers = length_powers(length, 3, radiation.added_mass.shape[-1])
     added, damping = density * powers * radiation.added_mass, density * powers * radiation.damping
     return {
@@ -645,8 +657,8 @@ def set_member(path: str | Path, suffix: str) -> Path:
 def write_wamit(hydro: HydroCoefficients, stem: str | Path, *, length: float = 1.0) -> list[Path]:
     """Write coefficients as WAMIT files .1 and, where present, .3 and .hst.
 
-    Period first, all 36 elements, rows -1 and 0 for the zero- and infinite-frequency added mass,
-    seven digits. No weight is added to the .hst.
+    The first column is the period, with -1 and 0 for the zero- and infinite-frequency added mass.
+    All 36 elements are written, with seven digits. No weight is added to the .hst file.
 
     Parameters
     ----------
@@ -740,6 +752,7 @@ def _describe_motions(data: PrintedMotions) -> list[tuple[str, str]]:
 
 
 def _describe_hydrostatics(data: np.ndarray) -> list[tuple[str, str]]:
+    """Return (label, text) rows that summarise the stiffness matrix of a .hst file."""
     return [
         ("heave, roll, pitch", ", ".join(f"{data[k, k]:.5g}" for k in (2, 3, 4))),
         (
@@ -754,6 +767,9 @@ def _describe_hydrostatics(data: np.ndarray) -> list[tuple[str, str]]:
 
 def _numeric_head(head: bytes, widths: tuple[int, ...], integers: tuple[int, ...]) -> bool:
     """Return whether the second line of a file is a row of numbers.
+
+    `head` holds the first bytes of the file, and `widths` the allowed numbers of columns. The first
+    line is skipped because it may be a heading.
 
     Parameters
     ----------

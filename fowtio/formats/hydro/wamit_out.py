@@ -207,7 +207,7 @@ def _motions(
     head: dict,
     mass: np.ndarray | None,
 ) -> PrintedMotions | None:
-    """Return the RAOs of a run with one body."""
+    """Return the RAOs that WAMIT printed, with the run's `mass` matrix; None for several bodies."""
     if len(head["bodies"]) > 1:
         return None
     table = _by_heading(path, lines, blocks, "RESPONSE AMPLITUDE OPERATORS", body=1)
@@ -217,7 +217,10 @@ def _motions(
 
 
 def _body(head: dict) -> HydroBody:
-    """Return a body from its part of the head, which has dimensions and is in body axes."""
+    """Return a body's position, volume and centre of buoyancy from its part of the file's header.
+
+    The header gives the centre in body axes, and three estimates of the volume.
+    """
     axes = turn_about_z(head["angle"])[:3, :3]
     return HydroBody(
         position=head["origin"],
@@ -230,10 +233,11 @@ def _body(head: dict) -> HydroBody:
 def _stiffness(
     head: dict, run: dict, weight: tuple | None, length: float, density: float, gravity: float
 ) -> np.ndarray:
-    """Return the stiffness (6, 6) of a body in its axes, without the weight.
+    """Return the hydrostatic stiffness (6, 6) of a body in its axes, without the weight's terms.
 
-    `head` is the body's part of the header, and `run` has its `_run_matrices`. The user's `weight`,
-    a mass [kg] and a centre in global axes [m], replaces that of the run.
+    `head` is the body's part of the header, in which "gravity" is the centre of gravity and
+    "volumes" are WAMIT's three estimates. `run` has the mass matrix of the run, if known. The
+    user's `weight`, a mass [kg] and a centre in global axes [m], replaces that of the run.
     """
     total = density * gravity * length_powers(length, power=2) * head["stiffness"]
     mass = run["mass"][2, 2] if "mass" in run else density * float(np.median(head["volumes"]))

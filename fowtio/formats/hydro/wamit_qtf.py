@@ -89,6 +89,7 @@ def read_wamit_drift(path: str | Path, *, frequency: str = "period") -> WamitDri
     period, period_index = np.unique(as_period(path, table[:, 0], frequency), return_inverse=True)
     headings, heading_index = np.unique(table[:, 1:3], axis=0, return_inverse=True)
     modes, mode_index = _modes(path, table[:, 3], lines)
+    # Modulus and phase must agree with the real and imaginary parts.
     check_polar(path, table[:, 4:], np.zeros(len(table), dtype=int), lines)
     force = _scatter(
         path,
@@ -131,6 +132,7 @@ def read_wamit_second_order(path: str | Path, *, frequency: str = "period") -> W
     )
     headings, heading_index = np.unique(table[:, 2:4], axis=0, return_inverse=True)
     modes, mode_index = _modes(path, table[:, 4], lines)
+    # Modulus and phase must agree with the real and imaginary parts.
     check_polar(path, table[:, 5:], np.zeros(len(table), dtype=int), lines)
     i, j = period_indices.reshape(-1, 2).T
     force = _scatter(
@@ -153,14 +155,8 @@ def write_wamit_drift(
 ) -> Path:
     """Write mean drift forces in surge and sway as a WAMIT .8 file, for ULEN 1 m.
 
-    Parameters
-    ----------
-    omega : (n,) array
-        [rad/s]
-    heading : (m,) array
-        [rad]
-    force : (m, n, 2) array
-        Over density, gravity and amplitude squared [m].
+    `force` (headings, frequencies, 2) is divided by ρ g and the squared wave amplitude. `heading`
+    [rad] and `omega` [rad/s] belong to its first two axes.
     """
     rows = [
         f" {2 * np.pi / w:13.6E} {beta:13.6E} {beta:13.6E} {mode + 1:5d} {abs(value):13.6E} "
@@ -177,15 +173,9 @@ def write_wamit_second_order(
 ) -> Path:
     """Write difference-frequency transfer functions as a WAMIT .12d file, for ULEN 1 m.
 
-    Parameters
-    ----------
-    omega : (n,) array
-        [rad/s]
-    heading : (m,) array
-        Of both waves [rad].
-    force : (m, n, n, 6) complex array
-        Divided by density, gravity and both amplitudes [m, m²]. Only the upper triangle of the
-        frequency pairs is written, and modes with negligible forces are omitted.
+    `force` (headings, frequencies, frequencies, 6) is divided by ρ g and both wave amplitudes. Both
+    waves have the same `heading` [rad] and frequencies from `omega` [rad/s]. Only the upper
+    triangle of the frequency pairs is written, and modes with negligible forces are omitted.
     """
     size = np.abs(force).max(axis=(0, 1, 2))
     largest_of_kind = np.repeat([size[:3].max(), size[3:6].max()], 3)  # force or moment

@@ -171,16 +171,16 @@ class Metocean:
         return next((column[1] for column in self.report.columns if column[0] == quantity), "")
 
     def complete(self, *quantities: str) -> np.ndarray:
-        """Return the rows in which all the quantities are there.
+        """Return the values at the times at which none of the quantities is missing.
 
         Parameters
         ----------
         *quantities : str
-            Default: all of the record.
+            Names such as "wind_speed"; by default all quantities of the record.
 
         Returns
         -------
-        (m, k) array
+        (times, quantities) array
         """
         names = quantities or tuple(self.values)
         table = np.stack([self[name] for name in names], axis=1)
@@ -228,9 +228,9 @@ def read_metocean(
         Compass bearing of the +x axis [deg, clockwise from north]; 90 puts x to the east, y to the
         north.
     wind_height : float
-        Of wind at several heights, the nearest to this one is read [m].
+        If the file has wind at several heights, the one nearest to this height [m] is read.
     time_zone : str
-        Of times without their own.
+        Time zone of the times that do not state one.
     day_first : bool, optional
         Whether 01/02/2020 is 1 February; needed only where both readings are possible.
     sentinels : tuple of float
@@ -297,6 +297,7 @@ def read_metocean(
             values[quantity] = np.radians((x_bearing - bearing) % 360)
 
     record = _ordered(path, time, values, tuple(column_report), faults)
+    # Report the columns that were not recognised, apart from latitude and longitude.
     taken = {*time_headings, *given_headings.values()}
     unknown = (h for h in table if h and h not in taken and not is_time(h) and not quantities_of(h))
     unused = tuple(h for h in unknown if split_heading(h)[0] not in _PLACE)
@@ -496,7 +497,8 @@ def _at_common_step(time: np.ndarray, values: dict, notes: list[str]) -> tuple[n
         reach = fraction * steps[rarest]
         return valid[quantity].reindex(seconds, method="nearest", tolerance=reach).to_numpy()
 
-    # A row at a whole step from the next value stays, because that value is really missing.
+    # Drop the rows that lie between two samples of the rarest quantity. A row at a whole step from
+    # the nearest sample stays, because its value is really missing.
     between = np.isnan(values[rarest]) & np.isfinite(nearest(rarest, fraction=0.9))
     if not between.any():
         return everything, values
@@ -512,7 +514,8 @@ def _at_common_step(time: np.ndarray, values: dict, notes: list[str]) -> tuple[n
 def _ordered(path: Path, time: np.ndarray, values: dict, columns: tuple, count: _Count) -> Metocean:
     """Return the record sorted by time, each time once, with its report.
 
-    `columns` become those of the report. `count` has the masks of the faulty rows, and the notes.
+    `columns` has the quantity, heading, unit and SI factor of each column. For each kind of fault
+    in _WRONG, `count` has the masks of the faulty rows by quantity; it also collects the notes.
     """
     bad_time = np.isnat(time)
     if bad_time.all():
@@ -650,6 +653,7 @@ def metocean_problems(record: Metocean) -> list[str]:
     problems = []
     for quantity, *_ in report.columns:
         name, spec = quantity.replace("_", " "), QUANTITIES[quantity]
+        # For each kind of fault, such as `sentinel`, the report counts the values by quantity.
         for fault, text in _WRONG.items():
             number = getattr(report, fault)[quantity]
             limits = (

@@ -149,12 +149,9 @@ def with_names(headings: list[str], names: str) -> list[str]:
 
 
 def section_name(rule: str, titles: Mapping[str, str]) -> str | None:
-    """Return the section that a rule begins.
+    """Return the section that a line such as '--- LINE TYPES ---' begins; None if it is unknown.
 
-    Parameters
-    ----------
-    rule : str
-        Such as '--- LINE TYPES ---'.
+    `titles` maps the lower-case titles, or their first words, to the names of the sections.
     """
     title = " ".join(rule.strip("- \t").lower().split())
     if title in titles:

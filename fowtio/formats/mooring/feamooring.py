@@ -83,7 +83,7 @@ def feamooring_mooring(
     depth : float
         Water depth [m].
     gravity : float
-        [m/s²]
+        Gravitational acceleration [m/s²].
     density : float
         Water density [kg/m³].
 

@@ -103,7 +103,7 @@ def map_mooring(
         Water depth [m]. The seabed is at the deepest anchor, unless that is in the upper half
         of the water column.
     gravity : float
-        [m/s²]
+        Gravitational acceleration [m/s²].
     density : float
         Water density [kg/m³].
 

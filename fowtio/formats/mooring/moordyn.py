@@ -160,7 +160,7 @@ def moordyn_mooring(
     depth : float, optional
         Water depth [m] for a file without the option WtrDpth, or with a bathymetry.
     gravity : float
-        [m/s²] for a file without the option g.
+        Acceleration of gravity [m/s²] for a file without the option g.
     density : float
         Water density [kg/m³] for a file without the option rhoW.
     floater_origin, floater_heading : (m, 3) and (m,) array, optional
@@ -218,9 +218,9 @@ def write_moordyn(
     Parameters
     ----------
     version : int
-        1 or 2.
+        Version of MoorDyn's input format, 1 or 2.
     segments : int or (l,) array
-        Per line. The time step is 1 ms, or less if the segments need it.
+        Number of segments of each line. The time step is 1 ms, or less if the segments need it.
 
     Raises
     ------

@@ -57,7 +57,11 @@ class Points:
     ends: dict[str, tuple[int, np.ndarray]] = field(default_factory=dict)
 
     def add(self, name: str, carrier: _Carrier, position: np.ndarray, **loads: Any) -> int:
-        """Add a point in the frame of its carrier and return its index."""
+        """Add a point at a position in the frame of what it is attached to; return its index.
+
+        `loads` overrides the defaults below. Drag and added mass are pairs: across and along
+        "axis".
+        """
         row = {"names": name, "kind": carrier.kind, "floater": carrier.floater}
         row |= {"body": carrier.body, "mass": 0.0, "volume": 0.0, "force": np.zeros(3)}
         row |= {"drag": np.zeros(2), "added_mass": np.zeros(2), "axis": np.eye(3)[2]} | loads
@@ -142,7 +146,8 @@ class _Reader:
         return carrier._replace(body=number, origin=values[:3], turn=roll @ pitch @ yaw)
 
     def point(self, i: int, row: list[str]) -> None:
-        """Add the point of line `i`, whose row begins with ID, attachment, X, Y, Z, M and V."""
+        """Add the point in line `i` of the file: ID, attachment, X, Y, Z, M, V and so on."""
+        # The carrier is what the point is attached to; its kind "connect" means free.
         carrier = self.carrier(i, row[1])
         position = np.append(self.numbers(i, row[2:4]), 0.0)
         on_seabed = row[4].lower() in ("seabed", "ground", "floor", "depth")
@@ -173,7 +178,7 @@ class _Reader:
         return float(self.bathymetry.at(position)[0]) if self.bathymetry else self.depth
 
     def force(self, i: int, row: list[str]) -> np.ndarray:
-        """Return the constant force [N] on the point of line `i`; only MoorDyn 1 has one."""
+        """Return the constant force [N] on the point in file line `i`; only MoorDyn 1 has one."""
         columns, units = self.file.columns["points"], self.file.units["points"]
         if "fx" not in columns:
             return np.zeros(3)

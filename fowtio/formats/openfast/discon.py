@@ -183,7 +183,10 @@ def has_floating_feedback(path: Path) -> bool:
 
 
 def _feedback_switches(file: InputFile) -> dict[str, ArrayLike]:
-    """Return the inputs that switch the feedback of the nacelle's pitch rate on."""
+    """Return the DISCON.IN values that switch on floating feedback of the nacelle's pitch rate.
+
+    The feedback gets a single gain (Fl_n 1), and the filters that this version of ROSCO requires.
+    """
     values: dict[str, ArrayLike] = {"Fl_Mode": _rotational_mode(file)}
     if file.integer("Fl_n", 1) != 1:
         values["Fl_n"] = 1

@@ -212,7 +212,11 @@ def _block(
 
 
 def _first_order(state: list[np.ndarray], output: list[np.ndarray]) -> dict:
-    """Return the fields of a Linearisation from the column groups of a first-order model."""
+    """Return the fields of a Linearisation from the column groups of a first-order model.
+
+    `state` and `output` are the two blocks of a FAST v7 .lin file, split at their vertical bars. B
+    and D each come in two groups: for the controls and for the wind disturbances.
+    """
     derivative, point, state_matrix, *input_matrices = state
     output_point, _, output_matrix, *feedthrough = output
     return {

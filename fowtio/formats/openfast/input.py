@@ -264,7 +264,7 @@ class InputFile:
         header, rows : str and int, optional
             First column and number of rows of a table without a count.
         columns : str, optional
-            Names of the columns by position, as of `by_position`.
+            The expected column names, which replace misspelt ones; see `by_position`.
 
         Raises
         ------
@@ -351,13 +351,14 @@ def read_input(path: str | Path, layout: str = "") -> InputFile:
     Parameters
     ----------
     layout : str, optional
-        Names in the order of the file, as of `by_position`.
+        The expected names in their order, separated by blanks; see `by_position`.
 
     Raises
     ------
     FormatError
     """
     source = _parsed(Path(path), tuple(included_lines(Path(path))), layout)
+    # Record the corrected names for the report of which inputs are used.
     for line, name in source.renamed.items():
         name_values(source.path, line, [name])
     return source
@@ -382,6 +383,7 @@ def input_of_lines(path: Path, lines: list[str], layout: str = "") -> InputFile:
         if named is not None:
             values, spelling = named
             name = spelling.lower()
+            # The first occurrence of a name is kept. A later one with other values is noted.
             _, first_values, _ = source.entries.setdefault(name, (i, values, spelling))
             if values and values != first_values:
                 source.repeated.setdefault(name, i)
@@ -391,12 +393,12 @@ def input_of_lines(path: Path, lines: list[str], layout: str = "") -> InputFile:
 
 
 def by_position(names: Sequence[str], layout: str, count: int | None = None) -> list[str]:
-    """Return names of a file with those that are unknown replaced by the ones of a layout.
+    """Correct the misspelt or missing input names of a file from their positions in a layout.
 
     Parameters
     ----------
     names : sequence of str
-        In the order of the file, "" where there is none.
+        The names in the order of the file, "" where there is none.
     layout : str
         Expected names in their order, separated by blanks; a question mark behind a name marks one
         that only some versions have, an equals sign between names an alias (`PropWAMIT=PropPot`).

@@ -249,7 +249,10 @@ def _check_load_components(path: Path, first_line: int, names: Sequence[str]) ->
 def _signals(
     path: Path, lines: list[str], title: str, count: int
 ) -> tuple[tuple, tuple, list, Sequence[str]]:
-    """Return names, operating points, rotating-frame flags and derivative orders, if any."""
+    """Read the `count` states, inputs or outputs that a .lin file lists under `title`.
+
+    The result is their names, operating points, rotating-frame flags and derivative orders, if any.
+    """
     if count == 0:
         return (), (), [], []
     start = next((i for i, line in enumerate(lines) if line.strip() == title), None)

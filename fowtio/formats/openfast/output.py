@@ -176,10 +176,9 @@ def _columns(line: str) -> list[str]:
 def write_outb(series: TimeSeries, path: str | Path) -> Path:
     """Write a time series as OpenFAST's binary output file.
 
-    Packed 16-bit integers as OpenFAST writes by default (FileFmtID 2, or 4 for names of more than
-    ten characters): a channel keeps 1/65535 of its range. Doubles (FileFmtID 3) where the range of
-    a channel is too small beside its mean for that, packed time (FileFmtID 1) where time steps
-    vary.
+    The values are packed into 16-bit integers, as by OpenFAST's default (FileFmtID 2, or 4 for
+    names of more than ten characters), which resolve 1/65535 of a channel's range. Doubles are
+    written (3) if a range is too small beside its mean, and the times too (1) if their steps vary.
 
     Raises
     ------
@@ -195,7 +194,8 @@ def outb_bytes(series: TimeSeries) -> bytes:
     Raises
     ------
     ModelError
-        Long names, varying time steps and the need for doubles exclude one another in this format.
+        The series needs two of long names, varying time steps and double precision; each FileFmtID
+        offers at most one of these.
     """
     width = max(
         len(text.encode("latin-1", "replace"))

@@ -102,7 +102,8 @@ def read_turbsim(path: str | Path) -> WindField:
 def write_turbsim(field: WindField, path: str | Path) -> Path:
     """Write a field on an even grid about y = 0 as a .bts file without tower points.
 
-    Each component keeps 1/65000 of its range, or of 1 m/s if its range is smaller.
+    Each velocity component is stored as 16-bit integers, with 65000 steps over its range, or over
+    1 m/s if its range is smaller.
     """
     lowest, highest = field.velocity.min(axis=(0, 1, 2)), field.velocity.max(axis=(0, 1, 2))
     slope = (65000 / np.maximum(highest - lowest, 1.0)).astype(np.float32)

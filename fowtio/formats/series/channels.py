@@ -98,6 +98,8 @@ def find_channel(
     The names `given` in the study come first, then the channel's own name, then the names in other
     modules and versions. A leading - or _ reverses the sign, as in the output lists of OpenFAST.
     """
+    # `_instance` gives the file's name for the channel by this row, or None if the row is
+    # another's.
     for row in given:
         if (wanted := _instance(row.channel, row.name, name)) == "":  # the study excludes it
             return None

@@ -285,7 +285,10 @@ def _first_row(lines: Sequence[str], layout: _Layout) -> int:
 
 
 def _headings(lines: Sequence[str], layout: _Layout) -> tuple[int, list[str], list[str]]:
-    """Index of the line of names, the names and the units, from the lines above the data."""
+    """Index of the line of names, the names and the units, from the lines above the data.
+
+    `layout.numeric` holds the indices of the numeric columns. The lines are searched upwards.
+    """
     units = [""] * len(layout.numeric)
     for k in reversed(range(len(lines))):
         cells = layout.headings(lines[k])

@@ -204,6 +204,8 @@ def _read(source: SeriesSource, recording: RecordSetup) -> TimeSeries:
     """Read a time series with the sheet, time column and time unit that the setup names."""
     from fowtio.formats.series.read import read_timeseries  # studies load without pandas and xarray
 
+    # The study's table CHANNELS may have a row for the time. Its factor and the SI factor of its
+    # unit (`unit[1]`) give the seconds per unit of the file.
     row = next((c for c in recording.channels if c.channel.lower() == "time"), ChannelName("", ""))
     unit = channel_unit(row.unit) if row.unit else None
     seconds = (row.factor or 1.0) * unit[1] if unit else row.factor

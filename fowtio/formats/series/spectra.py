@@ -86,6 +86,7 @@ def read_frequency_table(
             else table.units[k]
         )
         try:
+            # The unit is base_unit^power / denominator, such as m²/Hz or deg/m.
             base_unit, power, denominator = _unit_parts(column.name, file_unit)
             factor = (
                 abs(si_factor(column._replace(unit=base_unit), base_unit, unit)) ** power

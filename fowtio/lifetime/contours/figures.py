@@ -45,7 +45,10 @@ def pair_drawings(study: PairStudy) -> Iterator[Drawing]:
 
 
 def _isolines(study: ContourStudy) -> Drawing:
-    """Isolines in the plane of Tp and Hs, with the largest heights."""
+    """Draw the environmental contour as an Hs-Tp curve for each wind speed.
+
+    The sea states of largest Hs are marked, and so is the one that governs a response, if any.
+    """
     curves = []
     if study.fitted and PERIOD in study.fitted.states:
         curves.append(_record_points(study.fitted, PERIOD, HEIGHT))
@@ -90,7 +93,7 @@ def _isoline(line: np.ndarray, text: str, colour: str) -> Curve:
 
 
 def _quantiles(fitted: RecordFit) -> Drawing:
-    """Quantiles of the record over those of the fit, a panel for every variable."""
+    """Draw a Q-Q plot of the metocean record against the fitted distribution, for each variable."""
     panels = []
     for item in fitted.fit.variables:
         model, data = item.goodness.model_quantiles, item.goodness.data_quantiles

@@ -50,7 +50,7 @@ def pair_study(
     names : tuple of str
         The quantities, from `source.pair_record`; the second is conditional on the first.
     return_period : float
-        [years]
+        Return period of the contours [years].
     wind, method : str
         Distribution of the wind speed, and method of the fit.
 

@@ -82,8 +82,10 @@ def fit_record(record: Metocean, names: Sequence[str], wind: str, method: str) -
     ----------
     record : Metocean
         Rows without one of the quantities are left out. Tp may follow from another period.
+    names : sequence of str
+        The quantities to fit.
     wind, method : str
-        As in `fit_joint`.
+        Type of the wind's Weibull distribution, and "likelihood" or "least_squares".
 
     Raises
     ------
@@ -127,13 +129,14 @@ def site_of_record(
     Parameters
     ----------
     record : Metocean
-        With Hs. Without a wave period, those of a wind sea are assumed.
+        The time series, which must have Hs. If it has no wave period, a wind sea is assumed.
     hub_height, depth, wind_height, shear : float
-        As of `Site`. The default height of the wind is that in its heading, or else 10 m.
+        Hub height [m], water depth [m], height of the recorded wind [m] and shear exponent. By
+        default the height of the wind is read from its column heading, or else is 10 m.
     weibull : (float, float), optional
         Scale [m/s] and shape of the wind speed at the hub, which a record without wind needs.
     wind, method : str
-        As in `fit_joint`.
+        Type of the wind's Weibull distribution, and "likelihood" or "least_squares".
 
     Raises
     ------

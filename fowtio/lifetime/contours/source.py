@@ -34,7 +34,8 @@ def open_site(
     name : str or Path
         Site file, name of a site that comes with fowtio, or metocean record.
     hub_height, depth, wind_height : float, optional
-        [m]. They replace those of a site file; a record needs the first two.
+        Hub height, water depth and height of the wind data [m]. They replace those of a site file;
+        a record needs the first two.
     shear : float, optional
         Exponent of the wind profile.
     weibull : (float, float), optional

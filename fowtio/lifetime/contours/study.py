@@ -51,7 +51,7 @@ def open_contours(
     method: str = "likelihood",
     **options: Any,
 ) -> ContourStudy | PairStudy:
-    """Contours of a site or of a metocean record.
+    """Compute the environmental contours of a site or of a metocean record.
 
     Parameters
     ----------

@@ -61,16 +61,16 @@ def find_worst_state(
     around: int = 24,
     refinements: int = 2,
 ) -> WorstState:
-    """Search the state of the contour surface that makes a channel largest.
+    """Find the wind speed, Hs and Tp on the environmental contour that make a channel largest.
 
     Parameters
     ----------
     return_period : float
         Return period of the contour [years].
     around : int
-        States solved on the isoline of every operating point.
+        Number of sea states that are solved around the Hs-Tp contour at each wind speed.
     refinements : int
-        How often as many are solved between the neighbours of the best one.
+        Number of further passes, each between the neighbours of the worst sea state so far.
 
     Raises
     ------

@@ -54,15 +54,17 @@ def basis_alerts(cases: Sequence[LoadCase]) -> tuple[Alert, ...]:
 
 
 def extremes_doubt(loads: LoadTable) -> str:
-    """Return in a few words why the extremes of load cases allow no pass; empty if they do."""
+    """Return why the load cases cannot prove the ultimate strength; empty if they can."""
     if any(failure.case.safety for failure in loads.failed):
         return FAILED_CASES
-    # The storms of a design have the factor of normal design situations; everyday seas have none.
+    # `safety` is the partial safety factor. Design storms have at least that of normal design
+    # situations (`NORMAL`); everyday seas have none.
     if all(case.safety < NORMAL or case.shutdown for case in loads.cases):
         return "no extreme load case"
     highest = max(loads.cases, key=lambda case: (case.sea.significant_height or 0, case.safety))
     if highest.safety <= 1:
         return "no factor on the highest sea"
+    # An intensity of at most 1 % is either absent, or a fraction that was read as per cent.
     windy = (case for case in loads.cases if case.wind_speed > CUT_IN and not case.shutdown)
     if any(turbulence_intensity(case, ModelOptions()) <= MAX_MISREAD_INTENSITY for case in windy):
         return "no turbulence"

@@ -87,16 +87,16 @@ class DesignLoads:
 
     @cached_property
     def governing_extremes(self) -> dict[str, Extreme]:
-        """The largest extreme of each channel that has one."""
+        """The factored extreme of each channel in its governing DLC; zero extremes are omitted."""
         return {
             self.channels[k]: Extreme(
-                self.extreme[row, k],
-                self.safety[row, k],
-                self.design_cases[row],
-                self.cases[row][k],
+                self.extreme[dlc, k],
+                self.safety[dlc, k],
+                self.design_cases[dlc],
+                self.cases[dlc][k],
             )
-            for k, row in enumerate(self.governing if self.design_cases else ())
-            if self.extreme[row, k]
+            for k, dlc in enumerate(self.governing if self.design_cases else ())
+            if self.extreme[dlc, k]
         }
 
 
@@ -115,9 +115,9 @@ def design_loads(
     Parameters
     ----------
     return_period : float
-        Of DLC 1.1 [years].
+        Return period of the extrapolated loads of DLC 1.1 [years].
     mooring_factors : (float, float)
-        On the mean and on the dynamic part of tensions in normal design situations.
+        Safety factors on the mean and on the dynamic part of tensions in normal design situations.
     """
     statistics = loads.statistics
     channels = statistics.names

@@ -44,7 +44,9 @@ def section_extremes(
 ) -> Iterator[SectionExtreme]:
     """Yield the maximum and minimum of every section load, with the contemporaneous loads.
 
-    `mooring_factors` are the safety factors on the mean and on the dynamic part of a tension.
+    A section groups the channels at one place, such as the tower base. The contemporaneous loads
+    are its other channels at the instant of the extreme. `mooring_factors` are the safety factors
+    on the mean and on the dynamic part of a tension.
     """
     for section, channels in section_channels(loads.model, design.maxima).items():
         for channel in channels:

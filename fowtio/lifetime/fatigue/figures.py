@@ -93,6 +93,7 @@ def _damage_by_condition(study: LifetimeLoads) -> Drawing:
     design, hours = study.design, study.loads.hours
     of_channel = dict(zip(design.channels, design.damage_fraction.T, strict=True))
     tower_channel = next(iter(tower_moments(study.loads.model)), BASE_MOMENT)
+    # Each entry is the damage by load case; `.worst` indexes the most damaged point of a part.
     damage = {"Tower": of_channel[tower_channel]}
     if study.has_tower_damage:
         damage = {"Tower base": study.tower.by_case[:, study.worst]}

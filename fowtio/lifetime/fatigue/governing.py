@@ -56,7 +56,8 @@ def lifetime_alerts(study: LifetimeLoads) -> tuple[Alert, ...]:
     governing = governing_cases(study)
     is_load = np.isin(study.design.units, LOAD_UNITS)
     fractions = study.design.damage_fraction[:, is_load].max(axis=1)
-    # Everyday load cases that govern nothing change no result unless they do a tenth of a damage.
+    # A warning is minor if all its load cases are fatigue cases that govern no result, and their
+    # largest fractions of the damage of any load sum to less than a tenth.
     minor_damage_shares = {
         case.name: share
         for case, share in zip(study.loads.cases, fractions, strict=True)
@@ -67,7 +68,7 @@ def lifetime_alerts(study: LifetimeLoads) -> tuple[Alert, ...]:
     for alert in merged_alerts(case_alerts, governing):
         share = sum(minor_damage_shares.get(name, 1.0) for name in alert.states)
         is_minor = alert.severity == WARNING and alert.states and share < 0.1
-        of_openfast = alert.code == "minimum_pitch"  # it concerns only the hand-over
+        of_openfast = alert.code == "minimum_pitch"  # a rounding in ROSCO when OpenFAST runs it
         alerts.append(replace(alert, severity=INFO) if is_minor or of_openfast else alert)
     return tuple(alerts)
 
@@ -97,6 +98,7 @@ def assumption_alerts(study: LifetimeLoads) -> Iterator[Alert]:
         remedy = "Give whole factors of 1 or more, and a capacity factor of 1 or less."
         yield Alert(severity=WARNING, code="safety_factor", message=text, remedy=remedy)
 
+    # `has_verdict` means that the load cases describe a lifetime, so fatigue lives are reported.
     if study.has_verdict and (cause := study.missing_resonance):
         text = f"{cause}, so its resonance does no damage and its fatigue life is too long."
         remedy = "Set DOFs to 7 or more, and FreqMax above the tower mode."
@@ -108,9 +110,10 @@ def assumption_alerts(study: LifetimeLoads) -> Iterator[Alert]:
 
 
 def merged_alerts(alerts: Iterable[Alert], governing: dict[str, LoadCase]) -> Iterator[Alert]:
-    """Yield one of the alerts that differ in names and numbers only, with the load cases of all.
+    """Merge alerts that differ only in names and numbers into one with all their load cases.
 
-    The message says how many of the governing load cases, given by name, it concerns.
+    An alert's `states` are the names of its load cases. The worst alert of a `governing` load case
+    is preferred, and its message then says how many of these are affected.
     """
     for group in similar(alerts):
         names = tuple(dict.fromkeys(name for alert in group for name in alert.states))

@@ -44,20 +44,20 @@ def member_fatigue(
     years: float,
     factor: float,
 ) -> MemberFatigue | None:
-    """Return the checks of a table of load cases; None without tubular members.
+    """Check stress and fatigue at the ends of the hull's tubular members; None without any.
 
     Members below still water have the S-N curve for seawater with cathodic protection.
 
     Parameters
     ----------
-    probability : (s,) array
+    probability : (load cases,) array
         Fractions of the life in the load cases; all zero to omit the fatigue.
     detail : str
         Class of the welds in DNV-RP-C203.
     concentration : float
         Hot-spot stress over nominal stress, in fatigue.
     strength : float
-        That the nominal stress with the safety factor of its load case must not exceed [Pa].
+        Limit of the nominal stress times the safety factor of its load case [Pa].
     years, factor : float
         Design life, and design fatigue factor.
     """

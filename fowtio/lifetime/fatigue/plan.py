@@ -95,7 +95,10 @@ def _design_cases(case: LoadCase) -> list[str]:
 
 
 def _fits(case: LoadCase, design_case: str) -> bool:
-    """Return whether the turbine is in the situation of a DLC; a label alone analyses nothing."""
+    """Return whether the turbine shuts down, operates or is parked as the named DLC requires.
+
+    Any load case fits a DLC that is not in the standard.
+    """
     if design_case not in STANDARD:
         return True
     if case.shutdown:

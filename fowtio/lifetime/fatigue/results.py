@@ -236,6 +236,8 @@ class LifetimeLoads:
     def members(self) -> MemberFatigue | None:
         """Strength and fatigue of the tubes of an elastic hull; None without any."""
         settings = self.settings
+        # The probabilities are set to zero unless the load cases describe a lifetime
+        # (`has_verdict`).
         return member_fatigue(
             self.loads,
             self.loads.probability * self.has_verdict,

@@ -247,7 +247,11 @@ def _with_section(settings: FatigueSettings, model: Model) -> FatigueSettings:
 
 
 def _with_design_channels(model: Model, settings: FatigueSettings) -> Model:
-    """Return the model with all section loads, and with the air gap that a limit needs."""
+    """Return the model with the further output channels that the design checks need.
+
+    They are all components of the section loads, the anchor tensions, and the air gap if it has a
+    limit.
+    """
     extras = replace(model.options.extras, all_components=True, anchor_tensions=True)
     # The tower base stands for the deck of the platform, unless it is the top of a tower in SubDyn.
     if settings.air_gap_limit and not extras.air_gap_points and not model.tower_in_subdyn:
@@ -288,6 +292,7 @@ def _analyse(
     # The bins of a site are never interpolated, because its long-term extremes need them all.
     of_site = site is not None and all(case.design_case for case in cases)
     try:
+        # Of a long table, only a sample is solved; the rest is interpolated within the tolerance.
         if sampler.tolerance and not of_site and is_long(cases):
             return *table_loads(replace(sampler, settings=settings), cases), alerts
         table = load_table(model, cases, settings, sampler.ropes, sampler.work)
@@ -309,7 +314,11 @@ class TowerFatigue(NamedTuple):
 
 
 def tower_fatigue(loads: LoadTable, settings: FatigueSettings) -> TowerFatigue:
-    """Return the damage of the tower base in the load cases that have hours."""
+    """Return the fatigue damage at points around the tower base, over the design life.
+
+    `loads.tower` (load cases, 4 orders, 2, 2) has the cross-spectral moments of the bending moments
+    about x and y, which give the spectral moments of the stress at each point.
+    """
     if BASE_MOMENT not in loads.statistics.names or not loads.tower.any():
         raise ModelError("no tower-base moments; the model has no turbine")
     section = settings.section or equal_tube(loads.model.tower)
@@ -395,7 +404,9 @@ def _damage(
 ) -> Damage:
     """Return the lifetime damage from the spectral moments of a stress, which `factor` scales.
 
-    The method "rainflow" is Dirlik's, with the ranges scaled by `range_factor` to the counted DEL.
+    `moments` is (load cases, points, 4 orders). `nonlinearity` is the power with which the stress
+    grows with a Gaussian amplitude, 1 if it is linear. The method "rainflow" is Dirlik's, with the
+    ranges scaled by `range_factor` to the counted DEL.
     """
     is_rainflow = settings.method == RAINFLOW
     return lifetime_damage(
@@ -446,7 +457,10 @@ def _mooring_checks(
     settings: FatigueSettings,
     ropes: Sequence[int],
 ) -> MooringChecks | None:
-    """Check the load cases with a safety factor, and repeat some without each line."""
+    """Return the strength checks of the moorings, intact and on request with each line broken.
+
+    Only load cases with a safety factor have extremes. `ropes` are the indices of the fibre ropes.
+    """
     by_case = dict(zip(loads.cases, loads.moorings, strict=False))
     extremes = {case: mooring.extremes for case, mooring in by_case.items() if mooring.extremes}
     if not (extremes and strengths and loads.model.mooring):

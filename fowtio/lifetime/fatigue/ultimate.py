@@ -51,19 +51,20 @@ class UltimateLoads:
 
 
 def ultimate_loads(life: LoadTable, severe: LoadTable, return_period: float) -> UltimateLoads:
-    """Ultimate loads of a lifetime.
+    """Return the ultimate loads of each channel, by the long-term and by the contour method.
 
     Parameters
     ----------
     life : LoadTable
         Loads in the load cases of fatigue, whose hours describe the lifetime.
     severe : LoadTable
-        Loads in the load cases of the contour.
+        Loads in the load cases of the environmental contour.
     return_period : float
-        [years]
+        Return period of the long-term extreme [years].
     """
     statistics = life.statistics
-    # Each channel is evaluated on the side of its mean of largest magnitude.
+    # Statistics have the shape (load cases, channels). A channel whose mean of largest magnitude is
+    # negative is evaluated by its minima, and any other by its maxima.
     largest_mean = np.take_along_axis(
         statistics.mean, np.abs(statistics.mean).argmax(axis=0)[None], axis=0
     )[0]

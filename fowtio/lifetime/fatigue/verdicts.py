@@ -76,11 +76,11 @@ def design_criteria(study: LifetimeLoads) -> Iterator[Criterion]:
     """Yield the criteria of fatigue, mooring strength, motions and resonance."""
     limits = study.settings
     yield _tower_fatigue(study)
-    if study.strengths:
+    if study.strengths:  # of the mooring lines
         yield _line_fatigue(study)
 
     severe = _for_extremes(study.loads)
-    doubt = extremes_doubt(severe)
+    doubt = extremes_doubt(severe)  # why no criterion of extremes can pass, or empty
     if study.members is not None:
         yield from _members(study, study.members, doubt)
     if study.moorings is not None:
@@ -171,7 +171,10 @@ def _failure(row: Criterion) -> str:
 
 
 def _life(name: str, study: LifetimeLoads, damage: Damage, factor: float) -> Criterion:
-    """Compare the life of a part, divided by its design fatigue `factor`, with the design life."""
+    """Compare the life of a part, divided by its design fatigue `factor`, with the design life.
+
+    A `doubt` prevents a pass. `study.coverage` is the fraction of a year that the load cases cover.
+    """
     years = study.settings.years
     if not study.has_verdict:
         doubt = "no valid lifetime" if study.objections else "no load case has hours"
@@ -200,7 +203,10 @@ def _life(name: str, study: LifetimeLoads, damage: Damage, factor: float) -> Cri
 
 
 def _tower_fatigue(study: LifetimeLoads) -> Criterion:
-    """Return the criterion of the tower's life: at its base, or at its weakest tube in SubDyn."""
+    """Return the criterion of the tower's life: at its base, or at its weakest tube in SubDyn.
+
+    `has_verdict` says that the load cases represent a lifetime. A `doubt` prevents a pass.
+    """
     name = "Tower fatigue life"
     if study.loads.model.tower_in_subdyn and study.has_verdict:
         if study.members and study.members.tower:
@@ -220,7 +226,10 @@ def _lacks_rotor_loads(loads: LoadTable) -> bool:
 
 
 def _line_fatigue(study: LifetimeLoads) -> Criterion:
-    """Return the line with the shortest life. It cannot pass unless all lines can be judged."""
+    """Return the fatigue criterion of the mooring line with the shortest life.
+
+    A `doubt` is a reason why it cannot pass, such as a missing or assumed curve of any line.
+    """
     name = "Line fatigue life"
     if not study.has_verdict:
         return replace(_tower_fatigue(study), name=name)  # the same doubt, and no value
@@ -245,7 +254,10 @@ def _tube_life(name: str, study: LifetimeLoads, check: MemberCheck, damage: Dama
 
 
 def _members(study: LifetimeLoads, members: MemberFatigue, doubt: str) -> Iterator[Criterion]:
-    """Yield the tubular members with the shortest life and with the largest stress."""
+    """Yield the criteria of the tubular members with the shortest life and the largest stress.
+
+    `doubt` is a reason why criteria of extremes cannot pass, or empty.
+    """
     yield _tube_life("Member fatigue life", study, members.weakest, members.damage)
     worst = max(members.checks, key=lambda c: c.stress)
     strength = study.settings.member_strength
@@ -256,7 +268,10 @@ def _members(study: LifetimeLoads, members: MemberFatigue, doubt: str) -> Iterat
 
 
 def _strength(name: str, loads: Sequence[LineLoad], doubt: str) -> Criterion:
-    """Compare the design tension of the most utilised line with its characteristic strength."""
+    """Compare the design tension of the most utilised line with its characteristic strength.
+
+    `doubt` is a reason why the criterion cannot pass, or empty.
+    """
     if not loads:
         return Criterion(name=name, doubt=doubt or FAILED_CASES)
     worst = max(loads, key=lambda load: load.utilisation)
@@ -330,7 +345,11 @@ def _below(row: Criterion, value: float, case: LoadCase) -> Criterion:
 def _motion(
     name: str, channel: str, limit: float | None, table: LoadTable, doubt: str
 ) -> Criterion:
-    """Compare the largest expected maximum of a resultant with its limit."""
+    """Compare the largest expected maximum of a motion, such as the heel, with its limit.
+
+    The load cases with a safety factor decide, if there are any. `doubt` is a reason why the
+    criterion cannot pass, or empty.
+    """
     severe = _for_extremes(table)
     if not severe.cases or channel not in severe.statistics.names:
         return Criterion(name=name, doubt=doubt or "not modelled")
@@ -345,7 +364,8 @@ def _motion(
 def _air_gap(limit: float | None, loads: LoadTable, doubt: str) -> Criterion:
     """Compare the smallest gap between a point and the expected highest crest with its limit.
 
-    The utilisation is the part of the point's height that the crest and the limit take.
+    The utilisation is the part of the point's height that the crest and the limit take. `doubt` is
+    a reason why the criterion cannot pass, or empty.
     """
     row = Criterion(name="Air gap", unit="m", limit=limit, doubt=doubt)
     if limit is None:

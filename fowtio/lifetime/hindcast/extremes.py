@@ -59,9 +59,12 @@ class Tails:
     ) -> None:
         hours = np.ones(len(parameters)) if hours is None else hours
         self.probability = hours / hours.sum()
+        # Each row is a sea state. `extreme` is the expected maximum above the mean within the
+        # `duration` [s], and `rate` the upcrossing rate.
         self.mean, extreme, self.rate, nonlinearity = parameters.T
         self.expected, self.duration = self.mean + extreme, duration
         self.nonlinearity = np.where(extreme > 0, np.maximum(nonlinearity, 1e-3), 1.0)
+        # This is the σ with which the distribution of the maximum has that expected value.
         self.std = equivalent_std(extreme, self.rate, self.nonlinearity, duration)
 
     def exceedance(self, level: float) -> np.ndarray:
@@ -78,7 +81,11 @@ class Tails:
         return self.mean + nonlinear_amplitude(gaussian, self.std, self.nonlinearity)
 
     def level(self, return_period: float) -> float:
-        """Return the level of a return period [years]; rows that cannot reach it are skipped."""
+        """Return the load that is exceeded once in a return period [years].
+
+        The most severe sea states (rows) give a lower bound. Those that hardly ever exceed this
+        bound are left out of the final computation.
+        """
 
         def level_from(rows: np.ndarray) -> float:
             probability = self.probability[rows]

@@ -142,8 +142,9 @@ class Hindcast:
         )
 
     def population(self) -> Population:
-        """Return the rows for an interpolation."""
+        """Return the rows of the record as points between which the loads can be interpolated."""
         speed = np.where(self.wind_speed >= CALM, self.wind_speed, 0.0)
+        # Turbulence that is given for all rows follows from the speed, so it adds no coordinate.
         sigma = speed * (self.turbulence if isinstance(self.turbulence, np.ndarray) else 0.0)
         at_rest = self.conditions.idles(speed) | (speed == 0)
         wind = speed, sigma, self.wind_heading, at_rest

@@ -32,7 +32,11 @@ class Breakdown(NamedTuple):
 
 
 def breakdowns(loads: HindcastLoads) -> dict[str, Breakdown]:
-    """Return the damage by wind speed, directions, sea state and time."""
+    """Return the damage by wind speed, directions, sea state and time.
+
+    Headings have the form "Name [unit:format]". Where a row has both wind sea and swell, the higher
+    (`dominant`) one gives Tp and the direction.
+    """
     record = loads.record
 
     def by(*quantities: tuple[str, float, np.ndarray]) -> Breakdown:
@@ -176,7 +180,10 @@ def _by_class(breakdown: Breakdown) -> Panel:
 
 
 def _damage_steps(x: ArrayLike, edges: np.ndarray, damage: dict[str, np.ndarray]) -> list[Curve]:
-    """Return a histogram over x (n,) for each part's fractions (n,) of the damage, in per cent."""
+    """Return a histogram of the fatigue damage [%] of each structural part, as a stepped curve.
+
+    `damage` has the fraction of each part's damage at each value of `x`; `edges` bound the bins.
+    """
     curves = []
     for k, (part, fractions) in enumerate(damage.items()):
         percent, _ = np.histogram(x, edges, weights=100 * fractions)

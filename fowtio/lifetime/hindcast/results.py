@@ -69,9 +69,11 @@ class HindcastLoads:
 def hindcast_loads(
     sampler: Sampler, record: Hindcast, limits: DesignLimits, return_period: float
 ) -> tuple[LoadTable, Interpolation | None, HindcastLoads]:
-    """Return a table of solved rows whose hours stand for the whole record, and further results.
+    """Analyse a hindcast by solving a sample of its sea states (rows).
 
-    The `design_cases` of the record follow the rows. For the errors, see `load_table`.
+    Returns the load table of the sample, whose hours stand for the whole record, followed by the
+    record's `design_cases`; a summary of the interpolation; and the damage shares, long-term
+    extremes and times above the limits. Exceptions are as in `load_table`.
     """
     model, settings = sampler.model, sampler.settings
     require_plausible(table_alerts(model, record.design_cases))
@@ -148,7 +150,12 @@ def _tails(sample: SolvedRows, name: str, duration: float) -> Tails:
 
 
 def _solve_governing(sample: SolvedRows, return_period: float, duration: float) -> None:
-    """Solve the rows that contribute most to the long-term extremes."""
+    """Solve the sea states (rows) of the hindcast that contribute most to long-term extremes.
+
+    So far, the rows `sample.rest` have only interpolated distributions ("tails") of the maximum in
+    the `duration` [s]. Solving some changes the extreme of the return period [years], so the choice
+    is repeated.
+    """
     names = [name.removesuffix(" tail") for name in sample.values if name.endswith(" tail")]
     for _ in range(_PASSES if len(sample.rest) else 0):
         untried, rows = sample.rest, []
@@ -162,6 +169,7 @@ def _long_term_extreme(
     sample: SolvedRows, table: LoadTable, name: str, return_period: float
 ) -> LongTermExtreme:
     """Return the extremes of the channel `name` in a year and in the return period [years]."""
+    # The short-term distribution of the maximum in each sea state (row) of the hindcast.
     tails = _tails(sample, name, table.settings.duration)
     annual, level = tails.level(1.0), tails.level(return_period)
     contributions = tails.contributions(level)  # of each row to the exceedance of this level
@@ -200,7 +208,10 @@ def _contour_alerts(contour: LoadTable) -> Iterator[Alert]:
 def _low_contour(
     extremes: list[LongTermExtreme], record: Hindcast, return_period: float
 ) -> Iterator[Alert]:
-    """Warn if a row of a record that is shorter than the return period exceeds the contour."""
+    """Warn if a sea state of the hindcast gives a larger extreme than the environmental contour.
+
+    This is suspicious only if the hindcast is shorter than the return period [years].
+    """
     low = [extreme.channel for extreme in extremes if extreme.contour_fractile < extreme.largest]
     if low and record.years < return_period:
         yield hindcast_alert(
@@ -217,7 +228,11 @@ def _fractions(sample: SolvedRows, name: str) -> np.ndarray:
 
 
 def _time_above(sample: SolvedRows, table: LoadTable, name: str, limit: float) -> TimeAbove:
-    """Return how often the channel `name` exceeds a limit, over the rows that have not failed."""
+    """Return how often the channel `name` exceeds a limit in the sea states that have not failed.
+
+    `time` is the fraction of the time above it, and `periods` the fraction of the sea states in
+    which it is exceeded at least once.
+    """
     rows = np.concatenate([sample.solved, sample.rest])
     average = partial(np.average, weights=sample.population.hours[rows])
     time = average(time_above(limit, sample.values[f"{name} vector"].values[rows]))

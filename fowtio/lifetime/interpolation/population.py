@@ -74,18 +74,12 @@ def population(
     current: np.ndarray,
     others: Iterable[np.ndarray] = (),
 ) -> Population:
-    """Return a population from arrays of n rows.
+    """Return load cases as points in the coordinates in which their loads are interpolated.
 
-    Parameters
-    ----------
-    seas : three (n, k) arrays
-        Hs, Tp and heading.
-    wind : four (n,) arrays
-        Speed, its standard deviation, heading, and whether the turbine is at rest.
-    current : (n,) complex array
-        Velocity at the surface. Its magnitude damps the slow motions in all directions.
-    others : (n,) arrays
-        Whatever else the loads depend on.
+    `case` returns the load case of a row, and `hours` holds the hours per year of all rows. `seas`
+    are Hs, Tp and heading, each (rows, seas). `wind` has four arrays (rows,): the speed, its
+    standard deviation, its heading, and whether the turbine is at rest. `current` is the surface
+    velocity as x + iy, and `others` are any further conditions on which the loads depend.
     """
     height, period, heading = seas
     speed, sigma, wind_heading, at_rest = wind
@@ -102,6 +96,7 @@ def population(
     wave_directions = [*np.cos(heading.T), *np.sin(heading.T), *np.cos(2 * misalignment)]
 
     # The input checks limit the magnitudes, the turbulence intensity and the wave steepness.
+    # If any row fails them, so does one of the `limiting` rows, in which these are extreme.
     needs_turbulence = (speed > Site.cut_in) | (at_rest == 0)
     intensity = np.where(needs_turbulence, sigma / np.maximum(speed, 1e-9), 1.0)
     steepness = height / period**2
@@ -114,6 +109,8 @@ def population(
         heading=heading,
         wind_heading=wind_heading,
         operating_wind=np.where(at_rest, np.nan, speed),
+        # `_coordinates` standardises the columns that vary. The first coordinate keeps turbines at
+        # rest far from operating ones, and the `axes` count leading coordinates.
         points=np.column_stack([_APART * at_rest, *_coordinates(operation + wave_directions)]),
         wind_axes=1 + len(_coordinates([speed, sigma])),
         operation_axes=1 + len(_coordinates(operation)),

@@ -79,8 +79,11 @@ class Sampler:
     def converged(self, rows: Population, more: Callable[[LoadTable], Measures]) -> SolvedRows:
         """Solve rows until the lifetime DELs are within the tolerance, and return that sample.
 
-        `more` gives further quantities of a table, which are interpolated beside the DELs.
+        The `rows` are the load cases of a long table or record. A random sample of them is solved,
+        and the others are interpolated. `more` gives further quantities to interpolate beside the
+        DELs.
         """
+        # With a zero tolerance or few rows, all are solved, and no `Gains` are kept to interpolate.
         solves_all = not self.tolerance or len(rows) <= 2 * FIRST_ROWS
         sample = SolvedRows(
             rows,
@@ -94,7 +97,8 @@ class Sampler:
     def _dels(self, table: LoadTable) -> Iterator[tuple[str, Measure]]:
         """Yield the DELs of every channel, and the damage of every part in the form of a DEL.
 
-        The tolerance is `checked` for the parts, and for the loads that are not negligible.
+        Parts are the structural parts whose fatigue is assessed. The interpolation must meet the
+        tolerance (`checked`) for these, and for the loads that are not negligible.
         """
         statistics = table.statistics
         largest_del = statistics.equivalent_range.max(axis=0)
@@ -104,6 +108,7 @@ class Sampler:
                 unit in LOAD_UNITS
                 and largest_del[k] > _NEGLIGIBLE * largest_del[units == unit].max()
             )
+            # A resultant has a DEL for each direction, of which every tenth is used.
             yield name, Measure(table.dels(name, step=10), statistics.exponent[k], bool(checked))
         for name, damage in self.damage(table).items():
             rate = damage / table.probability[:, None]  # a measure does not depend on the hours
@@ -112,9 +117,10 @@ class Sampler:
     def weighted(
         self, sample: SolvedRows, others: Sequence[LoadCase] = (), *alerts: Alert
     ) -> tuple[LoadTable, Interpolation | None]:
-        """Return the table of the weighted rows of a sample and of other load cases.
+        """Return the loads of the solved rows, and the errors of interpolating the unsolved ones.
 
-        The second result is None if all rows were solved.
+        The hours of the solved rows are weighted so that they give the damage of all rows. `others`
+        are further load cases, which are all solved. The errors are None if no row is interpolated.
         """
         cases, errors = sample.weighted()
         rows = [*sample.rows.values(), *(self.solve(others) if others else ())]
@@ -122,11 +128,13 @@ class Sampler:
         if not len(sample.rest):
             return table, None
         total, solved = len(sample.population) + len(others), len(table.cases)
+        # The errors are relative bounds of the lifetime DELs; the tolerance applies to some only.
         checked_errors = {
             name: error for name, error in errors.items() if sample.values[name].checked
         }
         text = f"{solved} of {total} rows are solved, and the others are interpolated."
         alerts = (*self._alerts(text, checked_errors, sample.unsolvable), *alerts)
+        # The damage of a structural part varies as its DEL to the power of the S-N slope.
         del_error = max(errors.get(part, 0.0) for part in self.damage(table))
         damage_error = (1 + del_error) ** _SLOPE - 1
         return table, Interpolation(
@@ -173,7 +181,11 @@ def is_long(cases: Sequence[LoadCase]) -> bool:
 def table_loads(
     sampler: Sampler, cases: Sequence[LoadCase]
 ) -> tuple[LoadTable, Interpolation | None]:
-    """Return solved rows whose hours stand for a whole table; for the errors, see `load_table`."""
+    """Solve a sample of many load cases, and return its loads and the interpolation errors.
+
+    The hours of the sample are weighted to give the damage of all load cases. Those with a safety
+    factor count for the extremes too. See `load_table` for the exceptions.
+    """
     require_plausible(table_alerts(sampler.model, cases))
     rows = [case for case in cases if _is_interpolated(case)]
     sample = sampler.converged(table_population(rows, sampler.model.options), _extremes)
@@ -200,11 +212,12 @@ def _extremes(table: LoadTable) -> Measures:
 
 
 def _solve_extremes(sample: SolvedRows, indices: np.ndarray, design_case: np.ndarray) -> None:
-    """Solve rows until no other has a larger extreme, even with twice the typical error.
+    """Solve further load cases (rows) until the largest extremes of each DLC are not interpolated.
 
     `indices` are the rows that count for extremes, and `design_case` is the DLC of every row.
     """
     by_dlc = [indices[design_case[indices] == dlc] for dlc in np.unique(design_case[indices])]
+    # Interpolated extremes are raised by twice their relative RMS error before they are compared.
     margins = {
         name: 1 + 2 * scatter
         for name, scatter in sample.scatter.items()

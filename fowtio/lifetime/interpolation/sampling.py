@@ -113,13 +113,14 @@ class SolvedRows:
         return [replace(case, hours=hours.get(k, case.hours)) for k, case in cases.items()]
 
     def add(self, indices: Iterable[int]) -> None:
-        """Solve further rows, and put their measures in place of the interpolated ones."""
+        """Solve further load cases (rows), and replace their interpolated results in `values`."""
         new = [k for k in dict.fromkeys(map(int, indices)) if k not in self.rows]
         rows = self.solve([self.population.case(k) for k in new])
         self.rows |= zip(new, rows, strict=True)
 
         previous = self.values
         self.values = {}
+        # `measure` extracts the results to interpolate, such as DELs, from the table of loads.
         table = self.tabulate(self.cases(hours={}), list(self.rows.values()))
         for name, measure in self.measure(table).items():
             values = np.zeros((len(self.population), measure.values.shape[1]))
@@ -129,7 +130,10 @@ class SolvedRows:
             self.values[name] = measure._replace(values=values)
 
     def bounds(self) -> dict[str, float]:
-        """Return the relative error bounds of the lifetime DELs at the worst points."""
+        """Return the relative error bound of each lifetime DEL, at the most damaged point.
+
+        A bound is `COVERAGE` standard errors.
+        """
         worst_points = {
             name: damage.argmax()
             for name, damage in self.damage.items()
@@ -142,7 +146,11 @@ class SolvedRows:
         }
 
     def converge(self, tolerance: float, seed: int) -> None:
-        """Solve rows until the error bounds are within a tolerance; all rows if that is 0."""
+        """Solve load cases (rows) until the lifetime DELs meet a relative tolerance; 0 solves all.
+
+        Each pass interpolates the unsolved rows (`rest`), and then solves a random sample of them
+        to correct the damage and to estimate its error.
+        """
         rng = np.random.default_rng(seed)
         rows = self.population
         count = FIRST_ROWS
@@ -176,7 +184,9 @@ class SolvedRows:
         self._estimate({}, sample=np.zeros(0, dtype=int), probability=np.zeros(0))
 
     def _average(self, estimates: list[_Estimate]) -> None:
-        """Set `damage` and `error` to the weighted mean of the samples and its standard error.
+        """Combine the estimates of the lifetime damage from successive random samples.
+
+        This sets `damage` to their weighted mean, and `error` to its standard error.
 
         The weights do not depend on the results of the samples, so the mean is unbiased.
         """
@@ -190,7 +200,10 @@ class SolvedRows:
         }
 
     def interpolate(self) -> None:
-        """Estimate the measures of the rows that have not been tried."""
+        """Interpolate the results of the solved load cases (rows) to the others, in place.
+
+        A measure is one such result, for example the DELs (load cases, points) around a section.
+        """
         log.info(f"interpolating between {len(self.solved)} rows")
         solved, measures = self.solved, list(self.values.values())
         results = [self.rows[k] for k in solved]
@@ -210,10 +223,11 @@ class SolvedRows:
         self._estimate(before, rest[chosen], probability)
 
     def _sizes(self, rest: np.ndarray) -> np.ndarray:
-        """Return the relative probabilities with which the untried rows `rest` are to be drawn.
+        """Return the relative probabilities of drawing each unsolved load case (indices `rest`).
 
-        The error that a row can cause in a channel is its share of the damage at the worst point,
-        times the `scatter` of the interpolation there.
+        The error that a load case can cause in a DEL is its share of the damage at the most damaged
+        point of the section, times the relative interpolation error (`scatter`) there. Only DELs to
+        which the tolerance applies (`checked`) count.
         """
         hours = self.population.hours
         damage_shares = []
@@ -229,6 +243,7 @@ class SolvedRows:
         if not damage_shares:
             return time_share
         errors = np.transpose(damage_shares) * np.maximum(scatter, _MIN_SCATTER * max(scatter))
+        # The second term bounds the weight that a load case with little damage can get.
         return minimax_sizes(errors) + _UNIFORM * time_share
 
     def _estimate(
@@ -236,8 +251,9 @@ class SolvedRows:
     ) -> None:
         """Set the lifetime `damage` and its `error` from the residuals of a newly solved sample.
 
-        `sample` holds the indices of its rows, `probability` the chance with which each was drawn,
-        and `before` the values (sample, points) that had been interpolated for them.
+        `sample` holds the indices of its load cases (rows), `probability` the chance with which
+        each was drawn, and `before` the values (sample, points of a section) that had been
+        interpolated for them. A residual is the exact less the interpolated damage.
         """
         hours = self.population.hours
         solved = self.solved
@@ -265,9 +281,10 @@ class SolvedRows:
             self.damage[name] = np.maximum(total, of_solved_rows)
 
     def weighted(self) -> tuple[list[LoadCase], dict[str, float]]:
-        """Return the tried rows with hours that give the damage of all rows.
+        """Return the sampled load cases, with hours that reproduce the damage of the whole record.
 
-        The second result holds the error bounds of the lifetime DELs, with the misfit of the hours.
+        A row is one load case of the record. The second result holds the relative error bounds of
+        the lifetime DELs, including the misfit of the adjusted hours.
         """
         solved, untried = self.solved, self.rest
         bounds = self.bounds()
@@ -275,9 +292,9 @@ class SolvedRows:
             return self.cases({}), bounds
 
         # At first, every untried row gives its hours to the nearest solved one.
-        points = self.population.points
+        conditions = self.population.points
         hours = self.population.hours
-        neighbour = nearest(points[untried], points[solved])
+        neighbour = nearest(conditions[untried], conditions[solved])
         initial_hours = np.bincount(neighbour, hours[untried], len(solved)) + hours[solved]
         total_hours = initial_hours.sum()
 
@@ -303,9 +320,10 @@ class SolvedRows:
         return self.cases(dict(zip(solved.tolist(), weights.tolist(), strict=True))), errors
 
     def _wind_fractions(self) -> Iterator[np.ndarray]:
-        """Yield what an hour of each solved row (s,) adds to the time and the energy of a wind bin.
+        """Yield the share of a wind bin's time, then of its energy, in an hour of each solved row.
 
-        These keep the power curve and the annual energy of the weighted rows right.
+        A row is a load case. As constraints on the hours in `weighted`, the shares preserve the
+        power curve and the annual energy.
         """
         speed, hours = self.population.operating_wind, self.population.hours
         bins = speed // WIND_BIN

@@ -46,7 +46,12 @@ class WaveResponse:
     """Spectral moments of the channels due to waves, from their `Gains.waves` in solved rows."""
 
     def __init__(self, rows: Population, solved: np.ndarray, waves: Iterable[np.ndarray]) -> None:
-        """Fit to the squared RAOs (solved rows, headings, bands) of one channel after the other."""
+        """Fit an interpolation of the squared RAOs over the load cases `rows`.
+
+        `solved` has the indices of the solved load cases. `waves` gives their squared RAOs (solved,
+        headings, frequency bands) for each channel. These are reduced to principal components
+        (`basis`), whose weights (`scores`) are kriged over the conditions.
+        """
         self.rows = rows
         typical_sea = self._energy(solved).mean(axis=(0, 1))
         components = [_components(squared_raos, typical_sea) for squared_raos in waves]
@@ -61,7 +66,11 @@ class WaveResponse:
         return spectra * np.diff(EDGES)
 
     def __call__(self, indices: np.ndarray) -> np.ndarray:
-        """Return the moments Σ |RAO|² S ωⁿ Δω (rows, orders, channels) in the rows `indices`."""
+        """Return the moments Σ |RAO|² S ωⁿ Δω (rows, orders, channels) in the rows `indices`.
+
+        A row is a load case. Its squared RAOs are rebuilt from the principal components of their
+        logarithms, relative to a typical value of each channel (`levels`).
+        """
         # The scores (channels, rows, 1 + RANK) weight the principal components; the mean has a 1.
         scores = self.scores(self.rows.operation[indices]).reshape(len(indices), -1, RANK)
         scores = np.insert(scores.swapaxes(0, 1), 0, 1.0, axis=-1).astype(np.float32)
@@ -111,6 +120,11 @@ class WindResponse:
         moments: np.ndarray,
         mean: Mapping[str, np.ndarray],
     ) -> None:
+        """Fit an interpolation of the response to wind over the load cases `rows`.
+
+        `solved` has the indices of the solved load cases, `moments` (solved, orders, channels)
+        their spectral moments, and `mean` their means by channel name.
+        """
         self.rows = rows
         self.vectors = _vectors(names)
         wind_heading = rows.wind_heading[solved]
@@ -147,8 +161,10 @@ class WindResponse:
     def _points(self, indices: np.ndarray, offset: np.ndarray, line: float | None) -> np.ndarray:
         """Return the coordinates (rows, axes) over which some channels are interpolated.
 
-        For the tension of a line with the direction `line` [rad], they include the mean offset and
-        the wind heading relative to that line. For other channels, `line` is None.
+        `indices` selects the load cases (rows), and `offset` is their scaled mean surge + i sway.
+        All channels depend on the conditions other than the wave headings. For the tension of a
+        line with the direction `line` [rad], the coordinates include the mean offset and the wind
+        heading relative to that line. For other channels, `line` is None.
         """
         points = self.rows.operation[indices]
         if line is None:
@@ -158,7 +174,11 @@ class WindResponse:
         return np.column_stack([points, offset_along_line, np.cos(wind_angle), np.sin(wind_angle)])
 
     def _rotated(self, moments: np.ndarray, angle: np.ndarray) -> np.ndarray:
-        """Return moments (rows, orders, channels) in axes rotated about z by angles (rows,)."""
+        """Return spectral moments (load cases, orders, channels) in axes rotated about z.
+
+        `angle` has a value for each load case [rad]. A horizontal vector has three channels, at 0°,
+        90° and 45°, whose moments combine linearly to that in any other direction.
+        """
         directions = angle[:, None] + np.radians([0, 90, 45])  # the new x, y and diagonal
         weights = _projections(directions).swapaxes(1, 2)
         rotated = moments.copy()
@@ -168,7 +188,11 @@ class WindResponse:
         return rotated
 
     def __call__(self, indices: np.ndarray) -> np.ndarray:
-        """Return the moments (rows, orders, channels) in the rows `indices`."""
+        """Interpolate the spectral moments (load cases, orders, channels) of the response to wind.
+
+        `indices` selects the load cases. Each group of channels has its own kriging of log(√moment
+        + floor) in the axes of the wind, which is inverted and rotated back here.
+        """
         offset = self._offset(indices)
         logarithms = np.zeros((len(indices), *self.floor.shape))
         for columns, direction, kriging in self.parts:
@@ -190,6 +214,7 @@ def _linear_response(
 ) -> Callable[[np.ndarray], np.ndarray]:
     """Return a function from row indices to the roots of spectral moments (rows, predictors).
 
+    A row is a load case, whose moments are the sum of interpolated responses to waves and to wind.
     These predictors cover every channel, and every resultant in all `_ANGLES` and in its worst and
     its mildest direction. The function is fitted to the `results` of the rows `solved`.
     """
@@ -215,7 +240,7 @@ def _linear_response(
 
 
 def _vectors(names: list[str]) -> dict[str, list[int]]:
-    """Return the indices of the components and of the diagonal projection of each resultant."""
+    """Return the indices in `names` of each horizontal vector's channels at 0°, 90° and 45°."""
     projections = {vector: projection_names(vector)[:3] for vector in COMPONENTS}
     return {
         v: list(map(names.index, parts))
@@ -227,8 +252,9 @@ def _vectors(names: list[str]) -> dict[str, list[int]]:
 def _components(waves: np.ndarray, energy: np.ndarray) -> tuple[float, np.ndarray, np.ndarray]:
     """Return the principal components of the logarithms of the squared RAOs of one channel.
 
-    `waves` (solved rows, headings, bands) are the squared RAOs. Headings and bands are weighted by
-    the response to a typical sea, whose variance is `energy` (bands,).
+    `waves` (solved rows, headings, bands) are the squared RAOs; a row is a load case, and a band a
+    range of frequencies. Headings and bands are weighted by the response to a typical sea, whose
+    variance is `energy` (bands,).
 
     Returns
     -------
@@ -265,11 +291,13 @@ def _projections(angles: np.ndarray) -> np.ndarray:
 def interpolated(
     rows: Population, solved: np.ndarray, results: Sequence[Row], values: np.ndarray, at: np.ndarray
 ) -> Iterator[tuple[np.ndarray, np.ndarray]]:
-    """Estimate non-negative `values` (solved rows, quantities) in the rows with the indices `at`.
+    """Interpolate results from the solved load cases to those with the indices `at`.
 
-    Each quantity y follows its best predictor x of the linear response as log y = p log x + c,
-    where the correction c is kriged. The `results` of the solved rows must have `Gains`.
-    This yields chunks of the indices, each with its estimates (rows, quantities).
+    `rows` are all load cases, and `values` (solved, quantities) the non-negative results at the
+    indices `solved`. Each quantity y follows x, the root of the best correlated spectral moment of
+    the linear response, as log y = p log x + c, where the correction c is kriged. The `results` of
+    the solved rows must have `Gains`. This yields chunks of the indices, each with its estimates
+    (rows, quantities).
     """
     linear_response = _linear_response(rows, solved, results)
     predictors = linear_response(solved)

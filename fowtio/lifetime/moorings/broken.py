@@ -121,7 +121,10 @@ def broken_lines(
 def analyse_adrift(
     model: Model, case: LoadCase, settings: Settings, intact: MooringLoads
 ) -> tuple[LoadCaseResult, np.ndarray]:
-    """Return the result in axes that follow the floater, and the offset (6,) of these axes.
+    """Analyse a load case at the position to which the floater drifts after a line has broken.
+
+    The results are the response in axes that follow the floater, and the offset (6,) of these axes.
+    `intact` gives the steady load and the free DOFs from before the failure.
 
     The nacelle tracks the wind while the floater turns, so the heading follows from a load of
     constant direction. In the analysis the nacelle is fixed to the floater. If that makes the

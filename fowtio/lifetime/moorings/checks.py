@@ -25,7 +25,8 @@ INTACT = "intact"
 def intact_factors(safety: float, uls_factors: tuple[float, float]) -> tuple[float, float]:
     """Return the factors on mean and dynamic tension in a load case with a safety factor.
 
-    Those of the ULS replace that of normal design situations, and grow with a larger one.
+    `safety` is the load case's partial safety factor, and NORMAL that of normal design situations.
+    From NORMAL upwards, the moorings' `uls_factors` apply, scaled by safety / NORMAL.
     """
     if safety < NORMAL:
         return safety, safety
@@ -158,7 +159,10 @@ class MooringChecks:
 
     @property
     def ropes(self) -> list[LineLoad]:
-        """Every fibre rope where it is closest to the seabed, intact and then after any failure."""
+        """The load case of each fibre rope that is closest to the seabed, intact and then damaged.
+
+        The longest grounded length decides, then the least clearance, then the lowest tension.
+        """
         return [
             min(line_loads, key=lambda load: (-load.grounded_length, load.clearance, load.minimum))
             for loads in (self.intact, self.damaged)

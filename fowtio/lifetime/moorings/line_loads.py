@@ -82,7 +82,11 @@ class MooringExtremes:
         return float(np.linalg.norm(self.envelope, axis=1).max())
 
     def moved(self, offset: np.ndarray) -> MooringExtremes:
-        """Return the extremes in global axes, given the horizontal offset (6,) of their axes."""
+        """Return the extremes in global axes, from those in horizontally displaced axes.
+
+        `offset` (6,) holds the surge, sway and yaw of the displaced axes. `position` is the
+        floater's surge, sway and yaw, and `envelope` the outline (points, 2) of its motion.
+        """
         rotation = attitude(offset[3:]).T[:2, :2]  # of horizontal row vectors
         shift, axes_yaw = offset[:2], offset[5]
         centre = self.position[:2] @ rotation + shift
@@ -153,7 +157,9 @@ def _at_both_ends(ends: Sequence[Statistics], name: str) -> np.ndarray:
 
 
 def _cycles(result: LoadCaseResult, ends: Sequence[Statistics]) -> TensionCycles:
-    """Return the cycles at the ends and, for dynamic lines, between them.
+    """Return the spectral data for the tension fatigue at points along each mooring line.
+
+    `ends` are the tension statistics at the ends A and B. Only dynamic lines have inner points.
 
     The tension range of a quasi-static line is largest at an end. The corrections for nonlinear
     drag and for rainflow counting are interpolated between the ends.
@@ -259,7 +265,7 @@ def _envelope(result: LoadCaseResult) -> np.ndarray:
     covariance = restoring.covariance[:2, :2]
 
     variances, principal_axes = np.linalg.eigh(covariance)
-    directions = np.column_stack([_CIRCLE.real, _CIRCLE.imag])
+    directions = np.column_stack([_CIRCLE.real, _CIRCLE.imag])  # unit vectors all round
     one_sigma_ellipse = directions * np.sqrt(np.maximum(variances, 0.0)) @ principal_axes.T
     if OFFSET not in statistics.names or variances.max() <= 0:
         return mean + one_sigma_ellipse

@@ -38,7 +38,10 @@ def factor_rows(settings: MooringSettings) -> Iterator[tuple[str, str]]:
 
 
 def _failures(checks: MooringChecks) -> Iterator[tuple[str, MooringExtremes, LineLoad]]:
-    """Yield every failure and load case with its most utilised line."""
+    """Yield the name of the broken line, the extremes, and the load of the most utilised line.
+
+    There is one item for each broken line in each load case.
+    """
     for broken in checks.broken:
         after_failure = [
             load for load in checks.damaged if load.condition == f"without {broken.name}"

@@ -113,10 +113,12 @@ def _strength(
         )
 
     # The fatigue of steel rests on its diameter. That of a rope or a T-N curve rests on the MBL.
+    # `fatigue_basis` is that value if the user has given it; otherwise the fatigue is assumed.
     curve, area = fatigue_curve(name, diameter, breaking_load) or (None, 0.0)
     fatigue_basis = given.component and (given.breaking_load if is_rope else given.diameter)
     if given.slope and given.constant:
         text = f"N R^{given.slope:g} = {given.constant:g} ({given.source})"
+        # With this area, a stress range in MPa equals R, the tension range over the MBL.
         curve, area = tension_curve(text, given.slope, given.constant), breaking_load / MEGAPASCAL
         fatigue_basis = given.breaking_load
     factor = settings.rope_factor if is_rope else settings.mooring_factor

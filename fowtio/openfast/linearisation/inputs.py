@@ -98,7 +98,10 @@ def _with_values(text: str, values: Values, file: str) -> str:
 
 
 def linearisable(folder: Path, deck: Deck, overrides: Mapping[str, str]) -> RunInput:
-    """Return the input that `write_input` wrote, without the models that cannot be linearised."""
+    """Return the input that `write_input` wrote, without the models that cannot be linearised.
+
+    `overrides` are the user's values of OpenFAST inputs, by name.
+    """
     main = read_input(folder / MAIN)
     texts = {MAIN: read_text(main.path), ED: read_text(folder / ED)}
     for file in (AERO, INFLOW, SERVO, HYDRO, SEA):
@@ -106,6 +109,7 @@ def linearisable(folder: Path, deck: Deck, overrides: Mapping[str, str]) -> RunI
         if main.integer(f"Comp{module}"):
             path = main.file(f"{module}File")
             texts[file] = "\n".join([*read_input(path).lines, ""])
+            # A module's file from elsewhere is placed in `folder`, with the paths in it adjusted.
             if path.resolve() != (folder / file).resolve():
                 texts[file] = moved(texts[file], path.parent, folder)
                 texts[MAIN] = set_values(texts[MAIN], {f"{module}File": f'"{file}"'})

@@ -350,7 +350,10 @@ def _check_overrides(jobs: Sequence[Job]) -> None:
 
 
 def _publish(folder: Path, name: str, result: Mapping[str, Any]) -> None:
-    """Replace the earlier files of a wind speed by those of its hidden folder."""
+    """Move a finished run from the hidden folder ".NAME" to "NAME", replacing earlier files.
+
+    `result`, the input and the trim of this wind speed, is stored there as JSON.
+    """
     target = work_folder(folder, name)
     for file in (target / _RESULT, *target.glob("main.*.lin")):
         remove_file(target, file.name)

@@ -191,6 +191,8 @@ def _averaged(records: Sequence[Linearisation]) -> AveragedPoint:
     # For the modes, the azimuth's column of A is set to zero if it holds a spurious stiffness.
     kept = ~_spurious_azimuth(mean)
     modes, variation = state_space_modes(replace(mean, A=mean.A * kept), periodic * kept)
+    # The periodicity is the relative variation of A with azimuth. It is found before and after the
+    # transformation; `periodic` has the transformed A of each azimuth.
     before, after = map(transformation.periodicity, (np.array([r.A for r in records]), periodic))
     equations, mass_source = _second_order(records, mean, blades)
     several_azimuths = len(records) > 1
@@ -220,7 +222,10 @@ def _spurious_azimuth(mean: Linearisation) -> np.ndarray:
 def _second_order(
     records: Sequence[Linearisation], mean: Linearisation, blades: int
 ) -> tuple[SecondOrder, str]:
-    """Return M, B and K, and the source of M. State matrices alone give only M⁻¹B and M⁻¹K."""
+    """Return M, B and K, and the source of M. State matrices alone give only M⁻¹B and M⁻¹K.
+
+    The `records` are the azimuths of one operating point, and `mean` is their multi-blade average.
+    """
     deck, reason = _run(records[0]), "no deck of the same name is beside the files"
     if deck.suffix == ".fst" and deck.is_file():
         try:
@@ -255,12 +260,14 @@ def _second_order(
 
 
 def _alerts(point: AveragedPoint, record: Linearisation) -> Iterator[Alert]:
+    """Yield the alerts of an averaged operating point; `record` is one of its original azimuths."""
     turning = abs(record.rotor_speed) > STANDSTILL
     for code, message, remedy in (
         *(_averaging_warnings(point, record) if turning else ()),
         *_instability_warnings(point),
     ):
         yield Alert(severity=WARNING, code=code, message=f"{point.label}: {message}", remedy=remedy)
+    # D is (outputs, inputs), so its shape counts the signals before and after the transformation.
     if lost := sum(record.D.shape) - sum(point.state_space.D.shape):
         text = f"Left out because only some blades have them: {with_count(lost, 'signal')}."
         yield Alert(severity=INFO, code="assumption", message=text)

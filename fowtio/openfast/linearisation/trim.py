@@ -94,9 +94,10 @@ def _time_scale(model: Model) -> float:
 
 
 def springs(model: Model, point: OperatingPoint) -> ConstantMatrices:
-    """Return the support of the turbine alone, preloaded with the mean load.
+    """Return the mass, springs and dampers that replace the floater to linearise a turbine alone.
 
-    It has the inertia of the turbine, because OpenFAST diverges with a damped, massless platform.
+    This support is preloaded to balance the mean load at zero offset. It has the inertia of the
+    turbine, because OpenFAST diverges with a damped, massless platform.
     """
     turbine = widen(turbine_contribution(point.turbine), PLATFORM_DOFS)
     omega = _SPRING_FREQUENCY / _time_scale(model)
@@ -152,7 +153,11 @@ def _revolution(trim: Trim) -> float:
 
 
 def _set_time_step(job: Job) -> float:
-    """Set a step that divides the azimuth interval; return a duration of whole revolutions [s]."""
+    """Set OpenFAST's time step and solver, and return the duration of a trim run [s].
+
+    The step divides the time between two linearisation azimuths, and the duration is a whole number
+    of revolutions. Both are based on the time scale √(hub height / g).
+    """
     run, scale = job.run, _time_scale(job.model)
     # BeamDyn blades (CompElast 2) keep the time step of the deck.
     step = scale / _STEPS if run[MAIN].integer("CompElast") == 1 else run[MAIN].positive("DT")
@@ -206,7 +211,9 @@ def _size(job: Job, displacement: np.ndarray) -> float:
 def _window(time: np.ndarray) -> np.ndarray:
     """Return weights (3, n) that give the mean of a signal and of its first two derivatives.
 
-    The window is sin⁴. It suppresses the tower vibration, and over whole revolutions 3P exactly.
+    The window w is sin⁴ over the n instants of `time`. By partial integration, the weights -w' and
+    w'' applied to the signal itself give the means of its derivatives. The window suppresses the
+    tower vibration, and over whole revolutions 3P exactly.
     """
     rate = np.pi / time[-1]
     sin, cos = np.sin(rate * time), np.cos(rate * time)
@@ -265,7 +272,11 @@ def _newton_step(job: Job, trim: Trim, record: dict[str, np.ndarray]) -> Trim:
 
 
 def _platform_matrices(job: Job, offset: np.ndarray) -> np.ndarray:
-    """Return stiffness, damping and mass (3, 6, 6) of the platform motions at an offset (6)."""
+    """Return stiffness, damping and mass (3, 6, 6) of the platform motions at an offset (6).
+
+    They are fowtio's own, and serve as the Jacobian of the trim. The turbine stands on its floater
+    if `job.system` is "whole", and otherwise on springs.
+    """
     model, point = job.model, job.point
     parts = [turbine_contribution(point.turbine), springs(model, point)]
     if job.system == "whole":
@@ -279,11 +290,11 @@ def _platform_matrices(job: Job, offset: np.ndarray) -> np.ndarray:
 def _rotor_step(
     job: Job, trim: Trim, torque: float, gearing: float, hub_velocity: float
 ) -> tuple[float, float, float]:
-    """Return the next blade pitch, and the rotor torque and change of thrust with the hub at rest.
+    """Return the next blade pitch, rotor torque and change of thrust in the trim iteration.
 
     `torque` is the recorded rotor torque [N m], `gearing` the generator torque per rotor torque,
-    and `hub_velocity` the mean downwind velocity [m/s]. Above rated wind, the pitch is corrected
-    to give the rated torque.
+    and `hub_velocity` the mean downwind velocity [m/s]. The loads are corrected to a hub at rest.
+    Above rated wind, the pitch is corrected to give the rated torque.
     """
     if job.point.controlled is None:
         return trim.blade_pitch, torque, 0.0

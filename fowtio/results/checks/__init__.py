@@ -105,7 +105,9 @@ def point_alerts(
 ) -> list[Alert]:
     """Return the `model_alerts` about some load cases and their operating points.
 
-    `lowest_wind` says whether these include the lowest wind speed of all load cases.
+    `lowest_wind` says whether these include the lowest wind speed of the study, at which some
+    checks run once. `run_checks` takes a group of checks, their arguments, and the load cases
+    concerned.
     """
     sorted_points = sorted(dict.fromkeys(points), key=lambda point: point.wind_speed)
     alerts = run_checks("settings", (settings, sorted_points), cases=())

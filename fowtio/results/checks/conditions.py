@@ -54,6 +54,7 @@ def _settings(settings: Settings, points: Sequence[OperatingPoint]) -> Iterator[
     """
     if settings.tolerance > 0.05:
         yield settings.tolerance, f"DragTol is {settings.tolerance:g}: the drag is not converged."
+    # The limit is about 300 s for OC4, and is Froude-scaled for smaller floaters.
     shortest = min((200 / point.system.hydro.frequency_scale for point in points), default=0.0)
     if not min(shortest, 300) <= settings.duration <= 1e6:
         yield f"Expected extremes are those of {settings.duration:g} s."
@@ -277,6 +278,7 @@ def _headings(model: Model, case: LoadCase) -> Iterator[Finding]:
         error = excitation_error(hydro, sea.heading, spectrum * weight * np.gradient(hydro.omega))
         if gap > 44.9 or (error.max() > 0.05 and sea.spreading is None):
             yield (
+                # This is the severity, or else the estimated effect, from which it follows.
                 WARNING if gap > 44.9 else error.max(),
                 f"The excitation for {np.degrees(sea.heading):g}° in {case.name!r} is interpolated"
                 f" between headings {gap:.0f}° apart. The estimated error is"
@@ -333,7 +335,7 @@ def _drift_heading(model: Model, case: LoadCase) -> Iterator[Finding]:
         to_nearest = np.abs(np.angle(np.exp(1j * (model.drift.heading - sea.heading)))).min()
         if to_nearest > np.radians(1):
             yield (
-                to_nearest / (np.pi / 2),
+                to_nearest / (np.pi / 2),  # the estimated effect, which sets the severity
                 f"There are no second-order wave forces for {np.degrees(sea.heading):.3g}° in"
                 f" {case.name!r}: those of the nearest heading are rotated.",
             )

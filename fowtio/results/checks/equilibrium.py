@@ -35,8 +35,9 @@ _LARGE_IMBALANCE = 0.04  # the whole turbine may be missing
 def _balance(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """Report if weight and moorings differ from the buoyancy at rest by more than 1 %.
 
-    Ballast can adjust that much. The effect of a small imbalance is the change of the draft, for
-    which the hydrodynamic coefficients do not hold.
+    Ballast can adjust that much. A small imbalance is yielded with the relative change of the
+    draft, which sets its severity, because the hydrodynamic coefficients hold for the original
+    draft.
     """
     system, hydro = point.system, point.system.hydro
     if "heave" not in system.dofs or "heave" in system.constrained or not hydro.volume:
@@ -173,8 +174,9 @@ def _damping(model: Model, point: OperatingPoint) -> Iterator[Finding]:
 
     Drag can make up for a small negative damping; each load case is checked again.
 
-    Near rated wind speed, usual controllers drive the surge, which drag holds in any sea: the
-    scorecard agrees with OpenFAST there. A pitch motion that they drive is a fault of their tuning.
+    Near rated wind speed, usual controllers give surge a negative damping. Drag limits that motion
+    in any sea, and the results agree with OpenFAST. A negative damping of platform pitch is a fault
+    of the tuning.
     """
     where = point.label.lower()
     modes = point.modes

@@ -60,6 +60,8 @@ def _converged_terms(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
         damping=terms.damping,
         stiffness=terms.stiffness,
     )
+    # Replace the iterated forces by their converged matrices. As these include the moorings, the
+    # modes are found without the mooring state.
     linear = (force for force in model.forces if force.name not in iterated)
     system = replace(point.system, user_forces=(*linear, converged))
     where = f"With {' and '.join(map(repr, iterated))} in {item.case.name!r}"
@@ -87,6 +89,7 @@ def _force_tangent(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """
     dofs, mean, response = item.point.system.dofs, item.point.mean, item.response
     for force in model.forces:
+        # A force with a linearisation of its own is not represented by its tangent.
         if overrides(force, "linearise") or isinstance(force, LinearisedForce):
             continue
         std = np.sqrt(np.diag(response.covariance))
@@ -94,6 +97,7 @@ def _force_tangent(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
         for k in np.flatnonzero(np.isin(dofs, force.dofs) & (std > _AT_REST)):
             step = response.offset + np.outer([-2, 2], response.covariance[k] / std[k])
             (exact,), _ = static_terms([force], dofs, mean.offset + step)
+            # The tangent is a stiffness K, so the linear force is F(mean) - K step.
             error = np.abs(exact - at_mean + step @ tangent.T)[:, k].max()
             restoring = 2 * std[k] * abs(mean.stiffness[k, k])
             if error > _TANGENT_RTOL * restoring:

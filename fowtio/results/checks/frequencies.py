@@ -140,7 +140,10 @@ def _stationary(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
 
 @check("loads", "undamped", "Add damping to this motion: AddBLin or AddBQuad.")
 def _finite_duration(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
-    """Report the added damping where its resonance holds a noticeable part of the variance."""
+    """Report an undamped resonance that holds a noticeable part of the variance of its motion.
+
+    The model adds damping to such a motion, which represents the finite duration of a sea state.
+    """
     if (damping := added_damping(model, item.point)) is None:
         return
     omega, outputs = item.omega, item.point.outputs
@@ -186,6 +189,7 @@ def _damping_sensitivity(model: Model, item: LoadCaseResult) -> Iterator[Finding
         sensitivities.append((std_changes[k], item.point.outputs.names[k], natural, ratios[k]))
 
     change, name, natural, ratio = max(sensitivities, default=(0.0, "", 0.0, 0.0))
+    # The effect counts double for a rotor that is parked or idles in wind, with stalled blades.
     effect = 2 * change if item.point.system.linear_turbine.stalls else change
     if effect > _SENSITIVE:
         yield (
@@ -208,6 +212,7 @@ def _sampling_error(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
         channel = ROTOR_CHANNELS[item.rotor.std_error.argmax()]
         k = item.statistics.index(channel)
         yield (
+            # This is the estimated effect, from which the severity follows, or the severity itself.
             error if item.statistics.std[k] > 0.02 * abs(item.statistics.mean[k]) else INFO,
             f"The standard deviation of {channel} in {item.case.name!r} has a standard error of "
             f"{100 * error:.2g} % with {len(item.rotor.signals.probability)} wind records.",
@@ -240,7 +245,7 @@ def _covered(model: Model, case: LoadCase, settings: Settings) -> Iterator[Findi
             outside = 1 - _variance(model, sea, low, high) / total
             if outside > limit:
                 yield (
-                    ERROR if outside > 0.9 else outside,
+                    ERROR if outside > 0.9 else outside,  # a number is the estimated effect
                     f"{100 * outside:.0f} % of the energy of the sea of {case.name!r} lies "
                     f"outside the {name} ({low:.3g} to {high:.3g} rad/s).",
                 )
@@ -255,7 +260,7 @@ def _resolved(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
         fraction = wave_spectrum(sea, grid) @ integration_weights(grid) / exact
         if sea.kind in ("jonswap", "pierson_moskowitz") and abs(fraction - 1) > 0.05:
             yield (
-                abs(fraction - 1),
+                abs(fraction - 1),  # the estimated effect, which sets the severity
                 f"The grid has too few frequencies for the sea of {case.name!r}: "
                 f"{100 * fraction:.0f} % of its energy.",
             )

@@ -86,10 +86,12 @@ def _tapered_members(model: Model, hydrodyn: HydroDyn) -> Iterator[Finding]:
         for tank in filling.tanks
         if tank.fraction_below(filling.level)
     ]
-    grown = [member for member in members.segments if member.growth.any() and not member.potential]
+    with_marine_growth = [
+        member for member in members.segments if member.growth.any() and not member.potential
+    ]
     cones = {
         member.name: member
-        for member in (*filled, *grown)
+        for member in (*filled, *with_marine_growth)
         if not member.sides and np.ptp(member.diameters)
     }
     if cones:
@@ -142,7 +144,8 @@ def _assumptions(model: Model) -> Iterator[Finding]:
 def _added_mass(model: Model) -> Iterator[Finding]:
     """Report added mass that is negative, asymmetric, or implausible for the displaced mass.
 
-    Published WAMIT data are symmetric within 3 %; added mass can be locally negative.
+    Published WAMIT data are symmetric within 3 %; added mass can be locally negative. A number
+    before a message is the estimated relative error, from which the severity follows.
     """
     hydro = model.hydro
     infinite = infinite_added_mass(hydro)
@@ -167,11 +170,13 @@ def _added_mass(model: Model) -> Iterator[Finding]:
 def _radiation_damping(model: Model) -> Iterator[Finding]:
     """Report radiation damping that is missing, negative or asymmetric.
 
-    Rounding and panels leave up to 1 % in published data.
+    Rounding and panels leave up to 1 % in published data. A message may be preceded by its
+    severity, or by the estimated relative error, from which the severity follows.
     """
     hydro = model.hydro
     damping = hydro.radiation_damping
     if not np.any(damping):
+        # A hull of strip-theory members is not expected to radiate waves.
         if hydro.members is None:
             yield "The data have no radiation damping."
         return
@@ -216,6 +221,8 @@ def _causality(model: Model) -> Iterator[Finding]:
     hydro = _in_waves(model)
     if not np.any(hydro.radiation_damping) or len(hydro.omega) < 10:
         return
+    # Each frequency implies an infinite-frequency added mass, and all should agree. `spread` (6, 6)
+    # is their standard deviation; `misfit` is NaN for motions that radiate no waves.
     consistency = radiation_consistency(hydro)
     mean = np.mean(hydro.added_mass, axis=0)
     variation = np.sqrt(np.mean((hydro.added_mass - mean) ** 2, axis=0))
@@ -228,7 +235,7 @@ def _causality(model: Model) -> Iterator[Finding]:
     if bad_dofs:
         worst = max(bad_dofs, key=lambda k: fraction[k])
         yield (
-            # The effect is the inconsistency over the root mean square of the added mass.
+            # The error relative to the RMS added mass sets the severity.
             (consistency.spread / np.hypot(mean, variation))[worst, worst],
             f"Added mass and radiation damping in {PLATFORM_DOFS[worst]} are inconsistent:"
             f" {100 * fraction[worst]:.0f} % of the variation of the added mass disagrees with the"

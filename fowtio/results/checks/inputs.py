@@ -23,7 +23,10 @@ _WARNINGS = {  # by state: code, start of the message, remedy
 
 
 def applied_coverage(model: Model, cases: Sequence[LoadCase]) -> list[Entry]:
-    """Return all inputs of a model; those of a part that no load case uses have no effect."""
+    """Return every input of the deck with its state, such as used or not modelled.
+
+    An input has no effect if no load case uses its part of the model, such as the moorings.
+    """
     if model.source is None:
         return []
     used_parts = {part for case in cases for part in _parts(model, model.source, case)}
@@ -116,7 +119,10 @@ def _listed(entries: Sequence[Entry]) -> str:
 
 
 def _parts(model: Model, source: Source, case: LoadCase) -> set[str]:
-    """Return the keys of `PARTS` that a load case uses."""
+    """Return the parts of the model (keys of `PARTS`) that a load case uses.
+
+    Each OpenFAST input belongs to such a part, and causes an alert only if that part is in use.
+    """
     study = source.study
     turbine = turbine_model(model, case.operation)
     is_deck_case = case.name == "deck" and any(

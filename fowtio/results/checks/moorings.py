@@ -46,6 +46,7 @@ def _in_equilibrium(
 def _anchors(model: Model, mooring: MooringSystem) -> Iterator[Finding]:
     """Report anchors that lie more than 1 m at full scale and 1 % of the depth above the seabed."""
     height = mooring.position[:, 2] + mooring.depth_at(mooring.position)
+    # `basin_scale` is 1 at full scale, and the length scale of a basin model otherwise.
     limit = max(basin_scale(model), 0.01 * mooring.depth)
     raised = [k for k in mooring.points["fixed"] if height[k] > limit]
     if raised:
@@ -91,7 +92,8 @@ def _constants(model: Model, mooring: MooringSystem) -> Iterator[Finding]:
 def _fairleads(model: Model, mooring: MooringSystem) -> Iterator[Finding]:
     """Report fairleads above the tower base, below the keel, or far from the tower axis.
 
-    Fairleads are on the hull; on reference floaters, within two cube roots of volume.
+    On reference floaters, fairleads lie within 2 ∛V of the axis, where V is the displaced volume.
+    They are reported beyond 5 ∛V.
     """
     side, keel = cube_side(model.hydro), member_draft(model)
     freeboard = max(model.tower.base_height, 0.0)
@@ -144,6 +146,8 @@ def _line_properties(model: Model, mooring: MooringSystem) -> Iterator[Finding]:
     """Report lines with an implausible density, ratio of EA to mass, or seabed friction.
 
     Mooring lines are between fibre rope and steel; EA over mass is that of the material.
+
+    The lower limit of EA over mass is reduced by the Froude scale of a basin model.
     """
     mass, stiffness = mooring.mass_per_length, mooring.axial_stiffness
     area = np.pi / 4 * mooring.diameter**2
@@ -255,11 +259,14 @@ def _uneven_seabed(mooring: MooringSystem, state: MooringState, where: str) -> I
     """Report lines under which the bathymetry differs from the straight seabed of the model.
 
     A seabed that is higher by 1 % of the depth changes the tension by about as much.
+
+    A finding is that relative error and a message. `where` is the label of the operating point.
     """
     if mooring.bathymetry is None:
         return
     spans = solve_spans(mooring, state.point_position)
     fraction = np.linspace(0, 1, 101)  # of the length of a line
+    # Each line rests on the seabed between these two fractions of its length.
     first, last = spans.touchdown.T[..., None]
     position, _ = spans.profile(fraction)
     height = position[..., 2] + mooring.depth_at(position)

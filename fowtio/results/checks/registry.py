@@ -54,7 +54,11 @@ CHECKS: dict[str, list[PlausibilityCheck]] = {  # by subject, with the arguments
 
 
 def check(subject: str, code: str, remedy: str, severity: str = WARNING) -> Callable:
-    """Return a decorator that registers a check under a subject of `CHECKS`."""
+    """Return a decorator that registers a check under a subject of `CHECKS`.
+
+    The check is a generator of findings. `code` identifies the alerts that they become, and
+    `remedy` and `severity` apply unless a finding has its own.
+    """
 
     def register(find: Callable[..., Iterator[Finding]]) -> Callable[..., Iterator[Finding]]:
         CHECKS[subject].append(PlausibilityCheck(code, severity, remedy, find))

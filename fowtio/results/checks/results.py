@@ -193,6 +193,7 @@ def _undamped(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
             continue
         channel, _ = MOTION_CHANNELS[name]
         k = item.statistics.index(channel)
+        # The resonance dominates if half the variance lies within about 20 % of its frequency.
         peak_spectrum = np.where(np.abs(np.log(omega / natural)) < 0.2, item.spectra[:, k], 0)
         is_translation = name in PLATFORM_DOFS[:3]
         std_limit = 0.5 * basin_scale(model) if is_translation else np.radians(1)
@@ -252,6 +253,7 @@ def _air_gap(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     height = model.tower.base_height + mean_rise
     keel = draft(model) - mean_rise
     case_name = item.case.name
+    # `basin_scale` is used as a height of 1 m at full scale.
     if crest > height > basin_scale(model):  # a lower base stands for the whole platform
         text = f"A crest of {crest:.1f} m reaches the tower base"
         yield f"{text}, {height:.1f} m above still water, in {case_name!r}."
@@ -275,7 +277,8 @@ def slack_lines(s: Statistics, line_names: Sequence[str], case_name: str) -> Ite
     if not np.any(std > 0):
         return
 
-    # A line goes slack when the amplitude of its tension exceeds the mean.
+    # A line goes slack when the amplitude of its tension exceeds the mean. That amplitude is
+    # converted to the equally probable one of a Gaussian tension.
     slack_amplitude = gaussian_amplitude(np.maximum(mean, 0.0), std, s.nonlinearity[lines])
     rate = 1 / np.where(std > 0, period, np.inf)
     chance = exceedance(slack_amplitude, mean=0.0, std=std, rate=rate, duration=s.duration)
@@ -296,6 +299,7 @@ def _taut_lines(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     Each catenary is therefore solved at the most probable position of the floater at which its
     linear tension has the expected maximum (the design point of first-order reliability).
     """
+    # `restoring` holds the mean and covariance of the position, and the tensions' gradients.
     mooring, restoring = item.point.system.mooring, item.response.restoring
     if mooring is None or restoring is None:
         return
@@ -310,12 +314,12 @@ def _taut_lines(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     covariance = gradient @ restoring.covariance  # of each tension with the motions
     std = np.sqrt((covariance * gradient).sum(axis=1))
     # A regular wave has one amplitude, and drag on the lines does not enlarge the offset.
-    level = nonlinear_amplitude(
+    peak_over_std = nonlinear_amplitude(
         peak_factor(tensions.rate, tensions.duration),
         std=1.0,
         nonlinearity=np.minimum(tensions.nonlinearity, 1.0),
     )
-    positions = restoring.mean + covariance * np.where(std > 0, level / std, 0.0)[:, None]
+    positions = restoring.mean + covariance * np.where(std > 0, peak_over_std / std, 0.0)[:, None]
     try:
         # Each line is taken at its own design point.
         static = mooring_state(mooring, positions).fairlead_tension[:, lines].diagonal()
@@ -344,6 +348,7 @@ def _stiffening_moorings(model: Model, item: LoadCaseResult) -> Iterator[Finding
     deviation downwind as one upwind: surge and the upwind tension are 7 % larger than in OpenFAST.
     """
     mooring = item.point.system.mooring
+    # `restoring` holds the mean and the covariance of the floater's position.
     restoring = item.response.restoring
     if mooring is None or restoring is None:
         return
@@ -358,6 +363,7 @@ def _stiffening_moorings(model: Model, item: LoadCaseResult) -> Iterator[Finding
     for std, axis, on_both_sides in zip(stds, axes, stiffness, strict=True):
         low, high = sorted(on_both_sides @ axis @ axis)  # stiffness along the axis
         if high > _STIFFENING * low:
+            # The number is the estimated relative error, from which the severity follows.
             yield (
                 _STIFFENING_EFFECT * (high / low - 1),
                 f"Within one standard deviation of the offset in {item.case.name!r}, {std:.1f} m, "

@@ -195,7 +195,8 @@ def _stall_in_gusts(model: Model, point: OperatingPoint) -> Iterator[Finding]:
 def _tower_resonance(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """Report a tower mode that a rotor harmonic excites.
 
-    A resonance is a warning where the rotor stays in it, or where it comes in bursts.
+    A resonance is a warning where the rotor stays in it, or where the varying rotor speed passes
+    through it and excites the tower in bursts.
     """
     point = item.point
     margin_text = _small_margin(model, point)

@@ -121,11 +121,9 @@ def _gyration_radius(rotor: Rotor) -> float:
 
 @check("input", "blade_masses", "Check BMassDen and AdjBlMs of the blade files.")
 def _blade_mass(model: Model) -> Iterator[Finding]:
-    """Report a blade mass that is unusual for the length of the blade.
+    """Report a blade mass that is unusual for the rotor radius, unless it is part of the nacelle's.
 
-    Blades of 1.5 to 22 MW turbines weigh 0.03 to 0.1 kg per cubic metre of their length cubed.
-
-    Shorter ones are heavier.
+    Mass over radius cubed is 0.03 to 0.1 kg/m³ for 1.5 to 22 MW turbines, and more for small ones.
     """
     rotor = model.rotor
     mass, length = rotor.node_mass.sum(), rotor.diameter / 2
@@ -141,7 +139,7 @@ def _tower(model: Model) -> Iterator[Finding]:
     The stiffness is judged by the radius r of a thin steel tube with the same ratio to the mass per
     length: EI / m = E r² / (2 ρ), with E = 210 GPa and ρ = 7850 kg/m³.
     """
-    if model.equivalent_structure:
+    if model.equivalent_structure:  # the tower is only estimated from linearisations
         return
     tower = model.tower
     for name, stiffness in (("fore-aft", tower.stiffness_fa), ("side-side", tower.stiffness_ss)):

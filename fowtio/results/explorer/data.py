@@ -49,10 +49,11 @@ def encoded(values: np.ndarray, power: int = 1) -> dict[str, Any]:
 
 
 def design_data(operating_points: OperatingPoints, groups: Sequence[Variations]) -> dict[str, Any]:
-    """Solve all slider positions of one design, and return them in SI units.
+    """Return the data of one design for the interactive explorer page, in SI units.
 
-    Each of the `groups` maps a load case and its variations to their slider positions. A position
-    for which `fowtio run` would report no statistics is omitted, with the reason.
+    The page's sliders vary a load case. Each of the `groups` maps one load case and its variations
+    to their slider positions, and all are solved here. A position for which `fowtio run` would
+    report no statistics is omitted, with the reason.
     """
     model = operating_points.model
     group_data = []
@@ -151,6 +152,7 @@ def _response(result: LoadCaseResult) -> dict[str, Any]:
             statistics.equivalent_range,
         ]
     )
+    # `encoded` packs an array as text. It stores the root of order `power` to resolve small values.
     data = {
         "statistics": [_rounded(row) for row in table],
         "spectrum": encoded(result.spectra[plotted].T, power=6),

@@ -94,6 +94,7 @@ def _page_data(points_of_designs: Sequence[OperatingPoints], brief: bool) -> dic
         for points in points_of_designs
         for case in points.cases
     }
+    # These are the conditions that the sliders of the page can select.
     groups = slider_stops(points_of_designs[0].model, list(cases.values()), brief=brief)
     designs = [design_data(operating_points, groups) for operating_points in points_of_designs]
     if len({design["title"] for design in designs}) < len(designs):

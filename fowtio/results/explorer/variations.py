@@ -37,10 +37,11 @@ Variations = dict[LoadCase, Position]
 
 
 def slider_stops(model: Model, cases: Sequence[LoadCase], *, brief: bool) -> list[Variations]:
-    """Return every load case, and variations of at most `MAX_VARIED` evenly spaced ones.
+    """Return the load cases to solve for the sliders of the interactive explorer.
 
-    With `brief`, nothing is varied. A closed loop in turbulence needs further rotor simulations, so
-    its quantities are varied one at a time.
+    Each given load case gets a mapping from itself and its variations to their slider values. At
+    most `MAX_VARIED` evenly spaced load cases are varied. With `brief`, nothing is varied. A closed
+    loop in turbulence needs further rotor simulations, so its quantities are varied one at a time.
     """
     # The sliders need at least one sea with a peak period.
     if not any(case.sea.peak_period for case in cases):
@@ -86,7 +87,8 @@ def _position(model: Model, case: LoadCase) -> Position:
 def _changes(model: Model, case: LoadCase, initial: Position) -> Iterator[Position]:
     """Yield the slider values of each variation of a load case from its `initial` position.
 
-    Wave height and period vary together, unless the rotor is simulated. Other sliders vary alone.
+    Wave height and period vary together, unless the rotor needs a closed-loop simulation in
+    turbulence. Other sliders vary alone.
     """
     simulated = model.closed_loop and case.parked is None and bool(initial.get("turbulence"))
     if "height" in initial:
@@ -142,5 +144,6 @@ def _changed(case: LoadCase, change: Position) -> LoadCase:
         sea=sea,
         wind_speed=change.get("speed", case.wind_speed),
         turbulence=change.get("turbulence", case.turbulence),
+        # The new load case has no line number in the study file.
         line=0,
     )

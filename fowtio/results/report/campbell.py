@@ -356,6 +356,7 @@ def _labelled(curves: list[Curve], marks: list[Curve], x: Axis, y: Axis) -> Plot
     shift = isotonic_regression(wanted - spacing).x
     levels = y.value(spacing + np.clip(shift, 0.0, 1 - chart.LINE_HEIGHT / height * len(ends)))
 
+    # The x axis was extended by the fraction _LABEL_ROOM; the labels begin just inside that margin.
     label_x = x.low + (x.high - x.low) / (1 + 0.92 * _LABEL_ROOM)
     leaders = [
         Curve(
@@ -402,8 +403,8 @@ def _curves(
 ) -> Iterator[Curve]:
     """Yield lines for the first diagram and open markers for the others, in the same colours.
 
-    The curves show the attribute `field` of each diagram times `factor`. See `_plots` for the other
-    arguments.
+    `abscissae` maps each diagram to the speeds of its points, and `styles` maps each mode to the
+    number of its line style. The curves show the attribute `field` times `factor`.
     """
     labelled_modes = set()
     for number, (diagram, x) in enumerate(abscissae.items()):

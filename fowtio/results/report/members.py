@@ -62,7 +62,8 @@ def strength_checks(
 ) -> list[MemberCheck]:
     """Compare the extreme stresses (load cases, points) with a strength [Pa], at each tube end.
 
-    Each end has `POINTS` consecutive points around its circumference.
+    Each end has `POINTS` consecutive points around its circumference. `end.end` is 0 at the first
+    joint of a beam, and 1 at the second.
     """
     by_end = np.abs(stress).reshape(len(cases), -1, POINTS).max(axis=2).T
     return [
@@ -101,7 +102,7 @@ def utilisation_drawing(frame: BeamFrame, checks: Sequence[MemberCheck], caption
     low = 0.0
     for high, colour in _CLASSES.items():
         ends = [check.end for check in checks if low <= check.utilisation < high]
-        # Each segment starts at the checked end, and is then cut at the middle of its beam.
+        # Each segment starts at the checked end (`end.end` is 0 or 1), and is cut at mid-length.
         joints = [end.beam.joints[::-1] if end.end else end.beam.joints for end in ends]
         points = frame.joints[joints].reshape(-1, 2, 3)
         points[:, 1] = points.mean(axis=1)
@@ -128,6 +129,7 @@ def mode_drawing(point: OperatingPoint) -> Drawing:
     assert point.system.hull is not None
     body, modes = point.system.hull.body, point.modes
     mesh = body.fields.mesh
+    # Each beam element is drawn through five points, which gives (elements, 5, 3) coordinates.
     element, along = np.meshgrid(np.arange(len(mesh.ends)), np.linspace(0, 1, 5), indexing="ij")
     points = mesh.points(element, along)
     elastic = slice(6, None)  # the hull's modes follow its six rigid-body motions

@@ -111,6 +111,8 @@ def outline_hull(
 
     It contains the points (k, 3) [m], such as the fairleads, and reaches up to the freeboard [m].
     """
+    # The last term keeps the radius above zero for a hull without waterplane area or points off
+    # axis.
     radius = max(
         np.sqrt(max(waterplane, 0.0) / np.pi), *np.hypot(*points.T[:2]), volume ** (1 / 3) / 5
     )

@@ -52,9 +52,10 @@ def _terms(row: Coefficient, members: Members) -> list[tuple[str, int, int]]:
 def coefficient_problems(
     rows: Sequence[Coefficient], members: Members, path: Path
 ) -> Iterator[Problem]:
-    """Yield the names that match no member, and the rows that overlap."""
+    """Yield a problem for rows of table COEFFICIENTS that match no member or that overlap."""
     known = ", ".join(members.names) or "none; add them in table DRAG MEMBERS"
     for row in rows:
+        # Each name in the column Of is tried alone; `_terms` lists the coefficients it would set.
         if unknown := [t for t in row.targets if not _terms(replace(row, of=t), members)]:
             what = "rectangular member" if row.kind in _SIDES else "member"
             text = f"{row.kind}: no {what} matches {', '.join(unknown)}. Members: {known}"
@@ -66,7 +67,11 @@ def coefficient_problems(
 
 
 def present_value(row: Coefficient, model: Model, members: Members) -> float:
-    """Return the value of a row, or else the mean of the model's values that it stands for."""
+    """Return the current value of the damping or drag coefficient in a row of table COEFFICIENTS.
+
+    If the row gives none, a factor is 1, and any other coefficient is the model's mean over the
+    motions or members that the row names.
+    """
     if row.value is not None or row.kind.endswith("Factor"):
         return 1.0 if row.value is None else row.value
     quadratic, _ = _quadratic(model)
@@ -103,7 +108,7 @@ def with_drag(members: Members, rows: Sequence[Coefficient]) -> Members:
 
 
 def damping_fields(model: Model, rows: Sequence[Coefficient]) -> dict[str, Any]:
-    """Return the fields of a model that the rows of AddBLin and AddBQuad change."""
+    """Return the fields of `Model` that AddBLin and AddBQuad in table COEFFICIENTS change."""
     # The new diagonal terms of each matrix, by the name of the platform motion
     linear, quadratic = (
         {d: r.value for r in rows if r.kind == kind and r.value is not None for d in r.targets}
@@ -117,7 +122,7 @@ def damping_fields(model: Model, rows: Sequence[Coefficient]) -> dict[str, Any]:
         fields["additional"] = replace(old, damping=damping, source=source)
     if quadratic:
         matrix, motion = _quadratic(model)
-        # The last six motions are those of the origin.
+        # The matrix may cover several bodies. Its last six rows and columns act at the origin.
         matrix[-6:, -6:] = _with_diagonal(matrix[-6:, -6:], quadratic, power=2)
         fields |= {"quadratic_damping": matrix, "quadratic_motion": motion}
     return fields

@@ -57,11 +57,12 @@ def study_hull(
         return None, [Alert(severity=WARNING, code="rigid_hull", message=text, remedy=remedy)]
 
     if deck and deck.hull and not study.hydro:
-        # OpenFAST attaches a body to the node that is nearest to its reference point.
+        # OpenFAST attaches a potential-flow body to the node nearest to its reference point.
         bodies = tuple(
             body._replace(anchor=nodes[np.linalg.norm(nodes - body.anchor, axis=1).argmin()])
             for body in deck_bodies(deck, **study.hydro_options)
         )
+        # A single body is not attached if the members give the distribution of its loads.
         if len(bodies) > 1 or not hull.is_estimated:
             hull = replace(hull, bodies=bodies)
 

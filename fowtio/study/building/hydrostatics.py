@@ -31,7 +31,10 @@ _SAME_HEAVE = 0.1  # relative; long waves give the heave stiffness of public hul
 
 
 def counted_once(model: Model, study: Study, members: Members) -> tuple[Model, list[Alert]]:
-    """Return a model whose hydrostatic stiffness is that of buoyancy, and what was decided.
+    """Return a model that counts no term of its hydrodynamic file twice, with alerts.
+
+    Weight and mooring springs are removed from the hydrostatic stiffness. Additional matrices of
+    the file are used unless the study has its own.
 
     Raises
     ------
@@ -94,7 +97,11 @@ def _buoyancy_alone(model: Model, study: Study, members: Members) -> tuple[Model
 
 
 def _estimates(model: Model, members: Members) -> list[BuoyancyEstimate]:
-    """Return the independent values of the stiffness of buoyancy, the most accurate first."""
+    """Return independent estimates of the hydrostatic stiffness, the most accurate first.
+
+    They come from the geometry of the members and from the excitation in long waves. `tilt` is the
+    stiffness in roll and pitch.
+    """
     hydro = model.hydro
     waves = from_long_waves(hydro)
     heave = np.asarray(hydro.hydrostatic_stiffness)[2, 2]
@@ -112,7 +119,10 @@ def _agree(tilt: ArrayLike, estimate: BuoyancyEstimate) -> bool:
 
 
 def _weights(model: Model) -> dict[str, np.ndarray]:
-    """Return the stiffness (6, 6) of the weights that users give to a diffraction program."""
+    """Return, by description, the gravity terms (6, 6) that a hydrostatic stiffness may include.
+
+    Diffraction programs add such a term for the mass and centre of mass that their user gives.
+    """
     mass, platform = model.rigid_mass, model.platform
     displaced_mass = buoyancy_force(model.hydro) / model.gravity
     floater = weight_of(mass, model.gravity)
@@ -144,6 +154,8 @@ def _without_weight(
     weights = _weights(model)
     name = min(weights, key=lambda key: abs(weights[key][4, 4] - excess))
     weight = weights[name]
+    # That weight is known to be included if the rest agrees with the estimate of the buoyancy in
+    # roll and pitch (`best.tilt`). It is expected if the file's format may include one.
     is_known = _agree(roll_pitch - weight[4, 4], best)
     is_expected = hydro.contents.may_include == WEIGHT and not of_deck
     # The excitation is from the same run as the stiffness, whereas members may be a sketch.
@@ -186,6 +198,7 @@ def _without_springs(model: Model, estimate: BuoyancyEstimate) -> tuple[Model, l
     hydro, contents = model.hydro, model.hydro.contents
     stated = np.diag(np.asarray(hydro.hydrostatic_stiffness))[2:5]
     excess = stated - [estimate.heave, *estimate.tilt]
+    # This is the additional stiffness that the reader has already found in the file.
     horizontal = contents.additional.get("stiffness", 0.0)
     if estimate.source == WAVES:
         # This estimate is rough. Within its error, the excess is rounded to the nearer of zero and

@@ -99,7 +99,11 @@ def with_coefficients(model: Model, study: Study) -> Model:
 
 
 def _inputs(source: Source, record: Recording) -> tuple[Entry, ...]:
-    """Return the inputs in the files of a model, each with the use that the model makes of it."""
+    """Return the inputs in the files of a model, each with the use that the model makes of it.
+
+    That use is, for example, "used" or "not modelled". `record` tells which values the readers
+    took.
+    """
     deck = source.deck
     parts = source.study.parts
     of_study = given(YawSpr=parts.yaw_stiffness)
@@ -136,9 +140,11 @@ def _without_controller(entries: Sequence[Entry]) -> Iterator[Entry]:
 
 
 def _of_linearised_decks(source: Source, record: Recording) -> dict[Entry, None]:
-    """Return the omissions of the LinDecks in the parts that are subtracted from their files.
+    """Return the inputs that fowtio does not model in the decks that made the .lin files.
 
-    The result is an ordered set of the inputs that are not modelled, without the minor ones.
+    The floater is subtracted from these files, so only general inputs and those of the platform
+    count, without the minor ones. `record` tells what the readers took. The result is an ordered
+    set.
     """
     paths = (entry.deck or deck_beside(entry.files[0]) for entry in source.study.linearisations)
     read_decks = dict.fromkeys(path for path in paths if path and path in record.taken)
@@ -172,6 +178,7 @@ def _read(study: Study) -> Model:
     except CheckError as error:
         raise CheckError(error.alerts, study.deck or study.path) from None
 
+    # The file's hydrostatic stiffness is reduced to buoyancy, so that no term is counted twice.
     model, hydro_notes = counted_once(model, study, members)
     mooring, mooring_notes = with_line_dynamics(mooring, study.options.line_dynamics)
     model = replace(model, mooring=mooring)
@@ -215,6 +222,7 @@ def _floater(study: Study, turbine: KnownTurbine, values: dict[str, Any]) -> Mod
 
     The yaw bearing, additional matrices and DOFs that the study gives replace those in `values`.
     """
+    # `given` returns those of its keyword arguments that are not None.
     bearing = given(stiffness=study.parts.yaw_stiffness, damping=study.parts.yaw_damping)
     of_study = given(
         yaw_bearing=replace(values.get("yaw_bearing", YawBearing()), **bearing),
@@ -223,6 +231,7 @@ def _floater(study: Study, turbine: KnownTurbine, values: dict[str, Any]) -> Mod
         quadratic_motion=None if study.parts.quadratic_damping is None else np.eye(6),
         dofs=study.dofs,
     )
+    # Without ElastoDyn's file, the structure was identified from the linearisations.
     equivalent = turbine.elastodyn is None
     return model_with(
         turbine.structure, study.options, equivalent_structure=equivalent, **values | of_study

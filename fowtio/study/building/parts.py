@@ -120,7 +120,7 @@ def study_members(study: Study, deck: Deck | None) -> Members:
 
 
 def study_additional(study: Study, of_deck: ConstantMatrices | None) -> ConstantMatrices | None:
-    """Return AddF0, AddCLin and AddBLin."""
+    """Return the deck's AddF0, AddCLin and AddBLin, each replaced if the study gives its own."""
     parts = study.parts
     terms = given(force=parts.preload, stiffness=parts.stiffness, damping=parts.damping)
     if not terms:
@@ -139,6 +139,7 @@ def study_turbine(
     Its source is the first of Deck, EDFile, a LinDeck and the linearisation files.
     """
     parts, gravity = study.parts, (deck or hydro).gravity
+    # The platform properties that the study gives replace those of ElastoDyn.
     body = given(
         mass=parts.platform_mass, centre=parts.platform_centre, inertia=parts.platform_inertia
     )

@@ -438,7 +438,10 @@ def _lines_of(text: str, table: str) -> str:
 
 
 def _problems(kind: str, shape: Contents, bem: Contents) -> Iterator[tuple[str, str]]:
-    """Keys and descriptions of values that contradict each other."""
+    """Keys and descriptions of values that contradict each other.
+
+    `kind` is the family of the hull, `shape` has its dimensions, and `bem` is the table [bem].
+    """
     if bem["frequency_high"] <= bem["frequency_low"]:
         yield "frequency_high", "frequency_high must exceed frequency_low"
     if not bem["headings"] or len(set(bem["headings"])) < len(bem["headings"]):

@@ -56,7 +56,7 @@ def panel_mesh(
     Parameters
     ----------
     size, around, refine
-        As in `revolved`.
+        Panel size [m], number of panels on a circle, and subdivisions of each side of a panel.
     braces : bool
         Whether circular pontoons and braces are included.
     omega : float
@@ -193,7 +193,7 @@ def semi_mesh(
     around : int
         Number of panels on a circle.
     refine : int
-        Divides the sides of the panels.
+        Number of parts into which each side of a panel is divided.
     power : float
         How fine the columns are near still water, see `revolved`.
     """
@@ -247,13 +247,14 @@ def spar_mesh(
         Radius and elevation [m] from the waterline down; a disc closes one that does not end on the
         axis.
     size, around, refine
-        As in `revolved`.
+        Panel size [m] or counts along the profile, panels on a circle, and subdivisions of each.
     """
     profile = [(radius, z) for radius, z in profile]
     bottom_radius, bottom_z = profile[-1]
     if bottom_radius > 0:
         profile.append((0.0, bottom_z))
     waterline_radius, _ = profile[0]
+    # The lid closes the waterplane with concentric rings of panels.
     if isinstance(size, Sequence | np.ndarray):
         rings = max(1, around // 8)
     else:
@@ -281,16 +282,16 @@ def barge_mesh(
     Parameters
     ----------
     length, width, draft : float
-        [m]
+        Dimensions of the wetted box [m].
     moonpool : float
         Side of a square moonpool [m], 0 for none.
     cap : float, optional
         Depth of a deck that closes the moonpool [m]. Under little water it needs panels as small as
         the water is thin; at still water (0) it needs none.
     size : float
-        Of the panels [m].
+        Side length of the panels [m].
     refine : int
-        Divides the sides of the panels.
+        Number of parts into which each side of a panel is divided.
     """
     shape = (length / 2, width / 2)
     return HullMesh(

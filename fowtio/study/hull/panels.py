@@ -56,17 +56,17 @@ class HullMesh:
 
 
 def whole(mesh: HullMesh, lid: bool = False) -> np.ndarray:
-    """Return all panels of a hull, copies included.
+    """Return the panels of the whole hull, by mirroring and rotating its symmetric part.
 
     Parameters
     ----------
     lid : bool
-        The panels of the lid instead.
+        Whether to return the panels on the inner waterplane instead of the wetted ones.
 
     Returns
     -------
     (p, 4, 3) array
-        [m]
+        The four corners of each panel [m].
     """
     panels = mesh.lid if lid else mesh.part
     if mesh.symmetry == "none":
@@ -138,7 +138,7 @@ def revolved(
     around : int
         Number of panels on the full circle.
     refine : int
-        Divides the sides of the panels.
+        Factor on the number of panels in each direction.
     centre : (2) array
         x and y of the axis [m].
     sector : (float, float)
@@ -147,7 +147,7 @@ def revolved(
     Returns
     -------
     (p, 4, 3) array
-        [m]
+        The four corners of each panel [m].
     """
     profile = _polyline(corners, size, refine, power)
     horizontal_axes = np.eye(3)[:2]
@@ -164,7 +164,9 @@ def _polyline(
 ) -> np.ndarray:
     """Return points along a polyline, refined where a segment starts at still water.
 
-    The corners and the points are (radius, elevation) [m]. All arguments are as in `revolved`.
+    The corners and the points are (radius, elevation) [m]. `size` is the spacing [m], or the number
+    of intervals on each segment, which `refine` subdivides. A `power` above 1 moves the points
+    towards still water.
     """
     corners = np.asarray(corners, dtype=float)
     pieces = [corners[:1]]
@@ -193,7 +195,7 @@ def lid_disc(
     Parameters
     ----------
     radius : float
-        [m]
+        Radius of the column at the waterline [m].
     rings : int
         Number of panels along the radius.
     around, refine, centre, sector
@@ -202,7 +204,7 @@ def lid_disc(
     Returns
     -------
     (p, 4, 3) array
-        [m]
+        The four corners of each panel [m].
     """
     down = revolved(
         [(radius, 0.0), (0.0, 0.0)],
@@ -225,16 +227,16 @@ def tube(
     side: tuple[float, float] = (0.0, 2 * np.pi),
     trim: Callable[[np.ndarray, np.ndarray], np.ndarray] | None = None,
 ) -> np.ndarray:
-    """Return the open tube of a slender member.
+    """Return the panels of a cylindrical member, without end caps.
 
     Parameters
     ----------
     start, end : (3) array
-        [m]
+        End points of the axis [m].
     radius : float
-        [m]
+        Outer radius [m].
     along, around : int
-        Numbers of panels.
+        Numbers of panels along the axis and around the full circumference.
     side : (float, float)
         Sector of its circumference [rad]: 0 is horizontal to the right of the direction, π/2 the
         upper side.
@@ -246,7 +248,7 @@ def tube(
     Returns
     -------
     (p, 4, 3) array
-        [m]
+        The four corners of each panel [m].
     """
     start, end = np.asarray(start, dtype=float), np.asarray(end, dtype=float)
     length = np.linalg.norm(end - start)
@@ -283,20 +285,20 @@ def box(
     Parameters
     ----------
     half_length, half_width, draft : float
-        [m]
+        Extent of the quarter along x, along y and below still water [m].
     size : float
-        Of the panels [m].
+        Approximate side length of a panel before refinement [m].
     refine : int
-        Divides the sides of the panels.
+        Factor on the number of panels in each direction.
     moonpool : float
-        Its side [m], 0 for none.
+        Side length of the moonpool [m], 0 for none.
     cap : float, optional
         Depth of a deck that closes the moonpool [m].
 
     Returns
     -------
     (p, 4, 3) array
-        [m]
+        The four corners of each panel [m].
     """
     z = -draft * np.linspace(0.0, 1.0, refine * max(3, round(draft / size)) + 1) ** WATERLINE_POWER
     pool = moonpool / 2
@@ -325,7 +327,8 @@ def box_lid(
 ) -> np.ndarray:
     """Return a quarter of the lid of a box barge at still water, without the moonpool.
 
-    Parameters are those of `box`.
+    The lid removes irregular frequencies. Its panels (panels, 4, 3) have sides of about `size` /
+    `refine`, and `moonpool` is the side length of the opening [m].
     """
     pool = moonpool / 2
     x, y = (_with_pool(half, pool, size, refine) for half in (half_length, half_width))
@@ -342,9 +345,9 @@ def mesh_hydrostatics(
     Parameters
     ----------
     density : float
-        Of the water [kg/m³].
+        Water density [kg/m³].
     gravity : float
-        [m/s²]
+        Acceleration of gravity [m/s²].
 
     Returns
     -------

@@ -183,13 +183,7 @@ FILES = Kind(
 
 
 def numbers(unit: str = "") -> Kind:
-    """Several numbers.
-
-    Parameters
-    ----------
-    unit : str
-        Unit in the file; those in `IN_FILES` are converted.
-    """
+    """Return the type of an input that lists numbers in a `unit`, which are converted to SI."""
     one = number(unit)
 
     def read(written: object, folder: Path) -> tuple[float, ...]:
@@ -205,12 +199,9 @@ def numbers(unit: str = "") -> Kind:
 
 
 def opened(read: Callable[[Path], Any], expected: str = FILE.expected) -> Kind:
-    """File that is read together with the one that names it.
+    """Return the type of an input that names a file, and whose value is what `read` makes of it.
 
-    Parameters
-    ----------
-    read : callable
-        Reader of the file; what it raises is reported where the file is named.
+    Errors of `read` are reported at the line that names the file.
     """
     return Kind(
         expected=expected,

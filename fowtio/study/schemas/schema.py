@@ -66,7 +66,7 @@ def entry(name: str, kind: Kind, help: str, default: Any = REQUIRED) -> Any:
 
 
 def entries(declared: type, *, optional: bool = False) -> tuple[Value, ...]:
-    """Values of a file that the fields of a dataclass declare.
+    """Return the definitions of the file inputs that a dataclass declares with `entry` fields.
 
     Parameters
     ----------
@@ -227,7 +227,7 @@ def shipped_files(suffix: str) -> dict[str, Path]:
 
 
 def shipped(name: str | Path, suffix: str, what: str) -> Path:
-    """Path of an input file.
+    """Return the path of a user's input file, or else of the bundled file with that name.
 
     Parameters
     ----------
@@ -338,7 +338,7 @@ def line_of(pattern: str, text: str) -> int | None:
 
 
 def check_mapping(schema: Schema, path: Path, data: Mapping[str, Any], text: str = "") -> Contents:
-    """Contents of a table of a TOML file.
+    """Check and convert the values `data` of a TOML table by a schema.
 
     Parameters
     ----------
@@ -415,7 +415,10 @@ def scan(schema: Schema, lines: Sequence[str], contents: Contents) -> dict[str, 
 
 
 def _headed_table(schema: Schema, cells: Sequence[str]) -> TableSchema | None:
-    """The table of which most words of a line are column names; the others may be misspelt."""
+    """Return the table whose column headings the `cells` of a line are, or None.
+
+    More than half of the cells must match, so that a misspelt heading is still recognised.
+    """
     names = {_column_name(cell) for cell in cells}
 
     def matches(table: TableSchema) -> int:
@@ -476,6 +479,7 @@ def _store_values(
             contents.values[item.key] = tuple(_rows(item, contents, line, written))
         else:
             contents.values[item.key] = _value(item, contents, item.key, line, written)
+            # `cells` records what the user has written, to tell it from an equal default.
             if line and not _is_blank(item, contents, written):
                 contents.cells.add((line, item.key))
 
@@ -525,6 +529,7 @@ def _rows(table: TableSchema, contents: Contents, line: int | None, written: Any
     """
     stated, lines = written or (None, [])
     heading, rows = split_table(lines)
+    # The optional row count above the table is read like any other value.
     size = Value(table.name, table.key, number(whole=True, minimum=0), default=None)
     count = _value(size, contents, table.key, line, stated)
     words = f"table {table.title} has {len(rows)} rows"
@@ -547,6 +552,7 @@ def _rows(table: TableSchema, contents: Contents, line: int | None, written: Any
             cell = unquote(cells[index]) if index < len(header) else None
             row[column.key] = _value(column, contents, table.key, row_line, cell)
             if not _is_blank(column, contents, cell):
+                # This tells a value that the user has written from an equal default.
                 contents.cells.add((row_line, column.key))
         if len(contents.problems) == problems_before:
             yield row | {"line": row_line}
@@ -560,7 +566,11 @@ def _column_name(written: str) -> str:
 def _columns(
     table: TableSchema, contents: Contents, header: Sequence[str], line: int
 ) -> list[tuple[Value, int]]:
-    """Columns of a table with their indices in its rows; none after noting what is wrong."""
+    """Return each column's definition and its index in the `header` at a `line` of the file.
+
+    A misspelt or missing required column is noted in `contents`, and the result is then empty.
+    `table.further` is the type of columns that the user may add, or None if there can be none.
+    """
     indices = {_column_name(name): k for k, name in enumerate(header)}
     columns = {c.name.lower(): c for c in table.columns}
     missing = [c for name, c in columns.items() if name not in indices]

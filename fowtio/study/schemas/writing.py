@@ -70,6 +70,7 @@ class EditedFile:
         self._schema = schema
         self._removed: set[int] = set()
 
+        # `text` is token `index` of a line, and `value` its definition in the schema.
         def rebase_paths(value: Value, line: int, index: int, text: str) -> None:
             is_word = text.lower() in (*contents.blank, *value.kind.options)
             if value.kind.path and not is_word and not is_number(text):
@@ -135,6 +136,8 @@ class EditedFile:
         """Line numbers of a table with its title and comments; empty if the file lacks it."""
         if table.name.lower() not in self._given:
             return range(0)
+        # `_given` holds the first line number of each table, its stated length and its numbered
+        # lines.
         first, (_, lines) = self._given[table.name.lower()]
         last = lines[-1][0] if lines else first
         # Include the rules above. Line numbers count from 1, and lines 1 and 2 head the file.

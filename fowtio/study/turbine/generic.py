@@ -24,6 +24,9 @@ def generic_controller(
 ) -> tuple[RotorController, str]:
     """Return a controller with ROSCO's generic tuning for this floater, and a note on its targets.
 
+    `rotor` holds the study's operating schedule and any tuning targets. The controller that follows
+    this schedule gets new pitch gains, a speed filter and floating feedback.
+
     Raises
     ------
     ModelError

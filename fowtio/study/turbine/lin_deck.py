@@ -138,18 +138,11 @@ def deck_second_order(records: Sequence[Linearisation], path: Path) -> SecondOrd
 
 
 def subtracted_parts(lin_deck: Deck, offset: Sequence[float]) -> tuple[ConstantMatrices, ...]:
-    """Parts of a linearised deck beside its turbine.
+    """Return the terms to subtract from the linearisation of a deck to leave the turbine alone.
 
-    Parameters
-    ----------
-    offset : (6,) sequence
-        Position of the platform at the operating point [m, rad].
-
-    Returns
-    -------
-    tuple of ConstantMatrices
-        Platform, hydrostatics, infinite-frequency added mass, additional springs and dampers,
-        moorings, and what HydroDyn's linearisation adds.
+    They are the platform, hydrostatics, infinite-frequency added mass, additional springs and
+    dampers, moorings, and what HydroDyn's linearisation adds. `offset` (6,) is the position of the
+    platform at the operating point [m, rad].
     """
     platform = lin_deck.elastodyn.structure.platform
     hydrodyn = lin_deck.hydrodyn
@@ -173,7 +166,10 @@ def subtracted_parts(lin_deck: Deck, offset: Sequence[float]) -> tuple[ConstantM
 
 
 def model_parts(model: Model, offset: Sequence[float]) -> tuple[ConstantMatrices, ...]:
-    """Return the `subtracted_parts` of a deck that has the platform and mooring of a model."""
+    """Return the terms of a model's floater and moorings, as a linearisation would contain them.
+
+    Subtracting them leaves the turbine alone. `offset` (6,) is the platform position [m, rad].
+    """
     source = "study"
     return (
         platform_contribution(model.platform, model.gravity, source),

@@ -62,6 +62,8 @@ class LinFiles:
     @cached_property
     def masses(self) -> list[np.ndarray]:
         """The mass matrix of each record; empty if the files do not give it."""
+        # `entry.mass` is the study's MassMatrix. OpenFAST's files give M through the accelerations
+        # per unit of their load inputs, if they have all of these; FAST v7 can write M itself.
         if self.entry.mass == "deck":
             return []
         if self.inputs.complete:
@@ -90,6 +92,7 @@ class LinFiles:
         # The conversion to the model's axes leaves these entries as they were written.
         kept = [k for k, dof in enumerate(dofs) if dof not in PLATFORM_DOFS[3:]]
         values = record.A[np.ix_(np.take(rates, kept), np.take(positions, kept))].ravel()
+        # The file has the least number of decimals that reproduces all of these entries.
         sufficient_decimals = (
             n for n in range(2, 16) if all(float(f"{v:.{n}e}") == v for v in values)
         )

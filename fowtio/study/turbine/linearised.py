@@ -106,6 +106,7 @@ class LinearisedTurbine:
             to_origin = Frame(tuple(-self._known.structure.reference_point)).motion(PLATFORM_DOFS)
             base_modes = replace(base_modes, motion=to_origin @ base_modes.motion)
 
+        # The notes say what the .lin files contain below the tower, and what was subtracted.
         _, below = self._masses
         contents = CONTENTS[below.contents]
         names = "; ".join(part.name for part in removed) or "nothing"
@@ -130,6 +131,7 @@ class LinearisedTurbine:
         linearised = (dof for dof in self._matrices.dofs if dof in derivatives.free_dofs)
         turbine = self._matrices.with_dofs(tuple(linearised))
 
+        # Errors name the inputs to set: `advice` takes those of OpenFAST, then those of FAST v7.
         needed = {
             "a turning rotor with a free generator": turbine.rotor_speed
             and GENERATOR in turbine.dofs,
@@ -183,7 +185,7 @@ class LinearisedTurbine:
 
     @cached_property
     def _derivatives(self) -> Derivatives:
-        """The derivatives of the azimuth average, after a check of the locked platform motions.
+        """The azimuth-averaged linearisation in the non-rotating frame, with six platform DOFs.
 
         Surge and pitch must be free in wind, and locked rotations must be near zero.
         """
@@ -207,9 +209,10 @@ class LinearisedTurbine:
 
     @cached_property
     def _file_masses(self) -> list[np.ndarray]:
-        """The mass matrices of the records; empty if those of the study are to be used."""
+        """The mass matrix in the .lin file of each azimuth; empty if the study's is to be used."""
         files = self.files
-        # Load inputs give only combinations of the equations of flexible blades.
+        # A mass matrix that is derived from the load inputs (`inputs.complete`) mixes the equations
+        # of the blade modes. With tower and blade modes, ElastoDyn's data are therefore preferred.
         replaceable = self._known.elastodyn is not None and files.entry.mass == "auto"
         if replaceable and files.inputs.complete and files.inputs.modes and self._blades.any():
             return []
@@ -234,7 +237,11 @@ class LinearisedTurbine:
 
     @cached_property
     def _masses(self) -> tuple[Separation, Below]:
-        """A first separation, with the turbine's expected mass, and the masses below the tower."""
+        """A first split of the mass between turbine and support, and the masses below the tower.
+
+        The turbine has the mass that is expected from the study's data (`_known`). The support has
+        the rest of the files' mass matrix or, without one, the candidate that fits best.
+        """
         files = self._derivatives
         dofs = files.rigid_dofs
         rigid_count = len(files.rigid_dofs)
@@ -277,9 +284,11 @@ class LinearisedTurbine:
 
     @cached_property
     def _possible_masses(self) -> list[Below]:
-        """The candidates for the masses below the tower; the first two are "turbine" and "dry".
+        """The mass matrices that the .lin files may contain below the tower.
 
-        They come from the floater, from files at lower wind speeds, and from ElastoDyn's platform.
+        The first is none ("turbine"), and the second a platform without added mass ("dry"). They
+        come from the study's floater, from files at lower wind speeds, and from ElastoDyn's
+        platform.
         """
         platform_part, *others = self._parts
         added = sum((part.mass for part in others), np.zeros((6, 6)))
@@ -296,6 +305,7 @@ class LinearisedTurbine:
 
         If it contains a platform, the result also becomes a candidate for further wind speeds.
         """
+        # The candidates are no mass, a platform alone ("dry"), and one with added mass ("system").
         turbine_alone, dry, *_ = self._possible_masses
         if support[0, 0] < MAX_MISFIT * turbine_mass:  # rounding errors, or a yaw inertia alone
             return turbine_alone._replace(added=support)
@@ -317,12 +327,12 @@ class LinearisedTurbine:
     def _best_mass(self, alone: Separation) -> Below:
         """Return the masses below the tower that best balance the inertia as the tower bends.
 
-        `alone` is the separation without a support. Unless the fore-aft loads at the tower base are
-        outputs, a poor fit gives a warning or a ValueError.
+        `alone` holds the linearisation with no mass below the tower. Unless the fore-aft loads at
+        the tower base are outputs (`measured`), a poor fit gives a warning or a ValueError.
         """
         files = self.files
         point = self._derivatives.point[:6]
-        if not files.inputs.modes:
+        if not files.inputs.modes:  # the tower is rigid
             return self._stated_mass()
 
         def misfit(below: Below) -> float:
@@ -352,7 +362,11 @@ class LinearisedTurbine:
         return below
 
     def _stated_mass(self) -> Below:
-        """Return the masses below a rigid tower, which the accelerations do not reveal."""
+        """Return the masses below a rigid tower, which the accelerations do not reveal.
+
+        The column Contents of the study selects them. With moorings in the files, or with "auto"
+        and a known deck (`certain`), the modules decide: "system" has added mass, "dry" has none.
+        """
         wanted = self.files.entry.contents
         if self.files.moored or (self.candidates.certain and wanted == "auto"):
             wanted = "system" if self.files.links("HydroDyn", FAST7) else "dry"
@@ -367,7 +381,10 @@ class LinearisedTurbine:
 
     @cached_property
     def _separation(self) -> Separation:
-        """The separation of turbine and support, with the turbine's mass fitted to the files."""
+        """The linearisation with its mass split between turbine and support (platform and water).
+
+        The turbine's mass is fitted to the .lin files, starting from that of the study's turbine.
+        """
         expected, _ = self._masses
         fitted = expected.with_fitted_mass()
         rigid_count = len(self._derivatives.rigid_dofs)
@@ -405,6 +422,8 @@ class LinearisedTurbine:
         """
         separated = self._separation
         files = self._derivatives
+        # The derivatives of the generalised forces (rows) with respect to displacements, velocities
+        # and inputs (columns). The rows of locked motions are set to zero.
         forces = separated.forces * files.free[:, None]
         controls = None
         if files.input_point(PITCH) is not None:
@@ -425,7 +444,10 @@ class LinearisedTurbine:
         )
 
     def _inertia_pitch_derivative(self) -> np.ndarray:
-        """Return (∂M/∂θ) a (dofs,), the change of the inertia forces with the blade pitch θ."""
+        """Return (∂M/∂θ) a (dofs,), the change of the inertia forces with the blade pitch θ.
+
+        M is the mass matrix, and a holds the accelerations at the operating point.
+        """
         files = self._derivatives
         known = self._known
         if not (self._blades_accelerate and self._has_blade_masses):
@@ -442,7 +464,7 @@ class LinearisedTurbine:
 
     @cached_property
     def _damping(self) -> np.ndarray:
-        """The damping (dofs, dofs) of the turbine alone."""
+        """The damping (dofs, dofs) of the turbine, without that of the support below the tower."""
         files = self._derivatives
         separated = self._separation
         damping = np.array(self._unseparated.damping)
@@ -468,6 +490,7 @@ class LinearisedTurbine:
             # Fore-aft damping is nearly symmetric.
             damping[modes, _SURGE_AND_PITCH] = damping[_SURGE_AND_PITCH, modes].T
         elif files.is_supported and not separated.measured[files.free[:6]].all():
+            # The rows whose tower-base load is no output still contain the support's damping.
             damping[:6, :6] -= separated.unmeasured(self._support_damping())
         return damping * np.outer(files.free, files.free)
 
@@ -511,12 +534,14 @@ class LinearisedTurbine:
             for count in range(len(terms), -1, -1)
             for some in combinations(terms, count)
         ]
+        # If the floater is that of the deck that made the files, they contain all of its terms.
         if self.candidates.certain and declared is None and not files.links(FAST7):
             return sums[0]
 
         total = self._unseparated.damping[:6, :6]
         free = self._derivatives.free[:6]
         for damping in [*self.candidates.damping, *sums] if declared is None else [declared]:
+            # Rows whose tower-base load is an output are already free of the support's damping.
             rest = total - separated.unmeasured(damping)
             thrust_slope = self._gust_force[0] or rest[0, 0]
             if separation.is_rotor_damping(rest, thrust_slope, self._known.local.hub_height, free):
@@ -548,7 +573,10 @@ class LinearisedTurbine:
 
     @cached_property
     def _mean_loads(self) -> MeanLoads:
-        """The sources of the mean loads; without a wind input, the damping gives the wind force."""
+        """The data from which the mean thrust, torque and generalised forces are found.
+
+        If the wind speed is no input of the .lin files, the surge damping gives the wind force.
+        """
         wind_force = self._unseparated.wind_force
         if self._derivatives.input_point(WIND) is None:
             wind_force = self._damping[:, 0]  # moving upwind is the same as more wind
@@ -571,8 +599,9 @@ class LinearisedTurbine:
         point = self._derivatives.point[:6]
         gravity = self._known.structure.gravity
         # A weight is -g times the heave column of a mass matrix.
-        if not self._derivatives.is_supported:
+        if not self._derivatives.is_supported:  # the platform falls freely
             return -gravity * self._separation.support_mass[:, 2]
+        # The study's floater applies only if the files contain a whole floater or are of its deck.
         if below.contents != "system" and not self.candidates.certain:
             return None
         platform, *others = self._parts
@@ -585,6 +614,8 @@ class LinearisedTurbine:
         loads = self._mean_loads
         files = self._derivatives
         surge, roll = 0, 3
+        # The modelled loads are linear in thrust and torque. `loads.balance` holds the loads that
+        # the equation of motion of the platform requires, and `balanced` marks the reliable ones.
         constant, per_thrust, per_torque = loads.model.T
         balanced = np.zeros(6, bool)
         if files.wind_speed == 0:
@@ -615,7 +646,11 @@ class LinearisedTurbine:
         return loads.force(thrust, torque, balanced), thrust, torque
 
     def _balanced_components(self) -> np.ndarray:
-        """Return whether the support's equation of motion gives each mean load (6,) reliably."""
+        """Return a mask (6,) of the mean turbine loads that the platform's force balance gives.
+
+        These loads are `loads.balance`. They are trusted if the floater is that of the linearised
+        deck (`certain`) or falls freely; otherwise only in surge and pitch, after a check.
+        """
         loads = self._mean_loads
         files = self._derivatives
         surge, heave, pitch = 0, 2, 4
@@ -654,7 +689,10 @@ class LinearisedTurbine:
 
     @cached_property
     def _about_reference_point(self) -> TurbineMatrices:
-        """The turbine with all six platform motions, in the coordinates of the files."""
+        """The turbine's matrices and mean loads about ElastoDyn's platform reference point.
+
+        The DOFs begin with the six platform motions and the tower modes (together `rigid_dofs`).
+        """
         loads = self._mean_loads
         separated = self._separation
         files = self._derivatives
@@ -685,6 +723,7 @@ class LinearisedTurbine:
         turbine = self._about_reference_point
         if self.by_blades and files.wind_speed:
             turbine = self._with_blade_inputs(turbine)
+        # Move the origin from the platform reference point to the still-water level.
         turbine = replace(mounted(turbine, self._to_still_water), frame=Frame())
         if files.wind_speed:  # before the blade modes are condensed, since they respond to these
             turbine, _ = with_gradients(turbine, self._known.structure, files.wind_speed)
@@ -697,7 +736,11 @@ class LinearisedTurbine:
         return turbine.with_dofs(tuple(dof for dof in files.dofs if dof not in held))
 
     def _with_blade_inputs(self, turbine: TurbineMatrices) -> TurbineMatrices:
-        """Take the wind gradients and the rotational sampling from the blade node inputs."""
+        """Return the turbine with its response to a wind that varies over the rotor disk.
+
+        The forces of wind gradients and the rotational sampling follow from the wind velocities at
+        the blade nodes, which are inputs of the .lin files.
+        """
         files = self._derivatives
         separated = self._separation
         # The inputs give accelerations; the mass of turbine and support turns them into forces.
@@ -717,7 +760,11 @@ class LinearisedTurbine:
 
     @cached_property
     def _support_stiffness(self) -> np.ndarray:
-        """The stiffness (6, 6) of the support, with the error of ElastoDyn's rotation step."""
+        """The stiffness (6, 6) of the support: that in the .lin files less that of the turbine.
+
+        The support is all that lies below the tower. The result keeps the error that ElastoDyn's
+        finite perturbation of the rotations causes. Rows and columns of locked motions are zero.
+        """
         files = self._derivatives
         separated = self._separation
         total = self._total_resistance(files.accelerations[:, :6])
@@ -737,7 +784,7 @@ class LinearisedTurbine:
     @cached_property
     def _hull_modes(self) -> BaseModes | None:
         """The modes of SubDyn's hull about the reference point, if the files determine them."""
-        record = self._elastic_record
+        record = self._elastic_record  # the azimuth average with SubDyn's states, if there are any
         if record is None or not self._derivatives.free.all():
             return None
         _, below = self._masses
@@ -746,7 +793,10 @@ class LinearisedTurbine:
         return hull_modes(record, self._separation.mass, self._separation.support_mass)
 
     def _eigenvalue_notes(self) -> Iterator[str | Alert]:
-        """Yield how well turbine and removed support together give the files' eigenvalues."""
+        """Check that turbine and support, joined again, have the eigenvalues of the .lin files.
+
+        The support is what was removed below the tower. Yields a note, or a warning if they differ.
+        """
         files = self._derivatives
         turbine = turbine_contribution(self._about_reference_point)
         support = ConstantMatrices(
@@ -757,6 +807,7 @@ class LinearisedTurbine:
             stiffness=self._support_stiffness,
         )
         parts, dofs, record = [turbine, support], files.free_dofs, files.record
+        # With SubDyn's states in the files, the elastic modes of the hull are included.
         if (hull := self._hull_modes) and self._elastic_record:
             parts = [replace(turbine, **hull.base.equations(turbine)), support, hull.matrices]
             dofs += hull.base.modes
@@ -778,7 +829,11 @@ class LinearisedTurbine:
         )
 
     def _floater_alerts(self) -> Iterator[Alert]:
-        """Compare the stiffness that was removed from a whole floater with its replacement."""
+        """Warn if the stiffness of the study's floater differs from that in the .lin files.
+
+        The former (`_parts`) replaces the latter. No check is needed if the floater is `certain` to
+        be that of the deck that made the files.
+        """
         if not self.files.moored or self.candidates.certain:
             return
         replacement = np.sum([np.diag(part.stiffness) for part in self._parts], axis=0)
@@ -827,7 +882,10 @@ class LinearisedTurbine:
             )
 
     def _removed_parts(self) -> tuple[ConstantMatrices, ...]:
-        """Return the parts that were found below the tower, for reports."""
+        """Return the matrices that were subtracted from the .lin files to leave the turbine alone.
+
+        They are only reported. The contents "system" mean that a whole floater was linearised.
+        """
         _, below = self._masses
         free = self._derivatives.free[:6]
         restoring = "supporting springs"

@@ -47,7 +47,11 @@ INERTIA_RTOL = 0.1  # it changes the frequency of the speed loop by 5 %
 def with_turbine(
     model: Model, study: Study, deck: Deck | None, known: KnownTurbine, files: Sequence[LinFiles]
 ) -> tuple[Model, list[str | Alert]]:
-    """Return a model with the turbine of a study, and notes on what could not be read."""
+    """Return a model with the turbine of a study, and notes on what could not be read.
+
+    `known` is the turbine's structure, and `files` are the .lin files of each wind speed. The model
+    gets a turbine of tabulated matrices, one with held speed and pitch, or a controlled one.
+    """
     if study.thrust_table:
         model = replace(model, thrust_table=read_rotor_table(study.thrust_table))
     if study.rotor and study.rotor.path:
@@ -100,6 +104,7 @@ def with_turbine(
         control_step=_control_step(deck) if deck else ControlledTurbine.control_step,
     )
     if model.aerodynamics is None and rotors:
+        # A remainder is the linearised turbine less the thrust and torque of the simulated rotor.
         pairs = zip(in_wind, rotors, strict=True)
         remainders = [
             replace(point, matrices=rotor.remainder(torque_ratio)) for point, rotor in pairs
@@ -175,7 +180,10 @@ def _linearised(
 def _candidates(
     files: LinFiles, deck: Deck | None, of_study: Candidates
 ) -> tuple[Candidates, list[str | Alert]]:
-    """Return the parts of the deck that made some files, or else those of the study, with notes."""
+    """Return the turbine and floater that some .lin files are expected to contain, with notes.
+
+    They are those of the deck that made the files, if it is known, and otherwise `of_study`.
+    """
     path = files.entry.deck
     notes = list[str | Alert]()
     if path is None and deck is not None and (path := deck_beside(files.entry.files[0])):
@@ -196,9 +204,10 @@ def _common_rotor_dofs(model: Model, points: Sequence[TurbinePoint]) -> list[str
 
 
 def _drivetrain(study: Study, rotors: Sequence[FreeRotor]) -> Drivetrain:
-    """Return a drivetrain with ROSCO's gear ratio, whose generator has the rotor's inertia too.
+    """Return the drivetrain of a study without ElastoDyn's file, with ROSCO's gear ratio.
 
-    The inertia is that of the first linearisation in wind.
+    The first linearisation in wind gives the inertia of rotor and generator together, all of which
+    is assigned to the generator.
     """
     assert study.parts.controller is not None
     if not rotors:
@@ -257,6 +266,7 @@ def _controller(
     # The study names no controller, so its deck or its RotorTable gives the operation.
     if deck is None:
         return None, None
+    # `study.wind_speeds` are those at which the study gives matrices of the turbine.
     servodyn = None if study.wind_speeds else deck.servodyn
     condition = deck.condition
     gear_ratio = read_input(deck.elastodyn.path).number("GBRatio", 1.0)

@@ -91,10 +91,15 @@ class KnownTurbine:
     def mass(
         self, dofs: Sequence[str], point: np.ndarray, azimuth: float = 0.0, pitch: float = 0.0
     ) -> np.ndarray:
-        """Return the mass matrix (q, q) about the reference point at an operating point (q,)."""
+        """Return the turbine's mass matrix (dofs, dofs) about the platform's reference point.
+
+        `point` holds the displacements of the `dofs`, `azimuth` the rotor's position [rad], and
+        `pitch` the blade pitch [rad].
+        """
         mass = elastodyn_mass(self.local, dofs, point, azimuth, pitch)
         if self.residual is None:
             return mass
+        # Add what the fitted masses miss of the linearised mass matrix, rotated with the platform.
         turn = platform_rotation(dofs, rotation(point[3:6]))
         return mass + turn @ reindex(self.residual, self.dofs, tuple(dofs), 0, 1) @ turn.T
 
@@ -163,7 +168,11 @@ def tower_alerts(files: LinFiles, turbine: TurbineMatrices, known: KnownTurbine)
 
 
 def possible_masses(files: LinFiles, platform: np.ndarray, added: np.ndarray) -> list[Below]:
-    """Return what files may contain below the tower, given a platform and its added mass (6, 6)."""
+    """Return the candidates for the mass that linearisation files contain below the tower.
+
+    This is nothing ("turbine"), the `platform` ("dry"), or the platform with an added mass
+    ("system"): the one found in the files, or the study's `added`. All matrices are (6, 6).
+    """
     zero = np.zeros((6, 6))
     candidates = [Below("turbine", zero, zero), Below("dry", platform, zero)]
     added_in_files = files.inputs.added_mass
@@ -175,7 +184,7 @@ def possible_masses(files: LinFiles, platform: np.ndarray, added: np.ndarray) ->
 
 
 def missing_turbine_inputs(study: Study, files: Sequence[LinFiles]) -> Iterator[Problem]:
-    """Yield what keeps the linearisations of a study without a deck from giving the turbine."""
+    """Yield the inputs that are missing to identify the turbine from linearisation files alone."""
     without_deck = [row for row in files if row.entry.deck is None]
     yield from _missing_columns(study, without_deck)
     if study.parts.elastodyn or len(without_deck) < len(files):
@@ -209,7 +218,11 @@ def missing_turbine_inputs(study: Study, files: Sequence[LinFiles]) -> Iterator[
 
 
 def _missing_columns(study: Study, files: Sequence[LinFiles]) -> Iterator[Problem]:
-    """Yield the columns of table LINEARISATIONS that files with a rigid tower cannot do without."""
+    """Yield a problem for each Contents or LinDamping that table LINEARISATIONS needs but lacks.
+
+    Only files without tower modes can need them, and only if they lack a platform motion or a load
+    input that gives the mass matrix (they are not `complete`).
+    """
     parked = any(row.entry.wind_speed == 0 for row in files)
     for row in (row for row in files if not (row.inputs.modes or row.inputs.complete)):
         entry = row.entry
@@ -226,9 +239,10 @@ def _missing_columns(study: Study, files: Sequence[LinFiles]) -> Iterator[Proble
 def identified_structure(
     study: Study, files: Sequence[LinFiles], platform: RigidBody, added: np.ndarray, gravity: float
 ) -> KnownTurbine:
-    """Return the equivalent structure of files for which `missing_turbine_inputs` yields nothing.
+    """Fit the masses of a turbine to the mass matrix of its linearisation files.
 
     The platform and its added mass (6, 6) about the origin are subtracted if the files have them.
+    The files must have passed `missing_turbine_inputs`.
 
     Raises
     ------
@@ -240,6 +254,7 @@ def identified_structure(
     inputs = reference.inputs
     geometry = _geometry(study, reference)
     point = geometry.pop("reference_point")
+    # Heights are measured from the reference point during the fit, and shifted back afterwards.
     massless = _raised(TurbineGeometry(**geometry).structure(gravity), -point[2])
 
     # Subtract the platform, with all masses about the reference point.
@@ -327,8 +342,10 @@ def _turbine_mass(
     reason = f"the remaining {tonnes_left:.4g} t do not have the mass distribution of a turbine"
 
     for below in (candidate.mass(inputs.point) for candidate in candidates):
+        # Rotate the rest upright, and complete the rows of locked motions by symmetry.
         mass = by_symmetry(turn.T @ (files.mass - below) @ turn, free, bare)
         error = np.nan_to_num(np.abs(mass[_FORE_AFT] / above[_FORE_AFT] - 1).max())
+        # After a moderate error the tower-base loads are used; a large one means another platform.
         if TOWER_BASE_RTOL < error < ANOTHER_PLATFORM:
             mass[:6, :6] = by_symmetry(np.nan_to_num(above), np.isfinite(np.diag(above)), bare)
         if not is_turbine_mass(mass, tower.top_height):

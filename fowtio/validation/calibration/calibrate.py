@@ -310,4 +310,5 @@ def _changes(
             else ()
         )
         for old, new in pairs:
+            # `old` is channel, quantity, unit, reference value and the prediction before the fit.
             yield Change(title, row.use, *old, new.model)

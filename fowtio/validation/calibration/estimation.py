@@ -87,6 +87,8 @@ def estimate(
         return np.column_stack(slopes)
 
     def with_prior(u: np.ndarray) -> np.ndarray:
+        # A weak pull towards the start decides what the data leave open. The constant residual
+        # _OFFSET turns the solver's relative tolerance on χ² into an absolute one.
         return np.concatenate([residuals_at(*u), (u - prior) / PRIOR, [_OFFSET]])
 
     # The solver gets v = u + 1, because its first trust radius is the norm of the start.
@@ -109,6 +111,7 @@ def estimate(
     if np.sum(with_prior(u) ** 2) > np.sum(with_prior(stepped) ** 2):
         u = stepped
 
+    # A parameter that hardly changes the residuals returns to its start value.
     effective = np.linalg.norm(jacobian, axis=0) * np.maximum(u, 1) > NO_EFFECT
     u = np.where(effective, u, prior)
     jacobian = jacobian * effective
@@ -119,6 +122,7 @@ def estimate(
     inside_bounds = (u > lower) & (u < upper)
     freedom = len(misfit) - int(np.linalg.matrix_rank(jacobian * inside_bounds, NO_EFFECT))
 
+    # A confidence interval ends where χ² has risen by this much above its minimum.
     allowed_rise = chi2.ppf(LEVEL, 1) * max(chi_square / max(freedom, 1), 1.0)
     to_ends = [_profile(jacobian, misfit, limits - u, k, allowed_rise) for k in range(len(u))]
     covariance = np.linalg.inv(solution.jac.T @ solution.jac)

@@ -92,8 +92,9 @@ class RecordObservation:
     def channels(self) -> list[str]:
         """The platform motions to fit.
 
-        A motion is left out if it is small beside its main component in the records or in the
-        prediction, or if the study gives it no tolerance of σ or RAO.
+        A motion is left out if it is small beside the main component of its vector, such as sway
+        beside surge, in the records or before the fit (`initial`). So is a motion for which the
+        study gives no tolerance of σ or RAO.
         """
         predicted = self.initial.statistics
         small = set()
@@ -108,7 +109,10 @@ class RecordObservation:
 
     @cached_property
     def _reported(self) -> list[str]:
-        """All platform motions that are not negligible: those not fitted can become worse."""
+        """The platform motions to report: those fitted, and all others that are not negligible.
+
+        The fit can make the others worse. `initial` is the result before the fit.
+        """
         names = [name for name in PLATFORM if name in self.records.names]
         model = dict(zip(self.initial.statistics.names, self.initial.statistics.std, strict=True))
         std = {
@@ -119,7 +123,10 @@ class RecordObservation:
         return [name for name in names if name in self.channels or (name, "std") not in small]
 
     def residuals(self, operating_points: OperatingPoints) -> np.ndarray:
-        """Return the errors of σ in all bands over their standard errors."""
+        """Return the residuals of the fit: model less recorded σ, over its standard error.
+
+        There is one for each channel and frequency band. `bands` holds masks (bands, frequencies).
+        """
         (result,) = solve_cases(operating_points, [self.case])
         errors = []
         for name, (bands, recorded_std, sampling_variance) in self._targets.items():
@@ -154,6 +161,7 @@ class RecordObservation:
                 model = np.interp(self._first_wave, result.omega, np.cumsum(parts) - parts / 2)
                 yield Statistic(name, "low-frequency σ", unit, np.sqrt(slow), np.sqrt(model))
 
+            # The datum is the value at rest that was added to zeroed records; otherwise it is zero.
             datum = self.records.datum[self.records.names.index(name)]
             mean = np.concatenate(series).mean() - datum
             if mean**2 > variance / 16 and self.reference.zero != MEAN_REMOVED:
@@ -201,6 +209,7 @@ class RecordObservation:
 
         squared_rao = np.interp(self._omega, result.omega, squared_rao, right=0.0)
         rest = np.interp(self._omega, result.omega, rest, right=0.0)
+        # `_waves` holds the variance of the recorded elevation in each frequency bin.
         spacing = self._omega[1]
         return np.array([squared_rao * self._waves, rest * spacing])
 

@@ -46,7 +46,11 @@ class FittedCoefficient:
     def of(
         cls, row: Coefficient, initial: float, estimate: ParameterEstimate, k: int
     ) -> FittedCoefficient:
-        """Return parameter k of an estimate, rounded to the five digits of the study file."""
+        """Return parameter k of an estimate, rounded to the five digits of the study file.
+
+        If the confidence interval reaches the coefficient's minimum, the data give only an upper
+        limit. If it reaches the maximum, the coefficient is unidentified.
+        """
         low, high = estimate.interval[k].tolist()
         status = UPPER_LIMIT if np.isclose(low, row.minimum, atol=0) else IDENTIFIED
         return cls(
@@ -127,6 +131,7 @@ class Calibration:
     @property
     def fitted_cases(self) -> list[Case]:
         """The calibration cases with the checks of σ, period and damping of the fitted channels."""
+        # The evidence has one case with its checks for each reference and decay test of the study.
         evidence = self.validation.evidence
         cases = []
         for k, names in self.fitted_channels.items():

@@ -127,6 +127,7 @@ def _cases(sources: Sequence[ComparedSource], wanted: str | None) -> list[CaseCo
     They are matched by name: the `wanted` one, or else all shared names. If a source has no names
     or none is shared, each source gives the load case with the most similar sea and wind.
     """
+    # A "side" holds the results of one source in one load case.
     with_names = [s for s in sources if s.named_cases]
     shared = [
         side.case

@@ -85,6 +85,7 @@ def case_table(
     for figure in figures:
         for name in channels or case.shared:
             unit, factor = display_unit(units[name])
+            # `case.sides` holds the results of each source in this load case.
             values = [side.value(name, figure) for side in case.sides]
             shown = [None if v is None else v * factor for v in values]
             std = (case.sides[0].value(name, "std") or 0.0) * factor

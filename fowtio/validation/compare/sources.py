@@ -200,7 +200,11 @@ def model_in_conditions(
 
 
 def _of_results(data: xr.Dataset, label: str, path: Path, kind: str) -> ComparedSource:
-    """Return the load cases of a dataset of fowtio."""
+    """Prepare a results dataset of fowtio for a comparison, with one `Side` for each load case.
+
+    `kind` describes the source in words. The natural periods are those of the first operating
+    point.
+    """
     periods = _periods(data, point=0)
     sides = tuple(_of_case(data.sel(case=name), label) for name in data.case.values)
     return ComparedSource(

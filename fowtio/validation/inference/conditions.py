@@ -82,6 +82,7 @@ class WindOfRecord:
     def is_like(self, other: WindOfRecord) -> bool:
         """Whether both can be seeds of one wind."""
         scatter = _MEAN_WIND_SCATTER if self.std else 0.0
+        # Less `excess`, these are the means of the whole records, including their transients.
         speeds = self.speed - self.excess, other.speed - other.excess
         return (
             isclose(*speeds, rel_tol=_ROUNDING, abs_tol=scatter)
@@ -146,7 +147,8 @@ class RecordConditions:
     def has_setup_of(self, other: RecordConditions) -> bool:
         """Whether both runs can have differed in their waves and wind alone.
 
-        Two responses to the same waves and wind come from different models or conditions.
+        `excitation` is a checksum of the recorded waves and wind. If it is equal, the runs are not
+        two seeds, so their models or conditions must differ. `switches` are modules and DOFs.
         """
         return (
             (self.parked, self.current) == (other.parked, other.current)

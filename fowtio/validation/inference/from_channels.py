@@ -57,7 +57,7 @@ Channels = Mapping[str, np.ndarray]
 
 
 def channel_conditions(record: Record, model: Model, discard: float | None) -> RecordConditions:
-    """Return the conditions of a record with the `TELLING_CHANNELS`.
+    """Infer the sea, wind and rotor state of a record from its channels (`TELLING_CHANNELS`).
 
     `discard` [s] replaces the default transient.
 
@@ -160,6 +160,7 @@ def _infer_wind(channels: Channels, record: Record, origins: dict[str, str]) -> 
     is_steady = along.std() < _STEADY * along.mean()
     if is_steady:
         return WindOfRecord(speed=along.mean(), heading=heading)
+    # The mean of the whole record is closer to the wind speed for which the field was generated.
     whole = record.values[WIND] + 1j * record.values.get(WIND_Y, 0.0)
     excess = along.mean() - abs(whole.mean())
     return WindOfRecord(speed=along.mean(), excess=excess, std=along.std(), heading=heading)

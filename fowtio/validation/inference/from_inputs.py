@@ -44,7 +44,11 @@ _DOFS = (
 
 
 def with_inputs(conditions: RecordConditions, primary: Path, model: Model) -> RecordConditions:
-    """Replace the conditions of the channels by those of a deck, unless they contradict them."""
+    """Replace the conditions inferred from a record's channels by those of its OpenFAST deck.
+
+    `primary` is the .fst file. A part of the deck that cannot be read, or that contradicts the
+    record, is skipped with a remark.
+    """
     parts = {"waves": _with_sea, "wind": _with_wind, "rotor": _with_rotor, "model": _with_switches}
     for subject, with_part in parts.items():
         try:
@@ -73,6 +77,7 @@ def _with_sea(conditions: RecordConditions, primary: Path, model: Model) -> Reco
     )
     probe = water.input.number("WaveElevxi", 0.0), water.input.number("WaveElevyi", 0.0)
     conditions = replace(conditions, probe=probe)
+    # `released` names the channel of a free decay, and is cleared if the record cannot be one.
     if water.current and not water.current.still:
         conditions = replace(conditions, released="")  # the floater drifts to its mean position
     if water.sea is None:  # the waves came from a routine, or from a file that is missing
@@ -80,6 +85,7 @@ def _with_sea(conditions: RecordConditions, primary: Path, model: Model) -> Reco
 
     sea = replace(_described([water.sea, *water.more_seas], model.time_scale), deck=primary)
     if recorded is not None and conditions.origins["waves"] == CHANNELS:
+        # `scatter` is the relative difference in wave height that two seeds can have.
         allowed = max(_SEA_MISMATCH, 1.5 * recorded.scatter)
         pairs = (sea.height, recorded.height), (sea.period, recorded.period)
         if not all(isclose(*pair, rel_tol=allowed) for pair in pairs):
@@ -165,6 +171,7 @@ def _with_wind(conditions: RecordConditions, primary: Path, model: Model) -> Rec
     wind = WindOfRecord(
         speed=hub.speed, std=hub.std, heading=hub.heading, shear=hub.shear, field=field
     )
+    # `released` names the channel of a free decay. A record in wind does not count as one.
     released = "" if wind.speed else conditions.released
     conditions = replace(conditions, wind=wind, released=released)
     return _mark_from_inputs(conditions, "wind", "wind direction", "wind shear")
@@ -180,11 +187,12 @@ def _with_direction(
     """
     if conditions.origins["wind direction"] == CHANNELS:
         return replace(conditions, wind=recorded)
-    share = abs(np.cos(heading))
-    if share < 0.5:
+    cosine = abs(np.cos(heading))
+    if cosine < 0.5:
         return replace(conditions, wind=None)
+    # `excess` is the mean speed after the transient less that of the whole record.
     wind = replace(
-        recorded, speed=recorded.speed / share, excess=recorded.excess / share, heading=heading
+        recorded, speed=recorded.speed / cosine, excess=recorded.excess / cosine, heading=heading
     )
     return _mark_from_inputs(replace(conditions, wind=wind), "wind direction")
 
@@ -192,7 +200,8 @@ def _with_direction(
 def _with_rotor(conditions: RecordConditions, primary: Path, model: Model) -> RecordConditions:
     """Complete nacelle yaw, rotor state and blade pitch from the deck `primary`.
 
-    The channels take precedence, because a controller can keep the rotor feathered.
+    What was inferred from the recorded channels (origin CHANNELS) takes precedence, because a
+    controller can keep the rotor feathered.
     """
     turbine = read_deck_condition(primary)
     origins = conditions.origins

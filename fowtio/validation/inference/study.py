@@ -95,7 +95,7 @@ class InferredCase:
 
     @property
     def origins(self) -> dict[str, str]:
-        """Where each condition that affects this load case comes from."""
+        """The source of each relevant condition by name: input files, channels or an assumption."""
         without_effect = []
         if self.sea.kind == STILL:
             without_effect += ["wave heading", "wave spreading"]
@@ -134,7 +134,7 @@ def infer_study(
     discard: float | None = None,
     tolerance: float = Reference.tolerance,
 ) -> InferredStudy:
-    """Write a study with the model of another and the load cases of records into a folder.
+    """Write a study into a folder, with the model of `original` and load cases from time series.
 
     Parameters
     ----------
@@ -221,7 +221,11 @@ def _cases(records: Sequence[RecordConditions]) -> list[InferredCase]:
 
 
 def _merged(groups: list[list[RecordConditions]], share: float) -> list[list[RecordConditions]]:
-    """Join groups with one set-up if at least a share of the pairs of their records are alike."""
+    """Join the groups of records that appear to be seeds of the same load case.
+
+    All their runs must differ in waves and wind alone (`has_setup_of`). In at least the fraction
+    `share` of the pairs of records, these must differ only by sampling scatter (`is_like`).
+    """
     merged: list[list[RecordConditions]] = []
     for group in groups:
         for earlier in merged:
@@ -247,6 +251,7 @@ def _case(records: Sequence[RecordConditions]) -> InferredCase:
     )
 
     parked = records[0].parked
+    # `released` is the displaced channel of a free decay, such as PtfmHeave.
     if records[0].released:
         name = f"decay {records[0].released.removeprefix('Ptfm')}"
     elif wind.speed:
@@ -273,6 +278,7 @@ def _study_text(
     original: Study, cases: Sequence[InferredCase], folder: Path, tolerance: float
 ) -> str:
     """Return the text of a study in `folder` with the original model and the inferred cases."""
+    # A record with a `released` channel is a free decay. A sea with a `band` is white noise.
     stationary = [case for case in cases if not case.records[0].released]
     decays = [case.records[0] for case in cases if case.records[0].released]
     band = next((case.sea.band for case in stationary if case.sea.band), None)
@@ -291,6 +297,7 @@ def _study_text(
     if original.path == original.deck:  # a deck alone, without a study file to edit
         values["deck"] = relative_path(original.path, folder)
         return text_by_schema(STUDY_FILE, original.title, values)
+    # Replace the load cases and references of the original file, but keep its table CHANNELS.
     file = EditedFile(STUDY_FILE, original.path, folder)
     for item in (load_cases.LOAD_CASES, *load_cases.NOISE_BAND, *REFERENCE_TABLES):
         if item.key != "channels":
@@ -335,6 +342,7 @@ def _wind_columns(case: InferredCase) -> dict[str, Any]:
         row["shear"] = wind.shear
     if parked is not None:
         row["turbine"] = "idling" if parked.idling and wind.speed else "parked"
+        # In calm air, an assumed pitch is not written, so the rotor stands as in the deck.
         if wind.speed or "blade pitch" not in case.assumptions:
             row["blade_pitch"] = parked.blade_pitch
             row["azimuth"] = parked.azimuth

@@ -447,9 +447,10 @@ def _in_all(
 def _moving(
     std: dict[str, float], data: dict[str, list[np.ndarray]], units: Mapping[str, str]
 ) -> list[str]:
-    """Return the channels that move; sway in head waves does not.
+    """Return the channels whose σ is not negligible, as that of sway is in head waves.
 
-    Those of the rotor are compared with their means, others with the largest of their unit.
+    The σ of a rotor channel is compared with its mean, and any other with the largest σ of the same
+    unit. `data` holds, by channel, the time series of each record.
     """
     size: dict[str, float] = {}  # by unit, and by name for the channels of the rotor
     for name, value in std.items():

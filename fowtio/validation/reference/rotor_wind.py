@@ -45,8 +45,9 @@ def recorded_winds(
 ) -> tuple[list[dict[str, Any]], str] | None:
     """Return the wind of each record as attributes of `Realisation`, and where it comes from.
 
-    Blade elements sample the wind fields. Without them a controlled rotor takes the
-    `recorded_rotor_wind`. The result is None if the wind is unknown.
+    `fields` has the wind file of each record, which a turbine with blade elements samples directly.
+    Otherwise a controlled rotor gets the rotor-effective wind, and σ of the wind `within` its disk.
+    The result is None if the wind is unknown.
     """
     if fields and point.system.linear_turbine.turbulence is not None:
         fields_and_starts = (
@@ -87,7 +88,7 @@ def recorded_rotor_wind(
     Parameters
     ----------
     point : OperatingPoint
-        In closed loop.
+        The operating point, which must have a controller.
     fields : sequence of Path
         TurbSim's wind field of each record, which is taken instead.
 
@@ -181,6 +182,8 @@ def _wind_of_load(
     """
     turbine, in_wind = point.controlled, point.rotor_in_wind
     assert turbine is not None
+    # The factors on thrust and wind adapt the table of the upright, rigid rotor to the mean state
+    # of the turbine. They are divided out here, because the table is used in reverse.
     if kind == "thrust":
         speed, pitch, thrust = rotor
         rotor = (speed, pitch, thrust / in_wind.thrust_factor)
@@ -225,6 +228,7 @@ def _blade_velocity(point: OperatingPoint, records: Records, k: int) -> np.ndarr
     It is that of the hub, and that of the flapping blades where the record has the thrust.
     """
     dofs = point.system.dofs
+    # Each degree of freedom is recovered as a linear combination (row) of the recorded channels.
     rows = zip(dofs, motion_from_channels(point.outputs, dofs, records.names), strict=True)
     motions = {dof: records.channels[k] @ row for dof, row in rows if row.any()}
     if not motions or point.system.rotor is None:
@@ -297,6 +301,8 @@ def _over_rotor(
     """
     count = len(hub)
     omega = fourier.harmonics(count, step)[1:]  # without the mean
+    # The coherence with the hub decays exponentially with the radius. It is averaged along the
+    # blade with the weight of each element; `rotor.step` is a length, not a time step.
     weights = rotor.weight * rotor.step / (rotor.weight @ rotor.step)
     coherence = np.exp(-np.outer(coherence_rate(wind, omega), rotor.radius)) @ weights
     collective, _, _ = rotor_spectra(wind, rotor, omega)

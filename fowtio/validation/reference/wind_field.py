@@ -24,12 +24,12 @@ def wind_over_rotor(
     time : (t,) array
         Times in the field, which repeats after its end [s]. The nearest sample is taken.
     azimuth : (t,) array
-        Of the first blade at these times [rad].
+        Azimuth of the first blade at these times [rad].
 
     Returns
     -------
     (t,) array
-        [m/s]
+        Rotor-effective wind speed [m/s].
     """
     angle = azimuth[:, None] + even_angles(rotor.blades)
     up, sideways = rotor.radius * np.stack([np.cos(angle), np.sin(angle)])[..., None]
@@ -61,9 +61,9 @@ def start_in_field(
     Returns
     -------
     start : float
-        [s]
+        Time in the field at the first sample of the record [s].
     correlation : float
-        Of both winds at the hub, 0 without that of the record.
+        Correlation coefficient of the hub winds of field and record; 0 if `hub` is None.
     """
     if hub is None:
         return field.lead, 0.0

@@ -91,6 +91,7 @@ def check_constant(
     `small` holds the (channel, quantity) pairs that are not evaluated.
     """
     findings = []
+    # `datum` is the model's value at rest, which was added to a record with zeroed sensors.
     for name, mean, std, datum in records.at_rest:
         k = predicted.index(name)
         expected, unit = predicted.std[k], predicted.units[k]
@@ -298,6 +299,7 @@ class _Alignment:
         length_scale = time_scale**2  # Froude scaling
         k = wavenumber(omega, hydro.depth, hydro.gravity)
 
+        # The agreement is the mean absolute correlation; a shift must raise it by `BETTER`.
         unshifted = correlation.sum(axis=0).real
         agreement = np.abs(unshifted).mean()
         self.delay, with_delay = _best(correlation, omega, SHIFTS * time_scale)
@@ -320,7 +322,8 @@ class _Alignment:
         else:
             phase = np.zeros_like(omega)
         self.score = (correlation * np.exp(1j * phase)[:, None]).sum(axis=0).real
-        # The wave channel belongs to the record if any response follows it.
+        # The wave channel belongs to the record if any response follows it. `fraction` is the share
+        # of each channel's variance that is coherent with the waves.
         self.belongs = self.fraction.max() > 0.35 and np.abs(self.score).max() > 0.5
 
         if np.any((unshifted > IN_PHASE) & (self.score < unshifted - BETTER)):
@@ -328,12 +331,15 @@ class _Alignment:
             self.is_late = self.is_away = False
             self.score = unshifted
 
-        # A shift is proven only if the channels that follow the waves agree without it.
+        # A shift is proven only if, once corrected, the wave-driven channels match the model.
         following = np.abs(self.score[self.fraction >= self.fraction.max() / 2])
         self.agrees = len(following) > 0 and np.median(following) > AGREES
 
     def finding(self, file: str) -> ChannelFinding | None:
-        """The finding on waves and time axis of the record, None without any."""
+        """Report a wrong wave channel, a time shift or a distant wave probe; None without any.
+
+        `fraction` is the share of each channel's variance that is coherent with the recorded waves.
+        """
         # A record that follows its own waves but not the model proves no fault of the data.
         if self.fraction.max() > COHERENT and not self.agrees:
             return None

@@ -124,9 +124,10 @@ class Replay:
 
 
 def replay_waves(model: TransferModel, records: Records, reference: Estimate) -> Replay:
-    """Replay the records of one long-crested sea without wind, by the linear transfer functions.
+    """Return the model's linear response to the recorded waves of a long-crested sea without wind.
 
-    `reference` holds the spectra that were estimated from the records.
+    `reference` holds the spectra that were estimated from the records. The model's `incoherent`
+    spectra are not linear in the waves: they stem from quadratic drag, slow drift and the rotor.
     """
     smoothed, unsmoothed, incoherent_rao = _rao(model)
     frequency = reference.frequency
@@ -136,6 +137,7 @@ def replay_waves(model: TransferModel, records: Records, reference: Estimate) ->
     ).input_spectrum[:, None]
     usable = (frequency >= model.band[0] / 3) & np.isfinite(smoothed).all(axis=1)
     spectrum = np.where(usable[:, None], np.nan_to_num(smoothed) ** 2 * waves, 0.0)
+    # The RAOs include the incoherent response only where the waves have energy; this is the rest.
     outside_variance = (model.incoherent - model.incoherent_in_waves).sum(axis=0) * model.spacing
 
     to_wave = model.to_wave[model.main_heading]
@@ -150,6 +152,7 @@ def replay_waves(model: TransferModel, records: Records, reference: Estimate) ->
         )
 
     same_waves = response(series)
+    # Repeating the replay after random earlier waves shows the effect of the unknown initial state.
     random = np.random.default_rng(0)
     other_starts = [_after_random_waves(model, records, random) for _ in range(OTHER_STARTS)]
 
@@ -159,6 +162,7 @@ def replay_waves(model: TransferModel, records: Records, reference: Estimate) ->
         + model.incoherent
     )
     std = np.sqrt(spectrum.sum(axis=0) * frequency[1] + outside_variance)
+    # If the records have a thrust, the model's means are shifted to agree with its mean.
     wind_change = _mean_wind_change(model, records)
     mean = model.mean_with(model.point.system.wind_force * wind_change, wind_change)
     return Replay(
@@ -213,6 +217,8 @@ def replay_simulated(
     statistics = replace(of_all(by_record, model.names), mean=np.mean(means, axis=0))
     spectra = estimate(records.cut_waves, series, records.step, model.segment)
 
+    # These are the response spectra due to waves and wind. `of_cross_wind` is that due to all wind
+    # inputs other than the rotor-effective speed.
     of_waves, of_wind = model.response_spectra(_recorded_waves(model, reference))
     # The simulation draws at random what the records do not determine: the wind inputs that were
     # not recorded, unless there is a wind field, and the waves if they have several headings.
@@ -262,7 +268,8 @@ def _statistics(
     record resolves; its square replaces the zeroth spectral moment.
     """
     predicted = model.prediction.statistics.select(model.names)
-    # The rotor harmonics are taken out of the spectrum, and added below as periodic loads.
+    # The spectral lines of the rotor harmonics are taken out, and added below as periodic loads.
+    # The random remainder is converted to (channels, frequencies) per rad/s.
     random = np.maximum(spectrum - model.lines, 0.0).T / (2 * np.pi)
     omega = 2 * np.pi * model.frequency
     shape = predicted.skewness, predicted.kurtosis
@@ -276,6 +283,7 @@ def _statistics(
         shape=shape,
     )
     statistics = with_periodic(statistics, model.periodic)
+    # Correct Dirlik's DEL to that of a time series synthesised from spectrum and harmonics.
     factor = range_factor(
         random, omega, statistics.exponent, model.periodic, statistics.nonlinearity
     )
@@ -284,15 +292,19 @@ def _statistics(
 
 
 def wind_of_thrust(model: TransferModel, records: Records) -> tuple[list[dict[str, Any]], str]:
-    """Return the `recorded_winds` of a rotor at constant speed and pitch, from thrust and motion.
+    """Infer the rotor-effective wind of each record from its thrust, at constant speed and pitch.
 
     With the model's thrust per wind speed k and the velocity v of the hub, the thrust is
     F = F0 + k (u - v), so that u = (F - F0) / k + v.
 
     The wind stays unknown when the records have no thrust or no surge, and for a parked turbine:
     the wind drives it by the drag of its tower too, which the thrust does not hold.
+
+    As in `recorded_winds`, the results are the wind attributes of a `Realisation` for each record,
+    and a description of their source.
     """
     turbine = model.point.turbine
+    # k is the wind force per m/s, projected on a unit surge in the turbine's own frame.
     thrust_per_speed = float(
         turbine.wind_force @ turbine.frame.inverse.motion(turbine.dofs, ["surge"])[:, 0]
     )
@@ -304,6 +316,7 @@ def wind_of_thrust(model: TransferModel, records: Records) -> tuple[list[dict[st
 
     mean_wind = model.point.wind_speed + _mean_wind_change(model, records)
     cut_off = THRUST_TOP / model.time_scale
+    # `arms` is the displacement of the hub per unit of each recorded channel.
     arms = model.point.hub_displacement(model.prediction.model.structure, records.names)
     winds = []
     for thrust, channels in zip(records.thrust, records.channels, strict=True):
@@ -390,7 +403,11 @@ def _driven(
 def _after_random_waves(
     model: TransferModel, records: Records, random: np.random.Generator
 ) -> list[np.ndarray]:
-    """Return the linear response (samples, channels) to each record after other, random waves."""
+    """Return the linear response (samples, channels) to each wave record, with a random past.
+
+    The waves before a record are unknown. Here a random sea precedes it, of at least MEMORY seconds
+    at full scale, which shows how much the initial state affects the response.
+    """
     step = records.step
     heading = model.main_heading
     # This filter turns white noise of unit variance, whose spectrum is 2 Δt, into the sea state.
@@ -427,6 +444,7 @@ def _mean_wind_change(model: TransferModel, records: Records) -> float:
     column = records.names.index("PtfmPitch")
     pitch = np.mean([c[:, column].mean() for c in records.cut_channels])
     thrust = np.mean([t.mean() for t in records.cut(records.thrust)])
+    # The thrust acts along the shaft; shaft tilt and platform pitch give its horizontal part.
     thrust *= np.cos(model.prediction.model.structure.rotor.tilt - pitch)
     # The mooring force is minus the model's mean load, so the sum is the load that the model lacks.
     wind_load = thrust + point.turbine.tower_drag

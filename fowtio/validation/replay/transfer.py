@@ -176,6 +176,7 @@ class TransferModel:
         """
         outputs = about_mean(self.point.outputs.select(self.names), self.response)
         offset = np.linalg.solve(self.point.mean.stiffness, force)
+        # `position` and `wind` are the derivatives of the channels by displacement and by wind.
         return self.mean + outputs.position @ offset + outputs.wind[:, 0] * wind
 
     def std(self, spectrum: np.ndarray) -> np.ndarray:
@@ -199,7 +200,7 @@ def transfer_model(
     Parameters
     ----------
     names : sequence of str
-        Channels (c).
+        Names of the channels to compare.
     segment, step : float
         Segment length and time step of the spectral estimate [s].
     """
@@ -281,15 +282,15 @@ def interpolated(values: np.ndarray, omega: np.ndarray, frequency: np.ndarray) -
 
     Parameters
     ----------
-    values : (..., n, c) array
-    omega : (n,) array
+    values : (..., frequencies, channels) array
+    omega : (frequencies,) array
         Angular frequencies of the values [rad/s].
-    frequency : (k,) array
+    frequency : (wanted,) array
         Frequencies wanted [Hz].
 
     Returns
     -------
-    (..., k, c) array
+    (..., wanted, channels) array
     """
     return interpolate(2 * np.pi * frequency, omega, values, axis=-2)
 

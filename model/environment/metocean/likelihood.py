@@ -72,7 +72,8 @@ class Likelihood:
             [(name, k) not in form.fixed and name != "location" for name, k in keys]
         )
 
-        # These parameters have the coordinates (value, slope, c3) at the middle of `given`.
+        # In c1 + c2 g(x; c3), c1 and c2 can be huge and almost cancel. Where all three are free,
+        # the optimiser's coordinates are instead value, slope and c3 at the median of `given`.
         partly_fixed = {name for name, _ in form.fixed}
         self.centred = [
             name
@@ -84,7 +85,11 @@ class Likelihood:
     def _change_coordinates(
         self, values: ArrayLike, change: Callable[[str, NDArray, float], NDArray]
     ) -> NDArray:
-        """Convert coefficients to coordinates with `_to_middle`, or back with `_from_middle`."""
+        """Convert coefficients to coordinates with `_to_middle`, or back with `_from_middle`.
+
+        For the `centred` parameters c1 + c2 g(x; c3), the optimiser's coordinates are value, slope
+        and c3 at the median of x, `middle`. The other parameters keep their coefficients.
+        """
         converted = np.array(values, dtype=float)
         for name in self.centred:
             part = self.slices[name]
@@ -92,7 +97,11 @@ class Likelihood:
         return converted
 
     def parameters(self, coordinates: NDArray) -> dict[str, NDArray]:
-        """Return the distribution's parameters by name, at every state, for some coordinates."""
+        """Return the distribution's parameters by name, at every observed sea state.
+
+        `coordinates` are the optimiser's unknowns: the coefficients of each dependence function or,
+        for the `centred` ones, value, slope and exponent at the median (`middle`) of `given`.
+        """
         parameters = {}
         for name, part in self.slices.items():
             kind = self.form.forms[name]
@@ -113,7 +122,9 @@ class Likelihood:
     def scores(self, coordinates: NDArray) -> NDArray:
         """Return the gradient (states, optimised coordinates) of each state's log-likelihood.
 
-        By the chain rule, it is the score of a parameter times the gradient of that parameter.
+        The states are the observed sea states, and the coordinates the optimiser's unknowns. The
+        chain rule gives ∂ ln f / ∂parameter times ∂parameter / ∂coordinate. A `centred` parameter
+        has as coordinates its value, slope and exponent at the median (`middle`) of `given`.
         """
         parameter_scores = family_score(self.form.family, self.x, self.parameters(coordinates))
         scores = np.empty((len(self.x), len(self.coordinates)))
@@ -163,7 +174,7 @@ class Likelihood:
             damping = max(damping / 6, 1e-10)
 
     def variable(self, coordinates: NDArray | None = None) -> Variable:
-        """Return the distribution at some coordinates.
+        """Return the distribution for some values of the optimiser's unknowns, `coordinates`.
 
         The default is the present ones, which have the largest likelihood after `maximise`.
         """
@@ -208,7 +219,10 @@ class Likelihood:
         return variables
 
     def _curvature(self) -> NDArray:
-        """Return minus the Hessian of the log-likelihood, by central differences."""
+        """Return minus the Hessian of the log-likelihood, by central differences.
+
+        `scores` are the gradients for each observed sea state, in the `optimised` unknowns.
+        """
 
         def gradient(index: int, shift: float) -> NDArray:
             shifted = self.coordinates.copy()

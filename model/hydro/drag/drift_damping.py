@@ -189,8 +189,10 @@ class DriftDrag:
     def transfer(self) -> np.ndarray:
         """The QTF (..., waves, waves, dofs) of the drag [N/m², N m/m²].
 
-        T(ω, ω') = Σ force (W(ω) g(ω') + W*(ω') g*(ω)) over the groups, where W is `waves` and g is
-        `slow`.
+        T(ω, ω') = Σ force (W(ω) g(ω') + W*(ω') g*(ω)) over the groups of drag elements. W is
+        `waves`, the relative velocity per wave amplitude. g is `slow`, the factor due to the
+        slow-drift velocity; see `drag_in_groups`. Both are (..., groups, waves), and `force` is
+        (..., groups, dofs).
         """
         slow_force = self.slow[..., None] * self.force[..., None, :]
         count, dofs = slow_force.shape[-2:]
@@ -205,7 +207,10 @@ class DriftDrag:
         return np.flatnonzero(size > _MIN_FRACTION * largest_of_kind(size))
 
     def at(self, omega: np.ndarray) -> DriftDrag:
-        """Return the drag interpolated to other wave frequencies [rad/s]; zero beyond its own."""
+        """Return the drag interpolated to other wave frequencies [rad/s]; zero beyond its own.
+
+        `waves` and `slow` are the two factors of its QTF, on evenly spaced frequencies.
+        """
         lowest = self.omega[..., :1]
         step = self.omega[..., 1:2] - lowest
         last = self.omega.shape[-1] - 1
@@ -285,7 +290,8 @@ def drag_at_surface(drift: SlowDrift, rates: PlatformRates) -> DriftDrag:
     d_slope = (stepped_slope - slope) / (STEP * np.maximum(std, _MIN_STD)[..., None] ** 2)
     cross_covariance = (velocity * elevation.conj()).real @ surface.variance[..., None]
 
-    # Each member gives two groups, for u η and for u². A product a b has W = a and g = b* / 4.
+    # Each member gives two terms, u η and u². `DriftDrag` stores the QTF of a product a b as
+    # `waves` = a and `slow` = b* / 4, at the few frequencies of `drift`.
     velocity = np.take_along_axis(velocity, surface.indices[:, None], axis=-1)
     elevation = np.take_along_axis(elevation, surface.indices[:, None], axis=-1)
     return DriftDrag(
@@ -304,7 +310,7 @@ def drag_in_groups(
     receptance: np.ndarray,
     asymmetric: bool,
 ) -> DriftDrag:
-    """Return what drag in wave groups adds to the second-order forces.
+    """Return the QTF that drag adds because it damps the slow drift most in groups of high waves.
 
     With the transfer functions W of the relative velocity w in the waves and V of the slow one v,
 
@@ -356,6 +362,7 @@ def drag_in_groups(
     mobility = _difference_mobility(drift, rates.omega, receptance[:, dofs[:, None], dofs])
     weight = 2 * drift.variance[:, None].astype(np.float32) * wave_velocity.conj()  # 2 S W* dω
     for _ in range(_ROUNDS):
+        # Indices: sea state s, DOFs a and b, and the wave frequencies i and j.
         platform_velocity = np.einsum("sabij,sijb->sija", mobility, driving_qtf + drag.transfer)
         integral = weight @ platform_velocity.reshape(items, waves, waves * len(dofs))
         # The water has no slow velocity, so V is minus the velocity of the elements.

@@ -229,6 +229,7 @@ class _QuadraticDrag(NonlinearForce):
         relative -= levers.added_velocity(self.filter)
 
         squares = _signed_squares(relative, self.elements.one_sided[design])
+        # `steady` is the drag of the current alone, which the static equilibrium already has.
         force = self._force(squares) - self.steady
         force += reindex(levers.added_moment(squares), _ROTATIONS, self.drag.dofs)
         force += self.quadratic.force(record.series(velocity).T).T
@@ -377,7 +378,11 @@ class _CubicDrag(LinearisedForce):
         )
 
     def update(self, motion: Motion, coefficients: _CubicCoefficients | None) -> _CubicCoefficients:
-        """Return the third-order terms of a motion; only the first call groups the elements."""
+        """Return the cubic terms of the drag for a motion.
+
+        The first call groups the elements with similar velocities. `self.transfer` is the drag's
+        high-pass filter. The linear coefficients are kept for the test of convergence.
+        """
         filtered = self.drag.filtered(motion)
         rates = _platform_rates(self.problem, filtered)
         groups = (
@@ -567,7 +572,12 @@ class _SplashZone(LinearisedForce):
         self.waves = np.stack(waves, axis=1)
 
     def terms(self, coefficients: np.ndarray) -> LinearTerms:
-        """Split the force of the relative motion into damping, stiffness and wave excitation."""
+        """Split the force of the relative motion into damping, stiffness and wave excitation.
+
+        `coefficients` (cases, 6, 3 × elements + 1) are the platform force per relative velocity,
+        per relative wave elevation, and the mean force. `surface.motion` and `surface.rise` give
+        the elements' motion along the drag directions and upwards, per platform motion.
+        """
         linear, mean_force = coefficients[..., :-1], coefficients[..., -1]
         per_velocity, per_elevation = np.split(linear, [len(self.surface.motion)], axis=-1)
         stiffness = per_elevation @ self.surface.rise
@@ -580,7 +590,11 @@ class _SplashZone(LinearisedForce):
         )
 
     def update(self, motion: Motion, coefficients: np.ndarray | None) -> np.ndarray:
-        """Return the linear coefficients and the mean force for the motion due to the waves."""
+        """Linearise the drag above still water for the wave-induced part of a motion.
+
+        The result (cases, 6, 3 × elements + 1) is the platform force per relative velocity
+        (two for each element), per relative wave elevation, and the mean force.
+        """
         surface = self.surface
         unit_waves = self.waves.reshape(len(self.waves), -1)
 
@@ -594,7 +608,8 @@ class _SplashZone(LinearisedForce):
         relative = water - np.hstack([member_velocity, member_rise])
         velocity, elevation = np.hsplit(relative, [len(surface.motion)])
 
-        # The scale for a regular wave must not change the covariance of velocity and elevation.
+        # In a regular wave, `scale` gives the equivalent Gaussian velocity; otherwise it is 1. The
+        # elevation is divided by it, so that the covariance of the two stays the same.
         velocity = velocity * self.scale
         elevation = elevation / self.scale
 

@@ -19,6 +19,11 @@ class RotatedLevers:
     """The drag elements of a platform in a record of its roll, pitch and yaw (times, 3) [rad]."""
 
     def __init__(self, members: DragMembers, record: PeriodicRecord, angles: NDArray) -> None:
+        """Prepare the rotation of the drag elements by roll, pitch and yaw (times, 3) [rad].
+
+        The lever of an element is its position from the platform's origin. It has drag in two
+        directions, so `products` and the drag `factors` have two rows for each element.
+        """
         self.record = record
         self.angles = angles
         self.displacement = attitude(angles) - np.eye(3)  # (times, 3, 3), per metre of a lever
@@ -34,6 +39,7 @@ class RotatedLevers:
         the angles θ and the lever r. It passes a filter with the `transfer` (frequencies, 1).
         """
         record = self.record
+        # `displacement` is R - I, and `products` holds each drag direction times rᵀ, flattened.
         beyond_linear = record.amplitudes((self.displacement - skew(self.angles)).reshape(-1, 9))
         rate = record.series(transfer * record.rate(beyond_linear))
         return rate.astype(np.float32) @ self.products.T
@@ -44,5 +50,6 @@ class RotatedLevers:
         The drag F is K times the `squares` |u| u (times, 2 × elements) [m²/s²].
         """
         # With Σ F rᵀ over the elements, the moment is a sum of cross products of matrix columns.
+        # `products` holds each drag direction times rᵀ, and `displacement` is R - I.
         force_by_lever = (squares @ (self.factors * self.products)).reshape(-1, 3, 3)
         return np.cross(self.displacement, force_by_lever, axis=1).sum(axis=2)

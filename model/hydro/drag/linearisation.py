@@ -105,7 +105,8 @@ class DragElements:
         """
         water = np.ascontiguousarray(self.water[..., ::step])
         designs, distinct, headings, frequencies = water.shape
-        # The real matrix `selection` expands the distinct velocities, viewed as pairs of reals.
+        # Elements with the same water velocity share one entry, which `selection` copies to each
+        # with its sign. The matrix is real, so the velocities pass as (Re, Im) pairs.
         along = self.selection.T @ as_real(water.reshape(designs, distinct, headings * frequencies))
         return along.view(water.dtype).reshape(
             designs, self.selection.shape[1], headings, frequencies
@@ -353,6 +354,9 @@ def _water_covariance(elements: DragElements, variance: np.ndarray) -> np.ndarra
 
     It is the sum of Re(u_a u_b*) in unit waves times the `variance` (items, headings, frequencies)
     of the wave elevation [m²].
+
+    Items are sea states or designs. Elements with the same water velocity share one entry of
+    `flat_water`, which `selection` copies with its sign to their two resisted directions.
     """
     items = len(variance)
     designs, count = elements.factor.shape
@@ -439,6 +443,7 @@ def damping_and_force(
     if not problem.waves_drive:
         return damping, None
 
+    # Only distinct water velocities are stored; `selection` sums the elements that share each.
     water = as_real(elements.flat_water)
     per_distinct_velocity = force_per_velocity.astype(water.dtype) @ elements.selection.T
     wave_force = (per_distinct_velocity @ water).view(elements.water.dtype)
@@ -449,6 +454,8 @@ def drag_coefficients(
     problem: DragProblem, rate_covariance: np.ndarray, wave_rate: np.ndarray
 ) -> np.ndarray:
     """Return the equivalent linear drag coefficients for the velocities of a response.
+
+    Items are the sea states or designs of a batch, and K is the factor in the drag K |u| u.
 
     Parameters
     ----------
@@ -473,6 +480,7 @@ def drag_coefficients(
     variance = np.abs((motion @ rate_covariance * motion).sum(axis=-1))
     speeds = np.sqrt(8 / np.pi * variance)
     if problem.harmonic:
+        # A harmonic velocity of amplitude a has the coefficient 8 a / (3π) instead.
         speeds *= HARMONIC**0.5
     return np.concatenate([linear, speeds], axis=1)
 
@@ -518,6 +526,9 @@ def _body_water_covariance(elements: DragElements, wave_rate: np.ndarray) -> np.
 
     `wave_rate` (items, dofs, headings, frequencies) is the body's velocity in unit waves times the
     variance of the elevation.
+
+    Items are sea states or designs. `flat_water` has only the distinct water velocities, which
+    `selection` expands to the two resisted directions of each element.
     """
     items, dofs = wave_rate.shape[:2]
     # Σ Re(a b*) is a real dot product of (Re, Im) pairs.
@@ -539,6 +550,7 @@ def _linear_coefficients(problem: DragProblem, covariance: np.ndarray) -> np.nda
     """
     elements = problem.elements
     if problem.harmonic:
+        # This factor turns Borgman's √(8/π) σ into the 8 a / (3π) of a harmonic amplitude a.
         covariance = HARMONIC * covariance
     if problem.model == "global":
         return _global_coefficients(elements, covariance)

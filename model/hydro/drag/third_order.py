@@ -139,7 +139,10 @@ class LagGrid:
     """
 
     def __init__(self, omega: np.ndarray, step: np.ndarray) -> None:
-        """Prepare the transforms for frequencies [rad/s] and a lag `step` (items,) [s]."""
+        """Prepare Fourier transforms between spectra at omega [rad/s] and functions of a time lag.
+
+        Each item of the batch, a sea state or design, has its own `step` (items,) between lags [s].
+        """
         self.step = step.astype(_Real)
         self.width = integration_weights(omega).astype(_Real)
         items = len(step)
@@ -237,8 +240,12 @@ def _merge_into_groups(
 ) -> tuple[np.ndarray, ...]:
     """Replace drag elements with correlated velocities by one equivalent element for each group.
 
-    `covariance` (items, elements, 2, 2) is that of the relative velocities [m²/s²]. The results are
-    the fields `force`, `quadratic`, `motion` and `water` of `ElementGroups`.
+    `covariance` (items, elements, 2, 2) is that of the relative velocities u [m²/s²] in each
+    element's two directions of drag. The items are sea states or designs.
+
+    Three results are (items, groups, dofs): the platform force per |u| u, the force q per
+    (u² / σ² - 1), and the group's velocity per platform velocity. The last is the water velocity
+    (items, groups, headings, frequencies) per metre of wave amplitude.
     """
     items, dofs, headings, frequencies = rates.waves.shape
     if not covariance.shape[1]:  # no drag elements
@@ -263,6 +270,8 @@ def _merge_into_groups(
     force = group_factor[..., None] * group_motion
 
     # The water velocity of a group is the same weighted mean over its elements.
+    # `elements` stores each distinct water velocity once, and `selection` maps the weights to
+    # these.
     per_direction = np.stack([weights * cos[:, None], weights * sin[:, None]], axis=-1)
     per_distinct = (per_direction.reshape(items, groups, -1) @ elements.selection.T).astype(_Real)
     distinct_water = elements.flat_water.astype(_Complex, copy=False).view(_Real)
@@ -270,7 +279,7 @@ def _merge_into_groups(
     water = water.reshape(items, groups, *elements.water.shape[2:])
 
     second_order = np.zeros_like(force)
-    if elements.asymmetric:
+    if elements.asymmetric:  # in a current, or with one-sided plates
         # Price's theorem: q = σ² ∂(mean drag)/∂σ², here by a forward difference.
         change = elements.mean_force((1 + STEP) * covariance) - elements.mean_force(covariance)
         in_group = (weights != 0).repeat(2, axis=2)
@@ -289,7 +298,7 @@ def third_order_terms(
         kernel of the memory force:          -18 c3² f σ σ' y ρ²,
         covariance of the incoherent force:  6 c3² f σ² f' σ'² ρ³ + 2 q q' ρ².
 
-    The module's docstring derives these terms and gives the sources.
+    Here c3 is the third Hermite coefficient of |u| u, and q is the quadratic term of the drag.
 
     Parameters
     ----------
@@ -412,7 +421,7 @@ def _kernels(
 
 
 def _cross_spectra(groups: ElementGroups, rates: PlatformRates) -> np.ndarray:
-    """Return the cross spectra of the groups' relative velocities, times the band widths.
+    """Return the cross spectra of the relative velocities of drag groups, times the band widths.
 
     For groups k and j it is Σ u_k u_j* over the wave headings, plus T_k S T_jᵀ with their motions T
     and the cross spectra S of the platform velocities due to other inputs. The result
@@ -424,6 +433,7 @@ def _cross_spectra(groups: ElementGroups, rates: PlatformRates) -> np.ndarray:
 
     group_with_platform = None  # T S
     if np.any(rates.others):
+        # A real matrix multiplies complex values faster through their view as (Re, Im) pairs.
         others = np.ascontiguousarray(rates.others, _Complex).view(_Real)
         product = groups.motion @ others.reshape(items, others.shape[1], -1)
         group_with_platform = product.reshape(items, count, -1, 2 * frequencies)
@@ -467,6 +477,8 @@ def _relative_in_waves(motion: np.ndarray, water: np.ndarray, rates: PlatformRat
     items, dofs, headings, frequencies = rates.waves.shape
     platform = np.ascontiguousarray(rates.waves, _Complex)
     platform = platform.reshape(items, dofs, headings * frequencies)
+    # Both velocities are scaled so that their squared modulus is the variance in a frequency band.
+    # The real `motion` multiplies the complex values faster through their view as (Re, Im) pairs.
     relative = water * rates.amplitude[:, None].astype(_Real, copy=False)
     relative -= (motion.astype(_Real) @ platform.view(_Real)).view(_Complex).reshape(relative.shape)
     return relative
@@ -493,6 +505,7 @@ def _correlations(
     (items, elements) and the `motion` (items, elements, dofs). Only some frequencies are used.
     """
     rates = rates.every(_THIN)
+    # The water velocities alternate between the two directions of drag of each element.
     resisted = elements.water_along(_THIN)
     water = (
         cos.astype(_Real)[..., None, None] * resisted[:, ::2]
@@ -503,7 +516,7 @@ def _correlations(
     # Σ Re(u u'*) over the bands is a real dot product of (Re, Im) pairs.
     real_pairs = velocity.reshape(*cos.shape, -1).view(_Real)
     covariance = real_pairs @ real_pairs.mT
-    if np.any(rates.others):
+    if np.any(rates.others):  # platform velocities due to wind and other inputs than waves
         covariance += motion @ rates.others.sum(axis=-1).real @ motion.mT
     std = np.sqrt(np.maximum(np.diagonal(covariance, axis1=1, axis2=2), _TINY))
     return covariance / std[:, :, None] / std[:, None]
@@ -551,11 +564,12 @@ def _group_weights(
 def _lag_step(rates: PlatformRates, motion: np.ndarray, in_waves: np.ndarray) -> np.ndarray:
     """Return the time step (items,) [s] that resolves the relative velocities of all groups.
 
-    The groups have the `motion` (items, groups, dofs), and the velocities `in_waves`
-    (items, groups, headings, frequencies).
+    Each group of drag elements has a velocity `motion` (items, groups, dofs) per platform velocity,
+    and the relative velocity `in_waves` (items, groups, headings, frequencies). The items are sea
+    states or designs.
     """
     variance = (in_waves.real**2 + in_waves.imag**2).sum(axis=2)  # of each group in each band
-    if np.any(rates.others):
+    if np.any(rates.others):  # platform velocities due to wind and other inputs than waves
         dof_pairs = (motion[..., None] * motion[:, :, None]).reshape(*motion.shape[:2], -1)
         variance += dof_pairs @ rates.others.real.reshape(len(dof_pairs), -1, len(rates.omega))
 

@@ -41,6 +41,7 @@ def drag_members(members: Members, density: float) -> DragMembers:
     for joint in members.joints:
         if not joint.drag:
             continue
+        # The sum of π R² times the outward normal over the ends of all members at the joint.
         area_vector = joint.outward(power=2, potential=True)
         area = np.linalg.norm(area_vector)
         if area > 1e-9:
@@ -114,6 +115,9 @@ def _faces(
     """Yield flat faces as drag elements: their unfiltered part and, if any, the filtered one.
 
     The faces have a `position` (faces, 3) [m], one unit `normal` and a drag `factor` K [kg/m] each.
+
+    With a cut-off frequency, `face` splits K between the relative velocity itself and its high-pass
+    filtered value, as HydroDyn's AxVnCOff and AxFDLoFSc do.
     """
     ones = np.ones(len(factor))
     if face.cutoff > 0:

@@ -63,18 +63,20 @@ def inertia_elements(
     The density is in kg/m³ and gravity in m/s². Strips are at most a sixth of the length scale [m]
     long, by default that of the members. They also end at any `nodes` (nodes, 3) on their axis.
     """
-    floating = members.floating
-    if not floating:
+    morison_members = members.floating
+    if not morison_members:
         return None
 
     # A joint has loads only if it is submerged and has an exposed area.
     joints = [
         joint for joint in members.joints if joint.position[2] <= 0 and joint.outward(power=2).any()
     ]
-    strips = [_wetted_strips(m, length_scale or members.length_scale, nodes) for m in floating]
+    strips = [
+        _wetted_strips(m, length_scale or members.length_scale, nodes) for m in morison_members
+    ]
     elements = _joined([*strips, *map(_joint, joints)])
 
-    buoyant = [part for m in floating if m.buoyancy.any() for part in _buoyant(m)]
+    buoyant = [part for m in morison_members if m.buoyancy.any() for part in _buoyant(m)]
     volume, centre, stiffness = buoyancy(buoyant, density=density, gravity=gravity)
     return InertiaElements(
         position=elements.position,
@@ -83,7 +85,7 @@ def inertia_elements(
         diffracting=density * elements.diffracting if elements.diffracting.any() else None,
         diffraction_radius=members.diffraction_diameter / 2,
         pressure_area=elements.pressure_area,
-        names=Members(floating).names,
+        names=Members(morison_members).names,
         volume=volume,
         centre=centre,
         stiffness=stiffness,
@@ -112,8 +114,8 @@ def meeting_ends(
 def drift_members(members: Members, hydro: HydroCoefficients) -> DriftMembers | None:
     """Return the members for second-order forces, or None if they do not make up the hull.
 
-    The added mass is that of `in_ideal_flow` with half spheres on free ends, scaled in each
-    direction to the added mass of the hull in long waves.
+    Each section has its two-dimensional added mass in ideal flow, and each free end that of a half
+    sphere. The total is scaled in each direction to the added mass of the hull in long waves.
     """
     ideal = [in_ideal_flow(segment) for segment in members.segments]
     strips = [_wetted_strips(member, members.length_scale) for member in ideal]
@@ -236,6 +238,7 @@ def _strips(member: StripMember, along: NDArray, length: NDArray) -> _InertiaEle
 
 def _joint(joint: Joint) -> _InertiaElements:
     """Return a joint as one element, with the added mass of a half sphere on its exposed area."""
+    # `outward` sums π R^power times the outward normal over the member ends of radius R.
     half_sphere = 2 / 3 * joint.outward(power=3)  # its volume V times the normal n
     volume = max(np.sqrt(half_sphere @ half_sphere), 1e-9)
     added = joint.added_mass * np.outer(half_sphere, half_sphere)[None] / volume  # AxCa V n nᵀ

@@ -131,7 +131,8 @@ def fit_radiation(
     data = _beside_singularities(hydro, data)
     omega, floor = _fitting_grid(data, responses.natural, _TOP * froude_factor(hydro))
 
-    # The kernel, with less weight where its data scatter.
+    # The kernel K = B + iω (A - A∞). An error of K has at least the weight `floor`, which the
+    # factor `trust` reduces where the data scatter.
     k = retardation_transform(hydro, omega)
     peak = np.maximum(np.abs(k[floor == 1]).max(axis=0), 1e-300)  # at the data's frequencies
     noise = _noise(hydro, omega) / peak
@@ -170,10 +171,13 @@ def fit_radiation(
 
 
 def _fitting_grid(data: NDArray, natural: NDArray, top: float) -> tuple[NDArray, NDArray]:
-    """Return frequencies [rad/s] to fit at and the minimum weight of an error of K there.
+    """Return frequencies [rad/s] for the fit of the radiation, and the minimum weight of each.
 
     They are those of the data (weight 1) and some between. Those beyond them, from a quarter of the
     lowest to twice the highest, keep the fit from growing where no data constrain it.
+
+    Further points surround the `natural` frequencies of the floater. The grid reaches at least
+    `top`, the highest frequency at which responses count.
     """
     low, high = data[0], data[-1]
     resonances = np.outer(natural, _AROUND_RESONANCE).ravel()
@@ -192,10 +196,10 @@ def _fitting_grid(data: NDArray, natural: NDArray, top: float) -> tuple[NDArray,
 
 
 def _beside_singularities(hydro: HydroCoefficients, data: NDArray) -> NDArray:
-    """Return the frequencies of `data` at which the scatter of K is below the peak of the damping.
+    """Return the frequencies of `data` without those at which the radiation kernel K is singular.
 
-    An undamped resonance, as of a moonpool, makes the added mass singular. Its values would set the
-    peak of K, to which all tolerances refer.
+    An undamped resonance, as of a moonpool, makes K scatter by more than the peak of the damping.
+    Such values would set the peak of K, to which all tolerances refer.
     """
     peak = np.abs(retardation_transform(hydro, data).real).max(axis=0)
     inertia = data[-1] * np.abs(np.diag(infinite_added_mass(hydro)))
@@ -208,9 +212,10 @@ def _beside_singularities(hydro: HydroCoefficients, data: NDArray) -> NDArray:
 
 
 def _noise(hydro: HydroCoefficients, omega: NDArray) -> NDArray:
-    """Return the scatter (frequencies, 6, 6) of K near omega [rad/s] that no causal fit follows.
+    """Return the scatter (frequencies, 6, 6) of the radiation kernel near omega [rad/s].
 
-    It is the second difference of the added mass that the damping does not imply, times omega.
+    It is the second difference of the added mass that the damping does not imply, times omega. No
+    causal fit can follow it.
     """
     data = hydro.omega[:, None, None]
     residual = hydro.added_mass - added_mass_of_damping(hydro, hydro.omega)
@@ -276,7 +281,7 @@ class _BlockProblem:
 
 
 def _fit_block(known: KnownRadiation, per_error: NDArray, block: list[int]) -> _PassiveFit:
-    """Return the passive fit of G = K / (i omega) of one block with the fewest poles.
+    """Fit G = K / (iω), with the radiation kernel K of coupled DOFs, passively with few poles.
 
     Poles are added where the error is largest. A block of one motion is also fitted afresh with
     every number of poles. Data that are not causal or passive may prevent the target from being
@@ -307,11 +312,14 @@ def _fit_block(known: KnownRadiation, per_error: NDArray, block: list[int]) -> _
 def _block_problem(known: KnownRadiation, per_error: NDArray, block: list[int]) -> _BlockProblem:
     """Return the function G = K / (iω) of one block of motions, and the weights of its fit.
 
+    K = B + iω (A - A∞) is the radiation kernel, and `block` lists coupled platform DOFs.
     `per_error` (frequencies, 6, 6) is the largest relative change of a response per error of K.
     """
     rows, columns = np.take(block, np.triu_indices(len(block)))
     omega = known.omega[:, None]
     k = known.k[:, rows, columns]
+    # `nodes` marks the frequencies of the data. The minimum weight `floor` is lower at all others,
+    # and the factor `trust` is below 1 where the data are noisy.
     peak = np.maximum(np.abs(k[known.nodes]).max(axis=0), 1e-300)
 
     # An error of K counts by its effect on the responses, and at least relative to its peak.
@@ -364,6 +372,7 @@ def _fit_from(problem: _BlockProblem, poles: NDArray) -> _PassiveFit:
         min_dampings.append(min_damping)
         weight = reweighted(weight, error)
     smallest_error, coefficients = min(fits, key=lambda f: f[0])
+    # The last field is the lowest eigenvalue of the damping before passivity was enforced.
     return _PassiveFit(basis.combine(coefficients), smallest_error, min_dampings[0])
 
 

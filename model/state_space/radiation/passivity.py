@@ -77,6 +77,8 @@ class DampingCheck:
 
             u = np.linalg.eigh(damping[minima]).eigenvectors[:, :, mode] / self.scale
             per_entry = multiplicity * u[:, i] * u[:, j]
+            # Each entry of B is `self.basis` (frequencies, terms) times its own coefficients.
+            # `self.span` locates the coefficients of this matrix among all unknowns.
             gradient = per_entry[:, :, None] * self.basis[minima][:, None, :]
             normals = np.zeros((len(minima), count))
             normals[:, self.span] = gradient.reshape(len(minima), len(i) * self.basis.shape[1])
@@ -94,7 +96,7 @@ def symmetric(upper: NDArray) -> NDArray:
 
 
 def realise(fit: RationalFit) -> tuple[NDArray, NDArray, NDArray]:
-    """Return A, B, C of K = s G of one block, with one copy of the poles for each input.
+    """Return A, B, C of the radiation kernel K = s G of a group of coupled DOFs.
 
     The fit holds the upper triangle of G = c (s − a)⁻¹ b. As G falls with s⁻², c b is zero, and so
     s G = c a (s − a)⁻¹ b.
@@ -103,6 +105,7 @@ def realise(fit: RationalFit) -> tuple[NDArray, NDArray, NDArray]:
     upper_triangle = (fit.coefficients.T @ a).T
     c = np.swapaxes(symmetric(upper_triangle), 0, -1)  # (dofs, dofs, states)
     dofs = len(c)
+    # Each input velocity has its own copy of the poles.
     return np.kron(np.eye(dofs), a), np.kron(np.eye(dofs), b[:, None]), c.reshape(dofs, -1)
 
 
@@ -186,9 +189,9 @@ def nearest_passive(
     free : (unknowns,) array
         Coefficients without constraints.
     root : (unknowns, unknowns) array
-        Inverse root of the norm in which they are nearest.
+        The matrix R that defines the distance: a change R y of the coefficients has the size |y|.
     checks : sequence of DampingCheck
-        The damping matrix of each block.
+        Each evaluates the damping matrix of one group of coupled DOFs from the coefficients.
     planes : (planes, unknowns) array, optional
         Constraints to start with, from a similar problem.
     limit : int

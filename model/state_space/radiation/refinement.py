@@ -176,6 +176,8 @@ class _Solution:
         """Return the problem with one pair of poles more where the largest error is."""
         problem = self.problem
         errors = self.errors
+        # `errors.pair` (data frequencies, entries) is that of the radiation kernel itself. Each
+        # entry belongs to a block of coupled motions, which share their poles.
         if errors.pair.max() >= errors.response.max():
             node, pair = np.unravel_index(errors.pair.argmax(), errors.pair.shape)
             omega = problem.known.omega[problem.known.nodes][node]
@@ -206,12 +208,18 @@ class _Refinement:
         responses: ResponseSensitivity,
         limit: NDArray | None = None,
     ) -> None:
-        """List the pairs, build the bases, and express the given fits as the starting unknowns."""
+        """List the pairs, build the bases, and express the given fits as the starting unknowns.
+
+        A block is a group of coupled platform motions, and has one of the `fits`. A pair is an
+        entry K[i, j], i ≤ j, of the radiation kernel in a block. `limit` (pairs,) is the allowed
+        error of each pair relative to its peak.
+        """
         self.blocks = blocks
         self.known = known
         self.responses = responses
 
-        # The pairs of all blocks in one list, with their data.
+        # The pairs of all blocks form one list. `trust` is a weight below 1 for noisy data, and the
+        # mask `nodes` selects the frequencies of the hydrodynamic data.
         triangles = [np.take(block, np.triu_indices(len(block))) for block in blocks]
         self.i, self.j = np.concatenate(triangles, axis=1)
         self.block_of = np.repeat(np.arange(len(blocks)), [pairs.shape[1] for pairs in triangles])
@@ -227,6 +235,7 @@ class _Refinement:
         self.at_data = [self._basis(known.omega, b) for b in range(len(fits))]
         self.at_responses = [self._basis(responses.omega, b) for b in range(len(fits))]
 
+        # At these frequencies, the fitted damping must not be negative.
         self.grids = [check_grid(fit.poles, known.omega) for fit in fits]
         self.start, self.spans, self.checks = self._unknowns(fits)
         if limit is None:
@@ -238,7 +247,12 @@ class _Refinement:
     def _unknowns(
         self, fits: Sequence[RationalFit]
     ) -> tuple[NDArray, list[slice], list[DampingCheck]]:
-        """Return the fits as a vector z, each pair's slice of z, and each block's damping check."""
+        """Return the fits as a vector z, each pair's slice of z, and each block's damping check.
+
+        A block is a group of coupled platform motions, and a pair is one entry of its radiation
+        kernel. z has the coefficients in an orthonormal basis, which `to_rational` converts to
+        those of the rational functions.
+        """
         values = []
         spans = []
         checks = []
@@ -289,8 +303,10 @@ class _Refinement:
     ) -> tuple[NDArray, NDArray]:
         """Return matrix and right side of the normal equations, linearised about the unknowns z.
 
-        They sum the squared errors of the responses, of the pairs at the data, and of the
-        background. The weights have the shapes of the `errors`.
+        They sum three squared errors: of the floater's responses, of the entries (pairs) of the
+        radiation kernel K at the frequencies of the data, and of K at all frequencies with little
+        weight (`background`). The weights are (frequencies, 2 × responses), for magnitudes and then
+        phases, and (data frequencies, pairs).
         """
         # The error of a response is slope (K_fit − K). Its imaginary part is that of the phase.
         slope, _ = self.response_change(z)
@@ -327,9 +343,10 @@ class _Refinement:
     def response_change(self, z: NDArray) -> tuple[NDArray, NDArray]:
         """Return the relative change of the responses per change of K, and the change of K.
 
-        The shapes are (frequencies, responses, pairs) and (frequencies, pairs). An error ΔK adds
-        the force −ΔK v at the exact velocity v. With the gain of the floater that has the fit z,
-        the product of both results is exact.
+        The shapes are (frequencies, responses, pairs) and (frequencies, pairs), where a pair is an
+        entry K[i, j] of the radiation kernel. The fit with the coefficients z errs by ΔK, which
+        adds the force −ΔK v at the exact velocity v. `gain` is the response per unit force of the
+        floater with that fit, so the product of both results is exact.
         """
         responses = self.responses
         i, j = self.i, self.j
@@ -361,6 +378,8 @@ class _Refinement:
         """
         normal = np.zeros((len(self.start), len(self.start)))
         right = np.zeros(len(self.start))
+        # Each entry (pair) of the radiation kernel K has its own slice of the unknowns. `at_data`
+        # holds the basis functions (frequencies, functions) of each block of coupled motions.
         for pair, span in enumerate(self.spans):
             matrix = weighted_parts(self.at_data[self.block_of[pair]][where], weights[..., pair])
             target = np.concatenate(weights[..., pair] * parts(self.k[where, pair]))
@@ -369,15 +388,17 @@ class _Refinement:
         return normal, right
 
     def _background(self) -> tuple[NDArray, NDArray]:
-        """Return the normal equations of K at all frequencies with little weight.
+        """Return normal equations that tie the fit weakly to the kernel K at all frequencies.
 
         The radiation damping has more weight where it is small, because the modes that only drag
         damps lie at those frequencies.
         """
         damping = np.abs(self.k.real) / self.peak
+        # `floor` is below 1 away from the frequencies of the data, and `trust` for noisy data.
         weight = (
             _BACKGROUND_WEIGHT / _PAIR_LIMIT * self.known.floor[:, None] * self.trust / self.peak
         )
+        # The weights of the real part, which is the damping, and of the imaginary part.
         weights = np.stack([weight * damping_weight(damping), weight])
         return self._pair_equations(np.ones(len(self.known.omega), dtype=bool), weights)
 
@@ -388,6 +409,8 @@ def _reweight(problem: _Refinement, weights: tuple[NDArray, NDArray], rounds: in
     The `weights` of responses and pairs grow where the errors are large. The solution keeps the
     last weights, so that the search can continue from them.
     """
+    # z has the coefficients of the radiation fit. `planes` passes the active constraints against
+    # negative damping from round to round.
     z = problem.start
     planes = None
     best: _Solution | None = None
@@ -415,7 +438,11 @@ def _reweight(problem: _Refinement, weights: tuple[NDArray, NDArray], rounds: in
 def _solve(
     normal: NDArray, right: NDArray, checks: Sequence[DampingCheck], planes: NDArray | None
 ) -> tuple[NDArray, NDArray]:
-    """Return the passive coefficients of normal equations and their active constraint planes."""
+    """Solve normal equations for the coefficients z of a radiation fit without negative damping.
+
+    `checks` give the damping matrices for any z. Each row p of `planes` is a constraint p · z ≥ 0
+    from an earlier solution. Returns z and the constraints that are active now.
+    """
     # The matrix is scaled to a unit diagonal. Its pseudo-inverse is then root rootᵀ.
     scale = np.sqrt(np.maximum(np.diag(normal), 1e-300))
     values, vectors = np.linalg.eigh(normal / np.outer(scale, scale))

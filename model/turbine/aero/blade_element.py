@@ -209,6 +209,8 @@ def rotor_loads(
     normal = force[..., 0]
     driving = -force[..., 1]
     span = blade.length
+    # The mean induction is weighted like the slope of the lift, by chord times radius. It omits the
+    # `ends` at the very tip and root, which with `free_ends` carry no load either.
     induction_weights = np.where(wake.ends, 0.0, span) * blade.chord * flow.from_shaft
     if rotor.wake.free_ends:
         span = np.where(wake.ends, 0.0, span)
@@ -357,17 +359,24 @@ class _Wake:
     def __init__(
         self, rotor: BladeElementRotor, ratio: NDArray, attitude: NDArray, from_shaft: NDArray
     ) -> None:
+        """Prepare the momentum balance of sections at the local radii `from_shaft` [m].
+
+        `ratio` is the axial over the tangential velocity without induction, and `attitude` the
+        angle from the plane of rotation to the chord [rad].
+        """
         self.model = rotor.wake
         self.blade = rotor.blade
         self.attitude = attitude
         self.ratio = ratio
         self.solidity = rotor.blades * rotor.blade.chord / (2 * np.pi * from_shaft)
+        # Scaled distances from tip and hub in Prandtl's losses, and a mask of where one is zero.
         self.gaps = rotor.gaps
         self.ends = rotor.ends
 
     def induction(self) -> tuple[NDArray, NDArray]:
         """Return the axial and the tangential induction."""
         _, axial, tangential = self.residual(self._inflow())
+        # At the `ends`, Prandtl's tip or hub loss is complete. As in AeroDyn, no wind passes there.
         axial = np.where(self.ends, 1.0, axial)
         tangential = np.where(self.ends, 0.0, tangential)
         return np.clip(axial, -_MAX_AXIAL, _MAX_AXIAL), np.clip(

@@ -763,6 +763,7 @@ class RotorTable:
     __repr__ = brief_repr
 
     def __post_init__(self) -> None:
+        """Make the arrays read-only; check them for w winds, t tip speed ratios and p pitches."""
         freeze(
             self,
             pitch=("p",),

@@ -83,6 +83,7 @@ class UnsteadyAerofoils:
     __repr__ = brief_repr
 
     def __post_init__(self) -> None:
+        """Check and freeze the constants of each section. One without a lift slope is inactive."""
         if self.model not in MODELS:
             raise ValueError(f"model is {self.model}, expected one of {MODELS}")
         n = (len(self.active),)
@@ -104,7 +105,7 @@ class UnsteadyAerofoils:
         They are those of plunge and of pitch, over the time in which sound travels one chord:
         0.75 k_α and 0.75 k_q of Damiani and Hayman (2019).
         """
-        wake = np.sum(self.wake_gains * self.wake_rates, axis=-1)
+        wake = np.sum(self.wake_gains * self.wake_rates, axis=-1)  # A1 b1 + A2 b2
         initial = self.slope * mach**2 * np.sqrt(1 - mach**2) * wake
         return 0.75 / (1 - mach + initial / 2), 0.75 / (1 - mach + initial)
 

@@ -39,7 +39,8 @@ class WakeTable:
         if steps not in self._solved:
             direction = np.linspace(1e-4, 1 - 1e-4, _DIRECTIONS + 1)[:, None]
             attitude = self.rotor.blade.twist + steps * _PITCH_STEP
-            # Only the ratio of the two velocities matters.
+            # Only the ratio of the two velocities matters. The factor on the tangential one puts
+            # the tip-speed ratio `_MIDDLE_RATIO` at the direction 0.5 for every section.
             axial, tangential = direction, (1 - direction) * self._middle_speed_ratio
             flow = np.stack(np.broadcast_arrays(axial, tangential, attitude), axis=-1)
             induced = induced_velocity(self.rotor, flow, self.from_shaft)
@@ -49,11 +50,12 @@ class WakeTable:
     def induced_velocity(self, axial: NDArray, tangential: NDArray, attitude: NDArray) -> NDArray:
         """Interpolate the induced velocity (instants, sections, 2) of an equilibrium wake [m/s].
 
-        The arguments (instants, sections) are the flow without a wake, as in `section_forces`.
+        The arguments (instants, sections) are the velocities without a wake [m/s], and the angle of
+        the chord to the rotor plane [rad].
         """
         valid = (axial > 0) & (tangential > 0)  # momentum theory does not apply to reversed flow
-        # The coordinates of the table: the direction, from 0 for tangential to 1 for axial flow,
-        # and the blade pitch in steps.
+        # The coordinates of the table are the direction and the blade pitch in steps. The direction
+        # is 0 for tangential flow, 1 for axial flow, and 0.5 at the local `_middle_speed_ratio`.
         direction = np.divide(
             axial, axial + tangential / self._middle_speed_ratio, out=0 * axial, where=valid
         )

@@ -85,6 +85,7 @@ class BladeElementsInPose:
     """
 
     def __init__(self, state: MeanState, air: Airflow, pose: Pose) -> None:
+        """Find the axial and tangential directions and the chord angle of each bent element."""
         blade = air.aerodynamics.blade
         self.state = state
         self.air = air
@@ -198,6 +199,8 @@ class AerodynamicLoads:
         elements = self.elements
         air = self.air
         # The axial and tangential flow per standard deviation of each turbulence component.
+        # `air.within` is σ of the longitudinal wind that the blades meet at a given rotor speed and
+        # blade pitch; `COMPONENT_RATIOS` scales it to the three components.
         spread = elements.axes[0] @ (air.wind.axes * air.within * COMPONENT_RATIOS)
         floor = _MINIMUM_ANGLE**2 * (elements.relative[0] ** 2).sum(axis=-1) + 1e-12
         return np.linalg.cholesky(
@@ -210,6 +213,8 @@ class AerodynamicLoads:
 
         The velocity [m/s] is the expected value in the axial turbulence. The slopes (..., 2, 4) are
         central differences with respect to the flow; that of the skew is zero.
+
+        The flow is the axial and tangential velocity, the chord angle (attitude) and the wake skew.
         """
         flow = self.elements.flow(self.elements.relative, skew=np.zeros(2))[0, ..., :SKEW]
         if not self.air.operating:
@@ -241,6 +246,8 @@ class AerodynamicLoads:
     def lull_induction(self) -> float:
         """Axial induction at a wind speed two standard deviations lower, averaged over the disk."""
         flow = self.flow[..., :SKEW].mean(axis=0)
+        # `air.within` is σ of the wind at the blades. The floor prevents reversed flow, to which
+        # momentum theory does not apply.
         flow[:, AXIAL] = np.maximum(flow[:, AXIAL] - 2 * self.air.within, 0.1 * flow[:, AXIAL])
         from_shaft = np.linalg.norm(self.elements.radial[0], axis=-1)
         radius = np.maximum(from_shaft.mean(axis=0), 1e-6)
@@ -275,7 +282,7 @@ class AerodynamicLoads:
         mean : (azimuths, elements, 2) array
             Expected force in the turbulence [N].
         slopes : (azimuths, elements, 2, 4) array
-            Its derivatives with respect to the flow.
+            Its derivatives by axial and tangential velocity, chord angle (attitude) and wake skew.
         inflow : (azimuths, elements, 2) array
             Mean axial and tangential velocity with the wake [m/s].
         """
@@ -289,6 +296,7 @@ class AerodynamicLoads:
         inflow = flow[..., VELOCITY] + induced * (1 + flow[..., SKEW:] * [1.0, 0.0])
 
         # The gusts are L z with standard normal z, so the slope of least squares is E[F zᵀ] L⁻¹.
+        # L is `_variation`; `_SAMPLES` and `_PROBABILITY` are a Gauss-Hermite rule for z.
         samples = inflow[..., None] + self._variation @ _SAMPLES.T
         axial, tangential = np.moveaxis(samples, (2, 3), (0, 1))
         forces = section_forces(blade, axial, tangential, flow[..., ATTITUDE], air.density)
@@ -329,6 +337,9 @@ class AerodynamicLoads:
 
         The result (frequencies, elements, 2, 4) holds for the mean flow over the azimuth, at
         frequencies omega [rad/s] in the rotating frame.
+
+        The last two axes are the axial and tangential force, and the flow: axial and tangential
+        velocity, chord angle (attitude) and wake skew.
         """
         air = self.air
         blade = air.aerodynamics.blade
@@ -392,7 +403,9 @@ class AerodynamicLoads:
 
     @cached_property
     def rotor(self) -> LinearLoads:
-        """The linearised loads (rows, coordinates) of the air on the blades."""
+        """The linearised loads (generalised loads, coordinates) of the air on the blades."""
+        # `self._varied` has the blade elements with each free coordinate perturbed. `slope` takes
+        # the central differences, and `widened` adds zero columns for the locked coordinates.
         state = self.state
         d_position, d_velocity = self.flow_by_motion
         # A displacement changes the flow, and also moves and rotates the mean forces.
@@ -420,7 +433,11 @@ class AerodynamicLoads:
 
     @cached_property
     def periodic(self) -> NDArray:
-        """The loads (refined azimuths, rows) of a blade, with the tower influence and the lags."""
+        """The generalised loads (refined azimuths, rows) of a blade over a revolution in mean wind.
+
+        They include the tower influence, dynamic inflow and unsteady aerofoils. `refined`
+        interpolates to a finer grid of azimuths, and `slopes` are the forces per unit of the flow.
+        """
         disturbance = self._tower_influence()
         mean_forces, _, _ = self._forces
         force = self.refined(mean_forces)
@@ -525,11 +542,14 @@ class AerodynamicLoads:
     @cached_property
     def tower(self) -> LinearLoads:
         """The linearised loads (rows, coordinates) of the drag of the tower."""
+        # `state.varied` perturbs each free coordinate, `slope` takes the central differences, and
+        # `widened` adds zero columns for the locked coordinates.
         state = self.state
         mean_loads, _ = self._tower_drag(state.pose)
         varied_loads, _ = self._tower_drag(state.varied)
         # The velocity of a node acts as the opposite wind.
         motion = self.state.slope(self.tower_points(self.state.varied))
+        # n: node, p: generalised load (row), i: wind component, c: coordinate
         damping = np.einsum("npi,cni->cp", self.tower_sensitivity, motion)
         return LinearLoads(
             force=mean_loads[0],

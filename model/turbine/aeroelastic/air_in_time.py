@@ -43,10 +43,15 @@ class AirInTime:
     def __init__(
         self, turbine: AeroelasticTurbine, turbulence: Callable[[NDArray, NDArray], NDArray]
     ) -> None:
+        """Take over the aerodynamics of the mean state, and set up the table of the induction.
+
+        `turbulence(times, positions)` returns the wind velocity about its mean, in wind axes.
+        """
         self.mean = turbine.aerodynamic
         self.air = self.mean.air
         self.state = with_each_blade(turbine)
         self.turbulence = turbulence
+        # The distance of each blade element from the shaft [m], averaged over the azimuths.
         from_shaft = np.linalg.norm(self.mean.elements.radial[0], axis=-1).mean(axis=0)
         self.wake = WakeTable(self.mean.blades, np.maximum(from_shaft, 1e-6))
 
@@ -82,6 +87,7 @@ class AirInTime:
             elements = BladeElementsInPose(
                 self.state, self.air, Pose(kinematics, coordinates[block])
             )
+            # The loads at each azimuth count all blades, so their mean is that of the rotor.
             loads[block] += elements.loads(force).mean(axis=1)
         return loads
 
@@ -90,7 +96,9 @@ class AirInTime:
     ) -> tuple[NDArray, NDArray]:
         """Return the flow at the blades without the wake, and the loads of the tower's drag.
 
-        Their shapes are (instants, blades, elements, 4) and (instants, rows).
+        `coordinates` and `rates` (instants, coordinates) are the turbine's motion. The flow
+        (instants, blades, elements, 4) holds axial and tangential velocity, chord angle and
+        skewed-wake correction. The loads (instants, rows) are those of `Kinematics.rows`.
         """
         blade = self.air.aerodynamics.blade
         wind = self.air.wind
@@ -108,6 +116,7 @@ class AirInTime:
         across = wind.velocity(nodes) + varying_wind(nodes, self.mean.tower_points(later))
         up = pose.platform[..., 2:]
         across -= across @ up * up.mT
+        # `factor` is ½ ρ D Cd, and `lengths` lumps the drag per length at the structural nodes.
         factor, _, lengths = self.mean.tower_nodes
         drag = (factor * np.linalg.norm(across, axis=-1))[..., None] * across
 
@@ -159,10 +168,14 @@ class AirInTime:
         return disturbance
 
     def _induced_velocity(self, flow: NDArray, step: float) -> NDArray:
-        """Return the induced velocity (instants, elements, 2) [m/s] in a blade's periodic flow."""
+        """Return the induced velocity (instants, elements, 2) [m/s] in a blade's periodic flow.
+
+        `flow` (instants, elements, 4) has the time `step` [s]. It holds the axial and tangential
+        velocity, the angle of the chord to the rotor plane, and the skewed-wake correction.
+        """
         axial, tangential, attitude, skew = np.moveaxis(flow, -1, 0)
         induced = self.wake.induced_velocity(axial, tangential, attitude)
-        if self.air.inflow is not None:
+        if self.air.inflow is not None:  # dynamic inflow delays the equilibrium wake
             delay = self.mean.wake_response(fourier.harmonics(len(flow), step))
             induced = fourier.filtered(induced, delay)
         induced[..., AXIAL] *= 1 + skew

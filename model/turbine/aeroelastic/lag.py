@@ -47,7 +47,11 @@ class Lag:
     """
 
     def __init__(self, loads: AerodynamicLoads, columns: NDArray, rates: NDArray) -> None:
-        """Tabulate the lag loads of motion and wind over the frequency in the rotating frame."""
+        """Tabulate the lag loads of motion and wind over the frequency in the rotating frame.
+
+        Lag loads are those of dynamic inflow and unsteady aerofoils. For the DOFs y, ElastoDyn's
+        coordinates are columns[0] y, and their rates are columns[1] y + rates y'.
+        """
         state = loads.state
         self.speed = state.rotor_speed
         element_lag = loads.element_lag(self.speed * _RATIOS)
@@ -84,7 +88,8 @@ class Lag:
     def _at(self, omega: NDArray, table: NDArray) -> NDArray:
         """Return the loads (frequencies, rows, inputs) at omega [rad/s] in the fixed frame.
 
-        The table has three parts one after the other, each over the `_RATIOS`. They are
+        The `table` (3 × ratios, rows, inputs) stacks the collective and the two cyclic parts of the
+        generalised loads, each over the `_RATIOS` of frequency to rotor speed Ω. The parts are
         interpolated linearly at ω, Ω + ω and Ω - ω, and added.
         """
         ratio = omega / self.speed
@@ -118,8 +123,10 @@ class Lag:
 def _wind_shapes(loads: AerodynamicLoads, element_lag: NDArray) -> tuple[NDArray, NDArray]:
     """Return the distributions of the wind over the rotor that cause most of the lag loads.
 
-    They are the principal components of the loads of `element_lag` (frequencies, elements, 2, 4) in
-    an isotropic wind with an exponential correlation along the blade.
+    Lag loads are what dynamic inflow and unsteady aerofoils add to the quasi-steady loads.
+    `element_lag` (frequencies, elements, 2, 4) gives them as two forces per unit of axial flow,
+    tangential flow, attitude and skew. The distributions are their principal components in an
+    isotropic wind with an exponential correlation along the blade.
 
     Returns
     -------
@@ -135,7 +142,7 @@ def _wind_shapes(loads: AerodynamicLoads, element_lag: NDArray) -> tuple[NDArray
     correlation = np.exp(-np.abs(radius[:, None] - radius) / (_CORRELATION * radius[-1]))
     cholesky = np.kron(np.linalg.cholesky(correlation + 1e-9 * np.eye(len(radius))), np.eye(2))
 
-    # The rows have different units, so each is divided by its quasi-steady load at four azimuths.
+    # Each generalised load (row) has its own unit, so it is divided by its quasi-steady size.
     # Indices: azimuth a, row p, element e, force component i, flow component c, frequency f.
     unit_loads = loads.unit_loads[:: len(azimuth) // 4].transpose(0, 2, 1, 3)
     steady = np.einsum("apei,eic->apec", unit_loads, loads.slopes.mean(axis=0)[..., VELOCITY])

@@ -55,7 +55,11 @@ class LargeRotations(Force, NonlinearForce):
     def __init__(
         self, turbine: AeroelasticTurbine, platform: RigidBody, record: PeriodicRecord, weak: bool
     ) -> None:
-        """Replace the platform by point masses, and linearise the loads of all masses."""
+        """Replace the platform by point masses, and linearise the loads of all masses.
+
+        `weak` tells that the rotations are so small that their nonlinearity hardly changes the
+        motion.
+        """
         self.turbine = turbine
         self.record = record
         self.weak = weak
@@ -70,7 +74,9 @@ class LargeRotations(Force, NonlinearForce):
         self.platform_points = platform.centre + np.vstack([np.zeros(3), axes.T, -axes.T])
         self.platform_masses = np.r_[platform.mass - moments.sum(), moments / 2, moments / 2]
 
-        # The tangent: loads at rest, and their slopes with respect to position and acceleration
+        # The linearisation has the loads at rest and their derivatives by position and
+        # acceleration. `state.varied` perturbs each free coordinate, `slope` takes the central
+        # differences, and `widened` adds zeros for the locked coordinates.
         self.state = state = with_each_blade(turbine)
         varied = self._points(state.varied)
         at_rest = [0 * points for points in varied]
@@ -133,12 +139,15 @@ class LargeRotations(Force, NonlinearForce):
         inertia += drivetrain.gear_ratio * drivetrain.generator_inertia
 
         def loads(nacelle: Pose, spin: NDArray) -> NDArray:
+            # The spin Ω n is differentiated in time through its Fourier amplitudes.
             moment = -inertia * record.series(record.rate(record.amplitudes(spin)), _STEP)
+            # Virtual work on the rotation of the nacelle gives each generalised load (row).
             return (nacelle.nacelle_rows[..., 3:] @ moment[..., None])[..., 0]
 
         # To first order, Ω n changes by Ω δn + n δΩ.
         mean_speed = turbine.state.rotor_speed
         speed_change = record.series(reindex(motion, self.dofs, ("rotor_speed",)), _STEP)
+        # δn is the displacement times ∂n/∂coordinates, from central differences.
         shaft_change = displacement @ state.widened(state.slope(state.varied.shaft[..., 0])).T
         linear_spin = mean_speed * shaft_change + speed_change * state.pose.shaft[..., 0]
         spin = (mean_speed + speed_change) * pose.shaft[..., 0]
@@ -151,6 +160,8 @@ class LargeRotations(Force, NonlinearForce):
         OpenFAST's roll, pitch and yaw.
         """
         mean = self.state.coordinates
+        # This matrix maps the DOFs to ElastoDyn's `COORDINATES`. The record transforms between
+        # Fourier amplitudes and time series.
         to_coordinates, _, _ = self.turbine.columns
         displacement = self.record.series(motion @ to_coordinates.T, _STEP)
         displacement[:, [GENERATOR, PITCH]] = 0.0  # azimuth and blade pitch keep their means
@@ -167,4 +178,5 @@ class LargeRotations(Force, NonlinearForce):
         rotations = slice(3, 6)
         mean_angles, jacobian = euler_angles(mean[rotations])
         angles -= mean_angles + displacement[:, rotations] @ jacobian.T
+        # `row_selection` combines the generalised loads into forces on the DOFs and channels.
         return self.record.amplitudes(np.hstack([loads @ self.turbine.row_selection.T, angles]))

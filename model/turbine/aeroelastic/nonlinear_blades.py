@@ -37,25 +37,29 @@ class NonlinearBlades(Force, NonlinearForce):
     repeated = True
 
     def __init__(self, wind: WindOfField) -> None:
+        """Prepare the blade loads in a wind field; `passes` counts the calls of `residual`."""
         self.wind = wind
         self.turbine = wind.turbine
         self.record = wind.record
+        # One more unknown is the wind that gives the controller's rigid rotor the blades' torque.
         self.dofs = (*wind.dofs, WIND_CORRECTION)
         self.names = wind.names
         self.air = AirInTime(wind.turbine, wind.at)
         self.passes = 0
 
     def residual(self, motion: NDArray) -> NDArray:
-        """Return the loads (frequencies, dofs + 1 + channels) for the next pass.
+        """Return the load amplitudes (frequencies, dofs + 1 + channels) for the next iteration.
 
         The column after the turbine's DOFs, here and in `motion`, is the correction of the wind in
         the controller's simulation [m/s].
         """
         motion, correction = motion[:, :-1], motion[:, -1]
         self.passes += 1
+        # The first pass takes the linear wind loads, as the controller has not responded yet.
         if self.passes == 1:
             return np.insert(self.wind.residual(motion), len(self.turbine.dofs), 0.0, axis=1)
-        # Linear loads give the speed of an idling rotor poorly, so its azimuth follows once more.
+        # The azimuth is updated in pass 2 and then frozen, or else the blades would meet other
+        # gusts in each pass. Linear loads give an idling speed poorly, hence one more update.
         if self.passes == 2 or (self.passes == 3 and self.turbine.idling):
             simulated_wind = self.wind.effective + correction
             self.wind.residual(motion)  # it renews the azimuth and the effective wind speed
@@ -71,25 +75,31 @@ class NonlinearBlades(Force, NonlinearForce):
         turbine = self.turbine
         motion = motion.copy()
         motion[0] += 2 * self.wind.offset  # the amplitude at frequency zero is twice the mean
+        # The total is the nonlinear load of the air plus the linear one of structure and generator.
         loads = self._in_time(motion) + self._linear(turbine.without_air, motion)
-        if turbine.signals is not None:
+        if turbine.signals is not None:  # closed loop
             # The torque that remains on the generator becomes wind for the controller's simulation.
             wind_per_torque, thrust = turbine.equivalent_wind(self.record.omega)
             wanted = correction + wind_per_torque * loads[:, GENERATOR]
             change = self._attainable(wanted) - correction
             loads -= (change / wind_per_torque)[:, None] * thrust  # the table will add this thrust
             correction = correction + change
+        # Subtract all that the linear equations have, their unsteady aerodynamics (`_lag`) too.
+        # `row_selection` combines the generalised loads into those of the DOFs and channels.
         loads -= self._linear(turbine.with_air, motion)
         return loads @ turbine.row_selection.T - self._lag(motion), correction
 
     def _in_time(self, motion: NDArray) -> NDArray:
         """Return the loads (frequencies, rows) of the air and of the blades' periodic weight.
 
-        They are evaluated in the time series of the motion (frequencies, dofs).
+        They are evaluated in the time series of the motion (frequencies, dofs). The rows are the
+        generalised forces and section loads of `Kinematics.rows`.
         """
         turbine = self.turbine
         record = self.record
         azimuth = self.wind.azimuth
+        # These matrices P, V, W turn the DOFs y into ElastoDyn's coordinates x = P y and their
+        # rates x' = V y + W y'. V is needed because the DOF `rotor_speed` is itself a rate.
         position, velocity, per_rate = turbine.columns
         coordinates = turbine.state.coordinates + record.series(motion @ position.T, WIND_STEP)
         rates = record.series(motion @ velocity.T + record.rate(motion) @ per_rate.T, WIND_STEP)
@@ -112,7 +122,11 @@ class NonlinearBlades(Force, NonlinearForce):
         return amplitudes
 
     def _lag(self, motion: NDArray) -> NDArray:
-        """Return the lag loads (frequencies, dofs + channels), interpolated as in the solver."""
+        """Return the linear loads of dynamic inflow and unsteady aerofoils in a motion.
+
+        Motion (frequencies, dofs) and result (frequencies, dofs + channels) are Fourier amplitudes.
+        As in the solver, the load per motion is interpolated from the grid to the harmonics.
+        """
         turbine, record = self.turbine, self.record
         loads = np.zeros((len(motion), len(turbine.row_selection)), complex)
         if turbine.has_lag:
@@ -124,9 +138,10 @@ class NonlinearBlades(Force, NonlinearForce):
     def _attainable(self, correction: NDArray) -> NDArray:
         """Return the amplitudes of a wind correction that fades where it cannot balance the torque.
 
-        It would grow from pass to pass in two places. In a lull, the tip speed ratio leaves the
-        rotor table, whose torque then hardly follows the wind. At the ends of the record, the
-        simulated rotor speed has a small jump.
+        The correction is added to the wind of the controller's simulation, so that its rotor table
+        gives the torque of the blades. It would grow with each iteration in two places. In a lull,
+        the tip speed ratio leaves the table, whose torque then hardly follows the wind. At the ends
+        of the record, the simulated rotor speed has a small jump.
         """
         record = self.record
         mean = self.turbine.matrices

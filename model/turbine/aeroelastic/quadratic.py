@@ -54,6 +54,7 @@ def quadratic_forces(loads: AerodynamicLoads) -> NDArray:
     probability = np.outer(weights, weights).ravel() / weights.sum() ** 2
 
     v_and_w = slice(1, 3)
+    # `within` is σ of the longitudinal wind speed within the rotor disk.
     std = air.within * COMPONENT_RATIOS[v_and_w]
     gusts = (air.wind.axes[:, v_and_w] * std) @ levels
     flow = loads.flow[..., VELOCITY, None] + loads.elements.axes[0] @ gusts
@@ -63,7 +64,7 @@ def quadratic_forces(loads: AerodynamicLoads) -> NDArray:
     v, w = levels
     hermite = np.stack([(v**2 - 1) / np.sqrt(2), v * w, (w**2 - 1) / np.sqrt(2)])
     projected = np.tensordot(forces * blade.length[:, None], hermite * probability, (0, 1))
-    return projected / (std[_FIRST] * std[_SECOND])
+    return projected / (std[_FIRST] * std[_SECOND])  # σ_v², σ_v σ_w and σ_w²
 
 
 def product_spectra(
@@ -71,8 +72,9 @@ def product_spectra(
 ) -> tuple[NDArray, NDArray]:
     """Return the one-sided spectra of v²/√2, v w and w²/√2, as the parts of a convolution.
 
-    A part is due to two eddies whose frequencies add up to omega ≥ 0 [rad/s]. Its coherence is the
-    product of theirs, so their coherence rates add up too.
+    v and w are the lateral and the vertical turbulence. A part is due to two eddies whose
+    frequencies add up to omega ≥ 0 [rad/s]. Its coherence is the product of theirs, so their
+    coherence rates add up too.
 
     Returns
     -------
@@ -92,6 +94,7 @@ def product_spectra(
     # The spectra of v and w relative to the flapping blade. Either can be the slower factor.
     relative = side_spectra(wind, eddies) * grid.attenuation(eddies) * gust_relief(loads, eddies)
     slow, fast = relative.swapaxes(0, 1)
+    # `_FIRST` and `_SECOND` select the factors (v, v), (v, w) and (w, w).
     pairs = (slow[_FIRST] * fast[_SECOND] + slow[_SECOND] * fast[_FIRST]) / 2
     rates = coherence_rate(wind, eddies)
     rate = rates.sum(axis=0)

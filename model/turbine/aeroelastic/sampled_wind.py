@@ -38,6 +38,10 @@ class WindOfField(RecordedWind):
         start: float,
         offset: NDArray,
     ) -> None:
+        """Place a turbine in a wind field, whose time `start` [s] is at the origin at time zero.
+
+        `offset` (dofs,) is the static equilibrium less the state of the turbine's linearisation.
+        """
         super().__init__(turbine, record, azimuth)
         self.field = field
         self.start = start
@@ -59,6 +63,8 @@ class WindOfField(RecordedWind):
         record = self.record
         aero = turbine.aerodynamic
         state = turbine.state
+        # This matrix maps the DOFs to ElastoDyn's `COORDINATES`. Below, `widened(slope(...))` is
+        # the derivative of a position with respect to these coordinates.
         to_coordinates, _, _ = turbine.columns
         displacement = (self.offset + record.series(motion, self.step)) @ to_coordinates.T
 
@@ -81,7 +87,8 @@ class WindOfField(RecordedWind):
         sensitivity = aero.tower_sensitivity @ aero.air.wind.axes
         on_tower = np.tensordot(self.at(self.time, nodes), sensitivity, ((1, 2), (0, 2)))
 
-        # The sums are the wind inputs, the loads of the blades, and the inputs of the lags.
+        # The weighted sums of the wind are the four wind inputs, the loads of the blades, and the
+        # inputs of dynamic inflow and unsteady aerofoils (the lags).
         sums, on_tower = record.amplitudes(sums), record.amplitudes(on_tower)
         self.effective = sums[:, 0]
         on_blades, lag_sums = np.split(sums[:, WIND_INPUTS:], [on_tower.shape[1]], axis=1)

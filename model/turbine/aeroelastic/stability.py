@@ -44,6 +44,7 @@ class SingleBlade:
     """
 
     def __init__(self, loads: AerodynamicLoads) -> None:
+        """Build the modal mass, and the stiffness and damping of the structure and of the air."""
         state = loads.state
         blade = state.kinematics.structure.blade
         rotor = state.kinematics.structure.rotor
@@ -60,7 +61,8 @@ class SingleBlade:
         modes = _COLLECTIVE[free]
         self._unit_loads = loads.unit_loads[:, :, modes] / rotor.blades
         self._flows = np.array([state.widened(flow)[..., modes] for flow in loads.flow_by_motion])
-        # Motion changes the flow, and so the force and the modal load of each element (axis -3).
+        # The chain rule: modal load per force × force per flow × flow per modal displacement or
+        # velocity, summed over the blade elements (axis -3).
         self.aerodynamic = -(self._unit_loads @ loads.slopes @ self._flows).sum(axis=-3)
 
     def air_damping(self, slopes: NDArray) -> NDArray:
@@ -105,6 +107,7 @@ def undamped_share(loads: AerodynamicLoads) -> NDArray:
     The gusts are those that last for many cycles. They turn the flow along the whole blade.
     """
     air = loads.air
+    # `within` is the standard deviation of the gusts [m/s]. A rigid blade has no free modes.
     if not (air.within and len(_free_modes(loads))):
         return np.zeros(len(loads.flow))
     sections = air.aerodynamics.blade
@@ -114,6 +117,7 @@ def undamped_share(loads: AerodynamicLoads) -> NDArray:
     mean = loads.flow[..., VELOCITY]
     angle = np.arctan2(mean[..., AXIAL], mean[..., TANGENTIAL])
     across = np.stack([np.cos(angle), -np.sin(angle)], axis=-1)
+    # The axial and tangential velocity at each element for one σ of each wind component.
     turbulence = loads.elements.axes[0] @ (air.wind.axes * air.within * COMPONENT_RATIOS)
     std = np.linalg.norm(across[..., None, :] @ turbulence, axis=-1)
     in_gusts = mean + np.multiply.outer(_GUSTS, std * across)

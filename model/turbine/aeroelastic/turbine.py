@@ -211,8 +211,8 @@ class AeroelasticTurbine(LinearTurbine):
     def columns(self) -> NDArray:
         """The matrices P, V, W (3, coordinates, dofs) from the DOFs y to the `COORDINATES` x.
 
-        The coordinates are x = P y, and their rates x' = V y + W y'. V is needed because the DOF
-        `rotor_speed` is a rate itself.
+        The coordinates are ElastoDyn's DOFs and the blade pitch. They are x = P y, and their rates
+        are x' = V y + W y'. V is needed because the solver's DOF `rotor_speed` is a rate itself.
 
         In closed loop, `rotor_speed` is the angular momentum of rotor and generator over their
         inertia. The generator then turns against the nacelle and the vibration of the rotor.
@@ -224,7 +224,7 @@ class AeroelasticTurbine(LinearTurbine):
         velocity = 0 * rates
         position[PITCH] = self._unit(_PITCH)
         velocity[GENERATOR] = self._unit(_SPEED)
-        if self.signals is not None:
+        if self.signals is not None:  # closed loop
             # The momentum is M x' + B x in the generator's row, which is solved for its rate.
             mass = self._structural.mass[GENERATOR]
             damping = self._structural.damping[GENERATOR]
@@ -252,12 +252,13 @@ class AeroelasticTurbine(LinearTurbine):
     def _per_dof(self, total: LinearLoads) -> LinearLoads:
         """Transform loads (rows, coordinates) to the DOFs, and add the torque of the generator.
 
-        With the `columns` P, V and W, the matrices become K P + B V, B W + M V and M W.
+        ElastoDyn's coordinates are x = P y, and their rates x' = V y + W y', for the DOFs y.
+        Stiffness, damping and mass therefore become K P + B V, B W + M V and M W.
         """
         position, velocity, rates = self.columns
         stiffness = total.stiffness @ position + total.damping @ velocity
         force = total.force.copy()
-        if self.signals is not None:
+        if self.signals is not None:  # in closed loop, the generator torque is a DOF
             ratio = self.structure.drivetrain.torque_ratio
             stiffness[GENERATOR] += ratio * self._unit(_TORQUE)
             force[GENERATOR] -= ratio * self._mean(_TORQUE)
@@ -278,6 +279,8 @@ class AeroelasticTurbine(LinearTurbine):
         It is the torque of the motion over the torque of a uniform wind of 1 m/s.
         """
         loads = self._open_loop
+        # The generator's equation holds the shaft torque. Only structural motions count, so the
+        # columns of rotor speed, blade pitch and the other signals are set to zero.
         torque = -np.stack([loads.stiffness, loads.damping])[:, GENERATOR] * ~self._is_signal
         return torque / self._hub_per_wind[_HUB_TORQUE]
 
@@ -288,12 +291,17 @@ class AeroelasticTurbine(LinearTurbine):
         Both are distributed along the blades as the change of the forces with the wind is.
         """
         air = self.aerodynamic
+        # Sum over azimuths a and elements e, for each generalised load p and for the axial and the
+        # tangential force i. The two columns are then combined to pure thrust and pure torque.
         loads = np.einsum("aepi,ei->pi", air.unit_loads, air.slopes[..., AXIAL].mean(axis=0))
         return loads @ np.linalg.inv(loads[self._hub_rows])
 
     @cached_property
     def row_selection(self) -> NDArray:
-        """The matrix (dofs + channels, rows) that combines rows into equations and channels."""
+        """The matrix (dofs + channels, rows) that combines rows into equations and channels.
+
+        The rows are the generalised forces and section loads that `Kinematics.rows` names.
+        """
         # The speed of an idling rotor follows from the balance of torque on the generator.
         renamed = {_SPEED: COORDINATES[GENERATOR]} if self.idling else {}
         equations = tuple(renamed.get(dof, dof) for dof in self.dofs)
@@ -301,29 +309,35 @@ class AeroelasticTurbine(LinearTurbine):
         selection = reindex(np.eye(len(names)), names, equations, 0)
         selection = np.vstack([selection, self.channels.selection])
         if self.signals is not None:
-            # The simulation balances the torque, so any excess is taken off the blades.
+            # In closed loop, the rotor simulation balances the shaft torque. Any torque left in the
+            # generator's row is therefore cancelled by an opposite one, spread over the blades.
             selection[:, GENERATOR] -= selection @ self._unit_hub_loads[:, _HUB_TORQUE]
         return selection
 
     def _less_thrust(self, loads: NDArray, thrust: NDArray) -> NDArray:
-        """Apply `row_selection` to loads (..., rows, inputs).
+        """Combine generalised loads (..., rows, inputs) into those of the DOFs and the channels.
 
         In closed loop, the thrust (..., inputs) that the simulation supplies is removed first.
         """
         if self.signals is not None:
+            # Column 0 holds the generalised loads of a unit thrust.
             loads = loads - self._unit_hub_loads[:, :1] * thrust[..., None, :]
         return self.row_selection @ loads
 
     @cached_property
     def _with_simulated_thrust(self) -> LinearLoads:
-        """The `_open_loop` plus the difference between the simulated and the linear thrust."""
+        """The linear loads, with the thrust of the closed-loop simulation in place of their own.
+
+        Loads have the form force - stiffness y - damping y' for the DOFs y. The difference between
+        the two thrusts is distributed along the blades, and added to every generalised load.
+        """
         loads = self._open_loop
         thrust_row = self._hub_rows[_HUB_THRUST]
 
         # The linear thrust follows the rotor-effective wind speed, the rotor speed and the pitch.
         thrust_stiffness, thrust_damping = -self._hub_per_wind[_HUB_THRUST] * self._relative_wind
-        controls = self._unit(_SPEED) + self._unit(_PITCH)
-        thrust_stiffness = thrust_stiffness + loads.stiffness[thrust_row] * controls
+        speed_and_pitch_mask = self._unit(_SPEED) + self._unit(_PITCH)
+        thrust_stiffness = thrust_stiffness + loads.stiffness[thrust_row] * speed_and_pitch_mask
 
         # The simulated thrust is a degree of freedom, and takes its place.
         thrust_stiffness = thrust_stiffness + self._unit(_THRUST)
@@ -341,6 +355,7 @@ class AeroelasticTurbine(LinearTurbine):
         """The equations of motion, then the `channels`, as loads (dofs + channels, dofs)."""
         dof_count = len(self.dofs)
         loads = self.with_air.combined(self.row_selection)
+        # The rates of ElastoDyn's coordinates are velocity @ y + rates @ y' for the DOFs y.
         _, velocity, rates = self.columns
 
         def set_channel(name: str, mean: float, d_position: NDArray, d_velocity: NDArray) -> None:
@@ -356,9 +371,11 @@ class AeroelasticTurbine(LinearTurbine):
                 "RotSpeed", speed, velocity[GENERATOR], rates[GENERATOR] + rates[DRIVETRAIN]
             )
         if self.signals is not None:
-            # The equation of a signal sets it equal to what `RotorFeedback` gives.
+            # In closed loop, rotor speed, blade pitch and the other signals are DOFs. A unit
+            # stiffness sets each equal to the load that `RotorFeedback` applies to it.
             loads.stiffness[:dof_count] += np.diag(self._is_signal)
-            # The simulated power is that at `rotor_speed`, but the generator slips against it.
+            # The simulated power is that at `rotor_speed`. The generator's speed differs from it by
+            # a slip, which adds the power torque × slip.
             torque = self._mean(_POWER) / speed
             slip = velocity[GENERATOR] - self._unit(_SPEED)
             d_position = self._unit(_POWER) + torque * slip
@@ -399,7 +416,7 @@ class AeroelasticTurbine(LinearTurbine):
         signals = []
         if _SPEED in self.dofs or "drivetrain" in self.dofs:
             signals.append("RotSpeed")
-        if self.signals is not None:
+        if self.signals is not None:  # closed loop
             signals.append("GenPwr")
         return turbine_channels(self.state, signals, all_components=self.all_components)
 
@@ -407,13 +424,14 @@ class AeroelasticTurbine(LinearTurbine):
     def matrices(self) -> TurbineMatrices:
         """The constant matrices of the degrees of freedom."""
         dof_count = len(self.dofs)
+        # The first rows of the loads are the equations of motion; the output channels follow.
         loads = self.loads
         structure = self.structure
         source = "structural data of the deck"
         if self.air is not None:
             source += ", blades and tower in the air"
         controls = None
-        if self.operating and self.signals is None:
+        if self.operating and self.signals is None:  # in open loop, the blade pitch is an input
             controls = PitchInput(self.state.coordinates[PITCH], self.pitch_derivative[:dof_count])
         longitudinal, gradients = 0, slice(2, None)  # among the wind inputs
         return TurbineMatrices(
@@ -455,7 +473,8 @@ class AeroelasticTurbine(LinearTurbine):
                 speed_std=self.speed_std,
             )
 
-        # The force on the platform (the first three rows) per unit wind, with the blades at rest
+        # `forces` (points, 3, 3) is the force vector per unit wind vector at each point. Of the
+        # azimuths, one is taken for each blade. The first three generalised loads are that force.
         at_blades = slice(None, None, len(aero.flow) // rotor.blades)
         per_flow = aero.sensitivity[at_blades, :, :3, VELOCITY]
         blades = per_flow @ aero.elements.axes[0, at_blades] / rotor.blades
@@ -474,10 +493,12 @@ class AeroelasticTurbine(LinearTurbine):
         """The motions per DOF that the closed-loop simulation of the rotor takes as inputs."""
         state = self.state
         pose = self.state.pose
+        # The rates of ElastoDyn's coordinates are velocity @ y + rates @ y' for the DOFs y.
         _, velocity, rates = self.columns
         wind_per_displacement, wind_per_velocity = self._relative_wind
 
         # The hub moves along the shaft, and the nacelle pitches as its z axis tips towards x.
+        # `slope` differentiates by the free coordinates; `widened` adds zeros for the locked ones.
         along = state.slope(state.varied.apex) @ pose.shaft[0, :, 0]
         pitch = state.slope(state.varied.nacelle[..., 2]) @ pose.nacelle[0, :, 0]
         return NacelleMotion(
@@ -486,6 +507,7 @@ class AeroelasticTurbine(LinearTurbine):
             pitch=state.widened(pitch) @ rates,
             blades=-wind_per_velocity,
             facing=wind_per_displacement,
+            # The generator speed less the rotor speed, per unit displacement and velocity
             slip=np.stack([velocity[GENERATOR] - self._unit(_SPEED), rates[GENERATOR]]),
             plant=self._plant,
         )
@@ -495,20 +517,21 @@ class AeroelasticTurbine(LinearTurbine):
         """Return the transfer functions (frequencies, 3, 6) of the rotor that is controlled.
 
         The outputs are thrust, unbalanced torque and electrical power. The inputs are the
-        rotor-effective wind speed and the five `ROTOR_SIGNALS`.
+        rotor-effective wind speed and the `ROTOR_SIGNALS`: rotor speed, blade pitch, generator
+        torque, power and thrust.
         """
         loads = self._open_loop
         rows = [self._hub_rows[_HUB_THRUST], GENERATOR]
         d_dofs = -loads.stiffness[rows] - 1j * omega[:, None, None] * loads.damping[rows]
         d_wind = np.tile(self._hub_per_wind + 0j, (len(omega), 1))
-        if self._lag is not None:
+        if self._lag is not None:  # dynamic inflow or unsteady aerofoils
             d_dofs = d_dofs + self._lagged(omega)[:, rows]
             d_wind = d_wind + self._hub_lag(omega)
         hub = np.concatenate([d_wind[..., None], d_dofs[..., self._is_signal]], axis=-1)
 
         # The power is proportional to rotor speed and generator torque.
         assert self.signals is not None
-        speed, _, torque, power, _ = self.signals
+        speed, _, torque, power, _ = self.signals  # mean values
         d_torque = power / torque if torque else 0.0
         electrical = np.tile([0.0, power / speed, 0.0, d_torque, 0.0, 0.0], (len(omega), 1, 1))
         return np.concatenate([hub, electrical], axis=1)
@@ -538,7 +561,9 @@ class AeroelasticTurbine(LinearTurbine):
     def equivalent_wind(self, omega: NDArray) -> tuple[NDArray, NDArray]:
         """Return the uniform wind that causes a unit torque, and the loads of its thrust.
 
-        Their shapes are (frequencies,) and (frequencies, rows), at omega [rad/s].
+        The wind speed (frequencies,) is in m/s per N m, at omega [rad/s]. The thrust of that wind
+        is spread over the blades, which gives generalised forces and section loads
+        (frequencies, rows).
         """
         loads = np.tile(self._hub_per_wind, (len(omega), 1))
         if self.has_lag:
@@ -554,7 +579,9 @@ class AeroelasticTurbine(LinearTurbine):
         """
         loads = self._lagged(omega)
         if self.signals is not None:
-            # The simulation has its own lags of thrust and torque, so these are subtracted.
+            # The closed-loop simulation already has the lags of thrust and torque due to the rotor
+            # signals and to the relative wind. These are spread over the blades and subtracted. Any
+            # remaining torque accelerates the rotor, which adds inertia loads.
             per_displacement, per_velocity = self._relative_wind
             relative_wind = per_displacement + 1j * omega[:, None] * per_velocity
             simulated_lag = loads[:, self._hub_rows] * self._is_signal
@@ -581,7 +608,11 @@ class AeroelasticTurbine(LinearTurbine):
 
     @property
     def blade_weights(self) -> NDArray:
-        """The `wind_weights` of the blade elements, including the inputs of the lags."""
+        """The weights with which the wind at each blade element enters the loads of the turbine.
+
+        They also give the wind inputs, and the sums that drive dynamic inflow and unsteady
+        aerofoils; see `wind_weights`. `_needed` is a mask of the generalised loads that are in use.
+        """
         # The rotor-effective wind speed is the torque over that of a uniform wind of 1 m/s.
         select_torque = np.eye(len(self._needed))[self._hub_rows[_HUB_TORQUE]]
         effective = select_torque / self._hub_per_wind[_HUB_TORQUE]
@@ -604,14 +635,16 @@ class AeroelasticTurbine(LinearTurbine):
         """Return the spectra of uncorrelated wind inputs, and the loads per unit of each.
 
         Their shapes are (inputs, frequencies) and (frequencies, dofs + channels, inputs). In steady
-        wind, the inputs are the four `wind_patterns`, and their spectra are zero.
+        wind, the inputs are the longitudinal and lateral speed and two gradients, with zero
+        spectra.
         """
         spectra = np.zeros((WIND_INPUTS, len(omega)))
         blades, tower = [np.tile(w + 0j, (len(omega), 1, 1)) for w in self.aerodynamic.wind_loads]
+        # Weighted sums of the wind over the disk drive the lags of wake and aerofoils.
         sums = None if self._lag is None else self._lag.patterns
         if self.turbulence is not None:
             spectra, blades, tower = self._turbulent.inputs(omega)
-            # After its loads, `blades` has the weighted sums of the flow that drive the lags.
+            # In turbulence, these sums are appended to the loads on the blades.
             blades, sums = np.split(blades, [tower.shape[1]], axis=1)
         effective = np.eye(len(spectra))[0]  # the first input is the rotor-effective wind speed
         return spectra, self.wind_rows(omega, blades, sums, tower, effective)
@@ -631,14 +664,15 @@ class AeroelasticTurbine(LinearTurbine):
     ) -> NDArray:
         """Return the loads (frequencies, dofs + channels, inputs) of wind inputs, with their lags.
 
-        In closed loop, the thrust and torque that the simulation supplies are left out.
+        The lags are those of dynamic inflow and unsteady aerofoils. In closed loop, the thrust and
+        torque that the rotor simulation supplies are left out.
 
         Parameters
         ----------
         omega : (frequencies,) array
             Angular frequencies [rad/s].
         blades, tower : (frequencies, rows, inputs) complex array
-            The loads on the blades and on the tower, without lags.
+            Generalised loads of the wind on the blades and on the tower, without lags.
         sums : (..., sums, inputs) array
             The weighted sums of the flow through which the lags act; see `Lag`.
         effective : (..., inputs) array
@@ -646,9 +680,10 @@ class AeroelasticTurbine(LinearTurbine):
         """
         if self._lag is not None and sums is not None:
             blades = blades + self._lag.wind_loads(omega, sums)
-            if self.signals is not None:
+            if self.signals is not None:  # closed loop
                 simulated_lag = self._unit_hub_loads @ self._hub_lag(omega)[..., None]
                 blades -= simulated_lag * effective[..., None, :]
+                # Torque beyond the simulated one accelerates the rotor, which adds inertia loads.
                 blades = self._with_rotor_inertia(
                     blades, self._hub_per_wind[_HUB_TORQUE] * effective
                 )
@@ -685,7 +720,11 @@ class AeroelasticTurbine(LinearTurbine):
 
     @cached_property
     def periodic_weight(self) -> tuple[NDArray, NDArray]:
-        """The orders nP of all periodic loads, and amplitudes (orders, rows) of blade weight."""
+        """The orders nP of all periodic loads, and the harmonics of the blades' weight.
+
+        The complex amplitudes (orders, rows) have one entry for each generalised force and section
+        load of `Kinematics.rows`. Orders that cancel between the blades are left out.
+        """
         rotor = self.structure.rotor
         orders = np.arange(1, _HARMONICS * rotor.blades + 1)
         # The loads of equal blades cancel, except at multiples of the blade-passing frequency.
@@ -712,11 +751,14 @@ class AeroelasticTurbine(LinearTurbine):
         orders, weight = self.periodic_weight
         amplitudes = weight.copy()
         if self.air is not None:
-            passing = orders % self.structure.rotor.blades == 0
-            amplitudes[passing] += fourier.amplitudes(self.aerodynamic.periodic)[orders[passing]]
+            is_blade_passing = orders % self.structure.rotor.blades == 0
+            amplitudes[is_blade_passing] += fourier.amplitudes(self.aerodynamic.periodic)[
+                orders[is_blade_passing]
+            ]
 
+        # Combine the generalised loads into the equations of the DOFs and the channels.
         loads = amplitudes @ self.row_selection.T
-        if self.signals is not None:  # the periodic torque accelerates the rotor
+        if self.signals is not None:  # in closed loop, the periodic torque accelerates the rotor
             momentum = self._structural.mass[GENERATOR, GENERATOR] * self.state.rotor_speed
             # From J dΩ/dt = Q, the amplitude of the speed is Q / (i n Ω J).
             loads[:, self.dofs.index(_SPEED)] = amplitudes[:, GENERATOR] / (1j * orders * momentum)

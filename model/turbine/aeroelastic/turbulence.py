@@ -92,7 +92,11 @@ class TurbulentLoads:
         needed: NDArray,
         speed_std: float = 0.0,
     ) -> None:
-        """Reduce the loads to principal ones, tabulate their coherence, and choose the inputs."""
+        """Reduce the loads to principal ones, tabulate their coherence, and choose the inputs.
+
+        `on_blades` are the `wind_weights`, and `needed` is a mask of the generalised loads to
+        reproduce. The principal loads are a few combinations from which all of these follow.
+        """
         self.loads = loads
         self.wind = wind
         self.speed = loads.state.rotor_speed
@@ -165,6 +169,9 @@ class TurbulentLoads:
         coherence C of the nodes. The spectra are means over the band of each frequency. With
         `combinations` (count, rank) of the loads, these take the place of the first index.
         """
+        # The table holds W_k C W_kᴴ. Its axes are real and imaginary part, order k, wind component,
+        # decay rate of the coherence, and two of the loads. The products below sum over order,
+        # component and rate.
         table = self.table
         if combinations is not None:
             table = combinations.astype(np.float32) @ table
@@ -183,6 +190,8 @@ class TurbulentLoads:
 
         The shape is (frequencies, 2, orders, components, rates), with the positive and the negative
         orders k along the second axis.
+
+        The rates are the tabulated decay rates of the coherence with distance.
         """
         spectra = np.zeros((len(omega), 2, *self.table.shape[1:4]))
         spectra[:, 0, 0] = np.moveaxis(band_means(self._densities, omega), -1, 0)
@@ -202,6 +211,7 @@ class TurbulentLoads:
             # The table falls about as order⁻⁴, so its product with order⁴ is interpolated.
             shares = interpolate([multiple], _TABULATED, np.diag((_TABULATED / multiple) ** 4))[0]
             used = np.flatnonzero(shares)
+            # Only the lowest harmonics reach positive frequencies from their mirror image at -k Ω.
             for side, sign in enumerate((1, -1) if multiple <= _MIRRORED else (1,)):
                 distance = edges[:, None] - centre - sign * order * self.speed
                 in_bands = np.diff(_normal_distribution(distance / spread), axis=0)
@@ -215,9 +225,11 @@ class TurbulentLoads:
         The spectrum of the first wind input represents all inputs. Both the frequencies of its
         harmonics and the force per unit of the wind are proportional to the rotor speed.
         """
-        # Fast changes of the speed only widen the harmonics. The slow rest is lognormal.
+        # A share `_SWEPT` of σ of the rotor speed passes before a resonance builds up, and only
+        # widens the harmonics. The slow rest is lognormal, sampled at normal quantiles `_LEVELS`.
         steady = copy(self)
         steady.speed_std = _SWEPT * self.speed_std
+        # The first row of the `basis` combines the principal loads into the first wind input.
         first_spectrum = steady.cross_spectra(omega, self.basis[:1])[:, 0].real @ self.basis[0]
         ratio = np.exp(_LEVELS * np.sqrt(1 - _SWEPT**2) * self.speed_std / self.speed)[:, None]
         spectra = np.interp(omega / ratio, omega, np.maximum(first_spectrum, 1e-300)) * ratio
@@ -227,14 +239,17 @@ class TurbulentLoads:
     def _densities(self, offset: NDArray) -> NDArray:
         """Return the wind spectra (components, rates, frequencies) at offsets from a harmonic.
 
-        Each value is shared between the tabulated coherence rates next to that of its frequency,
-        the `offset` [rad/s].
+        `offset` is the frequency less that of the harmonic [rad/s]. The coherence exp(-κ distance)
+        is tabulated at fixed rates κ, so each value is divided between the two rates next to its
+        own.
         """
         spectra = np.vstack([wind_spectrum(self.wind, offset), side_spectra(self.wind, offset)])
+        # Interpolation between the time steps of the wind field attenuates high frequencies.
         spectra *= self.grid.attenuation(offset)
         densities = spectra[:, None] * self._shares(coherence_rate(self.wind, offset))
         if not self.quadratic:
             return densities
+        # Parked and idling blades have three further components, the products of gusts.
         products = interpolate(np.abs(offset), *self._product_densities, axis=-1)
         return np.concatenate([densities, products])
 
@@ -264,6 +279,8 @@ class TurbulentLoads:
         This is a pivoted Cholesky factorisation of the cross spectra at nine frequencies. After the
         four wind inputs, each pivot is the row with the largest unexplained share of its spectrum,
         weighted by its `importance`, until that share is below `_NEGLECTED`.
+
+        A row of the `basis` expresses one wind input or load in the principal loads.
         """
         omega = coherence_rate(self.wind, 0.0) * self.wind.mean_speed * np.geomspace(0.1, 300, 9)
         spectra = real_product(self.basis, self.cross_spectra(omega))
@@ -291,7 +308,8 @@ class TurbulentLoads:
     def inputs(self, omega: NDArray) -> tuple[NDArray, NDArray, NDArray]:
         """Return the spectra of uncorrelated inputs, and the loads per unit of each.
 
-        By Gram-Schmidt, an input is the part of its pivot that the earlier inputs do not explain.
+        Each input belongs to a pivot, which is a wind input or load chosen by `_pivots`. By
+        Gram-Schmidt, it is the part of that pivot which the earlier inputs do not explain.
 
         Returns
         -------
@@ -314,6 +332,7 @@ class TurbulentLoads:
             spectra[k] = variance * (variance > 1e-9 * total[k])  # less than that is rounding
             loads[:, k] = unexplained * (1 / np.where(spectra[k] > 0, spectra[k], np.inf))[:, None]
 
+        # `self.blades` and `self.tower` expand the principal loads to the generalised loads (rows).
         on_blades, on_tower = np.split(loads.swapaxes(1, 2), [self.blades.shape[1]], axis=1)
         blades = real_product(self.blades[WIND_INPUTS:], on_blades)
         return spectra, blades, real_product(self.tower, on_tower)
@@ -332,11 +351,13 @@ def wind_weights(
     loads : AerodynamicLoads
         The linearised blade elements.
     effective : (rows,) array or None
-        The first input per unit of the rows; None for the mean wind speed over the disk.
+        Weights of the generalised loads (rows) in the first input, the rotor-effective wind speed.
+        None takes the mean wind speed over the disk instead.
     needed : (rows,) bool array
-        The other rows are zero.
+        Which generalised loads are wanted; the others get zero weights.
     sums : (azimuths, elements, sums, 2) array or None
-        The weights of the flow in the sums of `Lag`; None without lags.
+        Weights of the axial and tangential flow in the sums that drive dynamic inflow and unsteady
+        aerofoils (`Lag`); None without these.
     """
     elements = loads.elements
     axes = loads.air.wind.axes
@@ -366,6 +387,8 @@ def _principal(weights: NDArray) -> tuple[NDArray, NDArray]:
 
     Returns a basis (rows, rank) and reduced weights (..., rank, components), whose product
     approximates the weights. The rows are normalised first, because their units differ.
+
+    Each row is one quantity, such as a load, that is a weighted sum of the wind components.
     """
     flat = np.moveaxis(weights, -2, 0).reshape(weights.shape[-2], -1)
     gram = flat @ flat.T

@@ -92,6 +92,7 @@ class RotorInWind:
         the shaft [m/s], of its pitch rate [rad/s], and of the blades' velocity along the shaft.
         """
         velocity = motion[:, NACELLE_VELOCITY]
+        # `wind_factor` adapts the upright, rigid rotor to the mean state of the turbine.
         relative_wind = self.wind_factor * (records.wind - motion[:, BLADE_VELOCITY])
         # The time step subtracts the nacelle velocity from the wind again.
         amplitudes = np.stack([relative_wind + velocity, velocity, motion[:, PITCH_RATE]], axis=1)
@@ -291,6 +292,10 @@ def identify(
     the cross spectra S give G = S(y − F m, z) / S(v, z).
 
     `weights` (groups,) are the probabilities of the groups of records, by default equal.
+
+    z is the part of the relative wind that waves and turbulence drive linearly. `sample.products`
+    (groups, harmonics, quantities, quantities) holds the cross spectra of y, m, v, z and the wind
+    u.
     """
     weights = sample.equal_weights if weights is None else weights
     products = np.tensordot(weights.astype(np.float32), sample.products, 1).astype(complex)
@@ -342,6 +347,7 @@ def _smoothed(omega: NDArray, values: NDArray) -> NDArray:
 def residual_thrust(sample: Sample, rotor: RotorResponse) -> NDArray:
     """Return amplitudes (harmonics, records) of the thrust less its linear approximation [N]."""
     # The velocity of the blades acts as a wind of the opposite sign.
+    # The columns match `sample.motion`: nacelle velocity, nacelle pitch rate and blade velocity.
     gains = np.stack([*rotor.to_feedback[THRUST], -rotor.to_relative_wind[THRUST]], axis=1)
     gains = fourier.interpolated(sample.records.omega, rotor.omega, gains).astype(np.complex64)
     from_motion = (gains[:, None] @ sample.motion)[:, 0]
@@ -428,7 +434,7 @@ def relative_std_error(sample: Sample) -> NDArray:
 
 def linear_rotor(wind: RotorInWind, omega: NDArray) -> tuple[NDArray, RotorResponse]:
     """Return the `ROTOR_SIGNALS` in a steady wind, and their linear responses at omega [rad/s]."""
-    tangent = wind.tangent
+    tangent = wind.tangent  # rotor and controller, linearised about their steady state
     if np.isfinite(tangent.steady).all():
         loop = tangent.loop(closed=True)
         gains = loop(omega)  # (frequencies, signals, inputs)

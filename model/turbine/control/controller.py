@@ -131,6 +131,7 @@ class PitchControl:
     actuator: Filter = PASS
 
     def __post_init__(self) -> None:
+        """Make gain schedule and peak-shaving table read-only, and check their column lengths."""
         freeze(
             self,
             schedule=("g",),

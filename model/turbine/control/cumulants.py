@@ -46,9 +46,11 @@ class ThrustCumulants:
         `to_wind` (..., frequencies) are their transfer functions at omega [rad/s]. A channel with
         the coefficients a in the basis has Σ a_i a_j a_k κ_ijk and Σ a_i a_j a_k a_l κ_ijkl.
         """
+        # Project the channels' responses at the simulated harmonics on the orthonormal basis.
         responses = _band_means(self.omega, omega, to_wind) * self.amplitude
         a = (responses @ self.basis.conj().T).real
         pairs = (a[..., None] * a[..., None, :]).reshape(*a.shape[:-1], -1)
+        # The cumulants κ have their pairs of indices flattened, and one estimate per record group.
         third = pairs @ self.third.mean(axis=0)
         fourth = pairs @ self.fourth.mean(axis=0)
         return (third * a).sum(axis=-1), (fourth * pairs).sum(axis=-1)
@@ -77,8 +79,9 @@ def thrust_cumulants(
 ) -> ThrustCumulants:
     """Estimate the joint cumulants of the basis responses from simulated records.
 
-    The cumulants of the linear part are subtracted as a control variate: it represents a Gaussian
-    process.
+    The response of any channel to a nonlinear thrust is a combination of a few basis responses,
+    whose third and fourth cumulants give its skewness and kurtosis. The linear part of the input is
+    Gaussian, so its sampled cumulants are mere scatter, and are subtracted (control variate).
 
     Parameters
     ----------

@@ -53,7 +53,11 @@ class RotorFeedback(Force):
     name: str = "rotor"
 
     def linearise(self, position: np.ndarray, excitation: Excitation) -> LinearTerms:
-        """Return the closed-loop frequency responses as terms in the equations of the signals."""
+        """Return the closed-loop frequency responses as terms in the equations of the signals.
+
+        The `ROTOR_SIGNALS`, such as speed and thrust, are massless DOFs with unit stiffness. Each
+        obeys signal = per_motion x + per_wind u, with the motion x and the wind speed u.
+        """
         per_motion, per_wind = self.response.equations(excitation.omega, self.dofs)
         # The inputs are the wave headings, which do not act on the rotor, and then the wind.
         force = np.pad(per_wind[..., None], [(0, 0), (0, 0), (len(excitation.heading), 0)])

@@ -54,12 +54,15 @@ class RecordedWind(Force, NonlinearForce):
     def __init__(
         self, turbine: LinearTurbine, record: PeriodicRecord, azimuth: NDArray | float
     ) -> None:
+        """Prepare the wind loads; `azimuth` [rad] is that of blade 1 at time zero, or a series."""
         self.turbine = turbine
         self.record = record
         self.given_azimuth = azimuth
         self.dofs = turbine.dofs
         self.names = turbine.channels.names
+        # The first call of `residual` takes this time step, and later ones the finer `WIND_STEP`.
         self.steps = iter((FORCE_STEP,))  # the first pass needs only the slow motions
+        # The Fourier amplitudes of the rotor-effective wind speed, which `residual` updates.
         self.effective = np.zeros(len(record.omega), complex)
 
     def residual(self, motion: NDArray) -> NDArray:
@@ -67,6 +70,7 @@ class RecordedWind(Force, NonlinearForce):
 
         `motion` (harmonics, dofs) includes the rotor speed, from which the azimuth follows.
         """
+        # `steps` yields one coarse time step, for the first pass of the iteration.
         self.step = next(self.steps, WIND_STEP)
         self.time = self.record.time(self.step)
         self.azimuth = self._azimuth(motion)
@@ -104,6 +108,11 @@ class WindOfInputs(RecordedWind):
         spectra: Excitation,
         inputs: NDArray,
     ) -> None:
+        """Store the Fourier amplitudes `inputs` (harmonics, inputs) of the wind of `spectra`.
+
+        `azimuth` is that of blade 1 [rad], at time zero or as a time series. `within` is the
+        standard deviation of the wind speed within the rotor disk [m/s], if it is known.
+        """
         super().__init__(turbine, record, azimuth)
         self.within = within
         self.spectra = spectra
@@ -155,7 +164,9 @@ class SimulatedController(Force, NonlinearForce):
     def _gains(self) -> tuple[NDArray, NDArray]:
         """The nacelle's sensors (harmonics, 3, dofs) and the linear gains (harmonics, signals, 3).
 
-        The gains are per unit of relative wind, nacelle velocity and pitch rate.
+        The sensors give nacelle velocity, nacelle pitch rate and blade velocity per unit motion.
+        The gains are the `ROTOR_SIGNALS` per unit of relative wind, nacelle velocity and pitch
+        rate.
         """
         record = self.wind.record
         gains = record.at_harmonics(self.linear.at(record.grid.omega)[..., :TO_WIND])
@@ -169,6 +180,7 @@ class SimulatedController(Force, NonlinearForce):
         model. The motion and the result are Fourier amplitudes (harmonics, dofs).
         """
         record = self.wind.record
+        # The correction is the wind that gives the simulated rigid rotor the torque of the blades.
         wind = self.wind.effective[:, None] + reindex(motion, self.dofs, (WIND_CORRECTION,))
         sensors, gains = self._gains
         sensed = sensors @ motion[..., None]
@@ -176,6 +188,7 @@ class SimulatedController(Force, NonlinearForce):
         # The nonlinear rotor, in a batch of one record.
         time = record.time()
         batch = RandomRecords(step=time[1], count=len(time), waves=np.zeros(0), wind=wind)
+        # The standard deviation of the wind speed within the rotor disk, if the record gives it.
         within = self.wind.within
         rotor = self.rotor if within is None else replace(self.rotor, within=within)
         simulated = rotor.signals(rotor.inputs(batch, sensed), batch.step)[..., 0]
@@ -185,6 +198,7 @@ class SimulatedController(Force, NonlinearForce):
         from_motion = (gains @ np.stack([-blade_velocity, velocity, pitch_rate], axis=1))[..., 0]
         from_wind = gains[..., TO_RELATIVE_WIND] * wind
 
+        # The linear model remains at the frequencies that the simulation does not represent.
         excess = record.amplitudes(simulated - self.means) - from_motion - from_wind
         signals = from_wind + self.linear.simulated_share(record.omega)[:, None] * excess
         return reindex(signals, ROTOR_SIGNALS, self.dofs)

@@ -138,7 +138,10 @@ def _wind_amplitudes(harmonics: NDArray, omega: NDArray, spectrum: NDArray) -> N
 def _phasors(harmonics: int, pairs: int, seed: int, group: int) -> tuple[NDArray, NDArray, NDArray]:
     """Return the phasors (harmonics, records) of wind and of waves, and the weights (records,).
 
-    The records of this group are antithetic pairs: each one is followed by its negative.
+    Phasors are the random factors of the Fourier amplitudes. Each `group` number gives an
+    independent set of records, in antithetic pairs: each record is followed by its negative. The
+    weights are their probabilities, which differ because the slow turbulence is drawn by importance
+    sampling.
     """
     wind, waves = range(2)
     rng = np.random.default_rng([seed, group])

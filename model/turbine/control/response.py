@@ -112,6 +112,8 @@ class NacelleMotion:
         A platform that pitches downwind by θ adds to the tilt τ of the shaft, so the factor is
         cos(τ + θ) / cos τ = cos θ − tan τ sin θ. `offset` has one value for each of the `dofs`.
         """
+        # `along` is the hub's motion along the shaft per DOF, so its surge, sway and heave entries
+        # are the direction of the shaft.
         shaft = dict(zip(self.dofs, self.along, strict=True))
         horizontal = np.hypot(shaft.get("surge", 0.0), shaft.get("sway", 0.0))
         if not horizontal:
@@ -184,7 +186,7 @@ class RotorResponse:
         return 1 / (1 + (omega / (_CROSSOVER * (self.nyquist or np.inf))) ** 4)
 
     def equations(self, omega: NDArray, dofs: Sequence[str]) -> tuple[NDArray, NDArray]:
-        """Return the signals per unit displacement and per unit wind speed, at omega [rad/s].
+        """Return the `ROTOR_SIGNALS` per unit displacement and wind speed, at omega [rad/s].
 
         Their shapes are (frequencies, signals, dofs) and (frequencies, signals).
         """
@@ -193,6 +195,7 @@ class RotorResponse:
         # The third sensor is the velocity of the blades, which reduces the relative wind.
         per_sensor = gains[..., [TO_VELOCITY, TO_PITCH_RATE, TO_RELATIVE_WIND]] * [1.0, 1.0, -1.0]
         per_motion = per_sensor @ nacelle.sensors(omega, dofs)
+        # The slip is the generator speed, which the controller measures, less the rotor speed.
         if nacelle.slip is not None:
             per_position, per_velocity = reindex(nacelle.slip, nacelle.dofs, tuple(dofs))
             slip = per_position + 1j * omega[:, None, None] * per_velocity
@@ -206,6 +209,10 @@ def _linear_loop(plant: NDArray, controller: NDArray) -> NDArray:
     The signals y and the inputs u of `RotorResponse.at` obey E y = A y + B u. E is the identity,
     except that the equation of the rotor speed sets the unbalanced torque to zero. The result is
     (E − A)⁻¹ B, with the shape (frequencies, signals, inputs).
+
+    `plant` (frequencies, 3, 6) gives thrust, unbalanced torque and power per unit of relative wind
+    and of the `ROTOR_SIGNALS`. `controller` (frequencies, 2, 4) gives blade pitch and generator
+    torque per unit of generator speed, relative wind, nacelle velocity and nacelle pitch rate.
     """
     count = len(ROTOR_SIGNALS)
     e = np.diag(np.arange(count) != _SPEED)

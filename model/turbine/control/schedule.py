@@ -128,6 +128,7 @@ class RotorSchedule:
         cut_in_speed = (1 - _SLIP) * region_2_speed[0]
 
         # The optimal law is part of the curve. The other laws take over when the blades pitch.
+        # In region 3, the torque is proportional to this power of the rotor speed.
         exponent = TORQUE_LAWS[self.torque_law]
         switch_pitch = np.pi if self.torque_law == "optimal" else _SWITCH_PITCH  # π: never
         speed_over_rated = np.linspace(0.99, 1.5, 52)

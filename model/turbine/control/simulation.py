@@ -103,7 +103,10 @@ class ControlledRotor:
 
     @cached_property
     def load_table(self) -> time_step.CoefficientTable:
-        """Thrust and torque coefficients, and their increments per squared turbulence intensity."""
+        """Thrust and torque coefficients, and their increments per squared turbulence intensity.
+
+        The intensity is that within the rotor disk. The increments are evaluated at `_WITHIN`.
+        """
         grid = uniform_grid(self.performance, _CELLS)
 
         def coefficients(rotor: RotorPerformance) -> NDArray:
@@ -128,7 +131,7 @@ class ControlledRotor:
 
         An evenly spaced table keeps its grid: its optimum, where turbines operate, is a kink.
         """
-        known = self.known or self.performance
+        known = self.known or self.performance  # the controller's own table, if it has one
         axes = known.tip_speed_ratio, known.pitch
         grid = uniform_grid(known, tuple(map(_even_cells, axes, _CELLS)))
         return coefficient_table(grid, RegularGridInterpolator(axes, known.power)(np.ix_(*grid)))
@@ -225,7 +228,11 @@ class RotorStep:
     """
 
     def __init__(self, rotor: ControlledRotor, step: float, within: float = 0.0) -> None:
-        """Convert rotor and controller to the parameters of the compiled time step."""
+        """Convert rotor and controller to the parameters of the compiled time step.
+
+        `step` is the time step [s], and `within` the standard deviation of the wind speed within
+        the rotor disk [m/s].
+        """
         self.rotor = rotor
         self.step = float(step)
         self.control = rotor.controller
@@ -261,7 +268,7 @@ class RotorStep:
             estimator=self._estimator(),
         )
 
-        # Row 0 switches the dynamic inflow off.
+        # `row` is the index of the wake's first state; 0 switches the dynamic inflow off.
         self.wake = time_step.Wake(
             row=0, time_constant=0.0, radius=radius, induction=rotor.induction_table
         )
@@ -350,6 +357,7 @@ class RotorStep:
             kind=ESTIMATORS.index(law.kind),
             immersion_gain=float(law.gain),
             control_step=float(self.rotor.control_step),
+            # The estimated turbulence decays at the rate π U / (2 L), for the length scale L.
             decay=np.pi / (2 * _LENGTH * self.rotor.assumed.radius),
             rotor=self.rotor.assumed,
             kalman_gains=gains,

@@ -121,7 +121,8 @@ class MeanController:
     ) -> MeanController:
         """Linearise the controller at equally probable wind speeds of a Gaussian distribution.
 
-        `wind` and `std` are its mean and standard deviation [m/s]; `factor` is the `wind_factor`.
+        `wind` and `std` are its mean and standard deviation [m/s]. `factor` multiplies variations
+        of the relative wind, to adapt the upright, rigid rotor to the mean state of the turbine.
         """
         quantiles = _QUANTILES if std else np.zeros(1)
         winds = np.maximum(wind + std * quantiles, 0.5 * wind)
@@ -153,6 +154,7 @@ def _plant(step: RotorStep, steady: NDArray, wind: float) -> Block:
     The Jacobian of the rates and outputs with respect to the states (speed, wake) and the inputs
     (pitch, torque, wind) is the matrix [[A, B], [C, D]].
     """
+    # `wake.row` is the index of the first state of the dynamic inflow; `ts` has the other indices.
     has_dynamic_inflow = step.wake.row > 0
     wake = [step.wake.row, step.wake.row + 1] if has_dynamic_inflow else []
     varied = [ts.SPEED, *wake, ts.PITCH, ts.TORQUE]
@@ -192,6 +194,7 @@ def _sizes(step: RotorStep, steady: NDArray) -> NDArray:
     size[ts.ESTIMATED_TURBULENCE] = size[ts.ESTIMATED_MEAN]
     # A saturated integrator must return to its limit within one step.
     size[[ts.PITCH_INTEGRAL, ts.TORQUE_INTEGRAL, ts.LOW_INTEGRAL]] *= 1e-3
+    # A filter has its first state at `row`, and its matrix has one more row than it has states.
     for row, matrix in step.filters:  # some states of a filter are zero at rest
         states = slice(row, row + len(matrix) - 1)
         size[states] = size[states].max(initial=0.0)
@@ -225,6 +228,7 @@ def _controller(step: RotorStep, steady: NDArray, wind: float) -> Block:
         if active[k]:
             matrix = matrix + np.outer(matrix[:, k], matrix[k]) / (1 - matrix[k, k])
     dynamic = [k for k in range(n) if active[k] and k not in _STORED]
+    # Integrators and states of the wind estimator have names; those of the filters are numbered.
     states = dict(_NAMED[k] for k in dynamic if k in _NAMED)
     states |= numbered("controller_filter", len(dynamic) - len(states))
 

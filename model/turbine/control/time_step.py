@@ -404,7 +404,7 @@ def _estimate_wind(
 
     # The aerodynamic torque in the last estimated wind. The look-up first puts C_P into `torque`.
     last_wind = out
-    _estimated_sum(rotor, state, last_wind)
+    _estimated_sum(rotor, state, last_wind)  # writes the estimated mean plus turbulence
     _look_up(law.power_coefficient, law.rotor.radius, speed, last_wind, state[PITCH], work[1:])
     for c in range(len(wind)):
         power = _clip(torque[c], 0.0, np.inf) * law.rotor.pressure_area * last_wind[c] ** 3
@@ -412,7 +412,7 @@ def _estimate_wind(
 
     estimated_speed = state[ESTIMATED_SPEED]
     mean = state[ESTIMATED_MEAN]
-    if law.kind == IMMERSION:
+    if law.kind == IMMERSION:  # the immersion and invariance estimator
         for c in range(len(wind)):
             net_torque = torque[c] - state[TORQUE, c]
             predicted = estimated_speed[c] + step * net_torque / law.rotor.inertia
@@ -435,7 +435,9 @@ def _estimate_wind(
 def _correct(gains: NDArray, state: NDArray, wind: NDArray, innovation: NDArray) -> None:
     """Add gain times innovation to the three states of the Kalman filter.
 
-    The `gains` (winds, 3) are interpolated linearly at the estimated wind speed of each case.
+    They are the rotor speed, the turbulence and the mean wind speed. The `innovation` (cases,) is
+    the measured less the predicted rotor speed. The `gains` (winds, 3) are interpolated linearly at
+    the estimated wind speed of each case.
     """
     for c in range(len(wind)):
         # The fractional index stays just below the last row, so that row i + 1 exists.
@@ -488,7 +490,8 @@ def _optimal_torque(
     """Write the torque demand k Ω² into `out`, with PI control at minimum and rated speed.
 
     Each PI controller is saturated at its end of the quadratic law, and takes over when it leaves
-    that limit.
+    that limit. The upper one holds the rotor `speed` (cases,) at the `reference` [rad/s], with a
+    torque of at most `law.transition`.
     """
     at_minimum = law.optimal_gain * law.minimum_speed**2
     at_rated = law.optimal_gain * law.rated_speed**2

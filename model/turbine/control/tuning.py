@@ -45,6 +45,7 @@ class GenericTuning:
     """
 
     def __init__(self, rotor: ControlledRotor, cut_out: float | None = None) -> None:
+        """Find the steady operating points from the rated to the `cut_out` wind speed [m/s]."""
         self.rotor = rotor
         pitch = rotor.controller.pitch
         if pitch is None:
@@ -52,6 +53,7 @@ class GenericTuning:
         self._pitch = pitch
 
         # The steady points above rated wind speed: rated speed and torque at a rising pitch.
+        # `rotor.known` is the performance table of the controller's wind estimator, if it has one.
         table = rotor.known or rotor.performance
         self._torque = rotor.controller.torque.rated_torque / rotor.gearbox_efficiency
         angles = np.linspace(pitch.fine, table.pitch[-1], 120)
@@ -102,11 +104,13 @@ class GenericTuning:
 
     @property
     def natural_decay(self) -> np.ndarray:
-        """The ζ ω (2,) [1/s] without a proportional gain, at both ends of the schedule.
+        """The decay rate ζ ω (2,) [1/s] of the rotor speed without a proportional gain.
 
-        For a lower target, the `schedule` changes its sign in order to take damping away.
+        The values belong to both ends of the gain schedule. For a lower target, the proportional
+        gain changes its sign in order to take damping away.
         """
         # With ω = 1 and ζ = 0, the gains are Q_Ω / Q_θ and J / Q_θ, and the decay is -Q_Ω / 2J.
+        # J is the inertia; Q_Ω and Q_θ are the derivatives of the torque by speed and blade pitch.
         proportional, integral = self.schedule(frequency=1.0, damping_ratio=0.0)
         return -(proportional / integral)[[0, -1]] / 2
 

@@ -62,6 +62,8 @@ class LoadInputs:
     @cached_property
     def complete(self) -> bool:
         """Whether the record has six platform motions, and the loads that give its mass matrix."""
+        # These are names of inputs in the .lin file; `columns` finds the inputs that match a name.
+        # Nacelle yaw and generator azimuth each need the torque that drives them.
         needed = [_DRIVES[dof] for dof in self.dofs if dof in _DRIVES]
         needed += ["ED Platform Z moment", "ED Nacelle Y moment"]
         if {"tower_fa2", "tower_ss2"} & set(self.modes):
@@ -86,10 +88,12 @@ class LoadInputs:
 
     @cached_property
     def inverse_mass(self) -> NDArray:
-        """M⁻¹ (dofs, dofs), with the equations above the tower scaled to unit inertia.
+        """The inverse mass matrix (dofs, dofs), from the accelerations due to unit load inputs.
 
         Couples between tower and platform act on the tower modes alone, in proportion to their
         slopes. The slopes follow from the symmetry of M⁻¹, whose platform columns are known.
+
+        The equations above the tower are scaled to unit inertia.
         """
         tower = slice(6, len(self.point))
         inverse = np.eye(len(self.dofs))
@@ -110,7 +114,7 @@ class LoadInputs:
 
     @cached_property
     def mass_rows(self) -> NDArray:
-        """The rows (rigid dofs, dofs) of M that belong to platform and tower.
+        """The rows (6 + tower modes, dofs) of the mass matrix M for platform and tower.
 
         They give the identity with the first columns of M⁻¹. They give zero with the accelerations
         of loads within rotor and nacelle, which do no work on platform and tower.
@@ -118,6 +122,8 @@ class LoadInputs:
         rigid = len(self.point)
         responses = self.inverse_mass[:, :rigid]
         if len(self.dofs) > rigid:
+            # The internal loads are the torques of yaw drive and generator, and moments on blades
+            # and hub that react on the nacelle.
             drives = [self.accelerations(_DRIVES[dof]) for dof in self.dofs if dof in _DRIVES]
             responses = np.hstack([responses, self._couples(r"(Blade \d|Hub)", "Nacelle"), *drives])
         return np.linalg.pinv(responses)[:rigid]
@@ -182,10 +188,11 @@ class LoadInputs:
         return mass
 
     def geometry(self) -> dict[str, Any]:
-        """Return what the inputs reveal of the fields of `TurbineGeometry`."""
+        """Return the fields of `TurbineGeometry` that the load inputs of a .lin file reveal."""
         # The five coefficients of a mode shape need at least five tower nodes.
         if not self.complete or len(self.columns("ED Tower X force")) < 5:
             return {}
+        # The positions are (nodes, 3), and the motions in the tower modes (nodes, modes, 3).
         position, shapes = self._nodes("Tower")
         x = (np.arange(len(position)) + 0.5) / len(position)  # ElastoDyn's element midpoints
         length = len(position) * np.linalg.norm(np.diff(position, axis=0), axis=1).mean()

@@ -89,8 +89,9 @@ class MeanLoads:
             support_mass = 1e6 * separation.mass[:6, :6]  # so heavy that it does not accelerate
             support_force = np.zeros(6)
 
-        # The load Y on the support is an output, or else M_s a - F_s. The lateral outputs are left
-        # to measure the torque.
+        # The support is the platform with water and moorings, of mass M_s and under the load F_s.
+        # The tower exerts Y = M_s a - F_s on it. `with_outputs` substitutes OpenFAST's tower-base
+        # outputs for the fore-aft components; the lateral outputs are left to measure the torque.
         measured = separation.measured & _FORE_AFT
         base_loads, _ = separation.base_outputs
         force[:6, _CONSTANT] -= separation.with_outputs(-support_force, base_loads, measured)
@@ -115,6 +116,7 @@ class MeanLoads:
             return np.nan  # the blades accelerate by an unknown part of the thrust
 
         # The shaft carries the thrust less the weight and inertia of the rotor, flexing included.
+        # `inertia` (dofs,) is the rotor's inertial force along the shaft per unit acceleration.
         inertia = self._rotor_mass * separation.hub.thrust_row
         inertia += separation.hub.axis @ separation.mass[:3] * is_blade_dof
         weight = separation.structure.gravity * inertia[2]  # gravity acts as a heave acceleration
@@ -137,11 +139,13 @@ class MeanLoads:
         column, sign = WIND, 1.0
         if files.input_point(WIND) is None:
             column, sign = files.velocities.start, -1.0  # the surge velocity
+        # `column` selects the derivatives with respect to that gust in the linearisation.
         acceleration = sign * files.accelerations[:, column]
         _, shaft_slopes = files.output(SHAFT_THRUST)
         shaft_force = sign * KILO * shaft_slopes[column]
         rigid = len(files.rigid_dofs)
         force = self.wind_force[:3] - self.separation.mass[:3, rigid:] @ acceleration[rigid:]
+        # m = (force of the gust less the inertia of flexing - shaft force) / hub acceleration
         return (hub.axis @ force - shaft_force) / (hub.thrust_row @ acceleration)
 
     @property
@@ -155,6 +159,7 @@ class MeanLoads:
         hub = self.separation.hub
         if not files.free[:6].all() or files.input_point(WIND) is None:
             return np.nan
+        # The platform velocity (6,) of a unit rotation about the shaft through the hub.
         spin = np.concatenate([np.cross(hub.hub, hub.axis), hub.axis])
         d_speed = -hub.axis @ self.damping[:3, :6] @ spin
         d_wind = hub.axis @ self.wind_force[:3]
@@ -174,6 +179,7 @@ class MeanLoads:
             return np.nan  # the base carries the elastic force, whatever the thrust is
         component = _FX if separation.measured[_FX] else _MY
         outputs, _ = separation.base_outputs
+        # The modelled load is linear in the thrust, and is equated with OpenFAST's output.
         constant, per_thrust, _ = self._base_loads[component]
         return (outputs[component] - constant) / per_thrust
 
@@ -209,7 +215,11 @@ class MeanLoads:
 
     @cached_property
     def balance(self) -> NDArray:
-        """The loads (6,) on the platform by the support's equation of motion; NaN if unknown."""
+        """The turbine's external loads (6,) from Newton's law for the floater; NaN if unknown.
+
+        They are the inertia of turbine and platform at the operating point, less `support_force`:
+        the load of weight, water, moorings and springs on the platform.
+        """
         separation = self.separation
         acceleration = separation.files.mean_acceleration
         if acceleration is None or self.support_force is None:
@@ -220,8 +230,10 @@ class MeanLoads:
     def force(self, thrust: float, torque: float, balanced: NDArray) -> NDArray:
         """Return the generalised forces (dofs,) at the operating point, elastic forces included.
 
-        They are F = M a + (Y, 0) at a thrust [N] and torque [N m]. Where the tower-base load Y is
-        no output, `balanced` (6,) marks the components that `balance` gives better than `model`.
+        They are F = M a + (Y, 0) at a thrust [N] and torque [N m], with the turbine's mass M, its
+        accelerations a and the tower-base load Y. OpenFAST's outputs give Y where they exist. Other
+        components follow from the platform's equation of motion where the mask `balanced` (6,) is
+        set, and else from the modelled weight and rotor loads.
         """
         separation = self.separation
         terms = np.array([1.0, thrust, torque])

@@ -63,8 +63,12 @@ class FreeRotor:
 
     @cached_property
     def _shaft_row(self) -> NDArray:
-        """The weights that turn forces on the `_rigid` turbine into N m of generator torque."""
-        # The force of a unit generator torque is condensed in the place of the wind force.
+        """The weights (dofs,) that turn generalised forces into the balancing generator torque.
+
+        They select the generator's equation, whose scale is arbitrary, and calibrate it in N m. In
+        `_rigid`, blades, drivetrain and yaw bearing are statically condensed.
+        """
+        # `condense` transforms `wind_force`, so the force of a unit torque is passed in that field.
         driven = condense(
             replace(self.turbine, wind_force=self.torque_derivative), self._rigid.dofs
         )
@@ -78,7 +82,11 @@ class FreeRotor:
 
     @cached_property
     def _thrust_slopes(self) -> tuple[float, float]:
-        """The thrust per m/s of wind and per radian of blade pitch."""
+        """The thrust per m/s of wind and per radian of blade pitch.
+
+        `wind_force` and `controls.force` are the generalised forces per unit of these two inputs.
+        `hub.thrust_row` is the generalised force of a unit thrust.
+        """
         rigid = self._rigid
         hub = self._hub
         assert rigid.controls is not None
@@ -96,6 +104,8 @@ class FreeRotor:
         of its deck, so they are not used. Instead, a load L is homogeneous of degree two in the
         wind speed U and Ω, which gives Ω ∂L/∂Ω = 2 L - U ∂L/∂U.
         """
+        # Blades and drivetrain are statically condensed, and `controls` refers to the blade pitch.
+        # `shaft` turns generalised forces into the torque of the low-speed shaft.
         rigid = self._rigid
         shaft = torque_ratio * self._shaft_row
         assert rigid.controls is not None

@@ -99,8 +99,10 @@ class Separation:
     def forces(self) -> NDArray:
         """The derivatives (dofs, columns) of the turbine's forces F = M a + (Y, 0).
 
-        Where the tower-base load Y is no output, it is taken as M_s a. The result then still holds
-        the derivatives of the support's force F_s.
+        The columns are the displacements, velocities and inputs of the linearisation files. M is
+        the turbine's mass, a the accelerations, and Y the load of the tower on the platform. Where
+        Y is no output, it is taken as the support's mass times a. The result then still holds the
+        derivatives of the forces on the support.
         """
         accelerations = self.files.accelerations
         base_load = self.support_mass @ accelerations[:6]
@@ -128,7 +130,7 @@ class Separation:
 
     @cached_property
     def _bending_loads(self) -> NDArray:
-        """The platform rows (6, tower modes) of `forces` that are expected without aerodynamics.
+        """The expected platform loads (6, tower modes) per tower deflection, without aerodynamics.
 
         Elastic forces are internal, so only the displaced mass loads the platform.
         """
@@ -152,6 +154,8 @@ class Separation:
         first_mode = 6
         acceleration = self.files.accelerations[:, first_mode]
         load = self.mass[:6] @ acceleration + self.support_mass @ acceleration[:6]
+        # Only free platform motions count. `_scale`, the square root of each DOF's mass, makes
+        # forces and moments comparable.
         error = (load - self._bending_loads[:, 0]) * self.files.free[:6] / self._scale[:6]
         size = np.linalg.norm(self._scale * acceleration[: len(self._scale)])
         return float(np.abs(error).max() / size)
@@ -163,10 +167,12 @@ class Separation:
         tower bending are known. The mass matrix is changed as little as these conditions allow, by
         weighted least squares, unless it meets them within three standard errors.
         """
+        # `_scale` has the square root of the mass of each platform motion and tower mode.
         rigid = len(self._scale)
         basis = self._mass_basis()
 
         # A change δM changes the forces by δM a. Each equation is divided by its standard error.
+        # A condition requires that selection @ forces[:rigid, column] equals selection @ expected.
         sensitivities, residuals = [], []
         for column, selection, expected, error in self._conditions():
             acceleration = self.files.accelerations[:rigid, column]
@@ -189,6 +195,9 @@ class Separation:
     def _conditions(self) -> Iterator[tuple[int, NDArray, NDArray, float]]:
         """Yield the derivatives of the turbine's forces that are known beforehand.
 
+        They are the conditions to which the mass matrix is fitted. The rigid DOFs are the platform
+        motions and tower modes, and `measured` marks the tower-base loads that the files output.
+
         Yields
         ------
         column : int
@@ -198,7 +207,7 @@ class Separation:
         expected : (rigid dofs,) array
             The forces per unit of the displacement.
         error : float
-            The standard error of a force, divided by its `_scale`.
+            The standard error of a force, divided by the square root of its DOF's mass (`_scale`).
         """
         files = self.files
         structure = self.structure
@@ -243,8 +252,9 @@ class Separation:
     def _mass_basis(self) -> NDArray:
         """Return the admissible changes (changes, rigid dofs, rigid dofs) of the mass matrix.
 
-        They are the ten parameters of a rigid body, and each symmetric entry of a tower mode. All
-        are scaled to the size of the matrix.
+        The rigid DOFs are the platform motions and tower modes. The changes are the ten parameters
+        of a rigid body, and each symmetric entry of a tower mode. Each is scaled so that its
+        largest entry relative to √(M_ii M_jj) is 1.
         """
         rigid = len(self._scale)
         basis = list(np.pad(rigid_body_basis(), [(0, 0), (0, rigid - 6), (0, rigid - 6)]))
@@ -264,9 +274,11 @@ class Separation:
         cancel. The known platform loads reveal the rounding errors of these accelerations, which
         are estimated by generalised least squares and removed.
         """
+        # `_scale` has the square root of the mass of each platform motion and tower mode.
         rigid = len(self._scale)
         forces = self.forces[:, : len(self.mass)].copy()
         inertia = self.mass.copy()
+        # The support's mass enters F only where the files do not output the tower-base load.
         inertia[:6, :6] += self.unmeasured(self.support_mass)
         free = np.flatnonzero(self.files.free[:6])
         for k, expected in enumerate(self._bending_loads.T, start=6):  # the tower modes

@@ -57,6 +57,7 @@ class TurbineTable:
     source: str = ""
 
     def __post_init__(self) -> None:
+        """Check the table of p operating points and q DOFs, and make its arrays read-only."""
         q = len(self.dofs)
         if self.dofs[: len(PLATFORM_DOFS)] != PLATFORM_DOFS:
             raise ValueError(

@@ -97,6 +97,8 @@ def turbine_channels(
     In this order they are nacelle accelerations, tower-base loads, the loads above the base if
     `tower` is true, `signals`, and blade channels. The signals select no row; the caller fills them
     in. The yaw bearing has its moments, and with `all_components` its forces too.
+
+    A channel is a combination of the generalised loads that `Kinematics.rows` names.
     """
     kinematics = state.kinematics
     rotor = state.kinematics.structure.rotor
@@ -123,7 +125,8 @@ def turbine_channels(
     heights = dict(
         zip(section_names(kinematics.sections), kinematics.heights.repeat(6), strict=True)
     )
-    # A load on the nacelle is known by its six platform rows, from which all other rows follow.
+    # `twists` gives all generalised loads per force and moment on the nacelle. Inverting its six
+    # platform rows expresses the channels by the load that reaches the platform.
     twists = state.pose.nacelle_rows[0]
     return TurbineChannels(
         names=names,
@@ -141,7 +144,7 @@ def matrix_loads(
     tower: bool,
     all_components: bool,
 ) -> tuple[TurbineChannels, LinearLoads, NDArray]:
-    """Return `channels`, `loads` and `wind_loads` of a `LinearTurbine` from mounted matrices.
+    """Return channels, linear loads and wind loads of a turbine that is known only as matrices.
 
     The structure with a rigid rotor gives the inertia and the weight in each section. All other
     loads that the matrices put on the platform, except the drag of the tower, act on the nacelle.
@@ -176,8 +179,11 @@ def matrix_loads(
 
     structural = structural_loads(state)
     nacelle_load = turbine.force[:6] - structural.force[:6]
+    # The axes of the sections move under this mean load, which acts as a stiffness.
     d_position = _change_with_axes(state, channels.selection, nacelle_load)
     # A channel is the whole load on the platform, corrected by what acts below its section.
+    # `selection` gives the channels from the generalised loads, and `transfer` from a load above
+    # their section, expressed about the platform's origin.
     platform_rows = np.eye(6, len(kinematics.rows))
     structural = structural.combined(channels.selection - channels.transfer @ platform_rows)
 
@@ -214,6 +220,7 @@ def _drag_below(
     centre = tower.base_height + share_below * tower.length / 2
     unit_force_x, unit_moment_y = np.eye(6)[[0, 4]]
     loads = share_below[:, None] * (unit_force_x + np.outer(centre, unit_moment_y))
+    # Refer force and moment to the platform's origin, from where `transfer` gives the channels.
     loads = loads @ turbine.frame.motion(PLATFORM_DOFS)
     is_tower_section = np.isfinite(channels.heights)
     return (channels.transfer * loads).sum(axis=1) * is_tower_section

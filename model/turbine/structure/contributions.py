@@ -123,7 +123,7 @@ def mooring_contribution(
 
 
 def turbine_contribution(turbine: TurbineMatrices) -> ConstantMatrices:
-    """Return the matrices of the turbine as a contribution."""
+    """Return the turbine's linearised matrices as one term of the floater's equation of motion."""
     return ConstantMatrices(
         name="turbine on its tower",
         source=turbine.source,
@@ -137,9 +137,10 @@ def turbine_contribution(turbine: TurbineMatrices) -> ConstantMatrices:
 
 
 def constrained_dofs(free: Sequence[str], point: NDArray, offset: NDArray) -> tuple[str, ...]:
-    """Return the locked motions that are not zero at the origin, and so cannot be eliminated.
+    """Return the locked platform DOFs that must stay in the equations, held by stiff springs.
 
-    The motions other than `free` are held at the values `offset` (6,) at a `point` (3,).
+    The motions other than `free` are held at the values `offset` (6,) at a `point` (3,). The
+    equations refer to the origin, so a DOF can be dropped only if it is zero there.
     """
     if not free:  # a floater that is held altogether still needs equations for its loads
         return PLATFORM_DOFS

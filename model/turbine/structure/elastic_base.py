@@ -135,8 +135,10 @@ class TurbineOnHull:
 
     @cached_property
     def matrices(self) -> TurbineMatrices:
-        """The constant part of the equations."""
+        """The turbine's constant matrices and forces, with the hull modes as further DOFs."""
         rigid = self.on_rigid_base.matrices
+        # `self.columns` gives the turbine's own DOFs from the new ones, so by virtual work it also
+        # transforms the forces of wind and blade pitch (`controls`).
         return replace(
             rigid,
             wind_force=rigid.wind_force @ self.columns,
@@ -188,10 +190,11 @@ class TurbineOnHull:
         wind: WindState | None,
         headings: Sequence[float] | None = None,
     ) -> Excitation:
-        """Return the spectra of seas and wind, with the wind loads on all rows."""
+        """Return the spectra of seas and wind, with the wind loads extended to the hull modes."""
         spectra = self.on_rigid_base.excitation(omega, seas, wind, headings)
         if spectra.wind_loads is None:
             return spectra
+        # `self.rows` inserts the generalised forces on the modes, and keeps the other loads.
         return replace(spectra, wind_loads=self.rows @ spectra.wind_loads)
 
     def in_turbulence(self, wind: WindState, grid: WindGrid) -> TurbineOnHull:
@@ -203,6 +206,7 @@ class ResidualOnHull(Force, NonlinearForce):
     """A nonlinear force without a linear part on the turbine, whose base moves with the modes."""
 
     def __init__(self, force: Force, base: TowerBase) -> None:
+        """Extend a nonlinear force to the hull modes; it keeps its channels and iteration flags."""
         assert isinstance(force, NonlinearForce)
         self.force = force
         self.name = force.name
@@ -210,6 +214,7 @@ class ResidualOnHull(Force, NonlinearForce):
         self.weak = force.weak
         self.repeated = force.repeated
         self.dofs = (*force.dofs, *base.modes)
+        # The matrix (dofs, dofs + modes) that adds the hull modes to the motion of the tower base.
         self.columns = base.rows(force.dofs)
 
     def residual(self, motion: NDArray) -> NDArray:

@@ -192,6 +192,7 @@ class Kinematics:
         """
         tower = self.structure.tower
         modes = self.modes
+        # The coordinates lie along and across the wind; `mixing` converts them to modal amplitudes.
         direction, mixing = self.tower_axes
         height = np.append(modes.height, self.heights)
         x = (height - tower.base_height) / tower.length
@@ -214,7 +215,8 @@ class Kinematics:
     def tower_shares(self) -> NDArray:
         """The share (nodes, rows) of each tower element in the rigid displacement of each row.
 
-        A platform motion moves the whole tower, and a section moves the part above it.
+        A row is a generalised load. The virtual displacement for a platform load moves the whole
+        tower, and that for a section load moves the part above the section.
         """
         tower = self.structure.tower
         step = tower.length / tower.nodes
@@ -348,7 +350,11 @@ class Pose:
 
     @cached_property
     def nacelle_rows(self) -> NDArray:
-        """Virtual twists (poses, rows, 6) of the nacelle: its rigid motion in each row."""
+        """The virtual motion (poses, rows, 6) of the nacelle for each generalised load (row).
+
+        Each is a twist: the translation at the global origin, followed by the rotation. For a
+        section load, everything above that section moves rigidly.
+        """
         poses = len(self.tower)
         twists = np.zeros((poses, len(self.kinematics.rows), 6))
 
@@ -378,7 +384,11 @@ class Pose:
 
     @cached_property
     def tower_rows(self) -> NDArray:
-        """Virtual displacements (poses, points, rows, 3) of the tower nodes."""
+        """Virtual displacements (poses, points, rows, 3) of the tower nodes.
+
+        Each row belongs to one generalised load. A node follows the rigid virtual motion of the
+        nacelle (translation at the origin, then rotation) by its share in `tower_shares`.
+        """
         twists = self.nacelle_rows[:, None]
         motion = twists[..., :3] + np.cross(twists[..., 3:], self.tower[:, :, None])
         motion *= self.kinematics.tower_shares[..., None]
@@ -397,6 +407,7 @@ class Pose:
 
         The pose must be a single one. Only the `RIGID_ROTOR_DOFS` among the `dofs` move it.
         """
+        # Per unit of each DOF: the translation at the global origin, then the rotation.
         twists = self.nacelle_rows[0, : len(RIGID_ROTOR_DOFS)].T
         motion = np.vstack([point_motion(position) @ twists, twists[3:]])
         return reindex(motion, RIGID_ROTOR_DOFS, tuple(dofs))
@@ -407,7 +418,9 @@ class Pose:
 
     def tower_loads(self, force: NDArray) -> NDArray:
         """Return the generalised loads (poses, rows) of tower forces (poses, nodes, 3) [N]."""
-        # Summing the forces first avoids `tower_rows`, which is large in a time series.
+        # Force and moment about the origin are summed over the nodes that each virtual displacement
+        # moves, and work on its rigid motion in `nacelle_rows`. This avoids `tower_rows`, which is
+        # large in a time series.
         wrench = np.concatenate(np.broadcast_arrays(force, np.cross(self.tower, force)), axis=-1)
         resultants = self.kinematics.tower_shares.T @ wrench
         loads = np.einsum("...pi,...pi->...p", self.nacelle_rows, resultants)
@@ -459,8 +472,11 @@ class BladePoints:
     """
 
     def __init__(self, pose: Pose, radius: NDArray, prebend: NDArray | float = 0.0) -> None:
+        """Locate points of the bent blade, given their distance from the apex and prebend [m]."""
         self.pose = pose
         self.modes = pose.kinematics.blade_modes(radius)
+        # Sums over the modes give deflection and slope (poses, azimuths, points, 2) across the
+        # pitch axis.
         shape = np.tensordot(pose.deflection, self.modes.shape, (2, 2))
         self.slope = np.tensordot(pose.deflection, self.modes.slope, (2, 2))
 
@@ -483,6 +499,7 @@ class BladePoints:
         The pose must be a single one, and the points must have no prebend.
         """
         pose = self.pose
+        # The rigid motion of the hub: its translation at the global origin, then its rotation.
         twists = (velocities @ pose.rotor_rows[0])[:, None]
         rigid = twists[..., None, :3] - self.position @ skew(twists[..., 3:])
 

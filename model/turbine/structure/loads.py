@@ -65,8 +65,9 @@ class MeanState:
     def velocities(self) -> NDArray:
         """The motion per unit rate of each varying coordinate, in virtual displacements.
 
-        The matrix (columns, rows) is the identity, except where a coordinate moves the deflected
-        turbine otherwise than the virtual displacement of its row does.
+        Each generalised force or section load in `Kinematics.rows` is the work on one virtual
+        displacement. The matrix (varying coordinates, rows) combines these into the true motion. It
+        is the identity, except for the blade pitch and for the effects of the mean deflection.
         """
         kinematics = self.kinematics
         position = self.coordinates
@@ -136,11 +137,13 @@ class LinearLoads:
 def structural_loads(state: MeanState) -> LinearLoads:
     """Return inertia, weight and elastic loads (rows, coordinates), linearised about a state.
 
-    The acceleration rows are those of the nacelle's accelerometer. The rows of thrust and torque
-    are zero, because they hold aerodynamic loads only.
+    The rows are the generalised forces and output channels, the nacelle's accelerometer included.
+    The rows of thrust and torque are zero, because they hold aerodynamic loads only.
     """
     kinematics = state.kinematics
     elastic, viscous = _springs(kinematics, state.rotor_speed)
+    # `slope` takes central differences over the perturbed poses `varied`, and `widened` adds zero
+    # columns for the locked coordinates.
     loads = LinearLoads(
         force=_steady_loads(state, state.pose)[0] - elastic @ state.coordinates,
         mass=_mass(state),
@@ -154,7 +157,9 @@ def structural_loads(state: MeanState) -> LinearLoads:
 def blade_weight(state: MeanState, pose: Pose) -> NDArray:
     """Return the loads (poses, azimuths, rows) of the blades' weight and centrifugal forces.
 
-    A mass m at the position r has the force -m (Ω² ∂²r/∂ψ² + g e_z).
+    A mass m at the position r has the force -m (Ω² ∂²r/∂ψ² + g e_z), with the rotor speed Ω and the
+    azimuth ψ. A pose is one deflected state of the turbine, and the rows are its generalised forces
+    and section loads.
     """
     kinematics = state.kinematics
     rotor = state.kinematics.structure.rotor
@@ -169,7 +174,11 @@ def blade_weight(state: MeanState, pose: Pose) -> NDArray:
 
 
 def _steady_loads(state: MeanState, pose: Pose) -> NDArray:
-    """Return the loads (poses, rows) of weights and centrifugal forces, and the tip deflections."""
+    """Return the loads (poses, rows) of weights and centrifugal forces, and the tip deflections.
+
+    A pose is one deflected state of the turbine. The rows are its generalised forces and output
+    channels. The tip deflections have rows of their own, so the sum mixes no units.
+    """
     structure = state.kinematics.structure
     gravity = np.array([[0.0, 0.0, -structure.gravity]])
     nacelle = pose.on_nacelle(structure.nacelle.centre)
@@ -183,20 +192,28 @@ def _steady_loads(state: MeanState, pose: Pose) -> NDArray:
 
 
 def _mass(state: MeanState) -> NDArray:
-    """Return the mass matrix (rows, coordinates), with the rows of the nacelle accelerometer."""
+    """Return the mass matrix (rows, coordinates), with the rows of the nacelle accelerometer.
+
+    The rows are the generalised forces and the output channels of `Kinematics.rows`.
+    """
     kinematics = state.kinematics
     pose = state.pose
     mass = mass_matrix(pose, state.velocities)
 
     # The sensor has the axes of the shaft. The sign is negative because a row stands for -M x''.
     sensor = pose.on_nacelle(kinematics.structure.accelerometer)[0]
+    # The bracket is the nacelle's translation and rotation (6,) per unit of each free coordinate.
     motion = point_motion(sensor) @ (state.velocities @ pose.nacelle_rows[0]).T
     mass[np.isin(kinematics.rows, ACCELERATIONS)] = -pose.shaft[0].T @ motion
-    return state.widened(mass.T)
+    return state.widened(mass.T)  # with zero columns for the locked coordinates
 
 
 def _gyroscopic(state: MeanState) -> NDArray:
-    """Return the gyroscopic damping (rows, coordinates) of blades, hub and generator."""
+    """Return the gyroscopic damping (rows, coordinates) of blades, hub and generator.
+
+    The rows are the generalised forces and section loads. `state.velocities` is the motion per unit
+    rate of each free coordinate, and `widened` adds zero columns for the locked ones.
+    """
     kinematics = state.kinematics
     pose = state.pose
     rotor = kinematics.structure.rotor

@@ -48,18 +48,18 @@ from model.turbine.structure.turbine import Drivetrain, TurbineMatrices, Turbine
 def mass_matrix(pose: Pose, velocities: NDArray) -> NDArray:
     """Return the mass matrix (rows, motions) of the turbine in a single pose.
 
-    It is Σ m δr · v over all masses, where δr is the virtual displacement of a row and v the
-    velocity in a motion. `velocities` (motions, rows) gives each motion as a sum of the
-    virtual displacements.
+    It is Σ m δr · v over all masses. Each row is a generalised force or a section load with the
+    virtual displacement δr, and v is the velocity in a motion. `velocities` (motions, rows) gives
+    each motion as a sum of the virtual displacements.
     """
     structure = pose.kinematics.structure
-    tower = pose.tower_rows[0]
+    tower = pose.tower_rows[0]  # δr (nodes, rows, 3)
     momentum = pose.kinematics.modes.mass[:, None, None] * (velocities @ tower)
     mass = np.tensordot(tower, momentum, ((0, 2), (0, 2)))
 
     # The nacelle and the mass of the hub form one rigid body.
     axes = pose.nacelle[0]
-    twists = pose.nacelle_rows[0]
+    twists = pose.nacelle_rows[0]  # virtual translation and rotation (rows, 6) about the origin
     nacelle = structure.nacelle
     rotor = structure.rotor
     centre = pose.on_nacelle(nacelle.centre)[0]
@@ -152,7 +152,8 @@ def rotor_nacelle(structure: TurbineStructure) -> RigidBody:
     It does not depend on the azimuth for three and more blades.
     """
     pose = upright_pose(_without_generator(structure), position={})
-    # The rows of the yaw bearing hold the inertia of all that lies above it.
+    # The six loads in the yaw bearing per platform acceleration hold the inertia of all above it.
+    # The second factor refers the accelerations to the tower top too, which gives a mass matrix.
     per_platform_motion = _mass_of(pose, count=len(PLATFORM_DOFS))[YAW_BEARING]
     about_top = per_platform_motion @ pose.nacelle_rows[0, YAW_BEARING].T
     mass = about_top[0, 0]
@@ -215,6 +216,8 @@ def _weight_stiffness(pose: Pose, mass: NDArray) -> NDArray:
 
     It is the second derivative of the height of all masses, which roll, pitch, the rotation of the
     tower top and the shortening of the bent tower reduce.
+
+    The DOFs are the six platform motions and the four tower modes.
     """
     tower = pose.kinematics.modes
     first_moment = _first_moment(mass)

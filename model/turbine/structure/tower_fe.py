@@ -107,6 +107,7 @@ class TowerShapes:
     clamped: bool
 
     def __post_init__(self) -> None:
+        """Make the arrays read-only, and check their shapes for n nodes and k modes."""
         k = len(self.names)
         freeze(
             self,

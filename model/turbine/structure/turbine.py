@@ -244,18 +244,19 @@ class TurbineMatrices:
     __repr__ = brief_repr
 
     def __post_init__(self) -> None:
-        q = len(self.dofs)
+        """Default the forces of wind shear to zero, check shapes, and make the arrays read-only."""
+        dof_count = len(self.dofs)
         if self.gradient_force.size == 0:
-            object.__setattr__(self, "gradient_force", np.zeros((2, q)))
+            object.__setattr__(self, "gradient_force", np.zeros((2, dof_count)))
         freeze(
             self,
-            mass=(q, q),
-            damping=(q, q),
-            stiffness=(q, q),
-            force=(q,),
-            point=(q,),
-            wind_force=(q,),
-            gradient_force=(2, q),
+            mass=(dof_count, dof_count),
+            damping=(dof_count, dof_count),
+            stiffness=(dof_count, dof_count),
+            force=(dof_count,),
+            point=(dof_count,),
+            wind_force=(dof_count,),
+            gradient_force=(2, dof_count),
         )
 
     def with_dofs(self, dofs: tuple[str, ...]) -> TurbineMatrices:
@@ -287,6 +288,8 @@ class TurbineMatrices:
 
 def mounted(turbine: TurbineMatrices, frame: Frame) -> TurbineMatrices:
     """Return a turbine, given in its own frame, in the degrees of freedom of the platform."""
+    # The turbine's own DOFs per unit of the new ones. `frame.equations` transforms mass, damping,
+    # stiffness, mean force and operating point; `controls` is the force of the blade pitch.
     motion = frame.motion(turbine.dofs)
     return replace(
         turbine,

@@ -49,7 +49,10 @@ RANK = 5
 
 
 def model_arrays(d: Description) -> dict:
-    """Return all arrays of a model by name."""
+    """Return all data that the FMU's C runtime needs, by their names in templates/fmu/model.h.
+
+    Columns are the inputs of the state spaces and rows their outputs; the index -1 means absent.
+    """
     inside = d.inside
     has_range = d.reach is not None
     out = {
@@ -59,8 +62,10 @@ def model_arrays(d: Description) -> dict:
         "extras": len(d.extra_states),
         "extra": _positions(d.extra_states, EXTRA_STATES),
         "linear": d.linear,
+        # This is the longest substep [s], followed by the period of the internal sea and wind.
         "part": d.part,
         "period": REPEAT_PERIOD,
+        # With these, the FMU reports when it leaves the range in which the model is valid.
         "range.column": _positions(d.columns, ["in_range"]),
         "range.any_sea": inside.any_sea,
         "range.reach": [] if d.reach is None else np.minimum(d.reach, UNBOUNDED),
@@ -131,7 +136,11 @@ def _input_role(name: str, column: str) -> int:
 
 
 def _wind(d: Description) -> dict:
-    """Return the arrays of the wind input, its averaging filter and the internal turbulence."""
+    """Return the arrays of the wind input, its averaging filter and the internal turbulence.
+
+    The filter turns the wind measured at the hub into the rotor average. The operating point
+    follows the wind with the time constant "wind.memory" [s].
+    """
     out: dict = {"wind.column": _positions(d.columns, ["wind"]), "wind.memory": WIND_MEMORY}
     if d.inside.wind_filter is not None:
         out["wind.filter"] = d.inside.wind_filter.T
@@ -142,13 +151,18 @@ def _wind(d: Description) -> dict:
 
 
 def _sea(d: Description, sea: SeaTable) -> dict:
-    """Return the arrays of the internal sea. Its elevation is one more load, with the gain 1."""
+    """Return the arrays from which the FMU's C runtime generates its own waves and wave loads.
+
+    The wave elevation is appended to the loads (headings, frequencies, loads), with the gain 1.
+    """
     names = list(_parameters(d))
     return {
+        # These are the indices of each sea's first parameter, Hs, and of the seed.
         "first": [names.index(f"{name}.Hs") for name in SEAS],
         "seed": names.index("Sea.Seed"),
         "heading": sea.heading,
         "omega": sea.omega,
+        # Each load drives one input, or column, of the state space.
         "column": indices(d.columns, (*sea.columns, "sea_elevation")),
         "force": np.dstack([sea.force, np.ones(sea.force.shape[:2], dtype=complex)]),
         "exciting_drag": _positions(sea.columns, EXCITING_DRAG[:1]),
@@ -160,7 +174,11 @@ def _sea(d: Description, sea: SeaTable) -> dict:
 
 
 def _noise(d: Description, table: NoiseTable) -> dict:
-    """Return the arrays of random loads, in the single precision that their synthesis has."""
+    """Return the arrays of random loads, in the single precision that their synthesis has.
+
+    "factor" (bands, sources, loads) is a square root of the cross spectra in the bands between the
+    "edges" [Hz]. It holds for the Hs, or the σ of the wind speed, that "scale" gives.
+    """
     return {
         "column": indices(d.columns, table.columns),
         "edges": table.edges,
@@ -177,7 +195,11 @@ def _drag(d: Description, drag: HullDrag) -> dict:
 
 
 def _morison(d: Description, table: MorisonTable) -> dict:
-    """Return the arrays for Morison's drag in the flow of the internal sea."""
+    """Return the arrays for Morison's drag in the flow of the internal sea.
+
+    "profile" is the wave velocity at the drag elements, and "exciting" the linearised drag that the
+    wave loads contain. "drift" (the QTF) and "noise" (random loads) exclude the drag.
+    """
     arrays = {
         "wavenumber": table.wavenumber,
         "profile": table.profile,
@@ -188,7 +210,11 @@ def _morison(d: Description, table: MorisonTable) -> dict:
 
 
 def _tension(d: Description, table: TensionTable) -> dict:
-    """Return the table of line tensions, with the output rows of tensions and offsets."""
+    """Return the spline of the line tensions over the horizontal offset of the fairleads.
+
+    "row" and "offset" locate the tensions and the offsets among the outputs of the state space.
+    "first" and "step" are the start and the spacing of the spline's grid [m].
+    """
     return {
         "table": table.coefficients,
         "row": indices(d.rows, table.outputs),
@@ -207,7 +233,11 @@ def _line_drag(d: Description, points: Sequence[LineDrag]) -> dict:
 
 
 def _periodic(d: Description, table: PeriodicTable) -> dict:
-    """Return the arrays of the loads that repeat with the rotor azimuth."""
+    """Return the arrays of the loads that repeat with the rotor azimuth ψ.
+
+    "column" holds the state-space input of each load. For each blade root moment, "blade" holds
+    three outputs: the moment, and the two that are added to it times cos ψ and sin ψ.
+    """
     return {
         "order": table.orders,
         "column": indices(d.columns, table.columns),

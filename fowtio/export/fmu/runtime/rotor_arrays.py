@@ -40,13 +40,17 @@ def indices(names: Sequence[str], wanted: Iterable[str]) -> list[int]:
 
 
 def rotor_arrays(rotor: FmuRotor, columns: Sequence[str], rows: Sequence[str]) -> dict:
-    """Return the arrays of a rotor that reads and writes some of the model's columns."""
+    """Return the data of rotor and controller as named arrays for the runtime of the FMU.
+
+    `columns` and `rows` are the names of the inputs and outputs of the state space, to which the
+    runtime refers by index. `grouped` puts a prefix before the names of arrays.
+    """
     copied = ("radius", "pressure_area", "inertia", "gear_ratio", "torque_ratio", "efficiency")
     arrays = {f"rotor.{name}": getattr(rotor, name) for name in copied} | {
         "rotor.column": indices(columns, ROTOR_COLUMNS),
         "rotor.sensed_column": columns.index(SENSED_BLEND) if SENSED_BLEND in columns else -1,
-        "rotor.factors": rotor.factors.T,
-        "rotor.speed": rotor.control_start[:, 0],
+        "rotor.factors": rotor.factors.T,  # wind factor, thrust factor and wind offset
+        "rotor.speed": rotor.control_start[:, 0],  # at each operating point
         **grouped("rotor.thrust", _table(rotor.thrust)),
         **grouped("rotor.torque", _table(rotor.torque)),
     }
@@ -138,7 +142,7 @@ def _curves(step: RotorStep) -> dict:
 
 
 def _filters(step: RotorStep) -> dict:
-    """Return the matrix and the first state of each filter of the controller."""
+    """Return the matrix and first state of each filter of the discrete-time controller `step`."""
     law = step.law
     out: dict = {}
     for name, source in {

@@ -98,14 +98,10 @@ class BladedController:
         self.failed, self.message = ctypes.c_int(0), ctypes.create_string_buffer(TEXT)
 
     def __call__(self, time: float, step: float, signals: dict[str, float]) -> tuple[float, float]:
-        """Return blade pitch [rad] and generator torque [N m] for the next step.
+        """Call DISCON, and return its demands of blade pitch [rad] and generator torque [N m].
 
-        Parameters
-        ----------
-        time, step : float
-            [s]; at time 0 the controller starts anew.
-        signals : dict of str to float
-            Outputs of the FMU by name, of READS.
+        At `time` 0 the controller starts anew; `step` is the time step [s]. `signals` holds outputs
+        of the FMU by name, and `READS` their positions in avrSWAP, which count from 1.
         """
         swap, file = self.swap, _native_path(self.parameters)
         if time == 0:

@@ -131,19 +131,19 @@ class Runner:
         Parameters
         ----------
         step : float
-            [s]
+            Communication step size [s].
         inputs : mapping of str to (steps + 1,) array
-            Linear between the communication points if the FMU can.
+            Time series of each input, interpolated linearly if the FMU supports that.
         outputs : sequence of str
-            Names (c).
+            Names of the variables to record.
         start : mapping of str to float, optional
-            Parameters.
+            Values of the FMU's parameters, by name.
         controller : BladedController, optional
             Gives blade pitch and generator torque at every step.
 
         Returns
         -------
-        (steps + 1, c) array
+        (steps + 1, outputs) array
 
         Raises
         ------
@@ -243,7 +243,11 @@ class Runner:
         start: dict[str, float],
         control: BladedController | None,
     ) -> np.ndarray:
-        """Initialise an instance, step through time, and return the values (steps + 1, outputs)."""
+        """Initialise an instance, step through time, and return the values (steps + 1, outputs).
+
+        The arguments are as in `run`. At each step, an external controller `control` reads the
+        variables `READS` and sets blade pitch and generator torque (`CONTROLLED`).
+        """
         if interpolates := INTERPOLATION in self.variables:  # inputs are those at the end of steps
             start[INTERPOLATION] = 1
         if self.version == "2.0":

@@ -80,7 +80,11 @@ def run_fmu(
     allow_deck_libraries: bool,
     note: Callable[[str], None],
 ) -> Simulation:
-    """Run an FMU in the waves and wind of a reference; `fowtio.simulate_fmu` has the details."""
+    """Run an FMU in the waves and wind of a reference; `fowtio.simulate_fmu` has the details.
+
+    `inputs` is a table of further input signals, and `start` has values of the FMU's parameters.
+    `note` receives a message for each native library that is loaded.
+    """
     table = None if inputs is None else read_input_table(inputs)
     if duration is None and reference is None and table is not None:
         duration = float(table.time[-1])
@@ -182,7 +186,10 @@ class _Drive:
 
 
 def _drive(runner: Runner, record: Record, step: float, steps: int) -> _Drive:
-    """Return the waves and the wind of a record as inputs at the time steps of the FMU."""
+    """Return the waves and the wind of a record as inputs at the time steps of the FMU.
+
+    The result also has the FMU's parameters (`start`) and the source of each input (`driven_by`).
+    """
     drive = _Drive()
     waves = record.values[WAVE]
     shift = runner.constant("Wave.TimeShift")
@@ -197,6 +204,8 @@ def _drive(runner: Runner, record: Record, step: float, steps: int) -> _Drive:
 
     if "Wind.Speed" not in runner.variables:
         return drive
+    # A smooth wind is taken as uniform over the rotor. Otherwise the rotor-effective wind is
+    # estimated.
     if WIND in record.values and is_smooth(record.values[WIND], record.step):
         time = record.time[0] + np.arange(steps + 1) * step
         drive.inputs["Wind.Speed"] = np.interp(time, record.time, record.values[WIND])

@@ -162,7 +162,10 @@ class _Deck:
     of_study: Mapping[str, float]
 
     def open(self, module: str, path: Path) -> None:
-        """Add a file to `files`, and recursively the active files that its inputs name."""
+        """Add a file to `files`, and recursively the active files that its inputs name.
+
+        `module` names the table of rules for this kind of file, such as "aerodyn".
+        """
         if module == "aerodyn" and is_aerodyn14(read_input(path)):
             module = "aerodyn14"
         if (module, path) in self.files:
@@ -229,7 +232,8 @@ class _File:
     def rules(self, item: Item) -> Iterator[Rule | None]:
         """Yield the first rule whose condition holds for an input, or None if there is none.
 
-        The search continues after a rule that is marked `also`. An undecidable condition holds.
+        A rule says whether an OpenFAST input is used, has no effect or is not modelled. The search
+        continues after a rule that is marked `also`. A condition that cannot be evaluated holds.
         """
         for rule in self.candidates(item):
             if not rule.when or self.holds(rule.when, item):
@@ -247,7 +251,10 @@ class _File:
             return undecided
 
     def entries(self) -> Iterator[Entry]:
-        """Yield an entry for each input; the cells of a column with the same state share one."""
+        """Yield, for each input of the file, whether the model uses it (its state) and why.
+
+        The cells of a table column that have the same state share one entry.
+        """
         seen = set()
         pairs = [(item, rule) for item in self.items for rule in self.rules(item)]
         for item, rule in pairs:
@@ -261,7 +268,11 @@ class _File:
                 yield Entry(name, value, self.path, item.line, self.module, *state)
 
     def _state(self, item: Item, rule: Rule | None) -> tuple[Any, ...]:
-        """Return the state of an input under a rule, the reason, and further `Entry` fields."""
+        """Return whether an input is used under a rule, the reason, and further `Entry` fields.
+
+        `record.taken` holds the positions of the values that the file readers have read. `part` is
+        the part of the model concerned, and `minor` means a likely effect below 5 %.
+        """
         record = self.deck.record
         if rule is None and self.candidates(item):  # it has rules, but none of them applies
             return NO_EFFECT, _INACTIVE
@@ -275,7 +286,7 @@ class _File:
         # From here on, no reader took the value, or the rule does not call it used.
         if rule.neutral and _value(item.values) in rule.neutral:
             return NO_EFFECT, "It has its neutral value."
-        if rule.optional:
+        if rule.optional:  # the reader takes such an input only if it is active
             return NO_EFFECT, rule.text
         if rule.state == USED:
             return UNREAD, "It does not reach the results.", rule.part
@@ -306,7 +317,10 @@ class _Scope(dict[str, object]):
         self.file, self.item = file, item
 
     def __missing__(self, name: str) -> object:
-        """Look a name up in the table row, the study, the file and the deck; 0 if it is absent."""
+        """Return the value of a name in the condition of a rule, such as WaveMod in "WaveMod == 2".
+
+        It is sought in the table row, the study, the file and the deck, and is 0 if it is absent.
+        """
         file, item = self.file, self.item
         if name in SPECIAL_NAMES:
             return SPECIAL_NAMES[name](file, item)

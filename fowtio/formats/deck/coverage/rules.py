@@ -164,7 +164,11 @@ def input_table(module: str) -> RuleTable:
 
 
 def _rule(row: dict[str, Any]) -> Rule:
-    """Return the rule of a YAML row, removing from `row` the keys that need conversion."""
+    """Return the rule of a YAML row, removing from `row` the keys that need conversion.
+
+    A rule says whether fowtio models some OpenFAST inputs. `of` names the switches that activate
+    them, and `neutral` the values that need no model. Braces in names are expanded as in a shell.
+    """
     # Exactly one of the keys used, no_effect and not_modelled lists the names of the inputs.
     (state,) = (state for state in STATES if state.replace(" ", "_") in row)
     words = row.pop(state.replace(" ", "_")).split()

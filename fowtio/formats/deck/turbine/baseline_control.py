@@ -56,6 +56,7 @@ def baseline_control(library: str, deck: Path) -> Discon | None:
     pitch = np.radians(np.arange(0.0, 91.0, 2.0))
     # The published law divides the whole pitch command by 1 + θ/θ_K, so that the gains for small
     # changes are divided by 1 + 2 θ/θ_K. They are negative, as in ROSCO, and per rotor speed.
+    # θ_K (_DOUBLED) is the blade pitch at which the sensitivity of the power has doubled.
     gain_factor = -_RATIO / (1 + 2 * pitch / _DOUBLED)
     control = PitchControl(
         speed=_REFERENCE / _RATIO,
@@ -117,6 +118,9 @@ def _torque_control(constant_power: bool) -> TorqueControl:
 
     In region 3 it holds the power if `constant_power` is true, and otherwise the torque.
     """
+    # The constants refer to the generator shaft, and _RATIO is the gear ratio. _REFERENCE is the
+    # speed that the pitch control holds, and _RATED the slightly lower one at which region 3
+    # begins.
     ramp_start, ramp_end = _RAMP  # region 1½
     rated_torque = _POWER / _REFERENCE
 

@@ -81,8 +81,10 @@ def read_elastodyn(
 
     Parameters
     ----------
+    path : str or Path
+        ElastoDyn's main input file.
     gravity : float
-        [m/s²]
+        Gravitational acceleration [m/s²].
     beams : sequence of Path
         BeamDyn files of the blades, which then have the masses given there, and the stiffness and
         the modes of ElastoDyn's blade file.
