@@ -206,7 +206,7 @@ def _convert_mooring(source: Path, target: Path, to: str, options: dict[str, Any
         notes = [_assumption(name, water[name]) for name in water if name not in options]
     else:
         system = moordyn_mooring(read_moordyn(source), depth=options.get("depth"), **water)
-        notes = ["drag, added mass and damping of the lines are left out"]
+        notes = ["drag, added mass and damping of the lines are left out"] if to == "map" else []
     notes += map(str, omissions(file_coverage(source, recognise(source))))
 
     if to == "map":
@@ -215,10 +215,11 @@ def _convert_mooring(source: Path, target: Path, to: str, options: dict[str, Any
             f"{system.gravity:g} m/s2 from the deck that names it"
         )
         return [write_map(system, target)], notes
-    notes.append(
-        "drag, added mass and damping of the lines are typical values of a chain; check them"
-        " before a dynamic simulation"
-    )
+    if system.dynamics is None:
+        notes.append(
+            "drag, added mass and damping of the lines are typical values of a chain; check them"
+            " before a dynamic simulation"
+        )
     if np.any(system.seabed_offset):
         notes.append(f"all lines meet the seabed at {system.depth:g} m, unlike those of MAP++")
     if to == "moordyn1" and np.any(system.seabed_friction):

@@ -115,7 +115,7 @@ def hermite_ratio(level: Values, skewness: Values, kurtosis: Values) -> np.ndarr
     u = np.asarray(level, dtype=float)
     skew = np.asarray(skewness, dtype=float)
     excess = np.clip(kurtosis, 0.0, 12.0)  # where the model holds
-    c3 = skew / 6 * (1 - 0.15 * np.abs(skew) + 0.3 * skew**2) / (1 + 0.2 * excess)
+    c3 = skew / 6 * (1 - 0.015 * np.abs(skew) + 0.3 * skew**2) / (1 + 0.2 * excess)
     fraction = np.clip(1 - 1.43 * skew**2 / np.maximum(excess, 1e-12), 0.0, 1.0)
     c4 = (np.cbrt(1 + 1.25 * excess) - 1) / 10 * fraction ** (1 - 0.1 * (excess + 3) ** 0.8)
     if np.any(np.asarray(kurtosis) < 0):

@@ -118,3 +118,11 @@ def test_hermite_model():
     assert hermite_ratio(3.5, -6 * c, 48 * c**2) < 1
     assert hermite_ratio(3.5, 0.0, 0.5) > 1.1
     assert hermite_ratio(3.5, 0.0, -0.2) == pytest.approx(1 - 0.2 / 24 * (3.5**2 - 3), rel=1e-3)
+
+
+@pytest.mark.parametrize(("skewness", "kurtosis"), [(0.5, 0.6), (1.0, 2.0), (-1.0, 3.0)])
+def test_the_hermite_model_has_the_given_skewness(skewness, kurtosis):
+    levels, weights = np.polynomial.hermite_e.hermegauss(10)
+    mapped = levels * hermite_ratio(levels, skewness, kurtosis)
+    # The quadrature is exact, but the model's coefficients are an empirical fit.
+    assert np.average(mapped**3, weights=weights) == pytest.approx(skewness, rel=0.03)

@@ -440,6 +440,10 @@ def _mean_wind_change(model: TransferModel, records: Records) -> float:
     # the drag of a parked turbine's tower is no thrust
     if point.operation.parked is not None or "PtfmPitch" not in records.names:
         return 0.0
+    # The balance below holds only if the moorings resist nothing but a wind along x.
+    current = model.prediction.case.current or model.prediction.model.current
+    if point.operation.wind_heading or (current is not None and not current.still):
+        return 0.0
 
     column = records.names.index("PtfmPitch")
     pitch = np.mean([c[:, column].mean() for c in records.cut_channels])
