@@ -17,6 +17,8 @@ from fowtio.analysis.results import LoadCaseResult
 from fowtio.progress import sent_to
 from fowtio.results.simulation import analysed_case, simulated_series
 
+DURATION = 600.0  # s, of the shorter record
+
 
 def measure(result: LoadCaseResult, duration: float) -> float:
     """Print the cost of one record, and return its processor time [s]."""
@@ -35,7 +37,7 @@ def main(study: str, case: str | None = None) -> None:
     """Compare both durations in a load case, by default the first."""
     result = analysed_case(fowtio.build(study), case)
     simulated_series(result, 200.0)  # the first record of a process loads modules and compiled code
-    short, long = measure(result, 600.0), measure(result, 3600.0)
+    short, long = measure(result, DURATION), measure(result, 6 * DURATION)
     print(f"Six times the duration takes {long / short:.1f} times as long.")
 
 

@@ -29,6 +29,7 @@ SEA = fowtio.SeaState(significant_height=9.0, peak_period=13.0, heading=np.radia
 STORM = fowtio.LoadCase(name="storm", wind_speed=0.0, turbulence=None, sea=SEA)
 SPACING, FAIRLEAD, ANCHOR = 800.0, 40.868, 837.6  # m
 SHARED, ANCHORED = 739.0, 835.35  # m, unstretched
+REPEATS = 5  # of the timings of up to two floaters
 
 
 def grid_farm(model: fowtio.Model, count: int) -> fowtio.Farm:
@@ -76,7 +77,7 @@ def measure(count: int) -> tuple[float, float]:
     model = replace(fowtio.build(DECK), source=None)
     fowtio.analyse_farm(grid_farm(model, 1), [STORM])  # imports and compiles
     times = []
-    for _ in range(5 if count < 3 else 1):
+    for _ in range(REPEATS if count < 3 else 1):
         farm = grid_farm(model, count or 1)
         start = process_time()
         if count:

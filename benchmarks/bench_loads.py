@@ -44,6 +44,8 @@ from fowtio.parallel import workers
 from fowtio.report.quantities import LOAD_UNITS
 from fowtio.study.load_case_table import Conditions
 
+TOLERANCE = 0.01  # of the interpolation whose accuracy is measured
+
 
 def command(folder: Path, *words: object) -> tuple[float, float, float, dict]:
     """Run `fowtio loads`; return elapsed and processor time [s], peak memory [MB] and its JSON."""
@@ -155,7 +157,9 @@ def accuracy(options: argparse.Namespace, folder: Path) -> None:
     headings = "bound", *compared, "hand-over", "DELs beyond"
     print("seed  solved" + "".join(f"{heading:>14}" for heading in headings))
     for seed in range(options.seeds):
-        found = evaluate(0.01, seed)
+        found = evaluate(TOLERANCE, seed)
+        if found.interpolation is None:
+            sys.exit("Nothing was interpolated, because all rows were needed. Use a longer record.")
         errors = [np.abs(np.divide(of(found), of(exact)) - 1) for of in compared.values()]
         bounds = np.array([found.interpolation.errors[name] for name in names])
         ratio = dict(zip(names, found.design.equivalent_range[loads] / dels[loads], strict=True))

@@ -66,6 +66,9 @@ def main() -> int:
     verdicts = set()
     for path in arguments.studies or sorted(VALIDATION.rglob("*.fowt")):
         study = fowtio.load(path)
+        if study.farm is not None:
+            print(f"{path} is left out because it describes a farm.", file=sys.stderr)
+            continue
         model = fowtio.build(study)
         both = not arguments.frequencies_only
         table = changes(model, model.source.load_cases, study.settings, realisations=both)

@@ -13,6 +13,7 @@ import numpy as np
 from scipy.spatial.transform import Rotation
 
 from fowtio.formats.mooring.moordyn import read_moordyn
+from fowtio.openfast.runs import find_program
 from model.environment.sea import SeaState, wave_spectrum
 
 HEADING = np.radians(30)
@@ -110,7 +111,8 @@ def simulate(
     rows += [" ".join(map(str, [0, 0, *MEAN])), "END", ""]
     (folder / "driver.inp").write_text("\n".join(rows))
     with (folder / "log.txt").open("w") as log:
-        subprocess.run(["moordyn_driver", "driver.inp"], cwd=folder, stdout=log, check=True)
+        command = [find_program("moordyn_driver"), "driver.inp"]
+        subprocess.run(command, cwd=folder, stdout=log, check=True)
 
 
 def _record(path, period, transient):

@@ -40,6 +40,7 @@ RECORDS = VALIDATION / "all_components"
 CASES = ("high", "storm")  # operating at 18 m/s, and parked at 33 m/s
 CHANNELS = [*YAW_BEARING_FORCES, *BLADE_CHANNELS]
 PERIOD, TRANSIENT, STEP = 200.0, 100.0, 0.05  # s
+DURATION = 3600.0  # s, of the record that `run` is compared with
 
 
 def spar_study(name: str) -> Study:
@@ -97,7 +98,7 @@ def simulate_against_openfast(name: str) -> pd.DataFrame:
     return table.assign(correlation=simulated.corrwith(recorded))
 
 
-def run_against_simulate(name: str, duration: float = 3600.0) -> pd.DataFrame:
+def run_against_simulate(name: str, duration: float = DURATION) -> pd.DataFrame:
     """Return the `errors` of `run` against a simulated record of a duration [s]."""
     study = spar_study(name)
     result = fowtio.analyse(fowtio.build(study), study.cases)[0]

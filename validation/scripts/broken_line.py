@@ -26,6 +26,7 @@ STUDIES = (
     "scorecard/taut_5mw/study.fowt",
 )
 WIND_SPEED = 11.0  # m/s, steady
+HEADINGS = (0, 20)  # deg
 
 
 def moorpy_equilibrium(model, lines, mass, intact, load):
@@ -105,6 +106,6 @@ def compare(study, heading):
 
 if __name__ == "__main__":
     for path in sys.argv[1:] or [FOLDER / name for name in STUDIES]:
-        rows = [row for heading in (0, 20) for row in compare(fowtio.load(path), heading)]
+        rows = [row for heading in HEADINGS for row in compare(fowtio.load(path), heading)]
         print(f"\n{path}: values of MoorPy, and errors of fowtio")
         print(pd.DataFrame(rows).to_string(index=False, float_format="{:.2f}".format))

@@ -38,7 +38,13 @@ STUDY = Path(__file__).parents[1] / "oc4_deepcwind" / "oc4_operating.fowt"
 # Folder: the frequency [rad/s] and the damping ratio of ROSCO's tuning input, and the hub height
 SHIPPED = {"iea15": (0.2, 1.0, 150.0), "nrel5": (0.6, 0.7, 90.0)}
 PUSH = 0.2  # deg of platform pitch; quadratic drag would hide the growth of a large motion
+REPEATS = 3  # of each timing
+CRITICAL_WINDS, CRITICAL_PARTS = (13, 15), (0.8, 1.25)  # m/s, and parts of the critical gain
+CRITICAL_PLAN = Plan(duration=240.0, transient=60.0)
+TUNED_PLAN = Plan(duration=3600.0, transient=200.0)
 FOCAL_PERIOD = 13.45  # s
+FOCAL_PLAN = Plan(duration=10 * FOCAL_PERIOD, transient=20 * FOCAL_PERIOD)
+FOCAL_AEROFOILS = (5, 0)  # UA_Mod
 FOCAL_WINDOWS = {"w9": (705.0, 810.0), "w13": (1050.0, 1300.0)}  # s, of steady wind in the basin
 
 
@@ -63,7 +69,7 @@ def gains(data: str) -> pd.DataFrame:
 
 
 def speed() -> pd.Series:
-    """Return the shortest of three processor times [s] of both commands, without any reuse."""
+    """Return the shortest processor times [s] of both commands, without any reuse."""
     environment = os.environ | {"FOWTIO_REUSE": "0", "OPENBLAS_NUM_THREADS": "1"}
     with TemporaryDirectory() as folder:
         study = Path(folder, "one.fowt")
@@ -84,7 +90,7 @@ def speed() -> pd.Series:
             ],
         }
         times = {name: [] for name in jobs}
-        for _ in range(3):
+        for _ in range(REPEATS):
             for name, options in jobs.items():
                 command = [sys.executable, "-m", "fowtio", name, study, *options]
                 start = sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
@@ -149,7 +155,7 @@ def critical(folder: str) -> pd.DataFrame:
     still = fowtio.SeaState(kind="still")
     cases = [
         fowtio.LoadCase(name=f"w{wind}", wind_speed=wind, turbulence=None, sea=still)
-        for wind in (13, 15)
+        for wind in CRITICAL_WINDS
     ]
     study = replace(fowtio.load(STUDY), cases=tuple(cases))
     model, rows = fowtio.build(study), {}
@@ -158,11 +164,11 @@ def critical(folder: str) -> pd.DataFrame:
         given = fowtio.tune(model, **options).before
         frequency = given.poles[0]["pitch"][0]
         factor, _ = min(given.margins[0].critical_factors, key=lambda x: abs(x[1] - frequency))
-        for part in (0.8, 1.25):
+        for part in CRITICAL_PARTS:
             changed = model.scaled("PC_GS_KP", part * factor).scaled("PC_GS_KI", part * factor)
             omega, zeta = fowtio.tune(changed, **options).before.poles[0]["pitch"]
             values = {name: changed.gains[name] for name in ("PC_GS_KP", "PC_GS_KI")}
-            plan = Plan(cases=[case.name], duration=240.0, transient=60.0)
+            plan = replace(CRITICAL_PLAN, cases=[case.name])
             where = Path(folder, f"{case.name}_{part}")
             pitch = _openfast(study, where, plan, partial(_push, values))[case.name]["PtfmPitch"]
             pole = _fitted_pole(pitch, omega)
@@ -182,7 +188,7 @@ def tuned(folder: str, *targets: str) -> pd.DataFrame:
     given = dict(zip(("omega", "zeta", "feedback", "corner"), map(float, targets), strict=False))
     tuning, rows = fowtio.tune(fowtio.build(study), **given), {}
     print(tuning.after.targets)
-    plan = Plan(cases=[case.name for case in tuning.cases], duration=3600.0, transient=200.0)
+    plan = replace(TUNED_PLAN, cases=[case.name for case in tuning.cases])
     for label, trial in {"before": tuning.before, "after": tuning.after}.items():
         records = _openfast(study, Path(folder, label), plan, partial(_set_gains, trial.gains))
         for (name, table), predicted in zip(records.items(), trial.statistics, strict=True):
@@ -220,8 +226,8 @@ def focal(data: str, folder: str) -> pd.DataFrame:
         "measured": [_mean_and_amplitude(measured.loc[a:b]) for a, b in FOCAL_WINDOWS.values()],
         "fowtio": [np.degrees([each.mean, np.sqrt(2) * each.std]) for each in pitch.values()],
     }
-    plan = Plan(cases=list(FOCAL_WINDOWS), duration=10 * FOCAL_PERIOD, transient=20 * FOCAL_PERIOD)
-    for model in (5, 0):
+    plan = replace(FOCAL_PLAN, cases=list(FOCAL_WINDOWS))
+    for model in FOCAL_AEROFOILS:
         change = partial(_set_aerofoil_model, model)
         records = _openfast(study, Path(folder, f"ua{model}"), plan, change).values()
         rows[f"OpenFAST, UA_Mod {model}"] = [_mean_and_amplitude(r["PtfmPitch"]) for r in records]

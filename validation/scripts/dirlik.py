@@ -31,6 +31,7 @@ from model.loads.synthesis import range_factor
 from validation.tools.gaussian import gaussian_histories
 
 SLOPES = np.array([3.0, 4.0, 5.0])  # of the S-N curves
+SETTINGS = FatigueSettings(method="dirlik")
 MAX_CASES = 10
 STEP = 0.1  # s
 
@@ -66,8 +67,7 @@ def spectral_errors(study: LifetimeLoads, hours: int = 5) -> pd.DataFrame:
 
 
 def main(study: str, site: str) -> None:
-    settings = FatigueSettings(method="dirlik")
-    lifetime = fowtio.fatigue_study(fowtio.load(study), fowtio.load_site(site), settings=settings)
+    lifetime = fowtio.fatigue_study(fowtio.load(study), fowtio.load_site(site), settings=SETTINGS)
     print("Error of Dirlik's DEL in per cent, by the slope of the S-N curve")
     print((100 * spectral_errors(lifetime)).round(1).to_string())
 

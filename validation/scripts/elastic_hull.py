@@ -37,6 +37,11 @@ DECK = CASE / "input" / "main.fst"
 MOTIONS = ("PtfmSurge", "PtfmHeave", "PtfmPitch", "TwrBsMyt")
 # The load with the largest σ of stress in each member of SubDyn's output list
 GOVERNING = ("M1N1MKye", "M2N1MKxe", "M3N1FKze", "M4N1FKze", "M5N1FKze", "M6N1FKze", "M7N1FKze")
+REPEATS = 7  # of each timing
+OMEGA = np.arange(0.2, 2.65, 0.1)  # rad/s, of Capytaine's solutions
+PANEL_LENGTH, PANELS_AROUND = 1.7, 24  # m along a column, and their number around it
+SEAS = ((2, 6, 0), (3, 8, 0), (6, 10, 0), (6, 10, 30), (10, 14, 0))  # Hs [m], Tp [s], heading [deg]
+VARIANT_DURATION = 100  # s
 VARIANTS = {
     "reference": {},
     "DT / 2, ConvTol / 10": {"main.fst": {"DT": "0.0125", "ConvTol": "1e-4"}},
@@ -80,7 +85,7 @@ def waves() -> pd.DataFrame:
 
 
 def speed() -> pd.Series:
-    """Return the shortest of seven processor times [s], without any reuse between them."""
+    """Return the shortest processor times [s], without any reuse between them."""
     os.environ["FOWTIO_REUSE"] = "0"
     elastic = fowtio.build(DECK)
     study = elastic.source.study
@@ -93,7 +98,7 @@ def speed() -> pd.Series:
         "elastic, with reading and reduction": lambda: fowtio.analyse(fowtio.build(study)),
     }
     times = {name: [] for name in jobs}
-    for _ in range(7):
+    for _ in range(REPEATS):
         for name, job in jobs.items():
             start = process_time()
             job()
@@ -110,11 +115,11 @@ def _column_coefficients(model, columns: list[list]) -> list[HydroCoefficients]:
         for member in (member.wetted() for member in members):
             corners += [(member.diameter / 2, point[2]) for point in (member.start, member.end)]
         steps = np.r_[0, np.hypot(*np.diff(corners, axis=0).T).cumsum()]
-        along = np.union1d(steps, np.arange(0.0, steps[-1], 1.7))
+        along = np.union1d(steps, np.arange(0.0, steps[-1], PANEL_LENGTH))
         along = along[np.diff(along, prepend=-1.0) > 0.01]
         profile = [np.interp(along, steps, values) for values in np.transpose(corners)]
         points = np.column_stack([profile[0], 0 * along, profile[1]])
-        mesh = capytaine.RotationSymmetricMesh.from_profile_points(points, n=24).merged()
+        mesh = capytaine.RotationSymmetricMesh.from_profile_points(points, n=PANELS_AROUND).merged()
         meshes.append(mesh.translated([*members[0].start[:2], 0.0]))
     whole = meshes[0].join_meshes(*meshes[1:])
     axes = np.array([members[0].start[:2] for members in columns])
@@ -124,7 +129,7 @@ def _column_coefficients(model, columns: list[list]) -> list[HydroCoefficients]:
     for k in range(len(columns)):
         dofs |= {f"{k} {i}": rigid[..., i] * (owner == k)[:, None] for i in range(6)}
     body, solver = capytaine.FloatingBody(whole, dofs), capytaine.BEMSolver()
-    omega, heading = np.arange(0.2, 2.65, 0.1), np.radians([0.0, 30.0])
+    omega, heading = OMEGA, np.radians([0.0, 30.0])
     water = {"body": body, "rho": model.density, "g": model.gravity}
     radiation, excitation = [], []
     for w in omega:
@@ -177,7 +182,7 @@ def distribution() -> pd.DataFrame:
     bodies = tuple(map(PotentialBody, anchors, parts))
     separate = replace(one_body, hull=replace(one_body.hull, bodies=bodies))
     errors = {}
-    for height, period, heading in ((2, 6, 0), (3, 8, 0), (6, 10, 0), (6, 10, 30), (10, 14, 0)):
+    for height, period, heading in SEAS:
         sea = fowtio.SeaState(
             significant_height=height, peak_period=period, heading=np.radians(heading)
         )
@@ -204,12 +209,14 @@ def _openfast(folder: Path, changes: dict) -> TimeSeries:
 
 
 def converge(folder: str) -> pd.DataFrame:
-    """Return the change of σ [%] in the first 100 s from that with the settings of the deck."""
+    """Return the change of σ [%] of each variant from that with the settings of the deck."""
     std = {}
     for k, (name, changes) in enumerate(VARIANTS.items()):
-        main = changes.get("main.fst", {}) | {"TMax": "100"}
+        main = changes.get("main.fst", {}) | {"TMax": str(VARIANT_DURATION)}
         series = _openfast(Path(folder, str(k)), changes | {"main.fst": main})
-        std[name] = pd.DataFrame(series.data[:1001], columns=series.names).std()
+        std[name] = pd.DataFrame(
+            series.data[series.time < VARIANT_DURATION + 0.01], columns=series.names
+        ).std()
     table = pd.DataFrame(std).loc[[*MOTIONS, *GOVERNING]]
     return 100 * table.div(table.pop("reference"), axis=0) - 100
 

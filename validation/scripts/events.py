@@ -32,6 +32,7 @@ PARKED = {
 RELEASES = {"surge": 5.0, "heave": 3.0, "pitch": np.radians(4.0)}
 IN_WIND = (OperatingGust("B"), WindStep(3.0), Shutdown(np.radians(8.0)))
 IN_GUST = Shutdown(np.radians(8.0), gust="B", delay=4.0)
+PLAN = Plan(transient=100.0, duration=50.0, step=0.05)
 CHANNELS = ("TwrBsMyt", "PtfmPitch", "RotSpeed")
 _RECORDED = (*CHANNELS, "Wind1VelX", "PtfmSurge", "RtAeroFxh", "NcIMUTAxs", "RootMyb1")
 _STYLES = {"OpenFAST": {"colour": INK}, "simulate": {}, "FMU": {"colour": ORANGE, "dash": DASHED}}
@@ -47,7 +48,7 @@ def write_records(folder: Path) -> None:
 
 def write_record(folder: Path, floater: str, event: Event, name: str) -> None:
     """Run one event in a folder, and store some of its channels."""
-    plan = Plan(event=event, transient=100.0, duration=50.0, step=0.05)
+    plan = replace(PLAN, event=event)
     _, runs = write_runs(fowtio.load(FOLDER / f"{floater}.fowt"), folder, plan)
     run_all(runs, folder, find_program(None), jobs=1)
     record = event_record(folder, runs[0])

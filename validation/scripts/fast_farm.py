@@ -18,6 +18,7 @@ import numpy as np
 import pandas as pd
 
 import fowtio
+from fowtio.openfast.runs import find_program
 from model.frequencies import band_edges
 
 VALIDATION = Path(__file__).resolve().parent.parent
@@ -38,7 +39,7 @@ def simulate(folder: Path) -> None:
     """Run FAST.Farm on a copy of the deck."""
     for name in ("shared_mooring", "oc4_deepcwind"):
         shutil.copytree(VALIDATION / name / "input", folder / name / "input", dirs_exist_ok=True)
-    subprocess.run(["FAST.Farm", DECK.name], cwd=folder / DECK.parent, check=True)
+    subprocess.run([find_program("FAST.Farm"), DECK.name], cwd=folder / DECK.parent, check=True)
 
 
 def statistics(folder: Path) -> pd.DataFrame:

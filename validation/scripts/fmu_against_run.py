@@ -15,6 +15,7 @@ from pathlib import Path
 import fowtio
 from fowtio.analysis.load_case_points import assemble_model, named_case
 from fowtio.export.fmu.check import SEEDS, simulate_load_case
+from fowtio.export.fmu.omissions import fits_internal_sea
 
 SEAS = {"8": (2.0, 8.0), "12": (3.0, 9.0), "18": (5.0, 11.0)}  # wind [m/s]: Hs [m], Tp [s]
 FLOATERS = ("semi_5mw", "spar_5mw", "semi_15mw")
@@ -29,6 +30,8 @@ def compare(study: Path, name: str, folder: str, hours: int) -> None:
         case = fowtio.LoadCase(name=f"{name} m/s", wind_speed=float(name), turbulence="B", sea=sea)
     else:
         case = named_case(model.source.load_cases, name)
+    if not fits_internal_sea([sea for sea in case.seas if sea.kind != "still"]):
+        sys.exit(f"The JONSWAP spectra of an FMU cannot represent the sea of {case.name!r}.")
     operating_points = assemble_model(model, [case], model.source.study.settings)
     inputs = ["sea", "turbulence"][: 1 + (case.wind_speed > 0)]
     exported = fowtio.export_fmu(operating_points, folder, inputs=inputs, wind_speeds=[])

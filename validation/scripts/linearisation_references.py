@@ -46,6 +46,7 @@ SCHEDULES = {  # wind speed [m/s], rotor speed [rpm], blade pitch [deg]
     "semi_15mw": ((6, 5.0, 1), (10, 7.1, 1), (16, 7.56, 13), (24, 7.56, 22)),
     "semi_22mw": ((6, 3.7, 1), (10, 6.1, 3), (16, 7.06, 13), (24, 7.06, 22)),
 }
+ATTITUDES = {"upright": (0.0, 0.0, 0.0), "heeled": (0.14, 2.0, 5.0)}  # shear, roll, pitch [deg]
 SUPPORTS = {  # N/m and N m/rad, for platform modes at about 0.4 rad/s
     "semi_5mw": (2e6, 2e9),
     "semi_15mw": (3e6, 6e9),
@@ -57,6 +58,7 @@ AZIMUTHS = 2  # 60 deg apart; three equal blades repeat every 120 deg, so this e
 MAX_STEPS = {"semi_5mw": 0.045, "semi_15mw": 0.08, "semi_22mw": 0.08}
 LOCKED_TIME, FREE_TIME = 20.0, 40.0  # s, before the preload and before the linearisation
 HARMONICS = 12
+STEPS_PER_REVOLUTION, REVOLUTIONS, USED_REVOLUTIONS = 640, 14, 6  # of the periodic reference
 RPM = np.pi / 30
 TOWER_BASE = tuple(f"TwrBs{kind}{axis}t" for kind in "FM" for axis in "xyz")
 COORDINATES = {  # ElastoDyn's channels of the degrees of freedom
@@ -113,7 +115,7 @@ def conditions(deck: str) -> list[Condition]:
     """Return the parked and the operating conditions, upright and then heeled."""
     return [
         Condition(f"{name}_{f'{wind:02}' if wind else 'parked'}", wind, speed, pitch, *attitude)
-        for name, attitude in (("upright", (0.0, 0.0, 0.0)), ("heeled", (0.14, 2.0, 5.0)))
+        for name, attitude in ATTITUDES.items()
         for wind, speed, pitch in ((0, 0, 90), *SCHEDULES[deck])
     ]
 
@@ -325,7 +327,7 @@ def linearisations(deck: str, folder: Path) -> xr.Dataset:
 def periodic(folder: Path) -> xr.Dataset:
     """Return the harmonics of the 15 MW turbine in sheared and yawed wind."""
     case = Condition("periodic", 14, 7.56, 10, shear=0.2)
-    steps, revolutions, used = 640, 14, 6
+    steps, revolutions, used = STEPS_PER_REVOLUTION, REVOLUTIONS, USED_REVOLUTIONS
     results = []
     for model in (3, 0):
         run = locked_turbine("semi_15mw", case, folder / f"ua{model}")

@@ -21,6 +21,7 @@ from fowtio.errors import FormatError
 from fowtio.formats.deck.deck import Deck, read_deck
 from fowtio.formats.deck.hydro import deck_hydro
 from fowtio.formats.openfast.edit import set_channels, set_table, set_values
+from fowtio.openfast.runs import find_program
 from fowtio.openfast.version5 import write_version_5
 from model.hydro.coefficients import HydroCoefficients, excitation_at, infinite_added_mass
 
@@ -125,7 +126,7 @@ def _run(deck: Deck, folder: Path, sea: dict, steps: int, motion: int) -> tuple[
     water = {"gravity": deck.gravity, "density": deck.density, "depth": deck.depth}
     text = DRIVER.format(steps=steps, step=STEP, motion=motion, **water)
     (folder / "driver.inp").write_text(text, encoding="utf-8")
-    program = ["hydrodyn_driver", "driver.inp"]
+    program = [find_program("hydrodyn_driver"), "driver.inp"]
     done = subprocess.run(program, cwd=folder, capture_output=True, text=True)
     if done.returncode:
         raise SystemExit(f"hydrodyn_driver: {done.stdout[-600:]}{done.stderr[-600:]}")

@@ -7,7 +7,7 @@ surge     peaks of the surge RAO with the wave excitation of other water depths
 tower     tower-base moments with and without turbulence
 damping   damping by the wind over the wind speed
 designs   mean response of the designs with the smallest RAO peaks
-offset    mean position of two floaters, and the steps to it
+offset    mean position of two floaters
 pictures  spectra of sea and wind, added mass over the dimensions of hulls
 """
 
@@ -154,7 +154,7 @@ def designs() -> None:
 
 
 def offset() -> None:
-    """Print the mean position at 11 m/s, and the steps of Newton's iteration to it."""
+    """Print the mean position at 11 m/s."""
     for name, folder, file in (
         ("tension-leg platform", "mit_tlp", "tlp.fowt"),
         ("OC4 semisubmersible", "oc4_deepcwind", "oc4.fowt"),

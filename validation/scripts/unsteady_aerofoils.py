@@ -1,6 +1,6 @@
 """First harmonics of lift and drag of plunging aerofoils, from OpenFAST's unsteady aero driver.
 
-    python validation/scripts/unsteady_aerofoils.py PATH/TO/unsteadyaero_driver
+    python validation/scripts/unsteady_aerofoils.py [PATH/TO/unsteadyaero_driver]
 
 Writes tests/physics/unsteady_aerofoils.csv. The angle of attack oscillates without a pitch rate.
 The rows of the lowest reduced frequency stand for the static slopes of AeroDyn's model.
@@ -17,6 +17,7 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.formats.openfast.output import read_output
+from fowtio.openfast.runs import find_program
 
 ROOT = Path(__file__).parents[2]
 CHORD, SPEED, AMPLITUDE = 3.0, 60.0, 2.0  # m, m/s, deg
@@ -56,7 +57,7 @@ def driver_input(aerofoil: Path, model: int, duration: float, step: float) -> st
     return "Plunging aerofoil\n-----\n" + "-----\n".join(blocks)
 
 
-def harmonics(driver: str, aerofoil: Path, model: int, mean: float, reduced: float) -> np.ndarray:
+def harmonics(driver: Path, aerofoil: Path, model: int, mean: float, reduced: float) -> np.ndarray:
     """Return the complex amplitudes of Cl and Cd over that of the angle of attack [1/rad]."""
     omega = 2 * SPEED * reduced / CHORD
     per_cycle = max(MIN_STEPS_PER_CYCLE, round(2 * np.pi / reduced / MAX_STEP))
@@ -80,8 +81,9 @@ def harmonics(driver: str, aerofoil: Path, model: int, mean: float, reduced: flo
     return first[1:] / first[0]
 
 
-def main(driver: str) -> None:
+def main(program: str = "unsteadyaero_driver") -> None:
     """Run all cases and write the table."""
+    driver = find_program(program)
     rows = ["aerofoil,model,mean,reduced,lift_real,lift_imag,drag_real,drag_imag"]
     for name, models in AEROFOILS.items():
         for case in itertools.product(models, MEANS, REDUCED_FREQUENCIES):
@@ -94,4 +96,4 @@ def main(driver: str) -> None:
 
 
 if __name__ == "__main__":
-    main(sys.argv[1])
+    main(*sys.argv[1:])
