@@ -158,7 +158,8 @@ def platform_lines(
 def resolving_frequencies(system: MooringSystem, omega: np.ndarray) -> np.ndarray:
     """Return frequencies for the lines that include those of a load case, `omega` [rad/s].
 
-    Below and above the resonances of the lines, the coarse frequencies are kept.
+    Below the resonances of the lines (`low`), the coarse frequencies are kept. The grid ends at the
+    highest frequency at which lines are solved (`high`).
     """
     coarse = _coarse_frequencies(system)
     low, high = FREQUENCIES[[_LONGEST, -1]] * system.frequency_scale

@@ -151,7 +151,11 @@ class _StackedLines(Force):
         return _LinearLines(self, excitation)
 
     def offsets(self, mean: np.ndarray, before: np.ndarray | None) -> np.ndarray:
-        """Return the `DynamicMooring.offsets` (designs, dofs), each for its own design."""
+        """Return the platform offsets (designs, dofs) about which the lines are linearised.
+
+        `mean` holds the mean positions of the designs, and `before` the offsets of the previous
+        iteration, if there was one.
+        """
         return np.concatenate(
             [
                 design.offsets(mean[[k]], None if before is None else before[[k]])

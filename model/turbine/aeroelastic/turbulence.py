@@ -167,7 +167,7 @@ class TurbulentLoads:
 
         S(ω) = Σ_k W_k C W_kᴴ S_wind(ω - k Ω), with the harmonics W_k of the weights and the
         coherence C of the nodes. The spectra are means over the band of each frequency. With
-        `combinations` (count, rank) of the loads, these take the place of the first index.
+        `combinations` (count, rank) of the loads, the result is (frequencies, count, rank).
         """
         # The table holds W_k C W_kᴴ. Its axes are real and imaginary part, order k, wind component,
         # decay rate of the coherence, and two of the loads. The products below sum over order,
@@ -175,7 +175,7 @@ class TurbulentLoads:
         table = self.table
         if combinations is not None:
             table = combinations.astype(np.float32) @ table
-        wind = self._shifted_spectra(omega).reshape(len(omega), 2, -1)
+        wind = self._shifted_spectra(omega).reshape(len(omega), 2, -1)  # at the orders +k and -k
         real, imag = table.reshape(2, wind.shape[-1], -1)
 
         # The table of a negative order is the conjugate of that of the positive order.
