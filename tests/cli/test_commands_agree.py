@@ -100,9 +100,10 @@ def test_loads(command, study, expected):
 
 def test_validate(command, expected):
     references = command("validate", "--no-figures")["references"]
+    json_keys = ATTRIBUTES | {"equivalent_range": "equivalent"}
     for name, reference in zip(CASES, references, strict=True):
         found = {
-            channel: {key: values["prediction"][own] for key, own in ATTRIBUTES.items()}
+            channel: {key: values["prediction"][own] for key, own in json_keys.items()}
             for channel, values in reference["channels"].items()
         }
         assert_agree(f"validate, {name}", found, expected[name])

@@ -92,8 +92,8 @@ def _constants(model: Model, mooring: MooringSystem) -> Iterator[Finding]:
 def _fairleads(model: Model, mooring: MooringSystem) -> Iterator[Finding]:
     """Report fairleads above the tower base, below the keel, or far from the tower axis.
 
-    On reference floaters, fairleads lie within 2 ∛V of the axis, where V is the displaced volume.
-    They are reported beyond 5 ∛V.
+    On reference floaters, fairleads lie within 2 V^(1/3) of the axis, with the displaced volume V.
+    They are reported beyond 5 V^(1/3).
     """
     side, keel = cube_side(model.hydro), member_draft(model)
     freeboard = max(model.tower.base_height, 0.0)
