@@ -558,7 +558,10 @@ def contributions(operating_points: OperatingPoints, point: OperatingPoint) -> T
 
 
 def mass_and_stiffness(operating_points: OperatingPoints) -> Table:
-    """Return mass and stiffness by source at the first operating point, and GM."""
+    """Return mass and stiffness by source at the first operating point, and GM.
+
+    Sources that add to none of the columns are omitted.
+    """
     point, model = operating_points.points[0], operating_points.model
     table = contributions(operating_points, point)
     # The columns of the name and the matrices precede those of the forces.
@@ -569,7 +572,7 @@ def mass_and_stiffness(operating_points: OperatingPoints) -> Table:
         title=f"Mass and stiffness by source, {operating_points.label(point)};"
         f" metacentric height {pitch:.3g} m",
         columns=table.columns[:count],
-        rows=tuple(row[:count] for row in table.rows),
+        rows=tuple(row[:count] for row in table.rows if any(row[1:count])),
         note=f"Matrices are about the origin. Hydrostatics: {model.hydro.contents.stiffness}. The"
         f" metacentric height is that in pitch, at rest and without moorings or tuned mass dampers;"
         f" in roll it is {roll:.3g} m.",
