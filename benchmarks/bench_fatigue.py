@@ -25,12 +25,12 @@ from model.loads.fatigue import (
     damage_rate,
     moments_around,
     range_distribution,
-    stress_rows,
+    stress_matrix,
 )
 from model.loads.sn_curves import sn_curve
 from validation.tools.gaussian import cross_moments
 
-ROWS = stress_rows(
+ROWS = stress_matrix(
     TubeSection(diameter=6.5, thickness=0.027), np.linspace(0, 2 * np.pi, 36, endpoint=False)
 )
 CURVE = sn_curve("D")

@@ -73,7 +73,9 @@ def main() -> None:
             print(f"export: {time.process_time() - began:.0f} s")
         openfast = openfast_hour(given.study, given.case, given.openfast, folder / "openfast")
         with Runner(path) as runner:
-            outputs = [n for n in runner.about["openfast_channels"] if n in runner.names("output")]
+            outputs = [
+                n for n in runner.metadata["openfast_channels"] if n in runner.names("output")
+            ]
             start, total = hour_in_c(runner, outputs, folder)
             began = time.process_time()
             runner.run(STEPS, STEP, {}, outputs)

@@ -5,7 +5,7 @@ folder and the names in input files are not trusted, because both can come with 
 Therefore:
 
 - A name from an input file becomes a file name through `safe_name`.
-- A folder that fowtio adds to the user's path comes from `inside`, `output_folder` or
+- A folder that fowtio adds to the user's path comes from `path_inside`, `output_folder` or
   `work_folder`.
 - An existing file is replaced and never opened for writing, so the target of a symbolic or hard
   link does not change.
@@ -69,7 +69,7 @@ def safe_name(name: str) -> str:
     return f"{safe}_{hashlib.sha256(name.encode(errors='backslashreplace')).hexdigest()[:8]}"
 
 
-def inside(folder: str | Path, *names: str | Path) -> Path:
+def path_inside(folder: str | Path, *names: str | Path) -> Path:
     """Join relative paths to a trusted folder and verify that the result lies in it.
 
     Nothing is created.
@@ -96,8 +96,8 @@ def inside(folder: str | Path, *names: str | Path) -> Path:
 
 
 def output_folder(given: str | Path | None, name: str) -> Path:
-    """Return the folder that the user gave, or else results/`name`, verified by `inside`."""
-    return inside(".", "results", safe_name(name)) if given is None else Path(given)
+    """Return the folder that the user gave, or else results/`name`, verified by `path_inside`."""
+    return path_inside(".", "results", safe_name(name)) if given is None else Path(given)
 
 
 def work_folder(folder: str | Path, *names: str | Path) -> Path:
@@ -109,9 +109,10 @@ def work_folder(folder: str | Path, *names: str | Path) -> Path:
     Raises
     ------
     OutputError
-        As in `inside`, or with all symbolic links, hard links and special files in the subfolder.
+        As in `path_inside`, or with all symbolic links, hard links and special files in the
+        subfolder.
     """
-    path = inside(folder, *names)
+    path = path_inside(folder, *names)
     path.mkdir(parents=True, exist_ok=True)
     statuses = {str(file): (path / file).lstat() for file in _files(path)}
     if links := [f for f, s in statuses.items() if not stat.S_ISREG(s.st_mode) or s.st_nlink > 1]:
@@ -140,12 +141,12 @@ def copy_path(source: Path, target: Path) -> Path:
     if not source.is_dir():
         return write_file(target, source.read_bytes())
     for file in _files(source):
-        write_file(inside(target, file), (source / file).read_bytes())
+        write_file(path_inside(target, file), (source / file).read_bytes())
     return target
 
 
 def move_file(folder: Path, source: str | Path, target: str | Path) -> None:
-    """Move a file within a trusted folder; both paths are relative to it, as in `inside`."""
+    """Move a file within a trusted folder; both paths are relative to it, as in `path_inside`."""
     source, target = _entry(folder, source), _entry(folder, target)
     try:
         _move(source, target)
@@ -154,12 +155,12 @@ def move_file(folder: Path, source: str | Path, target: str | Path) -> None:
 
 
 def remove_file(folder: Path, name: str | Path) -> None:
-    """Delete a file, if it exists, by its path relative to a trusted folder, as in `inside`."""
+    """Delete a file, if it exists, by its path relative to a trusted folder (`path_inside`)."""
     _entry(folder, name).unlink(missing_ok=True)
 
 
 def remove_files(folder: Path, pattern: str) -> None:
-    """Delete the matching files of a folder from `inside`, and the folder if it is then empty."""
+    """Delete the matching files of a folder from `path_inside`, then the folder if it is empty."""
     for file in folder.glob(pattern):
         remove_file(folder, file.name)
     _remove_empty([folder])
@@ -359,7 +360,7 @@ def _is_own(workspace: Path) -> bool:
     and a change time, which a journal planted by an archive or a repository cannot match.
     """
     try:
-        journal = inside(workspace, "journal")
+        journal = path_inside(workspace, "journal")
         return workspace.lstat().st_uid == os.geteuid() and (
             not journal.exists()
             or (
@@ -375,7 +376,7 @@ def _restore(workspace: Path, folder: Path) -> None:
     journal = workspace / "journal"
     if not journal.exists():
         return
-    new, old = inside(workspace, "new"), inside(workspace, "old")
+    new, old = path_inside(workspace, "new"), path_inside(workspace, "old")
     files = [Path(name) for name in json.loads(journal.read_bytes())["files"]]
 
     # Take the new files out of the folder, and then put the earlier files back.
@@ -430,7 +431,7 @@ def _is_folder(path: Path) -> bool:
 
 def _entry(folder: Path, name: str | Path) -> Path:
     """Return a file in a folder to move or delete. It may be a link, which neither follows."""
-    return inside(folder, Path(name).parent) / Path(name).name
+    return path_inside(folder, Path(name).parent) / Path(name).name
 
 
 def _files(folder: Path) -> list[Path]:

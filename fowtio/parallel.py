@@ -12,7 +12,7 @@ import numpy as np
 from joblib import Parallel, delayed, parallel_config
 from threadpoolctl import threadpool_limits
 
-from fowtio.atomic import atomic_file, inside, write_file
+from fowtio.atomic import atomic_file, path_inside, write_file
 from fowtio.errors import FormatError, ModelError, install_hint
 from fowtio.progress import ProgressBar, log, prefixed
 
@@ -121,7 +121,7 @@ def claim_folder(folder: Path, name: str, text: str) -> None:
     ModelError
         When the folder holds results of another description.
     """
-    mark = inside(folder, name)
+    mark = path_inside(folder, name)
     if mark.exists() and mark.read_text(encoding="utf-8") != text:
         raise ModelError(
             f"{folder} holds results of other input or settings; give another folder or remove it"

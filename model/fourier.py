@@ -48,7 +48,7 @@ def interpolated(wanted: NDArray, omega: NDArray, values: NDArray) -> NDArray:
     return (interpolate(wanted, omega, values).T * (wanted <= omega[-1])).T
 
 
-def band_integrals(lines: NDArray, omega: NDArray, density: NDArray) -> NDArray:
+def band_integrals(harmonics: NDArray, omega: NDArray, density: NDArray) -> NDArray:
     """Integrate a piecewise linear density over the band of each harmonic of a record.
 
     For a PSD the results (harmonics, ...) are variances, so that a peak narrower than the spacing
@@ -56,13 +56,13 @@ def band_integrals(lines: NDArray, omega: NDArray, density: NDArray) -> NDArray:
 
     Parameters
     ----------
-    lines : (harmonics,) array
+    harmonics : (harmonics,) array
         Evenly spaced frequencies from zero [rad/s].
     omega, density : (frequencies,) and (frequencies, ...) array
         Frequencies [rad/s], and the density per rad/s at them.
     """
-    spacing = lines[1]
-    edges = np.clip((np.arange(len(lines) + 1) - 0.5) * spacing, omega[0], omega[-1])
+    spacing = harmonics[1]
+    edges = np.clip((np.arange(len(harmonics) + 1) - 0.5) * spacing, omega[0], omega[-1])
     nodes = np.union1d(edges, omega[omega < edges[-1]])
 
     # The density is scaled so that the trapezoidal rule gives the total of `integration_weights`.
@@ -73,11 +73,11 @@ def band_integrals(lines: NDArray, omega: NDArray, density: NDArray) -> NDArray:
     return np.diff(cumulative[np.searchsorted(nodes, edges)], axis=0)
 
 
-def spectral_amplitudes(lines: NDArray, omega: NDArray, spectrum: NDArray) -> NDArray:
+def spectral_amplitudes(harmonics: NDArray, omega: NDArray, spectrum: NDArray) -> NDArray:
     """Return the real amplitudes (harmonics, ...) of a record with a given PSD and zero mean.
 
-    The harmonics have the frequencies `lines`, and the one-sided PSD is given at `omega` [rad/s].
+    `harmonics` are the frequencies of the record, and `omega` those of the one-sided PSD [rad/s].
     """
-    out = np.sqrt(2 * np.maximum(band_integrals(lines, omega, spectrum), 0.0))
+    out = np.sqrt(2 * np.maximum(band_integrals(harmonics, omega, spectrum), 0.0))
     out[0] = 0.0
     return out

@@ -245,7 +245,7 @@ class TestConfinement:
     @pytest.mark.parametrize("name", ["../private/b", "up/b", "{parent}/private/b"])
     def test_paths_that_leave_the_folder(self, out, name):
         name = name.format(parent=out.parent)
-        for function in (atomic.inside, atomic.work_folder, atomic.remove_file):
+        for function in (atomic.path_inside, atomic.work_folder, atomic.remove_file):
             with pytest.raises(OutputError):
                 function(out, name)
         for pair in ((name, "mine"), ("mine", name)):

@@ -58,9 +58,9 @@ def steps(example: Path, out: Path) -> list[Step]:
             "Co-simulation",
             "FMPy steps the FMU through an OpenFAST simulation at 18 m/s. It gets the recorded"
             " waves and the uniform wind that explains the recorded rotor torque, so platform"
-            " and tower are the real test. The turbulence across the rotor is not recorded, and"
-            " that simulation has no drag on the tower. Expect differences of up to 15 % in the"
-            " standard deviations, and of about 20 % in mean surge and mean tower-base shear.",
+            " and tower are the real test. The turbulence across the rotor is not recorded, so"
+            " the standard deviations differ by up to 15 %. Mean surge and mean tower-base shear"
+            " are about 20 % higher, because the FMU has tower drag and that simulation has none.",
             ["simulate", fmu, "--elevation", record, "-o", out / "cosimulation"],
             out / "cosimulation" / "series.png",
         ),

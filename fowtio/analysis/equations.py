@@ -132,7 +132,9 @@ def _on_hull(point: TurbinePoint, base: TowerBase) -> TurbinePoint:
     controlled = point.controlled
     if controlled is not None:
         nacelle = controlled.response.nacelle
-        nacelle = nacelle.transformed((*nacelle.dofs, *base.modes), base.rows(nacelle.dofs))
+        nacelle = nacelle.transformed(
+            (*nacelle.dofs, *base.modes), base.transformation(nacelle.dofs)
+        )
         controlled = replace(controlled, response=replace(controlled.response, nacelle=nacelle))
     return replace(point, matrices=turbine.matrices, mounted=turbine, controlled=controlled)
 

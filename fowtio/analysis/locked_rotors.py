@@ -76,6 +76,6 @@ def covering_locked_rotors(
             observe(originals[result.case], result)
     for result in averaged:
         if result.case in blade_statistics:
-            widened = result.all_statistics.covering(blade_statistics[result.case])
+            widened = result.all_statistics.envelope_with(blade_statistics[result.case])
             result = replace(result, all_statistics=widened)
         yield result

@@ -53,14 +53,14 @@ def relinearised(
             Equilibrium(point, system, mean)
             for point, (system, mean) in zip(points, balance(systems), strict=True)
         ]
-        # A turbine with constant matrices has no function `displaced` to linearise it again.
-        relinearisable = [k for k, point in enumerate(points) if point.displaced is not None]
+        # A turbine with constant matrices cannot be linearised again.
+        relinearisable = [k for k, point in enumerate(points) if point.linearise_at is not None]
         changes = {k: _largest_change(models[k], operations[k], states[k]) for k in relinearisable}
         # The first linearisation is only an estimate, even if the floater hardly moves.
         if not relinearisable or (iteration > 0 and max(changes.values()).over_tolerance < 1):
             return states
         for k in relinearisable:
-            points[k] = points[k].displaced(states[k].position)
+            points[k] = points[k].linearise_at(states[k].position)
 
     # The error names the floater and the DOF that are furthest from convergence.
     k = max(relinearisable, key=changes.__getitem__)

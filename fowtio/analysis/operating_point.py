@@ -185,7 +185,7 @@ class OperatingPoint:
         wind = self.controlled.in_wind
         system = self.system
         # A turbine that can be displaced is linearised at its heel, so its wind is already correct.
-        if self.mounted_turbine.displaced or system.rotor is None:
+        if self.mounted_turbine.linearise_at or system.rotor is None:
             return wind
         linearised_at = reindex(self.turbine.point, self.turbine.dofs, system.dofs)
         # The platform pitch adds to the shaft tilt, which changes the wind along the shaft.
@@ -301,7 +301,7 @@ def coupled_points(
     with _in_load_case(cases[0]):
         for (model, operation), case in dict(zip(keys, cases, strict=True)).items():
             turbine = _turbine_point(model, case, settings)
-            if turbine.displaced is None:  # constant matrices, still in the turbine's own frame
+            if turbine.linearise_at is None:  # constant matrices, still in the turbine's own frame
                 turbine = mounted_on_floater(model, operation, turbine)
             turbines[model, operation] = turbine
         states = relinearised([(*key, turbines[key]) for key in keys], balance)
@@ -366,7 +366,8 @@ def _equilibria(
     models: Sequence[Model], operation: Operation, turbine: TurbinePoint
 ) -> list[Equilibrium]:
     """Return the mean positions of models that all have the turbine of the first."""
-    if turbine.displaced is not None:  # each floater has its own heel, and so its own linearisation
+    if turbine.linearise_at is not None:
+        # Each floater has its own heel, and so its own linearisation.
         return [relinearised([(model, operation, turbine)], uncoupled)[0] for model in models]
     turbine = mounted_on_floater(models[0], operation, turbine)
     systems = [equations_of_motion(model, operation, turbine) for model in models]

@@ -175,5 +175,5 @@ def point_channels(point: OperatingPoint, response: Response) -> ChannelResponse
     """Return all channels of a response about its operating point."""
     channels, rotating = channel_response(point.outputs, response), point.rotating(response)
     if rotating is None:
-        return replace(channels, turning=np.zeros_like(channels.incoherent))
-    return replace(channels, turning=rotating.spectra + rotating.lines)
+        return replace(channels, rotation_spectra=np.zeros_like(channels.incoherent))
+    return replace(channels, rotation_spectra=rotating.spectra + rotating.lines)

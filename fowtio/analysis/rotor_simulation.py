@@ -131,7 +131,7 @@ class RotorSimulator:
             static_lines = system.mooring and replace(system.mooring, dynamics=None)
             linear = replace(system, mooring=static_lines)
             rao = solve(linear, self.point.mean, no_waves, self.settings, drag="none").to_wave
-            along_shaft, _, _ = self._at_rest.nacelle.rows(system.dofs)
+            along_shaft, _, _ = self._at_rest.nacelle.output_matrix(system.dofs)
             return np.abs(self.omega * (rao @ along_shaft)) ** 2
 
         if headings not in self._hub_gains:

@@ -77,7 +77,7 @@ class Realisation:
         Rotor-effective wind speed [m/s], instead of a field.
     known_below : float
         Above this frequency [Hz], that wind is random too.
-    within : float, optional
+    disk_wind_std : float, optional
         Standard deviation of the wind speed within the disk in that wind [m/s].
     azimuth : (t,) array, optional
         Of blade 1 [rad]. By default it follows from the simulated rotor speed.
@@ -94,7 +94,7 @@ class Realisation:
     start: float = 0.0
     rotor_wind: np.ndarray | None = None
     known_below: float = np.inf
-    within: float | None = None
+    disk_wind_std: float | None = None
     azimuth: np.ndarray | None = None
     release: Mapping[str, float] | None = None
 
@@ -313,7 +313,7 @@ def _wind(
         inputs[:known, 0] = _amplitudes(given.rotor_wind, samples, known)
         # Harmonic 0 is twice the mean.
         inputs[0, 0] = 2 * (given.rotor_wind.mean() - point.wind_speed)
-    return WindOfInputs(turbine, record, azimuth, given.within, spectra, inputs)
+    return WindOfInputs(turbine, record, azimuth, given.disk_wind_std, spectra, inputs)
 
 
 def _forces(result: LoadCaseResult, wind: RecordedWind) -> list[Force]:

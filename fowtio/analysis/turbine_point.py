@@ -53,15 +53,15 @@ class ControlledPoint:
         return self.in_wind.rotor
 
     @property
-    def within(self) -> float:
+    def disk_wind_std(self) -> float:
         """Standard deviation of the wind within the disk [m/s]."""
-        return self.in_wind.within
+        return self.in_wind.disk_wind_std
 
-    def performance(self, within: float) -> RotorPerformance:
+    def performance(self, disk_wind_std: float) -> RotorPerformance:
         """Return the coefficients for a standard deviation of the wind within the disk [m/s]."""
         rotor = self.rotor.performance
         return performance_in_turbulence(
-            rotor, within * rotor.tip_speed_ratio / (self.means[0] * rotor.radius)
+            rotor, disk_wind_std * rotor.tip_speed_ratio / (self.means[0] * rotor.radius)
         )
 
 
@@ -75,7 +75,7 @@ class TurbinePoint:
         In the platform's frame if they are `mounted`; otherwise upright, with the wind along x.
     mounted : LinearTurbine or None
         The turbine on the floater; None until upright matrices are mounted.
-    displaced : callable or None
+    linearise_at : callable or None
         Returns the turbine linearised about another position, given by degree of freedom.
     notes : tuple of str or Alert
         Assumptions that were made.
@@ -99,7 +99,7 @@ class TurbinePoint:
     shear: float = 0.0
     controlled: ControlledPoint | None = None
     mounted: LinearTurbine | None = None
-    displaced: Callable[[Mapping[str, float]], TurbinePoint] | None = None
+    linearise_at: Callable[[Mapping[str, float]], TurbinePoint] | None = None
 
     __repr__ = brief_repr
 

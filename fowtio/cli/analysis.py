@@ -5,7 +5,7 @@ from typing import Annotated
 
 import typer
 
-from fowtio.atomic import inside, output_folder
+from fowtio.atomic import output_folder, path_inside
 from fowtio.cli.options import (
     CASE,
     IMAGES,
@@ -71,7 +71,9 @@ def run(
     if len(cases) > 2:
         raise typer.BadParameter("--explore shows one study or two")
     folder = output_folder(out, "_and_".join(case.stem for case in cases))
-    page = write_explorer([assemble_study(load(case)) for case in cases], inside(folder, EXPLORER))
+    page = write_explorer(
+        [assemble_study(load(case)) for case in cases], path_inside(folder, EXPLORER)
+    )
     return Document(summary=[Verbatim(str(page))], data={"page": page})
 
 

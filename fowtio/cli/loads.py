@@ -7,7 +7,7 @@ from typing import Annotated
 
 import typer
 
-from fowtio.atomic import inside, output_folder, remove_files
+from fowtio.atomic import output_folder, path_inside, remove_files
 from fowtio.cli.options import (
     CASE,
     FIGURES,
@@ -316,7 +316,7 @@ def loads(
             command += " --pdf"
         return write_plan(load_cases, model, site_data, folder, command, jobs)
 
-    unfinished = inside(folder, "unfinished")
+    unfinished = path_inside(folder, "unfinished")
     with workers(jobs, dask) as run:
         work = Work(run, unfinished)
         lifetime = fatigue_study(

@@ -15,8 +15,8 @@ from model.hydro.coefficients import excitation_at, headings_cover
 from model.interpolation import interpolate
 from model.loads.channels import channel_output_matrix
 from model.loads.resultants import (
+    projection_matrix,
     projection_names,
-    projection_rows,
     resultant_names,
     with_projections,
 )
@@ -38,13 +38,13 @@ class Gains:
         The channels, followed by the projection of each resultant on the diagonal.
     waves : (c, h, f) array
         Squared RAOs at the `HEADINGS`, averaged over the bands between the `EDGES`.
-    rest : (c, 2) array
+    non_wave_moments : (c, 2) array
         Spectral moments of the `ORDERS` due to wind, rotation and second-order forces.
     """
 
     names: tuple[str, ...]
     waves: np.ndarray
-    rest: np.ndarray
+    non_wave_moments: np.ndarray
 
     __repr__ = brief_repr
 
@@ -65,13 +65,16 @@ def gains(item: LoadCaseResult) -> Gains:
     diagonals = [projection_names(vector)[2] for vector in resultant_names(outputs)]
     names = [*outputs.names, *diagonals]
     all_names = with_projections(outputs).names
-    projection = projection_rows(outputs)[[all_names.index(name) for name in names]]
+    projection = projection_matrix(outputs)[[all_names.index(name) for name in names]]
 
     # The wind inputs follow the wave headings. They are uncorrelated, so their spectra add up.
     wind_inputs = slice(channels.headings, None)
     wind_spectra = np.abs(np.tensordot(projection, channels.transfer[:, wind_inputs], 1)) ** 2
     wind_spectra *= item.response.excitation.stacked(channels.transfer.shape[1])[wind_inputs]
-    spectra = wind_spectra.sum(axis=1) + projection**2 @ (channels.incoherent + channels.turning).T
+    spectra = (
+        wind_spectra.sum(axis=1)
+        + projection**2 @ (channels.incoherent + channels.rotation_spectra).T
+    )
 
     edges = band_edges(omega)
     in_waves = np.flatnonzero((edges[1:] > EDGES[0]) & (edges[:-1] < EDGES[-1]))
@@ -90,7 +93,9 @@ def gains(item: LoadCaseResult) -> Gains:
     return Gains(
         names=tuple(names),
         waves=np.moveaxis(averages, 0, -1).astype(np.float32),
-        rest=scipy.integrate.trapezoid(spectra[:, None] * omega ** ORDERS[:, None], omega),
+        non_wave_moments=scipy.integrate.trapezoid(
+            spectra[:, None] * omega ** ORDERS[:, None], omega
+        ),
     )
 
 

@@ -89,5 +89,5 @@ def of_any_blade(locked: LoadCaseResult) -> Contemporaneous:
         of_blade = replace(of_blade, names=tuple(name[:-1] + "1" for name in outputs.names))
         covariance = channel_covariance(outputs, response)
         # Where this blade has the more severe extreme, its loads replace those found so far.
-        loads = loads.covering(expected_contemporaneous(of_blade, covariance))
+        loads = loads.envelope_with(expected_contemporaneous(of_blade, covariance))
     return loads

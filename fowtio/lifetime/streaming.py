@@ -23,7 +23,7 @@ from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import check_headings
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.simulation import simulated_statistics
-from fowtio.atomic import inside
+from fowtio.atomic import path_inside
 from fowtio.cache import input_key
 from fowtio.errors import FowtioError
 from fowtio.lifetime.gains import Gains, gains
@@ -128,7 +128,9 @@ def solve_rows(
     if work.folder:
         model_key = input_key(replace(model, source=None), settings, *extras)
         if model_key:
-            files = [inside(work.folder, f"{input_key(model_key, task)}.npz") for task in tasks]
+            files = [
+                path_inside(work.folder, f"{input_key(model_key, task)}.npz") for task in tasks
+            ]
 
     solve = partial(_solve_task, model, settings, extras)
     case_counts = [sum(map(len, task)) for task in indices]
@@ -264,7 +266,9 @@ def _rows(operating_points: OperatingPoints, extras: _Extras) -> Iterator[tuple[
                 yield result.case, Row(failure=str(error))
                 continue
             # Widen the spectral extremes to include those of the time-domain simulations.
-            result = replace(result, all_statistics=result.all_statistics.covering([simulated]))
+            result = replace(
+                result, all_statistics=result.all_statistics.envelope_with([simulated])
+            )
 
         alerts = loads_alerts(operating_points.model, [result])
         if errors := [alert.message for alert in alerts if alert.severity == ERROR]:
@@ -277,7 +281,7 @@ def _rows(operating_points: OperatingPoints, extras: _Extras) -> Iterator[tuple[
         # each, as an envelope over the positions of a locked rotor.
         if result.case.safety or is_extrapolated(result.case):
             candidates = locked_loads.pop(result.case, None) or [contemporaneous_loads(result)]
-            row = replace(row, contemporaneous=reduce(Contemporaneous.covering, candidates))
+            row = replace(row, contemporaneous=reduce(Contemporaneous.envelope_with, candidates))
         yield result.case, row
 
 

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.atomic import inside, write_file
+from fowtio.atomic import path_inside, write_file
 from fowtio.errors import FormatError
 from fowtio.formats.deck.deck import Deck
 from fowtio.formats.deck.hydrodyn import HydroDyn, additional_arrays
@@ -123,7 +123,7 @@ def convert_feamooring(system: MooringSystem, source: Path, folder: Path) -> str
         damping=zero - 1,  # a negative value is a damping ratio
     )
     segments = read_input(source).integer("NumElem")
-    path = inside(folder, "MoorDyn.dat")
+    path = path_inside(folder, "MoorDyn.dat")
     write_moordyn(replace(system, dynamics=dynamics), path, segments=segments)
 
     axial_wave_speed = np.sqrt(system.axial_stiffness / system.mass_per_length)

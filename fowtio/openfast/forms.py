@@ -10,7 +10,7 @@ import re
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
-from fowtio.atomic import inside, write_file
+from fowtio.atomic import path_inside, write_file
 from fowtio.formats.deck.layouts import with_distinct_names
 from fowtio.formats.openfast.edit import moved, set_table, set_values
 from fowtio.formats.openfast.input import InputFile, InputTable, input_of_lines
@@ -111,5 +111,5 @@ def write_moved(text: str, source: Path, folder: Path, name: str) -> str:
 
     The paths in the text are adapted, so that they lead to the same files.
     """
-    path = write_file(inside(folder, name), moved(text, source.parent, folder).rstrip() + "\n")
+    path = write_file(path_inside(folder, name), moved(text, source.parent, folder).rstrip() + "\n")
     return f'"{path.resolve().as_posix()}"'

@@ -15,7 +15,7 @@ import scipy
 
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import OperatingPoint
-from fowtio.atomic import inside, remove_file, safe_name, write_file
+from fowtio.atomic import path_inside, remove_file, safe_name, write_file
 from fowtio.errors import ModelError
 from fowtio.events import FEATHER, Event, Release, Shutdown
 from fowtio.formats.deck.deck import Deck
@@ -266,7 +266,7 @@ def _changed(source: InputFile, values: Mapping[str, str], folder: Path, layout:
 
 def _write(folder: Path, name: str, text: str) -> str:
     """Write a file into the run folder and return its quoted name."""
-    write_file(inside(folder, name), text + "\n")
+    write_file(path_inside(folder, name), text + "\n")
     return f'"{name}"'
 
 
@@ -283,7 +283,7 @@ def _write_wind(run: Run, deck: Deck, folder: Path) -> None:
         clearance=run.clearance,
         grid_points=run.grid_points,
     )
-    path = inside(folder, WIND)
+    path = path_inside(folder, WIND)
     if not path.exists() or path.read_text(encoding="utf-8") != text:
         remove_file(folder, WIND_LOG)  # TurbSim runs again if its log is missing
     write_file(path, text)

@@ -22,7 +22,7 @@ from fowtio.analysis.load_case_points import (
 )
 from fowtio.analysis.model import ALL_DOFS
 from fowtio.analysis.wind import shear_exponent, turbulence_intensity
-from fowtio.atomic import inside, move_file, program_log, work_folder, write_file
+from fowtio.atomic import move_file, path_inside, program_log, work_folder, write_file
 from fowtio.errors import ModelError
 from fowtio.events import Event, Release, event_case, event_duration, require_possible, wind_of
 from fowtio.formats.deck.deck import Deck, read_deck
@@ -329,7 +329,7 @@ def why_not_compared(runs: Sequence[Run], plan: Plan) -> str:
 
 def record(folder: Path, run: Run) -> Path:
     """Return the file of a run's record."""
-    return inside(folder, f"{run.name}.outb")
+    return path_inside(folder, f"{run.name}.outb")
 
 
 def run_all(runs: Sequence[Run], folder: Path, program: Path, *, jobs: int = 2) -> None:

@@ -12,7 +12,7 @@ from html import unescape
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from fowtio.atomic import atomic_folder, inside, write_file
+from fowtio.atomic import atomic_folder, path_inside, write_file
 from fowtio.errors import OutputError
 from fowtio.progress import log
 from fowtio.report.document import Document
@@ -53,7 +53,7 @@ def write_document(
     with atomic_folder(folder, lambda: _earlier_files(report)) as temporary:
         for name, write in document.attachments.items():
             log.info(f"writing {name}")
-            write(inside(temporary, name))
+            write(path_inside(temporary, name))
         if document.sheets:
             log.info("writing the workbook")
             _write_sheets(document, temporary / f"{document.workbook or document.name}.xlsx")
@@ -130,7 +130,7 @@ def _earlier_files(report: Path) -> list[Path]:
     for entry in unescape(listing[1]).split("|") if listing else ():
         digest, _, name = entry.partition(" ")
         with suppress(OutputError, OSError):
-            file = inside(report.parent, name)
+            file = path_inside(report.parent, name)
             if file.is_file() and sha256(file) == digest:
                 files.append(file)
     return files

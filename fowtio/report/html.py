@@ -76,19 +76,21 @@ def to_html(document: Document, pictures: Mapping[str, Picture], files: Mapping[
 
     # The texts of the first page lose their advice on options, which is collected for the notes.
     first_page = _FirstPage()
-    verdicts = [replace(v, reason=first_page.worded(v.reason, v.title)) for v in cover.verdicts]
+    verdicts = [
+        replace(v, reason=first_page.without_advice(v.reason, v.title)) for v in cover.verdicts
+    ]
     causes = by_cause(document.alerts)
     remedies = []
     if cover.for_client:
         remedies = [str(alert) for alert in causes if alert.remedy]
         causes = [replace(alert, remedy="") for alert in causes]
     alerts = [
-        replace(a, message=first_page.worded(str(a), a.severity.capitalize()), remedy="")
+        replace(a, message=first_page.without_advice(str(a), a.severity.capitalize()), remedy="")
         for a in causes
     ]
     portrait = page.blocks([cover.portrait])
     tables = page.blocks(
-        replace(t, note=first_page.worded(t.note, t.title)) if isinstance(t, Table) else t
+        replace(t, note=first_page.without_advice(t.note, t.title)) if isinstance(t, Table) else t
         for t in cover.tables
     )
 
@@ -147,7 +149,7 @@ class _FirstPage:
     def __init__(self) -> None:
         self.shortened: list[str] = []
 
-    def worded(self, text: str, subject: str) -> str:
+    def without_advice(self, text: str, subject: str) -> str:
         """Return a text without its advice on options, which is appended to `shortened`."""
         if (short := without_options(text)) != text:
             self.shortened.append(f"{subject}. {with_options(text)}")

@@ -7,7 +7,7 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
-from fowtio.atomic import inside, safe_name
+from fowtio.atomic import path_inside, safe_name
 from fowtio.errors import CaseError, FowtioError, Problem
 from fowtio.progress import prefixed
 from fowtio.report.document import EXPLORER, Document, Verbatim
@@ -76,7 +76,7 @@ def run_studies(
 
 def _subfolder(out: Path | None, label: str) -> Path:
     """Return the folder of one study; its label can hold folder names, including ".."."""
-    return inside(out or inside(".", "results"), *map(safe_name, label.split("/")))
+    return path_inside(out or path_inside(".", "results"), *map(safe_name, label.split("/")))
 
 
 def _run(

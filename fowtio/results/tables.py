@@ -88,7 +88,7 @@ def has_wind(item: LoadCaseResult) -> bool:
 
 def has_rotation(item: LoadCaseResult) -> bool:
     """Return whether a turning rotor causes periodic loads."""
-    return bool(np.any(item.channels.turning))
+    return bool(np.any(item.channels.rotation_spectra))
 
 
 def main_headings(item: LoadCaseResult) -> list[int]:

@@ -161,7 +161,7 @@ def read_cost(name: str | Path) -> CostFile:
     contents = read_by_schema(COST_FILE, name)
     soils = tuple(DRAG_SOILS if contents["anchor"] == "drag" else PILE_SOILS)
     # Anchor and soil are compared only if both were read without a problem.
-    if contents.sound("anchor", "soil") and contents["soil"] not in (None, *soils):
+    if contents.is_valid("anchor", "soil") and contents["soil"] not in (None, *soils):
         text = f"Soil is {contents['soil']!r}, expected one of {', '.join(soils)} for this anchor"
         contents.problem("soil", text)
     contents.raise_problems()

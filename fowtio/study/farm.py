@@ -98,9 +98,8 @@ def read_layout(contents: Contents) -> FarmLayout | None:
 
     if not floaters:
         for key, name in (("shared_mooring", "SharedMooring"), ("winds", "table WINDS")):
-            # `sound` is false if these inputs already have a problem, which may have hidden
-            # floaters.
-            if contents[key] and contents.sound("floaters", "deck"):
+            # Another problem with these inputs may have hidden the floaters.
+            if contents[key] and contents.is_valid("floaters", "deck"):
                 contents.problem(key, f"{name} needs floaters: add table FLOATERS")
         return None
 
@@ -130,16 +129,16 @@ def _check_winds(
 ) -> None:
     """Note the rows of table WINDS that repeat another, or name an unknown load case or floater.
 
-    Names are checked only against `sound` tables, those without a problem, because faulty rows have
+    Names are checked only against tables without a problem, because faulty rows have
     been dropped from the others.
     """
     cases = dict.fromkeys(row["name"] for row in contents["cases"])
     seen = set()
     for wind in winds:
-        if wind.case not in cases and contents.sound("cases"):
+        if wind.case not in cases and contents.is_valid("cases"):
             text = f"no load case {wind.case!r}; table LOAD CASES has {', '.join(cases) or 'none'}"
             contents.problem("winds", text, wind.line)
-        if wind.floater not in floater_names and contents.sound("floaters"):
+        if wind.floater not in floater_names and contents.is_valid("floaters"):
             text = f"no floater {wind.floater!r}; the floaters are {', '.join(floater_names)}"
             contents.problem("winds", text, wind.line)
         if (wind.case, wind.floater) in seen:

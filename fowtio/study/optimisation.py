@@ -331,7 +331,7 @@ OPTIMISATION_FILE = Schema(
                 "published",
                 "PUBLISHED DESIGNS",
                 entries(Published) + _DESIGN,
-                further=number(),
+                user_column_kind=number(),
             ),
         ),
     },
@@ -362,12 +362,12 @@ def load_optimisation(name: str | Path) -> OptimisationStudy:
     --------
     >>> fowtio.load_optimisation("tuscany").title
     """
-    # Problems are collected and raised together. `contents.sound(key)` is true if that input has
+    # Problems are collected and raised together. `contents.is_valid(key)` is true if that input has
     # none so far, and `contents.rows(key, make)` converts each row of a table.
     contents = read_by_schema(OPTIMISATION_FILE, name)
     cases = _load_cases(contents)
     probabilities = {r["name"]: r["share"] for r in contents["cases"] if r["share"] is not None}
-    if contents.sound("site") and contents["site"] is not None:
+    if contents.is_valid("site") and contents["site"] is not None:
         of_site = site_cases(contents["site"])
         cases = (*cases, *(case for case, _ in of_site))
         probabilities |= {case.name: probability for case, probability in of_site}
@@ -383,9 +383,9 @@ def load_optimisation(name: str | Path) -> OptimisationStudy:
     constraints = contents.rows("constraints", _constraint)
 
     _check_bands(contents)
-    if contents.sound("cases"):
+    if contents.is_valid("cases"):
         _check_quantities(contents, case_names, any(probabilities.values()))
-    if contents.sound("stages"):
+    if contents.is_valid("stages"):
         _check_stages(contents, stages)
         _check_constraints(contents, [s.name for s in stages])
     contents.raise_problems()
@@ -422,11 +422,10 @@ def _dimensions(contents: Contents) -> dict[str, tuple[float | None, str]]:
     Without a HullFile, the designs are parametric semisubmersibles. Inputs that do not suit the
     kind of design are noted as problems in the `contents`.
     """
-    # The input HullFile is not `sound` if a problem has already been noted for it.
-    if not contents.sound("hull"):
+    if not contents.is_valid("hull"):
         return {}
     if contents["hull"] is None:
-        if contents["anchor_radius"] is None and contents.sound("anchor_radius"):
+        if contents["anchor_radius"] is None and contents.is_valid("anchor_radius"):
             contents.problem("anchor_radius", "RefAnchorRadius is missing")
         if contents["turbine"] != TURBINES[0]:
             text = f"parametric semisubmersibles carry {TURBINES[0]}; give a HullFile for others"
@@ -484,7 +483,7 @@ def _load_cases(contents: Contents) -> tuple[LoadCase, ...]:
     """
     cases = parse_load_cases(contents)
     # An empty table is reported only if no other problem has been noted for it.
-    if not cases and contents.sound("cases"):
+    if not cases and contents.is_valid("cases"):
         contents.problem("cases", "the file names no load cases")
     for case in () if contents["hull"] else cases:
         if case.parked is None and (case.yaw_error or (case.shear and case.wind_speed)):
@@ -571,7 +570,7 @@ def _check_quantities(contents: Contents, cases: Sequence[str], has_probabilitie
 
 def _check_stages(contents: Contents, stages: Sequence[Stage]) -> None:
     """Note stages whose settings contradict each other, or name what is not there."""
-    spaces = {row["space"] for row in contents["spaces"]} if contents.sound("spaces") else None
+    spaces = {row["space"] for row in contents["spaces"]} if contents.is_valid("spaces") else None
     for k, stage in enumerate(stages):
         for text in _stage_problems(stage, [s.name for s in stages[:k]], spaces):
             contents.problem("stages", f"stage {stage.name!r}: {text}", stage.line)

@@ -341,7 +341,6 @@ def rotor_entry(contents: Contents, *, generic: bool = False) -> RotorEntry | No
         return None
     needed_by = "GenericController" if generic else "RotorTable"
     for value in (v for v in ROTOR if v.key in ("rated_power", "rated_speed")):
-        # `sound` means that no problem has been reported for this input yet.
-        if contents[value.key] is None and contents.sound(value.key):
+        if contents[value.key] is None and contents.is_valid(value.key):
             contents.problem(value.key, f"{value.name} is missing; the {needed_by} needs it")
     return contents.make(RotorEntry)

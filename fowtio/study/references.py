@@ -274,7 +274,7 @@ def read_references(
         return DecayReference(channels=channels, **values)
 
     # Tolerances are read only if table REFERENCES has rows and no problem was noted in it.
-    compared = contents["references"] and contents.sound("references")
+    compared = contents["references"] and contents.is_valid("references")
     tolerances = contents.rows("tolerances", tolerance) if compared else ()
     return contents.rows("references", reference), contents.rows("decays", decay)
 

@@ -179,9 +179,9 @@ def load_site(name: str | Path) -> Site:
     --------
     >>> fowtio.load_site("sardinia").depth
     """
-    # Problems are collected and raised together. `contents.sound` is true of inputs without any.
+    # Problems are collected and raised together. `contents.is_valid` is true of inputs without any.
     contents = read_by_schema(SITE_FILE, name)
-    if contents.sound("cut_in", "cut_out") and contents["cut_in"] >= contents["cut_out"]:
+    if contents.is_valid("cut_in", "cut_out") and contents["cut_in"] >= contents["cut_out"]:
         text = f"CutIn {contents['cut_in']:g} is not below CutOut {contents['cut_out']:g}"
         contents.problem("cut_in", text)
     _check_ascending(contents, "normal_current", "one_year_current", "extreme_current")
@@ -191,7 +191,7 @@ def load_site(name: str | Path) -> Site:
         (row["heading"], row["share"], row["wind_heading"]) for row in contents["directions"]
     )
     total = sum(probability for _, probability, _ in directions)
-    if directions and contents.sound("directions") and abs(total - 1) > 1e-3:
+    if directions and contents.is_valid("directions") and abs(total - 1) > 1e-3:
         contents.problem("directions", f"the column Share adds up to {total:g}, not 1")
     contents.raise_problems()
     return contents.make(
@@ -209,7 +209,7 @@ def _check_ascending(contents: Contents, *keys: str) -> None:
     Inputs that are absent, or that already have a problem, are skipped.
     """
     names = {value.key: value.name for value in entries(Site)}
-    given = [key for key in keys if contents.sound(key) and contents[key] is not None]
+    given = [key for key in keys if contents.is_valid(key) and contents[key] is not None]
     for lower, upper in pairwise(given):
         if contents[upper] < contents[lower]:
             statement = f"{names[upper]} is {contents[upper]:g}"
@@ -278,9 +278,9 @@ def _joint_distribution(contents: Contents) -> JointDistribution | None:
         chosen = tuple(c for c in coefficients.values() if c is not None)[: FORMS[form]]
         parameters[parameter] = Dependence(form=form, coefficients=chosen, given=given)
 
-    # This calls `add` for each row. An error is noted as a problem, which makes `sound` false.
+    # This calls `add` for each row. An error is noted as a problem, which makes `is_valid` false.
     contents.rows("parameters", add)
-    if not contents.sound("parameters"):
+    if not contents.is_valid("parameters"):
         return None
     try:
         if next(iter(variables)) != WIND:

@@ -649,8 +649,8 @@ def _linearisations(contents: Contents) -> tuple[LinearisationEntry, ...]:
 def _hydro_options(contents: Contents) -> dict[str, Any]:
     """Return the study's keyword arguments of `read_hydro`, and note those that conflict."""
     given = [value for value in _HYDRO if contents[value.key] is not None]
-    # `sound` tells an absent HydroFile from a faulty one, which has already been reported.
-    for value in given if contents.sound("hydro") and contents["hydro"] is None else ():
+    # `is_valid` tells an absent HydroFile from a faulty one, which has already been reported.
+    for value in given if contents.is_valid("hydro") and contents["hydro"] is None else ():
         if value.name != "HydroRepair":
             contents.problem(value.key, f"{value.name} describes a HydroFile, but none is named")
 
@@ -669,7 +669,7 @@ def _hydro_options(contents: Contents) -> dict[str, Any]:
 
 
 def _check_frequencies(contents: Contents) -> None:
-    if contents.sound("frequency_low", "frequency_high"):
+    if contents.is_valid("frequency_low", "frequency_high"):
         low, high = contents["frequency_low"], contents["frequency_high"]
         if low and high and low >= high:
             text = f"FreqMin {low:g} is not below FreqMax {high:g}"
@@ -678,7 +678,7 @@ def _check_frequencies(contents: Contents) -> None:
 
 def _check_references(contents: Contents, cases: Sequence[str]) -> None:
     """Note references of load cases that the study does not name."""
-    for row in contents["references"] if cases and contents.sound("cases") else ():
+    for row in contents["references"] if cases and contents.is_valid("cases") else ():
         if row["case"] not in cases:
             text = f"no load case {row['case']!r}; load cases are {', '.join(cases)}"
             contents.problem("references", text, row["line"])
@@ -708,7 +708,7 @@ def _check_wind_speeds(
 ) -> None:
     """Note load cases at wind speeds for which the study does not give the turbine."""
     # Skip the check if the linearisations, TurbineFile or RotorTable already have a problem.
-    if not contents.sound("linearisations", "turbine", "path"):
+    if not contents.is_valid("linearisations", "turbine", "path"):
         return
     speeds = [row["wind_speed"] for row in contents["linearisations"] if row["wind_speed"] > 0]
     table = contents["turbine"].table if contents["turbine"] else None
@@ -719,7 +719,7 @@ def _check_wind_speeds(
     if (
         needs_rotor_model
         and any(s.wind_speed for s in cases)
-        and contents.sound("deck", "controller")
+        and contents.is_valid("deck", "controller")
     ):
         uses_rotor_table = not speeds and contents["controller"] and contents["elastodyn"]
         obstacles = _obstacles(contents["deck"], bool(contents["controller"]))

@@ -36,9 +36,13 @@ from fowtio.validation.evaluation import (
     with_checks,
 )
 from fowtio.validation.explanation import differences
-from fowtio.validation.reference.counting import SampleStatistics, of_all, sample_statistics
 from fowtio.validation.reference.records import LIMIT, Records, reference_records
 from fowtio.validation.reference.rotor_wind import recorded_winds
+from fowtio.validation.reference.sample_statistics import (
+    SampleStatistics,
+    pooled_statistics,
+    sample_statistics,
+)
 from fowtio.validation.reference.solver_raos import is_solver_file, solver_columns
 from fowtio.validation.reference.wind_field import SAME, start_in_field
 from fowtio.validation.regular import (
@@ -422,7 +426,7 @@ def _compare(
     by_record = _statistics_by_record(stationary)
     datum = records.datum
     mean = np.concatenate(records.cut_channels).mean(axis=0)
-    recorded = replace(of_all(by_record, records.names), mean=mean)
+    recorded = replace(pooled_statistics(by_record, records.names), mean=mean)
     errors = channel_errors(replay.statistics, recorded, datum)
 
     figures: dict[str, Any] = {
@@ -441,7 +445,8 @@ def _compare(
             2 * fraction * (2 - fraction)
         )
         errors_by_record = [
-            channel_errors(a, b, datum) for a, b in zip(replay.each, by_record, strict=True)
+            channel_errors(a, b, datum)
+            for a, b in zip(replay.statistics_by_record, by_record, strict=True)
         ]
         figures["in_each_record"] = list(zip(*errors_by_record, strict=True))
 
@@ -475,7 +480,7 @@ def _compare_means(
     prediction: LoadCaseResult, reference: Reference, records: Records
 ) -> Validation:
     """Compare records without waves and turbulence with the static equilibrium."""
-    recorded = of_all(_statistics_by_record(records), records.names)
+    recorded = pooled_statistics(_statistics_by_record(records), records.names)
     static = prediction.point.outputs.select(records.names).mean
     # `datum` holds the values at rest that were added to zeroed records; otherwise it is zero.
     errors = list(
@@ -575,7 +580,7 @@ def _statistics_by_record(records: Records) -> list[SampleStatistics]:
 def _prediction_errors(prediction: LoadCaseResult, records: Records) -> list[ChannelErrors]:
     predicted = prediction.statistics.select(records.names)
     return channel_errors(
-        predicted, of_all(_statistics_by_record(records), records.names), records.datum
+        predicted, pooled_statistics(_statistics_by_record(records), records.names), records.datum
     )
 
 

@@ -210,6 +210,6 @@ def channel_decay(point: OperatingPoint, channel: str, amplitude: np.ndarray) ->
 def _other_decays(fit: Decay, channel: str) -> list[ChannelFinding]:
     text = (
         f"the decay released at {fit.release:.0f} s is used; give those near"
-        f" {', '.join(f'{t:.0f}' for t in fit.others)} s their own rows with a Window"
+        f" {', '.join(f'{t:.0f}' for t in fit.other_decay_times)} s their own rows with a Window"
     )
-    return [ChannelFinding(NOTE, channel, text)] if fit.others else []
+    return [ChannelFinding(NOTE, channel, text)] if fit.other_decay_times else []

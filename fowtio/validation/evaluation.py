@@ -22,8 +22,8 @@ from fowtio.validation.criteria import (
     negligible,
     small_difference,
 )
-from fowtio.validation.reference.counting import SampleStatistics
 from fowtio.validation.reference.records import Records
+from fowtio.validation.reference.sample_statistics import SampleStatistics
 from fowtio.validation.replay.transfer import uniform_spectra
 from fowtio.validation.results import (
     REGULAR,

@@ -217,7 +217,7 @@ def _excess(
         return np.where(is_inside, error, 0.0) ** 2 * comparison.estimate.input_spectrum
 
     # Only a replay that was simulated in time has statistics of `each` record.
-    is_simulated = check.stage == REPLAY and replay.each
+    is_simulated = check.stage == REPLAY and replay.statistics_by_record
     model = np.nan_to_num(
         (replay.spectrum if is_simulated else comparison.predicted_spectrum)[:, k]
     )

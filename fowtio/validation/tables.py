@@ -107,7 +107,7 @@ def channel_tables(comparison: Validation) -> tuple[Table, ...]:
             f"The replay takes from the reference: {'; '.join(comparison.replay.from_reference)}."
         )
         # Only a replay in the time domain has statistics of each record.
-        if comparison.replay.each:
+        if comparison.replay.statistics_by_record:
             note += f" {_COUNTED}"
         tables.append(_statistics(comparison, REPLAY, note))
     return tuple(table for table in tables if table is not None)

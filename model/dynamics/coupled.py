@@ -142,7 +142,7 @@ def solve_coupled(
         fields |= {
             "offset": reindex(motion.mean - start, dofs, part.dofs),
             "convergence": {i.force.name: convergence[i.force.name] for i in block.iterates},
-            "linearised": left_hand_side(block.equations.held + iterated_terms)
+            "linearised": left_hand_side(block.equations.assembled_terms + iterated_terms)
             + motion.of_others(block),
         }
         solutions.append(

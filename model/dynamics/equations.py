@@ -116,7 +116,7 @@ class Equations:
         folded.incoherent = self.incoherent + LinearTerms(residual_psd=psd.transpose(2, 3, 0, 1))
         folded.condensed = self.condensed[:, :first_folded]
         folded.amplitude = self.amplitude[:, :count]
-        folded.hold(self.held)  # assembles [Z | F] again
+        folded.hold(self.assembled_terms)  # assembles [Z | F] again
         return folded
 
     def _add(self, system: np.ndarray, terms: LinearTerms) -> np.ndarray:
@@ -146,7 +146,7 @@ class Equations:
 
     def hold(self, terms: LinearTerms) -> None:
         """Set the terms of the retained DOFs that the following solutions have in common."""
-        self.held = terms
+        self.assembled_terms = terms
         self.system, self.system_amplitude = self._assemble(terms)
 
     def _assemble(self, terms: LinearTerms) -> tuple[np.ndarray, np.ndarray]:
@@ -173,20 +173,20 @@ class Equations:
     def with_terms(self, terms: LinearTerms) -> tuple[np.ndarray, np.ndarray]:
         """Return a new [Z | F] with the held and further terms, and its inputs' amplitudes."""
         if terms.residual_psd is not None:
-            return self._assemble(self.held + terms)
+            return self._assemble(self.assembled_terms + terms)
         return self._add(self.system.copy(), terms), self.system_amplitude
 
     def solve(self, terms: LinearTerms) -> Motion:
         """Solve Z x = F for the retained DOFs, with the `terms` of the current iteration added.
 
-        `self.system` is [Z | F] with the constant terms and with `self.held`, the terms that
-        several iterations have in common.
+        `self.system` is [Z | F] with the constant terms and with `self.assembled_terms`, the terms
+        that several iterations have in common.
         """
         size = len(self.retained)
         system, amplitude = self.system, self.system_amplitude
         mean = reindex(self.mean_position(terms), self.dofs, self.retained)
         if terms.residual_psd is not None:  # the incoherent forces must be factorised again
-            system, amplitude = self._assemble(self.held + terms)
+            system, amplitude = self._assemble(self.assembled_terms + terms)
             terms = LinearTerms()  # they are now part of the system
 
         def with_unit_forces() -> np.ndarray:
@@ -208,7 +208,8 @@ class Equations:
     def static_terms(self, terms: LinearTerms) -> LinearTerms:
         """Return the whole stiffness and the mean forces of the linearisations, on all DOFs."""
         held, added = (
-            LinearTerms(stiffness=t.stiffness, mean_force=t.mean_force) for t in (self.held, terms)
+            LinearTerms(stiffness=t.stiffness, mean_force=t.mean_force)
+            for t in (self.assembled_terms, terms)
         )
         total = (held + added).reindexed(self.retained, self.dofs)
         return total + LinearTerms(stiffness=self.constant.stiffness)

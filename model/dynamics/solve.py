@@ -238,13 +238,13 @@ def _solve_chunk(
     reduced = equations.folded(distinct_inputs) if folding_pays else equations
     motion, terms, convergence = converge(reduced, iterates, settings)
     if reduced is not equations:  # the transfer functions of the single inputs are still needed
-        # The converged forces are those that `reduced` has assembled (`held`), plus `terms`.
-        equations.hold(reduced.held)
+        # The converged forces are those that `reduced` has assembled, plus `terms`.
+        equations.hold(reduced.assembled_terms)
         motion = equations.solve(terms)
     return solution_fields(equations, motion, iterates) | {
         "offset": equations.mean_position(terms) - start,
         "convergence": convergence,
-        "linearised": left_hand_side(equations.held) + left_hand_side(terms),
+        "linearised": left_hand_side(equations.assembled_terms) + left_hand_side(terms),
     }
 
 

@@ -64,7 +64,7 @@ class SectionLoad(NamedTuple):
 
     name: str
     beam: str
-    along: float
+    length_fraction: float
     component: int
 
 
@@ -302,7 +302,7 @@ class HullModes:
         element_counts = {beam.name: len(beam.sections) for beam in frame.beams}
         at_ends = []
         for load in loads:
-            node = round(load.along * element_counts[load.beam])
+            node = round(load.length_fraction * element_counts[load.beam])
             element = frame.mesh.first[load.beam] + node
             if node == element_counts[load.beam]:  # no element starts at the last node
                 at_ends.append((element - 1, 6 + load.component))

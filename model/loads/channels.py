@@ -78,7 +78,7 @@ class LinearOutputs:
         Position [m] whose undisturbed wave elevation a channel contains, NaN for none.
     curvature : (..., channels, dofs, dofs) array
         Q, the second derivative with respect to the motions.
-    turbine_rows : (channels, rows) array
+    turbine_weights : (channels, rows) array
         The channels per unit of the rows of a `LinearTurbine`; there are none without one.
     lag : callable or None
         Gives what these rows (frequencies, rows, dofs) add per unit motion at frequencies [rad/s].
@@ -99,7 +99,7 @@ class LinearOutputs:
     mean: np.ndarray
     wave_point: np.ndarray
     curvature: np.ndarray
-    turbine_rows: np.ndarray
+    turbine_weights: np.ndarray
     lag: Callable[[np.ndarray], np.ndarray] | None = None
     depth: float = np.inf
     gravity: float = 9.80665
@@ -115,7 +115,7 @@ class LinearOutputs:
             self,
             names=tuple(names),
             units=tuple(self.units[k] for k in index),
-            turbine_rows=self.turbine_rows[index],
+            turbine_weights=self.turbine_weights[index],
             **{key: getattr(self, key).take(index, axis) for key, axis in _CHANNEL_AXIS.items()},
         )
 
@@ -125,8 +125,8 @@ class LinearOutputs:
 
     def of_turbine(self, rows: np.ndarray) -> np.ndarray:
         """Combine the turbine's loads (..., rows, columns) to channels (..., channels, columns)."""
-        used = np.flatnonzero(self.turbine_rows.any(axis=0))  # most rows only drive the motions
-        return real_product(self.turbine_rows[:, used], rows[..., used, :])
+        used = np.flatnonzero(self.turbine_weights.any(axis=0))  # most rows only drive the motions
+        return real_product(self.turbine_weights[:, used], rows[..., used, :])
 
     def to_wind(self, excitation: Excitation, count: int | None = None) -> np.ndarray:
         """Return what the wind adds to the channels directly, without any motion.
@@ -137,14 +137,14 @@ class LinearOutputs:
         if excitation.wind_loads is None:
             return self.wind[:, :count, None]
         # `wind_loads` (frequencies, turbine loads, inputs) depends on the frequency. `of_turbine`
-        # combines these loads into channels, with the weights `turbine_rows`.
+        # combines these loads into channels, with the weights `turbine_weights`.
         feedthrough = np.moveaxis(self.of_turbine(excitation.wind_loads[..., :count]), 0, -1)
         # Channels that do not come from the turbine keep their constant coefficients.
-        not_of_turbine = ~self.turbine_rows.any(axis=1, keepdims=True)
+        not_of_turbine = ~self.turbine_weights.any(axis=1, keepdims=True)
         feedthrough[:, :WIND_INPUTS] += (self.wind * not_of_turbine)[:, :count, None]
         return feedthrough
 
-    def rows(self, omega: np.ndarray) -> np.ndarray:
+    def output_matrix(self, omega: np.ndarray) -> np.ndarray:
         """Return the output matrix P + iω V - ω² A (..., frequencies, channels, dofs)."""
         return polynomial((self.position, self.velocity, self.acceleration), omega)
 
@@ -166,7 +166,7 @@ class ChannelResponse:
         One-sided spectra per rad/s that no input causes linearly.
     nonlinearity : (..., channels) array
         Power of the amplitude of the inputs with which that of a channel grows, 1 for linear ones.
-    turning : (..., frequencies, channels) array
+    rotation_spectra : (..., frequencies, channels) array
         One-sided spectra per rad/s of periodic loads, and of the cyclic loads of a single blade.
     """
 
@@ -177,7 +177,7 @@ class ChannelResponse:
     mean: np.ndarray
     incoherent: np.ndarray
     nonlinearity: np.ndarray
-    turning: np.ndarray | float = 0.0
+    rotation_spectra: np.ndarray | float = 0.0
 
     __repr__ = brief_repr
 
@@ -313,7 +313,7 @@ def make_outputs(
         mean=full(mean, channel_count),
         wave_point=full(wave_point, channel_count, 2),
         curvature=full(curvature, channel_count, dof_count, dof_count),
-        turbine_rows=np.zeros((channel_count, 0)),
+        turbine_weights=np.zeros((channel_count, 0)),
         depth=depth,
         gravity=gravity,
     )
@@ -325,13 +325,15 @@ def join_outputs(parts: Sequence[LinearOutputs]) -> LinearOutputs:
         key: np.concatenate([getattr(part, key) for part in parts], axis)
         for key, axis in _CHANNEL_AXIS.items()
     }
-    # `turbine_rows` (channels, turbine loads) has the weight of each load of the turbine in each
+    # `turbine_weights` (channels, turbine loads) has the weight of each load of the turbine in each
     # channel. Parts without a turbine have no columns, and are padded with zeros.
-    count = max(part.turbine_rows.shape[1] for part in parts)
-    rows = (np.pad(p.turbine_rows, [(0, 0), (0, count - p.turbine_rows.shape[1])]) for p in parts)
+    count = max(part.turbine_weights.shape[1] for part in parts)
+    rows = (
+        np.pad(p.turbine_weights, [(0, 0), (0, count - p.turbine_weights.shape[1])]) for p in parts
+    )
     return replace(
         parts[-1],
-        turbine_rows=np.vstack(list(rows)),
+        turbine_weights=np.vstack(list(rows)),
         in_response=tuple(dict.fromkeys(terms for part in parts for terms in part.in_response)),
         lag=next((part.lag for part in parts if part.lag), None),
         names=tuple(name for part in parts for name in part.names),
@@ -402,7 +404,7 @@ def channel_output_matrix(
     lines. `at` selects some frequencies of the response.
     """
     omega = response.excitation.omega[at]
-    matrix = about_mean(outputs, response).rows(omega)
+    matrix = about_mean(outputs, response).output_matrix(omega)
     if outputs.lag is not None:
         matrix += outputs.of_turbine(outputs.lag(response.excitation.omega)[at])
 
@@ -597,7 +599,7 @@ def spectra_by_cause(
         gain = transfer[..., k, :]
         total = waves if k < channels.headings else wind  # updated in place
         total += (gain.real**2 + gain.imag**2) * spectra[..., k, None, :]
-    return waves.mT + channels.incoherent, wind.mT + channels.turning
+    return waves.mT + channels.incoherent, wind.mT + channels.rotation_spectra
 
 
 def _motions(system: System, mean: MeanPosition, reference_point: np.ndarray) -> LinearOutputs:
@@ -685,7 +687,7 @@ def _turbine_outputs(system: System, mean: MeanPosition, turbine: LinearTurbine)
     )
     # The lag is the frequency-dependent load of dynamic inflow and unsteady aerofoils.
     lag = partial(_lag, turbine, system.dofs) if turbine.has_lag else None
-    return replace(outputs, turbine_rows=np.eye(len(loads.force))[of_channels], lag=lag)
+    return replace(outputs, turbine_weights=np.eye(len(loads.force))[of_channels], lag=lag)
 
 
 def _lag(turbine: LinearTurbine, dofs: tuple[str, ...], omega: np.ndarray) -> np.ndarray:

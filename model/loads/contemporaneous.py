@@ -64,7 +64,7 @@ class Contemporaneous:
                 by_name[vector] = max(by_name[vector], float(np.hypot(x, y)))
         return by_name
 
-    def covering(self, other: Contemporaneous) -> Contemporaneous:
+    def envelope_with(self, other: Contemporaneous) -> Contemporaneous:
         """Return the envelope with another table, which has some of these channels.
 
         Where `other` has the more severe extreme, its contemporaneous values replace these.

@@ -302,7 +302,7 @@ class TubeSection:
         return 2 * self.second_moment / self.diameter
 
 
-def stress_rows(section: TubeSection, angles: np.ndarray) -> np.ndarray:
+def stress_matrix(section: TubeSection, angles: np.ndarray) -> np.ndarray:
     """Return the stress at points of a tube per unit of the bending moments.
 
     Parameters

@@ -1,8 +1,8 @@
 """Extremes and fatigue of anchor tensions that seabed friction reduces to zero at times.
 
-Such a tension is a function of its linear part, which `MeanRestoring.kinked` tabulates. It is a
-transformed Gaussian process (I. Rychlik, P. Johannesson and M. R. Leadbetter, Marine Structures 10,
-1997), whose extremes are the transformed extremes.
+Such a tension is a function of its linear part, which `MeanRestoring.clipped_tensions` tabulates.
+It is a transformed Gaussian process (I. Rychlik, P. Johannesson and M. R. Leadbetter, Marine
+Structures 10, 1997), whose extremes are the transformed extremes.
 
 Theory: docs/theory/theory.md#statistics
 """

@@ -123,7 +123,7 @@ def combined(
         velocity=row @ selected.velocity,
         acceleration=row @ selected.acceleration,
         wind=row @ selected.wind,
-        turbine_rows=row @ selected.turbine_rows,
+        turbine_weights=row @ selected.turbine_weights,
         mean=selected.mean @ row[0, :, None],
         wave_point=np.full((*outputs.wave_point.shape[:-2], 1, 2), np.nan),
         curvature=np.einsum("kc,...cij->...kij", row, selected.curvature),

@@ -39,8 +39,8 @@ class MemberLoads:
     """Channels that are linear combinations of section loads, about a mean position.
 
     The loads act on "fields": the six rigid-body motions, the elastic modes, and then the influence
-    field of each section load. `rows` and `direct` (channels, fields) turn them into channels, with
-    and without the loads of the turbine that follow from the equations of the modes.
+    field of each section load. `output_matrix` and `direct` (channels, fields) turn them into
+    channels, with and without the loads of the turbine that follow from the equations of the modes.
 
     Parameters
     ----------
@@ -76,10 +76,11 @@ class MemberLoads:
         body = modes.with_influence(loads)
         self.loads = HullLoads(modes, body, system.hull.platform, system.low_frequency)
         self.position = reindex(mean.offset, system.dofs, body.dofs)
-        self.moving = system.hull.dofs if self.loads.flows else PLATFORM.dofs
+        self.motion_dofs = system.hull.dofs if self.loads.flows else PLATFORM.dofs
 
         # These amplitudes of the modes move the tower base as the influence fields do.
-        # Subtracting them in `rows` holds the base still, so the turbine's loads do no work.
+        # Subtracting them in `output_matrix` holds the base still, so the turbine's loads do no
+        # work.
         mode_count = len(modes.dofs)
         compliance = np.diag(modes.stiffness) ** -0.5
         base = body.base * np.repeat([[1.0], [SHAPE_LEVER]], 3, axis=0)
@@ -88,7 +89,7 @@ class MemberLoads:
         shares = compliance[:, None] * scaled_shares
         # `direct` is for loads that are not in the equations of the modes.
         self.direct = np.pad(factors, [(0, 0), (6 + mode_count, 0)])
-        self.rows = self.direct - np.pad(factors @ shares.T, [(0, 0), (6, len(loads))])
+        self.output_matrix = self.direct - np.pad(factors @ shares.T, [(0, 0), (6, len(loads))])
 
         # The drag of the platform once more, now acting on all fields.
         self.drags = {}
@@ -117,15 +118,15 @@ class MemberLoads:
         force, stiffness = constant.static(self.position)
         line_force, line_stiffness = self.loads.static(self.position[None])
 
-        # `rows` turns generalised forces on the hull into the channels. `direct` does so for forces
-        # that are not in the equations of the elastic modes, such as drag.
-        mean = self.rows @ (force + line_force).ravel()
+        # `output_matrix` turns generalised forces on the hull into the channels. `direct` does so
+        # for forces that are not in the equations of the elastic modes, such as drag.
+        mean = self.output_matrix @ (force + line_force).ravel()
         if system.current is not None:
             mean += self.direct @ steady_drag(system.drag, system.current, body)
 
         # The motion adds the loads -K x - B x' - M x''.
         stiffness = stiffness + line_stiffness.reshape(stiffness.shape)
-        matrices = -self.rows @ np.stack([stiffness, constant.damping, constant.mass])
+        matrices = -self.output_matrix @ np.stack([stiffness, constant.damping, constant.mass])
         position, velocity, acceleration = reindex(matrices, body.dofs, system.dofs)
         outputs = make_outputs(
             self.names,
@@ -147,16 +148,16 @@ class MemberLoads:
         def dynamic(channels: NDArray, omega: NDArray) -> NDArray:
             """Return the loads (..., channels, motions + headings, frequencies) of the water."""
             at = grid.omega.searchsorted(omega)
-            # `rows` turns the generalised forces of the potential flow into section loads.
-            loads = np.tensordot(self.rows[channels], self._potential(waves)[..., at], 1)
+            # `output_matrix` turns the generalised forces of the potential flow into section loads.
+            loads = np.tensordot(self.output_matrix[channels], self._potential(waves)[..., at], 1)
             for name in self.drags.keys() & response.forces:
                 coefficients = np.atleast_2d(response.forces[name])
                 drag = self._drag(name, coefficients, waves, channels, at)
                 loads = loads + np.moveaxis(drag if is_batch else drag[0], -3, -1)
             return loads
 
-        # The result has only this term. `moving` names the DOFs of its motions.
-        return self._added(self.moving, dynamic=dynamic)
+        # The result has only this term.
+        return self._added(self.motion_dofs, dynamic=dynamic)
 
     def _drag(
         self, name: str, coefficients: NDArray, waves: Excitation, channels: NDArray, at: NDArray
@@ -170,7 +171,7 @@ class MemberLoads:
         assert isinstance(drag, LinearisedForce)
         terms = drag.terms(coefficients)
         to_channels = self.direct[channels]  # section loads per unit of the generalised forces
-        motions = len(self.moving)
+        motions = len(self.motion_dofs)
         shape = (len(coefficients), len(at), len(channels), motions + len(waves.heading))
         loads = np.zeros(shape, complex)
 
@@ -195,7 +196,7 @@ class MemberLoads:
         key = waves.omega.tobytes() + waves.heading.tobytes()
         if self._in_waves is None or self._in_waves[0] != key:  # the cache is (key, loads)
             terms = self.loads.linearise(self.position[None], waves)
-            motions = len(self.moving)
+            motions = len(self.motion_dofs)
             shape = (len(waves.omega), len(self.position))
             loads = np.zeros((*shape, motions + len(waves.heading)), complex)
             if terms.dynamic_stiffness is not None:

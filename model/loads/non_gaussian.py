@@ -110,9 +110,12 @@ def _tension_cumulants(outputs: LinearOutputs, response: Response) -> tuple[np.n
         third[..., curved] = 3 * (cp.mT @ qcp)[..., 0, 0] + _trace(qcqc, qc)
         fourth[..., curved] = 12 * (cp.mT @ (qc @ qcp))[..., 0, 0] + 3 * _trace(qcqc, qcqc)
 
-    if response.restoring is not None and (kinked := response.restoring.kinked) is not None:
+    if (
+        response.restoring is not None
+        and (kinked := response.restoring.clipped_tensions) is not None
+    ):
         # Where seabed friction at times reduces a tension to zero, that tension is tabulated in
-        # `kinked`. The table contains the curvature already, which must not count twice.
+        # `clipped_tensions`. The table contains the curvature already, which must not count twice.
         tension_names = response.force_channels[0].names  # the moorings come first
         is_smooth = ~reindex(kinked, tension_names, outputs.names, -2).any(axis=-1)
         return third * is_smooth, fourth * is_smooth

@@ -53,16 +53,16 @@ def with_projections(outputs: LinearOutputs) -> LinearOutputs:
     for vector in resultant_names(outputs):
         present = [c for c in COMPONENTS[vector] if c in outputs.names]
         directions = _monomials(_SAMPLED, order=1)  # cos θ and sin θ
-        rows = directions[:, np.isin(COMPONENTS[vector], present)]
+        weights = directions[:, np.isin(COMPONENTS[vector], present)]
         parts += [
             combined(outputs, present, row, name)
-            for name, row in zip(projection_names(vector), rows, strict=True)
-            if name not in present
+            for name, row in zip(projection_names(vector), weights, strict=True)
+            if name not in present  # a projection on x or y is that component itself
         ]
     return join_outputs(parts)
 
 
-def projection_rows(outputs: LinearOutputs) -> np.ndarray:
+def projection_matrix(outputs: LinearOutputs) -> np.ndarray:
     """Return the matrix that gives the channels of `with_projections` from the given channels.
 
     Its rows are the identity, then the projections x cos θ + y sin θ of each horizontal vector,

@@ -42,8 +42,8 @@ from model.loads.resultants import (
     directional_moments,
     directional_spectra,
     projection_cross_moments,
+    projection_matrix,
     projection_names,
-    projection_rows,
     rainflow_directions,
     resultant_names,
     searched_directions,
@@ -240,7 +240,7 @@ class Statistics:
             extreme_below=np.minimum(self.extreme_below, np.maximum(self.mean - lowest, 0.0)),
         )
 
-    def covering(self, others: Sequence[Statistics]) -> Statistics:
+    def envelope_with(self, others: Sequence[Statistics]) -> Statistics:
         """Return statistics whose extremes include those of a rotor at other azimuths."""
         # The others may have only some of the channels, which are matched by name.
         same = np.equal.outer(self.names, [name for other in others for name in other.names])
@@ -301,7 +301,7 @@ def statistics(
     """
     # Resultants are made from projections of their vectors, which are treated as further channels.
     extended = with_projections(outputs)
-    to_extended = projection_rows(outputs)
+    to_extended = projection_matrix(outputs)
     omega = response.excitation.omega
     periodic = rotating.periodic if rotating else None
 
@@ -334,9 +334,9 @@ def statistics(
         if rotor is not None:  # `_with_rotor` scales Dirlik's DEL to the count of the simulation
             factor[..., np.isin(channels.names, np.delete(ROTOR_CHANNELS, THRUST))] = 1.0
         channels = with_range_factor(channels, factor)
-    if response.restoring is not None and response.restoring.kinked is not None:
+    if response.restoring is not None and response.restoring.clipped_tensions is not None:
         tension_names = response.force_channels[0].names  # the moorings come first
-        tensions = reindex(response.restoring.kinked, tension_names, outputs.names, -2)
+        tensions = reindex(response.restoring.clipped_tensions, tension_names, outputs.names, -2)
         channels = _with_kinks(channels, tensions, spectra, omega)
 
     projected = periodic.combined(to_extended) if periodic else None

@@ -94,7 +94,7 @@ def leg_shapes(
         static[free[:, None], held - free_count] = group_static
 
     # Anchors do not move, so only the static shapes of the fairleads are needed.
-    moving = [system.point_kind[point] == "vessel" for point, _ in coordinates.held]
+    moving = [system.point_kind[point] == "vessel" for point, _ in coordinates.prescribed]
     return LegShapes(
         mesh=mesh,
         coordinates=coordinates,
@@ -103,7 +103,7 @@ def leg_shapes(
             spans, mesh, motions[..., : coordinates.inner], stiffness=matrices[0]
         ),
         blocks=mode_counts,
-        fairleads=[end for end, moves in zip(coordinates.held, moving, strict=True) if moves],
+        fairleads=[end for end, moves in zip(coordinates.prescribed, moving, strict=True) if moves],
     )
 
 

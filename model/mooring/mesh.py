@@ -256,7 +256,7 @@ class Coordinates:
     inner, free : int
         The first `inner` coordinates are those of the nodes within lines. Those of connect points
         and bodies follow, up to `free`. The others belong to anchors and fairleads.
-    held : list of (int, bool)
+    prescribed : list of (int, bool)
         For each three of the others: its point, and whether they are rotations.
     """
 
@@ -264,7 +264,7 @@ class Coordinates:
     axes: NDArray
     inner: int
     free: int
-    held: list[tuple[int, bool]]
+    prescribed: list[tuple[int, bool]]
 
 
 class _LineNodes(NamedTuple):
@@ -542,7 +542,7 @@ def _coordinates(
         axes=axes,
         inner=3 * len(inner),
         free=3 * (len(inner) + len(free)),
-        held=held,
+        prescribed=held,
     )
 
 

@@ -67,7 +67,7 @@ class MeanRestoring:
         Force on the floaters, and minus its derivative.
     tension, gradient : (cases, 2 lines), (cases, 2 lines, dofs) array
         Tension at the fairleads, then at the anchors, and its derivative.
-    kinked : (cases, 2 lines, levels) array, optional
+    clipped_tensions : (cases, 2 lines, levels) array, optional
         Tensions at the `LEVELS` of their linear part, where friction reduces them to zero at times.
         All others are zero. Only the result of the iteration has them.
     """
@@ -78,9 +78,9 @@ class MeanRestoring:
     stiffness: np.ndarray
     tension: np.ndarray
     gradient: np.ndarray
-    kinked: np.ndarray | None = None
+    clipped_tensions: np.ndarray | None = None
 
-    def about(self, mean: np.ndarray) -> MeanRestoring:
+    def extrapolated_to(self, mean: np.ndarray) -> MeanRestoring:
         """Extrapolate force and tensions to other mean positions (cases, dofs)."""
         step = (mean - self.mean)[..., None]
         force = self.force - (self.stiffness @ step)[..., 0]
@@ -181,8 +181,8 @@ class QuasiStaticMooring(Force):
 
         The three Gauss-Hermite points of `averaged` do not resolve this kink, and the mean slope
         would give up to 15 % too little standard deviation. Such a tension gets the slope that
-        reproduces its variance. `kinked` tabulates it where the linearised fairlead tension lies
-        `LEVELS` standard deviations from its mean.
+        reproduces its variance. `clipped_tensions` tabulates it where the linearised fairlead
+        tension lies `LEVELS` standard deviations from its mean.
         """
         fairlead_gradient, anchor_gradient = np.split(restoring.gradient, 2, axis=1)
         fairlead_mean, anchor_mean = np.split(restoring.tension, 2, axis=1)
@@ -193,7 +193,9 @@ class QuasiStaticMooring(Force):
         near_zero = (self.system.seabed_friction > 0) & (anchor_mean < 6 * fairlead_std)
         lines = np.flatnonzero(near_zero.any(axis=0))
         if not len(lines):
-            return replace(restoring, kinked=np.zeros((*restoring.tension.shape, len(LEVELS))))
+            return replace(
+                restoring, clipped_tensions=np.zeros((*restoring.tension.shape, len(LEVELS)))
+            )
 
         # Each line is solved at the most likely offset for each level of its fairlead tension.
         fairlead_std = np.where(fairlead_std > 0, fairlead_std, np.inf)
@@ -213,7 +215,7 @@ class QuasiStaticMooring(Force):
             restoring,
             tension=np.hstack([fairlead_mean, np.where(kinked, mean, anchor_mean)]),
             gradient=np.hstack([fairlead_gradient, anchor_gradient]),
-            kinked=np.moveaxis(np.dstack([0 * tension, tension * kinked]), 0, -1),
+            clipped_tensions=np.moveaxis(np.dstack([0 * tension, tension * kinked]), 0, -1),
         )
 
 
@@ -322,7 +324,7 @@ class _AveragedMooring(LinearisedForce):
         )
 
     def terms(self, coefficients: _Coefficients) -> LinearTerms:
-        restoring = coefficients.restoring.about(self.rest.mean)
+        restoring = coefficients.restoring.extrapolated_to(self.rest.mean)
         return LinearTerms(
             stiffness=restoring.stiffness, mean_force=restoring.force - self.rest.force
         )
@@ -370,12 +372,14 @@ class _AveragedMooring(LinearisedForce):
         std = self._principal_std(motion.covariance)
         mean_error = np.linalg.norm((motion.mean - restoring.mean) * self.force.scale, axis=1)
         std_error = np.linalg.norm(std - self._principal_std(restoring.covariance), axis=1)
-        tension_error = relative_change(restoring.tension, restoring.about(motion.mean).tension)
+        tension_error = relative_change(
+            restoring.tension, restoring.extrapolated_to(motion.mean).tension
+        )
         size = np.linalg.norm(std, axis=1) + NEGLIGIBLE_MOTION
         return np.maximum(np.maximum(mean_error, std_error) / size, tension_error)
 
     def result(self, motion: Motion, coefficients: _Coefficients) -> MeanRestoring:
-        return self.force.with_unloaded_anchors(coefficients.restoring.about(motion.mean))
+        return self.force.with_unloaded_anchors(coefficients.restoring.extrapolated_to(motion.mean))
 
     def _principal_std(self, covariance: np.ndarray) -> np.ndarray:
         """Return the two largest principal standard deviations (cases, 2) of the scaled motion."""

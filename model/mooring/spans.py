@@ -127,6 +127,7 @@ def span_gradient(system: MooringSystem, spans: Spans) -> NDArray:
     # The gradient of the catenary omits slope and current, so differences replace it.
     ends = spans.ends
     step = np.broadcast_to(_DIFFERENCE * system.length, ends.shape[:-2])[..., None, None]
+    # A new first axis has twelve perturbations: each of the six coordinates forwards, then back.
     units = np.eye(6).reshape(6, *[1] * (ends.ndim - 2), 2, 3)
     moved_ends = ends + step * np.concatenate([units, -units])
     force = _solve(system, moved_ends, spans.resting, spans.lines).force

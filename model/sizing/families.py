@@ -329,12 +329,15 @@ def tension_leg_platform(
     """
     members = [replace(cylinder("column", -draft, freeboard, diameter), wall=wall, ballast=True)]
     reach = diameter / 2 + pontoon_length
+    fairlead_depth = draft
     if pontoon_length:
         depth = pontoon_depth or draft - pontoon_diameter / 2
+        fairlead_depth = depth + pontoon_diameter / 2  # on the underside of the pontoons
         starts, ends = (ring(r, -depth, pontoons, first=0.0) for r in (diameter / 2, reach))
         tubes = _tubes("pontoon", starts, ends, pontoon_diameter, wall)
         members += [replace(tube, part="Pontoons", plated=(0, 1)) for tube in tubes]
-    return Hull(members=tuple(members), fairleads=ring(reach, -draft, pontoons), family="tlp")
+    fairleads = ring(reach, -fairlead_depth, pontoons)
+    return Hull(members=tuple(members), fairleads=fairleads, family="tlp")
 
 
 def cylinder(

@@ -34,7 +34,7 @@ _SAME_JOINT = 0.1  # of the diameter; shorter beams would only make the equation
 def hull_with_frame(hull: Hull, mass: float, base_height: float) -> ElasticHull:
     """Return a hull as steel beams with the walls of its members, which are numbered from 1.
 
-    A member that ends on the wall of a thicker one is joined to its axis by a rigid link.
+    A brace that ends on the wall of a column is joined to its axis by a rigid link.
 
     Parameters
     ----------

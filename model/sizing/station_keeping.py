@@ -74,7 +74,10 @@ class StationKeeping:
 
 
 def chain(diameter: float) -> tuple[LineType, float]:
-    """Return R4 studless chain of a nominal diameter [m], and its breaking load [N]."""
+    """Return R4 studless chain of a nominal diameter [m], and its breaking load [N].
+
+    The axial stiffness is that of MoorPy (MoorProps).
+    """
     line = LineType(
         mass_per_length=COMPONENTS["studless_chain"].mass * diameter**2,
         diameter=1.8 * diameter,  # of a cylinder with the same volume

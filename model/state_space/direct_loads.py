@@ -71,7 +71,7 @@ def with_direct_loads(
     raos, sea : (frequencies, channels) and (frequencies,) array
         The exact responses of the channels, and the wave spectrum, at `waves.omega`.
     """
-    if not (waves.others and len(fit.a)):
+    if not (waves.extra_load_names and len(fit.a)):
         return fit
     sea = sea * waves.omega ** (2 / 3)  # leads from σ to a DEL with the Wöhler exponent 3
     amplitude = _amplitudes(waves.omega, sea)[:, None]
@@ -91,7 +91,7 @@ def with_direct_loads(
     basis = frequency_response(fit.a, fit.b[:, None], np.eye(len(fit.a)), omega)[..., 0] * weight
 
     # Further poles are judged in the sea of the load case alone, relative to σ of each channel.
-    per_load = reindex(inverse_std, tuple(channel_signals(fitted.outputs)), waves.others)
+    per_load = reindex(inverse_std, tuple(channel_signals(fitted.outputs)), waves.extra_load_names)
     in_sea = case_sea[:, None] / weight * per_load
     orthonormal, _ = orthogonal(basis)
     poles = _added_poles(omega, orthonormal, loads, weight, in_sea, step=2 * high / _NODES)
@@ -107,7 +107,7 @@ def with_direct_loads(
         b=np.append(fit.b, b),
         c=np.vstack([np.pad(fit.c, [(0, 0), (0, len(b))]), (to_states @ coefficients).T]),
         error=np.append(fit.error, np.abs(basis @ coefficients - loads).max(axis=0) / peak),
-        others=waves.others,
+        extra_load_names=waves.extra_load_names,
     )
 
 

@@ -53,7 +53,7 @@ class LinearEquations:
 
     Attributes
     ----------
-    moving : tuple of str
+    mechanical_dofs : tuple of str
         The degrees of freedom of the system that become states. The others are rotor signals.
     mass, damping, stiffness : (dofs, dofs) array
         The mass includes the added mass at infinite frequency.
@@ -72,7 +72,7 @@ class LinearEquations:
 
     system: System
     outputs: LinearOutputs
-    moving: tuple[str, ...]
+    mechanical_dofs: tuple[str, ...]
     mass: NDArray
     damping: NDArray
     stiffness: NDArray
@@ -104,7 +104,7 @@ class LinearEquations:
 
     def drive(self, omega: NDArray) -> NDArray:
         """Return factors (frequencies, 1, dofs): iω for a motion, and 1 for a rotor signal."""
-        return np.where(np.isin(self.dofs, self.moving), 1j * omega[:, None, None], 1.0)
+        return np.where(np.isin(self.dofs, self.mechanical_dofs), 1j * omega[:, None, None], 1.0)
 
     @property
     def steady_wind_loads(self) -> NDArray:
@@ -134,7 +134,7 @@ class LinearEquations:
         s = 1j * omega[:, None, None]
         damping = self.damping + platform_matrix(self.dofs, self.radiation(omega))
         impedance = self.stiffness + s * damping + s**2 * self.mass
-        loads = np.concatenate([-impedance, self.outputs.rows(omega)], axis=1)
+        loads = np.concatenate([-impedance, self.outputs.output_matrix(omega)], axis=1)
         if self.remainder is not None:
             # The remainder is per unit velocity, so `drive` is iω; for a rotor signal it is 1.
             loads += self.remainder(omega) * self.drive(omega)
@@ -189,7 +189,7 @@ def solved_equations(system: System, outputs: LinearOutputs, response: Response)
     known = LinearEquations(
         system=system,
         outputs=outputs,
-        moving=tuple(dof for dof, row in zip(dofs, mass, strict=True) if row.any()),
+        mechanical_dofs=tuple(dof for dof, row in zip(dofs, mass, strict=True) if row.any()),
         mass=mass,
         damping=damping,
         stiffness=stiffness,

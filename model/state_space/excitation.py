@@ -92,7 +92,7 @@ class ExcitationFit:
     Attributes
     ----------
     a, b, c : (states, states), (states,), (loads, states) array
-    others : tuple of str
+    extra_load_names : tuple of str
         Names of the loads that follow the six on the platform.
     shift : float
         Delay of the force [s].
@@ -110,7 +110,7 @@ class ExcitationFit:
     shift: float
     error: NDArray
     worst: float | None = None
-    others: tuple[str, ...] = ()
+    extra_load_names: tuple[str, ...] = ()
 
     def __post_init__(self) -> None:
         freeze(self, a=("r", "r"), b=("r",), c=("l", "r"), error=("l",))
@@ -137,7 +137,7 @@ class WaveForce:
         Complex loads other than those of potential flow and of the elevation in the channels.
     free : (6,) array
         1 where the platform is free to move.
-    others : tuple of str
+    extra_load_names : tuple of str
         Loads that follow those on the platform: on other bodies, and direct terms of channels.
     outputs : LinearOutputs or None
         Channels, some of which may contain the wave elevation at a point.
@@ -149,7 +149,7 @@ class WaveForce:
     heading: NDArray
     drag: NDArray
     free: NDArray
-    others: tuple[str, ...] = ()
+    extra_load_names: tuple[str, ...] = ()
     outputs: LinearOutputs | None = None
 
     def __post_init__(self) -> None:
@@ -158,7 +158,7 @@ class WaveForce:
     @property
     def names(self) -> tuple[str, ...]:
         """Names of the six loads on the platform, and of the others."""
-        return (*force_signals(PLATFORM_DOFS), *self.others)
+        return (*force_signals(PLATFORM_DOFS), *self.extra_load_names)
 
     def loads(self, equations: LinearEquations, omega: NDArray, columns: Sequence[int]) -> NDArray:
         """Return the loads (frequencies, loads, columns) in the order of the equations."""
@@ -170,11 +170,11 @@ class WaveForce:
         all_names = tuple(dict.fromkeys((*self.names, *names)))
         drag = np.array(reindex(self.drag, self.names, all_names))
         drag[column][:, [all_names.index(name) for name in names]] += loads
-        return replace(self, drag=drag, others=all_names[6:])
+        return replace(self, drag=drag, extra_load_names=all_names[6:])
 
     def on_platform(self) -> WaveForce:
         """Return the six loads on the platform alone."""
-        return replace(self, drag=self.drag[..., :6], others=(), outputs=None)
+        return replace(self, drag=self.drag[..., :6], extra_load_names=(), outputs=None)
 
     def joined(self, other: WaveForce, columns: Sequence[int]) -> WaveForce:
         """Append the headings `columns` of another wave force that has the same frequencies."""
@@ -185,7 +185,7 @@ class WaveForce:
             self,
             heading=np.append(self.heading, other.heading[list(columns)]),
             drag=np.concatenate([drag, other_drag[list(columns)]]),
-            others=all_names[6:],  # they follow the six platform loads
+            extra_load_names=all_names[6:],  # they follow the six platform loads
         )
 
     def at(self, omega: ArrayLike, column: int) -> NDArray:
@@ -245,7 +245,7 @@ def wave_loads(equations: LinearEquations, response: Response, raos: NDArray) ->
         heading=heading,
         drag=drag,
         free=free,
-        others=others,
+        extra_load_names=others,
         outputs=outputs,
     )
 
@@ -316,7 +316,13 @@ def fit_wave_force(
     error = np.zeros(len(peak))
     error[acting] = np.abs(difference).max(axis=0)[acting] / np.abs(exact).max(axis=0)[acting]
     return ExcitationFit(
-        a=a, b=b, c=c, shift=shift, error=error, worst=worst_error, others=waves.others
+        a=a,
+        b=b,
+        c=c,
+        shift=shift,
+        error=error,
+        worst=worst_error,
+        extra_load_names=waves.extra_load_names,
     )
 
 

@@ -28,7 +28,7 @@ EXCITING_DRAG = tuple(f"exciting_drag_{dof}" for dof in PLATFORM_DOFS)
 def with_exciting_drag(waves: WaveForce) -> WaveForce:
     """Return wave loads that repeat their drag on the platform as the loads `EXCITING_DRAG`."""
     drag = np.concatenate([waves.drag, waves.drag[..., :6] * waves.free], axis=-1)
-    return replace(waves, drag=drag, others=(*waves.others, *EXCITING_DRAG))
+    return replace(waves, drag=drag, extra_load_names=(*waves.extra_load_names, *EXCITING_DRAG))
 
 
 def drag_growth(waves: WaveForce, reference: WaveForce, spectrum: NDArray) -> NDArray:
@@ -54,14 +54,14 @@ def grown_filter(fit: ExcitationFit, growth: NDArray) -> ExcitationFit:
     The exciting drag is the part of the wave force that is due to linearised drag. It is multiplied
     by 1 + `growth` (6,) in the platform forces.
     """
-    is_drag = np.isin([*PLATFORM_DOFS, *fit.others], EXCITING_DRAG)
+    is_drag = np.isin([*PLATFORM_DOFS, *fit.extra_load_names], EXCITING_DRAG)
     if not is_drag.any():
         return fit
     # The outputs of the exciting drag are merged into the six platform forces, and then dropped.
     c = fit.c[~is_drag]
     c[:6] += growth[:, None] * fit.c[is_drag]
-    others = tuple(name for name in fit.others if name not in EXCITING_DRAG)
-    return replace(fit, c=c, error=fit.error[~is_drag], others=others)
+    others = tuple(name for name in fit.extra_load_names if name not in EXCITING_DRAG)
+    return replace(fit, c=c, error=fit.error[~is_drag], extra_load_names=others)
 
 
 def growth_ports(growth: NDArray) -> list[Port]:

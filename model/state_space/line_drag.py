@@ -49,7 +49,7 @@ class LineDrag:
     corner: float
 
     @property
-    def rows(self) -> tuple[str, ...]:
+    def filtered_names(self) -> tuple[str, ...]:
         """Names (2 tensions,) of the fast parts, then of their quadratures."""
         return tuple(f"{name}_{part}" for part in ("fast", "quadrature") for name in self.outputs)
 
@@ -85,7 +85,7 @@ class LineDrag:
             c=c,
             d=d,
             mean=np.pad(space.mean, (0, added)),
-            outputs=(*space.outputs, *self.rows),
+            outputs=(*space.outputs, *self.filtered_names),
             output_units=(*space.output_units, *["N"] * added),
             initial=np.pad(space.initial, ((0, added), (0, 0))),
             shared=np.pad(space.shared, ((0, 0), (0, added))),

@@ -95,7 +95,7 @@ def floater_space(
         The mean position less that of the operating point from which the shared states count.
     """
     equations = reduction.equations
-    moving = equations.moving
+    moving = equations.mechanical_dofs
     channels = equations.outputs
     motions = motion_signals(moving, 0, 1, 2)  # displacements, velocities and accelerations
     plant = reduction.connected(

@@ -90,11 +90,13 @@ class Reduction:
         units = self.equations.loads
         blocks = [self._structure(), self._radiation()]
         # A wave filter turns an elevation into the six platform forces and the loads named in
-        # `fit.others`. Its matrix is [[A, B], [C, 0]].
+        # `fit.extra_load_names`. Its matrix is [[A, B], [C, 0]].
         for name, fit in self.excitation.items():
             matrix = np.block([[fit.a, fit.b[:, None]], [fit.c, np.zeros((len(fit.c), 1))]])
             states = numbered(f"{name}_filter", len(fit.a))
-            outputs = force_signals(PLATFORM_DOFS) | {load: units[load] for load in fit.others}
+            outputs = force_signals(PLATFORM_DOFS) | {
+                load: units[load] for load in fit.extra_load_names
+            }
             blocks.append(Block.of(matrix, states, {name: "m"}, outputs))
         return [*blocks, *(fit for fit in (self.remainder, self.wind_lag) if fit is not None)]
 
@@ -153,16 +155,18 @@ class Reduction:
         """
         equations = self.equations
         channels = equations.outputs
-        # The DOFs that are not `moving` are rotor signals, such as the thrust. Their columns in the
-        # equations of the structure move to the right-hand side.
-        is_moving = np.isin(equations.dofs, equations.moving)
+        # The DOFs that are not `mechanical_dofs` are rotor signals, such as the thrust. Their
+        # columns in the equations of the structure move to the right-hand side.
+        is_moving = np.isin(equations.dofs, equations.mechanical_dofs)
         matrices = np.stack([equations.stiffness, equations.damping, equations.mass])
         signal_forces = np.hstack(list(-matrices * np.outer(is_moving, ~is_moving)))
         output_matrix = np.hstack([channels.position, channels.velocity, channels.acceleration])
         matrix = np.hstack([np.vstack([signal_forces, output_matrix]), loads])
 
         # A rotor signal has unit stiffness, so it equals its generalised force.
-        names = [dof if dof in equations.moving else f"force_{dof}" for dof in equations.dofs]
+        names = [
+            dof if dof in equations.mechanical_dofs else f"force_{dof}" for dof in equations.dofs
+        ]
         motions = motion_signals(names, 0, 1, 2)  # displacements, velocities and accelerations
         return Block.of(matrix, states={}, inputs={**motions, **inputs}, outputs=equations.loads)
 
@@ -170,7 +174,7 @@ class Reduction:
         """Return M x'' + B x' + K x = f as a block from the forces f to x, x' and x''."""
         equations = self.equations
         # The DOFs that become states; the others are rotor signals, such as the thrust.
-        dofs = equations.moving
+        dofs = equations.mechanical_dofs
         # The radiation fit corrects the added mass at infinite frequency.
         mass = equations.mass + platform_matrix(equations.dofs, self.radiation.added_mass_change)
         matrices = np.stack([mass, equations.damping, equations.stiffness])
@@ -197,7 +201,7 @@ class Reduction:
     def _radiation(self) -> Block:
         """Return the radiation force per platform velocity, without the states of locked DOFs."""
         fit = self.radiation
-        free = np.isin(PLATFORM_DOFS, self.equations.moving)
+        free = np.isin(PLATFORM_DOFS, self.equations.mechanical_dofs)
         driven = reachable(fit.a, fit.b[:, free].any(axis=1))
         return Block(
             a=fit.a[driven][:, driven],

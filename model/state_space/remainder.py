@@ -86,7 +86,7 @@ class RemainderFitter:
             weights.append((np.abs(gain) / reference[..., None]).max(axis=1))
 
         # The receptances count too, so that modes that waves and wind do not excite stay damped.
-        moving = [equations.dofs.index(dof) for dof in equations.moving]
+        moving = [equations.dofs.index(dof) for dof in equations.mechanical_dofs]
         weights += [np.abs(motion[:, k] / motion[:, k, k, None]) for k in moving]
 
         # The mask `line_loads` selects the loads of dynamic mooring lines. They count least above
@@ -100,13 +100,13 @@ class RemainderFitter:
         """Fit a state space to the frequency-dependent loads other than radiation and control.
 
         Examples are dynamic mooring lines and unsteady aerodynamics. The inputs are the velocities
-        of the mechanical (`moving`) DOFs, and the values of the rotor signals.
+        of the mechanical DOFs, and the values of the rotor signals.
         """
         equations = self.equations
         assert equations.remainder is not None
         inputs: dict[str, str] = {}
         for dof in equations.dofs:
-            derivative = 1 if dof in equations.moving else 0
+            derivative = 1 if dof in equations.mechanical_dofs else 0
             inputs |= motion_signals([dof], derivative)
         # The amplitudes of these inputs under each excitation weight the fit.
         drive = equations.drive(self.omega).mT * self.motion

@@ -29,7 +29,7 @@ _NOISE = 1e-3  # of the broad spectrum, at all frequencies; it keeps the gain sm
 _RANK = 1e-6  # weaker combinations of the states would amplify the errors of an integrator
 
 
-def flow_rows(drag: HullDrag) -> tuple[str, ...]:
+def flow_output_names(drag: HullDrag) -> tuple[str, ...]:
     """Return the names of six linearised drag forces, and of two water velocities per element."""
     return tuple(f"wave_flow_{k}" for k in range(6 + 2 * len(drag.motion)))
 
@@ -83,7 +83,7 @@ def with_flow(space: StateSpace, drag: HullDrag, flow: NDArray, growth: NDArray)
         c=np.vstack([space.c, output_matrix]),
         d=np.pad(space.d, ((0, len(output_matrix)), (0, 0))),
         mean=np.pad(space.mean, (0, len(output_matrix))),
-        outputs=(*space.outputs, *flow_rows(drag)),
+        outputs=(*space.outputs, *flow_output_names(drag)),
         output_units=(*space.output_units, *units),
     )
 

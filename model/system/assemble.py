@@ -147,7 +147,7 @@ class System:
         """The DOFs (q, q) as the turbine has them: surge to yaw are those of the tower base."""
         if self.tower_base is None:
             return np.eye(len(self.dofs))
-        return self.tower_base.within(self.dofs)
+        return self.tower_base.to_turbine_dofs(self.dofs)
 
     @property
     def sensed(self) -> np.ndarray:
@@ -159,14 +159,14 @@ class System:
         displacement, velocity = range(2)
         relative_wind, nacelle_velocity, pitch_rate, generator_slip = range(len(SENSED))
         nacelle = self.rotor.nacelle
-        hub, pitch, blades = nacelle.rows(self.dofs)
+        hub, pitch, blades = nacelle.output_matrix(self.dofs)
 
         out = np.zeros((2, len(SENSED), len(self.dofs)))
         out[velocity, relative_wind] = -blades
         out[velocity, nacelle_velocity] = hub
         out[velocity, pitch_rate] = pitch
-        if nacelle.facing is not None:  # turning the rotor changes the wind that it meets
-            out[displacement, relative_wind] = reindex(nacelle.facing, nacelle.dofs, self.dofs)
+        if nacelle.wind_gain is not None:  # turning the rotor changes the wind that it meets
+            out[displacement, relative_wind] = reindex(nacelle.wind_gain, nacelle.dofs, self.dofs)
         if nacelle.slip is not None:  # generator speed less rotor speed
             out[:, generator_slip] = reindex(nacelle.slip, nacelle.dofs, self.dofs)
         return out

@@ -117,7 +117,7 @@ class RotorSimulation:
 def _spanning_transfers(response: Response, rotor: RotorResponse) -> NDArray:
     """Return functions (6, n) from the wind whose combinations give all slow responses."""
     signals = [np.isin(response.dofs, name) for name in ("rotor_speed", "generator_torque")]
-    output_matrix = np.array([*_monitored_rows(response, rotor), *signals])
+    output_matrix = np.array([*_monitored_output_matrix(response, rotor), *signals])
     return np.vstack([output_matrix @ response.to_wind.T, np.ones(len(response.to_wind))])
 
 
@@ -341,14 +341,14 @@ def _outputs_in_records(
     return linear + to_wind * residual[:, None], linear
 
 
-def _monitored_rows(response: Response, rotor: RotorResponse) -> NDArray:
+def _monitored_output_matrix(response: Response, rotor: RotorResponse) -> NDArray:
     """Return hub displacement, nacelle pitch and thrust (3, dofs) per degree of freedom."""
     return np.array(
-        [*rotor.nacelle.rows(response.dofs)[:2], np.isin(response.dofs, "rotor_thrust")]
+        [*rotor.nacelle.output_matrix(response.dofs)[:2], np.isin(response.dofs, "rotor_thrust")]
     )
 
 
 def _monitored_std(response: Response, rotor: RotorResponse) -> NDArray:
     """Return σ (3,) of hub displacement, nacelle pitch and thrust, which decide convergence."""
-    output_matrix = _monitored_rows(response, rotor)
+    output_matrix = _monitored_output_matrix(response, rotor)
     return np.sqrt(np.einsum("kp,pq,kq->k", output_matrix, response.covariance, output_matrix))

@@ -305,7 +305,7 @@ class LineGroupResponse(Response):
     """The motion of the floaters that a group of lines holds, with the results of its forces."""
 
     @property
-    def moored(self) -> Dofs:
+    def mooring_dofs(self) -> Dofs:
         """All of its degrees of freedom."""
         return self.dofs
 

@@ -50,7 +50,7 @@ class Response(solver.Solution):
     line_numbers: tuple[int, ...] = ()
 
     @property
-    def moored(self) -> Dofs:
+    def mooring_dofs(self) -> Dofs:
         """The degrees of freedom of the mooring forces, including those that are locked."""
         return PLATFORM.dofs
 
@@ -76,7 +76,7 @@ class Response(solver.Solution):
         """The channels that the iterated forces give."""
         if self.restoring is None:
             return []
-        return [solved_tensions(self.restoring, self.lines, self.moored, self.line_numbers)]
+        return [solved_tensions(self.restoring, self.lines, self.mooring_dofs, self.line_numbers)]
 
     @property
     def unresolved_lines(self) -> np.ndarray:

@@ -59,7 +59,7 @@ class Decay:
         Instants of the part of the record that is fitted [s].
     residual : float
         Fraction of the variance of the smoothed oscillation that the fit leaves.
-    others : tuple of float
+    other_decay_times : tuple of float
         Times [s] of further decays in the record, which are not used.
     resumes : bool
         Whether the oscillation grows again without a pause, as in beats or waves.
@@ -78,7 +78,7 @@ class Decay:
     cycle_damping: np.ndarray
     time: np.ndarray
     residual: float
-    others: tuple[float, ...]
+    other_decay_times: tuple[float, ...]
     resumes: bool
 
     def damping(self, amplitude: ArrayLike) -> np.ndarray:
@@ -196,7 +196,7 @@ def free_decay(time: ArrayLike, motion: ArrayLike, period: float) -> Decay:
         cycle_damping=cycle_damping,
         time=time,
         residual=float(unexplained / variance),
-        others=tuple(sorted(others)),
+        other_decay_times=tuple(sorted(others)),
         resumes=resumes,
     )
 

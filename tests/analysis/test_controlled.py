@@ -153,7 +153,7 @@ def test_still_water_and_steady_wind_cause_no_random_response(oc4_folder):
     case = fowtio.load(oc4_folder / "oc4_operating.fowt")
     calm = replace(case.cases[0], turbulence=None, sea=SeaState(kind="still"))
     loads = solve_cases(assemble_study(replace(case, cases=(calm,)))).case_results
-    np.testing.assert_allclose(loads[0].spectra, loads[0].channels.turning, atol=1e-12)
+    np.testing.assert_allclose(loads[0].spectra, loads[0].channels.rotation_spectra, atol=1e-12)
     assert loads[0].statistics.std[loads[0].channels.index("RootMxb1")] > 1e6  # gravity
 
 

@@ -178,6 +178,14 @@ def test_meshes_have_the_volume_of_their_shapes():
     assert np.abs(mesh_hydrostatics(semi)[2][:2]).max() < 1e-9
 
 
+@pytest.mark.parametrize(("pontoon_depth", "underside"), [(None, -40.0), (25.0, -27.0)])
+def test_tendons_are_attached_to_the_pontoons(pontoon_depth, underside):
+    hull = tension_leg_platform(
+        18.0, 40.0, pontoon_length=20.0, pontoon_diameter=4.0, pontoon_depth=pontoon_depth
+    )
+    assert hull.fairleads[0] == pytest.approx([-29.0, 0.0, underside])
+
+
 def test_hydrostatics_of_meshes_equal_closed_forms(tmp_path):
     (tmp_path / "spar.toml").write_text(SPAR)
     (tmp_path / "barge.toml").write_text(

@@ -115,7 +115,7 @@ def loaded_oscillator(wind: float) -> StateSpace:
     plain = oscillator(zeta=wind / 100)
     columns = ("wind", "Force", "Small", "Large", *WAVE_FORCES, *ROTOR_SIGNALS, SENSED_BLEND)
     positions = ("Position", "Cosine", "T[1]", *DEVIATIONS, *OFFSETS)
-    velocities = ("Velocity", "Sine", *LINE_DRAG.rows, *DRAG_VELOCITIES, *SENSED_ROWS)
+    velocities = ("Velocity", "Sine", *LINE_DRAG.filtered_names, *DRAG_VELOCITIES, *SENSED_ROWS)
     rows = (*positions, *velocities, "Root", "SmallLoad", "LargeLoad")
     force = {"wind": DRIFT_PER_WIND * MASS * OMEGA**2, "Force": 1.0, WAVE_FORCES[0]: 1.0}
     mean = DRIFT_PER_WIND * wind
@@ -143,7 +143,7 @@ def scheduled(rotor: FmuRotor | None = None) -> Description:
         scale=NOISE_SCALE,
     )
     calm = SeaState(significant_height=0.0, peak_period=10.0)
-    inside = FmuTables(
+    tables = FmuTables(
         turbulence=TurbulenceTable(points=(noise, noise), intensity=INTENSITY),
         periodic=PeriodicTable(
             columns=("Small",),
@@ -179,8 +179,8 @@ def scheduled(rotor: FmuRotor | None = None) -> Description:
         identifier="Scheduled",
         wind_speed=WIND_SPEEDS,
         reach=np.full(6, 100.0),
-        inside=inside,
+        tables=tables,
         inputs=("wind", "Force", WAVE_FORCES[0]),
         model_exchange=rotor is None,
-        part=0.05,
+        substep=0.05,
     )

@@ -129,7 +129,7 @@ def test_data_files_with_a_valid_checksum_and_wrong_contents(oc4_folder, sanitiz
     """Each array of a model with all parts is damaged in eight ways, under the sanitizers."""
     model = fowtio.build(fowtio.load(oc4_folder / "input" / "operating.fst"))
     rotor = model.turbines[0].rotor(model)
-    winds = [RotorInWind(rotor=rotor, speed=speed, within=0.0) for speed in WIND_SPEEDS]
+    winds = [RotorInWind(rotor=rotor, speed=speed, disk_wind_std=0.0) for speed in WIND_SPEEDS]
     table = rotor_table(winds, WIND_SPEEDS, rotor.performance, controller=True, step=0.05)
     d = scheduled(replace(table, wake=table.control.wake))
     arrays, folders = model_arrays(d), []

@@ -11,8 +11,8 @@ from scipy.signal import find_peaks
 
 import fowtio
 from fowtio.export.fmu.archive import write_fmu
+from fowtio.export.fmu.build_tables import drag_of
 from fowtio.export.fmu.check import check_releases
-from fowtio.export.fmu.inside import drag_of
 from fowtio.export.fmu.simulation.runner import Runner
 from fowtio.export.fmu.tables import FmuTables
 from fowtio.formats.openfast.output import read_output
@@ -46,7 +46,7 @@ def test_a_forced_plate_follows_morisons_equation(tmp_path, interface, current, 
         mean=np.ones((1, 6)),
         intensity=np.array([0.1]),
     )
-    plate = make(loaded_oscillator(0.0), "Plate", inside=FmuTables(drag=drag))
+    plate = make(loaded_oscillator(0.0), "Plate", tables=FmuTables(drag=drag))
     record = simulate_fmu(
         str(write_fmu(plate, tmp_path / "plate.fmu")),
         fmi_type=interface,
@@ -198,7 +198,7 @@ def test_waves_raise_the_mean_drag_of_a_current(oc4, tmp_path):
 
 
 def test_linear_drag_holds_at_the_amplitude_that_it_states(storm):
-    velocity = storm.linearised.inside.drag.equivalent_velocities(0)[0]
+    velocity = storm.linearised.tables.drag.equivalent_velocities(0)[0]
     outputs = ["Platform.SurgeVelocity", "Status.InRange"]
     with Runner(storm.files["2.0"]) as runner:
         assert f"{velocity:.2g} m/s in surge" in runner.variables["Settings.LinearDrag"].description
@@ -218,7 +218,7 @@ def test_directional_derivatives_include_the_drag(tmp_path):
         mean=PLATE.mean[:1],
         intensity=PLATE.intensity[:1],
     )
-    plate = make(loaded_oscillator(0.0), "Plate", inside=FmuTables(drag=drag))
+    plate = make(loaded_oscillator(0.0), "Plate", tables=FmuTables(drag=drag))
     with Runner(write_fmu(plate, tmp_path / "plate.fmu")) as runner:
         assert np.trace(runner.matrices([], [])[0]) == pytest.approx(-2 * 0.5 / MASS)
 
@@ -226,12 +226,12 @@ def test_directional_derivatives_include_the_drag(tmp_path):
 @pytest.mark.parametrize("fault", ["drag", "initial"])
 def test_the_check_of_releases_finds_a_wrong_binary(storm, tmp_path, fault):
     assert check_releases(storm, storm.files["2.0"]).passed
-    inside, (modes,) = storm.description.inside, storm.description.points
+    tables, (modes,) = storm.description.tables, storm.description.points
     if fault == "drag":
-        inside = replace(inside, drag=replace(inside.drag, force=0.5 * inside.drag.force))
+        tables = replace(tables, drag=replace(tables.drag, force=0.5 * tables.drag.force))
     else:
         modes = replace(modes, initial=0.9 * modes.initial)
-    wrong = replace(storm.description, inside=inside, points=(modes,))
+    wrong = replace(storm.description, tables=tables, points=(modes,))
     assert not check_releases(storm, write_fmu(wrong, tmp_path / "wrong.fmu")).passed
 
 

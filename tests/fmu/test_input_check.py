@@ -28,9 +28,9 @@ def test_the_inputs_of_a_rotor(oc4_folder, tmp_path, controller, wind_speed):
         *others, torque, power = description.input_column
         wrong = replace(description, input_column=(*others, power, torque))
     else:
-        rotor = description.inside.rotor
+        rotor = description.tables.rotor
         heavy = replace(rotor, inertia=1.3 * rotor.inertia)
-        wrong = replace(description, inside=replace(description.inside, rotor=heavy))
+        wrong = replace(description, tables=replace(description.tables, rotor=heavy))
     finding = check_inputs(exported, write_fmu(wrong, tmp_path / "wrong.fmu"))
     assert not finding.passed
     assert "from Generator.Torque" in finding.text

@@ -7,8 +7,8 @@ import numpy as np
 import pytest
 
 import fowtio
+from fowtio.export.fmu.build_tables import _tensions
 from fowtio.export.fmu.check import Finding, _not_simulated, check_fmu, simulate_load_case
-from fowtio.export.fmu.inside import _tensions
 from fowtio.export.fmu.report import export_document
 from fowtio.export.fmu.simulation.runner import Runner
 from model.dynamics.force import ConstantMatrices

@@ -65,13 +65,13 @@ def _rotor_fmu(rotor, path, controller: bool):
         output_units=("rad/s", "rad", "N m", "W", "N", "m/s", "m/s", "rad/s", "rad/s"),
         initial=np.eye(1),
     )
-    winds = [RotorInWind(rotor=rotor, speed=WIND, within=0.0)]
+    winds = [RotorInWind(rotor=rotor, speed=WIND, disk_wind_std=0.0)]
     table = rotor_table(winds, [WIND], rotor.performance, controller=controller, step=CONTROL_STEP)
     description = make(
         space,
         "Rotor",
         wind_speed=(WIND,),
-        inside=FmuTables(rotor=table, wind_filter=np.array([FILTER])),
+        tables=FmuTables(rotor=table, wind_filter=np.array([FILTER])),
         inputs=["wind"] if controller else ["wind", "blade_pitch", "generator_torque"],
         model_exchange=not controller,
     )
@@ -171,7 +171,7 @@ def test_the_shaft_torque_after_a_step_of_the_generator_torque(oc4_folder, tmp_p
 
 def test_the_status_falls_as_soon_as_the_rotor_table_is_left(rotor, tmp_path):
     """This table is not continued. At rated speed, its tip-speed ratios end at 3.6 and 40 m/s."""
-    winds = [RotorInWind(rotor=rotor, speed=speed, within=0.0) for speed in WIND_SPEEDS]
+    winds = [RotorInWind(rotor=rotor, speed=speed, disk_wind_std=0.0) for speed in WIND_SPEEDS]
     table = rotor_table(winds, WIND_SPEEDS, rotor.performance, controller=True, step=0.05)
     wind = {"Wind.Speed": [14.0, 35.0, 45.0, 4.0, 3.0]}
     with Runner(write_fmu(scheduled(table), tmp_path / "rotor.fmu")) as runner:

@@ -294,7 +294,7 @@ def test_line_drag_grows_with_the_amplitude(tmp_path, growth, gains):
         corner=0.1,
     )
     direct = replace(oscillator(), c=np.zeros((3, 2)), d=np.eye(3, 1))
-    description = make(drag.filtered(direct), "Line", inside=FmuTables(line_drag=(drag,)))
+    description = make(drag.filtered(direct), "Line", tables=FmuTables(line_drag=(drag,)))
     time, passed = np.arange(4001) * 0.05, 1j / (1j + 0.1)
     scale = np.sqrt(nonlinear_variance_factor(np.array(1 + growth)))
     with Runner(write_fmu(description, tmp_path / "line.fmu")) as runner:

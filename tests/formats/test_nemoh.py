@@ -121,6 +121,7 @@ def test_what_is_not_there_is_left_out_or_refused(folder):
             "one point for all",
         ),
         ("Nemoh.cal", "1 5\t", "1 6\t", "6 frequencies"),
+        ("Nemoh.cal", "1 5\t", "1 6 0 0 !", "6 frequencies, as in"),
         ("Nemoh.cal", "1.500000 !", "2.500000 !", "up to 2.5"),
         ("Nemoh.cal", "4 -90", "3 -90", "3 zones"),
         ("Nemoh.cal", "9.806650 !", "g !", "gravity"),

@@ -65,7 +65,7 @@ def dels(cases):
 def sampled(cases, fails=lambda case: False):
     def solve(case):
         rest = np.full((1, 2), thrust(case) ** 2)
-        own = Gains(names=("load",), waves=gain(HEADINGS)[None], rest=rest)
+        own = Gains(names=("load",), waves=gain(HEADINGS)[None], non_wave_moments=rest)
         return Row(failure="diverged") if fails(case) else Row(STATISTICS, gains=own)
 
     def tabulate(cases, rows):
@@ -155,7 +155,7 @@ def test_the_gains_of_one_sea_give_the_response_to_another(oc4):
     solved = fowtio.analyse(oc4.model, [first, other], fowtio.Settings(del_method="dirlik"))
     found, names = gains(solved[0]), ["TwrBsMyt", "TwrBsMxt", "NcIMUTAys", "PtfmHeave"]
     variance = found.waves[:, 25] @ (wave_spectrum(other.sea, OMEGA) * np.diff(EDGES))
-    std = np.sqrt(variance + found.rest[:, 0])[list(map(found.names.index, names))]
+    std = np.sqrt(variance + found.non_wave_moments[:, 0])[list(map(found.names.index, names))]
     assert std == pytest.approx(solved[1].statistics.select(names).std, rel=0.03)
 
 

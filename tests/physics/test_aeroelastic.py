@@ -112,7 +112,7 @@ def test_modal_forces_are_the_virtual_work_on_a_prebent_blade(level):
     state = turning(level, BLADE_DOFS, flap1_collective=4.0, edge1_sine=1.0, blade_pitch=0.3).state
     radius, prebend = np.array([30.0, 60.0]), np.array([-1.0, -5.0])
     force = np.random.default_rng(0).normal(size=(1, len(state.kinematics.azimuth), 2, 3))
-    motion = state.widened(state.slope(BladePoints(state.varied, radius, prebend).position))
+    motion = state.jacobian(BladePoints(state.perturbed_poses, radius, prebend).position)
     found = BladePoints(state.pose, radius, prebend).loads(force)[0, :, BLADES]
     work = 3 * np.einsum("ani,anic->ac", force[0], motion[..., BLADES])
     assert found == pytest.approx(work, abs=EXACT)
@@ -203,8 +203,8 @@ def rows_in_a_gust(turbine, gust, surge_velocity, speed, pitch):
     coordinates[:, GENERATOR], coordinates[:, PITCH] = speed * time, pitch
     rates[:, GENERATOR], rates[:, 0] = speed, surge_velocity
     air = AirInTime(turbine, lambda _, points: np.broadcast_to([gust, 0.0, 0.0], points.shape))
-    rows = air.rows(time, coordinates, rates).mean(axis=0)
-    return dict(zip(turbine.kinematics.rows, rows, strict=True))
+    rows = air.generalised_loads(time, coordinates, rates).mean(axis=0)
+    return dict(zip(turbine.kinematics.load_names, rows, strict=True))
 
 
 def test_blades_in_time_have_the_steady_loads_of_another_operating_point(model, level):

@@ -141,7 +141,7 @@ def test_the_release_is_found_with_noise_drift_offset_and_spikes(lead, tail):
     expected = 0.01 + 4 * 6e4 / (3 * np.pi * MASS) * found.levels
     assert found.damping(found.levels) == pytest.approx(expected, rel=0.03)
     assert not found.defect
-    assert len(found.others) == (tail == "again")
+    assert len(found.other_decay_times) == (tail == "again")
 
 
 def test_the_covariance_is_the_scatter_in_correlated_noise():

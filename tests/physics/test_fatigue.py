@@ -21,8 +21,8 @@ from model.loads.fatigue import (
     moments_around,
     range_distribution,
     range_moment,
+    stress_matrix,
     stress_moments,
-    stress_rows,
 )
 from model.loads.sn_curves import (
     ENVIRONMENTS,
@@ -255,7 +255,7 @@ def test_stress_signs_around_the_tower():
     """Thrust downwind (My > 0) presses the downwind side; a moment about +x stretches the side of
     +y.
     """
-    rows = stress_rows(TubeSection(diameter=6.0, thickness=0.027), np.radians([0.0, 90.0, 180.0]))
+    rows = stress_matrix(TubeSection(diameter=6.0, thickness=0.027), np.radians([0.0, 90.0, 180.0]))
     assert rows[0] @ [0.0, 1.0] < 0 < rows[2] @ [0.0, 1.0]
     assert rows[1] @ [1.0, 0.0] > 0
     assert rows[0] @ [1.0, 0.0] == pytest.approx(0.0)
@@ -267,7 +267,7 @@ def test_phases_decide_where_a_tower_breaks():
     """
     tube = TubeSection(diameter=6.0, thickness=0.027)
     angles = np.radians(np.arange(0, 360, 45))
-    rows, spectrum = stress_rows(tube, angles), SPECTRA["wind and waves"][None]
+    rows, spectrum = stress_matrix(tube, angles), SPECTRA["wind and waves"][None]
     for phase, spread in ((1.0, "line"), (1j, "circle")):
         transfer = np.stack([np.ones(len(OMEGA), dtype=complex), np.full(len(OMEGA), phase)])[
             :, None
@@ -287,7 +287,7 @@ def test_many_states_at_once_are_the_same_as_one_by_one():
     rng = np.random.default_rng(2)
     transfer = rng.normal(size=(2, 3, 50)) + 1j * rng.normal(size=(2, 3, 50))
     omega, spectra = np.linspace(0.1, 2, 50), rng.uniform(size=(4, 3, 50))
-    rows = stress_rows(TubeSection(diameter=6.0, thickness=0.027), np.linspace(0, 2 * np.pi, 7))
+    rows = stress_matrix(TubeSection(diameter=6.0, thickness=0.027), np.linspace(0, 2 * np.pi, 7))
     together = moments_around(rows, cross_moments(transfer, spectra, omega))
     for k in range(4):
         assert together[k] == pytest.approx(

@@ -67,7 +67,7 @@ def at_rest(structure, blade=PLATE, tower=None, speed=40.0, *, std=0.0, dofs=(),
         aerodynamics=Aerodynamics(blade=blade, tower=tower),
         wind=MeanWind(speed=speed, height=90.0),
         turbulence=std,
-        within=std,
+        disk_wind_std=std,
     )
     pitch = rotor.get("blade_pitch", np.pi / 2) * np.eye(len(COORDINATES))[PITCH]
     return AeroelasticTurbine(MeanState(kinematics, pitch), air)

@@ -198,7 +198,9 @@ def test_statistics_of_a_basin_model_follow_froude_scaling():
         psd = 20 * (1 + 30 * omega) ** (-5 / 3) * time**3
         spectra = replace(input_spectra(omega / time, SeaState(kind="still")), wind_spectrum=psd)
         records = random_records(spectra, 16, 0, scaled.time_scale)
-        sample = sample_at_rest(RotorInWind(rotor=scaled, speed=7 * time, within=time), records)
+        sample = sample_at_rest(
+            RotorInWind(rotor=scaled, speed=7 * time, disk_wind_std=time), records
+        )
         found.append(np.sqrt(sample.mean_squares[0, [0, 2, 4]]) / [1 / time, length**4, length**3])
     assert found[1] == pytest.approx(found[0], rel=1e-4)  # single precision
 

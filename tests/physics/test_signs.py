@@ -133,7 +133,7 @@ def test_a_rotor_that_leans_back_feels_less_wind():
     tilt, pitch, still = np.radians(5.0), np.radians(4.0), np.zeros(3)
     nacelle = NacelleMotion(
         dofs=("surge", "heave", "pitch"),
-        along=np.array([np.cos(tilt), -np.sin(tilt), 90.0]),
+        hub_along_shaft=np.array([np.cos(tilt), -np.sin(tilt), 90.0]),
         pitch=np.array([0.0, 0.0, 1.0]),
         blades=still,
     )

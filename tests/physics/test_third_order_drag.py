@@ -225,7 +225,7 @@ def _terms(system, drive):
         omega=drive.omega,
         amplitude=amplitude[None],
         waves=rate[None],
-        others=np.zeros((1, 1, 1, len(drive.omega)), complex),
+        non_wave_covariance=np.zeros((1, 1, 1, len(drive.omega)), complex),
     )
     covariance = np.array([[[[variance, 0.0], [0.0, 0.0]]]])
     groups = group_elements(

@@ -193,8 +193,8 @@ def test_problems_have_their_line(read, old, new, line, said):
 def test_all_problems_are_reported_together(read):
     boat = read("--- BOAT FILE\n\n1 Lenght - m\n2 Heell - deg\n9 NMasts - 9\nx Painted - x\nEND")
     assert len(boat.problems) == 4  # two names, a flag, and the length that is missing
-    assert not boat.sound("length")
-    assert boat.sound("masts", "heel")
+    assert not boat.is_valid("length")
+    assert boat.is_valid("masts", "heel")
 
 
 def test_notes_may_follow_the_end(read):

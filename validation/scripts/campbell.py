@@ -159,7 +159,7 @@ class Comparison:
     @cached_property
     def channels(self) -> dict[str, int]:
         """Our row of each of OpenFAST's outputs."""
-        rows = (row.replace("1 ", "_") for row in self.ours[0].kinematics.rows)
+        rows = (row.replace("1 ", "_") for row in self.ours[0].kinematics.load_names)
         return {row: k for k, row in enumerate(rows) if row in self.given.output}
 
     @cached_property

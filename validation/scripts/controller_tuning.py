@@ -29,7 +29,7 @@ from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.rotor_table import read_rotor_table
 from fowtio.openfast.runs import Plan, find_program, record, run_all, write_runs
 from fowtio.study.study_file import Study
-from fowtio.validation.reference.counting import sample_statistics
+from fowtio.validation.reference.sample_statistics import sample_statistics
 from model.turbine.aero.performance import rotor_performance
 from model.turbine.control.simulation import ControlledRotor
 from model.turbine.control.tuning import GenericTuning

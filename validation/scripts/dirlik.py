@@ -22,8 +22,8 @@ from model.loads.fatigue import (
     STEEL_EXPONENT,
     damage_equivalent_load,
     range_distribution,
+    stress_matrix,
     stress_moments,
-    stress_rows,
 )
 from model.loads.lifetime import combined
 from model.loads.resultants import BASE_MOMENT, COMPONENTS
@@ -48,7 +48,7 @@ def spectral_errors(study: LifetimeLoads, hours: int = 5) -> pd.DataFrame:
     The reference is the rainflow count of Gaussian histories of the given duration.
     """
     point = np.argmax(study.tower.total)
-    row = stress_rows(study.section, study.angles)[point]
+    row = stress_matrix(study.section, study.angles)[point]
     damage = study.tower.by_case[:, point]
     worst = [study.loads.cases[k] for k in np.argsort(damage)[::-1][:MAX_CASES] if damage[k] > 0]
     cases = within_turbine_data(study.loads.model, worst)[0]

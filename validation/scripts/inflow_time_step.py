@@ -67,7 +67,7 @@ with tempfile.TemporaryDirectory() as name:
     position = {"rotor_speed": SPEED, "blade_pitch": PITCH}
     model, inflow = fowtio.build(study), DynamicInflow()
     own = aeroelastic_turbine(
-        model, case.operation, study.settings, position, within=std, inflow=inflow
+        model, case.operation, study.settings, position, disk_wind_std=std, inflow=inflow
     ).hub_loads
     print(f"fowtio: thrust {own[0] / 1e6:.3f} MN, torque {own[1] / 1e6:.2f} MN m", flush=True)
     fix_rotor(folder)

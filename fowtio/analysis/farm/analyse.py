@@ -191,9 +191,11 @@ def solve_farm_case(
         blades = [
             blade for locked in locked_results for blade in of_each_blade(locked.floaters[name])
         ]
-        floaters[name] = replace(averaged, all_statistics=averaged.all_statistics.covering(blades))
+        floaters[name] = replace(
+            averaged, all_statistics=averaged.all_statistics.envelope_with(blades)
+        )
     locked_tensions = [locked.tensions for locked in locked_results if locked.tensions]
-    tensions = result.tensions and result.tensions.covering(locked_tensions)
+    tensions = result.tensions and result.tensions.envelope_with(locked_tensions)
     return replace(result, floaters=floaters, tensions=tensions)
 
 

@@ -36,13 +36,13 @@ def aeroelastic_turbine(
     settings: Settings,
     position: Position,
     *,
-    within: float | None = None,
+    disk_wind_std: float | None = None,
     inflow: DynamicInflow | None = None,
 ) -> AeroelasticTurbine:
     """Linearise the turbine at a position that includes `rotor_speed` and `blade_pitch`.
 
-    `within` is the standard deviation of the wind within the disk [m/s]; by default the blades meet
-    all of the turbulence. Without `inflow`, the wake is in equilibrium.
+    `disk_wind_std` is the standard deviation of the wind within the disk [m/s]; by default the
+    blades meet all of the turbulence. Without `inflow`, the wake is in equilibrium.
 
     `position` maps the names of the degrees of freedom to their mean values; missing ones are zero.
     """
@@ -85,7 +85,7 @@ def aeroelastic_turbine(
         ),
         density=model.air_density,
         turbulence=wind_std,
-        within=wind_std if within is None else within,
+        disk_wind_std=wind_std if disk_wind_std is None else disk_wind_std,
         operating=parked is None,
         inflow=inflow,
     )

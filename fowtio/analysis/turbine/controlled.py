@@ -149,7 +149,7 @@ class ControlledTurbine:
             gear_ratio=model.drivetrain.gear_ratio,
             gearbox_efficiency=model.drivetrain.efficiency,
             control_step=self.control_step,
-            known=self._from_table(model),  # the coefficients that the wind speed estimator uses
+            estimator_performance=self._from_table(model),
             inflow=self.inflow,
         )
         # An equal rotor from the cache has already computed its tables.
@@ -236,8 +236,8 @@ class _ClosedLoop:
     ) -> None:
         """Check the yaw error, and split the turbulence into two standard deviations [m/s].
 
-        `wind_std` is that of the rotor-effective wind, and `within` that of the rest, which varies
-        over the disk.
+        `wind_std` is that of the rotor-effective wind, and `disk_wind_std` that of the rest, which
+        varies over the disk.
         """
         self.turbine = turbine
         self.model = model
@@ -255,7 +255,7 @@ class _ClosedLoop:
         wind = turbulent_wind(operation, model.structure, model.options)
         self.spectra = None
         self.wind_std = 0.0
-        self.within = 0.0
+        self.disk_wind_std = 0.0
         if wind is not None and standard_deviation(wind):
             self.spectra = _rotor_turbulence(model, self.rotor, self.speed, wind)
             self.wind_std = float(
@@ -263,7 +263,7 @@ class _ClosedLoop:
             )
             # The part of the turbulence that the rotor averages out still changes its mean loads.
             total_variance = wind_grid(model.structure, settings).variance(wind, self.spectra.omega)
-            self.within = float(np.sqrt(max(total_variance - self.wind_std**2, 0.0)))
+            self.disk_wind_std = float(np.sqrt(max(total_variance - self.wind_std**2, 0.0)))
 
         inflow = ", dynamic inflow" if self.rotor.inflow else ""
         self.note = (
@@ -274,14 +274,14 @@ class _ClosedLoop:
     def first_estimate(self) -> TurbinePoint:
         """Return the upright turbine with the steady operating curves averaged over the wind.
 
-        This starts the search for the equilibrium. The result's `displaced` simulates the rotor and
-        linearises the turbine at a given position of the floater.
+        This starts the search for the equilibrium. The result's `linearise_at` simulates the rotor
+        and linearises the turbine at a given position of the floater.
         """
         # The Gaussian wind speed is averaged by Gauss-Hermite quadrature.
         nodes, weights = np.polynomial.hermite_e.hermegauss(9)
         winds = np.maximum(self.speed + self.wind_std * nodes, 0.1 * self.speed)
         speed, pitch, torque = self.rotor.approximate_state(winds)
-        thrust, _ = mean_loads(self.rotor.performance, winds, speed, pitch, self.within)
+        thrust, _ = mean_loads(self.rotor.performance, winds, speed, pitch, self.disk_wind_std)
         # In the order of `ROTOR_SIGNALS`; torque × speed is the power.
         signals = [speed, pitch, torque / self.rotor.gear_ratio, torque * speed, thrust]
         mean_signals = np.array(signals) @ weights / weights.sum()
@@ -289,7 +289,7 @@ class _ClosedLoop:
         return TurbinePoint(
             matrices=turbine.matrices,
             mounted=turbine,
-            displaced=lambda position: self._displaced(self._simulate_at(position), position),
+            linearise_at=lambda position: self._linearise_at(self._simulate_at(position), position),
         )
 
     def _aeroelastic(self, position: Position, signals: np.ndarray) -> AeroelasticTurbine:
@@ -300,7 +300,7 @@ class _ClosedLoop:
             self.operation,
             self.settings,
             position,
-            within=self.within,  # σ of the wind speed over the rotor disk
+            disk_wind_std=self.disk_wind_std,
             inflow=self.rotor.inflow,
         )
         return replace(turbine, signals=signals)
@@ -311,7 +311,9 @@ class _ClosedLoop:
         thrust, torque = self._aeroelastic(position, signals).hub_loads
         rigid = _rigid_performance(self.model)
         speed, pitch, *_ = signals
-        thrusts, torques = mean_loads(rigid, _WIND_FACTORS * self.speed, speed, pitch, self.within)
+        thrusts, torques = mean_loads(
+            rigid, _WIND_FACTORS * self.speed, speed, pitch, self.disk_wind_std
+        )
 
         # The rigid, upright rotor is simulated in the wind that gives it the same torque. A second
         # factor then gives it the same thrust. The running maximum makes the torque invertible.
@@ -320,16 +322,16 @@ class _ClosedLoop:
         point = self._simulate(wind_factor, thrust_factor)
 
         # The nacelle model also gets the linearised controller, averaged over the wind speed.
-        controller = MeanController.about(
+        controller = MeanController.linearised_about(
             self.rotor, point.in_wind.speed, self.wind_std, wind_factor
         )
         nacelle = replace(point.response.nacelle, controller=controller)
         return replace(point, response=replace(point.response, nacelle=nacelle))
 
-    def _displaced(self, point: ControlledPoint, position: Position) -> TurbinePoint:
+    def _linearise_at(self, point: ControlledPoint, position: Position) -> TurbinePoint:
         """Linearise the turbine at a new position, without repeating the rotor simulation.
 
-        `point` holds the results of that simulation. The result's `displaced` calls this method
+        `point` holds the results of that simulation. The result's `linearise_at` calls this method
         again, for the next iteration of the equilibrium.
         """
         turbine = replace(self._aeroelastic(position, point.means), speed_std=point.speed_std)
@@ -340,7 +342,7 @@ class _ClosedLoop:
             notes=(self.note,),
             controlled=replace(point, response=replace(point.response, nacelle=nacelle)),
             mounted=turbine,
-            displaced=partial(self._displaced, point),
+            linearise_at=partial(self._linearise_at, point),
         )
 
     def without_blade_elements(self) -> TurbinePoint:
@@ -399,7 +401,7 @@ class _ClosedLoop:
             refinement=1 if self.model.aerodynamics else 2,
             rotor=self.rotor,
             speed=wind_factor * self.speed,
-            within=self.within,  # σ of the wind speed over the rotor disk
+            disk_wind_std=self.disk_wind_std,
             wind_factor=wind_factor,
             thrust_factor=thrust_factor,
         )

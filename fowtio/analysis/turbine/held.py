@@ -90,10 +90,9 @@ def held_point(
     position = {**(position or {}), **held}
     turbine = aeroelastic_turbine(model, operation, settings, position, inflow=inflow)
     note = held_note("blades and aerofoils of AeroDyn", operation.wind_speed, **held)
-    # With this function, the caller can linearise again about another position.
-    displaced = partial(held_point, model, operation, settings, held, inflow, alerts)
+    linearise_at = partial(held_point, model, operation, settings, held, inflow, alerts)
     return TurbinePoint(
-        matrices=turbine.matrices, notes=(note, *alerts), mounted=turbine, displaced=displaced
+        matrices=turbine.matrices, notes=(note, *alerts), mounted=turbine, linearise_at=linearise_at
     )
 
 

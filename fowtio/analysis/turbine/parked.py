@@ -67,8 +67,7 @@ def _at_position(
         matrices=replace(turbine.matrices, wind_speed=operation.wind_speed),
         notes=(note,),
         mounted=turbine,
-        # With this function, the caller can linearise again about another position.
-        displaced=partial(_at_position, model, operation, settings),
+        linearise_at=partial(_at_position, model, operation, settings),
     )
 
 

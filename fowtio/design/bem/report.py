@@ -10,7 +10,7 @@ from matplotlib.collections import PolyCollection
 from matplotlib.figure import Figure
 from matplotlib.ticker import MaxNLocator
 
-from fowtio.atomic import inside, safe_name
+from fowtio.atomic import path_inside, safe_name
 from fowtio.design.bem.compare import Difference, compare
 from fowtio.design.bem.database import read_plan, write_database
 from fowtio.design.bem.family import DatabasePlan, solve_plan
@@ -278,8 +278,8 @@ def build_database(
     """
     family = DatabasePlan() if plan is None else read_plan(plan)
     log.info("loading the Green function (its table is computed once, for a minute or more)")
-    database, spent = solve_plan(family, inside(folder, "solved"), jobs=jobs, dask=dask)
-    path = write_database(database, inside(folder, "semi_database.nc"), family)
+    database, spent = solve_plan(family, path_inside(folder, "solved"), jobs=jobs, dask=dask)
+    path = write_database(database, path_inside(folder, "semi_database.nc"), family)
     size, units = path.stat().st_size, {"size": "byte", "processor_time": "s"}
     return Document(
         summary=[Verbatim(f"{path} ({size / 1e6:.1f} MB, {spent:.0f} s of processor time)")],

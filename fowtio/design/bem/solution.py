@@ -11,7 +11,7 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.atomic import inside
+from fowtio.atomic import path_inside
 from fowtio.design.bem.solver import (
     FAR_FIELD,
     BemSettings,
@@ -73,7 +73,7 @@ def solve_hull(hull: HullFile, folder: str | Path, *, jobs: int = 1) -> BemSolut
     ModelError
         When Capytaine is not installed, or the folder holds solutions of another hull.
     """
-    solved = inside(folder, "solved")
+    solved = path_inside(folder, "solved")
     omega = _frequencies(hull.bem)
     claim_folder(solved, "hull.json", _description(hull))
     log.info("loading the Green function (its table is computed once, for a minute or more)")

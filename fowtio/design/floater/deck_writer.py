@@ -12,7 +12,7 @@ from typing import Any
 import numpy as np
 
 from fowtio.analysis.model import Model
-from fowtio.atomic import copy_path, inside, write_file
+from fowtio.atomic import copy_path, path_inside, write_file
 from fowtio.design.floater.model import drag_cylinders
 from fowtio.design.floater.turbine import TURBINES, read_turbine
 from fowtio.formats.hydro.wamit import write_wamit
@@ -71,7 +71,7 @@ def write_study(
     _, turbine_title = TURBINES[turbine]
     title = f"{turbine_title} on {title}"
     deck = Path("input", f"{path.stem}.fst")
-    write_deck(model, hull, turbine, inside(path.parent, "input") / deck.name, title)
+    write_deck(model, hull, turbine, path_inside(path.parent, "input") / deck.name, title)
     cases = values["cases"]
     if all(row["name"] != WHITE_NOISE["name"] for row in cases):
         cases = [WHITE_NOISE, *cases]
@@ -103,7 +103,7 @@ def write_deck(model: Model, hull: Hull, turbine: str, path: Path, title: str) -
         Primary file; the other files are written beside it.
     """
     folder = path.parent
-    write_wamit(model.hydro, inside(folder, "hydro", path.stem))
+    write_wamit(model.hydro, path_inside(folder, "hydro", path.stem))
     templates = case_folder("oc4_deepcwind") / "input"
     turbine_case, _ = TURBINES[turbine]
     of_turbine = case_folder(turbine_case) / "input"

@@ -11,7 +11,7 @@ from typing import Any
 import numpy as np
 
 from fowtio.analysis.model import Model
-from fowtio.atomic import atomic_folder, inside, safe_name, write_file
+from fowtio.atomic import atomic_folder, path_inside, safe_name, write_file
 from fowtio.design.bem.quick import quick_coefficients
 from fowtio.design.bem.sources import HydroSource, bem_coefficients, database_coefficients
 from fowtio.design.floater.deck_writer import write_study
@@ -231,7 +231,7 @@ def new_study(
     """
     if coefficients not in COEFFICIENTS:
         raise ModelError(f"coefficients is {coefficients!r}; use one of {', '.join(COEFFICIENTS)}")
-    folder = Path(folder) if folder is not None else inside(".", safe_name(Path(path).stem))
+    folder = Path(folder) if folder is not None else path_inside(".", safe_name(Path(path).stem))
     resumable = {folder / "solved"}  # of an interrupted run with Capytaine
     if folder.exists() and (not folder.is_dir() or set(folder.iterdir()) - resumable):
         raise FowtioError(f"{folder} exists and is not empty; name a new folder")

@@ -50,7 +50,7 @@ class Archive:
     violation: np.ndarray = field(init=False)
     reason: list[str] = field(default_factory=list)
     generations: list[np.ndarray] = field(default_factory=list)
-    known: dict[bytes, int] = field(default_factory=dict)
+    row_by_design: dict[bytes, int] = field(default_factory=dict)
     evaluated: int = 0
     visited: set[int] = field(default_factory=set)
 
@@ -66,7 +66,7 @@ class Archive:
         indices = np.asarray(indices, dtype=int)
         keys = [p.tobytes() for p in indices]
         distinct = dict(zip(keys, indices, strict=True))
-        new = [index for key, index in distinct.items() if key not in self.known]
+        new = [index for key, index in distinct.items() if key not in self.row_by_design]
 
         # Saving after every `self.part` designs lets an interrupted search resume.
         size = self.part or max(len(new), 1)
@@ -77,7 +77,7 @@ class Archive:
             if self.part:
                 self.save()
         self.evaluated += len(new)
-        design_rows = np.array([self.known[k] for k in keys])
+        design_rows = np.array([self.row_by_design[k] for k in keys])
         self.visited.update(design_rows.tolist())
         return design_rows
 
@@ -119,7 +119,7 @@ class Archive:
     def _add(self, indices: np.ndarray, designs: np.ndarray, evaluation: Evaluation) -> None:
         """Append evaluated designs, given by their grid indices and their dimensions."""
         for row, index in enumerate(indices, start=len(self.violation)):
-            self.known[index.tobytes()] = row
+            self.row_by_design[index.tobytes()] = row
         columns = [evaluation.names.index(n) for n in self.names]
         self.indices = np.concatenate([self.indices, indices])
         self.designs = np.concatenate([self.designs, designs])

@@ -8,7 +8,7 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
-from fowtio.atomic import inside, output_folder, safe_name
+from fowtio.atomic import output_folder, path_inside, safe_name
 from fowtio.design.optimisation.report import optimisation_document
 from fowtio.design.optimisation.run import optimise_study
 from fowtio.design.optimisation.sensitivity import findings_of
@@ -65,7 +65,7 @@ def run_optimisation(
             if stage.optimum is None:  # a stage with several objectives has none
                 continue
             log.info(f"writing the design of stage {stage_name}")
-            target = inside(folder, "designs", safe_name(stage_name))
+            target = path_inside(folder, "designs", safe_name(stage_name))
             with _noting_file_in_use(in_use):
                 designs[stage_name] = result.model.export(stage_name, stage.optimum, target)
                 if fmu:
@@ -73,7 +73,7 @@ def run_optimisation(
             lifetime = findings.shown[stage_name].site_loads
             if lifetime is not None:
                 with _noting_file_in_use(in_use):
-                    files += write(fatigue_document(lifetime), inside(target, "loads")).files
+                    files += write(fatigue_document(lifetime), path_inside(target, "loads")).files
     if in_use:
         raise FileInUseError("\n".join(in_use))
     studies = Rows("studies of the designs", [(stage, str(p)) for stage, p in designs.items()])
@@ -93,4 +93,4 @@ def _noting_file_in_use(messages: list[str]) -> Iterator[None]:
 
 def _export_fmu(study: Path) -> None:
     log.info(f"building the FMU of {study.stem}")
-    export_study(study, inside(study.parent, f"{study.stem}.fmu"))
+    export_study(study, path_inside(study.parent, f"{study.stem}.fmu"))

@@ -10,7 +10,7 @@ import numpy as np
 
 from fowtio.design.optimisation.run import OptimisationResult
 from fowtio.design.optimisation.sensitivity import Findings
-from fowtio.design.optimisation.tables import dimension_label, label, said, unit
+from fowtio.design.optimisation.tables import dimension_label, label, name_in_sentence, unit
 from fowtio.report.chart import (
     BLUE,
     DASHED,
@@ -59,7 +59,12 @@ def evolution(result: OptimisationResult, name: str) -> Drawing:
         for d, (dimension, length_unit) in enumerate(result.dimensions.items()):
             histories[f"{dimension_label(dimension)} [{length_unit}]"] = archive.designs[rows, d]
         for title, values in histories.items():
-            line = Curve(x=generations, y=values, label=f"least {said(objective)}", **line_style(k))
+            line = Curve(
+                x=generations,
+                y=values,
+                label=f"least {name_in_sentence(objective)}",
+                **line_style(k),
+            )
             curves[title] += [line, replace(line, marker="circle", width=4)]
 
     count = max(len(archive.generations), 2)

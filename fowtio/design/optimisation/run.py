@@ -11,7 +11,7 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.atomic import inside, remove_file, safe_name
+from fowtio.atomic import path_inside, remove_file, safe_name
 from fowtio.design.optimisation.archive import Archive, failed_constraints
 from fowtio.design.optimisation.design import Design
 from fowtio.design.optimisation.design_model import DesignModel
@@ -213,7 +213,7 @@ def _history(folder: Path | None, stage: Stage, fresh: bool) -> Path | None:
     """Return the file that keeps the designs of a stage, removed for a fresh start."""
     if folder is None:
         return None
-    path = inside(folder, "history", f"{safe_name(stage.name)}.nc")
+    path = path_inside(folder, "history", f"{safe_name(stage.name)}.nc")
     if fresh:
         remove_file(path.parent, path.name)
     return path

@@ -9,7 +9,7 @@ import numpy as np
 from fowtio.design.optimisation.hull_designs import HullFileDesigns
 from fowtio.design.optimisation.run import OptimisationResult
 from fowtio.design.optimisation.sensitivity import Findings, Sensitivity, binding
-from fowtio.design.optimisation.tables import bound, lowered, said, variable_label
+from fowtio.design.optimisation.tables import bound, lowered, name_in_sentence, variable_label
 from model.sizing.quantities import LIFE, level_of, split_name
 
 SLIGHT = 0.5  # per cent of the objective: smaller changes are reported as slight
@@ -42,7 +42,7 @@ def sensitivity_statement(result: OptimisationResult, findings: Findings, name: 
     steps = max(int(np.abs(s.step).max()) for s in sensitivities)
     return (
         f"Stage {name}, up to {steps} steps to either side:"
-        f" {said(objective)} changes {', and '.join(parts)}. "
+        f" {name_in_sentence(objective)} changes {', and '.join(parts)}. "
         + (
             f"Active or nearly active constraints: {active}."
             if active

@@ -77,7 +77,7 @@ def lowered(text: str) -> str:
     return text[:1].lower() + text[1:]
 
 
-def said(name: str) -> str:
+def name_in_sentence(name: str) -> str:
     """Return a quantity's name for the middle of a sentence."""
     return lowered(label(name))
 
@@ -190,7 +190,7 @@ def front_table(result: OptimisationResult, name: str, *, picked: bool) -> Table
 
     base_design = "the reference" if base == "reference" else f"the optimum of stage {base}"
     legend = "; ".join(
-        f"{f}: {said(n)} over that of {base_design}"
+        f"{f}: {name_in_sentence(n)} over that of {base_design}"
         for f, n in zip(ratios, objectives, strict=False)
     )
     kind, title = ("picks", "picked designs") if picked else ("front", "Pareto front")

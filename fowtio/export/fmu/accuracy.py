@@ -21,7 +21,7 @@ from dataclasses import dataclass
 import numpy as np
 
 from fowtio.alerts import INFO, WARNING, Alert, severity_of
-from fowtio.export.fmu.inside import (
+from fowtio.export.fmu.build_tables import (
     NOISE_TOP,
     emphasis,
     hold_gain,
@@ -401,7 +401,7 @@ def _wave_columns(linearised: Linearised, k: int, way: str) -> tuple[np.ndarray,
     """
     solved = linearised.solved[k]
     space = linearised.linear[k]
-    sea = linearised.inside.sea
+    sea = linearised.tables.sea
     omega = solved.result.omega
     headings = solved.result.response.excitation.heading
     if way == "elevation":  # each such input takes the waves of one heading, ahead in time

@@ -189,7 +189,7 @@ def _coupled_states(d: Description, index: int, states: list[int]) -> list[int]:
     `states` holds the positions of all states among the variables. The state of a real pole is
     independent, and the two states of a complex pair, which follow, depend on each other.
     """
-    if d.inside.drag is not None:  # the nonlinear drag couples all modes
+    if d.tables.drag is not None:  # the nonlinear drag couples all modes
         return states
     # `d.points` holds the state space of each operating point in modal form, real poles first.
     real_poles = len(d.points[0].real)

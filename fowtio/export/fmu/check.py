@@ -162,7 +162,7 @@ def _simulation_findings(exported: Exported, path: Path) -> Iterator[Finding]:
     """Simulate the FMU, and yield the checks of its RAOs, its inputs and its load case."""
     linearised = exported.linearised
     groups = linearised.groups
-    if linearised.inside.rotor is None:
+    if linearised.tables.rotor is None:
         # Waves can enter as forces, or through each elevation input (the keys of `columns`).
         drives = ["wave_force"] if "wave_force" in groups else []
         for drive in (*drives, *(linearised.columns if "elevation" in groups else ())):
@@ -232,13 +232,13 @@ def _resonant_channels(exported: Exported) -> list[str]:
 def _not_simulated(exported: Exported) -> str:
     """Return why an FMU alone cannot reproduce its load case; empty if it can."""
     linearised = exported.linearised
-    inside = linearised.inside
+    tables = linearised.tables
     seas = [sea for sea in linearised.case.seas if sea.kind != "still"]
-    if inside.sea is None or (linearised.point.wind is not None and inside.turbulence is None):
+    if tables.sea is None or (linearised.point.wind is not None and tables.turbulence is None):
         return "its sea or its turbulence is not inside"
-    if inside.tension is None and linearised.point.system.mooring is not None:
+    if tables.tension is None and linearised.point.system.mooring is not None:
         return "its moorings are not inside"
-    if inside.rotor is not None and inside.rotor.control is None:
+    if tables.rotor is not None and tables.rotor.control is None:
         return "its controller is not inside"
     if not fits_internal_sea(seas) or any(sea.on_current for sea in seas):
         return "the internal sea has another spectrum"
@@ -293,7 +293,7 @@ def simulate_load_case(
     reference = reference.select(
         [name for name in _moving_channels(exported) if name not in left_out]
     )
-    step = min(2 * exported.description.part, STEP)  # an elastic rotor needs 20 samples a second
+    step = min(2 * exported.description.substep, STEP)  # an elastic rotor needs 20 samples a second
 
     # Each record gives a variance and a rate of damage, both relative to those of `analyse`.
     count = round(REPEAT_PERIOD / step)
@@ -395,9 +395,9 @@ def compare_responses(
 
 def _linear_channels(exported: Exported) -> dict[str, str]:
     """Return the outputs by their channels, without those that a table or the azimuth changes."""
-    inside, known = exported.linearised.inside, exported.linearised.point.outputs.names
-    others = [*(inside.tension.outputs if inside.tension else ())]
-    others += [rows[0] for rows in (inside.periodic.blade if inside.periodic else ())]
+    tables, known = exported.linearised.tables, exported.linearised.point.outputs.names
+    others = [*(tables.tension.outputs if tables.tension else ())]
+    others += [rows[0] for rows in (tables.periodic.blade if tables.periodic else ())]
     outputs = exported.description.of_kind("output")
     return {v.channel: v.name for v in outputs if v.channel in known and v.channel not in others}
 

@@ -16,7 +16,7 @@ from model.reuse import cached_property
 from model.state_space.state_space import ModalForm, StateSpace, modal_form
 
 DEFAULT_STOP = 600.0  # s, end of the default experiment
-LARGEST_PART = 0.1  # s: longest part of a step while sea or wind change inside it
+MAX_SUBSTEP = 0.1  # s: longest part of a step while sea or wind change inside it
 _LARGEST_ANGLE = 0.5  # rad; a larger initial angle was probably meant in degrees
 MAX_SEED = 2**31 - 1
 WIND_MEMORY = 60.0  # s: the operating point follows the wind with this time constant
@@ -130,7 +130,7 @@ class Description:
         Column of every input of the FMU.
     column_start : tuple of float
         Value of the columns where no input acts.
-    step, part : float
+    step, substep : float
         Step size for the importer, and longest part of a step while loads change inside it [s].
     time_shift : float
         Delay of the response to the wave elevation [s].
@@ -146,14 +146,14 @@ class Description:
     points: tuple[ModalForm, ...]
     wind_speed: tuple[float, ...]
     case_index: int
-    inside: FmuTables
+    tables: FmuTables
     reach: np.ndarray | None
     extra_states: tuple[str, ...]
     input_column: tuple[int, ...]
     column_start: tuple[float, ...]
     model_exchange: bool
     step: float
-    part: float
+    substep: float
     time_shift: float
     notes: dict
 
@@ -204,11 +204,11 @@ def describe(
     wind_speed: Sequence[float] = (0.0,),
     case_index: int = 0,
     reach: np.ndarray | None = None,
-    inside: FmuTables | None = None,
+    tables: FmuTables | None = None,
     inputs: Collection[str] | None = None,
     hidden: Collection[str] = (),
     model_exchange: bool = True,
-    part: float = LARGEST_PART,
+    substep: float = MAX_SUBSTEP,
     notes: dict | None = None,
 ) -> Description:
     """Describe the FMU of a state space, or of one for each wind speed; see `Description`.
@@ -221,7 +221,7 @@ def describe(
         Index of the state space of the exported load case, which gives the start values.
     reach : (6,) array, optional
         Deviations of the platform from its mean position beyond which the FMU is out of range.
-    inside : FmuTables, optional
+    tables : FmuTables, optional
         Parts of the FMU beside the state spaces, such as its own sea, drag and rotor.
     inputs : collection of str, optional
         Inputs of the state spaces that are inputs of the FMU, by default all.
@@ -229,24 +229,24 @@ def describe(
         Outputs of the state spaces that are not outputs of the FMU.
     model_exchange : bool
         Whether Model Exchange is offered beside Co-Simulation; its states are then variables.
-    part : float
+    substep : float
         Longest internal substep while the FMU's own sea or wind changes [s].
     notes : dict, optional
         Written into the FMU as JSON.
     """
-    inside = inside or FmuTables()
+    tables = tables or FmuTables()
     fmu_inputs = [name for name in spaces[case_index].inputs if inputs is None or name in inputs]
-    if inside.wind_filter is not None:
+    if tables.wind_filter is not None:
         fmu_inputs.append(MEASURED_WIND)
-    if inside.controlled:
+    if tables.controlled:
         fmu_inputs += COMMANDS
 
     # Every state space gets columns and rows for the signals that the FMU computes itself.
-    signals = _signals(spaces[case_index], inside, has_range=reach is not None)
+    signals = _signals(spaces[case_index], tables, has_range=reach is not None)
     spaces = tuple(_with_signals(space, signals) for space in spaces)
     space = spaces[case_index]
     points = tuple(map(modal_form, spaces))
-    extra = _extra_states(scheduled=len(points) > 1, inside=inside)
+    extra = _extra_states(scheduled=len(points) > 1, tables=tables)
     starts = zip(space.inputs, space.start, strict=True)
     return Description(
         identifier=identifier,
@@ -254,7 +254,7 @@ def describe(
         variables=(
             FmuVariable(name="time", kind="time", index=0, unit="s", description="time"),
             *_inputs(space, fmu_inputs),
-            *_parameters(space, inside, bool(fmu_inputs), case_index),
+            *_parameters(space, tables, bool(fmu_inputs), case_index),
             *_constants(space),
             *_outputs(space, points, fmu_inputs, hidden),
             *(_states(space, points, fmu_inputs, extra) if model_exchange else []),
@@ -265,36 +265,36 @@ def describe(
         wind_speed=tuple(wind_speed),
         case_index=case_index,
         reach=reach,
-        inside=inside,
+        tables=tables,
         extra_states=extra,
         input_column=tuple(space.inputs.index(name) for name in fmu_inputs),
         column_start=tuple(0.0 if name in fmu_inputs else float(value) for name, value in starts),
         model_exchange=model_exchange,
-        step=min(part, *map(_stable_step, points)) if model_exchange else LARGEST_PART,
-        part=part,
+        step=min(substep, *map(_stable_step, points)) if model_exchange else MAX_SUBSTEP,
+        substep=substep,
         time_shift=space.time_shift,
         notes=notes or {},
     )
 
 
-def _extra_states(scheduled: bool, inside: FmuTables) -> tuple[str, ...]:
+def _extra_states(scheduled: bool, tables: FmuTables) -> tuple[str, ...]:
     """Names of the states after the modes: slow wind, filter of the measured wind, rotor, wake.
 
     A `scheduled` FMU has several operating points, between which the slow wind interpolates.
     """
-    has_rotor = inside.rotor is not None
+    has_rotor = tables.rotor is not None
     present = {
         ("Wind",): scheduled,
-        ("PointWind1", "PointWind2"): inside.wind_filter is not None,
+        ("PointWind1", "PointWind2"): tables.wind_filter is not None,
         ("RotorSpeed",): has_rotor,
-        ("Azimuth",): has_rotor or inside.periodic is not None,
-        ("Wake1", "Wake2"): inside.rotor is not None and inside.rotor.wake is not None,
+        ("Azimuth",): has_rotor or tables.periodic is not None,
+        ("Wake1", "Wake2"): tables.rotor is not None and tables.rotor.wake is not None,
     }
     return tuple(name for names, exists in present.items() if exists for name in names)
 
 
 def _stable_step(modal: ModalForm) -> float:
-    """Return a step size [s], at most LARGEST_PART, with which explicit Euler is stable.
+    """Return a step size [s], at most MAX_SUBSTEP, with which explicit Euler is stable.
 
     A pair of poles λ = -decay ± i frequency needs a step below 2 decay / |λ|², and a real pole one
     below 2 / |λ|. No step suits an undamped mode, so it may double in amplitude within
@@ -304,8 +304,8 @@ def _stable_step(modal: ModalForm) -> float:
     limits_of_pairs = 2 * decay / (modal.decay**2 + modal.frequency**2)
     limits = np.concatenate([limits_of_pairs, 2 / np.maximum(-modal.real, 1e-9)])
     largest = 0.9 * float(limits.min(initial=np.inf))
-    if largest >= LARGEST_PART:
-        return LARGEST_PART
+    if largest >= MAX_SUBSTEP:
+        return MAX_SUBSTEP
     # Round down to one significant digit.
     digit = 10.0 ** np.floor(np.log10(largest))
     return float(f"{np.floor(largest / digit) * digit:.1g}")
@@ -321,23 +321,23 @@ class _Signal:
     start: float = 0.0
 
 
-def _signals(space: StateSpace, inside: FmuTables, has_range: bool) -> list[_Signal]:
+def _signals(space: StateSpace, tables: FmuTables, has_range: bool) -> list[_Signal]:
     """Return the signals that the runtime computes or reads, for the parts that the FMU contains.
 
-    A signal is an input of the state space that may be repeated as an `output`. `inside` has the
+    A signal is an input of the state space that may be repeated as an `output`. `tables` has the
     FMU's optional parts, such as its own sea. `has_range` adds the flag for the range of validity.
     """
     added = []
-    if inside.sea is not None:
+    if tables.sea is not None:
         added.append(_Signal("sea_elevation", "m", output="sea_elevation"))
     if "wind" in space.inputs:
         added.append(_Signal("wind", "m/s", output="hub_wind"))
-    if inside.wind_filter is not None:
+    if tables.wind_filter is not None:
         added.append(_Signal(MEASURED_WIND, "m/s"))
-    if inside.rotor is not None:
+    if tables.rotor is not None:
         units = {"RtAeroMxh": "N m", "GenSpeed": "rad/s", "Azimuth": "rad"}
         added += [_Signal(name, unit, output=name) for name, unit in units.items()]
-    if inside.controlled:
+    if tables.controlled:
         added += [_Signal(name, unit) for name, unit in COMMANDS.items()]
     if has_range:
         added.append(_Signal("in_range", "1", output="in_range", start=1.0))
@@ -474,19 +474,19 @@ def _feeds(space: StateSpace, row: np.ndarray, fmu_inputs: Sequence[str]) -> tup
 
 
 def _parameters(
-    space: StateSpace, inside: FmuTables, has_inputs: bool, case_index: int
+    space: StateSpace, tables: FmuTables, has_inputs: bool, case_index: int
 ) -> list[FmuVariable]:
     """Return all parameters of the FMU: first the real ones, then the integers.
 
-    `inside` has the FMU's optional parts, such as its own sea and turbulence. `case_index` is the
+    `tables` has the FMU's optional parts, such as its own sea and turbulence. `case_index` is the
     index of the exported load case among the operating points.
     """
     variables = []
-    if inside.sea is not None:
-        variables += _sea_parameters(inside.sea)
-    if inside.turbulence is not None:
-        variables += _wind_parameters(inside.turbulence)
-    if inside.periodic is not None:
+    if tables.sea is not None:
+        variables += _sea_parameters(tables.sea)
+    if tables.turbulence is not None:
+        variables += _wind_parameters(tables.turbulence)
+    if tables.periodic is not None:
         text = "factor on the loads that repeat with the azimuth (1P, 3P, ...)"
         variables.append(_real("Rotor.PeriodicLoads", "1", start=1.0, text=text, low=0.0, high=1.0))
     variables += _initial_parameters(space)
@@ -496,8 +496,8 @@ def _parameters(
             "from their values at the last communication point"
         )
         variables.append(_integer("Settings.InputInterpolation", start=0, high=1, text=text))
-    if inside.drag is not None:
-        variables.append(_linear_drag_parameter(inside.drag.equivalent_velocities(case_index)))
+    if tables.drag is not None:
+        variables.append(_linear_drag_parameter(tables.drag.equivalent_velocities(case_index)))
 
     # Real and integer parameters are numbered separately.
     kinds = ([v for v in variables if v.kind == kind] for kind in ("parameter", "integer"))

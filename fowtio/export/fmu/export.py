@@ -14,7 +14,7 @@ import numpy as np
 from fowtio.alerts import Alert, by_severity, concerning
 from fowtio.analysis.load_case_points import OperatingPoints, as_operating_points
 from fowtio.analysis.model import Model
-from fowtio.atomic import atomic_folder, inside
+from fowtio.atomic import atomic_folder, path_inside
 from fowtio.errors import ModelError
 from fowtio.export.fmu.accuracy import (
     ChannelError,
@@ -24,8 +24,8 @@ from fowtio.export.fmu.accuracy import (
     lead_errors,
 )
 from fowtio.export.fmu.archive import write_fmu
+from fowtio.export.fmu.build_tables import longest_substep, nominal_wind
 from fowtio.export.fmu.description import GROUPS, Description, describe
-from fowtio.export.fmu.inside import longest_part, nominal_wind
 from fowtio.export.fmu.linear_model import Linearised, linearise
 from fowtio.export.fmu.omissions import omission_alerts
 from fowtio.export.fmu.runtime.binary import runtime_binary, target_platforms
@@ -40,7 +40,7 @@ from model.describe import brief_repr
 from model.state_space.equations import WINDS, froude_factor
 from model.state_space.ports import DEVIATIONS, DRAG_VELOCITIES, SENSED_ROWS
 from model.state_space.tension_table import OFFSETS
-from model.state_space.wave_flow import flow_rows
+from model.state_space.wave_flow import flow_output_names
 from model.state_space.wind_filter import rotor_gain
 from model.turbine.structure.channels import CYCLIC_ROWS
 
@@ -232,7 +232,7 @@ def export_study(study: Path, path: Path | None = None, **options: Any) -> Expor
         As in `export_fmu`, by default named after the study.
     """
     model = build(load(study))
-    return export_fmu(model, path or inside(".", f"{study.stem}.fmu"), **options)
+    return export_fmu(model, path or path_inside(".", f"{study.stem}.fmu"), **options)
 
 
 def parse_options(
@@ -295,11 +295,11 @@ def _describe(
 ) -> Description:
     """Return the description of the FMU, in which the signals of its nonlinear parts are hidden."""
     model = linearised.result.model
-    tables = linearised.inside
+    tables = linearised.tables
     input_groups = {*linearised.groups, "point"}
     # These outputs of the state space only feed the nonlinear drag of lines and hull.
-    filters = tables.line_drag[0].rows if tables.line_drag else ()
-    flow = flow_rows(tables.drag) if tables.drag else ()
+    filters = tables.line_drag[0].filtered_names if tables.line_drag else ()
+    flow = flow_output_names(tables.drag) if tables.drag else ()
     return describe(
         *linearised.spaces,
         # A C identifier has only word characters and does not begin with a digit.
@@ -308,7 +308,7 @@ def _describe(
         wind_speed=[point.wind_speed for point in linearised.points],
         case_index=linearised.case_index,
         reach=linearised.reach,  # largest platform motions for which the model is nearly linear
-        inside=tables,
+        tables=tables,
         inputs=[name for name in linearised.spaces[0].inputs if _input_group(name) in input_groups],
         hidden=(
             *DEVIATIONS,
@@ -321,7 +321,7 @@ def _describe(
         ),
         # A controller has time steps of its own, which Model Exchange does not allow.
         model_exchange=model_exchange and not tables.controlled,
-        part=longest_part(linearised.point),  # longest sub-step [s]
+        substep=longest_substep(linearised.point),
         notes=_notes(model, linearised) | {"omitted": [alert.message for alert in omitted]},
     )
 
@@ -385,7 +385,7 @@ def _coefficients(linearised: Linearised) -> dict:
     """
     if (controlled := linearised.point.controlled) is None:
         return {}
-    performance = controlled.performance(controlled.within)  # averaged over the turbulent disk
+    performance = controlled.performance(controlled.disk_wind_std)
     values = {k: np.asarray(v) for k, v in vars(performance).items()}
     table_keys = ("pitch", "tip_speed_ratio", "power", "thrust", "radius", "air_density")
     # At each operating point, a factor on the wind speed adapts the table to the actual rotor.

@@ -77,7 +77,7 @@ def input_responses(
     columns = [description.columns[k] for k in description.input_column]
     driven = [column for column in columns if column not in COMMANDS]
     responses = _oscillation_errors(exported, runner, driven, channels, start) if driven else []
-    if description.inside.controlled:
+    if description.tables.controlled:
         responses += _command_errors(exported.linearised, runner, start)
     return responses
 
@@ -110,7 +110,7 @@ def _oscillation_errors(
     gain = per_load[:, rows]
     per_unit = _input_loads(linearised, equations, omega)
     loads = np.stack([per_unit[c] * amplitudes[n] for c, n in zip(columns, names, strict=True)])
-    if linearised.inside.controlled:  # the controls that the FMU had are further loads
+    if linearised.tables.controlled:  # the controls that the FMU had are further loads
         for control in CONTROLS:
             loads += per_unit[control] * simulated[..., [outputs.index(input_name(control)[0])]]
     expected = np.einsum("ncl,inl->inc", gain, loads)  # (inputs, frequencies, channels)
@@ -142,7 +142,7 @@ def _tangent(linearised: Linearised) -> TangentRotor | None:
     if (controlled := linearised.point.controlled) is None:
         return None
     in_wind = linearised.point.rotor_in_wind
-    rotor = replace(in_wind.rotor, performance=controlled.performance(controlled.within))
+    rotor = replace(in_wind.rotor, performance=controlled.performance(controlled.disk_wind_std))
     return replace(in_wind, rotor=rotor).tangent
 
 
@@ -216,7 +216,7 @@ def _open_loop(linearised: Linearised, rotor: TangentRotor | None) -> LinearEqua
     mooring, static_state = point.system.mooring, point.mean.mooring
     averaged = linearised.result.response.restoring
     # An FMU with moorings has a table of line tensions.
-    if linearised.inside.tension or mooring is None or static_state is None or averaged is None:
+    if linearised.tables.tension or mooring is None or static_state is None or averaged is None:
         return equations
     # The mean line forces still act at the fairleads, so the stiffness of their levers remains.
     line_stiffness = averaged.stiffness - ports.lever_stiffness(mooring, static_state)
@@ -250,12 +250,12 @@ def _input_loads(
             loads[name] = delay * waves.loads(equations, omega, [linearised.columns[name]])[..., 0]
         else:  # the export has stated the error of this filter
             filtered = frequency_response(fit.a, fit.b[:, None], fit.c, omega)[..., 0]
-            loads[name] = reindex(filtered, (*waves.names[:6], *fit.others), names)
+            loads[name] = reindex(filtered, (*waves.names[:6], *fit.extra_load_names), names)
 
     # Wind inputs, then blade pitch and generator torque.
     loads.update(zip(WINDS, np.moveaxis(equations.wind_loads(omega), -1, 0), strict=True))
-    if linearised.inside.wind_filter is not None:
-        averaging = filter_response(linearised.inside.wind_filter[linearised.case_index], omega)
+    if linearised.tables.wind_filter is not None:
+        averaging = filter_response(linearised.tables.wind_filter[linearised.case_index], omega)
         loads[MEASURED_WIND] = averaging[:, None] * loads["wind"]
     if point.controlled is not None:
         by_control = equations.rotor_loads(omega)[..., len(SENSED) :]

@@ -14,8 +14,13 @@ from fowtio.analysis.load_case import SAME_SPEED, LoadCase
 from fowtio.analysis.load_case_points import OperatingPoint, OperatingPoints, assemble_model
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.errors import ModelError
+from fowtio.export.fmu.build_tables import (
+    build_tables,
+    hull_exciting_drag,
+    load_columns,
+    with_sea_headings,
+)
 from fowtio.export.fmu.description import GROUPS
-from fowtio.export.fmu.inside import hull_exciting_drag, inside_of, load_columns, with_sea_headings
 from fowtio.export.fmu.omissions import has_waves
 from fowtio.export.fmu.tables import FmuTables
 from fowtio.export.state_space.fit import (
@@ -73,7 +78,7 @@ class Linearised:
         With the moorings as the load case has linearised them.
     spaces : (k,) tuple of StateSpace
         Those of the FMU, which leave the static tensions to their table, or have no moorings.
-    inside : FmuTables
+    tables : FmuTables
     reach : (6,) array
         Largest deviations of the platform for which the model is nearly linear.
     reduction_bound : float
@@ -90,7 +95,7 @@ class Linearised:
     reductions: tuple[Reduction, ...]
     linear: tuple[StateSpace, ...]
     spaces: tuple[StateSpace, ...]
-    inside: FmuTables
+    tables: FmuTables
     reach: np.ndarray
     reduction_bound: float
 
@@ -189,16 +194,16 @@ def linearise(
     length_scale = froude_factor(operating_points.model.hydro) ** -2
     # `reach` is the deviation of each platform DOF up to which the model stays nearly linear.
     reach = ports.linear_range(held, point.mean, PLATFORM_DOFS, length_scale)
-    inside = inside_of(
+    tables = build_tables(
         solved, reductions, case_index, groups, reach if held else None, controller, dynamic_lines
     )
 
     # Assemble the state spaces, with inputs for the loads of these tables.
-    loads = load_columns(inside, reductions[case_index].equations)
+    loads = load_columns(tables, reductions[case_index].equations)
     load_ports = [Port(name=ports.load_port(n), unit=u, acts={n: 1.0}) for n, u in loads.items()]
     reduced = []
     for at_speed, fits, factors in zip(solved, reductions, growth, strict=True):
-        drag_ports = growth_ports(factors) if inside.sea and len(cases) > 1 else []
+        drag_ports = growth_ports(factors) if tables.sea and len(cases) > 1 else []
         load_inputs = [*load_ports, *drag_ports]
         space = _state_space(at_speed.result, fits, point, groups, load_inputs, attached, moorings)
         reduced.append(_reduced(space, order))
@@ -206,20 +211,20 @@ def linearise(
 
     # Adapt their outputs to the nonlinear tensions and drag.
     spaces = [
-        _with_moorings(linear[k], solved[k].result, point, inside, k) for k in range(len(cases))
+        _with_moorings(linear[k], solved[k].result, point, tables, k) for k in range(len(cases))
     ]
     has_wave_filters = "elevation" in groups and order is None  # a reduction mixes their states
     if (
         has_wave_filters
-        and inside.drag
+        and tables.drag
         and follows_water(operating_points.model.options.drag_model)
     ):
         # Quadratic drag needs the water velocities, which are fitted as outputs of the wave
         # filters.
         flow = fit_flow(
-            reductions[case_index], columns, inside.drag, hull_exciting_drag(solved[case_index])
+            reductions[case_index], columns, tables.drag, hull_exciting_drag(solved[case_index])
         )
-        spaces = [with_flow(spaces[k], inside.drag, flow, growth[k]) for k in range(len(cases))]
+        spaces = [with_flow(spaces[k], tables.drag, flow, growth[k]) for k in range(len(cases))]
     return Linearised(
         solved=tuple(solved),
         case_index=case_index,
@@ -231,7 +236,7 @@ def linearise(
         reductions=tuple(reductions),
         linear=linear,
         spaces=tuple(spaces),
-        inside=inside,
+        tables=tables,
         reach=reach,
         reduction_bound=max(bounds),
     )
@@ -437,7 +442,7 @@ def _reduced(space: StateSpace, order: int | None) -> tuple[StateSpace, float]:
 
 
 def _with_moorings(
-    space: StateSpace, result: LoadCaseResult, reference: OperatingPoint, inside: FmuTables, k: int
+    space: StateSpace, result: LoadCaseResult, reference: OperatingPoint, tables: FmuTables, k: int
 ) -> StateSpace:
     """Return the state space of operating point k, adapted to the moorings of the FMU.
 
@@ -451,18 +456,18 @@ def _with_moorings(
     static_state = point.mean.mooring
     if restoring is None or mooring is None or static_state is None:
         return space
-    if inside.tension is None:
+    if tables.tension is None:
         # Feeding the platform displacements back to the force inputs cancels the stiffness of the
         # lines, except the part due to the rotation of the fairleads' lever arms.
         levers = ports.lever_stiffness(mooring, static_state)
         return space.fed_back(WAVE_FORCES, DEVIATIONS, restoring.stiffness - levers)
 
     # The nonlinear drag of dynamic lines needs the high-pass filtered tensions as further outputs.
-    space = inside.line_drag[k].filtered(space) if inside.line_drag else space
+    space = tables.line_drag[k].filtered(space) if tables.line_drag else space
     position, origin = (to_platform(p.system, p.mean.offset) for p in (point, reference))
     # `restoring` has the mean and the covariance of the platform position in the load case.
     drift = restoring.mean - position
-    return inside.tension.complement(space, position - origin, drift, restoring.covariance)
+    return tables.tension.complement(space, position - origin, drift, restoring.covariance)
 
 
 def _connection(name: str, position: Sequence[float]) -> ConnectionPoint:

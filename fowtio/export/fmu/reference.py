@@ -23,7 +23,7 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.errors import ModelError
-from fowtio.export.fmu.description import DEFAULT_STOP, LARGEST_PART, Description
+from fowtio.export.fmu.description import DEFAULT_STOP, MAX_SUBSTEP, Description
 from fowtio.export.fmu.names import FROUDE_POWERS, NOMINAL
 
 INTERVAL = 5.0  # s between the values in the file
@@ -31,7 +31,7 @@ COLUMNS = 8  # outputs in the file, those of the description that move first
 DIGITS = 7
 OPTIONS = f"""StartTime, 0.0
 StopTime, {DEFAULT_STOP}
-StepSize, {LARGEST_PART}
+StepSize, {MAX_SUBSTEP}
 RelTol, 0.001
 SolverType, FixedStep
 OutputIntervalLength, {INTERVAL}
@@ -50,7 +50,7 @@ def reference_files(
     library, resources : Path
         The binary for this computer, and the folder of the data file.
     """
-    inputs = d.of_kind("input")[:1] if d.inside.sea is None else ()
+    inputs = d.of_kind("input")[:1] if d.tables.sea is None else ()
     input_values = {d.reference(v.name): (v.start or 0.0) + _drive(d, v.unit) for v in inputs}
     outputs = d.of_kind("output")
     fmu = _Instance(library, resources, version, d.token)
@@ -86,15 +86,15 @@ def _simulate(fmu: _Instance, inputs: dict[int, float], outputs: Sequence[int]) 
     """Run the default experiment, and return the values (times, outputs) every `INTERVAL`.
 
     The constant `inputs` and the `outputs` are identified by their value references. The time
-    step is `LARGEST_PART` [s].
+    step is `MAX_SUBSTEP` [s].
     """
     rows = []
     try:
         fmu.initialise(inputs)
-        for k in range(round(DEFAULT_STOP / LARGEST_PART) + 1):
-            if k % round(INTERVAL / LARGEST_PART) == 0:
+        for k in range(round(DEFAULT_STOP / MAX_SUBSTEP) + 1):
+            if k % round(INTERVAL / MAX_SUBSTEP) == 0:
                 rows.append(fmu.get(outputs))
-            fmu.step(k * LARGEST_PART)
+            fmu.step(k * MAX_SUBSTEP)
         return np.array(rows)
     finally:
         fmu.free()
@@ -156,10 +156,10 @@ class _Instance:
         return list(values)
 
     def step(self, time: float) -> None:
-        """Go on by LARGEST_PART."""
+        """Advance the FMU by `MAX_SUBSTEP`."""
         flags, last = [byref(c_bool()) for _ in range(3)], byref(c_double())
         more = (1,) if self.is_fmi2 else (c_bool(True), *flags, last)
-        self.call("DoStep", c_double(time), c_double(LARGEST_PART), *more)
+        self.call("DoStep", c_double(time), c_double(MAX_SUBSTEP), *more)
 
     def free(self) -> None:
         """Free the instance and unload the library."""

@@ -9,8 +9,8 @@ from __future__ import annotations
 
 import numpy as np
 
+from fowtio.export.fmu.build_tables import drag_of
 from fowtio.export.fmu.export import Exported
-from fowtio.export.fmu.inside import drag_of
 from fowtio.export.fmu.names import FROUDE_POWERS, initial_name, input_name
 from fowtio.export.fmu.simulation.runner import Runner
 from model.conventions import PLATFORM_DOFS
@@ -28,7 +28,7 @@ def checks_drag(exported: Exported) -> bool:
     linearised = exported.linearised
     if linearised.point.system.hull is not None:
         return False  # the velocity outputs include elastic motion, on which drag does not act
-    return linearised.inside.drag is not None and "wave_force" in linearised.groups
+    return linearised.tables.drag is not None and "wave_force" in linearised.groups
 
 
 def release_errors(exported: Exported, runner: Runner) -> dict[str, float]:

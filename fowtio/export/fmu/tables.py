@@ -265,7 +265,7 @@ def rotor_table(
     """
     rotor = winds[0].rotor
     states, _ = steady_state(rotor, [wind.speed for wind in winds], step)
-    known = rotor.known or performance  # the coefficients in the controller's wind estimator
+    known = rotor.estimator_performance or performance
     control = RotorStep(rotor, step)
     # Factors on wind and thrust, and an offset of the wind speed [m/s], adapt the coefficients of
     # the upright, rigid rotor to the mean state of the turbine at each operating point.

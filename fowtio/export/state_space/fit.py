@@ -36,14 +36,15 @@ def fitting_settings(settings: Settings, refinement: int = 1) -> Settings:
 class SolvedCase:
     """A load case as linear equations, with their wave loads and the response of their channels.
 
-    `widened` is the response that has given the wave loads of further headings, if there are any.
+    `response_with_more_headings` is the response that has given the wave loads of further headings,
+    if there are any.
     """
 
     result: LoadCaseResult
     equations: LinearEquations
     waves: WaveForce
     channels: ChannelResponse
-    widened: Response | None = None
+    response_with_more_headings: Response | None = None
 
     def reduced(self, columns: Mapping[str, int], **options: Any) -> Reduction:
         """Approximate the frequency-dependent forces by rational functions, for a state space.

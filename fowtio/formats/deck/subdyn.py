@@ -184,7 +184,7 @@ class _Section(NamedTuple):
     counts: str  # names of its number of rows in different versions
     columns: str
     section: Callable[..., BeamSection]  # of the columns
-    further: str = ""  # columns that the section does not need
+    unused_columns: str = ""
 
 
 _MATERIAL = "YoungE ShearG MatDens"
@@ -338,7 +338,7 @@ def _property_sets(deck: InputFile, section: _Section, used: bool) -> dict[int, 
     if not count_name:
         return {}
     columns = section.columns
-    table = _table(deck, count_name, f"PropSetID {columns} {section.further}")
+    table = _table(deck, count_name, f"PropSetID {columns} {section.unused_columns}")
     if "XsecJt" in columns and not _has(table, "XsecJt"):
         # Before OpenFAST 4.1, the polar moment gave the torsion.
         columns = columns.replace("XsecJt", "XsecJ0")

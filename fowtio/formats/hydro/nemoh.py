@@ -358,12 +358,10 @@ def _check_frequencies(path: Path, case: dict, omega: np.ndarray) -> None:
     """Raise FormatError unless count and maximum of the frequencies match Nemoh.cal (`case`)."""
     wrong_range = case["range"] and not np.isclose(omega[-1], case["range"][-1], rtol=1e-3)
     if len(omega) != case["frequencies"] or wrong_range:
+        limit = f" up to {case['range'][-1]:g} rad/s" if case["range"] else ""
         raise FormatError(
             path,
-            expected=(
-                f"{case['frequencies']} frequencies up to {case['range'][-1]:g} rad/s, as in"
-                " Nemoh.cal"
-            ),
+            expected=f"{case['frequencies']} frequencies{limit}, as in Nemoh.cal",
             found=f"{len(omega)} up to {omega[-1]:g}",
             hint="Do the results belong to this Nemoh.cal?",
         )

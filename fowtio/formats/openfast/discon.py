@@ -21,7 +21,7 @@ from pathlib import Path
 import numpy as np
 from numpy.typing import ArrayLike
 
-from fowtio.atomic import copy_path, inside, write_file
+from fowtio.atomic import copy_path, path_inside, write_file
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format
 from fowtio.formats.openfast.input import InputFile, tokens
@@ -142,7 +142,7 @@ def write_parameters(path: Path, folder: Path) -> Path:
     for name, mode in (("PerfFileName", "WE_Mode"), ("OL_Filename", "OL_Mode")):
         if file.integer(mode, 0) or file.optional_file(name):
             table = find_file_or_beside(file.path.parent, file.text(name, "")) or file.file(name)
-            copy_path(table, inside(folder, f"{name}.txt"))
+            copy_path(table, path_inside(folder, f"{name}.txt"))
             values[name] = f'"{name}.txt"'
 
     # An external controller is not copied, so it needs absolute paths.
@@ -152,7 +152,7 @@ def write_parameters(path: Path, folder: Path) -> Path:
                 f'"{library_file.resolve()}"' if file.integer("Ext_Mode", 0) else '"unused"'
             )
     text = "\n".join(_with_values(file, values).lines)
-    return write_file(inside(folder, "DISCON.IN"), text + "\n")
+    return write_file(path_inside(folder, "DISCON.IN"), text + "\n")
 
 
 def with_gains(path: Path, gains: Mapping[str, ArrayLike]) -> bytes:

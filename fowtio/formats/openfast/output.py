@@ -70,7 +70,7 @@ class _Buffer:
         self.at = end
         return out
 
-    def one(self, kind: str, what: str) -> Any:
+    def scalar(self, kind: str, what: str) -> Any:
         return self.take(kind, 1, what)[0]
 
     def finite_pair(self, what: str) -> np.ndarray:
@@ -86,10 +86,10 @@ class _Buffer:
 def _read_binary(path: Path, content: bytes) -> TimeSeries:
     """Return the time series in the bytes of an .outb file with FileFmtID 1 to 4."""
     buffer = _Buffer(path, content)
-    file_id = int(buffer.one("<i2", "FileFmtID"))
-    width = int(buffer.one("<i2", "name length")) if file_id == _LONG_NAMES else SHORT_NAME
+    file_id = int(buffer.scalar("<i2", "FileFmtID"))
+    width = int(buffer.scalar("<i2", "name length")) if file_id == _LONG_NAMES else SHORT_NAME
     channels, samples = (
-        int(buffer.one("<i4", what)) for what in ("number of channels", "number of time steps")
+        int(buffer.scalar("<i4", what)) for what in ("number of channels", "number of time steps")
     )
     if not (0 < channels < 100_000 and 0 < samples < 2**31 and 0 < width < 1000):
         raise FormatError(
@@ -109,7 +109,7 @@ def _read_binary(path: Path, content: bytes) -> TimeSeries:
             offset = buffer.take("<f4", channels, "channel offsets").astype(float)
 
     # The names and units begin with those of the time.
-    description = buffer.text(int(buffer.one("<i4", "length of the description")), "description")
+    description = buffer.text(int(buffer.scalar("<i4", "length of the description")), "description")
     names = [buffer.text(width, "channel names") for _ in range(channels + 1)]
     units = [buffer.text(width, "channel units").strip("()[]") for _ in range(channels + 1)]
     if file_id == _WITH_TIME:

@@ -15,7 +15,7 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.analysis.turbine.selection import is_aeroelastic
 from fowtio.analysis.wind import turbulence_intensity
-from fowtio.atomic import inside, write_file
+from fowtio.atomic import path_inside, write_file
 from fowtio.lifetime.design_cases import STANDARD
 from fowtio.lifetime.fatigue.basis import basis_alerts
 from fowtio.lifetime.load_cases import (
@@ -195,7 +195,7 @@ def write_plan(
     """Write load cases as a table for `command --cases`. An edited table is never replaced."""
     text = load_cases_text(cases)
     # Take the first of load_cases.csv, load_cases_2.csv, ... that is free or has the same text.
-    paths = (inside(folder, f"load_cases{f'_{k}' if k > 1 else ''}.csv") for k in count(1))
+    paths = (path_inside(folder, f"load_cases{f'_{k}' if k > 1 else ''}.csv") for k in count(1))
     path = next(p for p in paths if not p.exists() or p.read_text("utf-8", "replace") == text)
     write_file(path, text)
 

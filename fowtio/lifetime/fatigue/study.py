@@ -52,7 +52,7 @@ from fowtio.study.site import Site
 from fowtio.study.study_file import Study
 from model.conventions import even_angles
 from model.dynamics.settings import Settings
-from model.loads.fatigue import RAINFLOW, TubeSection, moments_around, stress_rows
+from model.loads.fatigue import RAINFLOW, TubeSection, moments_around, stress_matrix
 from model.loads.lifetime import Damage, lifetime_damage
 from model.loads.resultants import BASE_MOMENT, directional_factors
 from model.loads.sn_curves import SNCurve, sn_curve, thickness_factor, weld_concentration
@@ -330,7 +330,7 @@ def tower_fatigue(loads: LoadTable, settings: FatigueSettings) -> TowerFatigue:
     factor = concentration * thickness_factor(curve, section.thickness)
 
     angles = even_angles(settings.points)
-    stress_per_moment = stress_rows(section, angles)
+    stress_per_moment = stress_matrix(section, angles)
     statistics = loads.statistics
     damage = _damage(
         moments_around(stress_per_moment, loads.tower),
@@ -447,7 +447,7 @@ def _line_fatigue(
                 nonlinearity=nonlinearity[:, k],
                 range_factor=range_factor[:, k],
             )
-            distance = known_cycles[0].along * loads.model.mooring.length[k]
+            distance = known_cycles[0].length_fraction * loads.model.mooring.length[k]
             yield LineFatigue(line=line, distance=distance, damage=damage)
 
 

@@ -152,13 +152,13 @@ def _tails(sample: SolvedRows, name: str, duration: float) -> Tails:
 def _solve_governing(sample: SolvedRows, return_period: float, duration: float) -> None:
     """Solve the sea states (rows) of the hindcast that contribute most to long-term extremes.
 
-    So far, the rows `sample.rest` have only interpolated distributions ("tails") of the maximum in
-    the `duration` [s]. Solving some changes the extreme of the return period [years], so the choice
-    is repeated.
+    So far, the rows `sample.untried` have only interpolated distributions ("tails") of the maximum
+    in the `duration` [s]. Solving some changes the extreme of the return period [years], so the
+    choice is repeated.
     """
     names = [name.removesuffix(" tail") for name in sample.values if name.endswith(" tail")]
-    for _ in range(_PASSES if len(sample.rest) else 0):
-        untried, rows = sample.rest, []
+    for _ in range(_PASSES if len(sample.untried) else 0):
+        untried, rows = sample.untried, []
         for tails in (_tails(sample, name, duration) for name in names):
             contributions = tails.contributions(tails.level(return_period))[untried]
             rows += list(untried[np.argsort(contributions)[-_GOVERNING:]])
@@ -233,7 +233,7 @@ def _time_above(sample: SolvedRows, table: LoadTable, name: str, limit: float) -
     `time` is the fraction of the time above it, and `periods` the fraction of the sea states in
     which it is exceeded at least once.
     """
-    rows = np.concatenate([sample.solved, sample.rest])
+    rows = np.concatenate([sample.solved, sample.untried])
     average = partial(np.average, weights=sample.population.hours[rows])
     time = average(time_above(limit, sample.values[f"{name} vector"].values[rows]))
     periods = average(_tails(sample, name, table.settings.duration).exceedance(limit)[rows])

@@ -125,7 +125,7 @@ class Sampler:
         cases, errors = sample.weighted()
         rows = [*sample.rows.values(), *(self.solve(others) if others else ())]
         table = self.tabulate([*cases, *others], rows)
-        if not len(sample.rest):
+        if not len(sample.untried):
             return table, None
         total, solved = len(sample.population) + len(others), len(table.cases)
         # The errors are relative bounds of the lifetime DELs; the tolerance applies to some only.
@@ -224,7 +224,7 @@ def _solve_extremes(sample: SolvedRows, indices: np.ndarray, design_case: np.nda
         if name.endswith(" extreme")
     }
     for _ in range(_PASSES):
-        is_interpolated = np.isin(np.arange(len(design_case)), sample.rest)
+        is_interpolated = np.isin(np.arange(len(design_case)), sample.untried)
         governing = []
         for name in margins.keys() & sample.values.keys():
             parts = sample.values[name].values  # (rows, 2): the mean and the dynamic part

@@ -103,7 +103,7 @@ class SolvedRows:
         return np.array([k for k, row in self.rows.items() if not row.failure], dtype=int)
 
     @property
-    def rest(self) -> np.ndarray:
+    def untried(self) -> np.ndarray:
         """Indices of the rows that have not been tried."""
         return np.setdiff1d(np.arange(len(self.population)), list(self.rows))
 
@@ -148,8 +148,8 @@ class SolvedRows:
     def converge(self, tolerance: float, seed: int) -> None:
         """Solve load cases (rows) until the lifetime DELs meet a relative tolerance; 0 solves all.
 
-        Each pass interpolates the unsolved rows (`rest`), and then solves a random sample of them
-        to correct the damage and to estimate its error.
+        Each pass interpolates the unsolved rows (`untried`), and then solves a random sample of
+        them to correct the damage and to estimate its error.
         """
         rng = np.random.default_rng(seed)
         rows = self.population
@@ -163,7 +163,7 @@ class SolvedRows:
 
         label = "first check"
         estimates: list[_Estimate] = []
-        while self.rows and len(self.rest) > count:
+        while self.rows and len(self.untried) > count:
             # The variance of the residuals falls at least with the square of the solved rows.
             weight = count * len(self.solved) ** 2
             with prefixed(label):
@@ -180,7 +180,7 @@ class SolvedRows:
             label = f"error bound {100 * largest_bound:.1f} %"
 
         # With all rows solved, the damage needs no correction by a sample.
-        self.add(self.rest)
+        self.add(self.untried)
         self._estimate({}, sample=np.zeros(0, dtype=int), probability=np.zeros(0))
 
     def _average(self, estimates: list[_Estimate]) -> None:
@@ -210,20 +210,20 @@ class SolvedRows:
         # All measures are interpolated side by side, and then split again at their last columns.
         known = np.hstack([measure.values[solved] for measure in measures])
         ends = np.cumsum([measure.values.shape[1] for measure in measures])[:-1]
-        for chunk, values in interpolated(self.population, solved, results, known, self.rest):
+        for chunk, values in interpolated(self.population, solved, results, known, self.untried):
             for measure, estimates in zip(measures, np.hsplit(values, ends), strict=True):
                 measure.values[chunk] = estimates
 
     def _check(self, count: int, rng: np.random.Generator) -> None:
         """Solve a sample in which each row has a probability that grows with its damage."""
-        rest = self.rest
+        rest = self.untried
         chosen, probability = proportional_sample(self._sizes(rest), count, rng)
         before = {name: measure.values[rest[chosen]] for name, measure in self.values.items()}
         self.add(rest[chosen])
         self._estimate(before, rest[chosen], probability)
 
     def _sizes(self, rest: np.ndarray) -> np.ndarray:
-        """Return the relative probabilities of drawing each unsolved load case (indices `rest`).
+        """Return the relative probabilities of drawing each unsolved load case (indices `untried`).
 
         The error that a load case can cause in a DEL is its share of the damage at the most damaged
         point of the section, times the relative interpolation error (`scatter`) there. Only DELs to
@@ -286,7 +286,7 @@ class SolvedRows:
         A row is one load case of the record. The second result holds the relative error bounds of
         the lifetime DELs, including the misfit of the adjusted hours.
         """
-        solved, untried = self.solved, self.rest
+        solved, untried = self.solved, self.untried
         bounds = self.bounds()
         if len(untried) == 0:
             return self.cases({}), bounds

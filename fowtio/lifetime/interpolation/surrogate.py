@@ -107,7 +107,7 @@ class WindResponse:
     names : list of str
         The channels.
     moments : (solved rows, orders, channels) array
-        The `Gains.rest` of the solved rows.
+        The `Gains.non_wave_moments` of the solved rows.
     mean : mapping of str to (solved rows,) array
         The mean of each channel.
     """
@@ -225,7 +225,9 @@ def _linear_response(
 
     statistics = stack([row.statistics for row in results if row.statistics])
     mean = dict(zip(statistics.names, statistics.mean.T, strict=True))
-    wind_moments = np.array([g.rest[[g.names.index(name) for name in names]].T for g in gains])
+    wind_moments = np.array(
+        [g.non_wave_moments[[g.names.index(name) for name in names]].T for g in gains]
+    )
     of_wind = WindResponse(rows, solved, names, wind_moments, mean)
 
     def predictors(indices: np.ndarray) -> np.ndarray:

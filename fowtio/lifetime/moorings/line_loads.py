@@ -32,13 +32,13 @@ class TensionCycles:
 
     Attributes
     ----------
-    along : (n,) array
+    length_fraction : (n,) array
         Fraction of the unstretched length.
     moments : (l, n, 4) array
     nonlinearity, range_factor : (l, n) array
     """
 
-    along: np.ndarray
+    length_fraction: np.ndarray
     moments: np.ndarray
     nonlinearity: np.ndarray
     range_factor: np.ndarray
@@ -177,7 +177,7 @@ def _cycles(result: LoadCaseResult, ends: Sequence[Statistics]) -> TensionCycles
     nonlinearity = _at_both_ends(ends, "nonlinearity") @ end_weights
     inner_moments = inner_moments * nonlinear_variance_factor(nonlinearity[:, 1:-1, None])
     return TensionCycles(
-        along=along,
+        length_fraction=along,
         moments=np.concatenate([end_moments[:, :1], inner_moments, end_moments[:, 1:]], axis=1),
         nonlinearity=nonlinearity,
         range_factor=_at_both_ends(ends, "range_factor") @ end_weights,

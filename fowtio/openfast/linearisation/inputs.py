@@ -9,7 +9,7 @@ from pathlib import Path
 
 import numpy as np
 
-from fowtio.atomic import copy_path, inside, write_file
+from fowtio.atomic import copy_path, path_inside, write_file
 from fowtio.errors import ModelError
 from fowtio.formats.deck.deck import Deck
 from fowtio.formats.deck.turbine.elastodyn import PLATFORM_FLAGS
@@ -87,7 +87,7 @@ class RunInput:
     def save(self) -> Path:
         """Write all files and return the main one."""
         for file in self.texts:
-            write_file(inside(self.folder, file), self._text(file))
+            write_file(path_inside(self.folder, file), self._text(file))
         return self.folder / MAIN
 
 
@@ -150,7 +150,7 @@ def set_moorings(run: RunInput, deck: Deck) -> None:
             "has a MoorDyn file."
         )
     if read_input(deck.path).integer("CompMooring") != 1:
-        path = write_map(deck.mooring, inside(run.folder, "MAP.dat"))
+        path = write_map(deck.mooring, path_inside(run.folder, "MAP.dat"))
         run.set(MAIN, {"MooringFile": f'"{path.name}"'})
 
 
@@ -231,7 +231,7 @@ def set_springs(run: RunInput, support: ConstantMatrices) -> None:
     files = {"HydroFile": f'"{HYDRO}"', "SeaStFile": f'"{SEA}"'}
     run.set(MAIN, {"CompHydro": 1, "CompSeaSt": 1, **files})
     for file in _ZERO_COEFFICIENTS.glob("zero.*"):
-        copy_path(file, inside(run.folder, file.name))
+        copy_path(file, path_inside(run.folder, file.name))
 
 
 def _remove_floater(run: RunInput) -> None:

@@ -16,7 +16,7 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import assemble_model, steady_case
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
-from fowtio.atomic import inside, move_file, remove_file, work_folder, write_file
+from fowtio.atomic import move_file, path_inside, remove_file, work_folder, write_file
 from fowtio.errors import FowtioError, ModelError
 from fowtio.formats.deck.deck import Deck
 from fowtio.formats.openfast.edit import relative_path
@@ -361,7 +361,7 @@ def _publish(folder: Path, name: str, result: Mapping[str, Any]) -> None:
         move_file(folder, file.relative_to(folder), Path(name, file.name))
     # Sorting by length first puts main.10.lin after main.9.lin.
     files = sorted((file.name for file in target.glob(_FILES)), key=lambda n: (len(n), n))
-    write_file(inside(target, _RESULT), json.dumps({**result, "files": files}, indent=1))
+    write_file(path_inside(target, _RESULT), json.dumps({**result, "files": files}, indent=1))
 
 
 def _stored(folder: Path) -> dict[str, Any]:
@@ -398,7 +398,9 @@ def _write_study(
         "cases": case_rows,
     }
     title = f"Linearisations of {deck.path.name} (fowtio linearise rewrites this file; edit a copy)"
-    return write_file(inside(folder, "linearised.fowt"), text_by_schema(STUDY_FILE, title, values))
+    return write_file(
+        path_inside(folder, "linearised.fowt"), text_by_schema(STUDY_FILE, title, values)
+    )
 
 
 def _alerts(

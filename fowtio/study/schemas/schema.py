@@ -98,7 +98,7 @@ class TableSchema:
         Name of the rows in the program.
     title : str
         Name of the table in messages, and in the rule above it.
-    further : Kind, optional
+    user_column_kind : Kind, optional
         Type of columns beyond these, whose names the user chooses.
     minimum : int
         Smallest number of rows.
@@ -108,7 +108,7 @@ class TableSchema:
     key: str
     title: str
     columns: tuple[Value, ...]
-    further: Kind | None = None
+    user_column_kind: Kind | None = None
     minimum: int = 0
 
 
@@ -182,7 +182,7 @@ class Contents:
         if problem not in self.problems:
             self.problems.append(problem)
 
-    def sound(self, *keys: str) -> bool:
+    def is_valid(self, *keys: str) -> bool:
         """Whether no problem was noted of any of these keys."""
         return self.unsound.isdisjoint(keys)
 
@@ -427,7 +427,7 @@ def _headed_table(schema: Schema, cells: Sequence[str]) -> TableSchema | None:
     tables = [item for item in schema.items().values() if isinstance(item, TableSchema)]
     table = max(tables, key=matches, default=None)
     # Columns that the user names do not count against a table that takes them.
-    size = min(len(names), len(table.columns)) if table and table.further else len(names)
+    size = min(len(names), len(table.columns)) if table and table.user_column_kind else len(names)
     return table if table and 2 * matches(table) > size else None
 
 
@@ -569,7 +569,8 @@ def _columns(
     """Return each column's definition and its index in the `header` at a `line` of the file.
 
     A misspelt or missing required column is noted in `contents`, and the result is then empty.
-    `table.further` is the type of columns that the user may add, or None if there can be none.
+    `table.user_column_kind` is the type of columns that the user may add, or None if there can be
+    none.
     """
     indices = {_column_name(name): k for k, name in enumerate(header)}
     columns = {c.name.lower(): c for c in table.columns}
@@ -577,7 +578,7 @@ def _columns(
     unknown = [name for name in header if _column_name(name) not in columns]
 
     # Unless the table takes further columns, a name that resembles a missing one is a misspelling.
-    for name in () if table.further else unknown:
+    for name in () if table.user_column_kind else unknown:
         if hint := nearest(name, [c.name for c in missing]):
             contents.problem(table.key, f"unknown column {name}; {hint}", line)
             return []
@@ -586,6 +587,10 @@ def _columns(
         contents.problem(table.key, text, line)
         return []
 
-    extra = [Value(name, name, table.further, default=None) for name in unknown if table.further]
+    extra = [
+        Value(name, name, table.user_column_kind, default=None)
+        for name in unknown
+        if table.user_column_kind
+    ]
     absent = len(header)  # an index beyond the headings
     return [(c, indices.get(c.name.lower(), absent)) for c in (*table.columns, *extra)]

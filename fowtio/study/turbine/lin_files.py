@@ -127,7 +127,7 @@ class LinFiles:
         return any(name.startswith(modules) for name in self.records[0].modules)
 
     @property
-    def moored(self) -> bool:
+    def has_mooring_module(self) -> bool:
         """Whether a mooring module was linked."""
         return self.links("MAP", "MoorDyn")
 

@@ -250,7 +250,9 @@ class LinearisedTurbine:
         expected = self._known.mass(dofs, point, azimuth)
         if self._file_masses:
             blades = self._known.structure.rotor.blades
-            mass = files.extended(mean_mass(self.files.records, self._file_masses, blades), 0, 1)
+            mass = files.padded_with_locked(
+                mean_mass(self.files.records, self._file_masses, blades), 0, 1
+            )
             # The files lack the entries of locked motions.
             locked = ~np.outer(files.free[:rigid_count], files.free[:rigid_count])
             mass[:rigid_count, :rigid_count][locked] = expected[locked]
@@ -368,7 +370,7 @@ class LinearisedTurbine:
         and a known deck (`certain`), the modules decide: "system" has added mass, "dry" has none.
         """
         wanted = self.files.entry.contents
-        if self.files.moored or (self.candidates.certain and wanted == "auto"):
+        if self.files.has_mooring_module or (self.candidates.certain and wanted == "auto"):
             wanted = "system" if self.files.links("HydroDyn", FAST7) else "dry"
         for below in self._possible_masses:
             if below.contents == wanted:
@@ -753,7 +755,7 @@ class LinearisedTurbine:
         )
         sampling = sensitivity(wind, turbine.rotor_speed)
         return replace(
-            turbine, gradient_force=files.extended(wind.gradient_force), sampling=sampling
+            turbine, gradient_force=files.padded_with_locked(wind.gradient_force), sampling=sampling
         )
 
     # --- what was removed -------------------------------------------------------------------------
@@ -834,7 +836,7 @@ class LinearisedTurbine:
         The former (`_parts`) replaces the latter. No check is needed if the floater is `certain` to
         be that of the deck that made the files.
         """
-        if not self.files.moored or self.candidates.certain:
+        if not self.files.has_mooring_module or self.candidates.certain:
             return
         replacement = np.sum([np.diag(part.stiffness) for part in self._parts], axis=0)
         pairs = zip(PLATFORM_DOFS, np.diag(self._support_stiffness), replacement, strict=True)

@@ -227,7 +227,7 @@ def _missing_columns(study: Study, files: Sequence[LinFiles]) -> Iterator[Proble
     for row in (row for row in files if not (row.inputs.modes or row.inputs.complete)):
         entry = row.entry
         record = row.records[0]
-        if entry.contents == "auto" and row.mass is None and not row.moored:
+        if entry.contents == "auto" and row.mass is None and not row.has_mooring_module:
             text = f"Contents is missing: what {row.name} contains ({', '.join(CONTENTS)})"
             yield Problem(text, study.path, entry.line)
         measured = row.inputs.columns(WIND_INPUT) or output_index(record, "TwrBsFxt") is not None
@@ -305,7 +305,7 @@ def _reference(files: Sequence[LinFiles]) -> LinFiles | None:
         key=lambda row: (
             -len(row.inputs.modes),
             -len(set(row.inputs.dofs) & set(PLATFORM_DOFS)),
-            row.moored,
+            row.has_mooring_module,
             row.entry.wind_speed,
         ),
         default=None,

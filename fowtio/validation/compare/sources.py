@@ -25,13 +25,13 @@ from fowtio.study.references import Reference
 from fowtio.study.study_file import load
 from fowtio.validation.inference.report import assumptions
 from fowtio.validation.inference.study import infer_study
-from fowtio.validation.reference.counting import sample_statistics
 from fowtio.validation.reference.records import (
     STANDARD_CHANNELS,
     Records,
     default_discard,
     records_of,
 )
+from fowtio.validation.reference.sample_statistics import sample_statistics
 from model.describe import brief_repr
 from model.dynamics.settings import Settings
 from model.environment.sea import moments

@@ -17,8 +17,8 @@ from fowtio.formats.series.record import RecordSetup, read_record
 from fowtio.formats.timeseries import TimeSeries
 from fowtio.progress import log
 from fowtio.validation.evaluation import channel_errors
-from fowtio.validation.reference.counting import sample_statistics
 from fowtio.validation.reference.records import Records, finding_alerts, records_of
+from fowtio.validation.reference.sample_statistics import sample_statistics
 from fowtio.validation.results import ChannelErrors
 from model.describe import brief_repr, internal
 from model.timeseries.reconstruct import correlation

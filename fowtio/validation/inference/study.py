@@ -15,7 +15,7 @@ import numpy as np
 from fowtio.analysis.load_case import Operation
 from fowtio.analysis.load_case_points import steady_case
 from fowtio.analysis.model import Model
-from fowtio.atomic import inside, slug, write_file
+from fowtio.atomic import path_inside, slug, write_file
 from fowtio.errors import FowtioError, ModelError
 from fowtio.formats.openfast.edit import relative_path
 from fowtio.formats.series.record import RecordSetup, read_record
@@ -388,6 +388,6 @@ def _common_start(texts: Sequence[str]) -> str:
 def _write_beside_edits(folder: Path, stem: str, text: str) -> Path:
     """Write a study file. One with another text may have been edited, so it keeps its name."""
     names = (f"{stem}_{number}.fowt" if number > 1 else f"{stem}.fowt" for number in count(1))
-    paths = (inside(folder, name) for name in names)
+    paths = (path_inside(folder, name) for name in names)
     free = (p for p in paths if not p.exists() or p.read_text("utf-8", "replace") == text)
     return write_file(next(free), text)

@@ -46,7 +46,7 @@ def recorded_winds(
     """Return the wind of each record as attributes of `Realisation`, and where it comes from.
 
     `fields` has the wind file of each record, which a turbine with blade elements samples directly.
-    Otherwise a controlled rotor gets the rotor-effective wind, and σ of the wind `within` its disk.
+    Otherwise a controlled rotor gets the rotor-effective wind, and σ of the wind within its disk.
     The result is None if the wind is unknown.
     """
     if fields and point.system.linear_turbine.turbulence is not None:
@@ -56,7 +56,7 @@ def recorded_winds(
         return [{"field": field, "start": start} for field, start in fields_and_starts], FIELD
     if point.controlled and (wind := recorded_rotor_wind(point, records, point.wind, fields)):
         pairs, source = wind
-        return [{"rotor_wind": series, "within": within} for series, within in pairs], source
+        return [{"rotor_wind": series, "disk_wind_std": std} for series, std in pairs], source
     return None
 
 
@@ -188,16 +188,16 @@ def _wind_of_load(
         speed, pitch, thrust = rotor
         rotor = (speed, pitch, thrust / in_wind.thrust_factor)
 
-    def effective(within: float, part: slice) -> np.ndarray:
-        performance = turbine.performance(within)
+    def effective(disk_wind_std: float, part: slice) -> np.ndarray:
+        performance = turbine.performance(disk_wind_std)
         wind = wind_from_load(performance, *(values[part] for values in rotor), kind=kind)
         return wind / in_wind.wind_factor + velocity[part]
 
-    within = turbine.within
+    disk_wind_std = turbine.disk_wind_std
     if hub is not None:
         for _ in range(2):  # the wind within the disk changes the coefficients
-            within = _within(hub[_SUBSAMPLE], effective(within, _SUBSAMPLE))
-    return effective(within, slice(None)), within
+            disk_wind_std = _within(hub[_SUBSAMPLE], effective(disk_wind_std, _SUBSAMPLE))
+    return effective(disk_wind_std, slice(None)), disk_wind_std
 
 
 def _load(turbine: ControlledPoint, records: Records) -> tuple[str, Sequence[np.ndarray]] | None:
@@ -242,11 +242,11 @@ def _blade_velocity(point: OperatingPoint, records: Records, k: int) -> np.ndarr
 
     nacelle = point.system.rotor.nacelle
     motion = np.stack(list(motions.values()))
-    _, _, blade_displacement = nacelle.rows(list(motions))
+    _, _, blade_displacement = nacelle.output_matrix(list(motions))
     loss = rate(blade_displacement @ motion, records.step)
     # A rotor that turns into the wind gains effective wind speed.
-    if nacelle.facing is not None:
-        rotation_gain = reindex(nacelle.facing, nacelle.dofs, tuple(motions)) @ motion
+    if nacelle.wind_gain is not None:
+        rotation_gain = reindex(nacelle.wind_gain, nacelle.dofs, tuple(motions)) @ motion
         loss -= rotation_gain - rotation_gain.mean()
     return loss
 

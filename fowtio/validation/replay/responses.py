@@ -13,8 +13,12 @@ from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.simulation import Realisation, simulate_channels
 from fowtio.errors import ModelError
 from fowtio.progress import log
-from fowtio.validation.reference.counting import SampleStatistics, of_all, sample_statistics
 from fowtio.validation.reference.records import Records
+from fowtio.validation.reference.sample_statistics import (
+    SampleStatistics,
+    pooled_statistics,
+    sample_statistics,
+)
 from fowtio.validation.replay.transfer import MEMORY, TransferModel
 from model import fourier
 from model.hydro.convolution import convolved_radiation
@@ -88,7 +92,7 @@ class Replay:
         From spectra, or from simulated time series.
     from_reference : tuple of str
         Everything that the replay takes from the reference.
-    each : tuple of SampleStatistics
+    statistics_by_record : tuple of SampleStatistics
         In the inputs of each record; only of a simulation.
     random_fraction : (c,) array, or None
         Fraction of the variance of a simulation that follows neither waves nor wind of the records.
@@ -111,7 +115,7 @@ class Replay:
 
     statistics: Statistics | SampleStatistics
     from_reference: tuple[str, ...]
-    each: tuple[SampleStatistics, ...] = ()
+    statistics_by_record: tuple[SampleStatistics, ...] = ()
     random_fraction: np.ndarray | None = None
     spectrum: np.ndarray
     wave_spectrum: np.ndarray
@@ -213,8 +217,10 @@ def replay_simulated(
     ]
     series = [_compared(one, records) for one in simulated]
     by_record = tuple(sample_statistics(one, records.step, model.names) for one in series)
-    means = [[one[name][mean_from:].mean() for name in model.names] for one in simulated]
-    statistics = replace(of_all(by_record, model.names), mean=np.mean(means, axis=0))
+    means = [
+        np.concatenate([one[name][mean_from:] for one in simulated]).mean() for name in model.names
+    ]
+    statistics = replace(pooled_statistics(by_record, model.names), mean=np.array(means))
     spectra = estimate(records.cut_waves, series, records.step, model.segment)
 
     # These are the response spectra due to waves and wind. `of_cross_wind` is that due to all wind
@@ -231,7 +237,7 @@ def replay_simulated(
             *([f"the wind, from {source}"] if source else []),
             *(["the azimuth of the rotor"] if "Azimuth" in records.rotor else []),
         ),
-        each=by_record,
+        statistics_by_record=by_record,
         random_fraction=np.minimum(ratio(random_variance, statistics.std**2), 1.0),
         spectrum=spectra.output_spectrum,
         wave_spectrum=model.through_window(of_waves),

@@ -184,7 +184,8 @@ def _weibull_least_squares(form: VariableForm, x: NDArray) -> dict[str, float]:
     """Return Weibull parameters by least squares of quantiles with weights x².
 
     On Weibull paper, y = ln(x - location) is the straight line ln(scale) + z / shape over
-    z = ln(-ln(1 - F^(1/exponent))). A free location or exponent is found by search.
+    z = ln(-ln(1 - F^(1/exponent))). The form may have a location or an exponent, but not both. If
+    that parameter is free, it is found by search.
     """
     x = np.sort(x)
     cdf = (np.arange(len(x)) + 0.5) / len(x)

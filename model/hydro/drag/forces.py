@@ -306,7 +306,7 @@ def _platform_rates(problem: DragProblem, motion: Motion) -> PlatformRates:
         omega=motion.omega.astype(np.float32),
         amplitude=(motion.amplitude * significant)[:, :headings].astype(np.float32),
         waves=np.ascontiguousarray(velocity[:, :, :headings]),
-        others=cross_spectra,
+        non_wave_covariance=cross_spectra,
     )
 
 

@@ -69,14 +69,14 @@ class PlatformRates:
         Root of the variance of the wave elevation in each band [m].
     waves : (items, dofs, headings, frequencies) complex array
         Velocities due to the waves, times that root.
-    others : (items, dofs, dofs, frequencies) complex array
+    non_wave_covariance : (items, dofs, dofs, frequencies) complex array
         Covariance in each band of the velocities due to all other inputs.
     """
 
     omega: np.ndarray
     amplitude: np.ndarray
     waves: np.ndarray
-    others: np.ndarray
+    non_wave_covariance: np.ndarray
 
     def every(self, step: int) -> PlatformRates:
         """Return the velocities in every second, third ... frequency band."""
@@ -432,9 +432,9 @@ def _cross_spectra(groups: ElementGroups, rates: PlatformRates) -> np.ndarray:
     items, count, headings, frequencies = velocity.shape
 
     group_with_platform = None  # T S
-    if np.any(rates.others):
+    if np.any(rates.non_wave_covariance):
         # A real matrix multiplies complex values faster through their view as (Re, Im) pairs.
-        others = np.ascontiguousarray(rates.others, _Complex).view(_Real)
+        others = np.ascontiguousarray(rates.non_wave_covariance, _Complex).view(_Real)
         product = groups.motion @ others.reshape(items, others.shape[1], -1)
         group_with_platform = product.reshape(items, count, -1, 2 * frequencies)
 
@@ -463,7 +463,7 @@ def relative_velocity(groups: ElementGroups, rates: PlatformRates) -> tuple[np.n
     """
     velocity = _relative_in_waves(groups.motion, groups.water, rates)
     wave_variance = (np.abs(velocity) ** 2).sum(axis=(2, 3))
-    platform_covariance = rates.others.real.sum(axis=-1)
+    platform_covariance = rates.non_wave_covariance.real.sum(axis=-1)
     other_variance = (groups.motion @ platform_covariance * groups.motion).sum(axis=-1)
     return velocity, np.sqrt(np.maximum(wave_variance + other_variance, _AT_REST**2))
 
@@ -516,8 +516,8 @@ def _correlations(
     # Σ Re(u u'*) over the bands is a real dot product of (Re, Im) pairs.
     real_pairs = velocity.reshape(*cos.shape, -1).view(_Real)
     covariance = real_pairs @ real_pairs.mT
-    if np.any(rates.others):  # platform velocities due to wind and other inputs than waves
-        covariance += motion @ rates.others.sum(axis=-1).real @ motion.mT
+    if np.any(rates.non_wave_covariance):
+        covariance += motion @ rates.non_wave_covariance.sum(axis=-1).real @ motion.mT
     std = np.sqrt(np.maximum(np.diagonal(covariance, axis1=1, axis2=2), _TINY))
     return covariance / std[:, :, None] / std[:, None]
 
@@ -569,9 +569,11 @@ def _lag_step(rates: PlatformRates, motion: np.ndarray, in_waves: np.ndarray) ->
     states or designs.
     """
     variance = (in_waves.real**2 + in_waves.imag**2).sum(axis=2)  # of each group in each band
-    if np.any(rates.others):  # platform velocities due to wind and other inputs than waves
+    if np.any(rates.non_wave_covariance):
         dof_pairs = (motion[..., None] * motion[:, :, None]).reshape(*motion.shape[:2], -1)
-        variance += dof_pairs @ rates.others.real.reshape(len(dof_pairs), -1, len(rates.omega))
+        variance += dof_pairs @ rates.non_wave_covariance.real.reshape(
+            len(dof_pairs), -1, len(rates.omega)
+        )
 
     # The envelope of the normalised spectra lets every group count, however little it moves.
     variance /= np.maximum(variance.sum(axis=-1, keepdims=True), _TINY)

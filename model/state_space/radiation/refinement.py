@@ -91,7 +91,7 @@ def damping_weight(damping: NDArray) -> NDArray:
 def refine_radiation(
     fits: Sequence[RationalFit],
     blocks: Sequence[Sequence[int]],
-    known: KnownRadiation,
+    target: KnownRadiation,
     responses: ResponseSensitivity,
 ) -> tuple[list[RationalFit], float]:
     """Return fits of all blocks with a smaller largest error of any pair or response.
@@ -104,7 +104,7 @@ def refine_radiation(
         Passive fits of G = K / (i omega), one for each block.
     blocks : sequence of sequence of int
         Platform motions of each block.
-    known : KnownRadiation
+    target : KnownRadiation
         The kernel K to be fitted.
     responses : ResponseSensitivity
         The responses to be reproduced.
@@ -117,7 +117,7 @@ def refine_radiation(
     """
     if not fits:
         return [], 0.0
-    problem = _Refinement(fits, blocks, known, responses)
+    problem = _Refinement(fits, blocks, target, responses)
     best = latest = _reweight(problem, problem.even_weights(), _ROUNDS)
     failures = 0
     for _ in range(_MAX_ADDED_POLES):
@@ -180,7 +180,7 @@ class _Solution:
         # entry belongs to a block of coupled motions, which share their poles.
         if errors.pair.max() >= errors.response.max():
             node, pair = np.unravel_index(errors.pair.argmax(), errors.pair.shape)
-            omega = problem.known.omega[problem.known.nodes][node]
+            omega = problem.target.omega[problem.target.nodes][node]
             return problem.with_pole(self.z, int(problem.block_of[pair]), float(omega))
 
         # A response is worst. The pole goes to the block that contributes most to its error.
@@ -204,7 +204,7 @@ class _Refinement:
         self,
         fits: Sequence[RationalFit],
         blocks: Sequence[Sequence[int]],
-        known: KnownRadiation,
+        target: KnownRadiation,
         responses: ResponseSensitivity,
         limit: NDArray | None = None,
     ) -> None:
@@ -215,7 +215,7 @@ class _Refinement:
         error of each pair relative to its peak.
         """
         self.blocks = blocks
-        self.known = known
+        self.target = target
         self.responses = responses
 
         # The pairs of all blocks form one list. `trust` is a weight below 1 for noisy data, and the
@@ -223,20 +223,20 @@ class _Refinement:
         triangles = [np.take(block, np.triu_indices(len(block))) for block in blocks]
         self.i, self.j = np.concatenate(triangles, axis=1)
         self.block_of = np.repeat(np.arange(len(blocks)), [pairs.shape[1] for pairs in triangles])
-        self.k = known.k[:, self.i, self.j]
-        self.trust = known.trust[:, self.i, self.j]
-        self.peak = np.abs(self.k[known.nodes]).max(axis=0)
+        self.k = target.k[:, self.i, self.j]
+        self.trust = target.trust[:, self.i, self.j]
+        self.peak = np.abs(self.k[target.nodes]).max(axis=0)
 
         # The basis of K = s G of each block is made orthonormal over all frequencies of the fit.
-        s = 1j * np.concatenate([known.omega, responses.omega])
+        s = 1j * np.concatenate([target.omega, responses.omega])
         self.bases = [RationalBasis(fit.poles) for fit in fits]
         orthogonalised = (orthogonal(s[:, None] * basis(s)) for basis in self.bases)
         self.to_rational = [matrix for _, matrix in orthogonalised]
-        self.at_data = [self._basis(known.omega, b) for b in range(len(fits))]
+        self.at_data = [self._basis(target.omega, b) for b in range(len(fits))]
         self.at_responses = [self._basis(responses.omega, b) for b in range(len(fits))]
 
         # At these frequencies, the fitted damping must not be negative.
-        self.grids = [check_grid(fit.poles, known.omega) for fit in fits]
+        self.grids = [check_grid(fit.poles, target.omega) for fit in fits]
         self.start, self.spans, self.checks = self._unknowns(fits)
         if limit is None:
             start_error = self._pair_errors(self.start).max(axis=0)
@@ -262,7 +262,7 @@ class _Refinement:
             unknowns, *_ = np.linalg.lstsq(self.to_rational[block], rational, rcond=None)
 
             # The damping matrix is scaled by its diagonal peaks, because its units are mixed.
-            scale = np.sqrt(np.abs(self.known.k[self.known.nodes][:, dofs, dofs]).max(axis=0))
+            scale = np.sqrt(np.abs(self.target.k[self.target.nodes][:, dofs, dofs]).max(axis=0))
             damping = self._basis(self.grids[block], block).real
             checks.append(DampingCheck(damping, scale, slice(offset, offset + unknowns.size)))
 
@@ -281,12 +281,12 @@ class _Refinement:
             poles=np.append(old.poles, pole_at(omega, omega * _DECAYS, old.poles)),
             coefficients=np.pad(old.coefficients, ((0, 2), (0, 0))),  # zeros for the two new states
         )
-        return _Refinement(fits, self.blocks, self.known, self.responses, self.limit)
+        return _Refinement(fits, self.blocks, self.target, self.responses, self.limit)
 
     def even_weights(self) -> tuple[NDArray, NDArray]:
         """Return weights of one for the responses and the pairs, shaped like their errors."""
         count, responses = self.responses.inverse_size.shape
-        return np.ones((count, 2 * responses)), np.ones((self.known.nodes.sum(), len(self.i)))
+        return np.ones((count, 2 * responses)), np.ones((self.target.nodes.sum(), len(self.i)))
 
     def errors(self, z: NDArray) -> _ResponseErrors:
         """Return the errors of responses and pairs."""
@@ -296,7 +296,7 @@ class _Refinement:
         return _ResponseErrors(np.abs(parts), self._pair_errors(z) / (self.peak * self.limit))
 
     def _pair_errors(self, z: NDArray) -> NDArray:
-        return (np.abs(self._memory(z, self.at_data) - self.k) * self.trust)[self.known.nodes]
+        return (np.abs(self._memory(z, self.at_data) - self.k) * self.trust)[self.target.nodes]
 
     def equations(
         self, z: NDArray, response_weight: NDArray, pair_weight: NDArray
@@ -322,8 +322,10 @@ class _Refinement:
             np.einsum("nij,ni->nj", matrix, target * weight),
         )
 
-        weight = pair_weight * self.trust[self.known.nodes] / (self.peak * self.limit)
-        pair_normal, pair_right = self._pair_equations(self.known.nodes, np.stack([weight, weight]))
+        weight = pair_weight * self.trust[self.target.nodes] / (self.peak * self.limit)
+        pair_normal, pair_right = self._pair_equations(
+            self.target.nodes, np.stack([weight, weight])
+        )
         background_normal, background_right = self.background
         return normal + background_normal + pair_normal, right + background_right + pair_right
 
@@ -396,11 +398,11 @@ class _Refinement:
         damping = np.abs(self.k.real) / self.peak
         # `floor` is below 1 away from the frequencies of the data, and `trust` for noisy data.
         weight = (
-            _BACKGROUND_WEIGHT / _PAIR_LIMIT * self.known.floor[:, None] * self.trust / self.peak
+            _BACKGROUND_WEIGHT / _PAIR_LIMIT * self.target.floor[:, None] * self.trust / self.peak
         )
         # The weights of the real part, which is the damping, and of the imaginary part.
         weights = np.stack([weight * damping_weight(damping), weight])
-        return self._pair_equations(np.ones(len(self.known.omega), dtype=bool), weights)
+        return self._pair_equations(np.ones(len(self.target.omega), dtype=bool), weights)
 
 
 def _reweight(problem: _Refinement, weights: tuple[NDArray, NDArray], rounds: int) -> _Solution:
@@ -462,7 +464,7 @@ def _exactly_passive(
     The unknowns z solve the normal `equations`. The check grids of `problem` are extended in place.
     """
     planes = None
-    top = problem.known.omega.max() / 2
+    top = problem.target.omega.max() / 2
     for _ in range(_PASSIVITY_ROUNDS):
         fits = problem.fits(z)
         dampings = [

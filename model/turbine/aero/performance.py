@@ -284,15 +284,15 @@ def _continued(
 
 
 def mean_loads(
-    rotor: RotorPerformance, wind: NDArray, speed: ArrayLike, pitch: ArrayLike, within: float
+    rotor: RotorPerformance, wind: NDArray, speed: ArrayLike, pitch: ArrayLike, disk_wind_std: float
 ) -> NDArray:
     """Return the expected thrust [N] and torque [N m] (2, winds) at mean wind speeds [m/s].
 
-    The wind within the disk is Gaussian with the standard deviation `within` [m/s], and is averaged
-    by Gauss-Hermite quadrature. Rotor speed and blade pitch are in rad/s and rad.
+    The wind within the disk is Gaussian with the standard deviation `disk_wind_std` [m/s], and is
+    averaged by Gauss-Hermite quadrature. Rotor speed and blade pitch are in rad/s and rad.
     """
     nodes, weights = np.polynomial.hermite_e.hermegauss(9)
-    local_wind = np.maximum(wind + within * nodes[:, None], 0.1 * wind)
+    local_wind = np.maximum(wind + disk_wind_std * nodes[:, None], 0.1 * wind)
     ratio = np.maximum(np.multiply(speed, rotor.radius) / local_wind, rotor.tip_speed_ratio[0])
     coefficients = (
         _continued(rotor.thrust_spline, ratio, pitch),

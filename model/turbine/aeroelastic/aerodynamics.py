@@ -54,7 +54,7 @@ class Airflow:
     ----------
     density : float
         Density of the air [kg/m³].
-    turbulence, within : float
+    turbulence, disk_wind_std : float
         Standard deviation of the longitudinal wind speed, and the part of it that the blades meet
         at a given rotor speed and blade pitch [m/s].
     operating : bool
@@ -68,7 +68,7 @@ class Airflow:
     wind: MeanWind
     density: float = 1.225
     turbulence: float = 0.0
-    within: float = 0.0
+    disk_wind_std: float = 0.0
     operating: bool = False
     inflow: DynamicInflow | None = None
 
@@ -199,9 +199,9 @@ class AerodynamicLoads:
         elements = self.elements
         air = self.air
         # The axial and tangential flow per standard deviation of each turbulence component.
-        # `air.within` is σ of the longitudinal wind that the blades meet at a given rotor speed and
-        # blade pitch; `COMPONENT_RATIOS` scales it to the three components.
-        spread = elements.axes[0] @ (air.wind.axes * air.within * COMPONENT_RATIOS)
+        # `air.disk_wind_std` is σ of the longitudinal wind that the blades meet at a given rotor
+        # speed and blade pitch; `COMPONENT_RATIOS` scales it to the three components.
+        spread = elements.axes[0] @ (air.wind.axes * air.disk_wind_std * COMPONENT_RATIOS)
         floor = _MINIMUM_ANGLE**2 * (elements.relative[0] ** 2).sum(axis=-1) + 1e-12
         return np.linalg.cholesky(
             spread @ spread.swapaxes(2, 3) + floor[..., None, None] * np.eye(2)
@@ -246,9 +246,11 @@ class AerodynamicLoads:
     def lull_induction(self) -> float:
         """Axial induction at a wind speed two standard deviations lower, averaged over the disk."""
         flow = self.flow[..., :SKEW].mean(axis=0)
-        # `air.within` is σ of the wind at the blades. The floor prevents reversed flow, to which
+        # The floor prevents reversed flow, to which
         # momentum theory does not apply.
-        flow[:, AXIAL] = np.maximum(flow[:, AXIAL] - 2 * self.air.within, 0.1 * flow[:, AXIAL])
+        flow[:, AXIAL] = np.maximum(
+            flow[:, AXIAL] - 2 * self.air.disk_wind_std, 0.1 * flow[:, AXIAL]
+        )
         from_shaft = np.linalg.norm(self.elements.radial[0], axis=-1)
         radius = np.maximum(from_shaft.mean(axis=0), 1e-6)
         induction = -induced_velocity(self.blades, flow, radius)[:, AXIAL] / flow[:, AXIAL]
@@ -390,33 +392,33 @@ class AerodynamicLoads:
         return np.tensordot(flow, self.sensitivity, ((1, 2, 3), (0, 1, 3))) / flow.shape[1]
 
     @cached_property
-    def _varied(self) -> BladeElementsInPose:
-        return BladeElementsInPose(self.state, self.air, self.state.varied)
+    def _perturbed_elements(self) -> BladeElementsInPose:
+        return BladeElementsInPose(self.state, self.air, self.state.perturbed_poses)
 
     @cached_property
     def flow_by_motion(self) -> tuple[NDArray, NDArray]:
         """The flow (columns, azimuths, elements, 4) per unit of each coordinate and its rate."""
         state = self.state
-        varied = self._varied
-        d_position = state.slope(varied.flow(varied.relative, self.skew))
-        return d_position, self.flow_change(-state.slope(varied.points.position))
+        varied = self._perturbed_elements
+        d_position = state.central_difference(varied.flow(varied.relative, self.skew))
+        return d_position, self.flow_change(-state.central_difference(varied.points.position))
 
     @cached_property
     def rotor(self) -> LinearLoads:
         """The linearised loads (generalised loads, coordinates) of the air on the blades."""
-        # `self._varied` has the blade elements with each free coordinate perturbed. `slope` takes
-        # the central differences, and `widened` adds zero columns for the locked coordinates.
         state = self.state
         d_position, d_velocity = self.flow_by_motion
         # A displacement changes the flow, and also moves and rotates the mean forces.
         mean_forces, _, _ = self._forces
-        geometric = state.slope(self._varied.loads(mean_forces[None]).mean(axis=1))
-        damping = -state.widened(self.loads_of(d_velocity))
+        geometric = state.central_difference(
+            self._perturbed_elements.loads(mean_forces[None]).mean(axis=1)
+        )
+        damping = -state.padded_with_locked(self.loads_of(d_velocity))
         return LinearLoads(
             force=self.periodic.mean(axis=0),
             mass=0 * damping,
             damping=damping,
-            stiffness=-state.widened(geometric + self.loads_of(d_position)),
+            stiffness=-state.padded_with_locked(geometric + self.loads_of(d_position)),
         )
 
     def refined(self, values: NDArray) -> NDArray:
@@ -542,20 +544,18 @@ class AerodynamicLoads:
     @cached_property
     def tower(self) -> LinearLoads:
         """The linearised loads (rows, coordinates) of the drag of the tower."""
-        # `state.varied` perturbs each free coordinate, `slope` takes the central differences, and
-        # `widened` adds zero columns for the locked coordinates.
         state = self.state
         mean_loads, _ = self._tower_drag(state.pose)
-        varied_loads, _ = self._tower_drag(state.varied)
+        varied_loads, _ = self._tower_drag(state.perturbed_poses)
         # The velocity of a node acts as the opposite wind.
-        motion = self.state.slope(self.tower_points(self.state.varied))
+        motion = self.state.central_difference(self.tower_points(self.state.perturbed_poses))
         # n: node, p: generalised load (row), i: wind component, c: coordinate
         damping = np.einsum("npi,cni->cp", self.tower_sensitivity, motion)
         return LinearLoads(
             force=mean_loads[0],
-            mass=state.widened(0 * damping),
-            damping=state.widened(damping),
-            stiffness=-state.widened(state.slope(varied_loads)),
+            mass=state.padded_with_locked(0 * damping),
+            damping=state.padded_with_locked(damping),
+            stiffness=-state.jacobian(varied_loads),
         )
 
     def wind_patterns(self, position: NDArray) -> NDArray:

@@ -55,7 +55,7 @@ class AirInTime:
         from_shaft = np.linalg.norm(self.mean.elements.radial[0], axis=-1).mean(axis=0)
         self.wake = WakeTable(self.mean.blades, np.maximum(from_shaft, 1e-6))
 
-    def rows(self, time: NDArray, coordinates: NDArray, rates: NDArray) -> NDArray:
+    def generalised_loads(self, time: NDArray, coordinates: NDArray, rates: NDArray) -> NDArray:
         """Return the generalised loads (instants, rows) of the air on blades and tower.
 
         `coordinates` and `rates` (instants, coordinates) give the motion in the `COORDINATES`. The
@@ -64,7 +64,7 @@ class AirInTime:
         kinematics = self.state.kinematics
         step = time[1] - time[0]
         blocks = [slice(k, k + _BLOCK) for k in range(0, len(time), _BLOCK)]
-        loads = np.empty((len(time), len(kinematics.rows)))
+        loads = np.empty((len(time), len(kinematics.load_names)))
         flow = np.empty((len(time), len(kinematics.azimuth), *self.mean.flow.shape[1:]), np.float32)
         # The flow without the wake is (instants, blades, elements, 4).
         for block in blocks:
@@ -98,7 +98,7 @@ class AirInTime:
 
         `coordinates` and `rates` (instants, coordinates) are the turbine's motion. The flow
         (instants, blades, elements, 4) holds axial and tangential velocity, chord angle and
-        skewed-wake correction. The loads (instants, rows) are those of `Kinematics.rows`.
+        skewed-wake correction. The loads (instants, rows) are those of `Kinematics.load_names`.
         """
         blade = self.air.aerodynamics.blade
         wind = self.air.wind

@@ -64,7 +64,7 @@ class Lag:
         self.patterns = np.einsum("aewc,kaec->wk", self.weights, wind[..., VELOCITY]) / azimuths
 
         # The flow (azimuths, elements, 4, inputs) of displacements, velocities and wind sums
-        d_position, d_velocity = (state.widened(flow) for flow in loads.flow_by_motion)
+        d_position, d_velocity = (state.padded_with_locked(flow) for flow in loads.flow_by_motion)
         d_position[..., [DRIVETRAIN, GENERATOR]] = 0.0  # the azimuth does not change mean loads
         coordinates_per_dof, rates_per_dof = columns
         per_displacement = d_position @ coordinates_per_dof + d_velocity @ rates_per_dof

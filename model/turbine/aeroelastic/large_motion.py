@@ -75,15 +75,14 @@ class LargeRotations(Force, NonlinearForce):
         self.platform_masses = np.r_[platform.mass - moments.sum(), moments / 2, moments / 2]
 
         # The linearisation has the loads at rest and their derivatives by position and
-        # acceleration. `state.varied` perturbs each free coordinate, `slope` takes the central
-        # differences, and `widened` adds zeros for the locked coordinates.
+        # acceleration.
         self.state = state = with_each_blade(turbine)
-        varied = self._points(state.varied)
+        varied = self._points(state.perturbed_poses)
         at_rest = [0 * points for points in varied]
-        self.d_position = state.widened(state.slope(self._mass_loads(state.varied, at_rest)))
+        self.d_position = state.jacobian(self._mass_loads(state.perturbed_poses, at_rest))
         self.steady = self._mass_loads(state.pose, [points[:1] for points in at_rest])
-        accelerated = self._mass_loads(state.pose, list(map(state.slope, varied)))
-        self.d_acceleration = state.widened(accelerated - self.steady)
+        accelerated = self._mass_loads(state.pose, list(map(state.central_difference, varied)))
+        self.d_acceleration = state.padded_with_locked(accelerated - self.steady)
 
     def _points(self, pose: Pose) -> list[NDArray]:
         """Return the positions of platform, tower, nacelle, hub and blade masses, and the IMU."""
@@ -116,9 +115,11 @@ class LargeRotations(Force, NonlinearForce):
 
         *_, imu_acceleration = accelerations
         sensed = (imu_acceleration[:, None] @ pose.shaft)[:, 0]  # in the axes of the shaft
-        loads[:, np.isin(kinematics.rows, ACCELERATIONS)] = sensed
+        loads[:, np.isin(kinematics.load_names, ACCELERATIONS)] = sensed
         # The aerodynamic hub loads and the equation of the generator get none of these loads.
-        return loads * ~np.isin(kinematics.rows, (THRUST_ROW, TORQUE_ROW, COORDINATES[GENERATOR]))
+        return loads * ~np.isin(
+            kinematics.load_names, (THRUST_ROW, TORQUE_ROW, COORDINATES[GENERATOR])
+        )
 
     def _acceleration(self, series: NDArray) -> NDArray:
         """Return the second time derivative of a periodic series (instants, ...)."""
@@ -148,7 +149,7 @@ class LargeRotations(Force, NonlinearForce):
         mean_speed = turbine.state.rotor_speed
         speed_change = record.series(reindex(motion, self.dofs, ("rotor_speed",)), _STEP)
         # δn is the displacement times ∂n/∂coordinates, from central differences.
-        shaft_change = displacement @ state.widened(state.slope(state.varied.shaft[..., 0])).T
+        shaft_change = displacement @ state.jacobian(state.perturbed_poses.shaft[..., 0]).T
         linear_spin = mean_speed * shaft_change + speed_change * state.pose.shaft[..., 0]
         spin = (mean_speed + speed_change) * pose.shaft[..., 0]
         return loads(pose, spin) - loads(state.pose, linear_spin)
@@ -162,7 +163,7 @@ class LargeRotations(Force, NonlinearForce):
         mean = self.state.coordinates
         # This matrix maps the DOFs to ElastoDyn's `COORDINATES`. The record transforms between
         # Fourier amplitudes and time series.
-        to_coordinates, _, _ = self.turbine.columns
+        to_coordinates, _, _ = self.turbine.coordinate_matrices
         displacement = self.record.series(motion @ to_coordinates.T, _STEP)
         displacement[:, [GENERATOR, PITCH]] = 0.0  # azimuth and blade pitch keep their means
         pose = Pose(self.state.kinematics, mean + displacement)

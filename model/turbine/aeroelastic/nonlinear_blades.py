@@ -93,14 +93,14 @@ class NonlinearBlades(Force, NonlinearForce):
         """Return the loads (frequencies, rows) of the air and of the blades' periodic weight.
 
         They are evaluated in the time series of the motion (frequencies, dofs). The rows are the
-        generalised forces and section loads of `Kinematics.rows`.
+        generalised forces and section loads of `Kinematics.load_names`.
         """
         turbine = self.turbine
         record = self.record
         azimuth = self.wind.azimuth
         # These matrices P, V, W turn the DOFs y into ElastoDyn's coordinates x = P y and their
         # rates x' = V y + W y'. V is needed because the DOF `rotor_speed` is itself a rate.
-        position, velocity, per_rate = turbine.columns
+        position, velocity, per_rate = turbine.coordinate_matrices
         coordinates = turbine.state.coordinates + record.series(motion @ position.T, WIND_STEP)
         rates = record.series(motion @ velocity.T + record.rate(motion) @ per_rate.T, WIND_STEP)
         rates[:, GENERATOR] += turbine.state.rotor_speed
@@ -111,7 +111,9 @@ class NonlinearBlades(Force, NonlinearForce):
             coordinates[:, DRIVETRAIN] = 0.0  # the azimuth includes the twist of the shaft
             orders, amplitudes = turbine.periodic_weight
             weight = (np.exp(1j * np.outer(azimuth, orders)) @ amplitudes).real
-        return record.amplitudes(self.air.rows(self.wind.time, coordinates, rates) + weight)
+        return record.amplitudes(
+            self.air.generalised_loads(self.wind.time, coordinates, rates) + weight
+        )
 
     def _linear(self, loads: LinearLoads, motion: NDArray) -> NDArray:
         """Return the amplitudes (frequencies, rows) of f - K x - B x' - M x'' in a motion x."""

@@ -54,8 +54,7 @@ def quadratic_forces(loads: AerodynamicLoads) -> NDArray:
     probability = np.outer(weights, weights).ravel() / weights.sum() ** 2
 
     v_and_w = slice(1, 3)
-    # `within` is σ of the longitudinal wind speed within the rotor disk.
-    std = air.within * COMPONENT_RATIOS[v_and_w]
+    std = air.disk_wind_std * COMPONENT_RATIOS[v_and_w]
     gusts = (air.wind.axes[:, v_and_w] * std) @ levels
     flow = loads.flow[..., VELOCITY, None] + loads.elements.axes[0] @ gusts
     axial, tangential = flow.transpose(2, 3, 0, 1)  # (gusts, azimuths, elements)

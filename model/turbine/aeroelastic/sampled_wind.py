@@ -56,8 +56,8 @@ class WindOfField(RecordedWind):
         """Return the linear loads (frequencies, dofs + channels) of the turbulence.
 
         Rotor and tower sample the field where the motion (frequencies, dofs) takes them. This also
-        sets the rotor-effective wind speed `effective`, and the standard deviation `within` of the
-        wind about it.
+        sets the rotor-effective wind speed `effective`, and the standard deviation `disk_wind_std`
+        of the wind about it.
         """
         turbine = self.turbine
         record = self.record
@@ -65,12 +65,12 @@ class WindOfField(RecordedWind):
         state = turbine.state
         # This matrix maps the DOFs to ElastoDyn's `COORDINATES`. Below, `widened(slope(...))` is
         # the derivative of a position with respect to these coordinates.
-        to_coordinates, _, _ = turbine.columns
+        to_coordinates, _, _ = turbine.coordinate_matrices
         displacement = (self.offset + record.series(motion, self.step)) @ to_coordinates.T
 
         # The blades are interpolated between the azimuths of the kinematics.
         shares = turbine.kinematics.shares(self.azimuth)
-        hub_shift = displacement @ state.widened(state.slope(state.varied.apex)).T
+        hub_shift = displacement @ state.jacobian(state.perturbed_poses.apex).T
         elements = (
             np.tensordot(shares, aero.elements.points.position[0], 1) + hub_shift[:, None, None]
         )
@@ -82,7 +82,7 @@ class WindOfField(RecordedWind):
         sums = at_azimuths.reshape(len(wind), -1) @ self._weights / blade_count
 
         # The tower samples the wind at its displaced drag nodes.
-        d_position = state.widened(state.slope(aero.tower_points(state.varied)))
+        d_position = state.jacobian(aero.tower_points(state.perturbed_poses))
         nodes = aero.tower_points(state.pose) + np.tensordot(displacement, d_position, (1, 2))
         sensitivity = aero.tower_sensitivity @ aero.air.wind.axes
         on_tower = np.tensordot(self.at(self.time, nodes), sensitivity, ((1, 2), (0, 2)))
@@ -96,14 +96,14 @@ class WindOfField(RecordedWind):
         # By Parseval's theorem, the effective wind speed has the variance Σ |amplitude|² / 2.
         blade = aero.air.aerodynamics.blade
         variance = np.average(wind[..., 0].var(axis=(0, 1)), weights=blade.radius * blade.length)
-        self.within = max(variance - (np.abs(self.effective[1:]) ** 2).sum() / 2, 0.0) ** 0.5
+        self.disk_wind_std = max(variance - (np.abs(self.effective[1:]) ** 2).sum() / 2, 0.0) ** 0.5
 
         resolved = slice(len(self.time) // 2)  # below the Nyquist frequency of the sampling
         parts = (
             part[resolved, ..., None] for part in (on_blades, lag_sums, on_tower, self.effective)
         )
         loads = np.zeros((len(motion), len(turbine.wind_loads)), complex)
-        loads[resolved] = turbine.wind_rows(record.omega[resolved], *parts)[..., 0]
+        loads[resolved] = turbine.lagged_wind_loads(record.omega[resolved], *parts)[..., 0]
         return loads
 
     @cached_property

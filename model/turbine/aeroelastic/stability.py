@@ -60,7 +60,9 @@ class SingleBlade:
         # A collective coordinate moves one blade by its mode, and its row counts all blades.
         modes = _COLLECTIVE[free]
         self._unit_loads = loads.unit_loads[:, :, modes] / rotor.blades
-        self._flows = np.array([state.widened(flow)[..., modes] for flow in loads.flow_by_motion])
+        self._flows = np.array(
+            [state.padded_with_locked(flow)[..., modes] for flow in loads.flow_by_motion]
+        )
         # The chain rule: modal load per force × force per flow × flow per modal displacement or
         # velocity, summed over the blade elements (axis -3).
         self.aerodynamic = -(self._unit_loads @ loads.slopes @ self._flows).sum(axis=-3)
@@ -90,7 +92,7 @@ class SingleBlade:
 def _free_modes(loads: AerodynamicLoads) -> NDArray:
     """Return the indices of the free ones among the modes of a blade."""
     elastic = loads.state.kinematics.structure.blade is not None
-    return np.flatnonzero(np.isin(_COLLECTIVE, loads.state.columns) & elastic)
+    return np.flatnonzero(np.isin(_COLLECTIVE, loads.state.free_coordinates) & elastic)
 
 
 def blade_damping(loads: AerodynamicLoads) -> NDArray:
@@ -107,8 +109,8 @@ def undamped_share(loads: AerodynamicLoads) -> NDArray:
     The gusts are those that last for many cycles. They turn the flow along the whole blade.
     """
     air = loads.air
-    # `within` is the standard deviation of the gusts [m/s]. A rigid blade has no free modes.
-    if not (air.within and len(_free_modes(loads))):
+    # A rigid blade has no free modes.
+    if not (air.disk_wind_std and len(_free_modes(loads))):
         return np.zeros(len(loads.flow))
     sections = air.aerodynamics.blade
     attitude = loads.flow[..., ATTITUDE]
@@ -118,7 +120,7 @@ def undamped_share(loads: AerodynamicLoads) -> NDArray:
     angle = np.arctan2(mean[..., AXIAL], mean[..., TANGENTIAL])
     across = np.stack([np.cos(angle), -np.sin(angle)], axis=-1)
     # The axial and tangential velocity at each element for one σ of each wind component.
-    turbulence = loads.elements.axes[0] @ (air.wind.axes * air.within * COMPONENT_RATIOS)
+    turbulence = loads.elements.axes[0] @ (air.wind.axes * air.disk_wind_std * COMPONENT_RATIOS)
     std = np.linalg.norm(across[..., None, :] @ turbulence, axis=-1)
     in_gusts = mean + np.multiply.outer(_GUSTS, std * across)
 

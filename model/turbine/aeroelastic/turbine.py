@@ -196,7 +196,7 @@ class AeroelasticTurbine(LinearTurbine):
     @cached_property
     def _hub_rows(self) -> list[int]:
         """The indices of the aerodynamic thrust and torque among the rows."""
-        return [self.kinematics.rows.index(row) for row in (THRUST_ROW, TORQUE_ROW)]
+        return [self.kinematics.load_names.index(row) for row in (THRUST_ROW, TORQUE_ROW)]
 
     @property
     def hub_loads(self) -> NDArray:
@@ -208,7 +208,7 @@ class AeroelasticTurbine(LinearTurbine):
         return np.array([float(dof == other) for other in self.dofs])
 
     @cached_property
-    def columns(self) -> NDArray:
+    def coordinate_matrices(self) -> NDArray:
         """The matrices P, V, W (3, coordinates, dofs) from the DOFs y to the `COORDINATES` x.
 
         The coordinates are ElastoDyn's DOFs and the blade pitch. They are x = P y, and their rates
@@ -255,7 +255,7 @@ class AeroelasticTurbine(LinearTurbine):
         ElastoDyn's coordinates are x = P y, and their rates x' = V y + W y', for the DOFs y.
         Stiffness, damping and mass therefore become K P + B V, B W + M V and M W.
         """
-        position, velocity, rates = self.columns
+        position, velocity, rates = self.coordinate_matrices
         stiffness = total.stiffness @ position + total.damping @ velocity
         force = total.force.copy()
         if self.signals is not None:  # in closed loop, the generator torque is a DOF
@@ -300,12 +300,12 @@ class AeroelasticTurbine(LinearTurbine):
     def row_selection(self) -> NDArray:
         """The matrix (dofs + channels, rows) that combines rows into equations and channels.
 
-        The rows are the generalised forces and section loads that `Kinematics.rows` names.
+        The rows are the generalised forces and section loads that `Kinematics.load_names` names.
         """
         # The speed of an idling rotor follows from the balance of torque on the generator.
         renamed = {_SPEED: COORDINATES[GENERATOR]} if self.idling else {}
         equations = tuple(renamed.get(dof, dof) for dof in self.dofs)
-        names = self.kinematics.rows
+        names = self.kinematics.load_names
         selection = reindex(np.eye(len(names)), names, equations, 0)
         selection = np.vstack([selection, self.channels.selection])
         if self.signals is not None:
@@ -356,7 +356,7 @@ class AeroelasticTurbine(LinearTurbine):
         dof_count = len(self.dofs)
         loads = self.with_air.combined(self.row_selection)
         # The rates of ElastoDyn's coordinates are velocity @ y + rates @ y' for the DOFs y.
-        _, velocity, rates = self.columns
+        _, velocity, rates = self.coordinate_matrices
 
         def set_channel(name: str, mean: float, d_position: NDArray, d_velocity: NDArray) -> None:
             """Make a channel equal to mean + d_position · y + d_velocity · y' for the DOFs y."""
@@ -494,19 +494,20 @@ class AeroelasticTurbine(LinearTurbine):
         state = self.state
         pose = self.state.pose
         # The rates of ElastoDyn's coordinates are velocity @ y + rates @ y' for the DOFs y.
-        _, velocity, rates = self.columns
+        _, velocity, rates = self.coordinate_matrices
         wind_per_displacement, wind_per_velocity = self._relative_wind
 
         # The hub moves along the shaft, and the nacelle pitches as its z axis tips towards x.
-        # `slope` differentiates by the free coordinates; `widened` adds zeros for the locked ones.
-        along = state.slope(state.varied.apex) @ pose.shaft[0, :, 0]
-        pitch = state.slope(state.varied.nacelle[..., 2]) @ pose.nacelle[0, :, 0]
+        along = state.central_difference(state.perturbed_poses.apex) @ pose.shaft[0, :, 0]
+        pitch = (
+            state.central_difference(state.perturbed_poses.nacelle[..., 2]) @ pose.nacelle[0, :, 0]
+        )
         return NacelleMotion(
             dofs=self.dofs,
-            along=state.widened(along) @ rates,
-            pitch=state.widened(pitch) @ rates,
+            hub_along_shaft=state.padded_with_locked(along) @ rates,
+            pitch=state.padded_with_locked(pitch) @ rates,
             blades=-wind_per_velocity,
-            facing=wind_per_displacement,
+            wind_gain=wind_per_displacement,
             # The generator speed less the rotor speed, per unit displacement and velocity
             slip=np.stack([velocity[GENERATOR] - self._unit(_SPEED), rates[GENERATOR]]),
             plant=self._plant,
@@ -540,7 +541,7 @@ class AeroelasticTurbine(LinearTurbine):
     def _lag(self) -> Lag | None:
         if self.air is None or not self.aerodynamic.has_lag:
             return None
-        return Lag(self.aerodynamic, self.columns[:2], self.columns[2])
+        return Lag(self.aerodynamic, self.coordinate_matrices[:2], self.coordinate_matrices[2])
 
     @property
     def has_lag(self) -> bool:
@@ -647,14 +648,14 @@ class AeroelasticTurbine(LinearTurbine):
             # In turbulence, these sums are appended to the loads on the blades.
             blades, sums = np.split(blades, [tower.shape[1]], axis=1)
         effective = np.eye(len(spectra))[0]  # the first input is the rotor-effective wind speed
-        return spectra, self.wind_rows(omega, blades, sums, tower, effective)
+        return spectra, self.lagged_wind_loads(omega, blades, sums, tower, effective)
 
     @cached_by_grid
     def wind_at_rotor_speeds(self, omega: NDArray) -> NDArray:
         """See `TurbulentLoads.at_rotor_speeds`."""
         return self._turbulent.at_rotor_speeds(omega)
 
-    def wind_rows(
+    def lagged_wind_loads(
         self,
         omega: NDArray,
         blades: NDArray,
@@ -723,7 +724,7 @@ class AeroelasticTurbine(LinearTurbine):
         """The orders nP of all periodic loads, and the harmonics of the blades' weight.
 
         The complex amplitudes (orders, rows) have one entry for each generalised force and section
-        load of `Kinematics.rows`. Orders that cancel between the blades are left out.
+        load of `Kinematics.load_names`. Orders that cancel between the blades are left out.
         """
         rotor = self.structure.rotor
         orders = np.arange(1, _HARMONICS * rotor.blades + 1)

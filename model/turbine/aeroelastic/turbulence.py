@@ -107,7 +107,7 @@ class TurbulentLoads:
         self.orders = blades * _TABULATED[: 1 if locked else None]  # a locked rotor has order 0
 
         on_tower = (loads.tower_sensitivity @ loads.air.wind.axes) * needed[:, None]
-        self.quadratic = not loads.air.operating and loads.air.within > 0
+        self.quadratic = not loads.air.operating and loads.air.disk_wind_std > 0
         if self.quadratic:
             # The products of gusts act as further wind components on parked and idling blades.
             # They are divided by σ, so that all weights have the same unit.

@@ -39,7 +39,9 @@ _BAND = 0.08  # relative half width of the frequency band over which spectra are
 _CALM = 1e-6  # of the peak of the wind spectrum; below it no residual is attributed to the wind
 _PROBE = 1e-5  # m/s and rad/s, amplitude at each frequency: too small to reach a limit
 _PROBED = 3  # every third record is probed; an odd number includes both signs of the wind
-_NO_NACELLE = NacelleMotion(dofs=(), along=np.zeros(0), pitch=np.zeros(0), blades=np.zeros(0))
+_NO_NACELLE = NacelleMotion(
+    dofs=(), hub_along_shaft=np.zeros(0), pitch=np.zeros(0), blades=np.zeros(0)
+)
 _SIGNALS = len(ROTOR_SIGNALS)
 # The quantities of `Sample.products` that follow the signals.
 _VELOCITY, _RATE, _RELATIVE, _INSTRUMENT, _WIND = range(_SIGNALS, _SIGNALS + 5)
@@ -55,7 +57,7 @@ class RotorInWind:
     ----------
     speed : float
         Mean rotor-effective wind speed along the shaft [m/s].
-    within : float
+    disk_wind_std : float
         Standard deviation of the wind speed within the disk [m/s].
     wind_factor, thrust_factor : float
         On the variation of the relative wind and on the thrust. They adapt the coefficients of the
@@ -67,7 +69,7 @@ class RotorInWind:
 
     rotor: ControlledRotor
     speed: float
-    within: float
+    disk_wind_std: float
     wind_factor: float = 1.0
     thrust_factor: float = 1.0
     refinement: int = 1
@@ -106,7 +108,7 @@ class RotorInWind:
         that the initial transient has decayed when the records begin.
         """
         if step not in self._steps:
-            self._steps[step] = RotorStep(self.rotor, step, self.within)
+            self._steps[step] = RotorStep(self.rotor, step, self.disk_wind_std)
         integrator = self._steps[step]
 
         lead_in = inputs[-round(_LEAD * self.rotor.time_scale / step) :]

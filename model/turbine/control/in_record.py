@@ -39,7 +39,7 @@ class RecordedWind(Force, NonlinearForce):
     ----------
     given_azimuth : float or (times,) array
         Azimuth of blade 1 at time zero, or at the instants `record.time(WIND_STEP)` [rad].
-    within : float or None
+    disk_wind_std : float or None
         Standard deviation of the wind speed within the disk [m/s], if it is known.
     time, azimuth : (times,) array
         The instants [s] and azimuths [rad] at which `residual` was last evaluated.
@@ -49,7 +49,7 @@ class RecordedWind(Force, NonlinearForce):
 
     name = "turbulent wind"
     weak = True
-    within: float | None = None
+    disk_wind_std: float | None = None
 
     def __init__(
         self, turbine: LinearTurbine, record: PeriodicRecord, azimuth: NDArray | float
@@ -104,17 +104,17 @@ class WindOfInputs(RecordedWind):
         turbine: LinearTurbine,
         record: PeriodicRecord,
         azimuth: NDArray | float,
-        within: float | None,
+        disk_wind_std: float | None,
         spectra: Excitation,
         inputs: NDArray,
     ) -> None:
         """Store the Fourier amplitudes `inputs` (harmonics, inputs) of the wind of `spectra`.
 
-        `azimuth` is that of blade 1 [rad], at time zero or as a time series. `within` is the
+        `azimuth` is that of blade 1 [rad], at time zero or as a time series. `disk_wind_std` is the
         standard deviation of the wind speed within the rotor disk [m/s], if it is known.
         """
         super().__init__(turbine, record, azimuth)
-        self.within = within
+        self.disk_wind_std = disk_wind_std
         self.spectra = spectra
         self.inputs = inputs
 
@@ -188,9 +188,9 @@ class SimulatedController(Force, NonlinearForce):
         # The nonlinear rotor, in a batch of one record.
         time = record.time()
         batch = RandomRecords(step=time[1], count=len(time), waves=np.zeros(0), wind=wind)
-        # The standard deviation of the wind speed within the rotor disk, if the record gives it.
-        within = self.wind.within
-        rotor = self.rotor if within is None else replace(self.rotor, within=within)
+        rotor = self.rotor
+        if self.wind.disk_wind_std is not None:
+            rotor = replace(rotor, disk_wind_std=self.wind.disk_wind_std)
         simulated = rotor.signals(rotor.inputs(batch, sensed), batch.step)[..., 0]
 
         # The linear rotor, in which the velocity of the blades reduces the relative wind.

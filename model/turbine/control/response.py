@@ -48,13 +48,13 @@ class NacelleMotion:
 
     Attributes
     ----------
-    along : (dofs,) array
+    hub_along_shaft : (dofs,) array
         Translation of the hub along the shaft.
     pitch : (dofs,) array
         Rotation about the lateral axis.
     blades : (dofs,) array
         Its rate is the loss of rotor-effective wind speed.
-    facing : (dofs,) array or None
+    wind_gain : (dofs,) array or None
         Gain of rotor-effective wind speed as the rotor turns into the wind [m/s].
     slip : (2, dofs) array or None
         Generator speed less `rotor_speed`, per unit displacement and velocity [rad/s].
@@ -67,36 +67,36 @@ class NacelleMotion:
     """
 
     dofs: tuple[str, ...]
-    along: NDArray
+    hub_along_shaft: NDArray
     pitch: NDArray
     blades: NDArray
-    facing: NDArray | None = None
+    wind_gain: NDArray | None = None
     slip: NDArray | None = None
     plant: Callable[[NDArray], NDArray] | None = None
     controller: Callable[[NDArray], NDArray] | None = None
 
     def __post_init__(self) -> None:
         q = len(self.dofs)
-        freeze(self, along=(q,), pitch=(q,), blades=(q,))
+        freeze(self, hub_along_shaft=(q,), pitch=(q,), blades=(q,))
 
-    def rows(self, dofs: Sequence[str]) -> NDArray:
-        """Return `along`, `pitch` and `blades` (3, dofs) per unit of other degrees of freedom."""
-        values = np.stack([self.along, self.pitch, self.blades], axis=1)
+    def output_matrix(self, dofs: Sequence[str]) -> NDArray:
+        """Return `hub_along_shaft`, `pitch` and `blades` (3, dofs) per unit of other DOFs."""
+        values = np.stack([self.hub_along_shaft, self.pitch, self.blades], axis=1)
         known = dict(zip(self.dofs, values, strict=True))
         return np.array([known.get(dof, np.zeros(3)) for dof in dofs]).reshape(-1, 3).T
 
     def transformed(self, dofs: tuple[str, ...], motion: NDArray) -> NacelleMotion:
         """Change to new degrees of freedom, given the old ones per unit of the new (old, new)."""
-        names = "along", "pitch", "blades", "facing", "slip"
+        names = "hub_along_shaft", "pitch", "blades", "wind_gain", "slip"
         old = {name: getattr(self, name) for name in names}
         new = {name: shape @ motion for name, shape in old.items() if shape is not None}
         return replace(self, dofs=dofs, **new)
 
     def sensors(self, omega: NDArray, dofs: Sequence[str]) -> NDArray:
         """Return nacelle velocity, pitch rate and blade velocity (frequencies, 3, dofs) per DOF."""
-        rates = 1j * omega[:, None, None] * self.rows(dofs)
-        if self.facing is not None:  # turning into the wind acts like moving upwind
-            rates[:, BLADE_VELOCITY] -= reindex(self.facing, self.dofs, tuple(dofs))
+        rates = 1j * omega[:, None, None] * self.output_matrix(dofs)
+        if self.wind_gain is not None:  # turning into the wind acts like moving upwind
+            rates[:, BLADE_VELOCITY] -= reindex(self.wind_gain, self.dofs, tuple(dofs))
         return rates
 
     @cached_by_grid
@@ -112,14 +112,13 @@ class NacelleMotion:
         A platform that pitches downwind by θ adds to the tilt τ of the shaft, so the factor is
         cos(τ + θ) / cos τ = cos θ − tan τ sin θ. `offset` has one value for each of the `dofs`.
         """
-        # `along` is the hub's motion along the shaft per DOF, so its surge, sway and heave entries
-        # are the direction of the shaft.
-        shaft = dict(zip(self.dofs, self.along, strict=True))
+        # The entries of surge, sway and heave are the direction of the shaft.
+        shaft = dict(zip(self.dofs, self.hub_along_shaft, strict=True))
         horizontal = np.hypot(shaft.get("surge", 0.0), shaft.get("sway", 0.0))
         if not horizontal:
             return 1.0
         tan_tilt = -shaft.get("heave", 0.0) / horizontal
-        _, pitch_per_dof, _ = self.rows(dofs)
+        _, pitch_per_dof, _ = self.output_matrix(dofs)
         pitch = float(pitch_per_dof @ offset)
         return float(np.cos(pitch) - tan_tilt * np.sin(pitch))
 
@@ -285,7 +284,9 @@ def turbine_with_signals(
     )
     along = hub.thrust_row
     _, about_y, _ = hub.rotation
-    return turbine, NacelleMotion(dofs=turbine.dofs, along=along, pitch=about_y, blades=along)
+    return turbine, NacelleMotion(
+        dofs=turbine.dofs, hub_along_shaft=along, pitch=about_y, blades=along
+    )
 
 
 def with_idle_dofs(

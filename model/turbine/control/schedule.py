@@ -188,7 +188,7 @@ def at_constant_torque(
     winds = speed * rotor.radius / ratios
     points = []
     for pitch in pitches:
-        _, torques = mean_loads(rotor, winds, speed, pitch, within=0.0)
+        _, torques = mean_loads(rotor, winds, speed, pitch, disk_wind_std=0.0)
         if torques.max() > torque:
             # Stall makes the torque fall again; the running maximum selects the first crossing.
             wind = np.interp(torque, np.maximum.accumulate(torques), winds)

@@ -60,7 +60,7 @@ class ControlledRotor:
         Speed of the generator over that of the rotor [-].
     gearbox_efficiency : float
         Generator shaft power over rotor shaft power.
-    known : RotorPerformance, optional
+    estimator_performance : RotorPerformance, optional
         Coefficients that the controller's wind estimator has. The default are those of the rotor.
     inflow : DynamicInflow, optional
         Delay of the wake. The default is a wake in equilibrium with the wind of the moment.
@@ -72,7 +72,7 @@ class ControlledRotor:
     control_step: float = 0.0125
     gear_ratio: float = 1.0
     gearbox_efficiency: float = 1.0
-    known: RotorPerformance | None = None
+    estimator_performance: RotorPerformance | None = None
     inflow: DynamicInflow | None = None
 
     @property
@@ -131,7 +131,7 @@ class ControlledRotor:
 
         An evenly spaced table keeps its grid: its optimum, where turbines operate, is a kink.
         """
-        known = self.known or self.performance  # the controller's own table, if it has one
+        known = self.estimator_performance or self.performance
         axes = known.tip_speed_ratio, known.pitch
         grid = uniform_grid(known, tuple(map(_even_cells, axes, _CELLS)))
         return coefficient_table(grid, RegularGridInterpolator(axes, known.power)(np.ix_(*grid)))
@@ -223,15 +223,15 @@ class RotorStep:
     ----------
     step : float
         Time step [s].
-    within : float
+    disk_wind_std : float
         Standard deviation of the wind speed within the disk [m/s].
     """
 
-    def __init__(self, rotor: ControlledRotor, step: float, within: float = 0.0) -> None:
+    def __init__(self, rotor: ControlledRotor, step: float, disk_wind_std: float = 0.0) -> None:
         """Convert rotor and controller to the parameters of the compiled time step.
 
-        `step` is the time step [s], and `within` the standard deviation of the wind speed within
-        the rotor disk [m/s].
+        `step` is the time step [s], and `disk_wind_std` the standard deviation of the wind speed
+        within the rotor disk [m/s].
         """
         self.rotor = rotor
         self.step = float(step)
@@ -245,7 +245,7 @@ class RotorStep:
             pressure_area=float(rotor.performance.pressure_area),
             inertia=float(rotor.inertia),
             gearbox_efficiency=float(rotor.gearbox_efficiency),
-            within=float(within),
+            disk_wind_std=float(disk_wind_std),
             coefficients=rotor.load_table,
             minimum_wind=rotor.start_winds[0],
         )
@@ -524,7 +524,7 @@ def kalman_gains(rotor: ControlledRotor, step: float) -> tuple[NDArray, NDArray]
     speed, turbulence, mean = range(3)
     wind = np.arange(1.0, 40.0, time_step.KALMAN_SPACING)
     rotor_speed, pitch, _ = rotor.approximate_state(wind)
-    performance = rotor.known or rotor.performance
+    performance = rotor.estimator_performance or rotor.performance
     assumed = rotor.assumed
     length_scale = _LENGTH * assumed.radius
 

@@ -116,7 +116,7 @@ class MeanController:
     wind_factor: float = 1.0
 
     @classmethod
-    def about(
+    def linearised_about(
         cls, rotor: ControlledRotor, wind: float, std: float, factor: float
     ) -> MeanController:
         """Linearise the controller at equally probable wind speeds of a Gaussian distribution.

@@ -80,7 +80,7 @@ class RigidDrivetrain(NamedTuple):
     pressure_area: float
     inertia: float
     gearbox_efficiency: float
-    within: float  # standard deviation of the wind speed within the disk
+    disk_wind_std: float  # standard deviation of the wind speed within the disk
     coefficients: CoefficientTable
     minimum_wind: float  # keeps the tip-speed ratio finite
 
@@ -359,7 +359,9 @@ def _accelerate(
     torque = work[_CQ]  # it replaces its coefficient
     for c in range(len(wind)):
         steady = rotor.pressure_area * wind[c] ** 2
-        turbulent = rotor.pressure_area * _clip(_MAX_INTENSITY * wind[c], 0.0, rotor.within) ** 2
+        turbulent = (
+            rotor.pressure_area * _clip(_MAX_INTENSITY * wind[c], 0.0, rotor.disk_wind_std) ** 2
+        )
         thrust[c] = work[_CT, c] * steady + work[_CT_INCREMENT, c] * turbulent
         torque[c] = (torque[c] * steady + work[_CQ_INCREMENT, c] * turbulent) * rotor.radius
 

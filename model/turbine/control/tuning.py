@@ -53,8 +53,7 @@ class GenericTuning:
         self._pitch = pitch
 
         # The steady points above rated wind speed: rated speed and torque at a rising pitch.
-        # `rotor.known` is the performance table of the controller's wind estimator, if it has one.
-        table = rotor.known or rotor.performance
+        table = rotor.estimator_performance or rotor.performance
         self._torque = rotor.controller.torque.rated_torque / rotor.gearbox_efficiency
         angles = np.linspace(pitch.fine, table.pitch[-1], 120)
         self._points = at_constant_torque(table, pitch.speed, self._torque, angles)

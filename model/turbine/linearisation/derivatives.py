@@ -75,19 +75,19 @@ class Derivatives:
     @cached_property
     def point(self) -> NDArray:
         """The displacements (dofs,) at the operating point."""
-        return self.extended(self.record.state_point[mechanical_dofs(self.record)[1]])
+        return self.padded_with_locked(self.record.state_point[mechanical_dofs(self.record)[1]])
 
     @cached_property
     def mean_acceleration(self) -> NDArray | None:
         """The accelerations (dofs,) at the operating point; None if the record lacks them."""
         derivative = self.record.state_derivative
-        return None if derivative is None else self.extended(derivative[self._rates])
+        return None if derivative is None else self.padded_with_locked(derivative[self._rates])
 
     @cached_property
     def accelerations(self) -> NDArray:
         """The derivatives (dofs, columns) of the accelerations."""
         rows = self._columns(self.record.A[self._rates], self.record.B[self._rates])
-        return self.extended(rows, 0)
+        return self.padded_with_locked(rows, 0)
 
     @property
     def is_supported(self) -> bool:
@@ -96,7 +96,7 @@ class Derivatives:
         surge, _, heave = -np.diag(self.accelerations)[:3]
         return bool(not self.free[2] or max(surge, heave / 10) > SLOWEST_SUPPORT**2)
 
-    def extended(self, values: NDArray, *axes: int) -> NDArray:
+    def padded_with_locked(self, values: NDArray, *axes: int) -> NDArray:
         """Return values of the `free_dofs` over all `dofs`, by default along the last axis."""
         return reindex(values, self.free_dofs, self.dofs, *axes)
 
@@ -121,5 +121,5 @@ class Derivatives:
         """Arrange rows of A and B, or of C and D, as displacements, velocities and `INPUTS`."""
         _, positions, rates = mechanical_dofs(self.record)
         inputs = [d_input[:, input_columns(self.record, name)[:1]].sum(axis=1) for name in INPUTS]
-        d_motion = [self.extended(d_state[:, states]) for states in (positions, rates)]
+        d_motion = [self.padded_with_locked(d_state[:, states]) for states in (positions, rates)]
         return np.column_stack([*d_motion, *inputs])

@@ -66,7 +66,7 @@ class Blade:
     damping_ratio, stiffness_tuner : (3,) array
         Fraction of critical damping of each mode of the blade at rest without its tip mass, and
         factor on its modal stiffness [-].
-    known : tuple of str
+    modes_with_data : tuple of str
         The `BLADE_MODES` that have data. The others cannot be free, and their values are arbitrary.
     """
 
@@ -78,7 +78,7 @@ class Blade:
     modes: NDArray
     damping_ratio: NDArray
     stiffness_tuner: NDArray = field(default_factory=lambda: np.ones(3))
-    known: tuple[str, ...] = BLADE_MODES
+    modes_with_data: tuple[str, ...] = BLADE_MODES
 
     def __post_init__(self) -> None:
         freeze(self, twist=("n",), stiffness_flap=("n",), stiffness_edge=("n",), modes=(3, 5))

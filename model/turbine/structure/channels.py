@@ -61,7 +61,7 @@ def turbine_unit(channel: str) -> str:
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class TurbineChannels:
-    """The output channels of the turbine, as linear combinations of `Kinematics.rows`.
+    """The output channels of the turbine, as linear combinations of `Kinematics.load_names`.
 
     Attributes
     ----------
@@ -98,7 +98,7 @@ def turbine_channels(
     `tower` is true, `signals`, and blade channels. The signals select no row; the caller fills them
     in. The yaw bearing has its moments, and with `all_components` its forces too.
 
-    A channel is a combination of the generalised loads that `Kinematics.rows` names.
+    A channel is a combination of the generalised loads that `Kinematics.load_names` names.
     """
     kinematics = state.kinematics
     rotor = state.kinematics.structure.rotor
@@ -106,7 +106,7 @@ def turbine_channels(
     sections = section_names(kinematics.sections)[12:]  # after tower base and yaw bearing
     above_base = (*forces, *_YAW_BEARING, *sections) if tower else ()
     names = (*ACCELERATIONS, *_BASE, *above_base, *signals)
-    selection = reindex(np.eye(len(kinematics.rows)), kinematics.rows, names, 0)
+    selection = reindex(np.eye(len(kinematics.load_names)), kinematics.load_names, names, 0)
 
     blade_channels = kinematics.blade_channels
     if blade_channels and rotor.blades == 3:
@@ -115,7 +115,7 @@ def turbine_channels(
         parts = state.pose.mbc[0] if kinematics.locked else np.eye(3)
         identity = np.eye(len(blade_channels))
         blades = np.vstack([np.kron(identity, parts[:1]), np.kron(identity, parts[1:])])
-        blades = reindex(blades, multi_blade_rows(blade_channels), kinematics.rows)
+        blades = reindex(blades, multi_blade_rows(blade_channels), kinematics.load_names)
         selection = np.vstack([selection, blades])
         names += blade_channels
         names += (
@@ -184,7 +184,7 @@ def matrix_loads(
     # A channel is the whole load on the platform, corrected by what acts below its section.
     # `selection` gives the channels from the generalised loads, and `transfer` from a load above
     # their section, expressed about the platform's origin.
-    platform_rows = np.eye(6, len(kinematics.rows))
+    platform_rows = np.eye(6, len(kinematics.load_names))
     structural = structural.combined(channels.selection - channels.transfer @ platform_rows)
 
     def with_channels(matrix: NDArray, correction: NDArray) -> NDArray:
@@ -228,5 +228,5 @@ def _drag_below(
 
 def _change_with_axes(state: MeanState, selection: NDArray, load: NDArray) -> NDArray:
     """Return the slopes (channels, coordinates) of channels whose axes move under a load (6,)."""
-    twists = state.varied.nacelle_rows
-    return state.widened(state.slope(selection @ twists @ np.linalg.inv(twists[:, :6]) @ load))
+    twists = state.perturbed_poses.nacelle_rows
+    return state.jacobian(selection @ twists @ np.linalg.inv(twists[:, :6]) @ load)

@@ -38,11 +38,11 @@ class TowerBase:
     modes: Dofs
     motion: NDArray
 
-    def rows(self, dofs: Dofs) -> NDArray:
+    def transformation(self, dofs: Dofs) -> NDArray:
         """Return the matrix (dofs, dofs + modes) that adds the hull modes to the base motion."""
         return np.hstack([np.eye(len(dofs)), reindex(self.motion, PLATFORM_DOFS, dofs, 0)])
 
-    def within(self, dofs: Dofs) -> NDArray:
+    def to_turbine_dofs(self, dofs: Dofs) -> NDArray:
         """Return the matrix (dofs, dofs) from `dofs` with the hull modes to the turbine's."""
         return np.eye(len(dofs)) + reindex(
             reindex(self.motion, PLATFORM_DOFS, dofs, 0), self.modes, dofs
@@ -55,7 +55,7 @@ class TowerBase:
         load adds a geometric stiffness, because the modes move its point of application.
         """
         dofs = (*part.dofs, *self.modes)
-        transform = self.rows(part.dofs)
+        transform = self.transformation(part.dofs)
 
         # Translation and force have the index 0, rotation and moment the index 1.
         base_motion = np.hstack([np.eye(6), self.motion]).reshape(2, 3, -1)
@@ -126,8 +126,10 @@ class TurbineOnHull:
         self.on_rigid_base = turbine
         self.base = base
         self.dofs = (*turbine.dofs, *base.modes)
-        self.columns = base.rows(turbine.dofs)
-        self.rows = block_diag(self.columns.T, np.eye(len(turbine.channels.names)))
+        self.motion_transformation = base.transformation(turbine.dofs)
+        self.load_transformation = block_diag(
+            self.motion_transformation.T, np.eye(len(turbine.channels.names))
+        )
 
     def __getattr__(self, name: str) -> Any:
         # Through object, so that an empty instance that is being unpickled does not recurse
@@ -137,51 +139,53 @@ class TurbineOnHull:
     def matrices(self) -> TurbineMatrices:
         """The turbine's constant matrices and forces, with the hull modes as further DOFs."""
         rigid = self.on_rigid_base.matrices
-        # `self.columns` gives the turbine's own DOFs from the new ones, so by virtual work it also
-        # transforms the forces of wind and blade pitch (`controls`).
+        # By virtual work, the forces of wind and blade pitch (`controls`) transform as the motion
+        # does.
         return replace(
             rigid,
-            wind_force=rigid.wind_force @ self.columns,
-            gradient_force=rigid.gradient_force @ self.columns,
-            controls=rigid.controls and rigid.controls.transformed(self.columns),
+            wind_force=rigid.wind_force @ self.motion_transformation,
+            gradient_force=rigid.gradient_force @ self.motion_transformation,
+            controls=rigid.controls and rigid.controls.transformed(self.motion_transformation),
             **self.base.equations(rigid),
         )
 
     @property
     def loads(self) -> LinearLoads:
         """The constant part (dofs + channels, dofs) of all rows."""
-        loads = self.on_rigid_base.loads.combined(self.rows)
+        loads = self.on_rigid_base.loads.combined(self.load_transformation)
         matrices = ("mass", "damping", "stiffness")
-        return replace(loads, **{name: getattr(loads, name) @ self.columns for name in matrices})
+        return replace(
+            loads, **{name: getattr(loads, name) @ self.motion_transformation for name in matrices}
+        )
 
     @property
     def wind_loads(self) -> NDArray:
         """The loads (dofs + channels, 4) per unit of the wind inputs."""
-        return self.rows @ self.on_rigid_base.wind_loads
+        return self.load_transformation @ self.on_rigid_base.wind_loads
 
     @property
     def wind_forces(self) -> NDArray:
         """The generalised forces (dofs, 4) per unit of the wind inputs."""
-        return self.columns.T @ self.on_rigid_base.wind_forces
+        return self.motion_transformation.T @ self.on_rigid_base.wind_forces
 
     @property
     def pitch_derivative(self) -> NDArray:
         """The loads (dofs + channels,) per radian of blade pitch."""
-        return self.rows @ self.on_rigid_base.pitch_derivative
+        return self.load_transformation @ self.on_rigid_base.pitch_derivative
 
     @property
     def periodic(self) -> tuple[NDArray, NDArray]:
         """Orders and complex amplitudes (orders, dofs + channels) of the periodic loads."""
         orders, amplitudes = self.on_rigid_base.periodic
-        return orders, amplitudes @ self.rows.T
+        return orders, amplitudes @ self.load_transformation.T
 
     def lag(self, omega: NDArray) -> NDArray:
         """Return the lag loads (frequencies, dofs + channels, dofs) per unit motion."""
-        return self.rows @ self.on_rigid_base.lag(omega) @ self.columns
+        return self.load_transformation @ self.on_rigid_base.lag(omega) @ self.motion_transformation
 
     def wind_lag(self, omega: NDArray) -> NDArray:
         """Return the lag loads (frequencies, dofs + channels, 4) per unit wind input."""
-        return self.rows @ self.on_rigid_base.wind_lag(omega)
+        return self.load_transformation @ self.on_rigid_base.wind_lag(omega)
 
     def excitation(
         self,
@@ -194,8 +198,7 @@ class TurbineOnHull:
         spectra = self.on_rigid_base.excitation(omega, seas, wind, headings)
         if spectra.wind_loads is None:
             return spectra
-        # `self.rows` inserts the generalised forces on the modes, and keeps the other loads.
-        return replace(spectra, wind_loads=self.rows @ spectra.wind_loads)
+        return replace(spectra, wind_loads=self.load_transformation @ spectra.wind_loads)
 
     def in_turbulence(self, wind: WindState, grid: WindGrid) -> TurbineOnHull:
         """Return the turbine with the same linearisation in another turbulent wind."""
@@ -215,10 +218,10 @@ class ResidualOnHull(Force, NonlinearForce):
         self.repeated = force.repeated
         self.dofs = (*force.dofs, *base.modes)
         # The matrix (dofs, dofs + modes) that adds the hull modes to the motion of the tower base.
-        self.columns = base.rows(force.dofs)
+        self.motion_transformation = base.transformation(force.dofs)
 
     def residual(self, motion: NDArray) -> NDArray:
         """Return the loads (frequencies, dofs + channels) of a motion (frequencies, dofs)."""
-        loads = self.force.residual(motion @ self.columns.T)
-        forces, channels = np.hsplit(loads, [len(self.columns)])
-        return np.hstack([forces @ self.columns, channels])
+        loads = self.force.residual(motion @ self.motion_transformation.T)
+        forces, channels = np.hsplit(loads, [len(self.motion_transformation)])
+        return np.hstack([forces @ self.motion_transformation, channels])

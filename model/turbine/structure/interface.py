@@ -197,7 +197,7 @@ class MatrixTurbine(LinearTurbine):
         return self.known_structure
 
     @cached_property
-    def _rows(self) -> tuple[TurbineChannels, LinearLoads, NDArray]:
+    def _channels_and_loads(self) -> tuple[TurbineChannels, LinearLoads, NDArray]:
         """The `channels`, `loads` and `wind_loads`, which are computed together."""
         return matrix_loads(
             self.matrices,
@@ -210,14 +210,14 @@ class MatrixTurbine(LinearTurbine):
     @property
     def channels(self) -> TurbineChannels:
         """Nacelle accelerations and the loads in the tower."""
-        return self._rows[0]
+        return self._channels_and_loads[0]
 
     @property
     def loads(self) -> LinearLoads:
         """The matrices, then the channels (dofs + channels, dofs)."""
-        return self._rows[1]
+        return self._channels_and_loads[1]
 
     @property
     def wind_loads(self) -> NDArray:
         """The loads (dofs + channels, 4) per unit of the wind inputs."""
-        return self._rows[2]
+        return self._channels_and_loads[2]

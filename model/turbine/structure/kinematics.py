@@ -9,9 +9,9 @@ azimuths of a rotor at rest this is exact. With more, it is the average over a r
 multi-blade coordinates (MBC).
 
 In shapes, "poses" are sets of `COORDINATES`, and "rows" are the generalised loads that
-`Kinematics.rows` names. Vectors are in the global frame. A twist (6,) is the velocity of the point
-at the global origin, followed by the angular velocity. A wrench (6,) is a force, followed by its
-moment about that origin. Their product is the virtual work.
+`Kinematics.load_names` names. Vectors are in the global frame. A twist (6,) is the velocity of the
+point at the global origin, followed by the angular velocity. A wrench (6,) is a force, followed by
+its moment about that origin. Their product is the virtual work.
 
 References
 ----------
@@ -136,7 +136,7 @@ class Kinematics:
         return len(self.azimuth) == self.structure.rotor.blades
 
     @cached_property
-    def rows(self) -> tuple[str, ...]:
+    def load_names(self) -> tuple[str, ...]:
         """Names of the generalised forces, loads, accelerations and deflections."""
         names = (*COORDINATES[:PITCH], THRUST_ROW, TORQUE_ROW, *ACCELERATIONS)
         return (*names, *section_names(self.sections), *multi_blade_rows(self.blade_channels))
@@ -222,7 +222,7 @@ class Kinematics:
         step = tower.length / tower.nodes
         above = np.clip((self.modes.height[:, None] - self.heights) / step + 0.5, 0, 1)
         above[:, 1] = 0.0  # nothing of the tower lies above the yaw bearing, in spite of rounding
-        shares = np.zeros((tower.nodes, len(self.rows)))
+        shares = np.zeros((tower.nodes, len(self.load_names)))
         shares[:, :6] = 1.0
         shares[:, self.section_rows] = above.repeat(6, axis=1)
         return shares
@@ -356,7 +356,7 @@ class Pose:
         section load, everything above that section moves rigidly.
         """
         poses = len(self.tower)
-        twists = np.zeros((poses, len(self.kinematics.rows), 6))
+        twists = np.zeros((poses, len(self.kinematics.load_names), 6))
 
         # The platform moves along and about the global axes, and a section along and about its own.
         twists[:, :6] = _twists(np.broadcast_to(np.eye(3), self.platform.shape), self.origin)
@@ -414,7 +414,7 @@ class Pose:
 
     def tower_motion(self, dofs: Sequence[str]) -> NDArray:
         """Return the translations (nodes, 3, dofs) of the tower nodes in a single pose."""
-        return reindex(self.tower_rows[0].swapaxes(1, 2), self.kinematics.rows, tuple(dofs))
+        return reindex(self.tower_rows[0].swapaxes(1, 2), self.kinematics.load_names, tuple(dofs))
 
     def tower_loads(self, force: NDArray) -> NDArray:
         """Return the generalised loads (poses, rows) of tower forces (poses, nodes, 3) [N]."""
@@ -436,7 +436,9 @@ class Pose:
         tip = kinematics.blade_modes(kinematics.structure.rotor.node_radius).shape[-1]
         pitched = tip @ self.coordinates[:, BLADES].reshape(-1, 3, 3)
         coned = about_axis(-self.coordinates[:, PITCH], _Z)[:, :2, :2] @ pitched
-        return reindex(coned.reshape(-1, 6), multi_blade_rows(TIP_DEFLECTIONS), kinematics.rows)
+        return reindex(
+            coned.reshape(-1, 6), multi_blade_rows(TIP_DEFLECTIONS), kinematics.load_names
+        )
 
 
 def upright_pose(

@@ -56,7 +56,7 @@ class MeanState:
     rotor_speed: float = 0.0
 
     @cached_property
-    def columns(self) -> list[int]:
+    def free_coordinates(self) -> list[int]:
         """Indices of the coordinates that can vary."""
         varying = (*COORDINATES[:6], *self.kinematics.dofs, *COORDINATES[GENERATOR:])
         return [k for k, name in enumerate(COORDINATES) if name in varying]
@@ -65,13 +65,13 @@ class MeanState:
     def velocities(self) -> NDArray:
         """The motion per unit rate of each varying coordinate, in virtual displacements.
 
-        Each generalised force or section load in `Kinematics.rows` is the work on one virtual
+        Each generalised force or section load in `Kinematics.load_names` is the work on one virtual
         displacement. The matrix (varying coordinates, rows) combines these into the true motion. It
         is the identity, except for the blade pitch and for the effects of the mean deflection.
         """
         kinematics = self.kinematics
         position = self.coordinates
-        velocities = np.eye(len(COORDINATES), len(kinematics.rows))
+        velocities = np.eye(len(COORDINATES), len(kinematics.load_names))
         velocities[PITCH] = 0.0  # the inertia loads of the pitching blade are neglected
         velocities[3:6, 3:6] = attitude_rate(position[3:6]).T  # angular velocity per angle rate
 
@@ -87,7 +87,7 @@ class MeanState:
         angle = slope @ position[TOWER]
         twist = rotation(angle).T @ (rotation_rate(angle) - np.eye(3)) @ slope
         velocities[TOWER, YAW_BEARING[3:]] = twist.T
-        return velocities[self.columns]
+        return velocities[self.free_coordinates]
 
     @cached_property
     def pose(self) -> Pose:
@@ -95,19 +95,24 @@ class MeanState:
         return Pose(self.kinematics, self.coordinates[None])
 
     @cached_property
-    def varied(self) -> Pose:
-        """The poses with each of the `columns` increased by a step, then with each decreased."""
-        steps = _STEP * np.eye(len(COORDINATES))[self.columns]
+    def perturbed_poses(self) -> Pose:
+        """The poses with each free coordinate increased by a step, then with each decreased."""
+        steps = _STEP * np.eye(len(COORDINATES))[self.free_coordinates]
         return Pose(self.kinematics, self.coordinates + np.vstack([steps, -steps]))
 
-    def slope(self, values: NDArray) -> NDArray:
-        """Return the central differences (columns, ...) of values in the `varied` poses."""
-        return (values[: len(self.columns)] - values[len(self.columns) :]) / (2 * _STEP)
+    def central_difference(self, values: NDArray) -> NDArray:
+        """Return the derivatives (free coordinates, ...) of values in the `perturbed_poses`."""
+        count = len(self.free_coordinates)
+        return (values[:count] - values[count:]) / (2 * _STEP)
 
-    def widened(self, slopes: NDArray) -> NDArray:
-        """Return derivatives (columns, ...) as (..., coordinates), zero for the locked ones."""
+    def jacobian(self, values: NDArray) -> NDArray:
+        """Return the derivatives (..., coordinates) of values in the `perturbed_poses`."""
+        return self.padded_with_locked(self.central_difference(values))
+
+    def padded_with_locked(self, slopes: NDArray) -> NDArray:
+        """Return derivatives (free coordinates, ...) as (..., coordinates), zero where locked."""
         out = np.zeros((*slopes.shape[1:], len(COORDINATES)))
-        out[..., self.columns] = np.moveaxis(slopes, 0, -1)
+        out[..., self.free_coordinates] = np.moveaxis(slopes, 0, -1)
         return out
 
 
@@ -142,15 +147,13 @@ def structural_loads(state: MeanState) -> LinearLoads:
     """
     kinematics = state.kinematics
     elastic, viscous = _springs(kinematics, state.rotor_speed)
-    # `slope` takes central differences over the perturbed poses `varied`, and `widened` adds zero
-    # columns for the locked coordinates.
     loads = LinearLoads(
         force=_steady_loads(state, state.pose)[0] - elastic @ state.coordinates,
         mass=_mass(state),
         damping=viscous + _gyroscopic(state),
-        stiffness=elastic - state.widened(state.slope(_steady_loads(state, state.varied))),
+        stiffness=elastic - state.jacobian(_steady_loads(state, state.perturbed_poses)),
     )
-    aerodynamic = np.isin(kinematics.rows, (THRUST_ROW, TORQUE_ROW))
+    aerodynamic = np.isin(kinematics.load_names, (THRUST_ROW, TORQUE_ROW))
     return loads.combined(np.diag(~aerodynamic))
 
 
@@ -194,7 +197,7 @@ def _steady_loads(state: MeanState, pose: Pose) -> NDArray:
 def _mass(state: MeanState) -> NDArray:
     """Return the mass matrix (rows, coordinates), with the rows of the nacelle accelerometer.
 
-    The rows are the generalised forces and the output channels of `Kinematics.rows`.
+    The rows are the generalised forces and the output channels of `Kinematics.load_names`.
     """
     kinematics = state.kinematics
     pose = state.pose
@@ -204,15 +207,15 @@ def _mass(state: MeanState) -> NDArray:
     sensor = pose.on_nacelle(kinematics.structure.accelerometer)[0]
     # The bracket is the nacelle's translation and rotation (6,) per unit of each free coordinate.
     motion = point_motion(sensor) @ (state.velocities @ pose.nacelle_rows[0]).T
-    mass[np.isin(kinematics.rows, ACCELERATIONS)] = -pose.shaft[0].T @ motion
-    return state.widened(mass.T)  # with zero columns for the locked coordinates
+    mass[np.isin(kinematics.load_names, ACCELERATIONS)] = -pose.shaft[0].T @ motion
+    return state.padded_with_locked(mass.T)
 
 
 def _gyroscopic(state: MeanState) -> NDArray:
     """Return the gyroscopic damping (rows, coordinates) of blades, hub and generator.
 
     The rows are the generalised forces and section loads. `state.velocities` is the motion per unit
-    rate of each free coordinate, and `widened` adds zero columns for the locked ones.
+    rate of each free coordinate.
     """
     kinematics = state.kinematics
     pose = state.pose
@@ -232,7 +235,9 @@ def _gyroscopic(state: MeanState) -> NDArray:
     spinning = (
         np.cross(state.velocities @ nacelle_rotation, inertia * shaft_axis) @ nacelle_rotation.T
     )
-    return state.rotor_speed * state.widened(blade.loads(coriolis).mean(axis=1) + spinning)
+    return state.rotor_speed * state.padded_with_locked(
+        blade.loads(coriolis).mean(axis=1) + spinning
+    )
 
 
 def _springs(kinematics: Kinematics, rotor_speed: float) -> tuple[NDArray, NDArray]:
@@ -240,7 +245,7 @@ def _springs(kinematics: Kinematics, rotor_speed: float) -> tuple[NDArray, NDArr
     structure = kinematics.structure
     rotor = structure.rotor
     _, mixing = kinematics.tower_axes  # amplitudes of the tower modes per coordinate
-    stiffness, damping = np.zeros((2, len(kinematics.rows), len(COORDINATES)))
+    stiffness, damping = np.zeros((2, len(kinematics.load_names), len(COORDINATES)))
     stiffness[TOWER, TOWER] = mixing.T @ kinematics.modes.stiffness @ mixing
     damping[TOWER, TOWER] = mixing.T @ kinematics.modes.damping @ mixing
     for k, spring in ((YAW, structure.yaw_bearing), (DRIVETRAIN, structure.drivetrain)):

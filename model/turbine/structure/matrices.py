@@ -86,7 +86,7 @@ def mass_matrix(pose: Pose, velocities: NDArray) -> NDArray:
 
 def _mass_of(pose: Pose, count: int) -> NDArray:
     """Return the mass matrix (rows, count) for the first `count` virtual displacements."""
-    return mass_matrix(pose, np.eye(count, len(pose.kinematics.rows)))
+    return mass_matrix(pose, np.eye(count, len(pose.kinematics.load_names)))
 
 
 def _without_generator(structure: TurbineStructure) -> TurbineStructure:

@@ -11,7 +11,7 @@ from functools import cache
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from fowtio.atomic import copy_path, inside, safe_name, work_folder, write_file
+from fowtio.atomic import copy_path, path_inside, safe_name, work_folder, write_file
 from fowtio.errors import ModelError
 from fowtio.formats.openfast.edit import set_channels
 from fowtio.openfast.deck_values import text_values
@@ -171,11 +171,11 @@ def _coefficient_checksum() -> str:
 def write_deck(variant: Variant, out: Path) -> Path:
     """Write a deck into its own folder below `out`, and return its main file."""
     for file in _coefficient_files():
-        if not (shared := inside(out, "hydro", f"oc4{file.suffix}")).exists():
+        if not (shared := path_inside(out, "hydro", f"oc4{file.suffix}")).exists():
             copy_path(file, shared)
     folder = work_folder(out, safe_name(re.sub(r"\W+", "_", variant.name)))
     for name, text in deck_texts(variant).items():
-        write_file(inside(folder, name), text)
+        write_file(path_inside(folder, name), text)
     return folder / MAIN
 
 

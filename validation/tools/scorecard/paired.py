@@ -20,7 +20,7 @@ import fowtio
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import ModelOptions
 from fowtio.analysis.wind import turbulent_wind
-from fowtio.atomic import copy_path, inside, work_folder, write_file
+from fowtio.atomic import copy_path, path_inside, work_folder, write_file
 from fowtio.errors import ModelError
 from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.openfast.edit import set_matrix, set_values
@@ -69,7 +69,7 @@ def paired_cases(
     copy = work_folder(folder, "decks")
     for path in FOLDER.parent.rglob("*"):
         if path.is_file() and path.suffix not in (".nc", ".outb", ".lin", ".pyc"):
-            copy_path(path, inside(copy, path.relative_to(FOLDER.parent)))
+            copy_path(path, path_inside(copy, path.relative_to(FOLDER.parent)))
     copy /= FOLDER.name
     for turbine, seconds in _INFLOW_TIMES.items():
         path = copy / "turbines" / f"{turbine}_AeroDyn.dat"

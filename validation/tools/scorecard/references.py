@@ -11,7 +11,7 @@ import pandas as pd
 import xarray as xr
 
 from fowtio.analysis.load_case import LoadCase
-from fowtio.atomic import inside, safe_name
+from fowtio.atomic import path_inside, safe_name
 from fowtio.errors import ModelError
 from fowtio.formats.series.channels import file_channels, find_channel
 from fowtio.formats.series.read import read_timeseries
@@ -48,7 +48,7 @@ _PRESCRIBED_AT_STANDSTILL = ("BldPitch1", "GenPwr")
 
 def reference_path(study: Study, case: LoadCase) -> Path:
     """Return the file of the stored statistics of a load case, beside its study file."""
-    return inside(study.path.parent, f"{safe_name(case.name)}.nc")
+    return path_inside(study.path.parent, f"{safe_name(case.name)}.nc")
 
 
 def read_reference(study: Study, case: LoadCase) -> xr.Dataset:

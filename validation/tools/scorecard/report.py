@@ -7,7 +7,7 @@ import textwrap
 from collections.abc import Sequence
 from pathlib import Path
 
-from fowtio.atomic import copy_path, inside, write_file
+from fowtio.atomic import copy_path, path_inside, write_file
 from fowtio.errors import ModelError
 from fowtio.report.document import Block, Bullets, Cover, Document, Figures, Section
 from fowtio.report.table import Table
@@ -66,8 +66,8 @@ def publish(root: Path, report: Path, cases: Sequence[CaseScore]) -> None:
     pages = generated_pages(root)
     pages["docs/validation/scorecard_conditions.csv"] = table_csv(tables.conditions(cases))
     for name, text in pages.items():
-        write_file(inside(root, name), text)
-    copy_path(report / "figures/scorecard.png", inside(root, "docs/figures/scorecard.png"))
+        write_file(path_inside(root, name), text)
+    copy_path(report / "figures/scorecard.png", path_inside(root, "docs/figures/scorecard.png"))
 
 
 def generated_pages(root: Path) -> dict[str, str]:

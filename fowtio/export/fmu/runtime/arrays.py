@@ -27,7 +27,7 @@ from model.state_space.line_drag import LineDrag
 from model.state_space.ports import DEVIATIONS, DRAG_VELOCITIES, SENSED_ROWS, WAVE_FORCES
 from model.state_space.state_space import ModalForm
 from model.state_space.tension_table import OFFSETS, TensionTable
-from model.state_space.wave_flow import flow_rows
+from model.state_space.wave_flow import flow_output_names
 
 # The order of these names is that of the enumerations in model.h.
 KINDS = ("time", "input", "parameter", "integer", "constant", "output", "state", "derivative")
@@ -53,7 +53,7 @@ def model_arrays(d: Description) -> dict:
 
     Columns are the inputs of the state spaces and rows their outputs; the index -1 means absent.
     """
-    inside = d.inside
+    tables = d.tables
     has_range = d.reach is not None
     out = {
         "wind_speed": d.wind_speed,
@@ -63,11 +63,11 @@ def model_arrays(d: Description) -> dict:
         "extra": _positions(d.extra_states, EXTRA_STATES),
         "linear": d.linear,
         # This is the longest substep [s], followed by the period of the internal sea and wind.
-        "part": d.part,
+        "part": d.substep,
         "period": REPEAT_PERIOD,
         # With these, the FMU reports when it leaves the range in which the model is valid.
         "range.column": _positions(d.columns, ["in_range"]),
-        "range.any_sea": inside.any_sea,
+        "range.any_sea": tables.any_sea,
         "range.reach": [] if d.reach is None else np.minimum(d.reach, UNBOUNDED),
         "range.deviation": [d.rows.index(name) for name in DEVIATIONS if has_range],
     }
@@ -75,16 +75,16 @@ def model_arrays(d: Description) -> dict:
         out |= grouped(f"point{k}", _modal(point))
     out |= _variables(d) | _wind(d)
     for group, table, arrays_of in (
-        ("sea", inside.sea, _sea),
-        ("sea_noise", inside.sea_noise, _noise),
-        ("drag", inside.drag, _drag),
-        ("morison", inside.morison, _morison),
-        ("tension", inside.tension, _tension),
-        ("line_drag", inside.line_drag, _line_drag),
-        ("periodic", inside.periodic, _periodic),
+        ("sea", tables.sea, _sea),
+        ("sea_noise", tables.sea_noise, _noise),
+        ("drag", tables.drag, _drag),
+        ("morison", tables.morison, _morison),
+        ("tension", tables.tension, _tension),
+        ("line_drag", tables.line_drag, _line_drag),
+        ("periodic", tables.periodic, _periodic),
     ):
         out |= {} if table is None else grouped(group, arrays_of(d, table))  # type: ignore[arg-type]
-    return out if inside.rotor is None else out | rotor_arrays(inside.rotor, d.columns, d.rows)
+    return out if tables.rotor is None else out | rotor_arrays(tables.rotor, d.columns, d.rows)
 
 
 def _positions(names: Sequence[str], wanted: Iterable[str]) -> list[int]:
@@ -142,10 +142,10 @@ def _wind(d: Description) -> dict:
     follows the wind with the time constant "wind.memory" [s].
     """
     out: dict = {"wind.column": _positions(d.columns, ["wind"]), "wind.memory": WIND_MEMORY}
-    if d.inside.wind_filter is not None:
-        out["wind.filter"] = d.inside.wind_filter.T
+    if d.tables.wind_filter is not None:
+        out["wind.filter"] = d.tables.wind_filter.T
         out["wind.measured"] = d.input_column.index(d.columns.index(MEASURED_WIND))
-    for k, table in enumerate(d.inside.turbulence.points if d.inside.turbulence else ()):
+    for k, table in enumerate(d.tables.turbulence.points if d.tables.turbulence else ()):
         out |= grouped(f"turbulence{k}", _noise(d, table))
     return out
 
@@ -190,7 +190,7 @@ def _noise(d: Description, table: NoiseTable) -> dict:
 def _drag(d: Description, drag: HullDrag) -> dict:
     return vars(drag) | {
         "column": indices(d.columns, WAVE_FORCES),
-        "flow_row": _positions(d.rows, flow_rows(drag)[:1]),
+        "flow_row": _positions(d.rows, flow_output_names(drag)[:1]),
     }
 
 
@@ -226,7 +226,7 @@ def _tension(d: Description, table: TensionTable) -> dict:
 
 def _line_drag(d: Description, points: Sequence[LineDrag]) -> dict:
     return {
-        "row": indices(d.rows, (*points[0].outputs, *points[0].rows)),
+        "row": indices(d.rows, (*points[0].outputs, *points[0].filtered_names)),
         "growth": np.transpose([point.growth for point in points]),
         "inverse_amplitude": np.transpose([1 / point.amplitude for point in points]),
     }

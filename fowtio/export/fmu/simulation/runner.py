@@ -86,7 +86,7 @@ class Runner:
         return NativeLibrary(file, "inside the FMU that you named")
 
     @cached_property
-    def about(self) -> dict:
+    def metadata(self) -> dict:
         """What fowtio wrote into the FMU beside its description; empty for other FMUs."""
         path = Path(self.folder) / "resources" / "fowtio.json"
         return json.loads(path.read_text(encoding="utf-8")) if path.is_file() else {}
@@ -94,7 +94,7 @@ class Runner:
     @property
     def notes(self) -> dict:
         """Notes on the model behind an FMU of fowtio."""
-        return self.about.get("notes", {})
+        return self.metadata.get("notes", {})
 
     def largest(self, name: str) -> float:
         """Return the upper limit of a variable."""

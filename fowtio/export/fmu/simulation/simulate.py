@@ -114,7 +114,7 @@ def run_fmu(
         parameters = drive.start | dict(start or {})
         values = runner.run(steps, step, drive.inputs, names, parameters, controller=control)
         units = tuple(runner.variables[n].unit or "1" for n in names)
-        channels = runner.about.get("openfast_channels", {})
+        channels = runner.metadata.get("openfast_channels", {})
     return Simulation(
         path=Path(path),
         time=np.arange(steps + 1) * step,

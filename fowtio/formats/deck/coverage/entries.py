@@ -185,7 +185,7 @@ class _Deck:
         for item in (item for item in file.items if key(item.name) in links):
             if (rule := next(file.rules(item))) and rule.opens:
                 with suppress(FormatError):
-                    for linked in file.linked(item):
+                    for linked in file.named_files(item):
                         self.open(rule.opens, linked)
 
 
@@ -208,7 +208,7 @@ class _File:
             out.setdefault(key(item.name), []).append(_value(item.values))
         return out
 
-    def linked(self, item: Item) -> list[Path]:
+    def named_files(self, item: Item) -> list[Path]:
         """Return the existing files that an input names."""
         if key(item.name) == "afnames":
             return read_input(self.path).files("AFNames", "NumAFfiles")
@@ -338,7 +338,7 @@ def _of_blades(file: _File, item: Item, read: Callable[[Path], Any]) -> set[Any]
     """Return the distinct values in the files of a blade and of blade 1; none if they share one."""
     names = key(item.name), key(item.name)[:-1] + "1"
     blades = (other for other in file.items if key(other.name) in names)
-    paths = {path for blade in blades for path in file.linked(blade)}
+    paths = {path for blade in blades for path in file.named_files(blade)}
     return set(map(read, paths)) if len(paths) > 1 else set()
 
 
@@ -364,8 +364,10 @@ def _attachment(file: _File, item: Item) -> str | None:
 
 SPECIAL_NAMES: Mapping[str, Callable[[_File, Item], object]] = {
     "x": lambda file, item: _value(item.values),
-    "exists": lambda file, item: bool(file.linked(item)),
-    "aerodyn14": lambda file, item: any(is_aerodyn14(read_input(p)) for p in file.linked(item)),
+    "exists": lambda file, item: bool(file.named_files(item)),
+    "aerodyn14": lambda file, item: any(
+        is_aerodyn14(read_input(p)) for p in file.named_files(item)
+    ),
     "differs": lambda file, item: len(_of_blades(file, item, read_bytes)) > 1,
     "other_stiffness": lambda file, item: len(_of_blades(file, item, _elastic_values)) > 1,
     "imbalance": lambda file, item: np.ptp(np.log([*_of_blades(file, item, _static_moment)])),

@@ -334,7 +334,7 @@ def _blade(
     if not mode_data:
         return None
 
-    # A mode without data borrows those of another; `known` tells which modes are real.
+    # A mode without data borrows those of another; `modes_with_data` tells which modes are real.
     stand_in = next(iter(mode_data.values()))
     stiffness, modes, ratios, tuners = zip(
         *(mode_data.get(mode, stand_in) for mode in BLADE_MODES), strict=True
@@ -349,7 +349,7 @@ def _blade(
         modes=np.array(modes),
         damping_ratio=np.array(ratios),
         stiffness_tuner=np.array(tuners),
-        known=tuple(mode_data),
+        modes_with_data=tuple(mode_data),
     )
 
 

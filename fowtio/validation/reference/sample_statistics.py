@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass
+from functools import partial
 
 import numpy as np
 
@@ -22,6 +23,8 @@ class SampleStatistics:
         DEL at 1 Hz.
     maximum, minimum : (c,) array
         Extremes of a record, averaged over the records.
+    duration : float
+        Total length of the records [s].
     """
 
     mean: np.ndarray
@@ -29,6 +32,7 @@ class SampleStatistics:
     equivalent_range: np.ndarray
     maximum: np.ndarray
     minimum: np.ndarray
+    duration: float
 
 
 def sample_statistics(series: np.ndarray, step: float, names: Sequence[str]) -> SampleStatistics:
@@ -40,20 +44,26 @@ def sample_statistics(series: np.ndarray, step: float, names: Sequence[str]) -> 
         equivalent_range=rainflow_del([series - mean], step, wohler_exponents(names)),
         maximum=series.max(axis=0),
         minimum=series.min(axis=0),
+        duration=step * len(series),
     )
 
 
-def of_all(by_record: Sequence[SampleStatistics], names: Sequence[str]) -> SampleStatistics:
-    """Return the statistics of several records of one length together."""
+def pooled_statistics(
+    by_record: Sequence[SampleStatistics], names: Sequence[str]
+) -> SampleStatistics:
+    """Return the statistics of several records together, each weighted by its duration.
+
+    Variances and damage rates are averaged, rather than standard deviations and DELs.
+    """
+    durations = [record.duration for record in by_record]
+    average = partial(np.average, axis=0, weights=durations)
     exponent = wohler_exponents(names)
-    mean, std, equivalent, maximum, minimum = (
-        np.array([getattr(one, name) for one in by_record])
-        for name in ("mean", "std", "equivalent_range", "maximum", "minimum")
-    )
+    damage_rate = average([record.equivalent_range**exponent for record in by_record])
     return SampleStatistics(
-        mean=mean.mean(axis=0),
-        std=np.sqrt((std**2).mean(axis=0)),
-        equivalent_range=(equivalent**exponent).mean(axis=0) ** (1 / exponent),
-        maximum=maximum.mean(axis=0),
-        minimum=minimum.mean(axis=0),
+        mean=average([record.mean for record in by_record]),
+        std=np.sqrt(average([record.std**2 for record in by_record])),
+        equivalent_range=damage_rate ** (1 / exponent),
+        maximum=average([record.maximum for record in by_record]),
+        minimum=average([record.minimum for record in by_record]),
+        duration=sum(durations),
     )

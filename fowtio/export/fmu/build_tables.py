@@ -18,7 +18,7 @@ from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.wind import turbulence_intensity, wind_grid
 from fowtio.errors import ModelError
-from fowtio.export.fmu.description import LARGEST_PART, SEAS
+from fowtio.export.fmu.description import MAX_SUBSTEP, SEAS
 from fowtio.export.fmu.omissions import jonswap_sea
 from fowtio.export.fmu.tables import (
     DRIFT_TOP,
@@ -72,7 +72,8 @@ SEA_STEP = (
     0.025  # rad/s; the phase of the force on a column 50 m aside turns by 0.25 rad at 1 rad/s
 )
 HEADING_STEP = np.radians(10.01)  # largest interval between the headings of the sea table
-ELASTIC_PART = 0.025  # s; forces that are straight within it lose 2 % at 3 Hz, a second tower mode
+# Forces that are linear within this substep lose 2 % at 3 Hz, which is a second tower mode.
+ELASTIC_SUBSTEP = 0.025  # s
 SERIES_STEP = 0.05  # s between the samples of the series that the FMU synthesises
 NOISE_TOP = 8.0  # Hz, below the Nyquist frequency of the series that the FMU synthesises
 WIND_BANDS = 200  # in geometric progression: they are 5 % wide
@@ -84,30 +85,30 @@ _FRACTIONS = (1.0, 0.5, 0.25, 0.05)  # of the following extent, tried in turn
 _BEYOND_REACH, _WIDEST = 1.5, 60.0  # extent of the table of tensions over the linear range; m
 
 
-def longest_part(point: OperatingPoint) -> float:
-    """Return the longest part [s] of a step. An elastic rotor in wind needs the shorter one."""
-    return ELASTIC_PART if point.system.linear_turbine.loads_blades else LARGEST_PART
+def longest_substep(point: OperatingPoint) -> float:
+    """Return the longest substep [s]. An elastic rotor in wind needs the shorter one."""
+    return ELASTIC_SUBSTEP if point.system.linear_turbine.loads_blades else MAX_SUBSTEP
 
 
 def hold_gain(omega: np.ndarray, point: OperatingPoint) -> np.ndarray:
-    """Return the gain (n,) with which the states receive loads that are straight in a part."""
-    return np.sinc(omega * longest_part(point) / (2 * np.pi)) ** 2
+    """Return the gain (n,) with which the states receive loads that are linear in a substep."""
+    return np.sinc(omega * longest_substep(point) / (2 * np.pi)) ** 2
 
 
 def series_gain(omega: np.ndarray, point: OperatingPoint) -> np.ndarray:
     """Return the mean gain (n,) of a cubic that gives a series at the ends of the parts."""
     half = omega * SERIES_STEP / 2
     midpoint = (9 * np.cos(half) - np.cos(3 * half)) / 8
-    return (1 + midpoint) / 2 if longest_part(point) < SERIES_STEP else np.ones(len(omega))
+    return (1 + midpoint) / 2 if longest_substep(point) < SERIES_STEP else np.ones(len(omega))
 
 
 def emphasis(omega: np.ndarray, point: OperatingPoint) -> np.ndarray:
     """Return the factors (n,) on the turbulence that make up for both gains of an elastic rotor."""
-    resolved = (longest_part(point) < SERIES_STEP) & (omega <= 2 * np.pi * NOISE_TOP)
+    resolved = (longest_substep(point) < SERIES_STEP) & (omega <= 2 * np.pi * NOISE_TOP)
     return 1 / np.where(resolved, hold_gain(omega, point) * series_gain(omega, point), 1.0)
 
 
-def inside_of(
+def build_tables(
     solved: Sequence[SolvedCase],
     reductions: Sequence[Reduction],
     case_index: int,
@@ -158,17 +159,19 @@ def _has_forces_of_its_sea(result: LoadCaseResult) -> bool:
     return bool(system.drag.cutoff.any() or system.hull or model.forces or model.sum_forces)
 
 
-def load_columns(inside: FmuTables, equations: LinearEquations) -> dict[str, str]:
+def load_columns(tables: FmuTables, equations: LinearEquations) -> dict[str, str]:
     """Return names and units of the loads that must be inputs of the FMU's state space.
 
     These are the platform forces, and the loads of its internal sea, turbulence and nP harmonics.
     """
-    tables = (
-        inside.sea,
-        inside.periodic,
-        *(inside.turbulence.points[:1] if inside.turbulence else ()),  # all have equal columns
+    load_tables = (
+        tables.sea,
+        tables.periodic,
+        *(tables.turbulence.points[:1] if tables.turbulence else ()),  # all have equal columns
     )
-    table_columns = {column for table in tables if table is not None for column in table.columns}
+    table_columns = {
+        column for table in load_tables if table is not None for column in table.columns
+    }
     table_loads = {name: unit for name, unit in equations.loads.items() if name in table_columns}
     return force_signals(PLATFORM_DOFS) | table_loads
 
@@ -194,7 +197,7 @@ def with_sea_headings(solved: SolvedCase, headings: Sequence[float], *, sea: boo
     )
     waves = solved_case(result, solved.equations.outputs, response).waves
     joined = solved.waves.joined(waves, range(len(old_headings), len(waves.heading)))
-    return replace(solved, waves=joined, widened=response)
+    return replace(solved, waves=joined, response_with_more_headings=response)
 
 
 def _first_order(spectra: Excitation) -> Excitation:
@@ -276,9 +279,11 @@ def hull_exciting_drag(solved: SolvedCase) -> np.ndarray:
     """Return the part (m, n, 6) of the wave loads that is the linearised drag of `drag_of`."""
     drag = platform_drag(solved.result.point.system)
     in_load_case = exciting_drag(drag, solved.result.response)
-    if solved.widened is None:
+    if solved.response_with_more_headings is None:
         return in_load_case
-    return np.vstack([in_load_case, exciting_drag(drag, solved.widened)[len(in_load_case) :]])
+    return np.vstack(
+        [in_load_case, exciting_drag(drag, solved.response_with_more_headings)[len(in_load_case) :]]
+    )
 
 
 def _morison_table(solved: SolvedCase, sea: SeaTable, drag: HullDrag) -> MorisonTable | None:
@@ -517,7 +522,7 @@ def _periodic_table(solved: Sequence[SolvedCase]) -> PeriodicTable | None:
         turbine_loads = loads_by_order.T  # (dofs + channels, orders)
         forces = reindex(turbine_loads[: len(turbine.dofs)], turbine.dofs, equations.dofs, 0)
         loads = np.vstack([forces, equations.outputs.of_turbine(turbine_loads)]).T
-        if "rotor_speed" not in equations.moving and "rotor_speed" in equations.dofs:
+        if "rotor_speed" not in equations.mechanical_dofs and "rotor_speed" in equations.dofs:
             # The rotor speed has no equation of motion here, so its entry in `loads` is the speed
             # ripple itself. The acceleration of this ripple causes inertial loads.
             k = equations.dofs.index("rotor_speed")
@@ -550,8 +555,8 @@ def _rotor(
     """
     if (controlled := points[case_index].controlled) is None:
         return None
-    # The thrust and torque coefficients allow for the σ of the wind `within` the rotor disk.
-    performance = controlled.performance(controlled.within)
+    # The thrust and torque coefficients allow for the σ of the wind within the rotor disk.
+    performance = controlled.performance(controlled.disk_wind_std)
     stopping = None
     if model.aerodynamics is not None:
         # Blade elements extend these coefficients to feather and standstill, for a shutdown.
@@ -562,7 +567,7 @@ def _rotor(
         [point.wind_speed for point in points],
         performance,
         controller=controller,
-        step=longest_part(points[case_index]),
+        step=longest_substep(points[case_index]),
         stopping=stopping,
     )
 
