@@ -47,6 +47,8 @@ __all__ = ["__version__", *sorted(_PUBLIC)]
 
 def __getattr__(name: str) -> object:
     """Import a public name when it is first used, so that `import fowtio` stays fast."""
+    if name in ("events", "forces"):
+        return importlib.import_module(f"fowtio.{name}")
     if name not in _PUBLIC:
         raise AttributeError(f"module 'fowtio' has no attribute {name!r}")
     value = getattr(importlib.import_module(_PUBLIC[name]), name)

@@ -90,7 +90,7 @@ def modes(
     case: CASE,
     wind_speeds: WIND_SPEEDS = None,
     tower: Annotated[
-        bool, typer.Option("--tower", help="modes of the tower; CASE may be an ElastoDyn file")
+        bool, typer.Option("--tower", help="modes of the tower; STUDY may be an ElastoDyn file")
     ] = False,
     out: OUT = None,
     images: IMAGES = False,

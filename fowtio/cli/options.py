@@ -77,7 +77,9 @@ DECK_LIBRARIES = Annotated[
     typer.Option("--allow-deck-libraries", help="load native libraries that the input files name"),
 ]
 DETAILS = Annotated[bool, typer.Option("--details", help="also print the notes and further tables")]
-QUIET = Annotated[bool, typer.Option("--quiet", help="print no progress and no summary")]
+QUIET = Annotated[
+    bool, typer.Option("--quiet", help="print no progress, nor a summary of written files")
+]
 VERBOSE = Annotated[
     bool, typer.Option("--verbose", help="trace iterations; print tracebacks of internal errors")
 ]

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
@@ -26,6 +26,7 @@ from fowtio.formats.series.netcdf import write_series_netcdf
 from fowtio.formats.series.read import SERIES_FORMATS, read_timeseries
 from fowtio.formats.series.table import write_series_csv
 from fowtio.formats.timeseries import series_problems
+from model.mooring.network import MooringSystem
 
 _WATER = {"density": (1025.0, "kg/m3"), "gravity": (9.80665, "m/s2"), "depth": (np.inf, "m")}
 _Written = tuple[list[Path], list[str]]
@@ -164,11 +165,11 @@ def _convert_hydro(source: Path, target: Path, to: str, options: dict[str, Any])
         notes.append("length scale (ULEN) taken as 1 m, because the file does not give it")
     if hydro.contents.may_include:
         notes.append(f"hydrostatics: {hydro.contents.stiffness}")
-    notes += [f"the run's additional {name} is not written" for name in hydro.contents.additional]
     if to == "capytaine":
         return [write_capytaine(hydro, target)], notes
 
     # The target is a set of WAMIT files.
+    notes += [f"the run's additional {name} is not written" for name in hydro.contents.additional]
     length, stem = length or 1.0, wamit_stem(target)
     notes.append(
         f"non-dimensional by density {hydro.density:g} kg/m3, gravity {hydro.gravity:g} m/s2 "
@@ -188,6 +189,12 @@ def _convert_hydro(source: Path, target: Path, to: str, options: dict[str, Any])
             f"WAMIT files do not hold the displaced volume, {hydro.volume:.8g} m3 "
             "(HydroDyn's PtfmVol0)"
         )
+    if hydro.centre_of_buoyancy is not None and hydro.centre_of_buoyancy[:2].round(3).any():
+        x, y, _ = hydro.centre_of_buoyancy
+        notes.append(
+            f"WAMIT files do not state the centre of buoyancy, x = {x:.3f} m and y = {y:.3f} m "
+            "(HydroDyn's PtfmCOBxt and PtfmCOByt)"
+        )
     return write_wamit(hydro, stem, length=length), notes
 
 
@@ -206,7 +213,11 @@ def _convert_mooring(source: Path, target: Path, to: str, options: dict[str, Any
         notes = [_assumption(name, water[name]) for name in water if name not in options]
     else:
         system = moordyn_mooring(read_moordyn(source), depth=options.get("depth"), **water)
-        notes = ["drag, added mass and damping of the lines are left out"] if to == "map" else []
+        notes = list(_lost_line_dynamics(system, to))
+        for name, value in options.items():
+            if not np.isclose(stated := getattr(system, name), value):
+                _, unit = _WATER[name]
+                notes.append(f"--{name} is not used, because the file states {stated:g} {unit}")
     notes += map(str, omissions(file_coverage(source, recognise(source))))
 
     if to == "map":
@@ -226,6 +237,17 @@ def _convert_mooring(source: Path, target: Path, to: str, options: dict[str, Any
         system = replace(system, seabed_friction=np.zeros_like(system.seabed_friction))
         notes.append("MoorDyn 1 has no seabed friction: it is left out")
     return [write_moordyn(system, target, version=1 if to == "moordyn1" else 2)], notes
+
+
+def _lost_line_dynamics(system: MooringSystem, to: str) -> Iterator[str]:
+    """Yield a note for each dynamic property of a MoorDyn file that is not written to `to`."""
+    assert system.dynamics is not None
+    if to == "map":
+        yield "drag, added mass and damping of the lines are left out"
+        if system.dynamics.viscoelastic.any():
+            yield "the dynamic stiffness of the ropes is left out; they keep their static stiffness"
+    elif system.dynamics.in_waves:
+        yield "WaterKin is left out, so the lines are in still water; add it to the options again"
 
 
 def _convert_series(source: Path, target: Path, to: str, options: dict[str, Any]) -> _Written:

@@ -358,7 +358,28 @@ def _row_sea(row: dict[str, Any], band: tuple[float, float]) -> SeaState:
     if spectrum == "white_noise":
         sea["band"] = band
     sea["spreading_range"] = row["spreading_range"]
-    return SeaState(heading=row["heading"], spreading=row["spreading"], **sea)
+    state = SeaState(heading=row["heading"], spreading=row["spreading"], **sea)
+    if isinstance(spectrum, dict):
+        _check_against_table(row, **spectrum)
+    return state
+
+
+def _check_against_table(row: dict[str, Any], omega: np.ndarray, spectrum: np.ndarray) -> None:
+    """Raise ValueError if Hs or Tp of a row contradict its tabulated spectrum, which is not scaled.
+
+    The tolerances admit the nominal values of a measured sea, whose peak scatters most.
+    """
+    height = 4 * np.sqrt(np.trapezoid(spectrum, omega))
+    period = 2 * np.pi / max(omega[spectrum.argmax()], 1e-9)
+    for name, unit, stated, actual, tolerance in (
+        ("Hs", "m", row["significant_height"], height, 0.05),
+        ("Tp", "s", row["peak_period"], period, 0.15),
+    ):
+        if stated is not None and abs(stated - actual) > tolerance * actual:
+            raise ValueError(
+                f"{name} is {stated:g} {unit}, but the spectrum file has {actual:.3g} {unit} and is"
+                f" used as it is; write - for {name}, or change the file"
+            )
 
 
 def _row_current(row: dict[str, Any]) -> Current | None:

@@ -298,4 +298,5 @@ def _giving_spectrum(reference: Reference, cases: tuple[dict, ...]) -> Reference
             f" Assign {WAVE} in table CHANNELS to one of {', '.join(records[0].names_in_file[:20])}"
         )
     rows[0]["spectrum"] = dict(zip(("omega", "spectrum"), wave_spectrum(waves, step), strict=True))
+    rows[0].update(significant_height=None, peak_period=None)  # the record replaces nominal values
     return replace(reference, gives_spectrum=True)

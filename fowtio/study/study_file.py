@@ -319,6 +319,8 @@ class Study:
         The dimensions of the turbine that the study gives, by the keys of `GEOMETRY`.
     hydro_stiffness, hydro_additional : str, tuple of str, optional
         What the hydrostatic stiffness includes, and which additional matrices of its run apply.
+    centre_of_buoyancy : (float, float), optional
+        Horizontal position from the origin [m], for a coefficient file that lacks it.
     hydro_options : dict
         Keyword arguments of `read_hydro` for the coefficient file.
     linearisations : tuple of LinearisationEntry
@@ -366,6 +368,7 @@ class Study:
     parts: Parts = field(default_factory=Parts)
     geometry: Mapping[str, Any] = field(default_factory=dict)
     hydro_options: dict[str, Any] = field(default_factory=dict)
+    centre_of_buoyancy: tuple[float, ...] | None = None
     hydro_stiffness: str | None = None
     hydro_additional: tuple[str, ...] | None = None
     linearisations: tuple[LinearisationEntry, ...] = ()
@@ -501,6 +504,13 @@ _HYDRO = tuple(
 )
 _HYDRO_TERMS = (
     Value(
+        "HydroCOB",
+        "centre_of_buoyancy",
+        numbers("m"),
+        "x and y of the centre of buoyancy, if no file states it; DEFAULT: from the stiffness",
+        None,
+    ),
+    Value(
         "HydroStiffness",
         "hydro_stiffness",
         choice(("buoyancy", "with_platform", "with_floater")),
@@ -598,6 +608,9 @@ def load(path: str | Path) -> Study:
     elif rotor.path and contents["turbine"] is not None:
         text = "TurbineFile and RotorTable both give the turbine in wind; name one of them"
         contents.problem("path", text)
+    if (centre := contents["centre_of_buoyancy"]) is not None and len(centre) != 2:
+        text = f'HydroCOB has {len(centre)} values; expected two, as "x y"'
+        contents.problem("centre_of_buoyancy", text)
     if contents["aerodyn"] and contents["deck"]:
         text = "Deck and AeroFile both give the blades; name the file in the deck instead"
         contents.problem("aerodyn", text)
@@ -617,6 +630,7 @@ def load(path: str | Path) -> Study:
         parts=contents.make(Parts, members=members, coefficients=coefficients),
         geometry=geometry,
         hydro_options=hydro_options,
+        centre_of_buoyancy=contents["centre_of_buoyancy"],
         hydro_stiffness=contents["hydro_stiffness"],
         hydro_additional=tuple(additional.lower().replace(",", " ").split()) or None,
         linearisations=linearisations,

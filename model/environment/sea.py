@@ -50,7 +50,8 @@ class SeaState:
     Attributes
     ----------
     kind : str
-        Kind of spectrum, one of KINDS.
+        Kind of spectrum: "jonswap", "pierson_moskowitz", "white_noise", "torsethaugen",
+        "ochi_hubble", "table" or "still".
     significant_height : float, optional
         Hs = 4 sqrt(m0) [m], for all kinds but table and still. White noise takes this or `level`.
     peak_period : float, optional

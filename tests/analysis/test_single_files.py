@@ -439,3 +439,47 @@ def test_tower_and_blade_files_are_found_beside_an_edfile_but_not_in_a_deck(stud
     assert {"elastodyn_blade", "elastodyn_tower"} <= {e.module for e in model.source.inputs}
     with pytest.raises(FormatError, match="an existing file for TwrFile"):
         fowtio.read_deck(folder / "oc4.fst")
+
+
+PARKED = FLOATER | {"EDFile": OC4 / "input/ElastoDyn.dat"}
+
+
+def centre_alerts(model):
+    notes = model.source.notes
+    return [note.severity for note in notes if getattr(note, "code", "") == "centre_of_buoyancy"]
+
+
+@pytest.mark.parametrize("stated", [False, True])
+@pytest.mark.parametrize(("x", "y"), [(0.3, 0.0), (25.0, -14.0)])
+def test_a_ballasted_hull_beside_its_tower_floats_upright(study, x, y, stated):
+    """Weight and buoyancy are equal and in one line, so the floater has no heel."""
+    centred = fowtio.build(study(PARKED))
+    mass = centred.rigid_mass
+    turbine_moment = np.array([mass[1, 5], mass[2, 3]])
+    ballast_x, ballast_y = (mass[2, 2] * np.array([x, y]) - turbine_moment) / FLOATER["PtfmMass"]
+    values = PARKED | {
+        "HydroRefPoint": f"{x} {y} 0",
+        "HydroVolume": mass[2, 2] / 1025,
+        "PtfmCM": f"{ballast_x} {ballast_y} -13.46",
+        "AddCLin": "7e4 7e4 0 0 0 1e8",
+        "DOFs": 6,
+    }
+    del values["MooringFile"]
+    model = fowtio.build(study(values | ({"HydroCOB": f"{x} {y}"} if stated else {})))
+    assert model.hydro.centre_of_buoyancy[:2] == pytest.approx([x, y], abs=1e-6)
+    assert centre_alerts(model) == ([] if stated else ["info"])
+    (point,) = as_operating_points(model).points
+    assert np.degrees(point.mean.offset[3:5]) == pytest.approx([0, 0], abs=1e-3)  # the iteration
+
+
+def test_a_doubtful_or_repeated_centre_of_buoyancy_is_reported(study):
+    assert centre_alerts(fowtio.build(study(PARKED))) == []
+    assert centre_alerts(fowtio.build(study(PARKED | {"PtfmCM": "0.3 0 -13.46"}))) == ["warning"]
+    with pytest.raises(CaseError, match="remove HydroCOB"):
+        fowtio.build(study(DECK | {"HydroCOB": "1 0"}))
+    with pytest.raises(CaseError, match="HydroCOB has 3 values"):
+        fowtio.build(study(PARKED | {"HydroCOB": "1 0 -13"}))
+
+
+def test_the_rotor_stands_as_in_elastodyn_with_and_without_a_deck(study):
+    assert fowtio.build(study(PARKED)).standstill == fowtio.build(study(DECK)).standstill

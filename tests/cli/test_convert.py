@@ -188,6 +188,16 @@ def test_map_to_moordyn_and_back(converted, refused, oc4_folder, tmp_path):
     np.testing.assert_array_equal(old.position, want.position)
 
 
+def test_what_a_moordyn_file_loses_is_said(converted, oc4_folder, tmp_path):
+    source = tmp_path / "md.dat"
+    converted(oc4_folder / "input" / "MAP.dat", source, "--depth", 200)
+    text = source.read_text().replace("3.0e6  kBot", "SEASTATE WaterKin\n3.0e6  kBot")
+    source.write_text(text)
+    notes = converted(source, tmp_path / "new.dat", "--to", "moordyn", "--depth", 250)["notes"]
+    assert "--depth is not used, because the file states 200 m" in notes
+    assert any(note.startswith("WaterKin is left out") for note in notes)
+
+
 # --- time series, metocean records, results -------------------------------------------------------
 
 

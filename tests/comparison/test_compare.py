@@ -149,3 +149,33 @@ def test_a_folder_of_records_is_validated(cli, oc4_folder, tmp_path):
         "compare", oc4_folder / "input/oc4.fst", tmp_path, "--json", "-o", tmp_path / "out"
     )
     assert json.loads(result.out)["decays"]["PtfmHeave"]["verdict"] == "pass"
+
+
+def test_natural_periods_are_those_of_the_compared_case(oc4, oc4_loads, tmp_path):
+    result = oc4_loads["operating"]
+    path = tmp_path / "a.nc"
+    write_netcdf(path, study_dataset(oc4, [oc4_loads["storm"], result], ()))
+    comparison = fowtio.compare({"a": path, "b": path}, case="operating")
+    modes = result.point.modes
+    expected = 2 * np.pi / modes.frequency[modes.names.index("surge")]
+    assert [s.periods["surge"] for s in comparison.sources] == pytest.approx([expected] * 2)
+
+
+@pytest.mark.parametrize(("turn", "differs"), [(60.0, True), (360.0, False)])
+def test_different_wave_headings_are_reported(oc4, oc4_loads, folder, tmp_path, turn, differs):
+    data = study_dataset(oc4, [oc4_loads["storm"]], ())
+    write_netcdf(tmp_path / "a.nc", data.assign(sea_heading=data.sea_heading + np.radians(turn)))
+    alerts = fowtio.compare([folder / "old.nc", tmp_path / "a.nc"]).alerts
+    assert any("wave headings" in alert.message for alert in alerts) == differs
+
+
+def test_a_record_is_compared_with_the_case_that_the_study_gives_it(oc4_folder, tmp_path):
+    record = oc4_folder / "reference/wn7_s1.outb"
+    study = tmp_path / "study.fowt"
+    study.write_text(
+        f'--- FOWTIO STUDY FILE ---\ntest\n"{oc4_folder}/input/oc4.fst" Deck\n'
+        "--- LOAD CASES ---\nName Spectrum Hs WaveDir\n"
+        "beam white_noise 1.77 90\nhead white_noise 1.77 0\n"
+        f'--- REFERENCES ---\nCase RefFiles Discard\nhead "{record}" 2000\n'
+    )
+    assert fowtio.compare([study, record]).cases[0].sides[0].case == "head"

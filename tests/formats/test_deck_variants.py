@@ -289,6 +289,20 @@ def test_restoring_of_ballast_is_counted_once(fst, version):
     assert added == pytest.approx(weight * 9 if version == 3 else 0.0, abs=1e-6 * weight)
 
 
+@pytest.mark.parametrize("share", [0.0, 1.0])
+def test_a_study_may_repeat_the_ballast_term_of_an_old_deck(fst, share):
+    """With or without that term, only the yaw spring is additional."""
+    filled(fst, [" 3   2 3 4   -13.0  DEFAULT"])
+    samples.to_version(fst, 2)
+    # three cylinders of 1 m around z = -13.5 m
+    moment = 3 * 1025 * np.pi / 4 * 11.88**2 * 9.80665 * 13.5
+    study = fst.with_name("study.fowt")
+    diagonal = f"0 0 0 {share * moment} {share * moment} 1e8"
+    study.write_text(f'--- FOWTIO STUDY FILE ---\ntest\n"{fst}" Deck\n"{diagonal}" AddCLin\n')
+    stiffness = fowtio.build(study).additional.stiffness
+    assert np.diag(stiffness) == pytest.approx([0, 0, 0, 0, 0, 1e8], abs=1e-6 * moment)
+
+
 def test_masses_of_structural_control(fst):
     before = read_deck(fst).elastodyn.structure
     damper = {"place": (5.0, 0.0, -10.0), "masses": (0.0, 0.0, 2e5)}

@@ -7,6 +7,7 @@ from hydro_samples import put, synthetic
 from hydro_writers import lis_text, qtf_text
 from test_wamit_second_order import polar
 
+import fowtio
 from fowtio.errors import FormatError
 from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.deck.qtf import deck_drift, deck_sum_forces, file_forces
@@ -126,3 +127,12 @@ def test_a_drift_file_has_the_conventions_of_the_hydro_file(tmp_path):
     )
     np.testing.assert_allclose(drift.omega, (0.5, 0.8))
     np.testing.assert_allclose(drift.mean[0, 0] / (1025 * 9.80665 * 2), (3, 0, 0, 0, -24, 0))
+
+
+@pytest.mark.parametrize(("hydro_file", "length"), [("", 1.01), ("hydro/oc4 HydroFile", 1.0)])
+def test_a_drift_file_has_the_length_scale_of_the_coefficients_in_use(fst, hydro_file, length):
+    samples.set_value(fst.parent / "HydroDyn.dat", "WAMITULEN", "1.01")
+    put(fst.parent / "a.8", "\n".join(f"{period} 0 0 1 3 0 3 0" for period in PERIODS))
+    text = f'--- FOWTIO STUDY FILE ---\ntest\n"{fst}" Deck\na.8 DriftFile\n{hydro_file}\n'
+    drift = fowtio.build(put(fst.parent / "study.fowt", text)).drift
+    assert drift.mean[0, 0, 0] == pytest.approx(3 * 1025 * 9.80665 * length)

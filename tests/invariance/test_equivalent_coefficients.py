@@ -136,6 +136,11 @@ class Descriptions:
         hydro = read_hydro(self.folder / "h.1", volume=self.hydro.volume, depth=self.hydro.depth)
         return {"HydroFile": write_capytaine(hydro, self.folder / "h.nc")}
 
+    def converted_with_springs(self):
+        self.database_with_springs()
+        fowtio.convert(self.folder / "h.AH1", self.folder / "springs.nc")
+        return {"HydroFile": "springs.nc"}
+
     def nemoh(self):
         return {"HydroFile": write_nemoh(self.folder / "nemoh", self.hydro, centre=self.centre)}
 
@@ -162,7 +167,7 @@ def described(request, tmp_path_factory):
         *("wamit", "floater_weight", "platform_weight", "displaced_weight", "other_weight"),
         *("stated_weight", "point_and_length", "point_and_weight", "converted_with_weight"),
         *("listing", "listing_with_matrices", "database", "database_with_springs"),
-        "orcaflex",
+        *("converted_with_springs", "orcaflex"),
     ],
 )
 def test_one_answer(described, description):

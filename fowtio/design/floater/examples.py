@@ -56,7 +56,8 @@ def start_study(
         New or empty, except for a study of a deck.
     name : str
         "oc4", the bundled example with its linearisations; "oc4_files", the same without a
-        deck; "oc3_fast7", a spar from FAST v7 files; or another key of EXAMPLES.
+        deck; "oc3_fast7", a spar from FAST v7 files; or another example that `fowtio init --help`
+        lists.
     deck : path, optional
         OpenFAST primary file to write a study for, instead of a study by name.
 

@@ -199,7 +199,7 @@ def new_study(
     folder : path, optional
         By default named after the hull file.
     turbine : str
-        A key of TURBINES.
+        "nrel5mw", "dtu10mw", "iea15mw" or "iea22mw".
     depth : float, optional
         Water depth [m]; by default that of the site, else of the hull file.
     site : str, optional

@@ -411,7 +411,8 @@ def tune(
     """Return the stability margins of the blade pitch controller on the floater, and tune it.
 
     New gains are always checked up to the cut-out wind speed, in load cases that are added to those
-    of the study. Without new gains, `wind_speeds` and `cases` restrict the checks.
+    of the study. Without new gains, `wind_speeds` restricts the check of the margins, and `cases`
+    that of the rotor speed.
 
     Parameters
     ----------

@@ -57,7 +57,7 @@ class Exported:
     files : dict of str to Path
         FMU of each FMI version.
     linearised : Linearised
-        The model behind.
+        The linearised model from which the FMU was written.
     errors : tuple of ChannelError
         Of every channel at every wind speed, against `analyse`.
     lead_errors : tuple of ChannelError
@@ -115,7 +115,8 @@ def export_fmu(
     versions : sequence of str
         FMI versions: "2.0", "3.0" or both.
     inputs : sequence of str, optional
-        Groups of inputs, of GROUPS; by default all that the load case can have.
+        Groups of inputs: "elevation", "wave_force", "sea", "wind", "turbulence", "rotor",
+        "platform_force" and "tower_force". The default is all that the load case can have.
     controller : str
         "deck": the controller that the deck names, if there is one, acts inside; "none": blade
         pitch and generator torque are inputs.

@@ -516,7 +516,9 @@ def _carried_masses(
         if not hydrodyn.restores_ballast:
             text += "; its restoring moment is in AddCLin (HydroDyn before OpenFAST 2.6)"
             weight = weight_stiffness(body.mass, body.centre, gravity)
-            hydrodyn = replace(hydrodyn, stiffness=hydrodyn.stiffness - weight)
+            hydrodyn = replace(
+                hydrodyn, stiffness=hydrodyn.stiffness - weight, ballast_stiffness=weight
+            )
         notes.append(hydrodyn.input.note("NFillGroups", text))
     return growth + ballast, hydrodyn
 

@@ -66,6 +66,8 @@ class HydroDyn:
         AddBQuad, and the motions of the k bodies on which it acts.
     input : InputFile
         The file itself, with its notes.
+    ballast_stiffness : (6, 6) array or None
+        The restoring moment of ballast that was subtracted from AddCLin; see `restores_ballast`.
     """
 
     path: Path
@@ -82,6 +84,7 @@ class HydroDyn:
     members: Members
     input: InputFile
     fillings: tuple[Filling, ...] = ()
+    ballast_stiffness: np.ndarray | None = None
 
     __repr__ = brief_repr
 

@@ -69,9 +69,8 @@ def file_forces(
     if path.suffix.lower() == ".qtf":
         drift, sum_forces = _aqwa(path, hydro, step, use, options.get("body"))
     else:
-        length = deck.hydrodyn.length_scale if deck and deck.hydrodyn else 1.0
         frequency = options.get("frequency", "period")
-        body_forces = _wamit(path, hydro, step, options.get("length", length), frequency)
+        body_forces = _wamit(path, hydro, step, options.get("length", 1.0), frequency)
         chosen = choose_bodies(path, options.get("body"), range(1, len(body_forces) + 1))
         body_forces = [body_forces[k] for k in chosen]
         points = options.get("point", np.zeros(3 * len(chosen)))

@@ -21,6 +21,7 @@ import numpy as np
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format
 from fowtio.formats.hydro.common import (
+    SPRINGS_UNKNOWN,
     BodyChoice,
     additional_matrices,
     checked_sum,
@@ -37,7 +38,7 @@ from fowtio.formats.text import number_at, numbers, read_lines
 from model.conventions import rigid_mass
 from model.hydro.bodies import MATRICES, HydroBody, body_motions
 from model.hydro.coefficients import HydroCoefficients
-from model.hydro.contents import ADDITIONAL, SPRINGS, HydroContents, PrintedMotions
+from model.hydro.contents import ADDITIONAL, HydroContents, PrintedMotions
 
 _LABELS = ("X", "Y", "Z", "RX", "RY", "RZ")
 _NUMBER = r"([-+]?\d[\d.]*(?:[EeDd][-+]?\d+)?)"
@@ -203,8 +204,7 @@ def _separate_additional(bodies: Sequence[HydroBody], fields: dict) -> HydroCont
             buoyancy_mask = np.zeros((6, 6))
             buoyancy_mask[2:5, 2:] = 1.0  # buoyancy has no other entries
             buoyancy = total * np.kron(np.eye(len(bodies)), buoyancy_mask)
-            text = "no weight; the file does not tell whether heave, roll and pitch include"
-            contents = HydroContents(stiffness=f"{text} {SPRINGS}", may_include=SPRINGS)
+            contents = SPRINGS_UNKNOWN
         # The matrix has five digits, and the page of hydrostatic properties six.
         is_rounding = np.isclose(total, buoyancy, rtol=2e-4, atol=1e-6 * abs(buoyancy[2, 2]))
         matrices["stiffness"] = np.where(is_rounding, 0.0, total - buoyancy)

@@ -9,6 +9,7 @@ crest is at the origin, moments are about `rotation_center`, which files before 
 from __future__ import annotations
 
 from collections.abc import Iterable
+from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -20,6 +21,7 @@ from fowtio.errors import FormatError
 from fowtio.formats.format import Format
 from fowtio.formats.hydro.common import (
     FLOATS_FREELY,
+    SPRINGS_UNKNOWN,
     WEIGHT_ASSUMED,
     WEIGHT_SUBTRACTED,
     WEIGHT_UNKNOWN,
@@ -37,7 +39,7 @@ from model.conventions import PLATFORM_DOFS
 from model.environment.airy import wavenumber
 from model.hydro.bodies import HydroBody
 from model.hydro.coefficients import HydroCoefficients, Note, tabulated
-from model.hydro.contents import WEIGHT, HydroContents
+from model.hydro.contents import ADDITIONAL, SPRINGS, WEIGHT, HydroContents
 
 if TYPE_CHECKING:  # every deck needs this module, but few need xarray
     import xarray as xr
@@ -309,14 +311,20 @@ def _contents(data: xr.Dataset, weight: tuple | None) -> HydroContents:
     """Return whether the weight was excluded from the stiffness, subtracted, or may remain.
 
     `weight` is the mass and centre of mass, if the user gives them. Files that fowtio wrote state
-    in an attribute whether their stiffness includes the weight.
+    in attributes whether their stiffness may include the weight or additional springs, and hold the
+    additional matrices of the original run.
     """
-    stated = data.get("hydrostatic_stiffness", data).attrs.get("weight")
+    attributes = data.get("hydrostatic_stiffness", data).attrs
+    stated = attributes.get("weight")
     if stated == "excluded":
-        return HydroContents()
-    if weight or "inertia_matrix" in data:
-        return WEIGHT_SUBTRACTED
-    return WEIGHT_UNKNOWN if stated == "unknown" else WEIGHT_ASSUMED
+        contents = SPRINGS_UNKNOWN if attributes.get("springs") == "unknown" else HydroContents()
+    elif weight or "inertia_matrix" in data:
+        contents = WEIGHT_SUBTRACTED
+    else:
+        contents = WEIGHT_UNKNOWN if stated == "unknown" else WEIGHT_ASSUMED
+    variables = {name: f"additional_{name}" for name in ADDITIONAL}
+    additional = {name: _matrices(data[key]) for name, key in variables.items() if key in data}
+    return replace(contents, additional=additional)
 
 
 def _centre(path: str | Path, data: xr.Dataset, variable: str) -> np.ndarray | None:
@@ -343,8 +351,8 @@ def write_capytaine(
     """Write coefficients as a netCDF file in the layout of Capytaine 2 and 3.
 
     Double precision, Capytaine's convention e^{-iωt}. Frequencies zero and infinite carry the
-    limits of the added mass; their excitation is not a number. The attribute `weight` of the
-    hydrostatic stiffness is "excluded", or "unknown" if the source did not tell.
+    limits of the added mass; their excitation is not a number. The attributes `weight` and
+    `springs` of the hydrostatic stiffness are "excluded", or "unknown" if the source did not tell.
     """
     import xarray as xr
 
@@ -388,8 +396,13 @@ def write_capytaine(
         coordinates |= {"complex": ["re", "im"], "wave_direction": hydro.heading}
     if hydro.hydrostatic_stiffness is not None:
         dims = ("influenced_dof", "radiating_dof")
-        weight = "unknown" if hydro.contents.may_include == WEIGHT else "excluded"
-        data["hydrostatic_stiffness"] = (dims, hydro.hydrostatic_stiffness, {"weight": weight})
+        terms = {
+            name: "unknown" if hydro.contents.may_include == term else "excluded"
+            for name, term in (("weight", WEIGHT), ("springs", SPRINGS))
+        }
+        data["hydrostatic_stiffness"] = (dims, hydro.hydrostatic_stiffness, terms)
+    for name, matrix in hydro.contents.additional.items():
+        data[f"additional_{name}"] = (("influenced_dof", "radiating_dof"), matrix)
     if hydro.volume is not None:
         data["disp_volume"] = hydro.volume
     if hydro.centre_of_buoyancy is not None:

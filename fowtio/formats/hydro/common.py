@@ -22,7 +22,7 @@ from model.hydro import repair as repairs
 from model.hydro.bodies import HydroBody, body_motions, rigid_body
 from model.hydro.checks import scaled
 from model.hydro.coefficients import HydroCoefficients, Note
-from model.hydro.contents import WEIGHT, HydroContents
+from model.hydro.contents import SPRINGS, WEIGHT, HydroContents
 from model.hydro.evidence import rao_errors
 from model.hydro.interpolation import wave_phase
 
@@ -37,6 +37,10 @@ WEIGHT_ASSUMED = HydroContents(
     stiffness="the weight of the displaced mass is subtracted; the file does not tell whether the"
     " run had another mass",
     may_include=WEIGHT,
+)
+SPRINGS_UNKNOWN = HydroContents(
+    stiffness=f"no weight; the file does not tell whether heave, roll and pitch include {SPRINGS}",
+    may_include=SPRINGS,
 )
 WEIGHT_UNKNOWN = HydroContents(
     stiffness="the file does not tell whether the stiffness includes the weight", may_include=WEIGHT

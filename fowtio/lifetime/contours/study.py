@@ -8,7 +8,7 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.errors import ModelError
+from fowtio.errors import ModelError, require_type
 from fowtio.lifetime.contours.pair import PairStudy, pair_study
 from fowtio.lifetime.contours.record_fit import RecordFit
 from fowtio.lifetime.contours.source import open_site, pair_record
@@ -33,7 +33,12 @@ REFERENCE_PERIOD = 1.0  # years: of the isolines beside those of the return peri
 
 
 class ContourStudy(ContourSurface):
-    """The contour surface of a site, which notebooks show as tables."""
+    """The contour surface of a site, which notebooks show as tables.
+
+    `surface` has hub wind speed [m/s], Hs [m] and Tp [s] along its last axis, and `isolines` are
+    its sections at single wind speeds. `fowtio.lifetime.contours.surface.ContourSurface` describes
+    all attributes.
+    """
 
     def _repr_html_(self) -> str:
         """Return contours and return values as HTML, for notebooks."""
@@ -137,6 +142,7 @@ def contour_study(
     --------
     >>> contours = fowtio.contour_study(fowtio.load_site("sardinia"), return_period=50.0)
     """
+    require_type("site", site, Site, "a Site, as fowtio.load_site returns it")
     if len(site.model.variables) != 3:
         raise ModelError(
             f"{site.path}: a contour surface needs wind speed, Hs and Tp; there are "

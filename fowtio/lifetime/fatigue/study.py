@@ -64,7 +64,12 @@ TOWER_DENSITY = 8500.0  # kg/m³, with paint and bolts, as in the towers of NREL
 
 
 class FatigueStudy(LifetimeLoads):
-    """Loads of a lifetime with their alerts and the design verdict."""
+    """Loads of a lifetime with their alerts and the design verdict.
+
+    `loads` has the statistics of every load case, and `design` the lifetime DELs and extremes.
+    `tower` and `lines` have the fatigue damage, and `moorings` the checks of strength.
+    `fowtio.lifetime.fatigue.results.LifetimeLoads` describes all attributes.
+    """
 
     @property
     def source(self) -> Study:
@@ -122,7 +127,7 @@ def fatigue_study(
         `loads.failed` and gives an error alert, and no verdict is then a pass.
     return_period : float
         Return period of the extreme conditions and the extrapolated loads [years].
-    work : Work, optional
+    work : fowtio.lifetime.streaming.Work, optional
         Parallel workers, and a folder from which an interrupted run continues.
     progress : callable, optional
         A function, such as `print`, that receives a message at each step.

@@ -10,6 +10,7 @@ from numpy.typing import ArrayLike
 from fowtio.alerts import INFO, WARNING, Alert
 from fowtio.analysis.model import Model
 from fowtio.errors import CaseError, Problem
+from fowtio.formats.deck.deck import Deck
 from fowtio.study.building.coefficients import additional_terms
 from fowtio.study.study_file import Study
 from model.conventions import PLATFORM_DOFS, weight_stiffness
@@ -28,22 +29,102 @@ from model.mooring.system import mooring_state
 
 _REMEDY = "State what the file contains with HydroStiffness, or with HydroMass and HydroCM."
 _SAME_HEAVE = 0.1  # relative; long waves give the heave stiffness of public hulls within 0.04
+_ON_AXIS = 1e-4  # of the length scale; a smaller offset of the buoyancy is the error of panels
+_UPRIGHT = 0.003  # of the length scale; this lever between weight and buoyancy heels OC4 by 0.5°
 
 
 def counted_once(model: Model, study: Study, members: Members) -> tuple[Model, list[Alert]]:
     """Return a model that counts no term of its hydrodynamic file twice, with alerts.
 
     Weight and mooring springs are removed from the hydrostatic stiffness. Additional matrices of
-    the file are used unless the study has its own.
+    the file are used unless the study has its own. An unknown centre of buoyancy is completed.
 
     Raises
     ------
     CaseError
-        HydroAdditional names a matrix that the file lacks.
+        HydroAdditional names a matrix that the file lacks, or HydroCOB repeats what a file states.
     """
     model, stiffness_alerts = _buoyancy_alone(model, study, members)
+    model, centre_alerts = _with_centre_of_buoyancy(model, study)
     model, additional_alerts = _with_additional(model, study)
-    return model, [*stiffness_alerts, *additional_alerts]
+    return model, [*stiffness_alerts, *centre_alerts, *additional_alerts]
+
+
+def _with_centre_of_buoyancy(model: Model, study: Study) -> tuple[Model, list[Alert]]:
+    """Complete a centre of buoyancy that no file states, as with WAMIT's tables, with alerts.
+
+    It is HydroCOB, or else follows from the stiffness of buoyancy, whose yaw column is
+    (C46, C56) = -ρ g V (xB, yB). A weight in the file cancels these terms; the centre is then
+    assumed below the origin.
+    """
+    hydro = model.hydro
+    buoyancy = buoyancy_force(hydro)
+    if hydro.centre_of_buoyancy is not None or not buoyancy:
+        if study.centre_of_buoyancy is None:
+            return model, []
+        text = "HydroCOB: the deck or the HydroFile states the centre of buoyancy; remove HydroCOB"
+        raise CaseError([Problem(text, study.path)])
+
+    stiffness = np.array(hydro.hydrostatic_stiffness)
+    if study.centre_of_buoyancy is not None:
+        centre = np.array(study.centre_of_buoyancy)
+    elif study.hydro_stiffness in ("with_platform", "with_floater"):
+        centre = np.zeros(2)
+    else:
+        centre = -stiffness[3:5, 5] / buoyancy  # zero after `_without_weight`
+    stiffness[3:5, 5] = -buoyancy * centre
+    hydro = replace(
+        hydro, centre_of_buoyancy=np.append(centre, 0.0), hydrostatic_stiffness=stiffness
+    )
+    model = replace(model, hydro=hydro)
+    return model, [] if study.centre_of_buoyancy else _inferred_centre_alerts(model, centre)
+
+
+def _inferred_centre_alerts(model: Model, centre: np.ndarray) -> list[Alert]:
+    """Report an inferred centre of buoyancy (2,) [m] that is doubtful, or off the tower axis.
+
+    It is plausible in line with the centre of mass of the platform, or of the whole floater.
+    """
+    mass = model.rigid_mass
+    floater_centre = np.array([mass[1, 5], mass[2, 3]]) / mass[2, 2]  # m x and m y over m
+    lever = min(np.hypot(*(centre - c)) for c in (model.platform.centre[:2], floater_centre))
+    x, y = centre.round(3) + 0.0  # without the sign of a zero
+    text = (
+        f"HydroFile does not state the centre of buoyancy. It is taken at x = {x:g} m, y = {y:g} m"
+    )
+    if lever > _UPRIGHT * model.hydro.length_scale:
+        severity = WARNING
+        text += f", which is {lever:.3g} m beside the centre of mass and heels the floater."
+    elif np.hypot(*centre) > _ON_AXIS * model.hydro.length_scale:
+        severity = INFO
+        text += ", according to the hydrostatic stiffness."
+    else:
+        return []
+    remedy = "Give it in HydroCOB, and check PtfmCM."
+    return [Alert(severity=severity, code="centre_of_buoyancy", message=text, remedy=remedy)]
+
+
+def ballast_counted_once(
+    model: Model, study: Study, deck: Deck | None
+) -> tuple[Model, list[Alert]]:
+    """Remove the restoring moment of ballast from a study's AddCLin that repeats an old deck's.
+
+    Before OpenFAST 2.6, that moment had to be in AddCLin, whereas the model has the ballast as a
+    mass. The study's matrix is taken to include it if it has more than half of it in pitch.
+    """
+    ballast = deck.hydrodyn.ballast_stiffness if deck and deck.hydrodyn else None
+    stated = study.parts.stiffness
+    if ballast is None or stated is None or abs(stated[4, 4] - ballast[4, 4]) >= abs(stated[4, 4]):
+        return model, []
+    additional = replace(additional_terms(model), stiffness=stated - ballast)
+    alert = Alert(
+        severity=INFO,
+        code="additional_matrix",
+        message="As in this deck from before OpenFAST 2.6, the study's AddCLin is taken to include"
+        f" the restoring moment of the ballast, {ballast[4, 4] / 1e6:.4g} MN m/rad."
+        " That moment is counted once.",
+    )
+    return replace(model, additional=additional), [alert]
 
 
 def _buoyancy_alone(model: Model, study: Study, members: Members) -> tuple[Model, list[Alert]]:

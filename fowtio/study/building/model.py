@@ -26,7 +26,7 @@ from fowtio.formats.recording import Recording, recording
 from fowtio.progress import log
 from fowtio.study.building.coefficients import coefficient_problems, damping_fields, with_drag
 from fowtio.study.building.hull import study_hull, tower_alerts
-from fowtio.study.building.hydrostatics import counted_once
+from fowtio.study.building.hydrostatics import ballast_counted_once, counted_once
 from fowtio.study.building.parts import (
     given,
     missing_inputs,
@@ -168,7 +168,7 @@ def _read(study: Study) -> Model:
     hydro = study_hydro(study, deck)
     mooring = study_mooring(study, deck, hydro)
     turbine = study_turbine(study, deck, files, hydro)
-    values: dict[str, Any] = _of_deck(deck) if deck else {"dofs": _common_dofs(files, turbine)}
+    values = _of_deck(deck) if deck else _of_single_files(files, turbine)
     members = study_members(study, deck)
     values["drag"] = drag_members(members, (deck or hydro).density)
     values["hull"], hull_notes = study_hull(study, deck, turbine.structure)
@@ -178,6 +178,7 @@ def _read(study: Study) -> Model:
     except CheckError as error:
         raise CheckError(error.alerts, study.deck or study.path) from None
 
+    model, ballast_notes = ballast_counted_once(model, study, deck)
     # The file's hydrostatic stiffness is reduced to buoyancy, so that no term is counted twice.
     model, hydro_notes = counted_once(model, study, members)
     mooring, mooring_notes = with_line_dynamics(mooring, study.options.line_dynamics)
@@ -187,7 +188,7 @@ def _read(study: Study) -> Model:
     model, qtf_notes = _with_second_order(model, study, deck)
     cases, case_notes = _load_cases(study, deck, model, waves=hydro.excitation is not None)
     notes = (*case_notes, *hull_notes, *mooring_notes, *turbine.notes, *turbine_notes, *qtf_notes)
-    notes = (*hydro_notes, *notes)
+    notes = (*ballast_notes, *hydro_notes, *notes)
     source = Source(
         study=study, deck=as_read, members=members, original=model, load_cases=cases, notes=notes
     )
@@ -261,6 +262,15 @@ def _common_dofs(files: Sequence[LinFiles], turbine: KnownTurbine) -> tuple[str,
     if not files and turbine.elastodyn is not None:
         modes = [turbine.elastodyn.dofs]
     return (*PLATFORM_DOFS, *(m for m in TOWER_MODES if all(m in known for known in modes)))
+
+
+def _of_single_files(files: Sequence[LinFiles], turbine: KnownTurbine) -> dict[str, Any]:
+    """Return the fields of `Model` that have defaults and that a study without a deck gives."""
+    values: dict[str, Any] = {"dofs": _common_dofs(files, turbine)}
+    if elastodyn := turbine.elastodyn:
+        azimuth = elastodyn.locked_azimuth or 0.0
+        values["standstill"] = Parked(blade_pitch=elastodyn.blade_pitch, azimuth=azimuth)
+    return values
 
 
 def _of_deck(deck: Deck) -> dict[str, Any]:
@@ -353,7 +363,10 @@ def _with_second_order(
     drift = sum_forces = members = None
     missing_drift_file = missing_sum_file = ""  # names of files that the deck lacks
     if path := study.drift_file:
-        drift, sum_forces = file_forces(path, model.hydro, file_level, study.hydro_options, deck)
+        options = study.hydro_options
+        if study.hydro is None and deck and deck.hydrodyn:  # it belongs to the deck's coefficients
+            options = {**options, "length": deck.hydrodyn.length_scale}
+        drift, sum_forces = file_forces(path, model.hydro, file_level, options, deck)
     elif deck:
         drift, missing_drift_file = _from_file(deck_drift, deck, file_level)
         sum_forces, missing_sum_file = _from_file(deck_sum_forces, deck, file_level)

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
+from itertools import combinations
 from pathlib import Path
 
 import numpy as np
@@ -25,7 +26,9 @@ from fowtio.validation.compare.sources import (
     read_source,
 )
 from fowtio.validation.reference.records import finding_alerts
+from model.conventions import wrapped
 
+_SAME_HEADING = 2.0  # deg
 _CONDITIONS = (  # name, unit, largest relative and absolute difference without an alert
     ("wave_height", "significant wave height", "m", 0.05, 0.05),
     ("wave_period", "energy period", "s", 0.05, 0.2),
@@ -50,7 +53,8 @@ def compare(
     case : str, optional
         Compare this load case only. By default all load cases whose names the studies share. Beside
         a time series that no study names, models are analysed in its conditions. Beside other
-        records, the load case with the most similar sea and wind is taken.
+        records, the load case of table REFERENCES, or else that with the most similar sea and wind
+        is taken.
     discard : float, optional
         Start of time series that is left out [s].
     progress : callable, optional
@@ -77,8 +81,15 @@ def compare(
         for path in paths:
             require_type("a source", path, str | Path, "a path; pass results as {label: results}")
         paths = dict(zip(unique_labels(paths), paths, strict=True))
-    sources = _sources({str(label): item for label, item in paths.items()}, case, discard)
-    cases = tuple(_cases(sources, case))
+    items = {str(label): item for label, item in paths.items()}
+    references = _references(items.values(), case)
+    sources = _sources(items, references, case, discard)
+    cases = tuple(_cases(sources, case, recorded={row.case for row in references.values()}))
+    # Natural periods depend on the operating point, so all are those of the first compared case.
+    sources = tuple(
+        replace(source, periods=side.periods)
+        for source, side in zip(sources, cases[0].sides, strict=True)
+    )
     comparison = Comparison(sources=sources, cases=cases, alerts=tuple(_alerts(sources, cases)))
     return replace(comparison, tables=tuple(all_tables(comparison)))
 
@@ -89,10 +100,12 @@ def is_model(item: object) -> bool:
 
 
 def _sources(
-    items: Mapping[str, str | Path | StudyResults], case: str | None, discard: float | None
+    items: Mapping[str, str | Path | StudyResults],
+    references: Mapping[str, Reference],
+    case: str | None,
+    discard: float | None,
 ) -> tuple[ComparedSource, ...]:
     """Read all sources. Models take the conditions of a record, unless its load case is given."""
-    references = _references(items.values(), case)
     models = {label: Path(str(item)) for label, item in items.items() if is_model(item)}
     sources = {
         label: read_source(item, label, discard=discard, reference=references.get(str(item)))
@@ -121,11 +134,14 @@ def _references(items: Iterable[object], case: str | None) -> dict[str, Referenc
     return references
 
 
-def _cases(sources: Sequence[ComparedSource], wanted: str | None) -> list[CaseComparison]:
+def _cases(
+    sources: Sequence[ComparedSource], wanted: str | None, recorded: Collection[str]
+) -> list[CaseComparison]:
     """Match the load cases of the sources, and return one comparison for each match.
 
     They are matched by name: the `wanted` one, or else all shared names. If a source has no names
-    or none is shared, each source gives the load case with the most similar sea and wind.
+    or none is shared, each source gives the load case with the most similar sea and wind. The load
+    cases to which table REFERENCES assigns the compared records (`recorded`) take precedence.
     """
     # A "side" holds the results of one source in one load case.
     with_names = [s for s in sources if s.named_cases]
@@ -144,7 +160,11 @@ def _cases(sources: Sequence[ComparedSource], wanted: str | None) -> list[CaseCo
         shared = [wanted]
     elif len(with_names) < len(sources) or not shared:
         target = next((s for s in sources if not s.named_cases), sources[0]).sides[0]
-        sides = tuple(min(s.sides, key=lambda side: _distance(side, target)) for s in sources)
+
+        def mismatch(side: Side) -> tuple[bool, float]:
+            return side.case not in recorded, _distance(side, target)
+
+        sides = tuple(min(source.sides, key=mismatch) for source in sources)
         name = ", ".join(dict.fromkeys(s.case for s in sides))
         return [CaseComparison(name=name, sides=sides)]
     return [
@@ -159,13 +179,20 @@ def _cases(sources: Sequence[ComparedSource], wanted: str | None) -> list[CaseCo
 
 
 def _distance(side: Side, other: Side) -> float:
-    """Return the sum of the relative differences in wave height, wave period and wind speed."""
-    distance = 0.0
+    """Return the sum of the relative differences in the waves and the wind speed."""
+    distance = _angle_between(side, other) / np.pi
     for name, *_ in _CONDITIONS:
         a, b = getattr(side, name), getattr(other, name)
         if a is not None and b is not None:
             distance += abs(a - b) / max(abs(a), abs(b), 1.0)
     return distance
+
+
+def _angle_between(side: Side, other: Side) -> float:
+    """Return the angle between two wave headings [rad]; zero if one is unknown."""
+    if side.wave_heading is None or other.wave_heading is None:
+        return 0.0
+    return float(abs(wrapped(side.wave_heading - other.wave_heading)))
 
 
 def _alerts(sources: Sequence[ComparedSource], cases: Sequence[CaseComparison]) -> list[Alert]:
@@ -183,6 +210,9 @@ def _alerts(sources: Sequence[ComparedSource], cases: Sequence[CaseComparison]) 
                     if value is not None
                 )
                 texts.append(f"{text} [{unit}]: {shown}")
+        angle = np.degrees(max(_angle_between(*pair) for pair in combinations(case.sides, 2)))
+        if angle > _SAME_HEADING:
+            texts.append(f"the wave headings are {angle:.0f}° apart")
         if texts:
             message = f"{case.name}: the conditions differ. {'; '.join(texts)}."
             remedy = "Differences of the results contain those of sea and wind."

@@ -62,7 +62,7 @@ def period_table(comparison: Comparison) -> Table | None:
             (dof_label(mode), *_with_differences([s.periods.get(mode) for s in sources]))
             for mode in modes
         ),
-        note="Differences from the first source.",
+        note=f"In load case {comparison.cases[0].name}. Differences are from the first source.",
     )
 
 

@@ -54,6 +54,8 @@ class Comparison:
     ----------
     sources : tuple of ComparedSource
         The first one is the reference of differences.
+    cases : tuple of CaseComparison
+        The results of the sources side by side, for each load case.
     alerts : tuple of Alert
         Where the conditions of the sources differ.
     tables : tuple of Table

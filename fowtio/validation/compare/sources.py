@@ -66,6 +66,10 @@ class Side:
         Time of the largest and smallest values [s].
     transfer, wind_transfer : Curves or None
         Transfer functions to the waves and to the wind.
+    wave_heading : float or None
+        Mean direction of wave propagation [rad]; None when unknown.
+    periods : mapping of str to float
+        Natural periods [s] by mode, empty when unknown.
     """
 
     case: str
@@ -79,6 +83,8 @@ class Side:
     spectra: Curves
     transfer: Curves | None = None
     wind_transfer: Curves | None = None
+    wave_heading: float | None = None
+    periods: Mapping[str, float] = field(default_factory=dict)
 
     __repr__ = brief_repr
 
@@ -101,7 +107,7 @@ class ComparedSource:
     sides : tuple of Side
         Results of every load case.
     periods : mapping of str to float
-        Natural periods [s] by mode, empty when unknown.
+        Natural periods [s] by mode, in the first compared load case; empty when unknown.
     named_cases : bool
         Whether its load cases have names that others can share.
     notes : tuple of str
@@ -202,17 +208,14 @@ def model_in_conditions(
 def _of_results(data: xr.Dataset, label: str, path: Path, kind: str) -> ComparedSource:
     """Prepare a results dataset of fowtio for a comparison, with one `Side` for each load case.
 
-    `kind` describes the source in words. The natural periods are those of the first operating
-    point.
+    `kind` describes the source in words.
     """
-    periods = _periods(data, point=0)
     sides = tuple(_of_case(data.sel(case=name), label) for name in data.case.values)
     return ComparedSource(
         label=label,
         path=path,
         kind=kind,
         sides=sides,
-        periods=periods,
         named_cases=True,
         notes=tuple(data.attrs.get("notes", "").splitlines()),
     )
@@ -247,7 +250,9 @@ def _of_case(data: xr.Dataset, label: str) -> Side:
         case=str(data.case.values),
         wave_height=height,
         wave_period=period,
+        wave_heading=float(data.sea_heading) if height else None,
         wind_speed=float(data.case_wind_speed),
+        periods=periods,
         names=names,
         units=units,
         figures={name: data[STATISTIC_KEYS[_ATTRIBUTES[name]]].values for name in FIGURES},

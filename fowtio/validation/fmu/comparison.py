@@ -53,6 +53,10 @@ class ComparedSimulation(Simulation):
 
     Attributes
     ----------
+    time, values : (times,) and (times, outputs) array
+        The instants [s], and the outputs in SI units.
+    names, units : tuple of str
+        Name and unit of each output.
     discard : float
         Start of the comparison [s].
     records : Records or None

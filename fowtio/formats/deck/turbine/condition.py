@@ -55,14 +55,20 @@ class Condition:
         return "operating" if self.generating else "idling"
 
 
+def locked_azimuth(elastodyn: InputFile) -> float | None:
+    """Return the azimuth of blade 1 from upright [rad]; None unless the rotor is locked at rest."""
+    if elastodyn.flag("GenDOF", True) or elastodyn.number("RotSpeed"):
+        return None
+    return radians(elastodyn.number("Azimuth", 0.0) - elastodyn.number("AzimB1Up", 0.0))
+
+
 def read_condition(elastodyn: InputFile, servodyn: ServoDyn | None, duration: float) -> Condition:
     """Return the state in the middle of a run of this duration [s]; raise FormatError."""
     time = duration / 2
-    fixed_speed = azimuth = None
+    fixed_speed = None
     if not elastodyn.flag("GenDOF", True):
         fixed_speed = elastodyn.number("RotSpeed") * np.pi / 30
-    if fixed_speed == 0:
-        azimuth = radians(elastodyn.number("Azimuth", 0.0) - elastodyn.number("AzimB1Up", 0.0))
+    azimuth = locked_azimuth(elastodyn)
     held_pitch: float | None = elastodyn.number("BlPitch(1)")
     yaw = elastodyn.number("NacYaw", 0.0)
     generating = False

@@ -10,6 +10,7 @@ import numpy as np
 
 from fowtio.errors import FormatError, Problem
 from fowtio.formats.deck.layouts import BLADE, ELASTODYN_MAIN, TOWER
+from fowtio.formats.deck.turbine.condition import locked_azimuth
 from fowtio.formats.format import Format
 from fowtio.formats.openfast.input import InputFile, InputTable, gives, plain_numbers, read_input
 from fowtio.formats.text import find_file_or_beside
@@ -50,9 +51,11 @@ class ElastoDyn:
     own_structure : TurbineStructure
         That of the files alone, where `structure` has dampers, ballast or a substructure besides.
     rotor_speed : float
-        [rad/s]
+        Initial rotor speed [rad/s].
     blade_pitch : float
-        [rad]
+        Initial pitch of blade 1 [rad].
+    locked_azimuth : float or None
+        Azimuth of blade 1 from upright [rad]; None unless the rotor is locked at rest.
     notes : tuple of Problem
         What was noticed or simplified.
     replaced : tuple of Problem
@@ -67,6 +70,7 @@ class ElastoDyn:
     own_structure: TurbineStructure
     rotor_speed: float
     blade_pitch: float
+    locked_azimuth: float | None
     files: tuple[Path, ...]
     replaced: tuple[Problem, ...]
     notes: tuple[Problem, ...] = ()
@@ -154,6 +158,7 @@ def read_elastodyn(
         own_structure=structure,
         rotor_speed=deck.number("RotSpeed") * np.pi / 30,
         blade_pitch=np.radians(deck.number("BlPitch(1)")),
+        locked_azimuth=locked_azimuth(deck),
         files=(deck.path, tower.path, *dict.fromkeys(blade_files)),
         notes=(*notes, *tower.notes, *replaced.values()),
         replaced=tuple(replaced.values()),
