@@ -50,9 +50,12 @@ class HydroContents:
     additional : dict of str to (6, 6) array
         The matrices that the user added to the run, about the origin, by the names ADDITIONAL.
         The coefficients do not include them.
+    has_deck_centre : bool
+        Whether the centre of buoyancy is that of a deck whose own coefficients the file replaces.
     """
 
     stiffness: str = "buoyancy alone"
     may_include: str = ""
     additional: dict[str, NDArray] = field(default_factory=dict)
     motions: PrintedMotions | None = None
+    has_deck_centre: bool = False

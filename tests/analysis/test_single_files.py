@@ -483,3 +483,28 @@ def test_a_doubtful_or_repeated_centre_of_buoyancy_is_reported(study):
 
 def test_the_rotor_stands_as_in_elastodyn_with_and_without_a_deck(study):
     assert fowtio.build(study(PARKED)).standstill == fowtio.build(study(DECK)).standstill
+
+
+def test_elastodyn_alone_has_its_flexible_rotor(study):
+    of_deck = fowtio.build(OC4 / "input/operating.fst")
+    alone = fowtio.build(study(FLOATER | {"EDFile": of_deck.source.deck.elastodyn.path}))
+    assert any(dof.startswith("edge") for dof in alone.dofs)
+    assert set(alone.dofs) == set(of_deck.dofs)
+
+
+@pytest.mark.parametrize("centre", [{"HydroRefPoint": "0.3 0 0"}, {"HydroCOB": "0.3 0"}])
+def test_a_hydro_file_replaces_the_centre_of_buoyancy_of_the_deck(study, centre):
+    model = fowtio.build(study(DECK | {"HydroFile": FLOATER["HydroFile"]} | centre))
+    assert model.hydro.centre_of_buoyancy[:2] == pytest.approx([0.3, 0], abs=1e-6)
+
+
+@pytest.mark.extended
+def test_drag_members_leave_the_shape_of_the_deck(study):
+    deck = OC4.parent / "oc4_elastic/input/main.fst"
+    path = study({"Deck": deck, "WaveDrift": "members"})
+    table = "--- DRAG MEMBERS ---\nName X1 Y1 Z1 X2 Y2 Z2 Diameter Cd\na 0 0 -20 0 0 10 6.5 1\nEND"
+    path.write_text(path.read_text().removesuffix("END") + table)
+    model = fowtio.build(path)
+    assert len(model.source.members.segments) == 1
+    assert model.hull.members is model.source.deck.hydrodyn.members
+    assert model.drift_members is not None

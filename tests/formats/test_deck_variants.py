@@ -303,6 +303,12 @@ def test_a_study_may_repeat_the_ballast_term_of_an_old_deck(fst, share):
     assert np.diag(stiffness) == pytest.approx([0, 0, 0, 0, 0, 1e8], abs=1e-6 * moment)
 
 
+def test_coefficients_beside_a_hull_of_members_are_refused(fst):
+    samples.set_value(fst.parent / "HydroDyn.dat", "PotMod", "0")
+    with pytest.raises(FormatError, match="would count twice"):
+        deck_hydro(read_deck(fst), fst.parent / "hydro/oc4", volume=13917)
+
+
 def test_masses_of_structural_control(fst):
     before = read_deck(fst).elastodyn.structure
     damper = {"place": (5.0, 0.0, -10.0), "masses": (0.0, 0.0, 2e5)}

@@ -136,3 +136,13 @@ def test_a_drift_file_has_the_length_scale_of_the_coefficients_in_use(fst, hydro
     text = f'--- FOWTIO STUDY FILE ---\ntest\n"{fst}" Deck\na.8 DriftFile\n{hydro_file}\n'
     drift = fowtio.build(put(fst.parent / "study.fowt", text)).drift
     assert drift.mean[0, 0, 0] == pytest.approx(3 * 1025 * 9.80665 * length)
+
+
+def test_naming_the_drift_file_of_the_deck_changes_nothing(fst):
+    samples.set_value(fst.parent / "HydroDyn.dat", "PtfmRefzt", "-0.5")
+    write(fst, ".12s", "SumQTF", "12")
+    expected = write(fst, ".12d", "DiffQTF", "12")
+    text = f'--- FOWTIO STUDY FILE ---\ntest\n"{fst}" Deck\nhydro/oc4.12d DriftFile\n'
+    model = fowtio.build(put(fst.parent / "study.fowt", text))
+    np.testing.assert_array_equal(model.drift.transfer, expected.transfer)
+    assert model.sum_forces is not None

@@ -35,7 +35,7 @@ def deck_hydro(deck: Deck, path: Path | None = None, **options: Any) -> HydroCoe
     """Return the coefficients that HydroDyn names, or those of another file, folder or stem.
 
     They include the members outside the potential flow: those with PropPot False, or all of them
-    with PotMod 0 and no other file.
+    with PotMod 0.
 
     WAMIT files take density, gravity and depth from the deck, and the length scale WAMITULEN when
     they are the deck's own (1 m otherwise). Any other format carries its water, which must be the
@@ -66,6 +66,12 @@ def deck_hydro(deck: Deck, path: Path | None = None, **options: Any) -> HydroCoe
     potential = _potential_hydro(deck, path, water, options)
     if members is None:
         return potential
+    if not deck.hydrodyn.potential_flow and members.volume > (potential.volume or 0.0) / 2:
+        hint = (
+            "With PotMod 0 the members make up the hull, which would count twice. Set PotMod to 1,"
+            " and PropPot to True for the members that the HydroFile includes"
+        )
+        raise deck.hydrodyn.input.error("PotMod", "PotMod 1 beside a HydroFile", "0", hint)
     if potential.excitation is None or potential.hydrostatic_stiffness is None:
         raise FormatError(
             path or deck.hydrodyn.files[0].coefficients,
@@ -111,6 +117,8 @@ def _potential_hydro(
         if has_wamit_layout and options.get("body") is None:
             options = {"volume": deck.hydrodyn.volume or None} | options
         hydro = file_hydro(Path(path), water, options)
+        contents = replace(hydro.contents, has_deck_centre=hydro.centre_of_buoyancy is None)
+        hydro = replace(hydro, contents=contents)
     centre = hydro.centre_of_buoyancy
     if centre is None:
         centre = np.append(deck.hydrodyn.centre_of_buoyancy, 0.0)

@@ -52,37 +52,49 @@ def deck_drift(deck: Deck, use: str = "full") -> QTF | None:
     name, suffix = asked
     deck_use, _ = _ASKED[name]
     use = max(use, deck_use, key=DRIFT_USES.index)  # simpler models come later
-    return _with_band(_of_bodies(deck, name, suffix, use), use, deck)
+    paths = [_file_beside(deck.hydrodyn, f.coefficients, suffix, name) for f in deck.hydrodyn.files]
+    return _with_band(_of_bodies(deck, paths, use), use, deck)
 
 
 def file_forces(
-    path: Path, hydro: HydroCoefficients, use: str, options: Mapping[str, Any], deck: Deck | None
+    path: Path,
+    hydro: HydroCoefficients,
+    use: str,
+    options: Mapping[str, Any] | None,
+    deck: Deck | None,
 ) -> tuple[QTF, QTF | None]:
     """Return the forces of a study's DriftFile at difference and, for AQWA, at sum frequencies.
 
-    The options of the HydroFile apply: body, point, frequency and length. Raises FormatError.
+    The `options` of the HydroFile apply: body, point, frequency and length. They are None without a
+    HydroFile. A WAMIT file then has the deck's length scale, and the position of its only body.
 
     `use` is the model of the forces: "full", "newman" or "mean". `hydro` supplies the water.
+    Raises FormatError.
     """
     step = RELATIVE_STEP * hydro.frequency_scale
-    sum_forces = None
     if path.suffix.lower() == ".qtf":
-        drift, sum_forces = _aqwa(path, hydro, step, use, options.get("body"))
-    else:
-        frequency = options.get("frequency", "period")
-        body_forces = _wamit(path, hydro, step, options.get("length", 1.0), frequency)
-        chosen = choose_bodies(path, options.get("body"), range(1, len(body_forces) + 1))
-        body_forces = [body_forces[k] for k in chosen]
-        points = options.get("point", np.zeros(3 * len(chosen)))
-        bodies = [
-            HydroBody(position=p)
-            for p in per_body(path, "a point", points, len(body_forces), width=3)
-        ]
-        if use == "full" and body_forces[0].transfer is None:  # the file has mean drift forces only
-            use = "newman"
-        crests = np.zeros((len(body_forces), 3))  # WAMIT's phases refer to the origin
-        drift = _joined(body_forces, bodies, crests, use, hydro)
-    return _with_band(drift, use, deck), sum_forces if use == "full" else None
+        drift, sum_forces = _aqwa(path, hydro, step, use, options.get("body") if options else None)
+        return _with_band(drift, use, deck), sum_forces if use == "full" else None
+
+    if use == "full" and not path.suffix.lower().endswith("d"):  # it has mean drift forces only
+        use = "newman"
+    if options is None:
+        assert deck is not None
+        assert deck.hydrodyn is not None
+        if len(deck.hydrodyn.bodies) == 1:
+            return _with_band(_of_bodies(deck, [path], use), use, deck), None
+        options = {"length": deck.hydrodyn.length_scale}
+
+    frequency = options.get("frequency", "period")
+    body_forces = _wamit(path, hydro, step, options.get("length", 1.0), frequency)
+    chosen = choose_bodies(path, options.get("body"), range(1, len(body_forces) + 1))
+    points = options.get("point", np.zeros(3 * len(chosen)))
+    bodies = [
+        HydroBody(position=p) for p in per_body(path, "a point", points, len(chosen), width=3)
+    ]
+    crests = np.zeros((len(chosen), 3))  # WAMIT's phases refer to the origin
+    drift = _joined([body_forces[k] for k in chosen], bodies, crests, use, hydro)
+    return _with_band(drift, use, deck), None
 
 
 def _with_band(drift: QTF, use: str, deck: Deck | None) -> QTF:
@@ -119,7 +131,11 @@ def deck_sum_forces(deck: Deck, use: str = "full") -> QTF | None:
     if kind not in (10, 11, 12):
         expected = "SumQTF 0, 10, 11 or 12"
         raise hydrodyn.error("SumQTF", expected, str(kind))
-    forces = _of_bodies(deck, "SumQTF", f".{kind}s", use)
+    paths = [
+        _file_beside(deck.hydrodyn, file.coefficients, f".{kind}s", "SumQTF")
+        for file in deck.hydrodyn.files
+    ]
+    forces = _of_bodies(deck, paths, use)
     water = deck.sea.input if deck.sea is not None else hydrodyn
     return replace(
         forces,
@@ -166,17 +182,16 @@ def _file_beside(module: HydroDyn, stem: Path, suffix: str, name: str) -> Path:
     return path
 
 
-def _of_bodies(deck: Deck, name: str, suffix: str, use: str) -> QTF:
+def _of_bodies(deck: Deck, paths: Sequence[Path], use: str) -> QTF:
     """Return the second-order forces on all bodies of a deck, summed about the origin.
 
-    HydroDyn's switch `name` asks for the files with this `suffix`. `use` is the model of the
+    `paths` has one second-order file for each PotFile of HydroDyn. `use` is the model of the
     forces: "full", "newman" or "mean".
     """
     module = deck.hydrodyn
     assert module is not None
     parts, bodies, phase_origins = [], [], []
-    for file in module.files:
-        path = _file_beside(module, file.coefficients, suffix, name)
+    for file, path in zip(module.files, paths, strict=True):
         body_forces = _wamit(path, deck, _step(deck), file.length_scale)
         # A file's headings and phases refer to its own wave axes, `file.waves`. The reference yaw
         # of the platform, `module.yaw`, turns all bodies and headings.

@@ -11,7 +11,7 @@ from fowtio.alerts import WARNING, Alert
 from fowtio.errors import CaseError, Problem
 from fowtio.formats.deck.deck import Deck
 from fowtio.formats.deck.hydro import deck_bodies
-from fowtio.study.building.parts import study_members
+from fowtio.study.building.parts import deck_members, study_members
 from fowtio.study.hull.file import read_hull
 from fowtio.study.study_file import Study
 from model.dynamics.rigid_body import RigidBody, joined
@@ -48,7 +48,10 @@ def study_hull(
     if deck is None or hull is None:
         hull = _of_hull_file(study, structure)
     else:
-        hull = replace(hull, members=study_members(study, deck))
+        # Table DRAG MEMBERS replaces only the drag, so it gives the shape only if the deck has
+        # none.
+        members = deck_members(deck)
+        hull = replace(hull, members=members if members.segments else study_members(study, deck))
     try:
         nodes = hull.frame.mesh.nodes
     except ValueError as error:

@@ -30,6 +30,7 @@ from model.mooring.system import mooring_state
 _REMEDY = "State what the file contains with HydroStiffness, or with HydroMass and HydroCM."
 _SAME_HEAVE = 0.1  # relative; long waves give the heave stiffness of public hulls within 0.04
 _ON_AXIS = 1e-4  # of the length scale; a smaller offset of the buoyancy is the error of panels
+_SAME_BALLAST = 0.1  # relative; authors of decks computed its restoring moment by hand
 _UPRIGHT = 0.003  # of the length scale; this lever between weight and buoyancy heels OC4 by 0.5°
 
 
@@ -55,29 +56,29 @@ def _with_centre_of_buoyancy(model: Model, study: Study) -> tuple[Model, list[Al
 
     It is HydroCOB, or else follows from the stiffness of buoyancy, whose yaw column is
     (C46, C56) = -ρ g V (xB, yB). A weight in the file cancels these terms; the centre is then
-    assumed below the origin.
+    that of the deck, or else assumed below the origin.
     """
     hydro = model.hydro
     buoyancy = buoyancy_force(hydro)
-    if hydro.centre_of_buoyancy is not None or not buoyancy:
+    is_stated = hydro.centre_of_buoyancy is not None and not hydro.contents.has_deck_centre
+    if is_stated or not buoyancy:
         if study.centre_of_buoyancy is None:
             return model, []
         text = "HydroCOB: the deck or the HydroFile states the centre of buoyancy; remove HydroCOB"
         raise CaseError([Problem(text, study.path)])
 
     stiffness = np.array(hydro.hydrostatic_stiffness)
+    centre = np.zeros(3) if hydro.centre_of_buoyancy is None else hydro.centre_of_buoyancy.copy()
+    implied = -stiffness[3:5, 5] / buoyancy  # `_without_weight` has made it equal to `centre`
+    had_weight = study.hydro_stiffness in ("with_platform", "with_floater")
     if study.centre_of_buoyancy is not None:
-        centre = np.array(study.centre_of_buoyancy)
-    elif study.hydro_stiffness in ("with_platform", "with_floater"):
-        centre = np.zeros(2)
-    else:
-        centre = -stiffness[3:5, 5] / buoyancy  # zero after `_without_weight`
-    stiffness[3:5, 5] = -buoyancy * centre
-    hydro = replace(
-        hydro, centre_of_buoyancy=np.append(centre, 0.0), hydrostatic_stiffness=stiffness
-    )
+        centre[:2] = study.centre_of_buoyancy
+    elif not had_weight and np.hypot(*implied) > _ON_AXIS * hydro.length_scale:
+        centre[:2] = implied
+    stiffness[3:5, 5] = -buoyancy * centre[:2]
+    hydro = replace(hydro, centre_of_buoyancy=centre, hydrostatic_stiffness=stiffness)
     model = replace(model, hydro=hydro)
-    return model, [] if study.centre_of_buoyancy else _inferred_centre_alerts(model, centre)
+    return model, [] if study.centre_of_buoyancy else _inferred_centre_alerts(model, centre[:2])
 
 
 def _inferred_centre_alerts(model: Model, centre: np.ndarray) -> list[Alert]:
@@ -97,7 +98,7 @@ def _inferred_centre_alerts(model: Model, centre: np.ndarray) -> list[Alert]:
         text += f", which is {lever:.3g} m beside the centre of mass and heels the floater."
     elif np.hypot(*centre) > _ON_AXIS * model.hydro.length_scale:
         severity = INFO
-        text += ", according to the hydrostatic stiffness."
+        text += ", in line with the centre of mass."
     else:
         return []
     remedy = "Give it in HydroCOB, and check PtfmCM."
@@ -110,21 +111,31 @@ def ballast_counted_once(
     """Remove the restoring moment of ballast from a study's AddCLin that repeats an old deck's.
 
     Before OpenFAST 2.6, that moment had to be in AddCLin, whereas the model has the ballast as a
-    mass. The study's matrix is taken to include it if it has more than half of it in pitch.
+    mass. The study's matrix is taken to include it if roll and pitch both reach it. Values other
+    than that moment or zero can be meant in either way, and get a warning.
     """
     ballast = deck.hydrodyn.ballast_stiffness if deck and deck.hydrodyn else None
     stated = study.parts.stiffness
-    if ballast is None or stated is None or abs(stated[4, 4] - ballast[4, 4]) >= abs(stated[4, 4]):
+    if ballast is None or stated is None or not (ballast[4, 4] and np.diag(stated)[3:5].any()):
         return model, []
-    additional = replace(additional_terms(model), stiffness=stated - ballast)
-    alert = Alert(
-        severity=INFO,
-        code="additional_matrix",
-        message="As in this deck from before OpenFAST 2.6, the study's AddCLin is taken to include"
-        f" the restoring moment of the ballast, {ballast[4, 4] / 1e6:.4g} MN m/rad."
-        " That moment is counted once.",
+    moment = ballast[4, 4]
+    shares = np.diag(stated)[3:5] / moment  # in roll and pitch
+    includes_ballast = shares.min() > 1 - _SAME_BALLAST
+    if includes_ballast:
+        model = replace(
+            model, additional=replace(additional_terms(model), stiffness=stated - ballast)
+        )
+    reading = (
+        "to include that moment, which counts once" if includes_ballast else "as a further spring"
     )
-    return replace(model, additional=additional), [alert]
+    alert = Alert(
+        severity=INFO if np.abs(shares - 1).max() < _SAME_BALLAST else WARNING,
+        code="additional_matrix",
+        message="A deck from before OpenFAST 2.6 has the restoring moment of its ballast in"
+        f" AddCLin, here {moment / 1e6:.4g} MN m/rad. The study's matrix is taken {reading}.",
+        remedy="To avoid the doubt, change AddCLin in HydroDyn's file instead.",
+    )
+    return model, [alert]
 
 
 def _buoyancy_alone(model: Model, study: Study, members: Members) -> tuple[Model, list[Alert]]:

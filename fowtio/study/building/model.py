@@ -28,6 +28,7 @@ from fowtio.study.building.coefficients import coefficient_problems, damping_fie
 from fowtio.study.building.hull import study_hull, tower_alerts
 from fowtio.study.building.hydrostatics import ballast_counted_once, counted_once
 from fowtio.study.building.parts import (
+    deck_members,
     given,
     missing_inputs,
     mooring_format,
@@ -363,17 +364,18 @@ def _with_second_order(
     drift = sum_forces = members = None
     missing_drift_file = missing_sum_file = ""  # names of files that the deck lacks
     if path := study.drift_file:
-        options = study.hydro_options
-        if study.hydro is None and deck and deck.hydrodyn:  # it belongs to the deck's coefficients
-            options = {**options, "length": deck.hydrodyn.length_scale}
+        options = study.hydro_options if study.hydro else None
         drift, sum_forces = file_forces(path, model.hydro, file_level, options, deck)
     elif deck:
         drift, missing_drift_file = _from_file(deck_drift, deck, file_level)
+    if deck and sum_forces is None:
         sum_forces, missing_sum_file = _from_file(deck_sum_forces, deck, file_level)
 
     # The members give an estimate of the drift forces, on request or for lack of a file.
     if wanted == "members" or missing_drift_file:
         members = drift_members(study_members(study, deck), model.hydro)
+        if members is None and study.parts.members:  # the table may have only the parts with drag
+            members = drift_members(deck_members(deck), model.hydro)
     if wanted == "members" and members is None:
         drift = None
         notes.append("no second-order wave forces: the members do not make up the hull")

@@ -116,7 +116,12 @@ def mooring_format(path: Path) -> Format:
 
 def study_members(study: Study, deck: Deck | None) -> Members:
     """Return the members that cause drag."""
-    return study.parts.members or (deck.hydrodyn.members if deck and deck.hydrodyn else Members())
+    return study.parts.members or deck_members(deck)
+
+
+def deck_members(deck: Deck | None) -> Members:
+    """Return HydroDyn's members; none without a deck."""
+    return deck.hydrodyn.members if deck and deck.hydrodyn else Members()
 
 
 def study_additional(study: Study, of_deck: ConstantMatrices | None) -> ConstantMatrices | None:

@@ -73,12 +73,15 @@ def with_turbine(
         tables.append([TurbinePoint(matrices=t) for t in study.turbine.table.turbines])
     tabulated = tuple(TabulatedTurbine.of(model, points) for points in tables if points)
 
-    # Unless the study lists the DOFs, the rotor has those of the deck or of the linearisations.
+    # Unless the study lists the DOFs, the rotor has those of deck, linearisations or EDFile.
     if deck is not None and study.dofs in (None, ALL_DOFS) and not tabulated:
         elastic = (dof for dof in deck.elastodyn.rotor_dofs if dof in model.structure.rotor_dofs)
         model = replace(model, dofs=(*deck.elastodyn.dofs, *elastic))
     elif deck is None and study.dofs is None and points:
         model = replace(model, dofs=(*model.dofs, *_common_rotor_dofs(model, points)))
+    elif deck is None and study.dofs is None and known.elastodyn and not tabulated:
+        elastic = (dof for dof in known.elastodyn.rotor_dofs if dof in model.structure.rotor_dofs)
+        model = replace(model, dofs=(*model.dofs, *elastic))
     if model.aerodynamics is not None:
         notes += [note for point in in_wind for note in point.notes if isinstance(note, Alert)]
 
