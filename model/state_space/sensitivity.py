@@ -34,6 +34,10 @@ _CHANNEL_LOSS, _PLATFORM_LOSS = 5e-5, 2e-3
 _MARGIN = 1.25  # on the size of the responses that count in the fits
 _SHARP = 0.3  # that of a mode whose own loss factor is about twice the added one
 _FOLLOWED = 0.05  # relative change of a response by the error of the radiation fit
+# Where `_CHANNEL_LOSS` changes a response by more than _NARROW, its peak is narrower than any pole
+# of a wave filter. The filter cannot make up for the radiation fit there, so the limit is lower.
+_NARROW = 0.02
+_FOLLOWED_IN_PEAK = 0.015
 _PLATFORM_UNITS = ("m",) * 3 + ("rad",) * 3
 # Frequencies about each end of the data and about each resonance, relative to them
 _AROUND_ENDS = 1 + np.linspace(-0.02, 0.02, 17)
@@ -274,7 +278,9 @@ def force_targets(
     # Responses that the radiation fit changes much do not count: at a resonance without damping,
     # the wave force would have to make up for it.
     change = gain_of(replace(exact, radiation=fitted.radiation)) - gain
-    unaffected = np.linalg.norm(change, axis=2) < _FOLLOWED * np.linalg.norm(gain, axis=2)
+    in_narrow_peak = np.abs(damped - response) > _NARROW * np.abs(response)
+    followed = np.where(in_narrow_peak, _FOLLOWED_IN_PEAK, _FOLLOWED)
+    unaffected = np.linalg.norm(change, axis=2) < followed * np.linalg.norm(gain, axis=2)
     # Nor do sharp resonances count, which a little added damping changes much.
     valid = unaffected & _smooth(response, damped)
     at_nodes = np.isin(omega, data)

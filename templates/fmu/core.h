@@ -544,7 +544,7 @@ static void fw_part(fw_model *m, double t)
 static void fw_step(fw_model *m, double h)
 {
     const int inputs = m->d.variables.inputs, interpolated = fw_parameter(m, P_INTERPOLATION) != 0.0;
-    const double parts = fw_moving(m) ? fmax(ceil(h / m->d.substep - 1e-6), 1.0) : 1.0;
+    const double parts = fw_moving(m) ? fmax(ceil(h / m->d.part - 1e-6), 1.0) : 1.0;
     double k;
     int i;
     if (fabs(h / parts - m->v->step) > FW_SAME * m->v->step) m->v->step = h / parts;

@@ -338,7 +338,7 @@ static int fw_do_step(fw_instance *s, double t, double h)
         fw_error(s, "The step ends at %g s, after the stop time of %g s.", t + h, v->stop);
         return 0;
     }
-    if (fw_moving(&s->model) && h / s->model.d.substep > 1e8) {
+    if (fw_moving(&s->model) && h / s->model.d.part > 1e8) {
         fw_error(s, "A step of %g s is too long.", h);
         return 0;
     }
