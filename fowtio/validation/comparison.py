@@ -94,7 +94,6 @@ TRANSIENT = 200.0  # s, at least, of a simulation in a turbulent wind
 SETTLING = 8  # periods, in which a free decay with 5 % of critical damping falls to 8 %
 STILL_WATER = 0.05  # m, σ of the noise of a wave probe: 1 mm at 1:50
 SHORTEST_SEGMENT = 50.0  # s, five wave periods
-_STATISTICAL = ("statistics", "each", "random_fraction", "from_reference", "spectrum")
 MIN_DAMPING = 0.02  # damping ratio that drag gives a resonance at least
 
 
@@ -332,7 +331,14 @@ def _compare_spectra(
             replay = replace(replay, responses=replay.responses | nonlinear)
         if prediction.drift is not None:  # the few wave groups of a record determine its slow drift
             simulated = replay_simulated(model, stationary, spectra, records.start, *winds)
-            replay = replace(replay, **{name: getattr(simulated, name) for name in _STATISTICAL})
+            replay = replace(
+                replay,
+                statistics=simulated.statistics,
+                statistics_by_record=simulated.statistics_by_record,
+                random_fraction=simulated.random_fraction,
+                from_reference=simulated.from_reference,
+                spectrum=simulated.spectrum,
+            )
     else:
         replay = replay_simulated(model, stationary, spectra, records.start, *winds)
 

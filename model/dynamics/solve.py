@@ -38,6 +38,9 @@ class Solution:
         Motion per unit of each input: waves of m headings, then the wind inputs.
     incoherent : (..., frequencies, dofs, dofs) complex array
         One-sided cross spectra per rad/s of the motion that is incoherent with the inputs.
+    incoherent_force : (..., frequencies, retained, retained) complex array
+        Cross spectra of the incoherent forces. They cannot be recovered from the motion, because
+        a stiff support would magnify its rounding errors.
     offset : (..., dofs) array
         Mean position relative to the static equilibrium in still water [m, rad].
     convergence : dict of str to Convergence
@@ -52,6 +55,7 @@ class Solution:
     excitation: Excitation
     motion: np.ndarray
     incoherent: np.ndarray
+    incoherent_force: np.ndarray
     offset: np.ndarray
     convergence: dict[str, Convergence]
     forces: dict[str, Any]
@@ -70,7 +74,12 @@ class Solution:
     def to_rotor_inputs(self) -> Self:
         """Return the response to the waves and the first wind input alone."""
         motion = self.motion[..., : len(self.excitation.heading) + 1, :]
-        return replace(self, motion=motion, incoherent=np.zeros_like(self.incoherent))
+        return replace(
+            self,
+            motion=motion,
+            incoherent=np.zeros_like(self.incoherent),
+            incoherent_force=np.zeros_like(self.incoherent_force),
+        )
 
     @property
     def converged(self) -> np.ndarray:
@@ -261,9 +270,17 @@ def solution_fields(
     transfer, incoherent = equations.expand(motion)
     # The incoherent cross spectra are F Fᴴ, with F (cases, frequencies, dofs, components).
     factor = incoherent.transpose(0, 3, 1, 2).astype(np.complex64, order="C")
+
+    cases, frequencies, _, _ = factor.shape
+    retained = len(equations.retained)
+    incoherent_force = np.zeros((cases, frequencies, retained, retained), np.complex64)
+    for terms in (equations.incoherent, *(item.terms for item in iterates)):
+        if terms.residual_psd is not None:
+            incoherent_force += terms.residual_psd
     return {
         "motion": transfer,
         "incoherent": factor @ factor.conj().swapaxes(2, 3),
+        "incoherent_force": incoherent_force,
         "forces": {
             item.force.name: item.linearised.result(motion.of(item.force.dofs), item.coefficients)
             for item in iterates

@@ -10,8 +10,11 @@ from deck_variants import OFF_CENTRE, VARIANTS, write_deck
 
 import fowtio
 from fowtio.analysis.load_case_points import as_operating_points
+from fowtio.export.fmu.build_tables import incoherent_forces, spectral_factor
 from fowtio.export.fmu.linear_model import linearise
 from fowtio.study.building.operating_points import check_study
+from model.conventions import PLATFORM_DOFS
+from model.dynamics.dofs import reindex
 from model.hydro.coefficients import infinite_added_mass
 from model.state_space.ports import force_ports
 from model.turbine.structure.dampers import Damper
@@ -90,6 +93,23 @@ def test_fmu_with_locked_motions(tmp_path, cli):
     assert series["Platform.Surge"] == pytest.approx(6.0)
     assert not series["Platform.YawVelocity"].any()
     assert 0 < series["Platform.Pitch"].std() < np.radians(1)
+
+
+def test_random_forces_of_the_fmu_reproduce_the_motion_of_a_locked_platform(tmp_path):
+    """The stiff springs that lock the motions must not magnify rounding errors into forces."""
+    model = fowtio.build(write_deck(tmp_path, ed=VARIANTS["locked"]["ed"]))
+    sea = fowtio.SeaState(significant_height=2.0, peak_period=10.0)
+    case = fowtio.LoadCase(name="sea", wind_speed=0.0, turbulence=None, sea=sea)
+    response = fowtio.analyse(model, [case])[0].response
+    spectra = incoherent_forces(response)
+    assert np.einsum("nii->ni", spectra).real.min() >= 0
+
+    forces = reindex(spectral_factor(spectra), PLATFORM_DOFS, response.dofs, 1)
+    pitch = response.dofs.index("pitch")
+    motion = np.linalg.solve(response.dynamic_stiffness, forces)[:, pitch]
+    expected = response.incoherent[:, pitch, pitch].real
+    tolerance = 1e-4 * expected.max()  # both spectra are stored in single precision
+    assert (np.abs(motion) ** 2).sum(axis=1) == pytest.approx(expected, abs=tolerance)
 
 
 @pytest.mark.reference("reference/external/focal_c4")

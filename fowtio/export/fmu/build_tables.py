@@ -322,8 +322,8 @@ def _damped_drift(result: LoadCaseResult) -> QTF | None:
 
 def incoherent_forces(response: Response) -> np.ndarray:
     """Return the cross spectra (n, 6, 6) per rad/s of the platform forces that no input causes."""
-    impedance = reindex(response.dynamic_stiffness, response.dofs, PLATFORM_DOFS, 1)
-    return impedance @ response.incoherent @ impedance.conj().swapaxes(1, 2)
+    spectra = response.incoherent_force.astype(complex)
+    return reindex(spectra, response.retained, PLATFORM_DOFS, 1, 2)
 
 
 def spectral_factor(spectra: np.ndarray) -> np.ndarray:
