@@ -108,7 +108,7 @@ def test_random_forces_of_the_fmu_reproduce_the_motion_of_a_locked_platform(tmp_
     pitch = response.dofs.index("pitch")
     motion = np.linalg.solve(response.dynamic_stiffness, forces)[:, pitch]
     expected = response.incoherent[:, pitch, pitch].real
-    tolerance = 1e-4 * expected.max()  # both spectra are stored in single precision
+    tolerance = 1e-4 * float(expected.max())  # both spectra are stored in single precision
     assert (np.abs(motion) ** 2).sum(axis=1) == pytest.approx(expected, abs=tolerance)
 
 
