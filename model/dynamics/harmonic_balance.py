@@ -332,6 +332,6 @@ def _fixed_point(
     if not errors.max() <= tolerance:  # also for NaN
         raise ValueError(
             f"the iteration does not converge: {dofs[errors.argmax()]} still changes by "
-            f"{100 * errors.max():.2g} %"
+            f"{100 * errors.max():.2g} %. A shorter record or another seed may converge."
         )
     return proposed

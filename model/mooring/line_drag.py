@@ -116,7 +116,9 @@ class QuadraticLineDrag(NonlinearForce):
             lowest = leg[grounded[leg].argmax()]
             if grounded[lowest] > 0:
                 ratio[:, leg] = self._stiffness_ratio(lowest, displacement)[:, None]
-        return record.amplitudes(record.series(dynamic) * np.tile(ratio - 1, 2))  # at both ends
+        added = record.amplitudes(record.series(dynamic) * np.tile(ratio - 1, 2))  # at both ends
+        added[0] = 0.0  # the mean tensions must still balance the mean loads on the platform
+        return added
 
     def _stiffness_ratio(self, line: int, displacement: NDArray) -> NDArray:
         """Return the stiffness of a line over that of its mean shape, at each instant.

@@ -14,6 +14,7 @@ from fowtio.results.checks import loads_alerts
 from fowtio.results.simulation import write_simulation_of
 from model.loads.statistics import ESTIMATES
 from model.system import closed_loop
+from model.turbine.aeroelastic import turbulence
 
 pytestmark = pytest.mark.extended
 
@@ -143,34 +144,39 @@ def missed_statistics(result, records):
 @pytest.mark.xfail(
     strict=True,
     raises=AssertionError,
-    reason="the DEL of YawBrMxp is 8 % lower in the histories, which is 1.15 tolerances",
+    reason="with nonlinear blade loads, some statistics miss by up to about two tolerances, such"
+    " as the means of PtfmYaw, TwrBsFzt and TwrBsMzt; see docs/reference/limits.md",
 )
 def test_histories_in_operation_have_the_statistics(rated):
     assert not missed_statistics(rated, histories(rated))
 
 
 @pytest.fixture(scope="module")
-def storm(oc4_folder):
-    """A rotor that idles at 0.004 rad/s, with a standard deviation of 0.036 rad/s."""
+def run_storm(oc4_folder):
+    """Analyse a rotor that idles at 0.004 rad/s, with a standard deviation of 0.036 rad/s."""
     study = fowtio.load(oc4_folder.parent / "scorecard/semi_5mw/study.fowt")
-    return fowtio.analyse(fowtio.build(study), study.cases[2:], study.settings)[0]
+    return lambda: fowtio.analyse(fowtio.build(study), study.cases[2:], study.settings)[0]
 
 
 @pytest.mark.slow
 @pytest.mark.xfail(
     strict=True,
-    raises=AssertionError,
-    reason="the histories have a wandering azimuth, stalled blades and finite rotations, which the"
-    " spectra lack: σ is 25 % higher for PtfmYaw and 5 % higher for TwrBsMyt",
+    raises=fowtio.ModelError,
+    reason="the first hour has a long stall-induced vibration, for which the harmonic balance does"
+    " not converge; see docs/reference/limits.md",
 )
-def test_histories_in_a_storm_have_the_statistics(storm):
+def test_histories_in_a_storm_have_the_statistics(run_storm):
+    storm = run_storm()
     assert not missed_statistics(storm, histories(storm))
 
 
 @pytest.mark.slow
-def test_a_storm_has_its_variances_and_dels_with_a_linear_turbine(storm, monkeypatch):
-    """Without the three effects of the previous test, only extremes miss, by 1.15 tolerances."""
+def test_a_storm_has_its_variances_and_dels_with_a_linear_turbine(run_storm, monkeypatch):
+    """Both have linear blade loads, small rotations and a steady speed; only extremes may miss."""
+    quadratic_forces = turbulence.quadratic_forces
+    monkeypatch.setattr(turbulence, "quadratic_forces", lambda loads: 0 * quadratic_forces(loads))
     monkeypatch.setattr(simulation, "turbine_residuals", lambda turbine, wind, *_: [wind])
+    storm = run_storm()
     s, time = storm.statistics, np.arange(0.0, 3600.0, 0.1)
     turned = s.select(["RotSpeed"]).mean * time
 
@@ -181,7 +187,7 @@ def test_a_storm_has_its_variances_and_dels_with_a_linear_turbine(storm, monkeyp
         return np.array([series[name] for name in s.names])
 
     missed = missed_statistics(storm, map(record, range(SEEDS)))
-    assert {estimate for estimate, _ in missed} <= {"maximum", "minimum"}
+    assert {estimate for estimate, _ in missed} <= {"maximum", "minimum"}, missed
 
 
 def test_reference_sea_against_the_own_sea(run, rated, monkeypatch):

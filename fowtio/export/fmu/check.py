@@ -411,6 +411,11 @@ def _evaluated(name: str, comparison: RaoComparison) -> Finding:
     return Finding(name=name, passed=passed, text=f"largest error {errors}")
 
 
+def _linear_settings(runner: Runner) -> dict[str, float]:
+    """Return the parameters that give an FMU linear drag, and no turbulence or periodic loads."""
+    return {name: value for name, value in _STEADY.items() if name in runner.variables}
+
+
 def _simulated_raos(
     runner: Runner,
     inputs: dict[str, np.ndarray],
@@ -432,7 +437,7 @@ def _simulated_raos(
         period = fourier.series(spectrum, count)
         series[name] = np.append(np.tile(period, periods + 1), period[0])
 
-    start = {name: value for name, value in _STEADY.items() if name in runner.variables}
+    start = _linear_settings(runner)
     values = runner.run(count * (periods + 1), REPEAT / count, series, outputs, start)
     last = fourier.amplitudes(values[count * periods : count * (periods + 1)], axis=0)[harmonics]
     interpolation = np.sinc(harmonics / count) ** 2  # inputs are linear between their samples
@@ -447,7 +452,7 @@ def _derived_raos(
     `inputs` holds the complex amplitudes u per metre of wave. The result has the shape
     (frequencies, outputs).
     """
-    a, b, c, d = runner.matrices(list(inputs), outputs)
+    a, b, c, d = runner.matrices(list(inputs), outputs, _linear_settings(runner))
     drive = np.stack(list(inputs.values()), axis=1)
     dynamic = 1j * omega[:, None, None] * np.eye(len(a)) - a
     state = np.linalg.solve(dynamic, (drive @ b.T)[..., None])[..., 0]

@@ -163,15 +163,18 @@ class Runner:
             return self._march(instance, steps, step, inputs, outputs, start, controller)
 
     def matrices(
-        self, inputs: Sequence[str], outputs: Sequence[str]
+        self,
+        inputs: Sequence[str],
+        outputs: Sequence[str],
+        start: Mapping[str, float] | None = None,
     ) -> tuple[np.ndarray, np.ndarray, np.ndarray, np.ndarray]:
-        """Matrices A, B, C, D between inputs and outputs, from directional derivatives."""
+        """Return A, B, C, D from the directional derivatives, with the parameters in `start`."""
         rates = [v for v in self.description.modelVariables if v.derivative is not None]
         # In FMI, the attribute `derivative` of a rate refers to its state.
         known = [v.derivative for v in rates] + [self.variables[n] for n in inputs]
         unknown = [v.valueReference for v in rates + [self.variables[n] for n in outputs]]
         with self._instance() as instance:
-            instance.enterInitializationMode()
+            self._begin_initialisation(instance, start or {})
             columns = [
                 instance.getDirectionalDerivative(unknown, [v.valueReference], [1.0]) for v in known
             ]
@@ -233,6 +236,18 @@ class Runner:
         instance.instantiate(callbacks=callbacks, loggingOn=True)
         return instance
 
+    def _begin_initialisation(self, instance: _FmpyInstance, start: Mapping[str, float]) -> None:
+        """Enter the initialisation mode at time zero, and set the parameters in `start`."""
+        if self.version == "2.0":
+            instance.setupExperiment(startTime=0.0)
+            instance.enterInitializationMode()
+            set_integer, set_real = instance.setInteger, instance.setReal
+        else:
+            instance.enterInitializationMode(startTime=0.0)
+            set_integer, set_real = instance.setInt32, instance.setFloat64
+        for name, value in start.items():
+            self._set_parameter(name, value, set_integer, set_real)
+
     def _march(
         self,
         instance: _FmpyInstance,
@@ -250,15 +265,7 @@ class Runner:
         """
         if interpolates := INTERPOLATION in self.variables:  # inputs are those at the end of steps
             start[INTERPOLATION] = 1
-        if self.version == "2.0":
-            instance.setupExperiment(startTime=0.0)
-            instance.enterInitializationMode()
-            set_integer, set_real = instance.setInteger, instance.setReal
-        else:
-            instance.enterInitializationMode(startTime=0.0)
-            set_integer, set_real = instance.setInt32, instance.setFloat64
-        for name, value in start.items():
-            self._set_parameter(name, value, set_integer, set_real)
+        self._begin_initialisation(instance, start)
 
         table = np.zeros((steps + 1, len(inputs)))
         for k, values in enumerate(inputs.values()):
