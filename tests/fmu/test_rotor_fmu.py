@@ -254,11 +254,6 @@ def test_the_fmu_alone_reproduces_a_load_case(oc4_folder, tmp_path):
 
 
 @pytest.mark.slow
-@pytest.mark.xfail(
-    strict=True,
-    raises=AssertionError,
-    reason="at 12 m/s, pitch and tower deflection are 3.2 and 3.3 % below those in steady wind",
-)
 def test_a_ramp_of_the_wind(oc4_folder, tmp_path):
     """The deck's controller inside, from 8 to 18 m/s: the equilibria in steady wind."""
     model = assemble_study(fowtio.load(oc4_folder / "oc4_operating.fowt"))
