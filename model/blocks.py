@@ -71,7 +71,10 @@ def _schur_form(a: NDArray, b: NDArray, c: NDArray) -> tuple[NDArray, NDArray, N
 
 
 def _triangular_response(upper: NDArray, b: NDArray, c: NDArray, omega: ArrayLike) -> NDArray:
-    """Return c (iω + upper)⁻¹ b (frequencies, outputs, inputs) for an upper triangular matrix."""
+    """Return the frequency response c (iω + upper)⁻¹ b (frequencies, outputs, inputs).
+
+    `upper` is the negated state matrix in triangular form, so no matrix needs to be factorised.
+    """
     omega = np.atleast_1d(omega)
     response = np.zeros((len(omega), len(c), b.shape[1]), dtype=complex)
     if not len(upper):
@@ -84,9 +87,12 @@ def _triangular_response(upper: NDArray, b: NDArray, c: NDArray, omega: ArrayLik
 
 
 def _back_substitution(upper: NDArray, right: NDArray, shifts: NDArray) -> NDArray:
-    """Solve (upper + shift I) x = right for all shifts, and return x (states, shifts, inputs)."""
+    """Solve (upper + shift I) x = right for all shifts, and return x (states, shifts, inputs).
+
+    `upper` is an upper triangular matrix, and the shifts are the values iω of a frequency response.
+    """
     out = np.empty((len(upper), len(shifts), right.shape[1]), dtype=complex)
-    flat = out.reshape(len(out), -1)
+    flat = out.reshape(len(out), -1)  # a view, so it has the rows that are already solved
     for i in reversed(range(len(upper))):
         known = (upper[i, i + 1 :] @ flat[i + 1 :]).reshape(out.shape[1:])
         out[i] = (right[i] - known) / (upper[i, i] + shifts[:, None])
@@ -105,15 +111,18 @@ def reachable(a: NDArray, start: ArrayLike) -> NDArray:
     """
     linked = (a != 0) + np.eye(len(a))
     reached = np.asarray(start)
-    while not np.array_equal(more := linked @ reached > 0, reached):
-        reached = more
-    return reached
+    while True:
+        one_step_further = linked @ reached > 0
+        if np.array_equal(one_step_further, reached):
+            return reached
+        reached = one_step_further
 
 
 def connect(blocks: Sequence[Block], inputs: Signals, outputs: Signals) -> Block:
     """Connect blocks by the names of their signals, and keep all their states.
 
     A signal is the sum of all block outputs and of the external input of that name, or else zero.
+    `inputs` and `outputs` name the external signals, which are those of the resulting block.
     """
     # The matrices `to_blocks` and `to_outputs` add up the sources that have a signal's name.
     a, b, c, d = (block_diag(*(getattr(block, key) for block in blocks)) for key in "abcd")
@@ -125,6 +134,7 @@ def connect(blocks: Sequence[Block], inputs: Signals, outputs: Signals) -> Block
     # The feedthrough d closes an algebraic loop: sources = loop @ sources + direct.
     loop = np.pad(d @ to_blocks, ((0, len(inputs)), (0, 0)))
     direct = block_diag(c, np.eye(len(inputs)))  # sources per state and external input
+    # The signals have very different units, so the equations are scaled before they are solved.
     balanced, (scale, _) = matrix_balance(np.eye(len(loop)) - loop, permute=False, separate=True)
     signals = scale[:, None] * np.linalg.solve(balanced, direct / scale[:, None])
     signals *= reachable(loop, direct != 0)  # keeps structural zeros free of rounding errors

@@ -161,6 +161,7 @@ def rotation_rate(vector: ArrayLike) -> NDArray:
     v = np.asarray(vector, dtype=float)
     angle = np.linalg.norm(v, axis=-1)[..., None, None]
     s = skew(v)
+    # For tiny angles, (a - sin a) / a³ is replaced by its limit 1/6.
     safe = np.where(angle > 1e-4, angle, 1.0)
     first = np.sinc(angle / np.pi / 2) ** 2 / 2  # (1 - cos a) / a²
     second = np.where(angle > 1e-4, (safe - np.sin(safe)) / safe**3, 1 / 6)
@@ -249,8 +250,8 @@ def rigid_mass(mass: float, centre: ArrayLike, inertia: ArrayLike | None = None)
 def weight_stiffness(mass: float, centre: ArrayLike, gravity: float) -> NDArray:
     """Return the stiffness of a weight about the moving origin.
 
-    The rotation is a small rotation vector. The terms are -m g z in roll and pitch, and m g x and m
-    g y in yaw.
+    A small rotation moves the centre of mass (x, y, z), which changes the moment of the weight.
+    The terms are -m g z in roll and pitch, and m g x and m g y from yaw to roll and pitch.
 
     Parameters
     ----------
@@ -275,7 +276,9 @@ def weight_stiffness(mass: float, centre: ArrayLike, gravity: float) -> NDArray:
 
 
 def move_matrix(matrix: ArrayLike, offset: ArrayLike) -> NDArray:
-    """Return matrices about another reference point.
+    """Return mass, damping or stiffness matrices about another reference point, Tᵀ A T.
+
+    T gives the motion of the old reference point per unit motion of the new one.
 
     Parameters
     ----------
@@ -314,6 +317,6 @@ def move_force(force: ArrayLike, offset: ArrayLike) -> NDArray:
 
 @shared_results(128)
 def platform_indices(dofs: tuple[str, ...]) -> tuple[np.ndarray, np.ndarray]:
-    """Return the indices of the platform motions among degrees of freedom and among themselves."""
+    """Return the indices of the free platform motions in `dofs`, and in `PLATFORM_DOFS`."""
     free = np.flatnonzero(np.isin(PLATFORM_DOFS, dofs))
     return np.array([dofs.index(PLATFORM_DOFS[k]) for k in free], dtype=int), free

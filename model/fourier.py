@@ -63,11 +63,14 @@ def band_integrals(harmonics: NDArray, omega: NDArray, density: NDArray) -> NDAr
     """
     spacing = harmonics[1]
     edges = np.clip((np.arange(len(harmonics) + 1) - 0.5) * spacing, omega[0], omega[-1])
-    nodes = np.union1d(edges, omega[omega < edges[-1]])
+    nodes = np.union1d(edges, omega[omega < edges[-1]])  # the density is linear between these
 
     # The density is scaled so that the trapezoidal rule gives the total of `integration_weights`.
     trapezoidal = np.convolve(np.diff(omega), [0.5, 0.5])
-    values = interpolated(nodes, omega, (density.T * integration_weights(omega) / trapezoidal).T)
+    scaled_density = (density.T * integration_weights(omega) / trapezoidal).T
+    values = interpolated(nodes, omega, scaled_density)
+
+    # The integral over a band is the difference of the running integral at its two edges.
     areas = ((values[1:] + values[:-1]).T * np.diff(nodes) / 2).T
     cumulative = np.concatenate([np.zeros_like(values[:1]), np.cumsum(areas, axis=0)])
     return np.diff(cumulative[np.searchsorted(nodes, edges)], axis=0)

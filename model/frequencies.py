@@ -76,7 +76,8 @@ def frequency_grid(
     # resolve every peak.
     centre = np.asarray(natural, dtype=float)[:, None]
     width = centre * np.maximum(np.abs(damping), _MINIMUM_DAMPING)[:, None]
-    near_peaks = centre + width * np.sinh(np.arcsinh(centre / width / 4) * np.linspace(-1, 1, 201))
+    reach = np.arcsinh(centre / width / 4)  # to 25 % on each side of a peak
+    near_peaks = centre + width * np.sinh(reach * np.linspace(-1, 1, 201))
     fine = np.unique(np.append(np.geomspace(low, high, 1000), near_peaks.clip(low, high)))
     at_peaks = (1 / ((fine - centre) ** 2 + width**2)).sum(axis=0)
     density = np.sqrt((_BASE_DENSITY / (fine + uniform_below)) ** 2 + at_peaks)
@@ -128,7 +129,7 @@ def unresolved_peaks(omega: NDArray, spectra: NDArray, tolerance: float) -> list
     before, after = (top / np.maximum(spectra[channel, j], 1e-6 * top) - 1 for j in (k, k + 2))
     spacing = (step[k] + step[k + 1]) / 2
     a = (before / step[k] + after / step[k + 1]) / (2 * spacing)
-    shift = (step[k + 1] - after / step[k + 1] / a) / 2
+    shift = (step[k + 1] - after / step[k + 1] / a) / 2  # of the vertex ω₀ from the grid point
     b = np.sqrt(np.maximum(1 / a - shift**2, (_NARROWEST * spacing) ** 2))
     centre = omega[k + 1] + shift
 
@@ -139,8 +140,10 @@ def unresolved_peaks(omega: NDArray, spectra: NDArray, tolerance: float) -> list
     m0, m2 = ((spectra @ (integration_weights(omega) * omega**n))[channel] for n in (0, 2))
     error /= np.maximum(np.minimum(m0, m2 / centre**2), 1e-200)
 
+    # Maxima at the same or adjacent frequencies are one peak, which has their largest error.
     peaks: dict[int, Peak] = {}
-    for i in np.argsort(-error)[: np.count_nonzero(error > tolerance)]:
+    largest_first = np.argsort(-error)[: np.count_nonzero(error > tolerance)]
+    for i in largest_first:
         if not peaks.keys() & {k[i] - 1, k[i], k[i] + 1}:
             peaks[k[i]] = Peak(int(channel[i]), centre[i], b[i] / centre[i], error[i])
     return list(peaks.values())
@@ -238,9 +241,9 @@ def resonance_peak(
 ) -> tuple[np.ndarray, np.ndarray]:
     """Return the highest peaks of transfer functions near natural frequencies.
 
-    Between grid points 1 / |H|² is a parabola in ω², as that of a single oscillator is exactly.
-    Without a maximum inside the band it is the largest value at its edge. A peak is at most 1.4
-    times the highest point of the grid.
+    Between grid points, 1 / |H|² is taken as a parabola in ω², which is exact for a single
+    oscillator. If the searched band has no maximum inside, the result is the value at its higher
+    edge. A peak is at most 1.4 times the highest point of the grid.
 
     Parameters
     ----------
@@ -256,7 +259,7 @@ def resonance_peak(
     Returns
     -------
     height, frequency : (...) array
-        Frequency in rad/s.
+        Magnitude |H| of each peak, and its frequency [rad/s].
     """
     omega = np.asarray(omega)
     magnitude = np.maximum(magnitude, 1e-150, dtype=float)

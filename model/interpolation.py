@@ -14,6 +14,7 @@ def interpolate(x: ArrayLike, grid: NDArray, values: NDArray, axis: int = 0) -> 
     position = np.asarray(np.interp(np.asarray(x), grid, np.arange(len(grid))))  # fractional index
     left = position.astype(int)
     trailing_axes = values.ndim - 1 - axis % values.ndim
+    # The weight of the right neighbour is broadcast over the axes after the interpolated one.
     weight = (position - left).reshape(position.shape + (1,) * trailing_axes)
     low, high = (values.take(index, axis, mode="clip") for index in (left, left + 1))
     return (1 - weight) * low + weight * high

@@ -26,7 +26,10 @@ def leaves(value: object, name: str = "") -> Iterator[tuple[str, object]]:
 
 
 def differences(first: object, second: object, name: str = "") -> list[str]:
-    """Return the dotted names of the fields in which two values differ."""
+    """Return the dotted names of the fields in which two nested dataclasses differ.
+
+    `name` is the dotted name of the two values themselves. A tuple or an array is one field.
+    """
     if first is second:
         return []
     if is_dataclass(first) and type(first) is type(second):
@@ -119,7 +122,10 @@ def changed(value: Any, path: str, change: Callable[[Any], Any]) -> Any:
 
 
 def _like(old: object, new: Any) -> object:
-    """Convert a new value to the numeric type and shape of the one that it replaces."""
+    """Convert a new value to the numeric type and shape of the `old` one that it replaces.
+
+    A number fills an array. Only another dataclass or None may replace a dataclass.
+    """
     if is_dataclass(old) and not (new is None or is_dataclass(new)):
         raise ValueError(f"the value is {new!r}, expected {type(old).__name__}")
     if isinstance(old, float):

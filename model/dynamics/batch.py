@@ -25,7 +25,11 @@ def take(data: Data, index: Index) -> Data:
 
 
 def concatenate(parts: Sequence[Data], sizes: Sequence[int]) -> Data:
-    """Return one batch from batches of the given sizes."""
+    """Join batches of nested data along their first axis, which runs over load cases.
+
+    `sizes` gives the number of load cases in each of the `parts`. An array with a first axis of
+    length 1 stands for all load cases of its part.
+    """
 
     def join(*arrays: np.ndarray) -> np.ndarray:
         # An array that all load cases share keeps its batch axis of length 1.

@@ -33,7 +33,7 @@ def levels(coupled: np.ndarray) -> np.ndarray:
     distance[np.isinf(distance)] = -1
     level = np.full(len(distance), -1)
     while (unassigned := np.flatnonzero(level < 0)).size:
-        peripheral = distance[unassigned[0]].argmax()
+        peripheral = distance[unassigned[0]].argmax()  # the farthest from any one node of the group
         in_group = distance[peripheral] >= 0
         level[in_group] = level.max() + 1 + distance[peripheral, in_group]
     return level
@@ -91,14 +91,17 @@ class Elimination:
             self.inverse.append(np.linalg.inv(schur_complement))
 
     def solve(self, force: np.ndarray) -> np.ndarray:
-        """Solve A x = f by forward and back substitution, in (frequencies, unknowns, columns)."""
-        parts = [force[:, self.rows[0]]]
+        """Solve L D U x = f for x. Both x and f are (frequencies, unknowns, columns).
+
+        The vectors are divided into levels, whose rows are `self.rows`.
+        """
+        carried = [force[:, self.rows[0]]]  # L⁻¹ f, by forward substitution
         for rows, lower in zip(self.rows[1:], self.lower, strict=True):
-            parts.append(force[:, rows] - lower @ parts[-1])
-        parts = [inverse @ part for inverse, part in zip(self.inverse, parts, strict=True)]
-        for k in reversed(range(len(self.upper))):
-            parts[k] -= self.upper[k] @ parts[k + 1]
-        return np.concatenate(parts, axis=1)
+            carried.append(force[:, rows] - lower @ carried[-1])
+        x = [inverse @ part for inverse, part in zip(self.inverse, carried, strict=True)]
+        for k in reversed(range(len(self.upper))):  # back substitution applies U⁻¹
+            x[k] -= self.upper[k] @ x[k + 1]
+        return np.concatenate(x, axis=1)
 
     @cached_property
     def _diagonal(self) -> list[np.ndarray]:

@@ -124,7 +124,8 @@ def solve_coupled(
     start = position[None]
     dofs = tuple(dof for body in bodies for dof in body.dofs)
     equations = _Equations(bodies, links, dofs, start)
-    if (load := equations.constant_load()).any():  # mean drift, for one, moves the equilibrium
+    load = equations.constant_load()
+    if load.any():  # a mean force, such as mean drift, moves the equilibrium
         forces = [force for part in parts for force in part.forces]
         equations = _Equations(bodies, links, dofs, equilibrium(forces, dofs, start, load))
 
@@ -172,7 +173,7 @@ class _Block:
         such as drag, remain unknowns of the equations. The solver may condense the others.
         """
         self.part = part
-        cases = part.excitation.batched()
+        cases = part.excitation.batched()  # a batch of one load case
         terms, iterated, retained = linearised(part.forces, part.dofs, position, cases, linked)
         constant = total_terms(terms, part.dofs)
         if constant.stiffness is None:  # the static equations add the stiffness of every part
@@ -249,15 +250,18 @@ class _Equations:
         return _Motion(self, {b: b.equations.with_terms(added) for b, added in pairs}, mean)
 
     def _static(self, terms: Sequence[LinearTerms]) -> tuple[np.ndarray, np.ndarray]:
-        """Sum the terms of all parts to a stiffness (1, dofs, dofs) and a mean force (1, dofs)."""
+        """Return the static stiffness (1, dofs, dofs) and the mean force (1, dofs) of all bodies.
+
+        `terms` has one entry for each body or link in `self.blocks`, on the DOFs of that part.
+        """
         place = {dof: k for k, dof in enumerate(self.dofs)}
         locked = len(place)  # a spare last index collects the terms of locked DOFs
         stiffness = np.zeros((1, locked + 1, locked + 1))
         force = np.zeros((1, locked + 1))
-        for block, of_part in zip(self.blocks, terms, strict=True):
+        for block, part_terms in zip(self.blocks, terms, strict=True):
             index = np.array([place.get(dof, locked) for dof in block.part.dofs])
-            stiffness[:, index[:, None], index] += np.asarray(of_part.stiffness)
-            force[:, index] += 0.0 if of_part.mean_force is None else of_part.mean_force
+            stiffness[:, index[:, None], index] += np.asarray(part_terms.stiffness)
+            force[:, index] += 0.0 if part_terms.mean_force is None else part_terms.mean_force
         return stiffness[:, :locked, :locked], force[:, :locked]
 
 
@@ -343,15 +347,17 @@ class _Motion:
         to_local = factors.inverse_at(index) @ loads if loads.size else loads
         to_others = self._motion_due_to_others(block)  # per uncorrelated input whose PSD is 1
         transfer = np.concatenate([to_waves, to_local, to_others], axis=-1)
-        of_unit_psd = np.broadcast_to(
+        others_amplitude = np.broadcast_to(
             self.unit_amplitude, (1, to_others.shape[-1], len(self.omega))
         )
+        # `Motion` has an axis of load cases first and the frequencies last. Its method `of` adds
+        # the locked DOFs as zeros.
         return Motion(
             dofs=free,
             omega=self.omega,
             mean=reindex(self.mean, self.equations.dofs, free),
             transfer=transfer.transpose(1, 2, 0)[None].copy(),
-            amplitude=np.concatenate([self.amplitudes[block], of_unit_psd], axis=1),
+            amplitude=np.concatenate([self.amplitudes[block], others_amplitude], axis=1),
             receptance=lambda: factors.inverse_at(index).transpose(1, 2, 0)[None],
         ).of(retained)
 
@@ -377,5 +383,6 @@ class _Motion:
         """Return the dynamic stiffness that the links and the other bodies add to a body."""
         if block not in self.equations.bodies:
             return LinearTerms()
+        # The inverse of the body's receptance in the coupled system contains all their effects.
         whole = np.linalg.inv(self.factors.inverse_at(block.index))
         return LinearTerms(dynamic_stiffness=(whole - self.matrix[block])[None])

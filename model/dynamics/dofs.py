@@ -92,7 +92,7 @@ def reindex(values: np.ndarray, source: Dofs, target: Dofs, *axes: int) -> np.nd
     # Copying runs of consecutive DOFs as slices is faster than indexing with arrays.
     source_index = [slice(None)] * values.ndim
     target_index = [slice(None)] * values.ndim
-    for block in product(_runs(source, target), repeat=len(axes)):
+    for block in product(_runs(source, target), repeat=len(axes)):  # one run along each axis
         for axis, run in zip(axes, block, strict=True):
             source_index[axis], target_index[axis] = run
         out[tuple(target_index)] = values[tuple(source_index)]
@@ -122,7 +122,10 @@ def unit_platform_forces(dofs: Sequence[str]) -> np.ndarray:
 
 @shared_results(256)
 def _runs(source: Dofs, target: Dofs) -> list[tuple[slice, slice]]:
-    """Return the slices of source and target in which both have the same DOFs in a row."""
+    """Return pairs of slices (of the source, of the target) that select the same DOFs.
+
+    Each pair is a run of DOFs that are consecutive in both, and can thus be copied at once.
+    """
     # Within a run, the index in the source differs from that in the target by a constant shift.
     shifts = [source.index(dof) - k if dof in source else None for k, dof in enumerate(target)]
     runs = []

@@ -109,6 +109,7 @@ class Equations:
         at most one uncorrelated input for each retained DOF replaces all those inputs.
         """
         first_folded = len(self.retained) + count  # column of [Z | F]
+        # The forces of these inputs in each frequency bin, and their cross spectra F Fᴴ / Δω.
         force = self.condensed[:, first_folded:] * np.moveaxis(self.amplitude[:, count:], 0, 1)
         psd = multiply_elementwise(force, force.conj().swapaxes(0, 1)) / self.weights
 
@@ -206,7 +207,12 @@ class Equations:
         )
 
     def static_terms(self, terms: LinearTerms) -> LinearTerms:
-        """Return the whole stiffness and the mean forces of the linearisations, on all DOFs."""
+        """Return the stiffness and the mean force, on all DOFs, that determine the mean position.
+
+        They are those of the iterated forces: `terms` of the current iteration, and the held
+        `assembled_terms`. The constant terms add only their stiffness, because their mean force is
+        already balanced at the position of the linearisation.
+        """
         held, added = (
             LinearTerms(stiffness=t.stiffness, mean_force=t.mean_force)
             for t in (self.assembled_terms, terms)
@@ -215,14 +221,19 @@ class Equations:
         return total + LinearTerms(stiffness=self.constant.stiffness)
 
     def mean_position(self, terms: LinearTerms) -> np.ndarray:
-        """Return the positions (cases, dofs) at which the linearised mean forces balance."""
+        """Return the mean positions (cases, dofs) for the `terms` of the current iteration.
+
+        The mean force f of the iterated forces, such as drag in a current, moves the body by K⁻¹ f
+        from the position of the linearisation.
+        """
         size = len(self.dofs)
         total = self.static_terms(terms)
         position = self.position
         if total.mean_force is not None:
             stiffness = np.zeros((1, size, size)) if total.stiffness is None else total.stiffness
             position = position + static_displacement(stiffness, total.mean_force, self.dofs)
-        return np.broadcast_to(position, (len(self.amplitude), size))
+        case_count = len(self.amplitude)
+        return np.broadcast_to(position, (case_count, size))
 
     def expand(self, motion: Motion) -> tuple[np.ndarray, np.ndarray]:
         """Recover the motion of all DOFs from that of the retained ones.
@@ -244,7 +255,8 @@ class Equations:
         retained = motion.transfer.transpose(1, 2, 0, 3)
         direct = self.recovery[:, size:]
         driven = multiply_elementwise(self.recovery[:, :size], retained)
-        for row, dof in enumerate(self.order):  # one at a time stays in the processor's cache
+        # The retained DOFs come first in `order`. One row at a time stays in the processor's cache.
+        for row, dof in enumerate(self.order):
             to_inputs = transfer[:, self.dofs.index(dof)].swapaxes(0, 1)
             to_components = incoherent[:, self.dofs.index(dof)].swapaxes(0, 1)
             if row < size:

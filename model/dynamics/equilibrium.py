@@ -83,6 +83,7 @@ def equilibrium(
     horizontal = _horizontal_mask(dofs, inverse_max_step)
 
     def is_stable(matrix: np.ndarray) -> bool:
+        """Return whether a stiffness (dofs, dofs) restores all horizontal motions."""
         condensed, _ = _horizontal_stiffness(matrix, horizontal, inverse_max_step)
         lowest_eigenvalue, _ = _lowest_mode(condensed)
         return lowest_eigenvalue > 0
@@ -223,7 +224,9 @@ def _drift_step(
 
     The horizontal DOFs move by (K + c I)⁻¹ f, an implicit time step with the damping c, but by no
     more than `radius` times `Force.max_step`. The others move to their linear equilibrium.
+    `horizontal` is a mask (dofs,), and `inverse_max_step` (dofs,) is 1 / `Force.max_step`.
     """
+    # Stiffness and force are condensed onto the horizontal DOFs, in units of `Force.max_step`.
     condensed, compliance = _horizontal_stiffness(stiffness, horizontal, inverse_max_step)
     net_force = (
         force[horizontal]
@@ -240,7 +243,8 @@ def _drift_step(
         move += 0.1 * np.copysign(radius, softest_direction @ move) * softest_direction
 
     step = np.zeros(len(force))
-    step[horizontal] = move / max(np.linalg.norm(move) / radius, 1.0) / inverse_max_step[horizontal]
+    excess = max(np.linalg.norm(move) / radius, 1.0)
+    step[horizontal] = move / excess / inverse_max_step[horizontal]
     step[~horizontal] = compliance @ (
         force[~horizontal] - stiffness[np.ix_(~horizontal, horizontal)] @ step[horizontal]
     )
@@ -251,6 +255,9 @@ def _newton(
     forces: Sequence[Force], dofs: Dofs, position: np.ndarray, load: np.ndarray | float
 ) -> tuple[np.ndarray, np.ndarray]:
     """Return equilibria (cases, dofs) and their stiffness by Newton's method, from a first guess.
+
+    `load` is an additional constant force. The iteration ends when the work of the residual force
+    over its step is negligible against the work Σ f² / k of the forces that balance each other.
 
     Raises
     ------
@@ -280,6 +287,7 @@ def _newton(
         excess = np.abs(step * inverse_max_step).max(axis=1, initial=1.0, keepdims=True)
         position = position + step / excess
 
+    # There is no convergence. Report the DOF that is farthest from it, and the forces on it.
     case, dof = np.unravel_index(np.argmax(work), work.shape)
     acting = zip(forces, loads[:, case, dof], strict=True)
     raise NoEquilibrium(

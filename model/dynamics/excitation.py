@@ -169,6 +169,7 @@ def input_spectra(
     if wind is not None:
         if rotor is None:
             raise ValueError("a turbulent wind needs the rotor that samples it")
+        # The PSDs of the wind over the rotor disc, each averaged over the band of a frequency.
         turbulence = band_means(lambda w: np.stack(rotor_spectra(wind, rotor, w)), omega)
     return Excitation(
         omega=omega,

@@ -97,12 +97,15 @@ class LinearTerms:
         return LinearTerms(**terms)
 
     def reindexed(self, source: Dofs, target: Dofs) -> LinearTerms:
-        """Return checked terms over other degrees of freedom; see `reindex`."""
+        """Return the terms rearranged from the `source` to the `target` degrees of freedom.
+
+        DOFs that the source lacks get zeros. The terms need all their axes, as after `checked`.
+        """
         if source == target:
             return self
         terms = {}
         for key, value in self._given().items():
-            axes = _AXES[key]
+            axes = _AXES[key]  # one letter for each axis; "d" marks the DOFs
             dof_axes = [k - len(axes) for k, axis in enumerate(axes) if axis == "d"]  # from the end
             terms[key] = reindex(value, source, target, *dof_axes)
         return LinearTerms(**terms)
@@ -120,8 +123,10 @@ class LinearTerms:
         """Return K + iω B - ω² M + Z (..., k, d, d) at the frequencies `omega[index]` [rad/s]."""
         given = self.stiffness, self.damping, self.mass
         total = polynomial([np.zeros((1, 1)) if m is None else m for m in given], omega[index])
-        if (dynamic := self.dynamic_stiffness) is not None:
-            total = total + (dynamic if dynamic.shape[-3] == 1 else dynamic[..., index, :, :])
+        dynamic = self.dynamic_stiffness
+        if dynamic is not None:
+            is_constant = dynamic.shape[-3] == 1  # one matrix for all frequencies
+            total = total + (dynamic if is_constant else dynamic[..., index, :, :])
         return total
 
 
@@ -269,10 +274,11 @@ class Force:
     def in_time(
         self, record: PeriodicRecord, position: np.ndarray, result: Any
     ) -> LinearTerms | NonlinearForce:
-        """Return the force for a time series, about the equilibrium position (1, dofs).
+        """Return the force as it acts in a periodic wave record, about a position (1, dofs).
 
-        The `result` is that of its linearisation in the sea state of the record, if it is iterated.
-        By default the force keeps that linearisation, or returns itself if it is nonlinear.
+        By default, a `NonlinearForce` returns itself, and any other force its linear terms. For an
+        iterated force, these follow from `result`, which is what `LinearisedForce.result` has
+        returned in the sea state of the record.
 
         Raises
         ------
@@ -340,13 +346,13 @@ class _Stacked(Force):
     def linearise(self, position: np.ndarray, excitation: Excitation) -> LinearTerms:
         """Return the terms of each design at its position, along the batch axis."""
         case = excitation.take(slice(1))  # all designs have the same load case
-        parts = []
-        for force, x in zip(self.designs, position, strict=True):
-            terms = force.linearise(x[None], case)
+        by_design = []
+        for force, design_position in zip(self.designs, position, strict=True):
+            terms = force.linearise(design_position[None], case)
             if not isinstance(terms, LinearTerms):
                 raise ValueError(f"force {self.name!r} is iterated and needs a method stack")
-            parts.append(terms.checked(self.name, d=len(self.dofs), **case.sizes))
-        return batch.concatenate(parts, [1] * len(parts))
+            by_design.append(terms.checked(self.name, d=len(self.dofs), **case.sizes))
+        return batch.concatenate(by_design, sizes=[1] * len(by_design))
 
 
 @dataclass(frozen=True, eq=False, init=False)
@@ -391,6 +397,7 @@ class ConstantMatrices(Force):
         point: ArrayLike | None = None,
         source: str = "",
     ) -> None:
+        """Store read-only arrays, with zeros for the omitted ones, and check their shapes."""
         size = len(dofs)
         arguments = {"mass": mass, "damping": damping, "stiffness": stiffness}
         shapes = dict.fromkeys(arguments, (size, size)) | {"force": (size,), "point": (size,)}
@@ -399,7 +406,8 @@ class ConstantMatrices(Force):
         # The dataclass is frozen, so its attributes cannot be assigned.
         vars(self).update(arrays, name=name, dofs=tuple(dofs), source=source)
         for key, shape in shapes.items():
-            if (actual := np.shape(arrays[key])) != shape:
+            actual = np.shape(arrays[key])
+            if actual != shape:
                 raise ValueError(
                     f"force {name!r}: {key} has shape {actual}, expected {shape} for {self.dofs}"
                 )
@@ -442,7 +450,10 @@ def overrides(force: Force, method: str) -> bool:
 
 
 def widen(part: ConstantMatrices, dofs: Sequence[str]) -> ConstantMatrices:
-    """Return constant matrices over other degrees of freedom; see `reindex`."""
+    """Return the same force with all its vectors and matrices rearranged to other DOFs.
+
+    New degrees of freedom get zeros, and those that `dofs` lacks are left out.
+    """
     arrays: dict[str, Any] = {
         key: reindex(value, part.dofs, tuple(dofs), *range(value.ndim))
         for key, value in vars(part).items()

@@ -156,8 +156,9 @@ def _update_first_stage(
 ) -> bool:
     """Update all forces of stage 1 together; return whether any load case needed it.
 
-    A load case needs it if the coefficients of a force that has had fewer than `limit` updates
-    change by more than the relative tolerance.
+    These forces, such as the hull drag, are linearised again for the `motion` in every step. A load
+    case needs an update if the coefficients of a force change by more than the relative tolerance,
+    unless that force has had `limit` updates. `mixer` accelerates the convergence.
     """
     proposed = [np.asarray(item.propose(motion), dtype=float) for item in iterates]
     for item, values in zip(iterates, proposed, strict=True):
@@ -199,7 +200,8 @@ def _update_higher_stage(
                 local_motion = motion.of(item.force.dofs)
                 item.residual = item.linearised.residual(local_motion, item.coefficients)
                 item.trace_residual(tolerance)
-            if (cases := item.pending(tolerance, limit)).any():
+            cases = item.pending(tolerance, limit)
+            if cases.any():
                 item.accept(item.propose(motion), cases)
                 changed |= cases
         if changed.any():
@@ -256,6 +258,8 @@ class _Anderson:
 
     def _record(self, current: np.ndarray, cases: np.ndarray) -> None:
         """Add residual and proposal (cases, 2, coefficients) to the history of some load cases."""
+        # The newest difference comes first and displaces the oldest. A load case takes none in its
+        # first step, or across a change of its equations.
         earlier = [np.broadcast_to(d, current.shape) for d in self.differences]
         shifted = zip([current - self.last, *earlier[:-1]], earlier, strict=True)
         self.differences = [batch.where(cases & self.continued, a, b) for a, b in shifted]

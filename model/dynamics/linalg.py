@@ -31,6 +31,7 @@ def solve_elementwise(equations: np.ndarray) -> np.ndarray:
     solution = np.empty((size, columns - size, *items), dtype=equations.dtype)
     if not solution.size:
         return solution
+    # The compiled solver cannot allocate, so it is given its real work arrays.
     work = np.ones((size, columns, 2, _LANES), dtype=equations.real.dtype)
     scratch = np.empty_like(work[0, 0])
     _eliminate(_as_pairs(equations), _as_pairs(solution), work, scratch)
@@ -41,10 +42,9 @@ def solve_elementwise(equations: np.ndarray) -> np.ndarray:
     allowed = np.sqrt(np.finfo(equations.dtype).eps) * _largest(first[size:])
     if _largest(residual) <= allowed:
         return solution
-    matrices = np.moveaxis(equations, (0, 1), (-2, -1))
-    return np.moveaxis(
-        np.linalg.solve(matrices[..., :size], matrices[..., size:]), (-2, -1), (0, 1)
-    )
+    matrices = np.moveaxis(equations, (0, 1), (-2, -1))  # LAPACK needs the matrix axes last
+    with_pivoting = np.linalg.solve(matrices[..., :size], matrices[..., size:])
+    return np.moveaxis(with_pivoting, (-2, -1), (0, 1))
 
 
 def _as_pairs(matrices: np.ndarray) -> np.ndarray:
@@ -62,8 +62,9 @@ def _largest(numbers: np.ndarray) -> float:
 def _eliminate(
     equations: np.ndarray, out: np.ndarray, work: np.ndarray, factor: np.ndarray
 ) -> None:
-    """Solve [A | b] into `out` by Gaussian elimination; both are given `_as_pairs`.
+    """Solve many complex systems [A | b] by Gaussian elimination, and write the solutions to `out`.
 
+    The last axis of both arrays runs over the systems, with alternating real and imaginary parts.
     The systems are solved `_LANES` at a time. `work` (rows, columns, 2, lanes) holds their real and
     imaginary parts apart, so that the loops over the lanes vectorise. `factor` is scratch space.
     """
@@ -190,6 +191,7 @@ def semidefinite_factor(matrices: np.ndarray) -> np.ndarray:
     (size, rank, ...) complex array
         Without columns that are zero in all matrices.
     """
+    # Only rows and columns whose diagonal element is not zero in all matrices are factorised.
     diagonal = np.einsum("ii...->i...", matrices).real
     nonzero = np.flatnonzero(diagonal.reshape(len(diagonal), -1).any(axis=1))
     work = matrices[nonzero[:, None], nonzero].astype(complex)
@@ -200,11 +202,12 @@ def semidefinite_factor(matrices: np.ndarray) -> np.ndarray:
         pivot = work[k, k].real
         is_regular = pivot > _SINGULAR * diagonal[k]
         root = np.sqrt(np.where(is_regular, pivot, 1.0))
-        column = work[k:, k] * (is_regular / root)
+        column = work[k:, k] * (is_regular / root)  # zero where the pivot vanishes
         # No element may take more than what remains of the diagonal in its row.
         bound = np.maximum(np.einsum("ii...->i...", work[k:, k:]).real, 0.0)
         power = np.maximum(column.real**2 + column.imag**2, np.finfo(float).tiny)
-        factor[k:, k] = column = column * np.sqrt(np.minimum(bound, power) / power)
+        column = column * np.sqrt(np.minimum(bound, power) / power)
+        factor[k:, k] = column
         work[k + 1 :, k + 1 :] -= column[1:, None] * column[None, 1:].conj()
 
     # Drop the columns of zeros, and restore the rows whose diagonal element was zero.

@@ -123,21 +123,26 @@ def damped_modes(
     as_stiffness = np.logical_or.outer(is_lagged, is_lagged)
 
     def split(z: np.ndarray, omega: np.ndarray) -> Matrices:
-        """Return real M, B and K with K + iω B - ω² M = z at each frequency."""
+        """Return real M, B and K with K + iω B - ω² M = z at each frequency.
+
+        The real part of z changes the mass, except for the `lagged` DOFs, where it changes K.
+        """
         frequency = omega[:, None, None]
         inertia = np.where(as_stiffness, mass, (stiffness - z.real) / frequency**2)
         restoring = np.where(as_stiffness, z.real + frequency**2 * mass, stiffness)
         return inertia, z.imag / frequency, restoring
 
     def without_memory(omega: np.ndarray) -> Matrices:
+        """Return M, B and K with the feedback, but without the memory of the radiation."""
         assert feedback is not None
         return split(polynomial((stiffness, damping, mass), omega) + feedback(omega), omega)
 
-    if massless := [dof for dof, m in zip(dofs, np.diag(mass), strict=True) if not m > 0]:
+    massless = [dof for dof, m in zip(dofs, np.diag(mass), strict=True) if not m > 0]
+    if massless:
         raise ValueError(f"no force gives {', '.join(massless)} a positive mass")
 
     # The modes of the constant matrices are the first estimates.
-    weight = np.diag(np.diag(mass)) if gyroscopic else mass
+    weight = np.diag(np.diag(mass)) if gyroscopic else mass  # of the modal assurance criterion
     if gyroscopic:
         _require_restoring(dofs, mass, stiffness, *eig(stiffness, mass))
         first_values, first_shapes = _one_per_mode(*_complex_modes(*constant), weight)
@@ -173,7 +178,11 @@ def damped_modes(
 
 
 def constant_modes(dofs: Dofs, matrices: Matrices, scale: np.ndarray) -> Modes:
-    """Return the modes of matrices that do not depend on frequency; see `damped_modes`."""
+    """Return the natural modes of a mass, damping and stiffness that do not depend on frequency.
+
+    `scale` (dofs,) weights the components when the shapes are normalised. A statically unstable
+    system raises ValueError.
+    """
     mass, _, stiffness = matrices
     _require_restoring(dofs, mass, stiffness, *eig(stiffness, mass))
     values, shapes = _one_per_mode(*_complex_modes(*matrices), np.diag(np.diag(mass)))
@@ -183,7 +192,7 @@ def constant_modes(dofs: Dofs, matrices: Matrices, scale: np.ndarray) -> Modes:
         values,
         shapes,
         scale,
-        infinite=lambda: values,
+        infinite=lambda: values,  # constant matrices have no radiation memory
         constrained=(),
         rotor_speed=0.0,
     )
@@ -207,10 +216,11 @@ def _sorted_modes(
     mass, _, stiffness = matrices
     frequency = _frequency(values)
     order = np.argsort(frequency)
+    # Each shape is divided by its largest component, with `scale` making the units comparable.
     scaled = shapes * scale[:, None]
     largest = scaled[np.abs(scaled).argmax(axis=0), np.arange(len(values))]
     shapes = (shapes / largest)[:, order]
-    energy = (shapes.conj() * (stiffness @ shapes)).real
+    energy = (shapes.conj() * (stiffness @ shapes)).real  # potential energy of each DOF and mode
     return Modes(
         names=_names(dofs, mass, stiffness, frequency[order], shapes, constrained, rotor_speed),
         frequency=frequency[order],
@@ -277,17 +287,19 @@ def _tracked_modes(
             # shapes are distorted by matrices that are not those of their own frequency.
             distance = np.log(_frequency(eigenvalues) / omega[:, None])
             score -= 0.01 * distance**2 + (distance / 2) ** 4
-            if (nearest := _assignment(score)[k]) >= 0:
+            nearest = _assignment(score)[k]
+            if nearest >= 0:
                 value[k], shape[:, k] = eigenvalues[nearest], vectors[:, nearest]
 
         # The secant method finds the frequency at which the change vanishes.
         change = _frequency(value) - omega
         with np.errstate(divide="ignore", invalid="ignore"):
             secant = (omega_before - omega) / (change - change_before)
-        relaxation = np.nan_to_num(secant, nan=1.0).clip(0.2, 2.0)
+        relaxation = np.nan_to_num(secant, nan=1.0).clip(0.2, 2.0)  # 1 in the first iteration
         omega_before, change_before = omega, change
-        omega = np.maximum(omega + relaxation * change, omega / 3)
+        omega = np.maximum(omega + relaxation * change, omega / 3)  # it must stay positive
 
+        # The relative tolerance grows with ζ². An overdamped mode is not iterated further.
         tolerance = FREQUENCY_RTOL + slack * (value.real / np.abs(value)) ** 2
         unconverged = (np.abs(change) > tolerance * omega) & (value.imag > 0)
         pending = pending[unconverged[pending]]
@@ -305,6 +317,7 @@ def _inverse_iteration(
     Returns
     -------
     values, shapes : (modes,) and (dofs, modes) complex array
+        The refined eigenvalues s and shapes x.
     close : (modes,) bool array
         Whether the result has converged, oscillates, and is still the mode that was given.
     """
@@ -350,7 +363,8 @@ def _one_per_mode(
     likeness = np.triu(_mac(shapes[:, real], shapes[:, real], weight) + 1, 1)
     for _ in range(len(real) // 2):
         pair = list(np.unravel_index(likeness.argmax(), likeness.shape))
-        likeness[pair], likeness[:, pair] = 0.0, 0.0
+        likeness[pair] = 0.0  # each eigenvalue belongs to one pair only
+        likeness[:, pair] = 0.0
         slow, fast = values[real[pair]].real
         slow_index, _ = real[pair]
         values[slow_index] = (slow + fast - 1j * abs(slow - fast)) / 2
@@ -448,6 +462,7 @@ def _names(
     weighted = np.sqrt(np.diag(mass))[:, None] * shapes  # its square measures kinetic energy
 
     is_turning = abs(rotor_speed) > STANDSTILL
+    # The whirls are (cosine ∓ i sine) / √2, one rotor speed below and above the blade's frequency.
     sign = np.array([-1.0, 1.0])  # of the `WHIRLS`; cos(ωt - ψ) travels with the rotor
     for cosine, dof in enumerate(dofs):
         sine_dof = dof.replace("cosine", "sine")

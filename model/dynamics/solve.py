@@ -72,7 +72,11 @@ class Solution:
         return replace(self, excitation=excitation, **batch.take(values, index))
 
     def to_rotor_inputs(self) -> Self:
-        """Return the response to the waves and the first wind input alone."""
+        """Return the response to the inputs of the rotor's closed-loop simulation alone.
+
+        These are the waves and the first wind input, the wind speed over the rotor. The other wind
+        inputs are dropped, and the incoherent motion is zero.
+        """
         motion = self.motion[..., : len(self.excitation.heading) + 1, :]
         return replace(
             self,
@@ -95,7 +99,7 @@ class Solution:
 
     @property
     def failure(self) -> str:
-        """The forces that have not converged, the largest residual first; empty without any."""
+        """A message that names the unconverged forces, the worst first; empty if there are none."""
         ranked = sorted(self.convergence.items(), key=lambda item: -item[1].residual.max())
         return "; ".join(
             f"the force {name!r} did not converge in {force.iterations.max()} iterations "
@@ -124,6 +128,7 @@ class Solution:
         # With real and imaginary parts side by side, one real product sums over all frequencies.
         motion = as_real(motion.reshape(*motion.shape[:-2], -1)).astype(float, copy=False)
 
+        # The incoherent cross spectra are integrated over frequency, with their matrices flattened.
         spectra = self.incoherent
         numbers = as_real(np.ascontiguousarray(spectra).reshape(*spectra.shape[:-2], -1))
         incoherent = (weights.astype(numbers.dtype) @ numbers)[..., ::2]  # the real parts
@@ -266,11 +271,16 @@ def input_count(excitation: Excitation, constant: LinearTerms) -> int:
 def solution_fields(
     equations: Equations, motion: Motion, iterates: Sequence[Iterate]
 ) -> dict[str, Any]:
-    """Return the fields of `Solution` that follow from the converged motion."""
+    """Return the fields of `Solution` that follow from the converged motion.
+
+    `motion` has only the retained DOFs of the `equations`; the condensed ones are recovered here.
+    `iterates` are the statistically linearised forces, such as drag, with their final coefficients.
+    """
     transfer, incoherent = equations.expand(motion)
     # The incoherent cross spectra are F Fᴴ, with F (cases, frequencies, dofs, components).
     factor = incoherent.transpose(0, 3, 1, 2).astype(np.complex64, order="C")
 
+    # The cross spectra of the incoherent forces, summed over the linear and the iterated ones.
     cases, frequencies, _, _ = factor.shape
     retained = len(equations.retained)
     incoherent_force = np.zeros((cases, frequencies, retained, retained), np.complex64)
@@ -334,7 +344,8 @@ def linearised(
         # An incoherent force is an input of the condensed equations, so its DOFs are retained too.
         if isinstance(linear, LinearisedForce) or linear.residual_psd is not None:
             needed |= set(force.dofs)
-    return constant, iterated, tuple(dof for dof in dofs if dof in needed) or dofs
+    retained = tuple(dof for dof in dofs if dof in needed)
+    return constant, iterated, retained if retained else dofs
 
 
 def total_terms(parts: Sequence[tuple[Dofs, LinearTerms]], dofs: Dofs) -> LinearTerms:
@@ -352,6 +363,6 @@ def linear_terms(
     excitation = excitation.batched()
     constant, iterated, _ = linearised(forces, dofs, position[None], excitation)
     total = total_terms(constant, dofs)
-    for item in iterated:
-        total += Iterate(*item, dofs, excitation.sizes).terms
-    return batch.take(total, 0)
+    for force, linearisation, local_position in iterated:
+        total += Iterate(force, linearisation, local_position, dofs, excitation.sizes).terms
+    return batch.take(total, 0)  # without the axis of load cases

@@ -109,7 +109,7 @@ class LinearOutputs:
     __repr__ = brief_repr
 
     def select(self, names: Sequence[str]) -> LinearOutputs:
-        """Return some of the channels."""
+        """Return the channels with the given names, in that order."""
         index = [self.names.index(name) for name in names]
         return replace(
             self,
@@ -259,8 +259,8 @@ def _user_outputs(system: System, mean: MeanPosition) -> Iterator[LinearOutputs]
 
 
 def force_outputs(channels: Sequence[Channel], force_dofs: Dofs, dofs: Dofs) -> LinearOutputs:
-    """Return the channels of a force over the degrees of freedom of a model."""
-    matrices = np.zeros((3, len(channels), len(force_dofs)))
+    """Collect the channels of a force, and rearrange them from its DOFs to the model's `dofs`."""
+    matrices = np.zeros((3, len(channels), len(force_dofs)))  # P, V and A of `Channel`
     curvature = np.zeros((len(channels), len(force_dofs), len(force_dofs)))
     for k, channel in enumerate(channels):
         matrices[0, k] = channel.position
@@ -300,6 +300,7 @@ def make_outputs(
     dof_count = len(dofs)
 
     def full(value: ArrayLike, *shape: int) -> np.ndarray:
+        """Broadcast a value to a shape, unless it already has all these axes, or leading ones."""
         array = np.asarray(value, dtype=float)
         return array if array.ndim >= len(shape) else np.broadcast_to(array, shape)
 
@@ -327,13 +328,12 @@ def join_outputs(parts: Sequence[LinearOutputs]) -> LinearOutputs:
     }
     # `turbine_weights` (channels, turbine loads) has the weight of each load of the turbine in each
     # channel. Parts without a turbine have no columns, and are padded with zeros.
-    count = max(part.turbine_weights.shape[1] for part in parts)
-    rows = (
-        np.pad(p.turbine_weights, [(0, 0), (0, count - p.turbine_weights.shape[1])]) for p in parts
-    )
+    weights = [part.turbine_weights for part in parts]
+    load_count = max(matrix.shape[1] for matrix in weights)
+    padded = [np.pad(matrix, [(0, 0), (0, load_count - matrix.shape[1])]) for matrix in weights]
     return replace(
         parts[-1],
-        turbine_weights=np.vstack(list(rows)),
+        turbine_weights=np.vstack(padded),
         in_response=tuple(dict.fromkeys(terms for part in parts for terms in part.in_response)),
         lag=next((part.lag for part in parts if part.lag), None),
         names=tuple(name for part in parts for name in part.names),
@@ -412,8 +412,9 @@ def channel_output_matrix(
     for dofs, channels, dynamic, scale in _dynamic_parts(outputs, response, omega):
         if matrix.shape != batch_shape:  # the dynamic parts differ between load cases
             matrix = np.broadcast_to(matrix, batch_shape).copy()
-        per_motion = np.moveaxis(dynamic[..., : len(dofs), :], -1, -3)
+        per_motion = np.moveaxis(dynamic[..., : len(dofs), :], -1, -3)  # without the wave columns
         matrix[..., channels, :] += reindex(per_motion, dofs, response.dofs)
+        # The scale gives the linearised channels the variance of the nonlinear ones.
         matrix[..., channels, :] *= scale[..., None, :, None]
     return matrix
 
@@ -570,6 +571,7 @@ def channel_elevation(outputs: LinearOutputs, spectra: Excitation) -> np.ndarray
     """
     point = outputs.wave_point
     x, y = np.moveaxis(np.nan_to_num(point), -1, 0)[..., None]
+    # A wave lags by k s at the distance s from the origin along its heading.
     along = x * np.cos(spectra.heading) + y * np.sin(spectra.heading)
     k = wavenumber(spectra.omega, outputs.depth, outputs.gravity)
     return np.exp(-1j * k * along[..., None]) * np.isfinite(point[..., 0, None, None])
@@ -610,7 +612,7 @@ def _motions(system: System, mean: MeanPosition, reference_point: np.ndarray) ->
     rows = {dof: row for dof, row in zip(dofs, identity, strict=True) if dof in MOTION_CHANNELS}
 
     # The tower top moves by the sum of two modes in each direction of the turbine's axes.
-    first_modes = TOWER_MODES[::2]
+    first_modes = TOWER_MODES[::2]  # fore-aft and side-to-side
     horizontal_axes = system.turbine.frame.axes[:2, :2]
     top = reindex(np.repeat(horizontal_axes, 2, axis=1), TOWER_MODES, dofs)
     rows |= {dof: row for dof, row in zip(first_modes, top, strict=True) if dof in dofs}
@@ -619,9 +621,10 @@ def _motions(system: System, mean: MeanPosition, reference_point: np.ndarray) ->
     # The platform channels are OpenFAST's: the reference point's displacement and Euler angles.
     base = to_platform(system, system.of_turbine.T).T  # (6, dofs), the motion of the tower base
     offset, jacobian = displaced_point(reference_point, base @ mean.offset)
-    offset[3:], jacobian[3:, 3:] = euler_angles(offset[3:])
+    angles = slice(3, None)  # roll, pitch and yaw
+    offset[angles], jacobian[angles, angles] = euler_angles(offset[angles])
     for dof, value, row in zip(PLATFORM_DOFS, offset, jacobian @ base, strict=True):
-        if dof in system.constrained:
+        if dof in system.constrained:  # a motion that penalty springs hold is constant
             means[dof], rows[dof] = system.constrained[dof], 0 * row
         elif dof in dofs:
             means[dof], rows[dof] = value, row
@@ -639,9 +642,10 @@ def _motions(system: System, mean: MeanPosition, reference_point: np.ndarray) ->
 def motion_from_channels(
     outputs: LinearOutputs, dofs: Sequence[str], names: Sequence[str]
 ) -> np.ndarray:
-    """Return the matrix (dofs, names) from recorded channels to platform and first tower modes.
+    """Return the matrix (dofs, names) that converts recorded channels to degrees of freedom.
 
-    Motions that were not recorded are taken as zero, and channels other than motions are ignored.
+    It inverts the output matrix of the platform motions and the first tower modes. Motions that are
+    not among the recorded `names` are taken as zero, and channels other than motions are ignored.
     """
     first_tower_modes = TOWER_MODES[::2]
     measured = tuple(d for d in (*PLATFORM_DOFS, *first_tower_modes) if d in dofs)
@@ -668,7 +672,8 @@ def _turbine_outputs(system: System, mean: MeanPosition, turbine: LinearTurbine)
 
     # The force and moment of a damper pass through all sections of the tower below it.
     for damper, height in system.dampers:
-        on_platform = np.stack([damper.stiffness, damper.damping, damper.mass])[:, :6]
+        platform_rows = slice(len(PLATFORM_DOFS))
+        on_platform = np.stack([damper.stiffness, damper.damping, damper.mass])[:, platform_rows]
         on_platform = reindex(on_platform, damper.dofs, system.dofs)
         is_below = (channels.heights <= height) & np.isfinite(channels.heights)
         added = -(channels.transfer * is_below[:, None]) @ on_platform

@@ -52,8 +52,7 @@ class Contemporaneous:
         `name` is that channel, and `side` is `MAXIMUM` or `MINIMUM`.
         """
         k = self.names.index(name)
-        # `values[side, k]` has all channels at the extreme of k, and `slope[k]` their regression on
-        # k.
+        # Start from the values at the extreme of channel k, and follow their regression on it.
         values = self.values[side, k] + self.slope[k] * (level - self.values[side, k, k])
         by_name = dict(zip(self.names, values.tolist(), strict=True))
 
@@ -83,12 +82,17 @@ def channel_covariance(outputs: LinearOutputs, response: Response) -> NDArray:
     weights = integration_weights(response.excitation.omega)
     transfer = channel_transfer(outputs, response)
     input_std = np.sqrt(response.excitation.stacked(transfer.shape[1]) * weights)
+    # The covariance is Σ H S Hᴴ Δω. With inputs and frequencies on one axis, it is one product.
     amplitudes = (transfer * input_std).reshape(len(transfer), -1)
     covariance = amplitudes @ amplitudes.conj().T
     # Slow drift and the remainder of the drag move the floater independently of these inputs.
     output_matrix = channel_output_matrix(outputs, response)
     weighted = weights[:, None, None] * (output_matrix @ response.incoherent)
-    return (covariance + np.tensordot(weighted, output_matrix.conj(), axes=([0, 2], [0, 2]))).real
+    frequency_and_dof = [0, 2]  # the axes that are summed
+    incoherent = np.tensordot(
+        weighted, output_matrix.conj(), axes=(frequency_and_dof, frequency_and_dof)
+    )
+    return (covariance + incoherent).real
 
 
 def expected_contemporaneous(
@@ -131,6 +135,7 @@ def expected_contemporaneous(
     # By Rice's formula, a level is crossed at each azimuth in proportion to exp(-z²/2).
     random_part = levels[:, None] - by_azimuth @ combinations.T  # (2, azimuths, extremes)
     probability = softmax(-(random_part**2) / (2 * variance), axis=1)
+    # At each azimuth, E[y | x] = μ_y + cov(x, y) / var(x) (x - μ_x).
     conditional = by_azimuth[:, None] + cross * (random_part / variance)[..., None]
     values = np.zeros((2, len(names), len(names)))
     values[..., :count] = (probability[..., None] * conditional).sum(axis=1)
@@ -148,7 +153,8 @@ def expected_contemporaneous(
 def _expected_magnitude(mean: NDArray, covariance: NDArray) -> NDArray:
     """Return E|v| of Gaussian vectors in a plane, with means (..., 2) and covariances (..., 2, 2).
 
-    |v| is π/2 times the average of |n · v| over all directions n, and that is a folded normal.
+    |v| is π/2 times the average of |n · v| over all directions n. Each n · v is Gaussian, so the
+    mean of its magnitude is that of a folded normal distribution.
     """
     directions = unit_vector(even_angles(_DIRECTIONS))
     along = mean @ directions.T

@@ -146,8 +146,9 @@ def expected_deviations(
         Skewness and excess kurtosis.
     """
     skewness, kurtosis = shape
-    gaussian = peak_factor(rate, duration)
+    gaussian = peak_factor(rate, duration)  # the Gaussian extreme in standard deviations
     amplitude = nonlinear_amplitude(gaussian * std, std, nonlinearity)
+    # The Hermite model corrects it for the shape. The minimum is the maximum of the negated load.
     above = amplitude * hermite_ratio(gaussian, skewness, kurtosis)
     below = amplitude * hermite_ratio(gaussian, -np.asarray(skewness), kurtosis)
     return above, below
@@ -202,7 +203,7 @@ def exceedance(
         gaussian = gaussian_amplitude(np.maximum(deviation, 0.0), std, nonlinearity)
         deviation = np.where(deviation > 0, gaussian, deviation)
 
-    without_variance = np.where(deviation > 0, np.inf, -np.inf)
+    without_variance = np.where(deviation > 0, np.inf, -np.inf)  # z of a constant response
     z = np.where(std > 0, deviation / np.where(std > 0, std, 1.0), without_variance)
     crossings = np.asarray(rate) * duration * np.exp(-0.5 * np.maximum(z, 0.0) ** 2)
     return np.where(z > 0, -np.expm1(-crossings), 1.0)
@@ -259,8 +260,9 @@ def long_term_extreme(
         )
 
     weight = p.reshape(-1, *[1] * (mean.ndim - 1))
+    # The lowest mean is always exceeded, and a level of 40 σ practically never.
     low, high = mean.min(axis=0), (mean + 40 * std).max(axis=0)
-    for _ in range(80):
+    for _ in range(80):  # enough halvings for double precision
         middle = (low + high) / 2
         by_case = exceedance(middle, mean, std, rate, state_duration, nonlinearity)
         too_often = (weight * by_case).sum(axis=0) > target
@@ -280,7 +282,9 @@ def contributions(
 ) -> np.ndarray:
     """Return the fraction (cases, ...) that each load case has in the exceedance of a level (...).
 
-    The fractions add up to 1. The arguments are described in `long_term_extreme`.
+    A load case contributes its `probability` times the probability that its largest value in
+    `state_duration` [s] exceeds the level. The fractions add up to 1. Mean, standard deviation and
+    rate of upcrossings [1/s] are (cases, ...), as in `long_term_extreme`.
     """
     mean = np.asarray(mean, dtype=float)
     weight = np.asarray(probability, dtype=float).reshape(-1, *[1] * (mean.ndim - 1))

@@ -102,7 +102,8 @@ def range_distribution(
     weight, scale, shape = _PARTS[method](m0, m1, m2, m4, irregularity)
     rate = np.sqrt(m2 / m0 if method == "narrow_band" else m4 / m2)  # of upcrossings or of peaks
 
-    # A power of a Weibull variable is one too. A range is twice the amplitude.
+    # A power of a Weibull variable is one too; see `nonlinear_amplitude` for the scaling that
+    # preserves the variance. A range is twice the amplitude.
     nonlinearity = np.asarray(nonlinearity, dtype=float)[..., None]
     scale = (
         np.sqrt(2 / scipy.special.gamma(1 + nonlinearity)) * (scale / np.sqrt(2)) ** nonlinearity
@@ -169,7 +170,7 @@ def _tovo_parts(
         * (1.112 * (1 + a1 * a2 - (a1 + a2)) * np.exp(2.11 * a2) + (a1 - a2))
         / denominator
     )
-    b = np.where(1 - a2 < 1e-7, 1.0, b)
+    b = np.where(1 - a2 < 1e-7, 1.0, b)  # it is 0/0 for a narrow band, where both bounds agree
     weight = np.stack([b * a2, 1 - b], axis=-1)
     return weight, np.sqrt(2) * np.stack([np.ones_like(a2), a2], axis=-1), np.array([2.0, 2.0])
 
@@ -179,7 +180,9 @@ def _zhao_parts(
 ) -> _Mixture:
     """Return the Weibull and Rayleigh parts of Zhao and Baker, Int. J. Fatigue 14 (1992) 121.
 
-    The amplitude over σ exceeds Z with the probability w exp(-a Zᵇ) + (1 - w) exp(-Z²/2).
+    The amplitude over σ exceeds Z with the probability w exp(-a Zᵇ) + (1 - w) exp(-Z²/2), where a,
+    b and w are their empirical functions of the irregularity. The results are the weights, scales
+    and shapes (..., 2) of the two distributions.
     """
     a = 8 - 7 * irregularity
     b = np.where(irregularity < 0.9, 1.1, 1.1 + 9 * (irregularity - 0.9))
@@ -242,6 +245,7 @@ def damage_rate(ranges: RangeDistribution, curve: SNCurve, factor: float = 1.0) 
     (...) array
         Damage rate [1/s]; a damage of 1 is failure.
     """
+    # With N = 10^intercept S^-slope for S in MPa, E[1 / N] is a constant times E[S^slope].
     steep = (factor / MEGAPASCAL) ** curve.slope * 10**-curve.intercept
     damage = steep * range_moment(ranges, curve.slope)
     if curve.second_slope is not None and curve.second_intercept is not None:

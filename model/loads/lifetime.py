@@ -41,6 +41,7 @@ def channel_moments(outputs: LinearOutputs, response: Response) -> np.ndarray:
     spectra = response.excitation.stacked(response.motion.shape[-2])
     if response.motion.ndim == 3 or outputs.mean.ndim > 1:  # one load case, or designs
         return _moments(outputs, response, spectra)
+    # Many load cases are computed a few at a time, which fit the processor's cache.
     parts = []
     for k in range(0, len(response.motion), _CHUNK):
         part = slice(k, k + _CHUNK)
@@ -112,7 +113,11 @@ def _incoherent_moments(outputs: LinearOutputs, response: Response) -> np.ndarra
 def combined(
     outputs: LinearOutputs, names: Sequence[str], row: ArrayLike, name: str = "combination"
 ) -> LinearOutputs:
-    """Return the sum of the named channels (not tensions) times the factors `row`, as a channel."""
+    """Return one channel that is a linear combination of others, such as a stress or a projection.
+
+    `row` has a factor for each of the channels `names`, and `name` is that of the result. Mooring
+    tensions cannot be combined, because a response adds their nonlinear and dynamic terms by name.
+    """
     selected = outputs.select(names)
     row = np.asarray(row, dtype=float)[None]
     return replace(
@@ -205,13 +210,13 @@ def lifetime_damage(
     by_case = seconds * damage_rate(ranges, curve, factor)
     power = curve.slope
     # Σ n S^m over the life
-    sums = (seconds * damage_equivalent_load(ranges, power) ** power).sum(axis=0)
+    range_power_sum = (seconds * damage_equivalent_load(ranges, power) ** power).sum(axis=0)
     return Damage(
         years=years,
         by_case=by_case,
         total=by_case.sum(axis=0),
         moments=np.asarray(moments),
-        equivalent_range=(sums / cycles) ** (1 / power),
+        equivalent_range=(range_power_sum / cycles) ** (1 / power),
         power=power,
         cycles=cycles,
     )

@@ -70,7 +70,7 @@ class CableLoads:
 
         The limits are the maximum tension [N] and the minimum bend radius [m].
         """
-        return (
+        return (  # `and` passes a limit of None on to the result
             tension and float(self.tension_max.max()) / tension,
             radius and float(self.curvature_max.max()) * radius,
         )
@@ -99,15 +99,16 @@ def tension_along(
     spectra : (lines, stations, frequencies) array
         One-sided PSDs of these tensions [N²/(rad/s)].
     """
-    lines = {}
+    by_line = {}  # tension (stations, drives, grid) per unit platform motion or wave
     for mesh, motion, grid in _legs(system, state, response, wanted=system.length > 0):
         tension = _tension(system, mesh, motion, grid)
         for k in mesh.lines:
             at_stations = _element_weights(mesh, k, STATIONS * system.length[k])
-            lines[k] = np.tensordot(at_stations, tension, 1)
+            by_line[k] = np.tensordot(at_stations, tension, 1)
 
     # The drives are the platform motions and the waves. All legs have the same grid.
-    per_drive = _on_grid(np.stack([lines[k] for k in sorted(lines)]), grid, response)
+    per_drive = _on_grid(np.stack([by_line[k] for k in sorted(by_line)]), grid, response)
+    # Sum over the drives g, for each line l, station e, input r and frequency n.
     transfer = np.einsum("legn,grn->lern", per_drive, _drives(response, per_drive.shape[-2]))
     spectra = _cross_spectra(per_drive[:, :, None], response)  # a 1 × 1 matrix at each station
     return transfer, spectra[:, :, 0, 0]
@@ -126,10 +127,10 @@ def cable_loads(
     cables = []
     for mesh, motion, grid in _legs(system, state, response, system.cables):
         curvature, curvature_max = _curvature(mesh, motion, grid, response, weights, duration)
-        # The transfer functions of the element tensions, interpolated to the response's
-        # frequencies.
+        # The tensions of the elements per unit platform motion or wave, at the frequencies omega.
         tension = _on_grid(_tension(system, mesh, motion, grid), grid, response)
-        for k in mesh.lines[system.cables[mesh.lines]]:
+        is_cable = system.cables[mesh.lines]  # a leg may also have lines without bending stiffness
+        for k in mesh.lines[is_cable]:
             on_cable = mesh.line == k
             at_nodes = _element_weights(mesh, k, mesh.arc[on_cable])
             spectra = _cross_spectra(np.tensordot(at_nodes, tension, 1)[:, None], response)
@@ -156,7 +157,9 @@ def cable_loads(
 def _legs(
     system: MooringSystem, state: MooringState, response: Response, wanted: np.ndarray
 ) -> Iterator[tuple[Mesh, np.ndarray, np.ndarray]]:
-    """Solve each leg that has a line of the mask `wanted`, with the drag of a response.
+    """Yield the motion of the nodes of each leg, with the linearised line drag of a response.
+
+    A leg is a set of connected lines. It is solved only if it has a line of the mask `wanted`.
 
     Yields
     ------
@@ -179,6 +182,7 @@ def _legs(
             wave_columns = slice(leg.shapes.shape[-1], None)  # they follow those of the shapes
             # `legs.motion` is that of the nodes relative to the water, hence the minus sign.
             water = -legs.motion[design, k, ..., wave_columns] @ waves[:, None]
+            # Zeros fill the columns of the other drives.
             water = np.pad(water, [(0, 0)] * 3 + [(lines.motions, 0)])
             fairleads = np.pad(legs.fairleads[design, k], [(0, 0), (0, waves.shape[-1])])
             drag = response.lines.coefficients[key][k]
@@ -203,8 +207,9 @@ def _curvature(
 ) -> np.ndarray:
     """Return the mean and the expected maximum (2, nodes) of the curvature of a leg [1/m].
 
-    Mesh, motion and grid come from `_legs`. The weights (frequencies, 2) give the spectral moments
-    m0 and m2, and the maximum is that in a duration [s].
+    `motion` (nodes, 3, drives, grid) is the displacement of the nodes per unit platform motion or
+    wave, at the frequencies `grid`. The weights (frequencies, 2) give the spectral moments m0 and
+    m2, and the maximum is that in a duration [s].
     """
     # The curvature is a vector with two components normal to the line, at the nodes that bend.
     nodes, *_ = mesh.hinges
@@ -217,6 +222,7 @@ def _curvature(
     # Its projection on each plane of bending is Gaussian. The first plane is that of the mean.
     angle = np.arctan2(mean[:, 1], mean[:, 0])[:, None] + _DIRECTIONS
     unit = unit_vector(angle)
+    # Moment m of the projection at node h on direction d, from those of the components i and j.
     moments = np.maximum(np.einsum("hdi,hijm,hdj->mhd", unit, moments, unit), 0.0)
     largest = (unit @ mean[..., None])[..., 0] + _extreme(moments, duration)
 
@@ -231,9 +237,10 @@ def _extreme(moments: np.ndarray, duration: float) -> np.ndarray:
 
 
 def _element_weights(mesh: Mesh, line: int, arc: np.ndarray) -> np.ndarray:
-    """Return the weights (places, elements) that interpolate from the midpoints of elements.
+    """Return the matrix (places, elements) that interpolates element tensions along one line.
 
-    The places lie on one line at the unstretched lengths `arc` [m]. Its ends are extrapolated.
+    The places lie at the unstretched lengths `arc` [m]. The interpolation is linear between the
+    midpoints of the elements, and extrapolates to the ends of the line.
     """
     on_line = np.flatnonzero(mesh.element_line == line)
     middle = mesh.arc[mesh.first[on_line]] + mesh.unstretched[on_line] / 2
@@ -249,8 +256,8 @@ def _element_weights(mesh: Mesh, line: int, arc: np.ndarray) -> np.ndarray:
 def _on_grid(values: np.ndarray, grid: np.ndarray, response: Response) -> np.ndarray:
     """Interpolate values (..., drives, grid) to a response's frequencies; omit locked drives."""
     _, free = platform_indices(response.dofs)
-    values = values[..., np.r_[free, 6 : values.shape[-2]], :]
-    static = values[..., :1]
+    values = values[..., np.r_[free, 6 : values.shape[-2]], :]  # the waves follow the six motions
+    static = values[..., :1]  # at the lowest frequency
     return static + (values - static) @ at_frequencies(grid, response.excitation.omega)
 
 
@@ -273,7 +280,7 @@ def _cross_spectra(per_drive: np.ndarray, response: Response) -> np.ndarray:
     drives = _drives(response, per_drive.shape[-2])
     inputs = response.excitation.stacked(drives.shape[1])
     spectra = np.einsum("grn,hrn->ngh", drives * inputs, drives.conj())
-    if np.any(response.incoherent):
+    if np.any(response.incoherent):  # motion that is independent of the inputs, such as slow drift
         platform, _ = platform_indices(response.dofs)
         motions = slice(len(platform))
         spectra[:, motions, motions] += response.incoherent[:, platform[:, None], platform]

@@ -66,7 +66,7 @@ class MemberLoads:
         """
         assert system.hull is not None
         units = ["N m" if load.component > 2 else "N" for load in loads]  # forces come first
-        plain_loads = [load.name for load in loads], units, np.eye(len(loads))
+        plain_loads = [load.name for load in loads], units, np.eye(len(loads))  # one channel each
         names, units, factors = channels or plain_loads
         self.names = tuple(names)
         self.units = units
@@ -78,12 +78,12 @@ class MemberLoads:
         self.position = reindex(mean.offset, system.dofs, body.dofs)
         self.motion_dofs = system.hull.dofs if self.loads.flows else PLATFORM.dofs
 
-        # These amplitudes of the modes move the tower base as the influence fields do.
-        # Subtracting them in `output_matrix` holds the base still, so the turbine's loads do no
-        # work.
+        # The `shares` are amplitudes of the modes that move the tower base as the influence fields
+        # do. Subtracting them in `output_matrix` holds the base still, so the turbine's loads do no
+        # work. With the modes scaled by 1/√k, least squares gives those of least strain energy.
         mode_count = len(modes.dofs)
         compliance = np.diag(modes.stiffness) ** -0.5
-        base = body.base * np.repeat([[1.0], [SHAPE_LEVER]], 3, axis=0)
+        base = body.base * np.repeat([[1.0], [SHAPE_LEVER]], 3, axis=0)  # rotations as lengths
         of_modes, of_influence = base[:, :mode_count], base[:, mode_count:]
         scaled_shares, *_ = np.linalg.lstsq(of_modes * compliance, of_influence, rcond=1e-6)
         shares = compliance[:, None] * scaled_shares
@@ -147,7 +147,7 @@ class MemberLoads:
 
         def dynamic(channels: NDArray, omega: NDArray) -> NDArray:
             """Return the loads (..., channels, motions + headings, frequencies) of the water."""
-            at = grid.omega.searchsorted(omega)
+            at = grid.omega.searchsorted(omega)  # indices of the wanted frequencies
             # `output_matrix` turns the generalised forces of the potential flow into section loads.
             loads = np.tensordot(self.output_matrix[channels], self._potential(waves)[..., at], 1)
             for name in self.drags.keys() & response.forces:
@@ -156,7 +156,7 @@ class MemberLoads:
                 loads = loads + np.moveaxis(drag if is_batch else drag[0], -3, -1)
             return loads
 
-        # The result has only this term.
+        # The water adds only this function of frequency, and neither a mean nor a static slope.
         return self._added(self.motion_dofs, dynamic=dynamic)
 
     def _drag(
@@ -176,6 +176,7 @@ class MemberLoads:
         loads = np.zeros(shape, complex)
 
         rigid = slice(6)  # the drag does not depend on the elastic motion
+        # A unit motion causes the load -(iω B + Z), and a unit wave the excitation.
         matrices = {"damping": terms.damping, "dynamic_stiffness": terms.dynamic_stiffness}
         projected = {
             key: to_channels @ matrix[..., rigid]
@@ -214,7 +215,7 @@ class MemberLoads:
         assert mooring is not None
         pull = fairlead_forces(mooring, state.offset)
         pull *= np.isin(mooring.end_b, mooring.points["vessel"])[:, None]  # only lines on the hull
-        direction = pull / np.maximum(state.fairlead_tension, 1.0)[:, None]
+        direction = pull / np.maximum(state.fairlead_tension, 1.0)[:, None]  # finite if slack
         fairleads = self.loads.body.displacement(mooring.position[mooring.end_b])
         # The work of line l along the axes a is a generalised force on each displacement field r of
         # the hull. `direct` turns these forces into section loads.

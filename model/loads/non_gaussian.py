@@ -64,14 +64,15 @@ def channel_shape(
     sea = excitation if isinstance(excitation, DriftingSea) and headings == 1 else None
 
     third, fourth = _tension_cumulants(outputs, response)
-    parts = []
+    further_cumulants = []  # pairs of the third and the fourth
     if sea is not None or thrust is not None:
         transfer = channel_transfer(outputs, response.to_rotor_inputs())
     if sea is not None:
-        parts.append(_drift_cumulants(outputs, response, sea, to_waves=transfer[..., 0, :]))
+        to_waves = transfer[..., 0, :]  # of the only heading
+        further_cumulants.append(_drift_cumulants(outputs, response, sea, to_waves))
     if thrust is not None:
         to_wind = transfer[..., headings, :]  # the wind is the first input after the waves
-        parts.append(thrust.of(excitation.omega, to_wind))
+        further_cumulants.append(thrust.of(excitation.omega, to_wind))
     if modulated is not None:
         # A Gaussian process whose variance V changes slowly has the fourth cumulant 3 var V.
         spectra, speed_factors = modulated
@@ -80,7 +81,7 @@ def channel_shape(
         )
         wind_variance = (spectra - wave_psd.sum(axis=-2)) * integration_weights(excitation.omega)
         fourth = fourth + 3 * np.var(wind_variance @ speed_factors.T, axis=-1)
-    for added_third, added_fourth in parts:
+    for added_third, added_fourth in further_cumulants:
         third = third + added_third
         fourth = fourth + added_fourth
 
@@ -96,7 +97,8 @@ def _tension_cumulants(outputs: LinearOutputs, response: Response) -> tuple[np.n
     κ₃ = 3 pᵀ C Q C p + tr (Q C)³ and κ₄ = 12 pᵀ C Q C Q C p + 3 tr (Q C)⁴.
     """
     shape = (*response.motion.shape[:-3], len(outputs.names))
-    curved = np.flatnonzero(np.atleast_2d(outputs.curvature.any(axis=(-2, -1))).any(axis=0))
+    has_curvature = np.atleast_2d(outputs.curvature.any(axis=(-2, -1)))  # (designs, channels)
+    curved = np.flatnonzero(has_curvature.any(axis=0))
     third, fourth = np.zeros((2, *shape))
     if len(curved):
         linearised = about_mean(outputs, response)
@@ -110,10 +112,8 @@ def _tension_cumulants(outputs: LinearOutputs, response: Response) -> tuple[np.n
         third[..., curved] = 3 * (cp.mT @ qcp)[..., 0, 0] + _trace(qcqc, qc)
         fourth[..., curved] = 12 * (cp.mT @ (qc @ qcp))[..., 0, 0] + 3 * _trace(qcqc, qcqc)
 
-    if (
-        response.restoring is not None
-        and (kinked := response.restoring.clipped_tensions) is not None
-    ):
+    kinked = None if response.restoring is None else response.restoring.clipped_tensions
+    if kinked is not None:
         # Where seabed friction at times reduces a tension to zero, that tension is tabulated in
         # `clipped_tensions`. The table contains the curvature already, which must not count twice.
         tension_names = response.force_channels[0].names  # the moorings come first
@@ -168,6 +168,7 @@ def _drift_cumulants(
         if drag is not None:
             case_drag = drag if drag.force.ndim == 2 else batch.take(drag, k)
             forces = forces + case_drag.at(grid[band]).transfer
+        # Each wave has the amplitude √(2 S Δω), and the force of a pair grows with their product.
         amplitude = np.sqrt(2 * step * spectra[k, band]).astype(np.float32)
         forces = forces * (amplitude[:, None] * amplitude)[..., None]
         cumulants[:, k, responding] = _cumulants(to_force[k], forces, waves[k][:, band] * amplitude)
@@ -242,7 +243,7 @@ def _channels_per_force(
     """
     force = unit_platform_forces(response.dofs)
     omega = response.excitation.omega
-    direct, mirrored = resampling_weights(omega, uniform)
+    direct, mirrored = resampling_weights(omega, uniform)  # for the motion, and for its conjugate
     needed_frequencies = np.arange(direct.shape[1])
     motion = np.linalg.solve(response.stiffness_at(needed_frequencies), force[:, dofs])
     flat = motion.reshape(*motion.shape[:-2], -1)

@@ -95,6 +95,7 @@ def added_extremes(
     values = values[:, : count // repeats].copy()
     refine_peaks(values)
 
+    # The expected extremes of the sum by Rice's formula, above and below the mean.
     revolutions = abs(periodic.fundamental) * duration / (2 * np.pi)
     cycles = np.maximum(rate * duration, np.e).ravel()
     std = (deviations / peak_factor(rate, duration)[..., None]).reshape(-1, 2)
@@ -124,7 +125,7 @@ def refine_peaks(records: np.ndarray) -> None:
         for t in range(len(record)):
             after = record[t] if t < len(record) - 1 else last
             rise, fall = here - before, here - after
-            if rise * fall >= 0 and rise != fall:
+            if rise * fall >= 0 and rise != fall:  # a turning point with unequal neighbours
                 record[t - 1] = here + (rise - fall) ** 2 / (8 * (rise + fall))
             before, here = here, after
 
@@ -156,7 +157,7 @@ def _expected_maximum(
     weight = np.empty(count)
     for c, value in enumerate(values):
         maxima[c] = crest[c]
-        if not std[c] > 1e-12 * maxima[c]:
+        if not std[c] > 1e-12 * maxima[c]:  # without a random part, the crest is the maximum
             continue
 
         # Collect d and the factor of exp(-z d) for the azimuths near the crest.

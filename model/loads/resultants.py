@@ -46,8 +46,8 @@ def resultant_names(outputs: LinearOutputs) -> list[str]:
 def with_projections(outputs: LinearOutputs) -> LinearOutputs:
     """Append the projections of each vector to the channels; a missing component is zero.
 
-    The vectors are horizontal, such as the offset or the tower-base moment. Their projections x cos
-    θ + y sin θ in five directions θ determine their statistics in all directions.
+    The vectors are horizontal, such as the offset or the tower-base moment. Their projections
+    x cos θ + y sin θ in five directions θ determine their statistics in all directions.
     """
     parts = [outputs]
     for vector in resultant_names(outputs):
@@ -125,14 +125,14 @@ def directional_spectra(directions: np.ndarray, spectra: np.ndarray) -> np.ndarr
 def directional_factors(
     rows: np.ndarray, cross_moments: np.ndarray, factors: np.ndarray
 ) -> np.ndarray:
-    """Interpolate range factors (..., 4) from the `rainflow_directions` to other directions.
+    """Return the rainflow DEL over Dirlik's (..., directions) for projections of a load vector.
 
-    The new directions are the vectors `rows` (directions, 2), of any length. A rainflow direction
-    has the weight m1 / sin² α, with its first spectral moment m1 and its angle α to the new
-    direction. A direction with little load therefore has little influence.
+    These ratios are known as `factors` (..., 4) in the four `rainflow_directions`, and are
+    interpolated to the vectors `rows` (directions, 2), of any length. `cross_moments`
+    (..., 4, 2, 2) are four spectral moments of the load's x and y components.
 
-    A range factor is the rainflow DEL of a horizontal vector's projection over Dirlik's DEL.
-    `cross_moments` (..., 4, 2, 2) are four spectral moments of the vector's x and y components.
+    A rainflow direction has the weight m1 / sin² α, with its first spectral moment m1 and its angle
+    α to the new direction. A direction with little load therefore has little influence.
     """
     counted = rainflow_directions(cross_moments)
     m1 = np.einsum("...ki,...ij,...kj->...k", counted, cross_moments[..., 1, :, :], counted)
@@ -166,7 +166,10 @@ def _monomials(degrees: tuple[int, ...] | range, order: int) -> np.ndarray:
 
 
 def directional_cumulants(cumulants: np.ndarray, order: int) -> np.ndarray:
-    """Return cumulants (..., p) in the searched directions from the sampled ones (..., 5)."""
+    """Return cumulants (..., p) in the searched directions from the sampled ones (..., 5).
+
+    A cumulant of order n is a polynomial of degree n in cos θ and sin θ, which n + 1 values fix.
+    """
     n = order + 1
     weights = _monomials(_SEARCHED, order) @ np.linalg.inv(_monomials(_SAMPLED[:n], order))
     return cumulants[..., :n] @ weights.T

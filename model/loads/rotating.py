@@ -66,6 +66,7 @@ def rotating_loads(
     speed = turbine.matrices.rotor_speed
     fixed_orders, _ = turbine.periodic
     orders = np.arange(1, fixed_orders[-1] + 2)  # a blade feels one more than the fixed frame
+    # As the rotor speed varies, each harmonic has a probability (orders, frequencies) on the grid.
     weights = _line_weights(omega, orders * abs(speed), orders * turbine.speed_std)
 
     # The harmonics in the fixed frame; order n has the index n - 1.
@@ -96,8 +97,9 @@ def rotating_loads(
 def _blade_harmonics(mean: NDArray, amplitude: NDArray, orders: NDArray) -> NDArray:
     """Return the harmonics of c cos ψ + s sin ψ, from order 1 to one above the highest given.
 
-    The cyclic channels c and s have means (..., channels), which give order 1, and amplitudes
-    (..., channels, orders). Their order k gives (c ∓ i s) / 2 at the orders k ± 1.
+    This is the cyclic load on a blade at the azimuth ψ, where c and s are its cosine and sine parts
+    in the fixed frame. They alternate along the channels. Their means (..., channels) give order 1,
+    and their amplitudes (..., channels, orders) of order k give (c ∓ i s) / 2 at the orders k ± 1.
     """
     cosine, sine = amplitude[..., _COSINE, :], amplitude[..., _SINE, :]
     by_order = np.zeros((*cosine.shape[:-1], orders[-1] + 2), dtype=complex)
@@ -117,6 +119,7 @@ def _blade_spectra(cyclic: ChannelResponse, response: Response, speed: float) ->
     spectra = response_spectra(cyclic, response)
     auto = (spectra[..., _COSINE] + spectra[..., _SINE]) / 4
 
+    # Im S_cs / 2, summed over the uncorrelated inputs.
     cross = cyclic.transfer[..., _COSINE, :, :].conj() * cyclic.transfer[..., _SINE, :, :]
     input_spectra = response.excitation.stacked(cross.shape[-2])[..., None, :, :]
     quadrature = (cross.imag * input_spectra).sum(axis=-2).mT / 2
@@ -131,7 +134,8 @@ def _line_weights(omega: NDArray, centre: NDArray, std: NDArray) -> NDArray:
     """
     width = np.diff(band_edges(omega))
     spread = np.hypot(std, 0.5 * np.interp(centre, omega, width))[:, None]
-    weights = np.exp(-0.5 * ((omega - np.maximum(centre, omega[0])[:, None]) / spread) ** 2) * width
+    z = (omega - np.maximum(centre, omega[0])[:, None]) / spread
+    weights = np.exp(-0.5 * z**2) * width
     is_significant = weights > _NEGLIGIBLE * weights.max(axis=1, keepdims=True)
     is_on_grid = centre < omega[-1]
     weights *= is_significant & is_on_grid[:, None]
@@ -147,13 +151,14 @@ def _periodic_response(
     that speed varies, `weights` (orders, frequencies) is the probability that a harmonic lies at
     each frequency. An amplitude is the root mean square over these, with the phase of the mean.
     """
-    index = np.flatnonzero(weights.any(axis=0))
-    weights = weights.T[index, None]
+    index = np.flatnonzero(weights.any(axis=0))  # only frequencies with a harmonic are solved
+    weights = weights.T[index, None]  # (frequencies, 1, orders)
 
     # If the azimuth decreases, the conjugate amplitudes are those of the positive frequencies.
     backward = turbine.matrices.rotor_speed < 0
     _, load_amplitudes = turbine.periodic
     loads = load_amplitudes.T.conj() if backward else load_amplitudes.T
+    # The first rows of the loads act on the DOFs, and the others enter the channels directly.
     forces = reindex(loads[: len(turbine.dofs)], turbine.dofs, response.dofs, 0)
     motion = np.linalg.solve(response.stiffness_at(index), forces)
 
@@ -162,9 +167,8 @@ def _periodic_response(
         output_matrix = channel_output_matrix(outputs, response, index)
         values = output_matrix @ motion + outputs.of_turbine(loads)
         phase = np.angle((values * weights).sum(axis=-3)) * (-1 if backward else 1)
-        amplitudes.append(
-            np.sqrt((np.abs(values) ** 2 * weights).sum(axis=-3)) * np.exp(1j * phase)
-        )
+        rms = np.sqrt((np.abs(values) ** 2 * weights).sum(axis=-3))
+        amplitudes.append(rms * np.exp(1j * phase))
     return amplitudes
 
 

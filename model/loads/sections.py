@@ -48,7 +48,10 @@ def with_extras(
     structure: TurbineStructure | None,
     extras: ExtraOutputs,
 ) -> LinearOutputs:
-    """Return the standard channels followed by extra ones; the turbine gives the tower sections."""
+    """Append the requested modal tower loads, anchor tensions and relative wave elevations.
+
+    The tower sections of `extras` are not added here, because they are channels of the turbine.
+    """
     parts = [outputs]
     if (
         structure is not None

@@ -28,10 +28,11 @@ def equivalent_std(
 
 
 def vector_parameters(statistics: Statistics, name: str) -> np.ndarray:
-    """Return four parameters (..., 4) of a resultant that do not depend on the axes.
+    """Return four parameters (..., 4) of a horizontal vector, such as the offset, for `time_above`.
 
     They are the magnitude of the mean, σ along the major and the minor axis, and the squared cosine
-    of the angle from the major axis to the mean.
+    of the angle from the major axis to the mean. None depends on the choice of the x axis. A
+    component that the statistics lack is zero.
     """
     components = [
         statistics.mean[..., statistics.index(channel)]

@@ -247,6 +247,7 @@ class Statistics:
         minimum = np.where(same, np.hstack([other.minimum for other in others]), np.inf).min(1)
         maximum = np.where(same, np.hstack([other.maximum for other in others]), -np.inf).max(1)
 
+        # How far the other extremes lie beyond these, if at all.
         above, below = np.maximum([maximum - self.maximum, self.minimum - minimum], 0.0)
         return replace(
             self,
@@ -306,7 +307,7 @@ def statistics(
     periodic = rotating.periodic if rotating else None
 
     # Spectral moments. Unless cycles are counted, they need no spectrum of each channel.
-    cyclic_psd = np.zeros((len(to_extended), len(omega)))
+    cyclic_psd = np.zeros((len(to_extended), len(omega)))  # of the cyclic loads of a single blade
     if rotating is not None:
         cyclic_psd = to_extended**2 @ rotating.spectra.mT
     # A varying rotor speed modulates the spectra, which changes the kurtosis.
@@ -374,13 +375,14 @@ def _random_statistics(
         moments,
         duration,
         nonlinearity=nonlinearity,
-        shape=(skewness * ~harmonic, kurtosis * ~harmonic),
+        shape=(skewness * ~harmonic, kurtosis * ~harmonic),  # zero for a harmonic response
     )
 
 
 def channel_spectra(outputs: LinearOutputs, response: Response) -> np.ndarray:
     """Return the PSDs (..., channels, frequencies), with few load cases in memory at a time."""
-    chunk = math.ceil(_CHUNK / response.motion.shape[-2])
+    input_count = response.motion.shape[-2]
+    chunk = math.ceil(_CHUNK / input_count)
     parts = [response]
     if response.motion.ndim > 3 and outputs.mean.ndim == 1:  # many load cases of one design
         parts = [response.take(slice(k, k + chunk)) for k in range(0, len(response.motion), chunk)]
@@ -496,6 +498,7 @@ def stack(cases: Sequence[Statistics]) -> Statistics:
         units.update(zip(case.names, case.units, strict=True))
     names = tuple(units)
 
+    # Each array attribute starts as NaN, and every load case fills in the channels that it has.
     arrays = {
         key: np.full((len(cases), len(names), *getattr(cases[0], key).shape[1:]), np.nan)
         for key in _CHANNEL_AXIS
@@ -557,7 +560,7 @@ def _with_rotor(linear: Statistics, rotor: RotorSimulation) -> Statistics:
 
     # The ratios of simulated to linear values; for the thrust, in the band of the simulation.
     std_ratio = rotor.signals.std / reference_std
-    is_resolved = rotor.omega <= (rotor.response.nyquist or np.inf)
+    is_resolved = rotor.omega <= (rotor.response.nyquist or np.inf)  # by the simulation's time step
     resolved_psd = rotor.linear_spectra[THRUST] * is_resolved
     resolved_std = np.sqrt(resolved_psd @ integration_weights(rotor.omega))
     std_ratio[THRUST] = rotor.signals.std[THRUST] / (resolved_std or np.inf)
@@ -611,6 +614,7 @@ def _resultant(
         ),
     )
 
+    # The rotor's periodic loads add to the moments and the extremes in every direction.
     if periodic is not None:
         projections = periodic.combined(np.eye(len(channels.names))[index])
         cross = cross + projection_cross_moments(projections.moments)

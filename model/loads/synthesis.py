@@ -87,6 +87,7 @@ def synthesised_del(
         samples = SAMPLES if m <= STEEL_EXPONENT else SAMPLES_HIGH_EXPONENT
         upcrossing_period = np.sqrt(m0[index] / m2[index])
         wanted_duration = samples / SAMPLES_PER_UPCROSSING * upcrossing_period
+        # A channel gets one record of whole rotor revolutions, or two whose damages are blended.
         channel, weight, duration, revolutions = _records(wanted_duration, periodic.fundamental)
 
         # `_damage_rate` takes the load times f^(1/m), whose known m-th moment corrects the sampling
@@ -116,10 +117,11 @@ def range_factor(
     periodic: Harmonics | None = None,
     nonlinearity: ArrayLike = 1.0,
 ) -> np.ndarray:
-    """Return the ratios (..., channels) of `synthesised_del` to Dirlik's DEL, or 1 at rest.
+    """Return the rainflow DEL over Dirlik's (..., channels), or 1 for a channel at rest.
 
-    Dirlik's DEL is that of the moments of spectra and harmonics together. The `nonlinearity` of
-    `range_distribution` scales the random part as it scales Dirlik's DEL of that part.
+    Both DELs are those of the PSDs (..., channels, frequencies) and the harmonics together, for the
+    Wöhler `exponent`. The synthesised record is Gaussian, so the `nonlinearity` of
+    `range_distribution` enters as a scale on its random part: the one that it puts on Dirlik's DEL.
     """
 
     def dirlik(moments: np.ndarray, power: ArrayLike) -> np.ndarray:
@@ -132,9 +134,8 @@ def range_factor(
     moments = stress_moments(spectra, omega)
     scale = ratio(dirlik(moments, nonlinearity), dirlik(moments, power=1.0))
     rainflow_del = synthesised_del(spectra * scale[..., None] ** 2, omega, exponent, periodic)
-    return ratio(
-        rainflow_del, dirlik(moments + (periodic.moments if periodic else 0.0), nonlinearity)
-    )
+    total_moments = moments + (periodic.moments if periodic else 0.0)
+    return ratio(rainflow_del, dirlik(total_moments, nonlinearity))
 
 
 def _records(wanted: np.ndarray, rotor_speed: float) -> tuple[np.ndarray, ...]:
@@ -149,11 +150,13 @@ def _records(wanted: np.ndarray, rotor_speed: float) -> tuple[np.ndarray, ...]:
         Index of each record's channel, its share in that damage, and its length in s and in turns.
     """
     fundamental = abs(rotor_speed) / (2 * np.pi)
-    octave, fraction = np.divmod(np.log2(np.maximum(wanted * fundamental / MIN_REVOLUTIONS, 1)), 1)
+    doublings = np.log2(np.maximum(wanted * fundamental / MIN_REVOLUTIONS, 1))
+    octave, fraction = np.divmod(doublings, 1)
     share_of_longer = np.maximum(1 - (1 - fraction) / _BLEND, 0.0)
     weight = np.stack([1 - share_of_longer, share_of_longer])
-    doubled, channel = np.nonzero(weight)
+    doubled, channel = np.nonzero(weight)  # `doubled` is 0 for a short record and 1 for a long one
     revolutions = MIN_REVOLUTIONS * 2 ** (octave[channel] + doubled)
+    # A rotor that is too slow for `MIN_REVOLUTIONS` in the wanted duration is sped up.
     duration = revolutions / np.maximum(fundamental, MIN_REVOLUTIONS / wanted[channel])
     return channel, weight[doubled, channel], duration, revolutions
 
@@ -184,7 +187,7 @@ def _damage_rate(
     """
     # The Fourier amplitudes of y, at first only those of its periodic part p.
     phasors, unfilter = _lines(samples, exponent)
-    top = len(phasors) - 1
+    top = len(phasors) - 1  # the highest Fourier line in use; faster harmonics are moved there
     filtered = np.zeros((len(variance), samples // 2 + 1), dtype=np.complex64)
     rows = np.arange(len(variance))[:, None]
     lines = np.minimum(cycles, top).astype(int)
@@ -227,9 +230,11 @@ def _line_amplitudes(variance: np.ndarray, edges: np.ndarray, top: int) -> np.nd
     """
     limits = np.r_[0.0, 0.0, np.arange(top) + 1.5]  # line 0, the mean, has an empty band
     cumulative = np.pad(variance.cumsum(axis=1), [(0, 0), (1, 0)])
+    # The variance below each limit, by linear interpolation within the bands of each record.
     below = np.array([np.interp(limits, *record) for record in zip(edges, cumulative, strict=True)])
     line_variance = np.diff(below)
-    line_variance[:, top // 2 + 1 :] += (cumulative[:, -1:] - below[:, -1:]) / (top - top // 2)
+    above_top = cumulative[:, -1:] - below[:, -1:]
+    line_variance[:, top // 2 + 1 :] += above_top / (top - top // 2)
     return np.sqrt(2 * np.maximum(line_variance, 0.0), dtype=np.float32)
 
 

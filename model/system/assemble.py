@@ -269,6 +269,7 @@ def assemble(
                 f" {', '.join(known)}"
             )
     dofs = (*dofs, *_user_dofs(dofs, user_forces))
+    # The rows are the forces per unit of wind, lateral wind, and vertical and lateral gradient.
     winds = reindex(turbine.wind_inputs, turbine.dofs, dofs)
     return System(
         dofs=tuple(dofs),
@@ -298,7 +299,8 @@ def _user_dofs(dofs: Sequence[str], forces: Sequence[Force]) -> tuple[str, ...]:
     known = dict.fromkeys((*PLATFORM_DOFS, *TOWER_MODES, *dofs))
     rotor = ROTOR_DOFS + ROTOR_SIGNALS
     for force in forces:
-        if unknown := [d for d in force.dofs if "." not in d and d not in (*known, *rotor)]:
+        unknown = [d for d in force.dofs if "." not in d and d not in (*known, *rotor)]
+        if unknown:
             raise ValueError(
                 f"force {force.name!r}: unknown degrees of freedom {unknown}; expected some of "
                 f"{', '.join(known)}, or BODY.NAME for a further body"
@@ -323,6 +325,7 @@ def equilibrium(system: System) -> MeanPosition:
     free = system.dofs
     mooring = system.mooring
     if mooring is None:
+        # Motions that nothing restores must be unloaded, and are left out of the search.
         loads, stiffness = statics.static_terms(forces, free, np.zeros((1, len(free))))
         check_restrained(system, stiffness[0], to_platform(system, loads.sum(axis=0)))
         free = tuple(dof for dof in free if dof not in _unrestrained(system, stiffness[0]))
@@ -378,7 +381,10 @@ def _unrestrained(system: System, stiffness: np.ndarray) -> list[str]:
 
 
 def check_restrained(system: System, stiffness: np.ndarray, force: np.ndarray) -> None:
-    """Raise ValueError if a mean platform force (..., 6) makes a free floater drift away."""
+    """Raise ValueError if a mean platform force (..., 6) makes a free floater drift away.
+
+    The static `stiffness` (dofs, dofs) tells whether anything restrains surge and sway.
+    """
     # The largest static load is the scale against which a mean force is negligible.
     weight = max(np.abs(part.force).max() for part in system.parts)
     for k, dof in enumerate(("surge", "sway")):
@@ -391,7 +397,11 @@ def check_restrained(system: System, stiffness: np.ndarray, force: np.ndarray) -
 
 
 def all_parts(system: System, mean: MeanPosition) -> list[ConstantMatrices]:
-    """Return all contributions, with mean moorings and infinite-frequency added mass."""
+    """Return every contribution to the constant mass, damping and stiffness, on all DOFs.
+
+    These are the `parts` of the system, the added mass at infinite frequency, and the moorings
+    linearised at the mean position.
+    """
     parts = list(system.parts)
     parts.append(
         widen(added_mass_contribution(system.hydro, "hydrodynamic coefficients"), system.dofs)
@@ -437,9 +447,9 @@ class FreeFloater:
     def _terms(self, omega: np.ndarray) -> LinearTerms:
         """Return the sum of all linear terms but the aerodynamic lags, at frequencies [rad/s]."""
         forces = [f for f in self.system.linear_forces if not isinstance(f, AerodynamicLag)]
-        at = self._order, self._position
-        built_in = linear_terms([*forces, self._tangent], *at, calm(omega, []))
-        return built_in + linear_terms(self.system.user_forces, *at, calm(omega, [0.0]))
+        dofs, position = self._order, self._position
+        built_in = linear_terms([*forces, self._tangent], dofs, position, calm(omega, []))
+        return built_in + linear_terms(self.system.user_forces, dofs, position, calm(omega, [0.0]))
 
     @cached_property
     def constant(self) -> np.ndarray:
@@ -475,11 +485,13 @@ class FreeFloater:
         # Each following quantity is a matrix that gives it per unit of the states.
         identity = np.eye(2 * size + len(rotor.states))
         displacement, velocity, rotor_state = np.split(identity, [size, 2 * size])
+        # The motions that the rotor senses, per unit displacement and then per unit velocity.
         sensed = np.hstack(list(reindex(self.system.sensed, self.system.dofs, self.dofs)))
         # The inputs after the sensed motions are zero, and no input depends on a rotor state.
         rotor_input = np.pad(sensed, [(0, len(rotor.inputs) - len(sensed)), (0, len(rotor.states))])
         rotor_rate = rotor.a @ rotor_state + rotor.b @ rotor_input
-        unknowns = np.vstack([displacement, rotor.c @ rotor_state + rotor.d @ rotor_input])
+        rotor_signals = rotor.c @ rotor_state + rotor.d @ rotor_input
+        unknowns = np.vstack([displacement, rotor_signals])
 
         # The damping also acts on the rates of the signals, so the form is left y' = right y.
         left = identity.copy()
@@ -531,6 +543,7 @@ def natural_modes(
     rotor = system.rotor.states if system.rotor else None
 
     def poles(omega: float) -> tuple[np.ndarray, np.ndarray]:
+        """Return the oscillating poles of floater and rotor states, and their shapes."""
         assert rotor is not None
         values, vectors = np.linalg.eig(floater.state_matrix(rotor, omega))
         return values[values.imag > 0], vectors[motions, values.imag > 0]

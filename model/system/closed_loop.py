@@ -187,10 +187,11 @@ class _Floater:
 def replicates(
     whole: RotorSimulation, sample: Sample, response: Response
 ) -> Iterator[tuple[Response, RotorSimulation]]:
-    """Yield the response and the rotor's estimates for each reweighting of the simulated records.
+    """Yield the floater's response and the rotor's statistics for reweighted simulated records.
 
-    Their scatter gives the sampling errors; see `replicate_weights`. `whole` holds the estimates
-    from all records of the sample, and `response` is the floater's response with that rotor.
+    Each of the `replicate_weights` gives another linear rotor, and the scatter of the results
+    estimates their sampling errors. `whole` holds the estimates from all records of the `sample`
+    with equal weights, and `response` is the floater's response with that rotor.
     """
     floater = _Floater(response, whole.response)
     for weights in replicate_weights(sample.records.groups):
@@ -240,8 +241,9 @@ def solve_closed_loop(
     floater = _Floater(solve_with(rotor), rotor)
     response = floater.response
     thrust = np.zeros_like(records.wind)  # the part that the linear rotor does not explain
-    to_feedback = None
-    std = linearised_std = _monitored_std(response, rotor)
+    to_feedback = None  # the rotor's response to the nacelle feedback; later passes reuse it
+    std = _monitored_std(response, rotor)
+    linearised_std = std  # σ for which drag and moorings were last linearised
     for passes in range(1, MAX_PASSES + 1):
         sample = simulate_pass(wind, response, rotor, records, thrust, to_feedback)
         rotor = identify(sample, start.nacelle)
@@ -287,6 +289,7 @@ def simulate_pass(
     (harmonics, records). `to_feedback` is the rotor's response to the nacelle motion that the
     controller feeds back. It hardly changes, so that of an earlier pass can be given.
     """
+    # The velocities of nacelle and blades, with and without the effect of the residual thrust.
     sensors = rotor.nacelle.sensors(records.omega, response.dofs)
     velocity, linear_velocity = _outputs_in_records(response, rotor, records, thrust, sensors)
     blades = 2  # the sensor of the downwind velocity of the blades
@@ -329,6 +332,7 @@ def _outputs_in_records(
     """
 
     def at_harmonics(transfer: NDArray) -> NDArray:
+        """Turn motions (frequencies, dofs) per unit input into outputs (harmonics, outputs, 1)."""
         values = fourier.interpolated(records.omega, response.excitation.omega, transfer)
         values[0] = values[0].real  # the mean has no phase
         return (output_matrix @ values[..., None]).astype(np.complex64)

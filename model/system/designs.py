@@ -27,7 +27,10 @@ from model.system.response import Response, system_forces
 
 
 def equilibria(systems: Sequence[System]) -> list[MeanPosition]:
-    """Return the static equilibria of moored designs; raise ValueError if any has none."""
+    """Return the static equilibria of moored designs; raise ValueError if any has none.
+
+    All are solved at once, with the designs along the first axis of every array.
+    """
     by_design = [
         [QuasiStaticMooring(s.mooring), s.constant, *s.user_forces] for s in systems if s.mooring
     ]

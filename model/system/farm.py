@@ -138,6 +138,7 @@ class FarmPosition:
         tangent = ConstantMatrices(
             TANGENT, PLATFORM_DOFS, stiffness=stiffness, force=force, point=platform_offset
         )
+        # The floater may also have moorings of its own, which are not among the lines of the farm.
         private_lines = (
             None if system.mooring is None else mooring_state(system.mooring, platform_offset)
         )
@@ -166,6 +167,7 @@ def farm_equilibrium(
     groups = start.groups if start else line_groups(mooring, names)
     _require_anchors(floaters, groups)
 
+    # The lines of the farm act on all six motions of each floater, even if some are locked.
     dofs = tuple(dof for name, system in floaters.items() for dof in of_body(name, system.dofs))
     moored = tuple(dof for name in names for dof in of_body(name, PLATFORM_DOFS))
     forces: list[Force] = [QuasiStaticMooring(mooring, moored, TANGENT)] if mooring else []
@@ -200,13 +202,15 @@ def _require_anchors(floaters: dict[str, System], groups: Sequence[LineGroup]) -
         is_locked = {"surge", "sway"}.isdisjoint(system.dofs)
         # Anything else that may hold a floater in place counts as an anchor.
         joined[k, seabed] = bool(system.mooring or system.user_forces or springs.all() or is_locked)
+    # A group of lines joins its floaters to each other, and to the seabed if it has a fixed point.
     for group in groups:
         if len(group.system.points["vessel"]):
             joined[group.floaters[0], group.floaters] = True
             joined[group.floaters[0], seabed] |= len(group.system.points["fixed"]) > 0
 
     _, label = connected_components(joined, directed=False)
-    if adrift := [name for k, name in enumerate(floaters) if label[k] != label[seabed]]:
+    adrift = [name for k, name in enumerate(floaters) if label[k] != label[seabed]]
+    if adrift:
         raise ValueError(_drifting(adrift, "no line leads from there to an anchor"))
 
 
@@ -294,11 +298,14 @@ def _accelerations(modes: Modes, chosen: np.ndarray, rows: np.ndarray) -> list[n
     omega = modes.frequency[chosen]
     ratio = modes.damping_ratio[chosen]
     shape = modes.shape[rows][:, chosen]
+    # The two eigenvalues of a mode are s = ω (-ζ ± √(ζ² - 1)), and its states are x and s x.
     root = np.sqrt(ratio**2 - 1 + 0j)
     values = np.tile(omega, 2) * np.r_[-ratio + root, -ratio - root]
     shapes = np.hstack([shape, shape.conj()])
     states = np.vstack([shapes, shapes * values])
-    return np.hsplit(np.linalg.solve(states.T, (shapes * values**2).T).T.real, 2)
+    accelerations = shapes * values**2
+    side_by_side = np.linalg.solve(states.T, accelerations.T).T.real
+    return np.hsplit(side_by_side, 2)
 
 
 class LineGroupResponse(Response):
@@ -373,7 +380,10 @@ class _LinesWithoutWaves(DynamicMooring):
 
 
 def _forces(group: LineGroup, state: MooringState, settings: Settings) -> list[Force]:
-    """Return the quasi-static force of a group of lines and, if it has one, the dynamic force."""
+    """Return the quasi-static force of a group of lines and, if it has one, the dynamic force.
+
+    Lines between floaters get no wave loads, because the wave phase changes too fast along them.
+    """
     if group.system.dynamics is None:
         return [group.restoring]
     kind = _LinesWithoutWaves if len(group.floaters) > 1 else DynamicMooring
@@ -383,9 +393,13 @@ def _forces(group: LineGroup, state: MooringState, settings: Settings) -> list[F
 
 
 def _unprefixed(solution: Solution, *, dofs: bool = False) -> dict:
-    """Return the fields of a solution with the usual names of its forces and, if asked, DOFs."""
+    """Return the fields of a solution, with the names that a single floater would have.
+
+    A force "BODY: NAME" becomes "NAME". If `dofs` is true, so does a degree of freedom "BODY.NAME".
+    """
     fields = dict(vars(solution))
     fields["forces"] = {name.partition(": ")[2]: item for name, item in solution.forces.items()}
-    for key in ("dofs", "retained") if dofs else ():
-        fields[key] = tuple(dof.partition(".")[2] for dof in fields[key])
+    if dofs:
+        for key in ("dofs", "retained"):
+            fields[key] = tuple(dof.partition(".")[2] for dof in fields[key])
     return fields

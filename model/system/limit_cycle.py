@@ -57,11 +57,15 @@ def limit_amplitude(system: System, modes: Modes, mode: int) -> float:
         return np.inf
     leading = system.dofs.index(leading_dof(modes.names[mode]))
     power_loss = _POWER * drag_cubes
+    # Gain times a² equals loss times a³ when the shape is scaled by a = gain / loss.
     return power_gain / power_loss * abs(shape[leading])
 
 
 def drag_damping_ratio(system: System, modes: Modes, mode: int, damping: np.ndarray) -> float:
-    """Return the damping ratio that a linearised drag (6, 6) adds to a mode, to first order."""
+    """Return the damping ratio that a linearised drag B (6, 6) adds to a mode, to first order.
+
+    It is xᴴ B x / (2 ω m), with the shape x, the natural frequency ω and the modal mass m.
+    """
     omega, shape = modes.frequency[mode], modes.shape[:, mode]
     motion = to_platform(system, shape)
     return float((motion.conj() @ damping @ motion).real) / (

@@ -56,6 +56,7 @@ def system_matrices(
     part. It is then added from `thrust_slope`, which is dT/dV [N s/m].
     """
     parts = all_parts(system, mean)
+    # The rotor signals without mass, such as thrust and power, are not mechanical DOFs.
     masses = zip(system.dofs, np.diag(system.mass), strict=True)
     dofs = tuple(dof for dof, mass in masses if mass or dof not in ROTOR_SIGNALS)
     if system.rotor is not None:

@@ -93,7 +93,10 @@ class Response(solver.Solution):
 def system_forces(
     system: System, mean: MeanPosition, drag: str, *, resolved_lines: bool = False
 ) -> list[Force]:
-    """Return all forces on a floating turbine, for a drag model of `DRAG_MODELS`."""
+    """Return all forces on a floating turbine, for a drag model of `DRAG_MODELS`.
+
+    With `resolved_lines`, dynamic mooring lines are solved at all frequencies, not interpolated.
+    """
     if drag not in DRAG_MODELS:
         raise ValueError(f"drag model {drag!r} is none of {', '.join(DRAG_MODELS)}")
     forces = [*system.linear_forces, SecondOrderWaves(), *system.user_forces]
@@ -120,9 +123,9 @@ def drag_forces(system: System, drag: str) -> Iterator[Force]:
     for cutoff in sorted({0.0, *system.drag.cutoff}):
         unfiltered = cutoff == 0
         morison = platform_drag(system, linear_drag_model(drag), cutoff)
-        suffix = morison.name.removeprefix(MorisonDrag.name)
+        suffix = morison.name.removeprefix(MorisonDrag.name)  # names the cut-off, if there is one
         yield morison
-        if system.hull is not None:  # the section loads of an elastic hull need them
+        if system.hull is not None:  # the section loads of an elastic hull need the coefficients
             yield DragCoefficients(morison)
         if (system.current is not None and unfiltered) or morison.members.one_sided.any():
             yield MeanDrag(morison, MeanDrag.name + suffix)

@@ -86,7 +86,7 @@ class Margins:
     def _where_zero(self, values: NDArray) -> list[tuple[complex, float]]:
         """Return L and the frequency wherever values (frequencies,) change their sign."""
         k = np.flatnonzero(values[:-1] * values[1:] < 0)
-        at = k + values[k] / (values[k] - values[k + 1])
+        at = k + values[k] / (values[k] - values[k + 1])  # fractional index of each zero
         gain, omega = (np.interp(at, np.arange(len(values)), x) for x in (self.gain, self.omega))
         return list(zip(gain.tolist(), omega.tolist(), strict=True))
 
@@ -143,7 +143,7 @@ class SpeedLoop:
             plant, of_plant = self.plant(new_omega, drag_damping)
             gains = controller(new_omega)
             closed = np.linalg.det(np.eye(2) - gains @ plant)
-            gains[:, 0, 0] = 0.0  # from generator speed to blade pitch
+            gains[:, 0, 0] = 0.0  # removes the PI controller, from generator speed to blade pitch
             broken = np.linalg.det(np.eye(2) - gains @ plant)
             omega, order = np.unique(np.append(omega, new_omega), return_index=True)
             determinants = np.hstack([determinants, [closed, broken, of_plant]])[:, order]
@@ -155,7 +155,8 @@ class SpeedLoop:
                 break
             new_omega = np.linspace(omega[:-1][coarse], omega[1:][coarse], 9)[1:-1].ravel()
 
-        # An integrator adds a quarter of a turn, and each unstable pole takes half a turn.
+        # Nyquist criterion: over all frequencies, an integrator adds a quarter of a turn to the
+        # phase of the closed loop's determinant, and each unstable pole takes half a turn.
         closed_turns, _, _ = turns
         stable = closed_turns.sum() > -np.pi / 4
         closed, broken, _ = determinants
@@ -169,6 +170,7 @@ def speed_mode(floater: FreeFloater, modes: Modes) -> tuple[float, float]:
     participates most. If that pole is nearly real, it forms an overdamped pair with the pole in
     which the rotor speed participates most. An unstable pole is not paired.
     """
+    # The poles of floater and closed-loop rotor, with the added mass of one typical frequency.
     rotor = floater.system.rotor.states if floater.system.rotor else None
     assert rotor is not None
     typical_omega = floater.system.hydro.frequency_scale / 3
@@ -176,7 +178,8 @@ def speed_mode(floater: FreeFloater, modes: Modes) -> tuple[float, float]:
 
     # Participation factors (states, poles) are the products of right and left eigenvectors.
     participation = np.abs(shapes * np.linalg.inv(shapes).T)
-    share = (participation / participation.sum(axis=0))[-len(rotor.states) :]
+    of_rotor = slice(-len(rotor.states), None)  # the states of the rotor come last
+    share = (participation / participation.sum(axis=0))[of_rotor]
 
     # The poles of the natural modes are no candidates.
     natural_poles = modes.frequency * (
@@ -193,6 +196,7 @@ def speed_mode(floater: FreeFloater, modes: Modes) -> tuple[float, float]:
     pole = fast if fast.real > 0 else slow
     if pole.real > 0 or abs(pole.imag) > _NEARLY_REAL * abs(pole):
         return float(abs(pole)), float(-pole.real / abs(pole))
-    # With high gains, the fast pole joins that of the speed filter and becomes complex.
+    # An overdamped pair has ω = √(s₁ s₂) and ζ = (|s₁| + |s₂|) / 2ω. Magnitudes are taken because,
+    # with high gains, the fast pole joins that of the speed filter and becomes complex.
     frequency = float(np.sqrt(abs(slow * fast)))
     return frequency, float((abs(slow) + abs(fast)) / (2 * frequency))

@@ -30,7 +30,8 @@ def finite_duration_damping(
     """Return the damping that raises the half-widths of the moored modes to 1 / T.
 
     T is the duration of a sea state. Motions on which line drag or, if `drag` is true, hull drag
-    acts get none. The result is None if no motion needs it.
+    acts get none. The result is None if no motion needs it. Without this damping, an undamped
+    surge, sway or yaw would have an unbounded variance. `natural_modes` is called only if needed.
     """
     if system.mooring is None or system.mooring.dynamics:
         return None
@@ -53,7 +54,7 @@ def finite_duration_damping(
             and not has_drag[PLATFORM_DOFS.index(name)]
             and abs(ratio * omega) < minimum_half_width
         ):
-            mass = np.diag(mean.stiffness)[system.dofs.index(name)] / omega**2
+            mass = np.diag(mean.stiffness)[system.dofs.index(name)] / omega**2  # with added mass
             added_damping[name] = 2 * mass * (minimum_half_width - ratio * omega)
     if not added_damping:
         return None

@@ -213,14 +213,15 @@ def _free_runs(peak_times: np.ndarray, peaks: np.ndarray) -> list[slice]:
         return []
 
     # The usual duration is the one that most half cycles share, with more weight on large ones.
-    alike = np.abs(duration / duration[:, None] - 1) < 0.3
+    alike = np.abs(duration / duration[:, None] - 1) < 0.3  # for each pair of half cycles
     usual = alike[np.argmax(alike @ np.sqrt(size))]
-    before = np.pad(size, (2, 0), mode="edge")
+    before = np.pad(size, (2, 0), mode="edge")  # shifted, to give the two previous half cycles
     free = np.abs(duration / np.median(duration[usual]) - 1) < 0.3
     free &= size < 1.25 * np.maximum(before[:-2], before[1:-1])
 
     # Each run of free half cycles starts after its release, and stops before any new pull.
     runs = []
+    # The mask `free` changes at the first half cycle of a run and just after its last.
     limits = np.flatnonzero(np.diff(free, prepend=False, append=False)).reshape(-1, 2)
     for first, last in limits:
         largest = first + np.argmax(size[first:last])
@@ -228,23 +229,29 @@ def _free_runs(peak_times: np.ndarray, peaks: np.ndarray) -> list[slice]:
         start = first if released_before else largest + 1
         pulled_again = size[last : last + 2].max(initial=0) > 2 * size[last - 1]
         runs.append(slice(start, last if pulled_again else last + 1))
-    runs = [run for run in runs if run.stop - run.start >= 3]
+    runs = [run for run in runs if run.stop - run.start >= 3]  # a fit needs three extremes
     return sorted(runs, key=lambda run: -np.sum(np.diff(peaks[run]) ** 2))
 
 
 def _resumes(peak_times: np.ndarray, peaks: np.ndarray, run: slice) -> bool:
-    """Whether two half cycles of a third of the first follow a run before any rest or hold."""
+    """Return whether the oscillation grows again after a decay without a pause, as in beats.
+
+    `run` selects the extremes of the decay. Two later half cycles must exceed a third of its first
+    and 1.25 times its last. A half cycle that lasts four times as long as the first is a pause.
+    """
     size, duration = np.abs(np.diff(peaks)), np.diff(peak_times)
     unbroken = np.cumprod(duration[run.stop - 1 :] < 4 * duration[run.start])
     large = size[run.stop - 1 :] > max(size[run.start] / 3, 1.25 * size[run.stop - 2])
-    return bool(unbroken @ large > 1)
+    large_before_pause = unbroken @ large  # their number
+    return bool(large_before_pause > 1)
 
 
 def _fit(
     time: np.ndarray, motion: np.ndarray, peak_times: np.ndarray, peaks: np.ndarray
 ) -> tuple[np.ndarray, np.ndarray]:
-    """Return the parameters (8,) of `_history` and their covariance, starting from extremes.
+    """Fit a decaying cosine to a motion; return the parameters (8,) of `_history` and covariance.
 
+    The first guess comes from the alternating extremes `peaks` at the `peak_times` [s].
     Only noise near the natural frequency disturbs the fit, so the covariance uses the PSD of the
     residual in that band, less the degrees of freedom of the six oscillation parameters.
     """
@@ -269,14 +276,18 @@ def _fit(
     detuning = np.abs(2 * np.pi * cycles_per_sample / (omega * (time[1] - time[0])) - 1)
     near = density[np.argsort(detuning)[: max(np.sum(detuning < 0.5), 8)]]
     noise_variance = near.sum() / max(2 * len(near) - 6, 1)
-    sensitivity = scale[:, None] * np.linalg.pinv(fit.jac)
+    sensitivity = scale[:, None] * np.linalg.pinv(fit.jac)  # of the parameters to each sample
     return fit.x * scale, noise_variance * sensitivity @ sensitivity.T
 
 
 def _cycles(peaks: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
-    """Return amplitudes and damping ratios of groups of cycles that lose about 15 %."""
+    """Return amplitudes and damping ratios along a decay, by the logarithmic decrement.
+
+    `peaks` are its alternating extremes. Each ratio is ln(a₁ / a₂) / (n π) for two amplitudes that
+    lie n half cycles apart and differ by about 15 %. It belongs to their geometric mean.
+    """
     amplitudes = np.abs(np.diff(peaks)) / 2
-    loss = max(np.log(amplitudes[0] / amplitudes[-1]) / len(amplitudes), 1e-4)
+    loss = max(np.log(amplitudes[0] / amplitudes[-1]) / len(amplitudes), 1e-4)  # per half cycle
     apart = int(np.clip(np.ceil(0.15 / loss), 1, max(len(amplitudes) - 2, 1)))
     first, last = amplitudes[:-apart], amplitudes[apart:]
     return np.sqrt(first * last), np.log(first / last) / (apart * np.pi)
@@ -294,9 +305,8 @@ def _history(parameters: np.ndarray, time: np.ndarray) -> np.ndarray:
     # The phase that the hardening adds. Without its trend, omega is the energy-weighted mean.
     angle_step = angle[1]
     shift = np.cumsum(amplitude / start) * angle_step
-    shift -= np.polyval(
-        np.polyfit(angle, shift, deg=1, w=np.clip(amplitude / start, 1e-3, 1)), angle
-    )
+    trend = np.polyfit(angle, shift, deg=1, w=np.clip(amplitude / start, 1e-3, 1))
+    shift -= np.polyval(trend, angle)
     return offset + drift * (time - time[0]) + amplitude * np.cos(angle + phase + hardening * shift)
 
 
@@ -308,7 +318,7 @@ def _envelope(time: np.ndarray, w: float, z1: float, z2: float, start: float) ->
     """
     angle = w / np.sqrt(max(1 - z1**2, 0.1)) * (time - time[0])
     exponential = np.exp(-np.clip(z1 * angle, -50, 50))
-    integral = angle * exprel(-np.clip(z1 * angle, -50, 50))
+    integral = angle * exprel(-np.clip(z1 * angle, -50, 50))  # (1 - E) / ζ₁, finite at ζ₁ = 0
     return start * exponential / np.maximum(1 + z2 * start * integral, 0.05)
 
 
@@ -368,7 +378,7 @@ def extremes(time: np.ndarray, motion: np.ndarray, period: float) -> tuple[np.nd
     curvature = before - 2 * here + after
     shift = (before - after) / (2 * np.where(curvature == 0, np.inf, curvature))
     vertex = here - (before - after) * shift / 4
-    gain = np.exp(-((2 * np.pi * SMOOTHING) ** 2) / 2)
+    gain = np.exp(-((2 * np.pi * SMOOTHING) ** 2) / 2)  # of the Gaussian filter at the period
     centre = np.median(smooth)
     return time[at] + shift * step, centre + (vertex - centre) / gain
 
@@ -414,6 +424,7 @@ def model_decay(
 
     periods, ratios = [], []
     for a in np.atleast_1d(amplitude):
+        # The modes are solved again with the damping (6, 6) of all drag at this amplitude.
         coefficients = HARMONIC * a * element_speed
         damping, _ = linear_drag(elements, motion, coefficients[:, None, None] * np.eye(2))
         damping = damping + system.quadratic.linear(HARMONIC * a * platform_speed)

@@ -126,11 +126,11 @@ def log_error(
     (channels,) array
     """
     inside = in_band(frequency, band)
-    a, b, weight = (np.asarray(x)[inside] for x in (model, reference, coherence))
-    usable = np.isfinite(a) & np.isfinite(b) & (a > 0) & (b > 0)
-    ratio = np.log(np.where(usable, a, 1.0) / np.where(usable, b, 1.0))
+    rao, rao_ref, weight = (np.asarray(x)[inside] for x in (model, reference, coherence))
+    usable = np.isfinite(rao) & np.isfinite(rao_ref) & (rao > 0) & (rao_ref > 0)
+    log_ratio = np.log(np.where(usable, rao, 1.0) / np.where(usable, rao_ref, 1.0))
     weight = np.where(usable, weight, 0.0)
-    return np.sqrt((weight * ratio**2).sum(axis=0) / np.maximum(weight.sum(axis=0), 1e-300))
+    return np.sqrt((weight * log_ratio**2).sum(axis=0) / np.maximum(weight.sum(axis=0), 1e-300))
 
 
 def peak(
@@ -157,6 +157,7 @@ def peak(
         return np.full(values.shape[1], np.nan), np.full(values.shape[1], np.nan)
     columns = np.arange(values.shape[1])
     at = inside[np.argmax(values[inside], axis=0)].clip(1, len(frequency) - 2)
+    # The vertex of the parabola through the highest value and its neighbours, within half a step.
     before, top, after = (values[at + k, columns] for k in (-1, 0, 1))
     curvature = before - 2 * top + after
     with np.errstate(divide="ignore", invalid="ignore"):

@@ -84,6 +84,7 @@ class Estimate:
 
         The logarithm of S_yy / S_xx has the variance 2 (1 - γ²) / averages, with the coherence γ².
         """
+        # The logarithm of the root has a quarter of that variance, and is taken as Gaussian.
         spread = np.exp(
             scipy.special.ndtri((1 + level) / 2)
             * np.sqrt((1 - self.coherence).clip(0) / (2 * self.averages))
@@ -130,6 +131,7 @@ def choose_segment(
             f"a record of {shortest:.0f} s is too short for spectra; several thousand seconds are"
             " needed"
         )
+    # The longest of 1, 2 and 5 times a power of ten within the limit, allowing for rounding.
     power = 10.0 ** np.floor(np.log10(limit))
     return float(max(m for m in (power, 2 * power, 5 * power) if m <= limit * (1 + 1e-9)))
 
@@ -183,6 +185,7 @@ def estimate(
     cross = [csd(x[:, None], y, axis=0, **options)[1] for x, y in records]
     sxy = np.tensordot(weights, cross, axes=1)
 
+    # The statistics (records, channels) in the time domain. One record alone has no scatter.
     stds = np.array([y.std(axis=0) for y in outputs])
     means = np.array([y.mean(axis=0) for y in outputs])
     pooled = np.sqrt((stds**2).mean(axis=0))

@@ -56,7 +56,8 @@ def at_origin(
     mean = elevation.mean()
     # Padding with zeros keeps the shifted waves from wrapping around to the other end.
     amplitudes = fourier.amplitudes(np.pad(elevation - mean, (0, count)))
-    omega = fourier.harmonics(2 * count, step)[1:]
+    # A wave at the origin leads that at the probe by k times the distance along the heading.
+    omega = fourier.harmonics(2 * count, step)[1:]  # without the mean
     amplitudes[1:] *= np.exp(1j * wavenumber(omega, waves.depth, waves.gravity) * distance)
     return fourier.series(amplitudes, 2 * count)[:count] + mean
 

@@ -72,8 +72,9 @@ def flat_band(elevation: NDArray, step: float) -> tuple[float, float] | None:
     share = np.cumsum(density[first : last + 1]) / density.sum()
     distance = np.abs(share - np.linspace(0, 1, len(share))).max()
     # A JONSWAP spectrum has a distance of more than 0.2, which a short record does not resolve.
-    # The band must also span at least an octave.
-    if distance > min(1.63 / np.sqrt(0.85 * len(share)), 0.12) or last < 2 * first:
+    # The limit of Kolmogorov and Smirnov, 1.63 / √n for n independent values, is therefore capped.
+    limit = min(1.63 / np.sqrt(0.85 * len(share)), 0.12)
+    if distance > limit or last < 2 * first:  # the band must also span at least an octave
         return None
     return float(hertz[max(first, 1)]), float(hertz[last])
 
@@ -98,7 +99,7 @@ def turbulence_class(speed: float, std: float, duration: float) -> str | None:
     hertz = np.array([0.5 / duration, _FASTEST_TURBULENCE])
     above_slowest, above_fastest = (1 + 6 * hertz * _KAIMAL_LENGTH / speed) ** (-2 / 3)
     whole_std = std / np.sqrt(above_slowest - above_fastest)
-    errors = {}
+    errors = {}  # the smaller error counts, because the wind field may or may not be scaled
     for name in ("A+", "A", "B", "C"):
         nominal = turbulence_sigma(name, "NTM", speed)
         errors[name] = min(abs(std / nominal - 1), abs(whole_std / nominal - 1))
@@ -141,6 +142,7 @@ def wave_heading(
         return None
     amplitudes = np.fft.rfft(hann(len(series))[:, None] * (series - series.mean(axis=0)), axis=0)
     # The longest waves can excite resonances, and the shortest hardly move the floater.
+    # The band from 25 % to 80 % of the cumulative wave energy is used.
     share = np.cumsum(np.abs(amplitudes[:, 0]) ** 2)
     first, last = np.searchsorted(share / share[-1], [0.25, 0.8])
     used = slice(first, last + 1)
@@ -169,7 +171,7 @@ def wave_heading(
     if correlations[best] < _EXPLAINED:
         return None
     heading = float(headings[best])
-    if abs(heading) > np.pi / 2:
+    if abs(heading) > np.pi / 2:  # waves against x must also fit heave and pitch, with stiffness
         floating = np.einsum("nij,nj->ni", np.linalg.pinv(impedance + stiffness), force[best])
         if any(_is_reversed(floating[:, k], recorded[:, k]) for k in (_HEAVE, _PITCH)):
             return None

@@ -20,8 +20,9 @@ _QUANTILE = 0.975  # two-sided 95 % interval
 def half_width(batches: np.ndarray, factor: np.ndarray | float = 1.0) -> np.ndarray:
     """Return the half-width of the 95 % interval of the mean of values (seeds, batches, channels).
 
-    The batch-means interval, multiplied by `factor`, is limited to the range between the normal and
-    Student's interval of the seeds. Both limits converge as the number of seeds increases.
+    Each record, or seed, is divided into batches, whose values are taken as independent (method of
+    batch means). Their interval, multiplied by `factor`, is limited to the range between the normal
+    and Student's interval of the seeds. Both limits converge as the number of seeds increases.
     """
     seeds = len(batches)
     count = seeds * batches.shape[1]
