@@ -88,8 +88,9 @@ def doppler_shifted(
 ) -> NDArray:
     """Return the intrinsic frequencies σ = ω - k U [rad/s] of waves in a current (x, y) [m/s].
 
-    They give the wave kinematics. Waves that the current blocks keep σ = 2 ω, which is the limit in
-    deep water.
+    U is the current along the `heading` [rad]. σ is the frequency seen from the moving water, and
+    determines the wave kinematics. Waves that the current blocks get σ = 2 ω, the value at which
+    blocking begins in deep water.
     """
     if not any(current):
         return omega

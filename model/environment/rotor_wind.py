@@ -151,10 +151,10 @@ class ParkedSensitivity:
 def rotor_sensitivity(
     diameter: float, blades: int, rotor_speed: float, mean_speed: float
 ) -> RotorSensitivity:
-    """Return the sensitivity of an optimum rotor: the radius times Prandtl's tip loss.
+    """Return how much the wind at each radius contributes to the thrust of an optimum (Betz) rotor.
 
-    The inflow angle of the tip loss is that of the optimum rotor: 2/3 of the wind over the speed of
-    the blade. The blade root has no sensitivity.
+    The weight is the radius times Prandtl's tip-loss factor. That factor takes the inflow angle of
+    such a rotor, through which the air passes at 2/3 of the wind speed. The blade root is omitted.
 
     Parameters
     ----------
@@ -171,10 +171,9 @@ def rotor_sensitivity(
     radius, step = loaded_radii(tip)
     loss = np.ones_like(radius)
     if rotor_speed > 0 and blades > 0:
-        angle = np.arctan2(2 / 3 * mean_speed, rotor_speed * radius)
-        loss = (
-            2 / np.pi * np.arccos(np.exp(-blades / 2 * (tip - radius) / (radius * np.sin(angle))))
-        )
+        inflow_angle = np.arctan2(2 / 3 * mean_speed, rotor_speed * radius)
+        exponent = -blades / 2 * (tip - radius) / (radius * np.sin(inflow_angle))
+        loss = 2 / np.pi * np.arccos(np.exp(exponent))
     return RotorSensitivity(
         radius=radius, weight=radius * loss, step=step, blades=blades, rotor_speed=rotor_speed
     )
@@ -231,7 +230,8 @@ def rotor_spectra(
         for multiple in range(1, _HARMONICS + 1):
             order = multiple * rotor.blades
             offset, (thrust_peak, moment_peak) = _spread_harmonic(wind, rotor, order)
-            distance = np.abs(omega + order * rotor.rotor_speed * np.array([[-1], [1]]))
+            both_signs = np.array([[-1], [1]])
+            distance = np.abs(omega + order * rotor.rotor_speed * both_signs)  # from the harmonic
             thrust += np.interp(distance, offset, thrust_peak, right=0.0).sum(axis=0)
             moment += np.interp(distance, offset, moment_peak, right=0.0).sum(axis=0)
 
@@ -239,6 +239,7 @@ def rotor_spectra(
     weight = rotor.weight * rotor.step
     thrust_per_wind = weight.sum()
     moment_per_gradient = weight @ rotor.radius**2
+    # The lateral wind is only averaged over the rotor: the azimuthal mode 0 of its coherence.
     thrust_modes, _ = rotor.mode_tables
     admittance = thrust_modes(order=0, rate=coherence_rate(wind, omega)) / thrust_per_wind**2
     return thrust / thrust_per_wind**2, lateral * admittance, moment / moment_per_gradient**2
@@ -263,7 +264,9 @@ def _harmonic_spectra(
 def _spread_harmonic(
     wind: WindState, rotor: RotorSensitivity, order: int
 ) -> tuple[NDArray, NDArray]:
-    """Return the peak of the loads at a rotor harmonic, widened by a Gaussian rotor speed.
+    """Return the spectral peak of the rotor loads around `order` times the rotor speed.
+
+    A Gaussian rotor speed with the standard deviation `rotor.speed_std` widens the peak.
 
     Returns
     -------

@@ -123,9 +123,13 @@ class SeaState:
 
     @property
     def equivalent_spreading(self) -> float | None:
-        """Exponent s for a range of 360° with the same mean cosine s / (s + 1) of the direction."""
+        """The spreading exponent s that gives the same spread if the range of directions is 360°.
+
+        The two spreading functions have the same mean cosine of the direction, s / (s + 1).
+        """
         if self.spreading is None or self.spreading_range == 2 * np.pi:
             return self.spreading
+        # Gauss quadrature; the nodes from -1 to 1 span the range of directions.
         weights = _WEIGHTS * np.cos(np.pi / 2 * _NODES) ** (2 * self.spreading)
         mean = np.average(np.cos(self.spreading_range / 2 * _NODES), weights=weights)
         return float(mean / (1 - mean))
@@ -263,9 +267,10 @@ def peak_period_of(
     gamma: ArrayLike = 0.0,
     kind: str = "zero_crossing_period",
 ) -> NDArray:
-    """Return Tp (...) [s] of JONSWAP seas from Hs [m] and another period [s] of `PERIOD_RATIOS`.
+    """Convert a characteristic period [s] of JONSWAP seas to their peak period Tp (...) [s].
 
-    A gamma of 0 is the `default_gamma`.
+    `kind` says which period is given: "zero_crossing_period", "mean_period" or "energy_period". A
+    peak factor `gamma` of 0 selects the `default_gamma`, which depends on Hs [m].
     """
     period = np.asarray(period)
     ratio_of_gamma = np.polynomial.Polynomial(PERIOD_RATIOS[kind])  # period / Tp
@@ -294,7 +299,7 @@ def equivalent_sea(seas: Sequence[SeaState]) -> SeaState:
         return SeaState(kind="still")
     height = 4 * float(np.sqrt(m0.sum()))
     zero_crossing_period = 2 * np.pi * np.sqrt(m0.sum() / m2.sum())
-    main = seas[m2.argmax()]
+    main = seas[m2.argmax()]  # the moment m2 is the variance of the vertical velocity
     return SeaState(
         significant_height=height,
         peak_period=float(peak_period_of(height, zero_crossing_period)),
@@ -385,7 +390,7 @@ def jonswap_spectra(height: NDArray, period: NDArray, omega: NDArray) -> NDArray
     The peak factor and the normalisation are the defaults of IEC 61400-3:2009, annex B.
     """
     scaled_period = period / np.sqrt(np.maximum(height, 1e-12))
-    gamma = np.clip(np.exp(5.75 - 1.15 * scaled_period), 1.0, 5.0)[..., None]
+    gamma = np.clip(np.exp(5.75 - 1.15 * scaled_period), 1.0, 5.0)[..., None]  # `default_gamma`
     normalisation = 1 - 0.287 * np.log(gamma)
 
     peak = 2 * np.pi / period[..., None]
@@ -395,9 +400,12 @@ def jonswap_spectra(height: NDArray, period: NDArray, omega: NDArray) -> NDArray
 
 
 def spectrum_edges(sea: SeaState) -> tuple[float, ...]:
-    """Return the frequencies [rad/s] at which a spectrum is cut off."""
+    """Return the lower and upper frequency [rad/s] at which a sea's spectrum is cut off.
+
+    An edge at zero or infinity is omitted, so the result has none, one or two entries.
+    """
     low, high = sea.low_cutoff, sea.high_cutoff
-    if sea.band is not None:
+    if sea.band is not None:  # white noise, whose band is in Hz
         low, high = max(low, 2 * np.pi * sea.band[0]), min(high, 2 * np.pi * sea.band[1])
     if sea.omega is not None and sea.spectrum is not None and sea.spectrum.any():
         # A table is interpolated, so it ends at the zeros next to its first and last energy.
@@ -736,10 +744,11 @@ def directional_spectrum(
 
 
 def seas_of_components(omega: NDArray, amplitude: NDArray, heading: NDArray) -> list[SeaState]:
-    """Return simultaneous seas with the variance of a list of wave components [rad/s, m, rad].
+    """Convert sinusoidal wave components to simultaneous sea states with the same variance.
 
-    A few components become regular waves, and many become one spectrum for each direction. The
-    sea with the most energy is first. Phases are not kept.
+    Each component has a frequency `omega` [rad/s], an `amplitude` [m] and a `heading` [rad]. A few
+    components become regular waves, and many become one tabulated spectrum for each direction. The
+    sea with the most energy is first. The phases are lost.
     """
     variance = amplitude**2 / 2
     if not variance.any():
@@ -758,8 +767,9 @@ def seas_of_components(omega: NDArray, amplitude: NDArray, heading: NDArray) -> 
     sector = heading
     if len(np.unique(heading)) > _SECTORS:
         offset = np.angle(vectors * vectors.sum().conj())
-        sector = np.round(offset / (np.ptp(offset) or 1.0) * (_SECTORS - 2))
-    groups = [sector == value for value in np.unique(sector[variance > 0])]
+        span = np.ptp(offset) or 1.0  # avoids a division by zero
+        sector = np.round(offset / span * (_SECTORS - 2))
+    groups = [sector == value for value in np.unique(sector[variance > 0])]  # masks of components
     groups.sort(key=lambda group: -variance[group].sum())
 
     # A step that is a multiple of the components' spacing gives the spectra no ripple.

@@ -311,8 +311,8 @@ _API_EXPONENT = 0.468
 def _api_constants(wind: WindState) -> tuple[float, float]:
     """Return level [m²/s] and time [s] of the API spectrum level / (1 + (time f)^n)^(5/(3 n)).
 
-    They follow from the hourly mean at 10 m, which the logarithmic profile of ISO 19901-1
-    gives.
+    The formulas are those of ISO 19901-1, A.7.4. They take the hourly mean speed at 10 m, `u10`,
+    which is found by inverting the standard's logarithmic profile at the hub.
     """
     log_height = np.log(wind.hub_height / 10)
 

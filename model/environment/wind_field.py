@@ -89,6 +89,7 @@ class WindField:
         x, y, z = np.moveaxis(position, -1, 0)
         # The turbulence is frozen: a point at x sees what passed the origin x / U earlier.
         field_time = (time - x.T / self.mean_speed).T % self.duration
+        # Convert the three coordinates to fractional indices on the uniform axes of the field.
         axes = (field_time, self.time), (z, self.z), (y, self.y)
         indices = [(value - axis[0]) / (axis[1] - axis[0]) for value, axis in axes]
         return trilinear(self._varying, *indices)
@@ -97,16 +98,16 @@ class WindField:
 def random_field(
     wind: WindState, grid: WindGrid, hub: NDArray, period: float, rng: np.random.Generator
 ) -> WindField:
-    """Return a periodic field about a hub (3,) in wind axes [m], by Veers's method as in TurbSim.
+    """Synthesise a random turbulent wind field by Veers's method, as TurbSim does.
 
-    All three components have the coherence of the longitudinal one, as in `TurbulentLoads`.
-
-    The field repeats after `period` [s].
+    The field has no mean, is centred on the `hub` (3,) in wind axes [m], and repeats after `period`
+    [s]. All three components have the coherence of the longitudinal one, as in `TurbulentLoads`.
     """
     count = 2 * scipy.fft.next_fast_len(round(period / grid.step / 2), real=True)  # time steps
     omega = fourier.harmonics(count, period / count)[1:]
     d_omega = omega[0]  # the first harmonic is also the spacing
     spectra = np.vstack([wind_spectrum(wind, omega), side_spectra(wind, omega)])
+    # The amplitudes √(2 S Δω) have the shape (frequencies, components u v w, 1).
     amplitude = np.sqrt(2 * d_omega * spectra.T, dtype=np.float32)[..., None]
 
     distance = scipy.spatial.distance.cdist(grid.nodes, grid.nodes)

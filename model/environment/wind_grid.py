@@ -45,7 +45,9 @@ class WindGrid:
 
     @classmethod
     def around(cls, diameter: float, hub_height: float, tower_base: float, points: int) -> WindGrid:
-        """Return the grid for a rotor and a tower; all lengths are in m.
+        """Return a grid of `points` × `points` nodes that covers a rotor, with rows for the tower.
+
+        The rotor `diameter` and the heights of hub and tower base are in m.
 
         TurbSim adds tower points below the field only if a whole grid step fits there. Without
         them, OpenFAST aborts when the tower base leaves the field, so it is extended downwards.
@@ -60,6 +62,7 @@ class WindGrid:
             height = max_height
         height = min(height, max_height)
 
+        # The tower gets one row for each whole grid step between the field and z = 0.
         tower_rows = int((hub_height - height / 2) * (points - 1) / height)
         step = STEP * min(np.sqrt(diameter / _FULL_SCALE), 1.0)  # Froude scaling of small rotors
         return cls(points, width, height, tower_rows, step)
@@ -85,7 +88,11 @@ class WindGrid:
         return np.sinc(omega * self.step / (2 * np.pi)) ** 4
 
     def retained(self, wind: WindState, rate: NDArray) -> NDArray:
-        """Return the mean factor of the interpolation in space, at coherence rates (...) [1/m]."""
+        """Return the fraction of the wind's variance that bilinear interpolation keeps on average.
+
+        The coherence exp(-rate distance) has the `rate` (...) [1/m]. The result is 1 unless the
+        `wind` is averaged over the rotor.
+        """
         # Two corners of a cell coincide, or are lateral, vertical or diagonal neighbours. Over the
         # cell, the products of their bilinear weights sum on average to 4/9, 2/9, 2/9 and 1/9.
         distance = np.array([0.0, *self.spacing, np.hypot(*self.spacing)])

@@ -197,6 +197,7 @@ class HullModes:
         mesh = hull.frame.mesh
 
         # The virtual displacement that gives a section load jumps there, so no strip may span it.
+        # Among the twelve loads of an element, index // 6 is 0 at its start and 1 at its end.
         output_nodes = [
             mesh.ends[element, index // 6] for element, index in self._at_ends(hull.outputs)
         ]
@@ -212,7 +213,9 @@ class HullModes:
         # The damping ratios belong to the frame in air.
         dry_mass = self.mass * (self.weight > 0)[:, None, None]
         damping = mesh.damping(mesh.mass_matrix(self.points, self.anchors, dry_mass))
-        mean_axes_motion = self._rigid_part(mesh.unit)
+
+        # The shapes are the lowest free modes, and the static deflections under the tower's loads.
+        mean_axes_motion = self._rigid_part(mesh.unit)  # (6, dofs of the frame)
         shapes = _mode_shapes(
             self._deformation_mass(mean_axes_motion), mesh.stiffness, mean_axes_motion, hull.modes
         )
@@ -224,7 +227,8 @@ class HullModes:
         )
         motion = unscaled.motion(self.points, self.anchors)[..., 6:]  # without the platform motions
         displacement = (_LEVERS * motion).reshape(-1, len(self.dofs))
-        self.shapes = shapes / displacement[np.abs(displacement).argmax(axis=0)].diagonal()
+        largest = displacement[np.abs(displacement).argmax(axis=0)].diagonal()  # with its sign
+        self.shapes = shapes / largest
         self.stiffness = self.shapes.T @ mesh.stiffness @ self.shapes
         self.damping = self.shapes.T @ damping @ self.shapes
         self.body = self.with_influence(loads=())
@@ -275,8 +279,9 @@ class HullModes:
         each of which is fixed to the frame at its anchor. With their masses M and rigid motions N,
         the weights are W = M N (Σ Nᵀ M N)⁻¹.
 
-        The nonlinear moorings act on these axes. Stiff tendons must find their fairleads there, so
-        a fairlead counts as the mass K / ω₀² that resists a wave as much as its lines do.
+        The nonlinear moorings are solved for the motion of these axes, so the axes must follow the
+        fairleads of stiff tendons. Each fairlead therefore counts as a mass K / ω₀², with the
+        stiffness K of its lines and the hull's frequency scale ω₀.
         """
         points, anchors, weights = self.points, self.anchors, self.mass
         if self.lines is not None:
@@ -297,7 +302,11 @@ class HullModes:
         return fields.work_of(points, anchors, weights).T
 
     def _at_ends(self, loads: Sequence[SectionLoad]) -> list[tuple[int, int]]:
-        """Return the element of each section load, and its index among the twelve end loads."""
+        """Locate section loads in the finite elements, as pairs of an element and an index.
+
+        Each load is taken at the nearest node of its beam. The index is 0 to 5 for the components
+        at the start of the element, and 6 to 11 for those at its end.
+        """
         frame = self.hull.frame
         element_counts = {beam.name: len(beam.sections) for beam in frame.beams}
         at_ends = []
@@ -322,15 +331,16 @@ def _translational(matrices: NDArray) -> NDArray:
 
 
 def _with_separate_fairleads(mooring: MooringSystem | None) -> tuple[MooringSystem | None, NDArray]:
-    """Return moorings with a floater for each fairlead, and the fairleads' positions [m].
+    """Return a copy of the moorings in which each fairlead moves as a separate floater.
 
-    The state of these moorings has the force and the stiffness at every single fairlead.
+    Its solution has the force and the stiffness at every fairlead, instead of their resultant. The
+    second result is the positions (fairleads, 3) [m]. Without fairleads, the copy is None.
     """
     if mooring is None or not len(mooring.points["vessel"]):
         return None, np.zeros((0, 3))
     fairleads = mooring.points["vessel"]
     is_fairlead = np.isin(np.arange(len(mooring.position)), fairleads)
-    # Fairlead k gets floater k. The other points only need a valid index.
+    # Counting the fairleads gives fairlead k the floater k. Other points only need a valid index.
     separate = replace(
         mooring,
         point_floater=is_fairlead.cumsum().clip(1) - 1,
@@ -344,12 +354,13 @@ def _mode_shapes(mass: NDArray, stiffness: NDArray, rigid: NDArray, count: int) 
     """Return at most `count` orthogonal shapes (dofs, modes), in ascending order of frequency.
 
     They span the lowest modes of the free hull, and its static deflections under the six loads of
-    the tower base. The flexibility that the tower meets is therefore exact. `rigid` (6, dofs) is
-    the motion of the mean axes per DOF of the frame.
+    the tower base. The flexibility that the tower meets is therefore exact. `mass` and `stiffness`
+    are the matrices M and K of the frame. `rigid` (6, dofs) is the motion per DOF of the mean axes,
+    the best fit of a rigid motion to the deformed hull.
     """
     # M φ = K φ / ω² allows a singular mass, and gives the lowest modes last, with φᵀ K φ = 1.
     _, free_modes = eigh(mass, stiffness)
-    lowest = free_modes[:, ::-1][:, : max(count - 6, 0)]
+    lowest = free_modes[:, ::-1][:, : max(count - 6, 0)]  # six places are left for the deflections
 
     # Inertia balances a load on the tower base. The deflections are normalised as the modes are.
     static = np.linalg.solve(stiffness, rigid.T)

@@ -223,6 +223,7 @@ class FrameMesh:
         for hinge in frame.hinges:
             end_motion, spring = self._released(end_motion, hinge)
             springs = block_diag(springs, spring)
+        # `end_motion` and `end_loads` (elements, 12, dofs) give K = Σ Tᵀ k T over the elements.
         self.end_loads = self._element_stiffness() @ end_motion
         self.stiffness = work(end_motion, self.end_loads) + springs
         if frame.hinges or self.cable.any():
@@ -247,8 +248,10 @@ class FrameMesh:
         if not self.frame.base:
             raise ValueError("it has no interface joint")
         base = self.frame.base[0]
+        # `_groups` gives equal labels to the nodes that the chosen elements connect.
         component = self._groups(np.arange(len(self.ends)))
-        if loose := [b.name for b in self.frame.beams if component[b.joints[0]] != component[base]]:
+        loose = [b.name for b in self.frame.beams if component[b.joints[0]] != component[base]]
+        if loose:
             raise ValueError(f"no beam joins member {', '.join(loose)} to the tower base")
         group = self._groups(self.rigid)
         if (group[self.ends] == group[base]).all():
@@ -258,17 +261,19 @@ class FrameMesh:
         leader = first_nodes[group]  # the node that each node follows
         free_groups = np.setdiff1d(group[self.ends], group[base])
         follows = group[self.ends][..., None] == free_groups
-        motion = self.to_local[:, None] @ rigid_motion((self.nodes - self.nodes[leader])[self.ends])
+        from_leader = (self.nodes - self.nodes[leader])[self.ends]  # (elements, 2, 3)
+        motion = self.to_local[:, None] @ rigid_motion(from_leader)
         # e: element, n: its end, i: component of the motion, g: free group, j: its DOF
         return np.einsum("eng,enij->enigj", follows, motion).reshape(len(self.ends), 12, -1)
 
     def _released(self, end_motion: NDArray, hinge: Hinge) -> tuple[NDArray, NDArray]:
-        """Add the free rotations of a hinge as DOFs to the `end_motion` (elements, 12, dofs).
+        """Add the free rotations of a hinge to the DOFs of the frame.
 
-        The first beam rotates with the node, and each further one relative to the first. Also
-        returns the stiffness matrix of the hinge's springs on the new DOFs.
+        Of the beams that meet there, the first rotates with the node, and each further one relative
+        to the first. Returns `end_motion` (elements, 12, dofs), the motion of the element ends per
+        DOF, with the new DOFs appended; and the stiffness matrix of the hinge's springs on these.
         """
-        meeting = self.ends == hinge.joint
+        meeting = self.ends == hinge.joint  # (elements, 2): whether start and end are at the hinge
         if hinge.joint in self.frame.base or meeting[self.rigid].any():
             raise ValueError("a joint that turns lies at the interface or on a rigid link")
         beams = np.argwhere(meeting & ~self.cable[:, None])  # pairs of element and end
@@ -296,7 +301,9 @@ class FrameMesh:
     def _resisted_motions(self, end_motion: NDArray) -> NDArray:
         """Return a basis (dofs, shapes) of the motions that have a stiffness.
 
-        It omits idle rotations, such as the spin of a strut between two ball joints.
+        It omits idle rotations, such as the spin of a strut between two ball joints, which would
+        make the stiffness matrix singular. `end_motion` (elements, 12, dofs) is the motion of the
+        element ends per DOF.
 
         Raises
         ------
@@ -314,7 +321,8 @@ class FrameMesh:
             translation = ends[:, :, :3]  # (elements, ends, 3, idle motions)
             negligible = _AT_NODE * ends.max(axis=(0, 1, 2))
             displaced = (translation > negligible).any(axis=(1, 2, 3))
-            if loose := [name for name, element in self.first.items() if displaced[element]]:
+            loose = [name for name, element in self.first.items() if displaced[element]]
+            if loose:
                 raise ValueError(f"no stiffness resists a motion of member {', '.join(loose)}")
         return motions[:, ~idle]
 
@@ -338,9 +346,10 @@ class FrameMesh:
         # the end.
         for along, (columns, sign) in enumerate(_PLANES):
             about = 4 - along  # a deflection along x bends about y, and one along y about x
-            phi = self.shear[element, along][..., None]
+            phi = self.shear[element, along][..., None]  # Φ = 12 EI / (G A_s L²)
             deflection, rotation, curvature = bending_shapes(xi, length[..., 0], phi[..., 0])
             shear_strain = phi / (1 + phi) * SHEAR_STRAIN * length ** np.array([-1, 0, -1, 0])
+            # The slope is a rotation about y in the first plane, but about -x in the second.
             signs = np.array([1.0, sign, 1.0, sign])
             motion[..., along, columns] = signs * deflection
             motion[..., about, columns] = sign * signs * rotation
@@ -371,7 +380,10 @@ class FrameMesh:
         return self.nodes[self.ends[element, 0]] + xi[..., None] * self.chord[element]
 
     def sampling(self, points: NDArray, anchors: NDArray) -> tuple[NDArray, NDArray, NDArray]:
-        """Attach points (points, 3) rigidly to the sections nearest to their anchors (points, 3).
+        """Return how points (points, 3) move with the finite elements; the result is cached.
+
+        Each point is rigidly attached to the cross section that is nearest to its entry in
+        `anchors` (points, 3), which is usually the point itself.
 
         Returns
         -------
@@ -395,6 +407,7 @@ class FrameMesh:
             element = (distance + reach).argmin(axis=1)
             xi = xi[np.arange(len(points)), element]
 
+            # A point moves with its section, plus the section's rotation times its offset.
             from_axis = rigid_motion(points - self.points(element, xi)) @ self.to_local[element].mT
             section_motion, _ = self.shapes(element, xi)
             shapes = from_axis @ section_motion
@@ -431,14 +444,14 @@ class FrameMesh:
         return loads * 2 * ratios * np.sqrt(np.abs(squared_times)) @ loads.T
 
     def influence(self, shapes: NDArray, loads: Sequence[tuple[int, int]]) -> Fields:
-        """Return the fields of shapes (dofs, count), then the influence fields of section loads.
+        """Return the displacement fields of `shapes` (dofs, count), then those of section `loads`.
 
-        A section load is given by its element, and by its index among the twelve loads on the
-        ends. It is the load of the part towards the end on that towards the start, so that tension
-        is positive.
-
-        A field is a displacement of the whole frame. The work of any loads on an influence field
+        The field of a section load is its influence field: the work of any external loads on it
         equals the section load that they cause.
+
+        Each of the `loads` is a pair of an element and an index among its twelve end loads, six at
+        the start and six at the end. The sign is that of the load which the side towards the end of
+        the beam exerts on the side towards its start, so that tension is positive.
         """
         element, index = np.reshape(loads, (-1, 2)).astype(int).T
         at_start = index < 6
@@ -446,6 +459,7 @@ class FrameMesh:
         # Müller-Breslau: the section is opened by one unit, and the nodes find their equilibrium.
         relaxed = np.linalg.solve(self.stiffness, sign * self.end_loads[element, index].T)
         nodal = self.unit.nodal @ np.hstack([shapes, relaxed])
-        inside = nodal.copy()
-        inside[element, index, shapes.shape[1] + np.arange(len(sign))] -= sign  # the opening
+        inside = nodal.copy()  # the element ends, which differ from their nodes by the opening
+        load_fields = shapes.shape[1] + np.arange(len(sign))
+        inside[element, index, load_fields] -= sign
         return Fields(self, nodal, inside)

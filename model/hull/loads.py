@@ -61,9 +61,11 @@ class HullLoads(Force):
     def __init__(
         self, modes: HullModes, body: Deformations, platform: RigidBody, low_frequency: str = "hold"
     ):
-        """Evaluate the deformations of `body` at all places where loads act.
+        """Evaluate the motion per DOF at the fairleads, masses, strips and potential-flow bodies.
 
-        `platform` is the mass of the rigid hull. For `low_frequency`, see `PotentialFlow`.
+        `body` has the displacement fields on which the loads do work: the six platform motions, the
+        elastic `modes`, and the influence fields of any section loads. `platform` is the mass of
+        the rigid hull. For `low_frequency`, see `PotentialFlow`.
         """
         self.modes = modes
         self.body = body
@@ -71,21 +73,21 @@ class HullLoads(Force):
         self.dofs = body.dofs
         self.low_frequency = low_frequency
 
-        # The motion per DOF at each place where a load acts.
         # An anchor is the point at which a mass or a potential-flow body is fixed to the frame.
         self.at_fairleads = body.displacement(modes.fairleads)[..., _ELASTIC]
         self.at_masses = body.motion(modes.points, modes.anchors)
         self.at_strips = body.displacement(modes.in_waves.position) if modes.in_waves else None
         self.at_bodies = [body.motion(np.zeros(3), anchor)[0] for anchor, _ in modes.hull.bodies]
+        # Each flow is a pair of potential-flow coefficients and the motion (6, dofs) they act on.
         self.flows = [
             (part.hydro, motion)
             for part, motion in zip(modes.hull.bodies, self.at_bodies, strict=True)
         ]
 
-        # `rigid_fit` (6, dofs) is the rigid motion with the same momentum as each DOF. It spreads a
-        # resultant over the hull as the masses are spread.
-        # The difference between the rigid hull's loads and the sum of the local loads is spread in
-        # that way. The mean axes would not serve, because tendons draw them to their fairleads.
+        # `rigid_fit` (6, dofs) is the rigid motion with the same momentum as each DOF. A resultant
+        # that acts on it is spread over the hull as the masses are. This distributes whatever the
+        # local loads lack of the rigid hull's loads. The mean axes would not serve for that,
+        # because tendons draw them to their fairleads.
         self.momentum = work(self.at_masses[..., _RIGID], modes.mass @ self.at_masses)
         self.rigid_fit = np.linalg.solve(self.momentum[:, _RIGID], self.momentum)
         # If potential flow gives only the resultant, strip theory estimates its distribution.
@@ -114,6 +116,7 @@ class HullLoads(Force):
         mass = work(self.at_masses, modes.mass @ self.at_masses)
         mass = mass + self.rigid_fit.T @ missing @ self.rigid_fit
 
+        # Add the weights, and the hydrostatics of potential-flow bodies and of strips.
         force, stiffness = self._vertical_loads()
         for (anchor, body), motion in zip(modes.hull.bodies, self.at_bodies, strict=True):
             # `_vertical_loads` has the stiffness of the buoyancy at the body's attachment point,
@@ -167,22 +170,25 @@ class HullLoads(Force):
         return np.tensordot(force, displacement), geometric_stiffness(displacement, force)
 
     def _hydrostatics(self) -> tuple[NDArray, NDArray]:
-        """Return force (dofs,) and stiffness (dofs, dofs) of the pressure in still water."""
+        """Return force (dofs,) and stiffness (dofs, dofs) of the pressure in still water.
+
+        They are the work of the pressure on the members' strips, for the motion of each DOF.
+        """
         strips, hydro = self.modes.in_still_water, self.modes.hydro
         assert strips is not None
-        translation, rotation = np.hsplit(self.body.motion(strips.position), 2)
+        translation, rotation = np.hsplit(self.body.motion(strips.position), 2)  # (strips, 3, dofs)
 
         # The pressure -ρ g z acts on ends and tapers, and its gradient on the volume of a strip.
         force_per_head = hydro.density * hydro.gravity * strips.pressure_area
         force_per_slope = hydro.gravity * strips.inertia
-        force = force_per_slope @ _UP - force_per_head * strips.position[:, 2:]
+        z = strips.position[:, 2:]
+        force = force_per_slope @ _UP - force_per_head * z
 
         # Rotations in the modes are neglected, as is the geometric stiffness of the members.
         rotation[..., _ELASTIC] = 0.0
         # A member that rises and tilts meets the pressure of a lower and sloping water level.
-        force_loss = (
-            force_per_head[..., None] * translation[:, 2:] - force_per_slope @ skew(_UP) @ rotation
-        )
+        rise = translation[:, 2:]
+        force_loss = force_per_head[..., None] * rise - force_per_slope @ skew(_UP) @ rotation
         stiffness = work(translation, force_loss)
         stiffness[_RIGID] = stiffness[:, _RIGID].T  # by symmetry, from the complete columns
         return np.tensordot(force, translation), stiffness
@@ -206,7 +212,10 @@ class HullLoads(Force):
         return force - (stiffness @ (position - rounded)[..., None])[..., 0], stiffness
 
     def _line_loads(self, position: NDArray) -> tuple[NDArray, NDArray]:
-        """Return force (dofs,) and stiffness (dofs, dofs) of the lines on the undeformed hull."""
+        """Return the force (dofs,) and stiffness (dofs, dofs) of the moorings on the elastic modes.
+
+        The lines are solved at the platform motions of `position` (dofs,), without deformation.
+        """
         assert self.modes.lines is not None
         # Each fairlead is a floater of its own, moved by the platform and by the modes.
         # `at_fairleads` (fairleads, 3, modes) is its displacement in each elastic mode.

@@ -48,7 +48,11 @@ class BeamSection:
 def general_section(
     young: float, shear: float, density: float, area: float, *geometry: float
 ) -> BeamSection:
-    """Return a section with the moduli E and G; its geometry is A_sx, A_sy, I_x, I_y, I_p and J."""
+    """Return the stiffness and mass per length of a beam with any cross section, in SI units.
+
+    `young` and `shear` are the moduli E and G. `geometry` lists the shear areas along x and y, the
+    second moments of area about x and y, the polar moment, and the torsion constant.
+    """
     along_x, along_y, about_x, about_y, polar, torsion = geometry
     moduli = np.array([shear, shear, young, young, young, shear])
     return BeamSection(
@@ -65,13 +69,13 @@ def tube_section(
     `young` and `shear` are the moduli E and G. All arguments are in SI units.
     """
     wall = wall if wall > 0 else diameter / 2
-    ratio = (1 - 2 * wall / diameter) ** 2  # of the inner to the outer area
-    area = np.pi / 4 * diameter**2 * (1 - ratio)
-    moment = area * diameter**2 * (1 + ratio) / 16  # second moment of area
+    area_ratio = (1 - 2 * wall / diameter) ** 2  # of the inner to the outer area
+    area = np.pi / 4 * diameter**2 * (1 - area_ratio)
+    moment = area * diameter**2 * (1 + area_ratio) / 16  # second moment of area
 
     # The shear coefficient of Steinboeck et al. (2013), a function of Poisson's ratio.
     poisson = young / (2 * shear) - 1
-    hollow = 4 * ratio / (1 + ratio) ** 2 * np.polyval([4, 10, 5], poisson)
+    hollow = 4 * area_ratio / (1 + area_ratio) ** 2 * np.polyval([4, 10, 5], poisson)
     shear_area = area * 6 * (1 + poisson) ** 2 / (np.polyval([8, 14, 7], poisson) + hollow)
 
     polar = 2 * moment  # also the torsion constant of a circular section

@@ -26,22 +26,24 @@ _NO_BUOYANCY = np.zeros(2)  # only the rigid hull needs the integrals over the w
 def wave_elements(
     members: Members, hydro: HydroCoefficients, nodes: NDArray, *, estimate: bool
 ) -> InertiaElements | None:
-    """Return the elements of added mass and wave loads, in strips that end at the `nodes` [m].
+    """Return the Morison elements that distribute added mass and wave loads over an elastic hull.
 
-    With `estimate` the members in the potential flow are included. Their columns scatter waves as
-    the thickest of them does. Water flows around the ends of a column, so all columns have the
-    same share of their two-dimensional added mass: the share with which the strips have the added
-    mass of `hydro` in surge.
+    The strips end at the `nodes` (nodes, 3) [m]. With `estimate`, the members that the potential
+    flow includes get strips too, with the coefficients of an ideal flow. All their columns diffract
+    waves as the thickest one does. Water flows around the ends of a column, so the columns get only
+    a share of their two-dimensional added mass. That share is fitted so that all strips together
+    have the added mass of `hydro` in surge. The result is None if no member gets a strip.
     """
     ideal = [member for member in members.segments if member.potential and estimate]
-    full_share = _with_ideal_flow(members, ideal, hydro, nodes, share=1.0)
-    if not (full_share and any(member.upright for member in ideal)):
-        return full_share
+    with_full_share = _with_ideal_flow(members, ideal, hydro, nodes, share=1.0)
+    if not (with_full_share and any(member.upright for member in ideal)):  # no share to fit
+        return with_full_share
 
     # The added mass in surge is linear in the share.
-    zero_share = _with_ideal_flow(members, ideal, hydro, nodes, share=0.0)
-    assert zero_share is not None
-    low, high = (elements.added_mass[:, 0, 0].sum() for elements in (zero_share, full_share))
+    with_zero_share = _with_ideal_flow(members, ideal, hydro, nodes, share=0.0)
+    assert with_zero_share is not None
+    low = with_zero_share.added_mass[:, 0, 0].sum()
+    high = with_full_share.added_mass[:, 0, 0].sum()
     hull_added_mass = hydro.added_mass[0, 0, 0]  # in surge, at the lowest frequency
     share = np.interp(hull_added_mass, [low, high], [0.0, 1.0])
     elements = _with_ideal_flow(members, ideal, hydro, nodes, share)
@@ -96,9 +98,10 @@ def hydrostatic_elements(
 ) -> InertiaElements | None:
     """Return the strips that distribute the hydrostatic pressure over the members.
 
-    Their `pressure_area` gives the force per pressure, and their `inertia` that of its gradient. A
-    member is a closed body whose section is scaled by its buoyancy coefficient Cb. The strips end
-    at the `nodes` [m]. Members in the potential flow are included only with `estimate`.
+    They are Morison elements without added mass, whose pressure coefficients are the buoyancy
+    coefficient Cb. `pressure_area` then gives the force of the pressure on ends and tapers, and
+    `inertia` the force of its gradient across the axis. The strips end at the `nodes` (nodes, 3)
+    [m]. Members in the potential flow are included only with `estimate`.
     """
     closed = [
         StripMember.of(
@@ -111,6 +114,7 @@ def hydrostatic_elements(
         for member in members.segments
         if estimate or not member.potential
     ]
+    # Each member is a closed body, so each of its ends is a separate joint under pressure.
     ends = [Joint(ends=((m, end),), pressure=m.pressure[end]) for m in closed for end in (0, 1)]
     wetted = Members(tuple(closed), tuple(ends))
     elements = inertia_elements(wetted, hydro.density, hydro.gravity, hydro.length_scale, nodes)

@@ -14,10 +14,11 @@ _UPRIGHT = np.cos(np.radians(1.0))
 
 
 def tower_beams(frame: BeamFrame, highest_deck: float) -> tuple[Beam, ...]:
-    """Return the elastic beams that continue a tower downwards, from the top to its real base.
+    """Return the beams of a SubDyn frame that are the lower part of the tower, from the top down.
 
-    That is the first joint below `highest_deck` [m] at which the frame branches, or else the last
-    one above still water. A lattice or an inclined tower has no such beams.
+    The search follows upright beams down from the interface joint, `frame.base[0]`. The tower's
+    real base is the first joint below the height `highest_deck` [m] at which the frame branches, or
+    else the last one above still water. A lattice or an inclined tower gives no beams.
     """
     heights = frame.joints[:, 2]
     cables = [beam for beam in frame.beams if beam.sections[0].pretension is not None]
@@ -39,7 +40,7 @@ def tower_beams(frame: BeamFrame, highest_deck: float) -> tuple[Beam, ...]:
             break
         column.append(below)
         joint = lower_joint
-    if heights[joint] > highest_deck:
+    if heights[joint] > highest_deck:  # the upright beams do not reach down to a deck
         return ()
     # Rigid links, whose rigidity is infinite, are left out.
     return tuple(beam for beam in column if np.isfinite(beam.sections[0].rigidity).all())

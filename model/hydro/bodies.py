@@ -63,11 +63,14 @@ def body_motions(bodies: Sequence[HydroBody]) -> NDArray:
 
 
 def displacement(bodies: Sequence[HydroBody | HydroCoefficients]) -> dict[str, Any]:
-    """Return `volume` and `centre_of_buoyancy` of all bodies; None unless each of them has it."""
+    """Return the total displaced volume [m³] and its centre [m], as fields of `HydroCoefficients`.
+
+    `volume` is None if any body lacks it, and so is `centre_of_buoyancy`.
+    """
     volumes: list[Any] = [body.volume for body in bodies]
     centres: list[Any] = [body.centre_of_buoyancy for body in bodies]
     volume = None if None in volumes else float(sum(volumes))
-    centre = centres[0] if len(bodies) == 1 else None
+    centre = centres[0] if len(bodies) == 1 else None  # a single centre needs no volume as weight
     if centre is None and volume and all(c is not None for c in centres):
         centre = np.average(centres, axis=0, weights=volumes)
     return {"volume": volume, "centre_of_buoyancy": centre}
@@ -102,8 +105,9 @@ def rigid_body(bodies: Sequence[HydroBody], **fields: Any) -> HydroCoefficients:
 def superposed(parts: Sequence[HydroCoefficients], crests: NDArray) -> HydroCoefficients:
     """Return the sum of the coefficients of bodies that do not disturb each other's waves.
 
-    All parts are about the origin, but their phases refer to wave crests at points (bodies, 3) [m].
-    Raises ValueError if they have no heading in common.
+    `parts` has the coefficients of each body about the origin. The phases of its excitation refer
+    to a wave crest at its point in `crests` (bodies, 3) [m]; those of the sum refer to the origin.
+    Raises ValueError if the bodies have no heading in common.
     """
     first = parts[0]
     omega = _union([part.omega for part in parts])
@@ -115,6 +119,8 @@ def superposed(parts: Sequence[HydroCoefficients], crests: NDArray) -> HydroCoef
     for name in ("added_mass_zero", "added_mass_infinite", "hydrostatic_stiffness"):
         matrices = [getattr(part, name) for part in parts]
         sums[name] = None if any(matrix is None for matrix in matrices) else sum(matrices)
+
+    # The excitation of each body is shifted by the phase of the wave at its point.
     heading_grids = [part.heading for part in parts if part.heading is not None]
     if len(heading_grids) == len(parts):
         heading = _common_headings(heading_grids, crests)
@@ -127,15 +133,15 @@ def superposed(parts: Sequence[HydroCoefficients], crests: NDArray) -> HydroCoef
             for part, crest in zip(parts, crests, strict=True)
         )
 
-    notes = tuple(dict.fromkeys(note for part in parts for note in part.notes))
+    notes = tuple(dict.fromkeys(note for part in parts for note in part.notes))  # each once
     return replace(first, omega=omega, notes=notes, **sums, **displacement(parts))
 
 
 def superposed_qtf(parts: Sequence[QTF], crests: NDArray, depth: float, gravity: float) -> QTF:
     """Return the sum of the QTFs of bodies that do not disturb each other's waves.
 
-    All parts are about the origin, but their phases refer to wave crests at the points `crests`
-    (bodies, 3) [m]. The water depth [m] and gravity [m/s²] give the wavenumbers.
+    `parts` has the QTF of each body about the origin. Its phases refer to a wave crest at the
+    body's point in `crests` (bodies, 3) [m]. Depth [m] and gravity [m/s²] give the wavenumbers.
     """
     first = parts[0]
     omega = _union([part.omega for part in parts])
@@ -158,6 +164,7 @@ def superposed_qtf(parts: Sequence[QTF], crests: NDArray, depth: float, gravity:
         wave1 = wave_phase(crest, heading, k)[..., None] * resample
         wave2 = wave1 if part.sums else wave1.conj()
         qtf = np.array([part.at_heading(part.transfer, angle) for angle in heading])
+        # p: heading, i and j: the body's frequencies, a and b: the common ones, d: DOF
         transfers.append(np.einsum("pai,pijd,pbj->pabd", wave1, qtf, wave2, optimize=True))
 
     transfer = np.sum(transfers, axis=0) if transfers else None

@@ -40,9 +40,10 @@ def minimum_eigenvalue(matrices: ArrayLike) -> float:
 
 
 def haskind_ratio(hydro: HydroCoefficients) -> NDArray | None:
-    """Return the radiation damping that the excitation X implies, over that of the data.
+    """Return the ratio of the radiation damping that the excitation X implies to the stated one.
 
-    Haskind's relation is B_jj = k / (4 ρ g c_g) times the mean of |X_j|² over all headings.
+    Haskind's relation is B_jj = k / (4 ρ g c_g) times the mean of |X_j|² over all headings, so
+    consistent data have the ratio 1.
 
     Returns
     -------
@@ -81,7 +82,7 @@ def haskind_ratio(hydro: HydroCoefficients) -> NDArray | None:
 
 
 def surge_force_ratio(hydro: HydroCoefficients, draft: float) -> complex | None:
-    """Return the horizontal wave force over that on the displaced water with the added mass.
+    """Return the ratio of the horizontal wave force to its long-wave limit, as a check of the data.
 
     Waves much longer than the hull accelerate it like the water around it, so the ratio
     X / (i k g (ρ V + A11)) is near 1.
@@ -96,7 +97,7 @@ def surge_force_ratio(hydro: HydroCoefficients, draft: float) -> complex | None:
     Returns
     -------
     complex or None
-        Median over such waves of the heading nearest to x; None without data for them.
+        The median over the long waves, at the heading nearest to 0. None if the data have none.
     """
     if hydro.heading is None or hydro.excitation is None or not hydro.volume:
         return None
@@ -128,10 +129,10 @@ def _heading_quadrature(heading: NDArray) -> tuple[NDArray | None, NDArray]:
 
     is_full_turn = repeats_first or heading[0] + 2 * np.pi - heading[-1] <= _WIDEST_STEP
     is_half_turn = abs(span - np.pi) < 1e-6 and abs(np.sin(heading[0])) < 1e-6
-    if is_full_turn:
+    if is_full_turn:  # each heading gets half of the step on either side
         step = np.diff(np.append(angle, angle[0] + 2 * np.pi))
         weight = (step + np.roll(step, 1)) / 2
-    elif is_half_turn:
+    elif is_half_turn:  # the other half is its mirror image, if the hull is symmetric
         step = np.diff(angle)
         weight = (np.append(step, 0) + np.append(0, step)) / 2
     else:

@@ -167,7 +167,7 @@ def with_members(hydro: HydroCoefficients, members: InertiaElements) -> HydroCoe
     Parameters
     ----------
     hydro : HydroCoefficients
-        With excitation and without members.
+        The potential-flow coefficients. They must have an excitation, and no members yet.
     members : InertiaElements
         The elements with Morison's inertia force and their buoyancy.
 
@@ -220,9 +220,11 @@ def of_members(
     Returns
     -------
     HydroCoefficients
-        Constant added mass and no damping, up to 5 √(g / L) for the size L of the body.
+        Constant added mass and no damping, at 64 frequencies up to 5 √(g / L) for the size L of
+        the body.
     """
     # The members are added to a body whose tables are zero, on a grid that suits their size.
+    # Members without buoyancy have no volume; their largest coordinate is then the size.
     length = np.cbrt(members.volume) or np.abs(members.position).max()
     omega = np.arange(1, 65) * 5 / 64 * np.sqrt(gravity / length)
     heading = np.radians(np.arange(-180, 181, 30))
@@ -292,9 +294,9 @@ def excitation_at(
 ) -> NDArray:
     """Return the excitation at any frequency and heading.
 
-    Real and imaginary part are linear in frequency; for the heading see `interpolation`. Above
-    the data the excitation falls as omega^-2 after its slope there has faded. The wave force of
-    members outside the potential flow is not interpolated.
+    Real and imaginary part are interpolated linearly in frequency; for the heading see the module
+    `interpolation`. Above the data, the excitation continues without a kink and then falls as ω⁻².
+    The Morison force on members outside the potential flow is computed directly, and added.
 
     Parameters
     ----------
@@ -378,7 +380,7 @@ def refined(hydro: HydroCoefficients) -> HydroCoefficients:
     """
     omega = hydro.omega
     step = _REFINED_STEP * hydro.frequency_scale
-    if len(omega) < 4 or np.diff(omega).max() <= step:
+    if len(omega) < 4 or np.diff(omega).max() <= step:  # too few for a cubic, or fine enough
         return hydro
 
     # Each interval is divided evenly, so the given frequencies remain.

@@ -169,11 +169,10 @@ def interpolate(
     *,
     depth: float = np.inf,
 ) -> HydroBatch:
-    """Return the coefficients of hulls of the family.
+    """Interpolate the hydrodynamic coefficients of three-column hulls between the computed hulls.
 
-    The damping is made positive semi-definite. Above the highest frequency of the data the
-    difference from the infinite-frequency value decreases as omega^-2 for the added mass and the
-    excitation and as omega^-4 for the damping.
+    The damping is made positive semi-definite. Above the highest frequency of the data, A - A∞ and
+    the excitation fall as ω⁻², and the damping as ω⁻⁴.
 
     Parameters
     ----------
@@ -328,8 +327,8 @@ def lagrange(nodes: NDArray, x: NDArray) -> NDArray:
 def heading_map(nodes: NDArray, heading: NDArray) -> NDArray:
     """Return the matrix from the excitation at headings of 0 to 60 degrees to any headings.
 
-    Mirror and three-fold symmetry give the full circle, on which a trigonometric polynomial
-    interpolates.
+    The hull's mirror and three-fold symmetry complete these nodes to the full circle, on which a
+    trigonometric polynomial interpolates. `_dirichlet` is the weight of one angle in it.
 
     Parameters
     ----------
@@ -392,8 +391,9 @@ def _checked(
 def _spline_table(database: HydroDatabase, depth: float, heading: NDArray) -> NDArray:
     """Return the cached spline coefficients at one depth [m] and some headings [rad].
 
-    They have the shape (grid hulls, frequencies, quantities). Raises ValueError if the water is
-    shallower than any of the database.
+    They have the shape (grid hulls, frequencies, quantities): one spline in frequency for each
+    computed hull and each entry of added mass, damping and excitation. Raises ValueError if the
+    water is shallower than any of the database.
     """
     inverse_depth = 1.0 / depth
     if not 0 <= inverse_depth <= database.inverse_depth.max() * (1 + 1e-9):
@@ -417,7 +417,9 @@ def _spline_table(database: HydroDatabase, depth: float, heading: NDArray) -> ND
 def _fit_splines(database: HydroDatabase, inverse_depth: float, heading: NDArray) -> NDArray:
     """Return the coefficients (grid hulls, frequencies, quantities) of splines in frequency.
 
-    The database is first interpolated to one inverse depth [1/m] and some headings [rad].
+    The database is first interpolated to one inverse depth [1/m] and some headings [rad]. The grid
+    hulls are the computed ones. The quantities are five added masses, five dampings, and the real
+    and imaginary parts of the excitation.
     """
     depth_weights = lagrange(database.inverse_depth, np.array([inverse_depth]))[0]
     values = np.tensordot(depth_weights, np.asarray(database.values, dtype=float), axes=1)

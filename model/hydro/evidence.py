@@ -58,7 +58,7 @@ def from_members(
 
 
 def from_long_waves(hydro: HydroCoefficients) -> BuoyancyEstimate | None:
-    """Return the stiffness that the excitation implies; None without suitable long waves.
+    """Estimate the hydrostatic stiffness from the excitation; None without suitable long waves.
 
     A long wave lifts, tilts and accelerates the water around the hull as a whole (Newman, Marine
     Hydrodynamics, chapter 6). At the heading 0 and the wavenumber k,
@@ -91,6 +91,7 @@ def from_long_waves(hydro: HydroCoefficients) -> BuoyancyEstimate | None:
     error = 0.0
     # Waves along x give the pitch stiffness, and waves along y that in roll.
     for heading, along, about, sign in ((0.0, _SURGE, _PITCH, 1), (np.pi / 2, _SWAY, _ROLL, -1)):
+        # The data must have a heading that is nearly parallel to that axis, in either sense.
         cosine = np.cos(hydro.heading - heading)
         nearest = np.abs(cosine).argmax()
         force = excitation_at(hydro, omega, hydro.heading[nearest])
@@ -129,7 +130,7 @@ def weight_of(mass: NDArray, gravity: float) -> NDArray:
 
 
 def rao_errors(hydro: HydroCoefficients) -> NDArray | None:
-    """Return the mean relative difference (6,) of recomputed and printed complex RAOs.
+    """Return the relative error (6,) with which a file's coefficients reproduce the RAOs in it.
 
     The RAOs solve (-ω² (M + A) + iω B + C) x = X with the file's own coefficients. The result is
     None unless the file has RAOs, mass, stiffness and excitation.
@@ -150,7 +151,8 @@ def rao_errors(hydro: HydroCoefficients) -> NDArray | None:
     point = skew_of_point[[2, 0, 1], [1, 2, 0]]  # x, y and z from their `skew` matrix
     stiffness = stiffness + weight_stiffness(buoyancy_force(hydro), point, gravity=1.0)
 
-    # The terms of the water refer to the origin, and those of the body to its own point.
+    # The terms of the water refer to the origin, and those of the body to its reference point.
+    # The user may have added a mass, a damping and a stiffness matrix to the run.
     more_mass, more_damping, springs = (hydro.contents.additional.get(n, 0) for n in ADDITIONAL)
     added, damping = radiation_at(hydro, printed.omega)
     s = 1j * printed.omega[:, None, None]
@@ -161,7 +163,7 @@ def rao_errors(hydro: HydroCoefficients) -> NDArray | None:
     raos = np.zeros_like(printed.raos)
     raos[..., free] = (np.linalg.pinv(impedance) @ force[..., free, None])[..., 0]
 
-    metres = np.repeat([1.0, hydro.length_scale], 3)  # to compare rotations with translations
-    size = metres * np.nansum(np.abs(printed.raos), axis=(0, 1))
-    difference = metres * np.nansum(np.abs(raos - printed.raos), axis=(0, 1))
+    lever = np.repeat([1.0, hydro.length_scale], 3)  # to compare rotations with translations
+    size = lever * np.nansum(np.abs(printed.raos), axis=(0, 1))
+    difference = lever * np.nansum(np.abs(raos - printed.raos), axis=(0, 1))
     return difference / np.maximum(size, 0.02 * size.max())  # smaller motions are rounding noise

@@ -107,8 +107,9 @@ def far_field_drift(
 ) -> NDArray:
     """Return the mean drift force in surge and sway per amplitude squared.
 
-    F = ρ g k² / (16 π ω c_g) ∫ |H(θ)|² (cos β - cos θ) dθ, in deep water ρ k² / 8π times the
-    integral, for a body that takes no energy from the waves; sines for sway.
+    In surge it is F = ρ g k² / (16 π ω c_g) ∫ |H(θ)|² (cos β - cos θ) dθ, with the wavenumber k and
+    the group velocity c_g. Sway has sines instead of cosines. The Kochin function H is the
+    far-field amplitude of the outgoing waves. The body must take no energy from the waves.
 
     Parameters
     ----------

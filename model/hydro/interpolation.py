@@ -84,8 +84,9 @@ def _completed_by_symmetry(grid: NDArray, values: NDArray) -> tuple[NDArray, NDA
 def _weights(grid: NDArray, heading: NDArray) -> tuple[NDArray, NDArray]:
     """Return the weights (..., grid) of the best interpolation to headings, and of a lower order.
 
-    In descending order, the candidates are a Fourier series, splines of the degrees 5, 3 and 1, and
-    the nearest node. All angles are in rad.
+    The weights multiply values at the headings of the `grid`. The difference between the two
+    interpolations estimates the error. In descending order, the candidates are a Fourier series,
+    splines of the degrees 5, 3 and 1, and the nearest node. All angles are in rad.
     """
     angle = _into_turn(heading, grid[0])
     count = len(grid)
@@ -110,6 +111,7 @@ def _weights(grid: NDArray, heading: NDArray) -> tuple[NDArray, NDArray]:
     nearest = np.abs(angle[..., None] - nodes).argmin(axis=-1)
     candidates.append(unit_vectors[nearest])
 
+    # A Fourier series needs equally spaced headings around the whole circle.
     if periodic and np.allclose(np.diff(grid), 2 * np.pi / count, atol=_ROUNDED):
         orders = np.fft.fftfreq(count, 1 / count)
         fourier = np.cos(np.multiply.outer(angle[..., None] - grid, orders)).mean(axis=-1)

@@ -64,7 +64,8 @@ def hull_flow(panels: ArrayLike, sunk: ArrayLike | None = None) -> HullFlow:
     panels : (panels, 4, 3) array
         Corners of the wetted panels, counter-clockwise seen from the water [m].
     sunk : (panels, 4, 3) array, optional
-        The panels for infinite frequency, with any deck at still water lowered below it [m].
+        Other corners for the infinite-frequency flow, with any horizontal panels at still water
+        lowered below it [m]. The default is `panels`.
     """
     panels = np.asarray(panels, dtype=float)
     # The free surface acts as a rigid lid at zero frequency, and has φ = 0 at infinite frequency.
@@ -167,6 +168,9 @@ def wave_force(
 def column_diffraction(ka: ArrayLike) -> NDArray:
     """Return the factor by which diffraction changes the long-wave force on a round column.
 
+    It is the force of MacCamy and Fuchs over the long-wave force. The latter is twice the force of
+    the undisturbed wave's pressure, and is proportional to J0(ka).
+
     Parameters
     ----------
     ka : (...) array
@@ -179,8 +183,7 @@ def column_diffraction(ka: ArrayLike) -> NDArray:
 
     References
     ----------
-    MacCamy and Fuchs 1954. Without its own waves the column has twice the force of the undisturbed
-    wave's pressure, 2 J0(ka) after integration over its circle.
+    R. C. MacCamy, R. A. Fuchs, Wave forces on piles, Beach Erosion Board TM 69, 1954.
     """
     ka = np.maximum(np.asarray(ka, dtype=float), 1e-6)
     return -2j / (np.pi * ka**2 * h2vp(1, ka) * j0(ka))

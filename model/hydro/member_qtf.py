@@ -163,6 +163,7 @@ def _submerged_terms(
     count = len(omega)
     d_dt = 1j * omega[:, None, None]
     velocity, gradient, _ = _incident_flow(members, members.position, omega, heading)
+    # Indices: frequency n, element s, the axes a and b (x, y or z), and platform DOF d.
     per_dof = point_motion(members.position)
     displacement = np.einsum("sad,nd->nsa", per_dof, motion)
     relative_velocity = d_dt * displacement - velocity
@@ -279,8 +280,10 @@ def long_wave_potential(omega: NDArray, depth: float, gravity: float) -> NDArray
     delta_k = np.abs(np.subtract.outer(k, k))
 
     def product(one: NDArray, other: NDArray) -> NDArray:
+        """Return the QTF of the product of two first-order quantities (frequencies,)."""
         return _product_qtf(one[:, None, None], other[:, None])[..., 0]
 
+    # The amplitudes of u, w, η and ∂(L φ₁)/∂z at z = 0, in Airy waves of unit amplitude.
     u = k * gravity / omega
     w = 1j * omega
     elevation = np.ones_like(w)
@@ -316,6 +319,7 @@ def _long_wave_force(members: DriftMembers, k: NDArray, heading: float) -> NDArr
     gradient = potential[..., None] * (-1j * k[:, None, None] * direction)
     gradient[..., _Z] += scale * (decay - seabed_image) * k[:, None]
 
+    # s: element, a and b: x, y or z, d: platform DOF, k: wavenumber
     mass = members.density * members.volume[:, None, None] * np.eye(3) + members.added_mass
     per_acceleration = np.einsum("sad,sab->sdb", point_motion(members.position), mass)
     inertia_force = np.einsum("sdb,ksb->kd", per_acceleration, gradient[:, elements])
@@ -329,7 +333,9 @@ def scattered_drift(
 ) -> NDArray:
     """Return the mean drift force of the waves that upright members diffract and radiate.
 
-    Each strip scatters like a part of a deep column that moves; the waves of all strips add up.
+    Each strip scatters its share of the waves of a moving vertical cylinder that reaches the
+    seabed. The far fields of all strips add up to a Kochin function, from which `far_field_drift`
+    gives the force.
 
     Parameters
     ----------

@@ -127,8 +127,8 @@ def wave_force_on(
         for start in range(0, len(omega), block_size):
             block = slice(start, start + block_size)
             waves = wave_kinematics(intrinsic[block], k[block], depth, elements.position, angle)
-            head = waves.pressure_head
-            acceleration = waves.acceleration.mT.reshape(-1, head.shape[-1])
+            head = waves.pressure_head  # (elements, frequencies)
+            acceleration = waves.acceleration.mT.reshape(-1, head.shape[-1])  # 3 rows per element
             force[row, block] = (per_acceleration @ acceleration + per_head @ head).T
             if elements.diffracting is not None:
                 # MacCamy and Fuchs: the inertia coefficient of these members varies with k.

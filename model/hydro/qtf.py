@@ -112,10 +112,11 @@ class QTF:
         return np.arange(first, last + 1 if band_top > low else first) * self.step
 
     def pairs(self, values: np.ndarray) -> np.ndarray:
-        """Return values (..., grid) at the partner ω' of each wave ω, for each force frequency μ.
+        """Look up values (..., grid) at the second wave frequency of each pair of waves.
 
-        The partner is ω + μ, or μ - ω at sum frequencies. The result (..., force frequencies, grid)
-        is zero where it lies outside the grid.
+        A wave of the frequency ω causes a force at the frequency μ together with the partner
+        ω' = ω + μ, or ω' = μ - ω at sum frequencies. The result (..., force frequencies, grid) has
+        the value at ω' for each μ and ω, and zero where ω' lies outside the grid.
         """
         size = values.shape[-1]
         count = len(self.frequencies)

@@ -74,7 +74,7 @@ def retardation_transform(hydro: HydroCoefficients, omega: np.ndarray) -> np.nda
 
 
 def added_mass_of_damping(hydro: HydroCoefficients, omega: np.ndarray) -> np.ndarray:
-    """Return the added mass above its infinite-frequency value that the damping implies.
+    """Return the added mass A(ω) - A∞ that the radiation damping B implies.
 
     Ogilvie's relation: 2/π times the principal value of the integral of B(x) / (x² - ω²).
 
@@ -125,10 +125,10 @@ def added_mass_of_damping(hydro: HydroCoefficients, omega: np.ndarray) -> np.nda
 
 
 def zero_added_mass_of_damping(hydro: HydroCoefficients) -> np.ndarray:
-    """Return the zero-frequency added mass (6, 6) above its infinite-frequency value.
+    """Return the added mass A(0) - A∞ (6, 6) that the radiation damping B implies.
 
-    2/π times the integral of B(x) / x². Below the data the damping is taken as quadratic. In
-    shallow water the heave damping is linear there, and its added mass has no limit.
+    It is 2/π ∫ B(x) / x² dx over all frequencies x. Below the data, B is taken as quadratic. In
+    shallow water the true heave damping is linear there, so that its added mass has no limit.
     """
     grid = hydro.omega
     damping = hydro.radiation_damping
@@ -150,6 +150,7 @@ def radiation_consistency(hydro: HydroCoefficients) -> RadiationConsistency:
     The added mass minus the part that the damping implies is an estimate of the infinite-frequency
     added mass. Consistent data give the same estimate at every frequency.
     """
+    # The estimates are averaged over the frequencies, each weighted by its band width.
     estimate = hydro.added_mass - added_mass_of_damping(hydro, hydro.omega)
     weight = np.gradient(hydro.omega) / np.gradient(hydro.omega).sum()
     infinite = np.tensordot(weight, estimate, axes=1)

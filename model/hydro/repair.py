@@ -56,7 +56,10 @@ class Tables:
 
 
 def repair(tables: Tables, *, outliers: bool = True) -> None:
-    """Replace missing values in place and, with `outliers`, the unphysical ones.
+    """Repair tables of hydrodynamic coefficients in place, and record each repair in their notes.
+
+    Missing values (NaN) are always replaced. With `outliers`, so are zeros, negative damping,
+    asymmetry and spikes that occur at single frequencies.
 
     Raises
     ------
@@ -133,8 +136,9 @@ def _note(tables: Tables, at: NDArray, text: str) -> None:
 def _fill_nans(tables: Tables, fault: str) -> None:
     """Interpolate the NaNs of the tables in place, and add a note that names the `fault`.
 
-    A frequency is removed instead if it lacks a sound one on either side, or if most of a table is
-    NaN there. The interpolation is monotonic between data, so it keeps the damping positive.
+    A frequency is sound if it has no NaN. Any other is interpolated if it lies between sound ones
+    and at most half of each table is NaN there; otherwise it is removed. The interpolation is
+    monotonic between data, so it keeps the damping positive.
     """
     nan_fraction = _nan_fraction(tables)
     sound = nan_fraction == 0
@@ -240,15 +244,18 @@ def _departure(omega: NDArray, values: NDArray) -> tuple[NDArray, NDArray]:
 
 
 def _repair_spikes(tables: Tables) -> None:
-    """Replace single values that depart from a smooth curve, unless they are a resonance."""
+    """Interpolate the spikes in the tables in place, unless they are a physical resonance.
+
+    A spike departs from the line through its neighbours by much of its coefficient's variation over
+    all frequencies (it is `high`), and by far more than the curvature of the neighbours explains.
+    """
     omega = tables.omega
     force = tables.excitation
     threshold = np.full((len(omega), 1, 1), SPIKE_HEIGHT)
     threshold[[0, -1]] = 2.0  # at the ends, the curve is extrapolated
 
-    # A spike departs from the line through its neighbours by much of its coefficient's variation
-    # over all frequencies, and by far more than their curvature explains. `magnitude` is the peak
-    # over the frequencies, without single spikes.
+    # Added mass and damping are tested together, as A - i B / ω. `variation` (dofs,) is the largest
+    # departure of the diagonal from its median, plus a floor; `magnitude` ignores single spikes.
     complex_mass = tables.added_mass - 1j * tables.damping / omega[:, None, None]
     diagonal = _diagonal(complex_mass)
     variation = magnitude(diagonal - np.median(diagonal.real, axis=0)) + 0.05 * magnitude(diagonal)
@@ -264,7 +271,8 @@ def _repair_spikes(tables: Tables) -> None:
     _note(tables, narrow_resonance, text)
     resolved_resonance = _diagonal(high).any(axis=1) & ~_diagonal(spike).any(axis=1)
     off_resonance = ~(narrow_resonance | resolved_resonance)[:, None, None]
-    tables.added_mass[spike & off_resonance] = tables.damping[spike & off_resonance] = np.nan
+    to_replace = spike & off_resonance
+    tables.added_mass[to_replace] = tables.damping[to_replace] = np.nan  # `_fill_nans` fills them
 
     if force.size:  # the same test, against the largest force and curvature at any heading
         departure, explained = _departure(omega, force)
@@ -275,8 +283,9 @@ def _repair_spikes(tables: Tables) -> None:
 
 
 def _is_resonance(omega: NDArray, complex_mass: NDArray, force: NDArray, k: int) -> bool:
-    """Return whether a spike of A - i B / ω (frequencies,) at the index k is physical.
+    """Return whether a spike at `omega[k]` in one DOF is a physical resonance rather than an error.
 
+    `complex_mass` (frequencies,) is A - i B / ω, with that DOF's added mass A and damping B.
     A resonance adds r / (ω₀ - ω + i γ) with r > 0 (McIver, "Complex resonances in the water-wave
     problem for a floating structure", J. Fluid Mech. 536, 2005). It is recognised by these flanks
     in the added mass, or by a peak of the excitation (frequencies, headings) that satisfies
@@ -299,6 +308,6 @@ def _is_resonance(omega: NDArray, complex_mass: NDArray, force: NDArray, k: int)
     pole_and_parabola = np.column_stack([-1 / x, np.vander(x, 3)])
     coefficients, pole_misfit, *_ = np.linalg.lstsq(pole_and_parabola, added_mass, rcond=None)
     _, cubic_misfit, *_ = np.linalg.lstsq(np.vander(x, 4), added_mass, rcond=None)
-    residue = coefficients[0]
+    residue = coefficients[0]  # r, the factor of the pole -1 / x
     height = abs(complex_mass[k] - complex_mass[near].mean())
     return bool(residue > 1e-3 * height and pole_misfit.sum() < 0.5 * cubic_misfit.sum())

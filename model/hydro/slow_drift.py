@@ -51,7 +51,7 @@ def waves_on_grid(
 
 
 def with_drift_of(spectra: Excitation, drift: QTF, waves: np.ndarray) -> Excitation:
-    """Return spectra of one load case or of many with the second-order forces of their waves.
+    """Add the second-order wave forces of a QTF to the excitation of one or many load cases.
 
     A sea that is narrower than a step of the grid stands for a regular wave, which has no groups:
     its drift is constant.
@@ -68,7 +68,8 @@ def with_drift_of(spectra: Excitation, drift: QTF, waves: np.ndarray) -> Excitat
     Returns
     -------
     Excitation
-        With `mean_force` and, unless only the mean force is wanted, `added_force`.
+        A copy with the mean drift in `mean_force`, and the spectra of the varying force in
+        `added_force`. With slow drift it is a `DriftingSea`, which also holds QTF and waves.
     """
     if not np.any(waves):
         return spectra
@@ -124,7 +125,8 @@ def _force_spectra(
         dofs = len(kernel.dofs)
         if not dofs:
             continue
-        # S(ω') S(ω) has the shape (..., μ, grid).
+        # Sum S(ω') S(ω) (..., μ, grid) over the pairs (a, b) of headings that share this QTF.
+        # `drift.pairs` gives the spectrum at the frequency ω' that combines with ω to μ.
         wave_products = np.asarray(
             sum(drift.pairs(waves[..., a, :]) * waves[..., None, b, :] for a, b in pairs)
         )
@@ -147,7 +149,8 @@ def _heading_pairs(headings: np.ndarray, waves: np.ndarray) -> dict[float, list[
     Two waves of different headings take the QTF of the bisector. `waves` (..., headings, grid)
     holds the wave spectra.
     """
-    with_waves = np.flatnonzero(waves.any(axis=-1).reshape(-1, len(headings)).any(axis=0))
+    has_waves = waves.any(axis=-1).reshape(-1, len(headings))  # (load cases, headings)
+    with_waves = np.flatnonzero(has_waves.any(axis=0))
     pairs = defaultdict(list)
     for a in with_waves:
         for b in with_waves:
@@ -158,10 +161,10 @@ def _heading_pairs(headings: np.ndarray, waves: np.ndarray) -> dict[float, list[
 
 
 def force_in_record(drift: QTF, heading: float, elevation: np.ndarray, step: float) -> np.ndarray:
-    """Return the second-order force of a wave record with its mean, as HydroDyn has it.
+    """Return the time series of the second-order force in a wave record, including its mean.
 
-    The sum over all pairs of waves is one over pairs of signals, each of which holds the waves
-    around one frequency of the grid.
+    It is the double sum over all pairs of wave components, as in HydroDyn. To save time, the
+    components around each frequency of the QTF's grid are first combined into one signal.
 
     Parameters
     ----------

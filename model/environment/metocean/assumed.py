@@ -40,14 +40,14 @@ def site_distribution(
     Parameters
     ----------
     fitted : JointDistribution
-        Without Tp, the seas get the periods of a wind sea.
+        The distribution of a record. If it has no Tp, it gets the periods of a wind sea.
     weibull : (float, float), optional
         Scale [m/s] and shape of the wind speed, which are used if `fitted` has no wind.
 
     Raises
     ------
     ValueError
-        If neither has the wind.
+        If `fitted` has no wind speed and `weibull` is None.
     """
     variables = fitted.variables
     if PERIOD not in fitted.names:
@@ -62,12 +62,14 @@ def site_distribution(
 
 
 def paired_wind(height: NDArray, duration: NDArray, scale: float, shape: float) -> NDArray:
-    """Return the Weibull wind speeds (states,) [m/s] that are exceeded as often as each Hs.
+    """Assign a wind speed (states,) [m/s] to each sea state of a record that has no wind.
+
+    It is the speed that a Weibull distribution exceeds as often as the record exceeds that Hs.
 
     Parameters
     ----------
     height, duration : (states,) array
-        Hs of the rows of a record, and the time for which they stand. NaN in Hs gives NaN.
+        Hs and duration of each sea state. NaN in Hs gives NaN.
     scale, shape : float
         Weibull scale [m/s] and shape [-] of the wind speed.
     """

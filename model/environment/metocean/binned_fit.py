@@ -118,6 +118,7 @@ def constant_fit(form: VariableForm, x: NDArray, method: str) -> dict[str, float
         fitted = _weibull_least_squares(form, x)
     else:
         fitted = _weibull_start(form, x)
+    # A constant parameter that the caller has fixed overrides the fitted value.
     fixed = {
         name: value for (name, _), value in form.fixed.items() if form.forms[name] == "constant"
     }
@@ -125,7 +126,11 @@ def constant_fit(form: VariableForm, x: NDArray, method: str) -> dict[str, float
 
 
 def _weibull_start(form: VariableForm, x: NDArray) -> dict[str, float]:
-    """Return Weibull parameters by maximum likelihood; any exponent gets the starting value 1."""
+    """Fit a Weibull distribution to the values x (states,) by maximum likelihood.
+
+    The result has those of scale, shape, location and exponent that `form` names. The exponent is
+    not fitted here: it gets 1, as the starting value for `Likelihood`.
+    """
     location_key = ("location", 0)  # the first and only coefficient of a constant parameter
     location = form.fixed.get(location_key, 0.0)
     if "location" in form.forms and location_key not in form.fixed:
@@ -181,11 +186,12 @@ def _likely_location(x: NDArray) -> float:
 
 
 def _weibull_least_squares(form: VariableForm, x: NDArray) -> dict[str, float]:
-    """Return Weibull parameters by least squares of quantiles with weights x².
+    """Fit a Weibull distribution to the quantiles of x (states,) by least squares with weights x².
 
     On Weibull paper, y = ln(x - location) is the straight line ln(scale) + z / shape over
-    z = ln(-ln(1 - F^(1/exponent))). The form may have a location or an exponent, but not both. If
-    that parameter is free, it is found by search.
+    z = ln(-ln(1 - F^(1/exponent))), with the empirical distribution function F. The `form` may ask
+    for a location or an exponent, but not both. Unless it is fixed, that parameter is found by a
+    search over its logarithm (for the location, over that of its gap to the smallest value).
     """
     x = np.sort(x)
     cdf = (np.arange(len(x)) + 0.5) / len(x)
@@ -253,6 +259,7 @@ def fit_classes(form: VariableForm, x: NDArray, given: NDArray, method: str) -> 
     ValueError
         If fewer than three classes have enough states.
     """
+    # Wind speed and Hs have standard class widths; any other variable gets 40 classes.
     width = _CLASS_WIDTH.get(form.given or "", float(np.ptp(given)) / 40)
     # classes of wind speed are centred on whole numbers
     class_index = np.floor(given / width + (0.5 if form.given == WIND else 0.0)).astype(int)
@@ -286,8 +293,10 @@ def fit_classes(form: VariableForm, x: NDArray, given: NDArray, method: str) -> 
 def fit_form(form: VariableForm, name: str, classes: Classes) -> tuple[float, ...]:
     """Fit a dependence function c1 + c2 g(x; c3) to the values of one parameter in classes of x.
 
-    The least squares are weighted by the number of states in each class. They are linear in c1 and
-    c2. c3 is scanned and then refined, so that no starting values are needed.
+    `classes` has the parameter `name` as fitted in each class (bin) of the other variable x. `form`
+    says which function g it follows (a power, an exponential or a hyperbola), and which
+    coefficients are fixed. The least squares are weighted by the number of sea states in each
+    class. They are linear in c1 and c2; c3 is scanned and then refined, so it needs no first guess.
 
     Returns
     -------
@@ -326,6 +335,7 @@ def fit_form(form: VariableForm, name: str, classes: Classes) -> tuple[float, ..
             c2 = (regressor @ (weight * (y - floor))) / (regressor @ regressor)
             c1 = floor - c2 * g_lowest
 
+        # Reject a fit that makes a positive parameter negative anywhere within the data.
         valid = np.min(c1 + c2 * g_ends) > 0 or floor < 0
         error = np.sum((weight * (y - basis @ [c1, c2])) ** 2) if valid else 1e300
         return float(error), (float(c1), float(c2), float(c3))
@@ -346,5 +356,5 @@ def fit_form(form: VariableForm, name: str, classes: Classes) -> tuple[float, ..
     if low < 0 < high:  # avoid c3 = 0, where every g is constant
         low, high = (low, -1e-3 * scale) if grid[best] < 0 else (1e-3 * scale, high)
     refined = _minimise(misfit, (low, high), tolerance=1e-8)
-    _, coefficients = min(solve(refined), solve(grid[best]))
+    _, coefficients = min(solve(refined), solve(grid[best]))  # the one with the smaller error
     return coefficients

@@ -65,10 +65,11 @@ def binned_states(
     wind, height, period = model.variables
 
     # Every node of the wind has its own nodes of Hs, and each of those has its own nodes of Tp.
+    # `p_` marks the probability of a node, and `_normal` bin edges as standard normal variables.
     wind_normal = _normal_edges(wind, given=None, edges=np.divide(wind_edges, to_hub))
     speed, p_speed = _bin_quadrature(wind, given=None, edges=wind_normal, nodes=_WIND_NODES)
     height_normal = _normal_edges(height, speed, height_edges)
-    if model.unknown_dependence:  # a bin of wind has the seas of its own range of probabilities
+    if model.unknown_dependence:  # pair each wind bin with the Hs that are exceeded equally often
         low = np.repeat(wind_normal[:-1], _WIND_NODES)[:, None]
         high = np.repeat(wind_normal[1:], _WIND_NODES)[:, None]
         height_normal = np.clip(height_normal, low, high)
@@ -88,6 +89,7 @@ def binned_states(
     wind_probability = np.maximum(probability.sum(axis=1), 1e-300)
     mean_speed = bin_sums(weight * hub_speed).sum(axis=1) / wind_probability
 
+    # Drop the improbable bins, and list the others with their mean Hs and Tp.
     likely = probability > max(min_probability, 1e-300)
     wind_bin, _ = np.nonzero(likely)
     probability = probability[likely]
@@ -129,7 +131,7 @@ def _bin_quadrature(
         normal = np.where(above_median[..., None], -ndtri(exceedance), ndtri(cdf))
 
     shape = (*in_bin.shape[:-1], -1)
-    normal = np.clip(normal, -8.0, 8.0).reshape(shape)
+    normal = np.clip(normal, -8.0, 8.0).reshape(shape)  # an empty bin can give infinite values
     probability = (in_bin[..., None] * weights / 2).reshape(shape)
     condition = None if given is None else np.asarray(given)[..., None]
     return variable_from_normal(variable, normal, condition), probability

@@ -221,8 +221,9 @@ def highest_density_contour(
 ) -> NDArray:
     """Return the highest-density contour of two variables as a closed line.
 
-    The density falls to its level once along each ray from the mode, in the space of standard
-    normal variables.
+    The contour is the line of constant density that leaves the given probability outside. It is
+    sought along rays from the mode, in the space of standard normal variables. The density is
+    assumed to cross the contour's level only once on each ray.
 
     Parameters
     ----------
@@ -302,7 +303,8 @@ def sampled_contour(
     while drawn < total:  # in batches, which limits the memory
         u = rng.standard_normal((min(1_000_000, total - drawn), 2))
         drawn += len(u)
-        rare_states.append(to_physical(distribution, u[(u**2).sum(axis=1) > 4.0]))
+        is_rare = (u**2).sum(axis=1) > 4.0  # beyond the radius 2
+        rare_states.append(to_physical(distribution, u[is_rare]))
     beyond_tangent = max(int(total * probability), 1)
     return _tangent_polygon(np.concatenate(rare_states), beyond_tangent, count)
 
@@ -362,7 +364,7 @@ def _maximise_on_circle(function: Callable[[NDArray], NDArray], radius: float) -
     for _ in range(12):
         angle = centre + half_width * np.linspace(-1, 1, 65)
         centre = float(angle[np.argmax(function(radius * unit_vector(angle)))])
-        half_width /= 16
+        half_width /= 16  # two steps of the present grid
     return centre
 
 

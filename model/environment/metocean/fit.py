@@ -167,7 +167,7 @@ def fit_joint(
     Raises
     ------
     ValueError
-        If Hs is missing or the lengths differ, and as `site_forms` and `fit_variable`.
+        If Hs is missing, the lengths differ, an option is unknown, or the values cannot be fitted.
     """
     lengths = {name: len(values) for name, values in states.items()}
     if HEIGHT not in states or len(set(lengths.values())) != 1:
@@ -176,6 +176,7 @@ def fit_joint(
     wind_form, height_form, period_form = site_forms(wind)
     height = states[HEIGHT]
     if WIND in states:
+        # Hs gets a plain or an exponentiated Weibull distribution, whichever has the lower AIC.
         # The exponent 5 (Haselsteiner et al. 2020) gives the long tail of swell in light wind.
         forms = {**height_form.forms, "exponent": "constant"}
         skewed = replace(height_form, forms=forms, fixed={("exponent", 0): 5.0})
@@ -328,7 +329,7 @@ def bootstrap(
     if any(fitted.method != "likelihood" for fitted in fit.variables):
         raise ValueError("the bootstrap needs a fit by likelihood")
 
-    # All variables share the draws (replicates, blocks).
+    # `times_drawn` (replicates, blocks) counts the draws of each block; all variables share it.
     rng = np.random.default_rng(seed)
     blocks = int(np.ceil(fit.count / block))
     times_drawn = np.stack(
@@ -342,6 +343,7 @@ def bootstrap(
         start = {name: fitted.variable.parameters[name].coefficients for name in form.forms}
         likelihood = Likelihood(form, states[form.name], given, start)
         replicates.append(likelihood.replicates(times_drawn, block))
+    # Regroup them, so that each joint distribution has one replicate of every variable.
     return tuple(
         JointDistribution(variables=variables) for variables in zip(*replicates, strict=True)
     )

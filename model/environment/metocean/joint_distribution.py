@@ -335,16 +335,16 @@ def variable_to_normal(variable: Variable, x: ArrayLike, given: ArrayLike | None
     (...) array
         Infinite for values outside the distribution.
     """
-    p = parameters_at(variable, given)
+    parameters = parameters_at(variable, given)
     x = np.asarray(x, dtype=float)
     with np.errstate(divide="ignore", invalid="ignore"):
         if variable.family != "weibull":
-            standard = (np.log(np.maximum(x, _TINY)) - p["mean_log"]) / _std(p)
+            standard = (np.log(np.maximum(x, _TINY)) - parameters["mean_log"]) / _std(parameters)
             return np.where(x > 0, standard, -np.inf)
 
         # F = (1 - exp(-y^shape))^exponent
-        y = np.maximum(x - p.get("location", 0.0), 0.0) / p["scale"]
-        log_cdf = p.get("exponent", 1.0) * _log_complement(-(y ** p["shape"]))
+        y = np.maximum(x - parameters.get("location", 0.0), 0.0) / parameters["scale"]
+        log_cdf = parameters.get("exponent", 1.0) * _log_complement(-(y ** parameters["shape"]))
 
         # The smaller of F and 1 - F keeps its digits, and Φ⁻¹(F) = -Φ⁻¹(1 - F).
         above_median = log_cdf > np.log(0.5)
@@ -371,15 +371,16 @@ def variable_from_normal(
     -------
     (...) array
     """
-    p = parameters_at(variable, given)
+    parameters = parameters_at(variable, given)
     u = np.asarray(u, dtype=float)
     if variable.family != "weibull":
-        return np.exp(p["mean_log"] + _std(p) * u)
+        return np.exp(parameters["mean_log"] + _std(parameters) * u)
 
     # Invert F = (1 - exp(-z))^exponent, where z = ((x - location) / scale)^shape.
     with np.errstate(divide="ignore"):
-        z = -_log_complement(log_ndtr(u) / p.get("exponent", 1.0))
-    return p.get("location", 0.0) + p["scale"] * np.maximum(z, 0.0) ** (1 / p["shape"])
+        z = -_log_complement(log_ndtr(u) / parameters.get("exponent", 1.0))
+    location = parameters.get("location", 0.0)
+    return location + parameters["scale"] * np.maximum(z, 0.0) ** (1 / parameters["shape"])
 
 
 def log_density(variable: Variable, x: ArrayLike, given: ArrayLike | None = None) -> NDArray:
@@ -490,6 +491,8 @@ def _std(p: Mapping[str, NDArray]) -> NDArray:
 def _log_complement(t: ArrayLike) -> NDArray:
     """Return ln(1 - e^t) of negative t (...) without loss of digits at either end."""
     t = np.asarray(t, dtype=float)
+    # 1 - e^t cancels for t above about -ln 2, and its logarithm is near zero below. Each branch
+    # gets the harmless argument -1 where the other one applies.
     near_zero = t > -0.7
     return np.where(
         near_zero,
@@ -522,6 +525,7 @@ def marginal_return_value(distribution: JointDistribution, name: str, beta: floa
     float
         In the unit of the variable.
     """
+    # `given` and `probability` are a quadrature rule over the variable that this one depends on.
     variable, given, probability = _given_states(distribution, name)
 
     def excess(arsinh_value: float) -> float:
@@ -545,8 +549,8 @@ def _given_states(
 ) -> tuple[Variable, NDArray | None, NDArray]:
     """Return a variable with a quadrature rule over the variable that it is conditional on.
 
-    The rule has values (nodes,) and probabilities (nodes,). For an unconditional variable, they are
-    None and [1].
+    The results are the variable `name`, and the values (nodes,) and probabilities (nodes,) of the
+    rule. They serve to integrate the other variable out. If there is none, they are None and [1].
     """
     index = distribution.index(name)
     variable = distribution.variables[index]

@@ -137,13 +137,15 @@ def _most_likely_kernel(
     """Return the kernel and the nugget (relative noise variance) of largest marginal likelihood.
 
     The search runs over the logarithms of the inverse lengths of all coordinates, those of the
-    `leading` coordinates, the variance of their term, and the nugget. All responses in `values`
-    (points, responses) share them (Rasmussen and Williams 2006, chapter 5).
+    first `leading` coordinates, the variance of their term, and the nugget. The kernel is the sum
+    of one Matérn term in all coordinates and, if `leading` is not 0, one in those alone. All
+    responses in `values` (points, responses) share it (Rasmussen and Williams 2006, chapter 5).
     """
     count, dimensions = points.shape
     responses = values.shape[1]
 
     def kernel_of(logarithms: np.ndarray) -> tuple[_Kernel, float]:
+        """Return the kernel and the nugget at a point of the search."""
         *scales, leading_variance, nugget = np.exp(logarithms)
         all_scales, leading_scales = np.split(np.array(scales), [dimensions])
         if leading:

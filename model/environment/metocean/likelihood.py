@@ -52,7 +52,12 @@ class Likelihood:
         given: NDArray | None,
         start: Mapping[str, Sequence[float]],
     ) -> None:
-        """Store the data, and convert the starting coefficients to a vector of coordinates."""
+        """Store the data, and convert the starting coefficients to the optimiser's `coordinates`.
+
+        Each parameter of the distribution (such as scale or shape) is a constant c1, or a function
+        c1 + c2 g(given; c3). `form.forms` names the kind of function, and `FORMS` has its number of
+        coefficients.
+        """
         self.form = form
         self.x = np.asarray(x, dtype=float)
         self.given = given
@@ -197,10 +202,11 @@ class Likelihood:
         Parameters
         ----------
         drawn : (count, blocks) array
-            How often each block was drawn.
+            How often each block of consecutive sea states was drawn, for each bootstrap replicate.
         block : int
-            States in a block.
+            Number of sea states in a block.
         """
+        # The gradient of a resampled record's log-likelihood is the sum over its drawn blocks.
         scores = self.scores(self.coordinates)
         block_scores = np.add.reduceat(scores, np.arange(0, len(scores), block), axis=0)
         gradients = drawn @ block_scores

@@ -59,27 +59,29 @@ def representatives(
         The total weight of the points that it stands for.
     """
     centres = points[most_dissimilar(points, count, weight)]
-    for _ in range(_ITERATIONS):
+    for _ in range(_ITERATIONS):  # Lloyd's algorithm moves each centre to the mean of its cluster
         labels = nearest(points, centres)
-        members = (labels == np.unique(labels)[:, None]) * weight  # (clusters, points)
-        centres = members @ points / members.sum(axis=1, keepdims=True)
+        in_cluster = labels == np.unique(labels)[:, None]  # (clusters, points)
+        member_weights = in_cluster * weight
+        centres = member_weights @ points / member_weights.sum(axis=1, keepdims=True)
     chosen = np.unique(nearest(centres, points))
-    return chosen, np.bincount(
-        nearest(points, points[chosen]), weights=weight, minlength=len(chosen)
-    )
+    nearest_chosen = nearest(points, points[chosen])
+    return chosen, np.bincount(nearest_chosen, weights=weight, minlength=len(chosen))
 
 
 def minimax_sizes(errors: np.ndarray) -> np.ndarray:
     """Return the sampling probabilities (items,) that estimate several sums equally well.
 
-    Drawing items with probabilities p gives a sum a variance proportional to Σ e² / p, where e are
-    their typical `errors` (items, sums). The result adds up to 1 and minimises the largest of these
-    variances (Chromy 1987). Sums that are similar therefore count once.
+    Sums over all items, such as fatigue damages over sea states, are estimated from a sample. If
+    the items are drawn with the probabilities p, an estimate has a variance proportional to
+    Σ e² / p, where e are their typical `errors` (items, sums). The result p adds up to 1 and
+    minimises the largest of these variances (Chromy 1987), so similar sums count only once.
     """
     squares = errors**2 + 1e-200
     multipliers = np.ones(errors.shape[1])
     for _ in range(_ITERATIONS):
-        # These sizes minimise the variances weighted by the multipliers. Large ones gain weight.
+        # p ∝ `size` minimises the sum of the variances weighted by the multipliers. The sums with
+        # the largest variances then get more weight in the next round.
         size = np.sqrt(squares @ multipliers)
         variances = (1 / size) @ squares
         multipliers *= variances
@@ -104,7 +106,8 @@ def proportional_sample(
     probability = count * size / size.sum()
     while probability.max() > 1:
         rest = probability < 1
-        probability = np.where(rest, size * (count - (~rest).sum()) / size[rest].sum(), 1.0)
+        draws_left = count - (~rest).sum()
+        probability = np.where(rest, size * draws_left / size[rest].sum(), 1.0)
 
     # Systematic sampling: lay the probabilities end to end in random order, and mark unit steps.
     order = rng.permutation(len(size))
@@ -129,17 +132,19 @@ def estimated_sum(values: np.ndarray, probability: np.ndarray) -> tuple[np.ndarr
 
 
 def calibrated_weights(start: np.ndarray, fractions: np.ndarray, slack: float) -> np.ndarray:
-    """Return positive weights w (items,) near `start` that satisfy w @ fractions ≈ 1.
+    """Adjust the weights `start` (items,) of a sample so that it reproduces some known sums.
 
-    `fractions` (items, sums) is what a unit weight of each item contributes to known sums, relative
-    to them. The weights minimise the relative entropy to `start` (raking; Deville and Särndal 1992)
-    plus the squared misfits over twice the `slack`, so that conflicting sums give a compromise.
+    `fractions` (items, sums) is what a unit weight of each item contributes to these sums, relative
+    to them, so the new weights w satisfy w @ fractions ≈ 1. They are positive, and minimise the
+    relative entropy to `start` (raking; Deville and Särndal 1992) plus the squared misfits over
+    twice the `slack`. Conflicting sums thus give a compromise.
     """
     total = start.sum()
     prior = start / total
     columns = total * fractions
 
     def weights(multipliers: np.ndarray) -> np.ndarray:
+        """Return the optimal weights over `total`, for given Lagrange multipliers (sums,)."""
         return prior * np.exp(np.clip(columns @ multipliers, -30.0, 30.0))
 
     # The dual problem is convex, and has one Lagrange multiplier x for each sum.

@@ -16,7 +16,7 @@ with m half of the mean of w² v. It is a part of the transfer functions of the 
 Polynomials above He4 have none. The rest of the product has no coherence with the drift force and
 belongs to `third_order`.
 
-Items are the sea states or designs of a batch. The axis "waves" has the few uniform wave
+The cases are the sea states or designs of a batch. The axis "waves" has the few uniform wave
 frequencies of a `SlowDrift`, "grid" all those of the QTF, and "frequencies" those of the response.
 
 Theory: docs/theory/theory.md#waves
@@ -62,9 +62,9 @@ class SurfaceWaves:
     velocity, elevation : (2 × elements, grid), (elements, grid) complex array
         Water velocity along the resisted directions [1/s] and wave elevation, per metre of
         amplitude.
-    variance : (items, grid) array
+    variance : (cases, grid) array
         Variance of the wave elevation at each frequency [m²].
-    indices : (items, waves) int array
+    indices : (cases, waves) int array
         Positions in `omega` of the frequencies that slow drift is computed with.
     """
 
@@ -82,11 +82,11 @@ class SlowDrift:
 
     Attributes
     ----------
-    omega : (items, waves) array
+    omega : (cases, waves) array
         Uniform frequencies of the waves [rad/s].
-    transfer : (items, waves, waves, dofs) complex array
+    transfer : (cases, waves, waves, dofs) complex array
         Force per product of two wave amplitudes [N/m², N m/m²].
-    variance : (items, waves) array
+    variance : (cases, waves) array
         Variance of the wave elevation around each frequency [m²].
     surface : SurfaceWaves or None
         Where drag above still water acts.
@@ -99,7 +99,7 @@ class SlowDrift:
 
     @property
     def step(self) -> np.ndarray:
-        """Distance (items,) between the frequencies [rad/s]."""
+        """Distance (cases,) between the frequencies [rad/s]."""
         return self.omega[:, 1] - self.omega[:, 0]
 
 
@@ -112,7 +112,7 @@ def slow_drift(
     ----------
     drift : QTF
         Second-order forces at difference frequencies.
-    waves : (items, grid) array
+    waves : (cases, grid) array
         Wave spectra on `drift.grid` [m²/(rad/s)].
     heading : float
         Direction of propagation of all waves [rad].
@@ -121,7 +121,8 @@ def slow_drift(
     """
     grid_size = waves.shape[1]
 
-    # Take every `stride`-th frequency of the grid between the two tails of each spectrum.
+    # Take `_COUNT` equally spaced frequencies of the grid. They reach from `first` to `last`, where
+    # the cumulative variance of each sea passes the two fractions `_TAILS` of its total.
     cumulative = np.pad(np.cumsum(waves, axis=1) * drift.step, [(0, 0), (1, 0)])
     total = np.maximum(cumulative[:, -1:], np.finfo(float).tiny)
     first, last = ((cumulative < tail * total).sum(axis=1, keepdims=True) - 1 for tail in _TAILS)
@@ -141,6 +142,7 @@ def slow_drift(
     difference = np.abs(indices[:, :, None] - indices[:, None]) * drift.step
     transfer[(difference < drift.band[0]) | (difference > drift.band[1])] = 0.0
 
+    # The drag above still water needs the wave kinematics at all frequencies of the grid.
     surface = None
     if drag is not None:
         velocity, elevation = drag.in_waves(drift.grid, heading)
@@ -158,7 +160,7 @@ def slow_drift(
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class DriftDrag:
-    """What drag in wave groups adds to second-order forces, for one item or many.
+    """What drag in wave groups adds to second-order forces, for one case or many.
 
     Attributes
     ----------
@@ -207,9 +209,10 @@ class DriftDrag:
         return np.flatnonzero(size > _MIN_FRACTION * largest_of_kind(size))
 
     def at(self, omega: np.ndarray) -> DriftDrag:
-        """Return the drag interpolated to other wave frequencies [rad/s]; zero beyond its own.
+        """Interpolate the drag's QTF to the wave frequencies `omega` [rad/s].
 
-        `waves` and `slow` are the two factors of its QTF, on evenly spaced frequencies.
+        The QTF is stored as two factors, `waves` and `slow`, at the evenly spaced `self.omega`.
+        Each is interpolated linearly, and is zero outside these frequencies.
         """
         lowest = self.omega[..., :1]
         step = self.omega[..., 1:2] - lowest
@@ -278,6 +281,7 @@ def drag_at_surface(drift: SlowDrift, rates: PlatformRates) -> DriftDrag:
     mean_force = surface.drag.mean_force(band_std * relative, band_std * elevation)
 
     # The varying force takes u only along the direction in which it is largest.
+    # Indices: sea state s, element e, its directions of drag a and b, and frequency k.
     vector = relative.reshape(len(relative), -1, 2, relative.shape[-1])
     covariance = np.einsum("seak,sebk,sk->seab", vector, vector.conj(), surface.variance).real
     std, cos, sin = main_direction(covariance)
@@ -312,7 +316,8 @@ def drag_in_groups(
 ) -> DriftDrag:
     """Return the QTF that drag adds because it damps the slow drift most in groups of high waves.
 
-    With the transfer functions W of the relative velocity w in the waves and V of the slow one v,
+    The relative velocity of a group of drag elements has the standard deviation σ. Its part at the
+    wave frequencies has the transfer function W, and its slow-drift part has the QTF V. Then
 
         g₀(ω') = 2 ∫ S(ω) W*(ω) V(ω, ω') dω,
         g(ω') = g₀(ω') - W*(ω') / (4 σ²) · Re ∫ S W g₀ dω.
@@ -328,14 +333,14 @@ def drag_in_groups(
         The drag elements, from `group_elements`.
     rates : PlatformRates
         Platform velocities in the response to the waves.
-    receptance : (items, dofs, dofs, frequencies) complex array
+    receptance : (cases, dofs, dofs, frequencies) complex array
         Platform motions per unit of force on the platform.
     asymmetric : bool
-        Whether the drag has a quadratic term.
+        Whether the drag has a term in u², as it has in a current or on one-sided plates.
     """
     in_bands, std = relative_velocity(groups, rates)
     wave_velocity = _per_amplitude(in_bands, rates, drift.omega)  # W
-    items, _, waves = wave_velocity.shape
+    cases, _, waves = wave_velocity.shape
     # Only the DOFs that contribute to the relative velocity take part in the iteration.
     dofs = np.flatnonzero(_motion_fractions(groups, rates, std) > _MIN_FRACTION)
     drag = DriftDrag(
@@ -343,7 +348,7 @@ def drag_in_groups(
         force=1.5 * C3 * groups.force[..., dofs] / std[..., None],  # 1.5 c3 = 1 / √(2π)
         waves=wave_velocity,
         slow=np.zeros_like(wave_velocity),
-        mean_force=np.zeros((items, len(dofs))),
+        mean_force=np.zeros((cases, len(dofs))),
     )
 
     # These parts of the QTF do not depend on the slow motion.
@@ -364,39 +369,41 @@ def drag_in_groups(
     for _ in range(_ROUNDS):
         # Indices: sea state s, DOFs a and b, and the wave frequencies i and j.
         platform_velocity = np.einsum("sabij,sijb->sija", mobility, driving_qtf + drag.transfer)
-        integral = weight @ platform_velocity.reshape(items, waves, waves * len(dofs))
+        integral = weight @ platform_velocity.reshape(cases, waves, waves * len(dofs))
         # The water has no slow velocity, so V is minus the velocity of the elements.
         g = -(integral.reshape(*wave_velocity.shape, len(dofs)) * motion).sum(axis=-1)
         moment = (wave_velocity * g).real @ drift.variance[..., None]  # Re ∫ S W g₀ dω
         g -= moment / (4 * std[..., None] ** 2) * wave_velocity.conj()
         drag = replace(drag, slow=g)
 
+    # Return from the DOFs of the iteration to all six, and append the drag above still water.
     mean_force = 2 * (moment.mT @ drag.force)[:, 0]
     drag = replace(drag, mean_force=mean_force).among(dofs, groups.force.shape[-1])
     return drag if drift.surface is None else _joined_groups(drag, at_surface)
 
 
 def changed_spectra(drift: SlowDrift, drag: DriftDrag, omega: np.ndarray) -> np.ndarray:
-    """Return the change (items, frequencies, dofs, dofs) of the slow-drift force spectra by drag.
+    """Return the change (cases, frequencies, dofs, dofs) of the slow-drift force spectra by drag.
 
     At a difference frequency μ of `omega` [rad/s], the spectra are 8 ∫ S(ω + μ) S(ω) T Tᴴ dω
     (Pinkster 1980). If the drag has the part D in the QTF T, it changes T Tᴴ by T Dᴴ + D (T - D)ᴴ.
     """
     drag_qtf = drag.transfer if drag.viscous_drift is None else drag.transfer + drag.viscous_drift
     total_qtf = drift.transfer + drag_qtf
-    items, waves, _, dofs = total_qtf.shape
+    cases, waves, _, dofs = total_qtf.shape
     eight_s = 8 * drift.variance / drift.step[:, None]
 
     # Diagonal j of a QTF has μ = j steps. A last entry of zero serves all higher frequencies.
-    change = np.zeros((items, waves + 1, dofs, dofs), dtype=_Complex)
+    change = np.zeros((cases, waves + 1, dofs, dofs), dtype=_Complex)
     for j in range(waves):
-        lower = np.arange(waves - j)
+        lower = np.arange(waves - j)  # indices of the lower frequency ω of each pair
         total = total_qtf[:, lower + j, lower]
         added = drag_qtf[:, lower + j, lower]
         weight = (eight_s[:, j:] * drift.variance[:, : waves - j]).astype(np.float32)[..., None]
         change[:, j] = (total * weight).mT @ added.conj()
         change[:, j] += (added * weight).mT @ (total - added).conj()
 
+    # Interpolate from the multiples of the step to `omega`.
     index = np.minimum(omega / drift.step[:, None], waves)
     return np.moveaxis(_interpolated(np.moveaxis(change, 1, -1), index), -1, 1)
 
@@ -410,38 +417,38 @@ def _motion_fractions(groups: ElementGroups, rates: PlatformRates, std: np.ndarr
 def _difference_mobility(drift: SlowDrift, omega: np.ndarray, receptance: np.ndarray) -> np.ndarray:
     """Return the platform velocity per force at the difference frequency of each pair of waves.
 
-    The `receptance` (items, dofs, dofs, frequencies) is given at `omega` [rad/s]. The result has
-    the shape (items, dofs, dofs, waves, waves).
+    The `receptance` (cases, dofs, dofs, frequencies) is given at `omega` [rad/s]. The result has
+    the shape (cases, dofs, dofs, waves, waves).
     """
-    items, waves = drift.omega.shape
+    cases, waves = drift.omega.shape
     dofs = receptance.shape[1]
     step = drift.step[:, None, None]
 
     # A triangular mean around each multiple of the step counts narrow resonances with their area.
     window = np.maximum(1 - np.abs(omega[:, None] / step - np.arange(waves)), 0.0)
     window *= integration_weights(omega)[:, None] / step
-    mobility = (1j * omega * receptance).reshape(items, dofs * dofs, len(omega)).astype(_Complex)
+    mobility = (1j * omega * receptance).reshape(cases, dofs * dofs, len(omega)).astype(_Complex)
     mobility = mobility @ window.astype(_Complex)
 
     # Negative frequencies have the complex conjugate; they fill half of the window around zero.
     mobility[..., 0] = 2 * mobility[..., 0].real
     two_sided = np.concatenate([mobility[..., :0:-1].conj(), mobility], axis=-1)
-    two_sided = two_sided.reshape(items, dofs, dofs, 2 * waves - 1)
+    two_sided = two_sided.reshape(cases, dofs, dofs, 2 * waves - 1)
     # This view is the Toeplitz matrix whose entry [i, j] is the value at i - j steps.
     return sliding_window_view(two_sided, waves, axis=-1)[..., ::-1]
 
 
 def _per_amplitude(values: np.ndarray, rates: PlatformRates, omega: np.ndarray) -> np.ndarray:
-    """Return transfer functions (items, signals, waves) at frequencies (items, waves) [rad/s].
+    """Return transfer functions (cases, signals, waves) at frequencies (cases, waves) [rad/s].
 
-    `values` (items, signals, 1, frequencies) is the response to the long-crested waves of `rates`.
+    `values` (cases, signals, 1, frequencies) is the response to the long-crested waves of `rates`.
     """
     transfer = values[:, :, 0] / np.maximum(rates.amplitude[:, :1], np.finfo(np.float32).tiny)
     return _interpolated(transfer, np.interp(omega, rates.omega, np.arange(len(rates.omega))))
 
 
 def _interpolated(values: np.ndarray, index: np.ndarray) -> np.ndarray:
-    """Interpolate values (items, ...) linearly on their last axis, at indices (items, points).
+    """Interpolate values (cases, ...) linearly on their last axis, at indices (cases, points).
 
     The indices are fractional positions along that axis.
     """

@@ -111,9 +111,9 @@ def no_drag() -> DragMembers:
 
 
 def resisted_directions(members: DragMembers) -> NDArray:
-    """Return two orthonormal directions (elements, 2, 3) that each element resists.
+    """Return the two unit vectors (elements, 2, 3) along which each element has drag.
 
-    The second one of an end plate is zero.
+    A strip has two perpendicular ones across its axis. An end plate has its normal, and zero.
     """
     axis = members.axis
     # A round strip resists any two directions across its axis; a rectangular one names the first.
@@ -208,6 +208,7 @@ def mean_flow_coefficients(covariance: NDArray, mean: NDArray) -> NDArray:
     (..., 2, 2) array
         The expected Jacobian [m/s].
     """
+    # n'v has the mean `steady`, and `width` is √2 times its standard deviation.
     n, steady, width = _projections(covariance, mean)
     ratio = steady / np.maximum(width, 1e-100)
     folded_mean = width * np.exp(-(ratio**2)) / np.sqrt(np.pi) + steady * erf(ratio)
@@ -228,6 +229,7 @@ def mean_drag_increase(covariance: NDArray, mean: NDArray) -> NDArray:
     ratio = steady / np.maximum(width, 1e-100)
     increase = width**2 / 2 * erf(ratio) - steady * np.abs(steady) * erfc(np.abs(ratio))
     increase += steady * width * np.exp(-(ratio**2)) / np.sqrt(np.pi)
+    # Gauss quadrature over half a turn has the weights π/2 · _WEIGHTS.
     return 3 * np.pi / 8 * (n * (_WEIGHTS * increase)[..., None, :]).sum(axis=-1)
 
 

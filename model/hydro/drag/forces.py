@@ -57,7 +57,7 @@ _MIN_AMPLITUDE = 1e-6  # of the largest; the powers of smaller ones underflow in
 class MorisonDrag(Force):
     """Quadratic drag of members on a body, linearised for a Gaussian velocity (Borgman 1967).
 
-    Its result is the damping matrix (items, dofs, dofs). All members must have the same
+    Its result is the damping matrix (cases, dofs, dofs). All members must have the same
     high-pass filter, if any; the result is then the constant matrix that dissipates the same power.
 
     Attributes
@@ -144,7 +144,12 @@ class MorisonDrag(Force):
         return self._elements[key]
 
     def problem(self, excitation: Excitation) -> DragProblem:
-        """Return the part of the linearisation that does not depend on the motion."""
+        """Return what the iteration of the drag needs and can compute once, without the motion.
+
+        That is the elements, the covariance of the water velocity at them in the waves of the
+        `excitation`, and the additional quadratic damping.
+        """
+        # By default that damping is zero, and its velocities are those of the body's DOFs.
         identity = np.eye(len(self.dofs))
         quadratic = QuadraticDamping(
             matrix=0 * identity if self.quadratic_damping is None else self.quadratic_damping,
@@ -184,7 +189,11 @@ class _QuadraticDrag(NonlinearForce):
     def __init__(
         self, drag: MorisonDrag, record: PeriodicRecord, position: np.ndarray, damping: np.ndarray
     ) -> None:
-        """Synthesise the water velocity at the elements of a body at its mean `position`."""
+        """Synthesise the time series of the water velocity at the drag elements in a wave record.
+
+        `position` (dofs,) is the body's mean position, and `damping` (dofs, dofs) the linearised
+        drag that the linear equations already contain.
+        """
         self.drag = drag
         self.position = position
         self.record = record
@@ -192,13 +201,14 @@ class _QuadraticDrag(NonlinearForce):
         self.linear_part = LinearTerms(damping=damping)
         problem = drag.problem(record.grid.batched())
         self.quadratic = problem.quadratic
-        self.elements = elements = problem.elements.rounded()
+        self.elements = elements = problem.elements.rounded()  # to single precision
 
         # The water velocity (times, 2 × elements) is that of the filtered waves plus the current.
         self.filter = np.r_[0.0, high_pass(record.omega[1:], drag.cutoff)][:, None]  # no mean
         design = 0  # a record has only one
         water = self.filter * record.in_waves(elements.water[design].transpose(2, 0, 1))
         current = np.zeros(elements.factors.size) if elements.current is None else elements.current
+        # Each distinct velocity is synthesised once; `selection` copies it to its elements.
         self.water = record.series(water.astype(np.complex64)) @ elements.selection
         self.water += current.ravel()
 
@@ -224,15 +234,15 @@ class _QuadraticDrag(NonlinearForce):
 
         # Time series of the water velocity relative to the elements of the rotated hull.
         design = 0  # a record has only one
-        filtered = record.series(self.filter * velocity).astype(np.float32)
+        filtered = record.series(self.filter * velocity).astype(np.float32)  # by the high-pass
         relative = self.water - filtered @ self.elements.motion[design].T
-        relative -= levers.added_velocity(self.filter)
+        relative -= levers.added_velocity(self.filter)  # beyond the small-angle velocity
 
         squares = _signed_squares(relative, self.elements.one_sided[design])
         # `steady` is the drag of the current alone, which the static equilibrium already has.
         force = self._force(squares) - self.steady
         force += reindex(levers.added_moment(squares), _ROTATIONS, self.drag.dofs)
-        force += self.quadratic.force(record.series(velocity).T).T
+        force += self.quadratic.force(record.series(velocity).T).T  # HydroDyn's AddBQuad
         # The linear equations already have the force -B ẋ.
         return record.amplitudes(force) + velocity @ self.damping.T
 
@@ -300,7 +310,7 @@ def _platform_rates(problem: DragProblem, motion: Motion) -> PlatformRates:
     velocity = (motion.velocity * significant[:, None]).astype(np.complex64)
 
     # The inputs are uncorrelated, so the cross spectra that they cause add up.
-    others = velocity[:, :, headings:]  # (items, dofs, inputs, frequencies)
+    others = velocity[:, :, headings:]  # (cases, dofs, inputs, frequencies)
     cross_spectra = (others[:, :, None] * others[:, None].conj()).sum(axis=3)
     return PlatformRates(
         omega=motion.omega.astype(np.float32),
@@ -380,8 +390,9 @@ class _CubicDrag(LinearisedForce):
     def update(self, motion: Motion, coefficients: _CubicCoefficients | None) -> _CubicCoefficients:
         """Return the cubic terms of the drag for a motion.
 
-        The first call groups the elements with similar velocities. `self.transfer` is the drag's
-        high-pass filter. The linear coefficients are kept for the test of convergence.
+        The first call, whose `coefficients` are None, groups the elements with similar velocities;
+        later calls reuse these groups. `self.transfer` is the drag's high-pass filter. The result
+        also holds the linearised drag coefficients, for the test of convergence.
         """
         filtered = self.drag.filtered(motion)
         rates = _platform_rates(self.problem, filtered)
@@ -443,7 +454,7 @@ class MeanDrag(Force):
         object.__setattr__(self, "dofs", self.drag.dofs)
 
     def linearise(self, position: np.ndarray, excitation: Excitation) -> LinearisedForce:
-        """Return the force, whose coefficients are the mean drags (items, 2 × elements) [N]."""
+        """Return the force, whose coefficients are the mean drags (cases, 2 × elements) [N]."""
         return _MeanDrag(self.drag.problem(excitation), self.drag)
 
 
@@ -539,7 +550,11 @@ class _WettedDrag(NonlinearForce):
         self.waves = record.in_waves(np.transpose(waves))  # velocities, then elevations
 
     def residual(self, motion: np.ndarray) -> np.ndarray:
-        """Return the amplitudes (frequencies, 6) of the drag K |u| u η on the wetted length η."""
+        """Return the amplitudes (frequencies, 6) of the drag K |u| u η on the wetted length η.
+
+        `motion` has the platform's amplitudes in the same shape. The columns of `self.waves` are
+        the water velocities (two for each element), followed by the wave elevations.
+        """
         surface = self.surface
         record = self.record
 
@@ -556,7 +571,7 @@ class _WettedDrag(NonlinearForce):
 class _SplashZone(LinearisedForce):
     """Linearised drag above still water.
 
-    Its coefficients (items, 6, 3 × elements + 1) are the platform force per relative velocity (two
+    Its coefficients (cases, 6, 3 × elements + 1) are the platform force per relative velocity (two
     columns for each element), per relative elevation (one for each), and the mean force.
     """
 
@@ -596,6 +611,7 @@ class _SplashZone(LinearisedForce):
         (two for each element), per relative wave elevation, and the mean force.
         """
         surface = self.surface
+        # The rows are the water velocities, then the elevations, per metre of wave amplitude.
         unit_waves = self.waves.reshape(len(self.waves), -1)
 
         def due_to_waves(values: np.ndarray) -> np.ndarray:

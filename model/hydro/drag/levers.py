@@ -21,8 +21,9 @@ class RotatedLevers:
     def __init__(self, members: DragMembers, record: PeriodicRecord, angles: NDArray) -> None:
         """Prepare the rotation of the drag elements by roll, pitch and yaw (times, 3) [rad].
 
-        The lever of an element is its position from the platform's origin. It has drag in two
-        directions, so `products` and the drag `factors` have two rows for each element.
+        The lever r of an element is its position from the platform's origin. It has drag in two
+        directions d, so `products` (each d rᵀ, flattened) and the drag `factors` K have two rows
+        for each element. `displacement` is R - I, with the rotation matrix R.
         """
         self.record = record
         self.angles = angles

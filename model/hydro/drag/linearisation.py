@@ -1,10 +1,10 @@
-"""Quadratic drag linearised for the velocities of a response, for one item or many.
+"""Quadratic drag linearised for the velocities of a response, for one case or many.
 
 The covariance of the relative velocity at a drag element is that of the water, plus that of the
 element, minus their cross-covariances. The first does not change during the iteration.
 
-Items are sea states on one floater, or designs. The axis "designs" has one entry that all items
-share, or one for each item. The axis "2 × elements" lists the two resisted directions of each
+The cases are sea states on one floater, or designs. The axis "designs" has one entry that all cases
+share, or one for each case. The axis "2 × elements" lists the two resisted directions of each
 element in turn, and "speeds" are those of the `QuadraticDamping`.
 
 Theory: docs/theory/theory.md#hull
@@ -82,9 +82,9 @@ class DragElements:
         return self.current is not None or bool(self.one_sided.any())
 
     def mean_force(self, covariance: np.ndarray) -> np.ndarray:
-        """Return the mean drag (items, elements, 2) that an oscillating velocity adds [N].
+        """Return the mean drag (cases, elements, 2) that an oscillating velocity adds [N].
 
-        The relative velocity has the `covariance` (items, elements, 2, 2) [m²/s²].
+        The relative velocity has the `covariance` (cases, elements, 2, 2) [m²/s²].
         """
         # A one-sided plate adds K u² along its axis, which is its first resisted direction.
         squares = self.one_sided[..., None] * covariance[..., 0]
@@ -134,12 +134,14 @@ def elements_in_waves(
     body: Body = PLATFORM,
     doppler: tuple[float, ...] = (),
 ) -> DragElements:
-    """Return drag members with their velocities in unit waves.
+    """Return drag elements with their motion per DOF and the water velocity in unit waves.
+
+    Both are taken along the two directions in which each element has drag.
 
     Parameters
     ----------
     members : DragMembers
-        Listed design by design, with equally many for each.
+        The strips and end plates, listed design by design, with equally many for each.
     omega : (frequencies,) array
         Wave frequencies [rad/s].
     heading : (headings,) array
@@ -212,10 +214,11 @@ def _distinct_velocities(
 
     cosines = projections(direction)
     cosines[np.abs(cosines) < _LEVEL] = 0.0
-    with_flow = np.flatnonzero(cosines.any(axis=1))
+    with_flow = np.flatnonzero(cosines.any(axis=1))  # the others are along the crests, or zero
 
     # Opposite directions get the same key if the first non-zero cosine is made positive.
-    sign = np.sign(cosines[np.arange(count), (cosines != 0).argmax(axis=1)])
+    first_nonzero = (cosines != 0).argmax(axis=1)
+    sign = np.sign(cosines[np.arange(count), first_nonzero])
     keys = np.concatenate([projections(position), sign[:, None] * cosines], axis=1)
     keys = np.round(keys, _ALIKE) + 0.0  # turns -0.0 into 0.0, whose bytes differ
 
@@ -290,13 +293,13 @@ class QuadraticDamping:
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class DragProblem:
-    """What does not change while the drag of a batch of items is iterated.
+    """What does not change while the drag of a batch of cases is iterated.
 
     Attributes
     ----------
     model : str
         One of DRAG_MODELS.
-    water_covariance : (items, elements, 2, 2) array
+    water_covariance : (cases, elements, 2, 2) array
         Covariance of the water velocity along the resisted directions [m²/s²].
     harmonic : bool
         Whether the velocities are harmonic, as in a regular wave, instead of Gaussian.
@@ -337,7 +340,7 @@ def drag_problem(
         Additional quadratic damping of the body's velocities.
     model : str
         One of DRAG_MODELS.
-    variance : (items, headings, frequencies) array
+    variance : (cases, headings, frequencies) array
         Variance of the wave elevation at every heading and frequency [m²].
     """
     if follows_water(model):
@@ -350,26 +353,27 @@ def drag_problem(
 
 
 def _water_covariance(elements: DragElements, variance: np.ndarray) -> np.ndarray:
-    """Return the covariance (items, elements, 2, 2) of the water velocity [m²/s²].
+    """Return the covariance (cases, elements, 2, 2) of the water velocity [m²/s²].
 
-    It is the sum of Re(u_a u_b*) in unit waves times the `variance` (items, headings, frequencies)
+    It is the sum of Re(u_a u_b*) in unit waves times the `variance` (cases, headings, frequencies)
     of the wave elevation [m²].
 
-    Items are sea states or designs. Elements with the same water velocity share one entry of
-    `flat_water`, which `selection` copies with its sign to their two resisted directions.
+    a and b are an element's two directions of drag. Elements with the same water velocity share one
+    entry of `flat_water`, which `selection` copies with its sign to these directions.
     """
-    items = len(variance)
+    cases = len(variance)
     designs, count = elements.factor.shape
-    covariance = np.zeros((items, count, 2, 2))
-    # Only these elements have a covariance between their two directions.
+    covariance = np.zeros((cases, count, 2, 2))
+    # Only the `coupled` elements have a covariance between their two directions. `first` and
+    # `second` index their two velocities in `flat_water`.
     coupled, first, second, sign = _with_flow_in_both_directions(elements.selection)
 
     # Re(a b*) is a real dot product of (Re, Im) pairs, so each variance is needed twice.
-    weight = variance.reshape(items, -1, 1).repeat(2, axis=1)
-    block_size = items if designs == 1 else _DESIGNS
-    for start in range(0, items, block_size):
+    weight = variance.reshape(cases, -1, 1).repeat(2, axis=1)
+    block_size = cases if designs == 1 else _DESIGNS
+    for start in range(0, cases, block_size):
         block = slice(start, start + block_size)
-        water = elements.flat_water[block].view(float)  # one design broadcasts over all items
+        water = elements.flat_water[block].view(float)  # one design broadcasts over all cases
         diagonal = (water**2 @ weight[block])[..., 0] @ elements.selection**2
         covariance[block, :, 0, 0] = diagonal[:, _FIRST]
         covariance[block, :, 1, 1] = diagonal[:, _SECOND]
@@ -379,14 +383,16 @@ def _water_covariance(elements: DragElements, variance: np.ndarray) -> np.ndarra
 
 
 def _with_flow_in_both_directions(selection: np.ndarray) -> tuple[np.ndarray, ...]:
-    """Find the elements at which the water moves along both resisted directions.
+    """Find the elements at which the water moves along both of their directions of drag.
+
+    `selection` (distinct, 2 × elements) assigns the distinct water velocities to these directions.
 
     Returns
     -------
     elements : int array
         Their indices.
     first, second : int array
-        Rows of `selection` (distinct, 2 × elements) with the velocities along the two directions.
+        Indices of the distinct velocities along the two directions.
     sign : array
         Product of the signs of these two velocities.
     """
@@ -407,7 +413,7 @@ def _with_flow_in_both_directions(selection: np.ndarray) -> tuple[np.ndarray, ..
 
 
 def coefficients_at_rest(problem: DragProblem) -> np.ndarray:
-    """Return the coefficients (items, 4 × elements + speeds) for a body at rest in the waves."""
+    """Return the coefficients (cases, 4 × elements + speeds) for a body at rest in the waves."""
     linear = _linear_coefficients(problem, problem.water_covariance)
     speeds = np.zeros((len(linear), len(problem.quadratic.matrix)))
     return np.concatenate([linear.reshape(len(linear), -1), speeds], axis=1)
@@ -423,22 +429,23 @@ def damping_and_force(
 
     Returns
     -------
-    damping : (items, dofs, dofs) array
+    damping : (cases, dofs, dofs) array
         Σ Tᵀ K b T, plus the linearised `QuadraticDamping`.
-    force : (items, dofs, headings, frequencies) complex array or None
+    force : (cases, dofs, headings, frequencies) complex array or None
         Σ Tᵀ K b u per metre of wave amplitude; None if the drag model ignores the water velocity.
     """
     elements = problem.elements
-    items = len(coefficients)
+    cases = len(coefficients)
     speed_count, dofs = problem.quadratic.motion.shape
-    b = coefficients[:, :-speed_count].reshape(items, -1, 2, 2)
+    # `coefficients` lists the matrices b (2, 2), then the speeds |v| of the quadratic damping.
+    b = coefficients[:, :-speed_count].reshape(cases, -1, 2, 2)
     speeds = coefficients[:, -speed_count:]
 
     # Tᵀ K b is the transpose of b K T, whose sum over the two directions is written out.
     b_k = b * elements.factors[..., None, :]
     motion = elements.motion.reshape(*elements.factor.shape, 2, dofs)
     b_k_t = b_k[..., :1] * motion[..., :1, :] + b_k[..., 1:] * motion[..., 1:, :]
-    force_per_velocity = b_k_t.reshape(items, -1, dofs).mT
+    force_per_velocity = b_k_t.reshape(cases, -1, dofs).mT
     damping = force_per_velocity @ elements.motion + problem.quadratic.linear(speeds)
     if not problem.waves_drive:
         return damping, None
@@ -447,7 +454,7 @@ def damping_and_force(
     water = as_real(elements.flat_water)
     per_distinct_velocity = force_per_velocity.astype(water.dtype) @ elements.selection.T
     wave_force = (per_distinct_velocity @ water).view(elements.water.dtype)
-    return damping, wave_force.reshape(items, dofs, *elements.water.shape[2:])
+    return damping, wave_force.reshape(cases, dofs, *elements.water.shape[2:])
 
 
 def drag_coefficients(
@@ -455,21 +462,21 @@ def drag_coefficients(
 ) -> np.ndarray:
     """Return the equivalent linear drag coefficients for the velocities of a response.
 
-    Items are the sea states or designs of a batch, and K is the factor in the drag K |u| u.
+    They replace the drag K |u| u of an element by K b u, with the least mean square error.
 
     Parameters
     ----------
     problem : DragProblem
         The drag elements and the waves.
-    rate_covariance : (items, dofs, dofs) array
+    rate_covariance : (cases, dofs, dofs) array
         Covariance of the platform velocities.
-    wave_rate : (items, dofs, headings, frequencies) complex array
+    wave_rate : (cases, dofs, headings, frequencies) complex array
         Platform velocities per metre of wave amplitude times the variance of the elevation.
 
     Returns
     -------
-    (items, 4 × elements + speeds) array
-        Linear coefficients (2, 2) of every element [m/s], which multiply K, and the speeds
+    (cases, 4 × elements + speeds) array
+        The matrix b (2, 2) of every element [m/s], flattened, followed by the speeds
         [m/s, rad/s] that multiply the columns of the quadratic damping matrix.
     """
     covariance = relative_covariance(problem, rate_covariance, wave_rate)
@@ -488,7 +495,7 @@ def drag_coefficients(
 def relative_covariance(
     problem: DragProblem, rate_covariance: np.ndarray, wave_rate: np.ndarray
 ) -> np.ndarray:
-    """Return the covariance (items, elements, 2, 2) of the relative velocity u - T ẋ [m²/s²].
+    """Return the covariance (cases, elements, 2, 2) of the relative velocity u - T ẋ [m²/s²].
 
     With the water velocity u, the motion T of an element and the body's velocities ẋ, it is
     cov(u, u) plus the symmetric part of G Tᵀ, where G = T cov(ẋ, ẋ) - 2 cov(u, ẋ).
@@ -497,9 +504,9 @@ def relative_covariance(
     ----------
     problem : DragProblem
         The drag elements and the waves.
-    rate_covariance : (items, dofs, dofs) array
+    rate_covariance : (cases, dofs, dofs) array
         cov(ẋ, ẋ).
-    wave_rate : (items, dofs, headings, frequencies) complex array
+    wave_rate : (cases, dofs, headings, frequencies) complex array
         ẋ per metre of wave amplitude times the variance of the elevation.
     """
     motion = problem.elements.motion
@@ -522,31 +529,31 @@ def relative_covariance(
 
 
 def _body_water_covariance(elements: DragElements, wave_rate: np.ndarray) -> np.ndarray:
-    """Return the covariance (items, dofs, 2 × elements) of the velocities of body and water.
+    """Return the covariance (cases, dofs, 2 × elements) of the velocities of body and water.
 
-    `wave_rate` (items, dofs, headings, frequencies) is the body's velocity in unit waves times the
+    `wave_rate` (cases, dofs, headings, frequencies) is the body's velocity in unit waves times the
     variance of the elevation.
 
-    Items are sea states or designs. `flat_water` has only the distinct water velocities, which
-    `selection` expands to the two resisted directions of each element.
+    `flat_water` has only the distinct water velocities, which `selection` expands to the two
+    directions of drag of each element.
     """
-    items, dofs = wave_rate.shape[:2]
+    cases, dofs = wave_rate.shape[:2]
     # Σ Re(a b*) is a real dot product of (Re, Im) pairs.
     water = as_real(elements.flat_water)
-    body = as_real(wave_rate.reshape(items, dofs, -1))
-    if len(water) > 1:  # each item is a design with its own water velocities
+    body = as_real(wave_rate.reshape(cases, dofs, -1))
+    if len(water) > 1:  # each case is a design with its own water velocities
         return body @ water.mT @ elements.selection
 
-    # One product serves all items. In double precision, none depends on the rest of the batch.
+    # One product serves all cases. In double precision, none depends on the rest of the batch.
     stacked = body.reshape(-1, body.shape[-1]).astype(float, copy=False)
     covariance = stacked @ water[0].T.astype(float, copy=False) @ elements.selection
-    return covariance.reshape(items, dofs, elements.selection.shape[1])
+    return covariance.reshape(cases, dofs, elements.selection.shape[1])
 
 
 def _linear_coefficients(problem: DragProblem, covariance: np.ndarray) -> np.ndarray:
-    """Return the matrices b (items, elements, 2, 2) [m/s] that replace |u| u by b u.
+    """Return the matrices b (cases, elements, 2, 2) [m/s] that replace |u| u by b u.
 
-    The relative velocity u has the `covariance` (items, elements, 2, 2) [m²/s²] about the current.
+    The relative velocity u has the `covariance` (cases, elements, 2, 2) [m²/s²] about the current.
     """
     elements = problem.elements
     if problem.harmonic:
@@ -564,7 +571,7 @@ def _linear_coefficients(problem: DragProblem, covariance: np.ndarray) -> np.nda
 
 
 def _global_coefficients(elements: DragElements, covariance: np.ndarray) -> np.ndarray:
-    """Return drag coefficients (items, elements, 2, 2) [m/s] with only two values for each item.
+    """Return drag coefficients (cases, elements, 2, 2) [m/s] with only two values for each case.
 
     All end plates share one √(8/π) σ and all strips another. σ² is their mean variance per resisted
     direction, weighted by the drag factors K.

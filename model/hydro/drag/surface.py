@@ -64,9 +64,9 @@ class SurfaceDrag:
         return (self.members.factors[..., None] * self.motion.reshape(-1, 2, 6)).mT
 
     def slope(self, covariance: np.ndarray, shift: np.ndarray | float = 0.0) -> np.ndarray:
-        """Return E[∂f/∂u] (items, elements, 6, 2) of the platform force f per metre of immersion.
+        """Return E[∂f/∂u] (cases, elements, 6, 2) of the platform force f per metre of immersion.
 
-        The relative velocity u has a `covariance` (items, elements, 2, 2) [m²/s²]. Its mean is the
+        The relative velocity u has a `covariance` (cases, elements, 2, 2) [m²/s²]. Its mean is the
         current plus a `shift` (2,) [m/s].
         """
         flow = self.flow + shift
@@ -75,10 +75,10 @@ class SurfaceDrag:
         return self.force @ linear
 
     def mean_force(self, velocity: np.ndarray, elevation: np.ndarray) -> np.ndarray:
-        """Return the mean force (items, 6) of the drag f(u) per metre on the wetted length η.
+        """Return the mean force (cases, 6) of the drag f(u) per metre on the wetted length η.
 
         By Stein's lemma, E[f(u) η] = E[f'(u)] cov(u, η). The relative `velocity` u
-        (items, 2 × elements, bands) and `elevation` η (items, elements, bands) are complex
+        (cases, 2 × elements, bands) and `elevation` η (cases, elements, bands) are complex
         amplitudes whose squared moduli add up to the variance.
         """
         covariance, cross_covariance = _covariances(velocity, elevation)
@@ -87,11 +87,13 @@ class SurfaceDrag:
     def linear_force(self, velocity: np.ndarray, elevation: np.ndarray) -> np.ndarray:
         """Return the statistical linearisation of the drag f(u) per metre on the wetted length η.
 
-        The relative `velocity` u and `elevation` η are complex amplitudes as in `mean_force`.
+        The force f(u) η acts between still water and the waves. The relative `velocity` u
+        (cases, 2 × elements, bands) and `elevation` η (cases, elements, bands) are complex
+        amplitudes whose squared moduli add up to the variance.
 
         Returns
         -------
-        (items, 6, 3 × elements) array
+        (cases, 6, 3 × elements) array
             The platform force E[f''] cov(u, η) per unit of the two velocities of every element,
             followed by E[f] per unit of every elevation. Both vanish without a current.
         """
@@ -111,6 +113,7 @@ class SurfaceDrag:
         mean_square += self.members.one_sided[:, None] * (covariance[..., 0] + self.flow**2)
         per_elevation = self.force @ mean_square[..., None]
 
+        # Put the six platform DOFs before the elements, and list both kinds of term in one row.
         blocks = [
             part.swapaxes(1, 2).reshape(len(part), 6, -1) for part in (per_velocity, per_elevation)
         ]
@@ -134,6 +137,6 @@ class SurfaceDrag:
 
 
 def _covariances(velocity: np.ndarray, elevation: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
-    """Return cov(u, u) (items, elements, 2, 2) and cov(u, η) (items, elements, 2, 1)."""
+    """Return cov(u, u) (cases, elements, 2, 2) and cov(u, η) (cases, elements, 2, 1)."""
     pairs = velocity.reshape(len(velocity), -1, 2, velocity.shape[-1])
     return (pairs @ pairs.conj().mT).real, (pairs @ elevation.conj()[..., None]).real

@@ -1,4 +1,4 @@
-"""Third-order terms of quadratic drag, which its linearisation leaves out, for many items at once.
+"""Third-order terms of quadratic drag, which its linearisation leaves out, for many cases at once.
 
 For a Gaussian velocity u of standard deviation s, |u| u = s² (c1 He1 + c3 He3 + ...)(u / s) in
 Hermite polynomials, with c1² = 8 / π and c3² = 2 / (9 π). The first term is Borgman's linear drag.
@@ -16,8 +16,8 @@ In a current, and on a one-sided plate, the drag also has a term q He2, which dr
 By Price's theorem, q is s² times the derivative of the mean drag by s². The covariance of
 the term is 2 q q' ρ².
 
-Items are the sea states or designs of a batch. A real matrix multiplies complex values through
-their view as (Re, Im) pairs, which halves the work.
+The axis "cases" has the sea states or designs of a batch. A real matrix multiplies complex values
+through their view as (Re, Im) pairs, which halves the work.
 
 References
 ----------
@@ -65,11 +65,11 @@ class PlatformRates:
     ----------
     omega : (frequencies,) array
         Frequencies of the bands [rad/s].
-    amplitude : (items, headings, frequencies) array
+    amplitude : (cases, headings, frequencies) array
         Root of the variance of the wave elevation in each band [m].
-    waves : (items, dofs, headings, frequencies) complex array
+    waves : (cases, dofs, headings, frequencies) complex array
         Velocities due to the waves, times that root.
-    non_wave_covariance : (items, dofs, dofs, frequencies) complex array
+    non_wave_covariance : (cases, dofs, dofs, frequencies) complex array
         Covariance in each band of the velocities due to all other inputs.
     """
 
@@ -90,13 +90,13 @@ class ThirdOrderTerms:
 
     Attributes
     ----------
-    damping : (items, dofs, dofs, frequencies) complex array
+    damping : (cases, dofs, dofs, frequencies) complex array
         Damping with memory.
-    wave_force : (items, dofs, headings, frequencies) complex array
+    wave_force : (cases, dofs, headings, frequencies) complex array
         Force that follows the waves, per metre of wave amplitude.
-    force_spectrum : (items, dofs, dofs, frequencies) complex array
+    force_spectrum : (cases, dofs, dofs, frequencies) complex array
         One-sided spectra per rad/s of the force that is not coherent with any input.
-    kurtosis : (items, groups) array
+    kurtosis : (cases, groups) array
         Excess kurtosis of the velocities of the groups.
     """
 
@@ -112,15 +112,15 @@ class ElementGroups:
 
     Attributes
     ----------
-    force : (items, groups, dofs) array
+    force : (cases, groups, dofs) array
         Force f on the platform motions; the drag of a group is f |u| u.
-    quadratic : (items, groups, dofs) array
+    quadratic : (cases, groups, dofs) array
         Force q on the platform motions that multiplies He2(u / s).
-    motion : (items, groups, dofs) array
+    motion : (cases, groups, dofs) array
         Velocity per unit of the platform velocities.
-    water : (items, groups, headings, frequencies) complex array
+    water : (cases, groups, headings, frequencies) complex array
         Water velocity per metre of wave amplitude [1/s].
-    step : (items,) array
+    step : (cases,) array
         Spacing of the time lags that resolve the velocities [s].
     """
 
@@ -132,7 +132,7 @@ class ElementGroups:
 
 
 class LagGrid:
-    """Uniform time lags of each item, and the uniform frequencies that belong to them.
+    """Uniform time lags of each case, and the uniform frequencies that belong to them.
 
     Values on the frequencies of the model are shared between the uniform frequencies
     next to them, and interpolated back linearly.
@@ -141,11 +141,12 @@ class LagGrid:
     def __init__(self, omega: np.ndarray, step: np.ndarray) -> None:
         """Prepare Fourier transforms between spectra at omega [rad/s] and functions of a time lag.
 
-        Each item of the batch, a sea state or design, has its own `step` (items,) between lags [s].
+        Each case of the batch has its own `step` (cases,) between lags [s], and so its own uniform
+        frequencies of the FFT, the "lines". Sparse matrices interpolate between these and `omega`.
         """
         self.step = step.astype(_Real)
         self.width = integration_weights(omega).astype(_Real)
-        items = len(step)
+        cases = len(step)
         lines = _LAGS // 2 + 1  # frequencies of the FFT
 
         # Each frequency lies between two lines. Those above the Nyquist frequency get no weight.
@@ -154,22 +155,22 @@ class LagGrid:
         fraction = index - below
         weights = np.stack([1 - fraction, fraction], axis=-1) * (index < lines - 1)[..., None]
 
-        # One block-diagonal matrix, with two entries in each row, interpolates for all items.
-        row_count = items * len(omega)
+        # One block-diagonal matrix, with two entries in each row, interpolates for all cases.
+        row_count = cases * len(omega)
         row_starts = 2 * np.arange(row_count + 1)
-        columns = (below + lines * np.arange(items)[:, None])[..., None] + [0, 1]
+        columns = (below + lines * np.arange(cases)[:, None])[..., None] + [0, 1]
         entries = (weights.astype(_Real).ravel(), columns.ravel(), row_starts)
-        self._from_lines = scipy.sparse.csr_array(entries, shape=(row_count, items * lines))
+        self._from_lines = scipy.sparse.csr_array(entries, shape=(row_count, cases * lines))
         self._to_lines = self._from_lines.T * _Real(_LAGS / 2)  # cancels the factor of `irfft`
 
     def series(self, values: np.ndarray) -> np.ndarray:
-        """Return Re Σ values e^{iωt} (items, signals, lags), with the negative lags at the end."""
+        """Return Re Σ values e^{iωt} (cases, signals, lags), with the negative lags at the end."""
         return np.fft.irfft(_on_last_axis(self._to_lines, values), _LAGS)
 
     def impulse(self, transfer: np.ndarray) -> np.ndarray:
         """Return the causal impulse responses h(t) = 2/π ∫ Re H(ω) cos(ωt) dω, for t ≥ 0.
 
-        H is `transfer` (items, signals, frequencies), and h is (items, signals, lags / 2 + 1).
+        H is `transfer` (cases, signals, frequencies), and h is (cases, signals, lags / 2 + 1).
         """
         even = self.series(transfer.real * self.width)
         response = even[..., : _LAGS // 2 + 1] * _Real(2 / np.pi)
@@ -178,7 +179,7 @@ class LagGrid:
         return response
 
     def transform(self, series: np.ndarray) -> np.ndarray:
-        """Return ∫ series(t) e^{-iωt} dt (items, signals, frequencies); missing lags are zero."""
+        """Return ∫ series(t) e^{-iωt} dt (cases, signals, frequencies); missing lags are zero."""
         padded = np.zeros((*series.shape[:2], _LAGS), _Real)
         np.multiply(series, _LAGS * self.step[:, None, None], out=padded[..., : series.shape[-1]])
         lines = np.fft.rfft(padded, norm="forward")  # the faster norm; _LAGS above cancels it
@@ -186,10 +187,10 @@ class LagGrid:
 
 
 def _on_last_axis(matrix: scipy.sparse.sparray, values: np.ndarray) -> np.ndarray:
-    """Apply a real matrix with one block per item to the last axis of (items, signals, :)."""
-    items, signals, _ = values.shape
+    """Apply a real matrix with one block per case to the last axis of (cases, signals, :)."""
+    cases, signals, _ = values.shape
     real_pairs = np.ascontiguousarray(values.mT, _Complex).reshape(-1, signals).view(_Real)
-    return (matrix @ real_pairs).view(_Complex).reshape(items, -1, signals).mT
+    return (matrix @ real_pairs).view(_Complex).reshape(cases, -1, signals).mT
 
 
 def group_elements(
@@ -198,15 +199,17 @@ def group_elements(
     covariance: np.ndarray,
     rates: PlatformRates,
 ) -> ElementGroups:
-    """Return the drag elements, grouped by how they move in a response.
+    """Merge the drag elements into a few groups whose relative velocities are correlated.
+
+    The third-order terms need all pairs of elements, which is affordable only for such groups.
 
     Parameters
     ----------
     elements : DragElements
         The strips and end plates with their water velocities in unit waves.
     quadratic : QuadraticDamping
-        Each column of its matrix is a group of its own.
-    covariance : (items, elements, 2, 2) array
+        Additional quadratic damping. Each non-zero column of its matrix becomes one more group.
+    covariance : (cases, elements, 2, 2) array
         Covariance of the relative velocity at the elements.
     rates : PlatformRates
         Platform velocities in the response.
@@ -216,11 +219,11 @@ def group_elements(
     # The groups of the quadratic damping see no water velocity and have no second-order term.
     columns = np.flatnonzero(quadratic.matrix.any(axis=0))
     if len(columns):
-        items, _, dofs = motion.shape
-        shape = (items, len(columns), dofs)
+        cases, _, dofs = motion.shape
+        shape = (cases, len(columns), dofs)
         damper_motion = np.broadcast_to(quadratic.motion[columns], shape)
         damper_force = np.broadcast_to(quadratic.matrix.T[columns] @ quadratic.motion, shape)
-        no_water = np.zeros((items, len(columns), *water.shape[2:]), _Complex)
+        no_water = np.zeros((cases, len(columns), *water.shape[2:]), _Complex)
         motion = np.concatenate([motion, damper_motion], axis=1)
         force = np.concatenate([force, damper_force], axis=1)
         water = np.concatenate([water, no_water], axis=1)
@@ -240,21 +243,27 @@ def _merge_into_groups(
 ) -> tuple[np.ndarray, ...]:
     """Replace drag elements with correlated velocities by one equivalent element for each group.
 
-    `covariance` (items, elements, 2, 2) is that of the relative velocities u [m²/s²] in each
-    element's two directions of drag. The items are sea states or designs.
+    `covariance` (cases, elements, 2, 2) is that of the relative velocities u [m²/s²] in each
+    element's two directions of drag. `rates` has the platform velocities.
 
-    Three results are (items, groups, dofs): the platform force per |u| u, the force q per
-    (u² / σ² - 1), and the group's velocity per platform velocity. The last is the water velocity
-    (items, groups, headings, frequencies) per metre of wave amplitude.
+    Returns
+    -------
+    force, second_order : (cases, groups, dofs) array
+        The platform force per |u| u, and the force q per (u² / σ² - 1).
+    motion : (cases, groups, dofs) array
+        The group's velocity per platform velocity.
+    water : (cases, groups, headings, frequencies) complex array
+        The water velocity per metre of wave amplitude.
     """
-    items, dofs, headings, frequencies = rates.waves.shape
+    cases, dofs, headings, frequencies = rates.waves.shape
     if not covariance.shape[1]:  # no drag elements
-        no_water = np.zeros((items, 0, headings, frequencies), _Complex)
-        return *np.zeros((3, items, 0, dofs)), no_water
+        no_water = np.zeros((cases, 0, headings, frequencies), _Complex)
+        return *np.zeros((3, cases, 0, dofs)), no_water
 
     # Reduce each element to the one direction in which its relative velocity is largest.
     std, cos, sin = main_direction(covariance)
-    motion = cos[..., None] * elements.motion[:, ::2] + sin[..., None] * elements.motion[:, 1::2]
+    along_first, along_second = elements.motion[:, ::2], elements.motion[:, 1::2]
+    motion = cos[..., None] * along_first + sin[..., None] * along_second
     factor = elements.factors[..., 0] * cos**2 + elements.factors[..., 1] * sin**2
     if elements.current is not None:
         # A current U multiplies the third Hermite coefficient of the drag by exp(-U² / 2σ²).
@@ -273,17 +282,17 @@ def _merge_into_groups(
     # `elements` stores each distinct water velocity once, and `selection` maps the weights to
     # these.
     per_direction = np.stack([weights * cos[:, None], weights * sin[:, None]], axis=-1)
-    per_distinct = (per_direction.reshape(items, groups, -1) @ elements.selection.T).astype(_Real)
+    per_distinct = (per_direction.reshape(cases, groups, -1) @ elements.selection.T).astype(_Real)
     distinct_water = elements.flat_water.astype(_Complex, copy=False).view(_Real)
     water = (per_distinct @ distinct_water).view(_Complex)
-    water = water.reshape(items, groups, *elements.water.shape[2:])
+    water = water.reshape(cases, groups, *elements.water.shape[2:])
 
     second_order = np.zeros_like(force)
     if elements.asymmetric:  # in a current, or with one-sided plates
         # Price's theorem: q = σ² ∂(mean drag)/∂σ², here by a forward difference.
         change = elements.mean_force((1 + STEP) * covariance) - elements.mean_force(covariance)
         in_group = (weights != 0).repeat(2, axis=2)
-        second_order = (in_group * change.reshape(items, 1, -1)) @ elements.motion / STEP
+        second_order = (in_group * change.reshape(cases, 1, -1)) @ elements.motion / STEP
     return force, second_order, group_motion, water
 
 
@@ -306,17 +315,17 @@ def third_order_terms(
         The drag elements, from `group_elements`.
     rates : PlatformRates
         Platform velocities in the response.
-    receptance : (items, dofs, dofs, frequencies) complex array
+    receptance : (cases, dofs, dofs, frequencies) complex array
         Platform motions per unit of force on the platform.
     """
-    items, count, dofs = groups.motion.shape
+    cases, count, dofs = groups.motion.shape
     lags = LagGrid(rates.omega, groups.step)
 
     # Powers of ρ are convolutions in frequency, so they are formed over time lags.
     covariance = lags.series(_cross_spectra(groups, rates))
-    mobility = (1j * rates.omega * receptance).reshape(items, dofs * dofs, -1)
-    platform_impulse = lags.impulse(mobility).reshape(items, dofs, -1)
-    group_impulse = (groups.motion @ platform_impulse).reshape(items, count, dofs, -1)
+    mobility = (1j * rates.omega * receptance).reshape(cases, dofs * dofs, -1)
+    platform_impulse = lags.impulse(mobility).reshape(cases, dofs, -1)
+    group_impulse = (groups.motion @ platform_impulse).reshape(cases, count, dofs, -1)
     std, y_rho2, rho3, sum_y_rho3 = _kernels(covariance, group_impulse, groups.force)
 
     # The first-order excess kurtosis κ = -24 c3 Σ σ'² ∫ y ρ³ dt / σ overshoots. Each term is
@@ -328,13 +337,14 @@ def third_order_terms(
 
     # The memory force acts on the relative velocity of the second group: the platform's part of
     # that velocity gives damping, and the water's part gives a wave force.
-    kernel = (limited_std * groups.force).mT @ y_rho2.reshape(items, count, -1)
-    memory = lags.transform(kernel.reshape(items, dofs * count, -1)).reshape(items, dofs, count, -1)
+    kernel = (limited_std * groups.force).mT @ y_rho2.reshape(cases, count, -1)
+    memory = lags.transform(kernel.reshape(cases, dofs * count, -1)).reshape(cases, dofs, count, -1)
     gain = _Real(-18 * C3**2) * limited_std
     damping = ((gain * groups.motion).mT[:, None] @ memory.view(_Real)).view(_Complex)
     water = gain[..., None] * groups.water
     wave_force = (memory[:, :, :, None] * water[:, None]).sum(axis=2)
 
+    # The incoherent force has a cubic part with the correlation ρ³, and a quadratic one with ρ².
     cubic_force = sqrt(6) * C3 * limited_std * std[..., None] * groups.force
     spectrum = _force_spectrum(lags, rho3, cubic_force)
     if groups.quadratic.any():
@@ -348,22 +358,22 @@ def third_order_terms(
 
 
 def _force_spectrum(lags: LagGrid, correlation: np.ndarray, force: np.ndarray) -> np.ndarray:
-    """Return the one-sided cross spectra (items, dofs, dofs, frequencies) of a sum of forces.
+    """Return the one-sided cross spectra (cases, dofs, dofs, frequencies) of a sum of forces.
 
-    Each group exerts its `force` F (items, groups, dofs) times a signal of unit variance. The
-    signals have the `correlation` r (items, groups, groups, lags ≥ 0). The sum has the covariance
+    Each group exerts its `force` F (cases, groups, dofs) times a signal of unit variance. The
+    signals have the `correlation` r (cases, groups, groups, lags ≥ 0). The sum has the covariance
     R(t) = Fᵀ r(t) F and the spectrum 1/π ∫ R(t) e^{-iωt} dt.
     """
-    items, groups, dofs = force.shape
+    cases, groups, dofs = force.shape
     scaled = force.mT * _Real(1 / sqrt(pi))
-    left_product = scaled @ correlation.reshape(items, groups, -1)
-    covariance = scaled[:, None] @ left_product.reshape(items, dofs, groups, -1)
+    left_product = scaled @ correlation.reshape(cases, groups, -1)
+    covariance = scaled[:, None] @ left_product.reshape(cases, dofs, groups, -1)
 
     # R_ij(-t) = R_ji(t). The spectrum is Hermitian, so only its upper triangle is transformed.
     i, j = np.triu_indices(dofs)
     negative_lags = covariance[:, j, i, -2:0:-1]
     all_lags = np.concatenate([covariance[:, i, j], negative_lags], axis=-1)
-    spectrum = np.empty((items, dofs, dofs, len(lags.width)), _Complex)
+    spectrum = np.empty((cases, dofs, dofs, len(lags.width)), _Complex)
     spectrum[:, i, j] = lags.transform(all_lags)
     spectrum[:, j, i] = spectrum[:, i, j].conj()
     return spectrum
@@ -372,48 +382,48 @@ def _force_spectrum(lags: LagGrid, correlation: np.ndarray, force: np.ndarray) -
 def _kernels(
     covariance: np.ndarray, velocity: np.ndarray, force: np.ndarray
 ) -> tuple[np.ndarray, np.ndarray, np.ndarray, np.ndarray]:
-    """Return the products of correlation ρ and impulse response y for all pairs of groups.
+    """Return y ρ² and ρ³, the factors of the third-order drag, for all pairs of element groups.
 
     ρ_kj(t) correlates the velocity of group k at the time t with that of group j at zero. y_kj(t)
     is the velocity of group k after an impulse of the force of group j.
 
     Parameters
     ----------
-    covariance : (items, pairs, lags) array
+    covariance : (cases, pairs, lags) array
         Covariance functions of the pairs k ≤ j, row by row, with the negative lags at the end.
-    velocity : (items, groups, dofs, lags ≥ 0) array
+    velocity : (cases, groups, dofs, lags ≥ 0) array
         Velocity of each group after a unit impulse on each DOF of the platform.
-    force : (items, groups, dofs) array
+    force : (cases, groups, dofs) array
         Force of each group on the platform per unit of |u| u.
 
     Returns
     -------
-    std : (items, groups) array
+    std : (cases, groups) array
         Standard deviations of the velocities.
-    y_rho2, rho3 : (items, groups, groups, lags ≥ 0) array
+    y_rho2, rho3 : (cases, groups, groups, lags ≥ 0) array
         y ρ² and ρ³.
-    sum_y_rho3 : (items, groups, groups) array
+    sum_y_rho3 : (cases, groups, groups) array
         Sum of y ρ³ over the lags.
     """
-    items, groups, _, lags = velocity.shape
+    cases, groups, _, lags = velocity.shape
     diagonal = np.cumsum([0, *range(groups, 1, -1)])  # index of each pair (k, k)
     negative_lags = slice(None, lags - 2, -1)  # -1, -2, ...
     std = np.sqrt(np.maximum(covariance[:, diagonal, 0], 0.0))
 
     # One row k of ρ at a time stays in the processor's cache.
-    rho = np.empty((items, groups, lags), _Real)
-    y_rho2, rho3 = np.empty((2, items, groups, groups, lags), _Real)
-    sum_y_rho3 = np.empty((items, groups, groups), _Real)
+    rho = np.empty((cases, groups, lags), _Real)
+    y_rho2, rho3 = np.empty((2, cases, groups, groups, lags), _Real)
+    sum_y_rho3 = np.empty((cases, groups, groups), _Real)
     for k in range(groups):
         # For j < k only the pair (j, k) is given, and ρ_kj(t) = ρ_jk(-t).
-        transposed = diagonal[:k] + np.arange(k, 0, -1)
+        transposed = diagonal[:k] + np.arange(k, 0, -1)  # indices of the pairs (j, k)
         rho[:, :k, 0] = covariance[:, transposed, 0]
         rho[:, :k, 1:] = covariance[:, transposed, negative_lags]
         rho[:, k:] = covariance[:, diagonal[k] : diagonal[k] + groups - k, :lags]
         rho /= np.maximum(std[:, k, None] * std, _AT_REST**2)[..., None]
 
         rho2 = rho * rho
-        np.matmul(force, velocity[:, k], out=y_rho2[:, k])
+        np.matmul(force, velocity[:, k], out=y_rho2[:, k])  # y
         y_rho2[:, k] *= rho2
         sum_y_rho3[:, k] = np.einsum("sgt,sgt->sg", y_rho2[:, k], rho)
         np.multiply(rho2, rho, out=rho3[:, k])
@@ -425,20 +435,20 @@ def _cross_spectra(groups: ElementGroups, rates: PlatformRates) -> np.ndarray:
 
     For groups k and j it is Σ u_k u_j* over the wave headings, plus T_k S T_jᵀ with their motions T
     and the cross spectra S of the platform velocities due to other inputs. The result
-    (items, pairs, frequencies) lists the pairs k ≤ j row by row.
+    (cases, pairs, frequencies) lists the pairs k ≤ j row by row.
     """
     velocity = _relative_in_waves(groups.motion, groups.water, rates)
     conjugate = velocity.conj()
-    items, count, headings, frequencies = velocity.shape
+    cases, count, headings, frequencies = velocity.shape
 
     group_with_platform = None  # T S
     if np.any(rates.non_wave_covariance):
         # A real matrix multiplies complex values faster through their view as (Re, Im) pairs.
         others = np.ascontiguousarray(rates.non_wave_covariance, _Complex).view(_Real)
-        product = groups.motion @ others.reshape(items, others.shape[1], -1)
-        group_with_platform = product.reshape(items, count, -1, 2 * frequencies)
+        product = groups.motion @ others.reshape(cases, others.shape[1], -1)
+        group_with_platform = product.reshape(cases, count, -1, 2 * frequencies)
 
-    spectra = np.empty((items, count * (count + 1) // 2, frequencies), _Complex)
+    spectra = np.empty((cases, count * (count + 1) // 2, frequencies), _Complex)
     start = 0
     for k in range(count):
         row = spectra[:, start : start + count - k]  # a view, which is filled in place
@@ -456,9 +466,9 @@ def relative_velocity(groups: ElementGroups, rates: PlatformRates) -> tuple[np.n
 
     Returns
     -------
-    velocity : (items, groups, headings, frequencies) complex array
+    velocity : (cases, groups, headings, frequencies) complex array
         The part due to the waves; its squared modulus is the variance in a band.
-    std : (items, groups) array
+    std : (cases, groups) array
         The standard deviation due to all inputs.
     """
     velocity = _relative_in_waves(groups.motion, groups.water, rates)
@@ -471,12 +481,12 @@ def relative_velocity(groups: ElementGroups, rates: PlatformRates) -> tuple[np.n
 def _relative_in_waves(motion: np.ndarray, water: np.ndarray, rates: PlatformRates) -> np.ndarray:
     """Return the velocity of the water minus that of the elements, in each band of the waves.
 
-    `motion` (items, elements, dofs) is per platform velocity. `water` is per metre of wave
-    amplitude, and has the shape of the result: (items, elements, headings, frequencies).
+    `motion` (cases, elements, dofs) is per platform velocity. `water` is per metre of wave
+    amplitude, and has the shape of the result: (cases, elements, headings, frequencies).
     """
-    items, dofs, headings, frequencies = rates.waves.shape
+    cases, dofs, headings, frequencies = rates.waves.shape
     platform = np.ascontiguousarray(rates.waves, _Complex)
-    platform = platform.reshape(items, dofs, headings * frequencies)
+    platform = platform.reshape(cases, dofs, headings * frequencies)
     # Both velocities are scaled so that their squared modulus is the variance in a frequency band.
     # The real `motion` multiplies the complex values faster through their view as (Re, Im) pairs.
     relative = water * rates.amplitude[:, None].astype(_Real, copy=False)
@@ -499,10 +509,11 @@ def _correlations(
     motion: np.ndarray,
     rates: PlatformRates,
 ) -> np.ndarray:
-    """Return the correlation matrix (items, elements, elements) of the relative velocities.
+    """Return the correlation matrix (cases, elements, elements) of the relative velocities.
 
-    Each velocity is taken along the element's `main_direction`, which has the `cos` and `sin`
-    (items, elements) and the `motion` (items, elements, dofs). Only some frequencies are used.
+    Each velocity is taken along the direction in which it is largest, whose angle has the `cos` and
+    `sin` (cases, elements). `motion` (cases, elements, dofs) is the element's velocity along it per
+    platform velocity. The result only serves to group the elements, so a few frequencies suffice.
     """
     rates = rates.every(_THIN)
     # The water velocities alternate between the two directions of drag of each element.
@@ -516,7 +527,7 @@ def _correlations(
     # Σ Re(u u'*) over the bands is a real dot product of (Re, Im) pairs.
     real_pairs = velocity.reshape(*cos.shape, -1).view(_Real)
     covariance = real_pairs @ real_pairs.mT
-    if np.any(rates.non_wave_covariance):
+    if np.any(rates.non_wave_covariance):  # the motion due to wind and other inputs
         covariance += motion @ rates.non_wave_covariance.sum(axis=-1).real @ motion.mT
     std = np.sqrt(np.maximum(np.diagonal(covariance, axis1=1, axis2=2), _TINY))
     return covariance / std[:, :, None] / std[:, None]
@@ -525,18 +536,19 @@ def _correlations(
 def _group_weights(
     factor: np.ndarray, std: np.ndarray, correlation: np.ndarray
 ) -> tuple[np.ndarray, np.ndarray]:
-    """Cluster the drag elements by the `correlation` (items, elements, elements) of their velocity.
+    """Cluster the drag elements by the `correlation` (cases, elements, elements) of their velocity.
 
-    The elements have the drag `factor` K and the velocity's `std` σ, both (items, elements).
+    The elements have the drag `factor` K and the velocity's `std` σ, both (cases, elements). Each
+    group grows around one element, its seed.
 
     Returns
     -------
-    weights : (items, groups, elements) array
+    weights : (cases, groups, elements) array
         ±K σ / Σ K σ within a group, with the sign of the correlation with the group's seed.
-    group_factor : (items, groups) array
+    group_factor : (cases, groups) array
         (Σ K σ)² / Σ K σ², which keeps the drag of fully correlated elements.
     """
-    items = np.arange(len(std))
+    case_index = np.arange(len(std))
     group_count = min(_GROUPS, std.shape[1])
     drag = factor * std**2
     damping = factor * std
@@ -548,7 +560,7 @@ def _group_weights(
     sign = np.ones(std.shape)
     for k in range(group_count):
         seed = (drag * (1 - best_correlation)).argmax(axis=1)
-        with_seed = correlation[items, seed]
+        with_seed = correlation[case_index, seed]
         joins = np.abs(with_seed) > best_correlation
         group[joins] = k
         sign[joins] = np.sign(with_seed[joins])
@@ -562,14 +574,15 @@ def _group_weights(
 
 
 def _lag_step(rates: PlatformRates, motion: np.ndarray, in_waves: np.ndarray) -> np.ndarray:
-    """Return the time step (items,) [s] that resolves the relative velocities of all groups.
+    """Return the time step (cases,) [s] that resolves the relative velocities of all groups.
 
-    Each group of drag elements has a velocity `motion` (items, groups, dofs) per platform velocity,
-    and the relative velocity `in_waves` (items, groups, headings, frequencies). The items are sea
-    states or designs.
+    Each group of drag elements has a velocity `motion` (cases, groups, dofs) per platform velocity,
+    and the relative velocity `in_waves` (cases, groups, headings, frequencies). The step puts the
+    Nyquist frequency at `_HIGHEST` times the frequency below which these velocities have the
+    fraction `_ENERGY` of their variance.
     """
     variance = (in_waves.real**2 + in_waves.imag**2).sum(axis=2)  # of each group in each band
-    if np.any(rates.non_wave_covariance):
+    if np.any(rates.non_wave_covariance):  # add T C Tᵀ, with the motion T and that covariance C
         dof_pairs = (motion[..., None] * motion[:, :, None]).reshape(*motion.shape[:2], -1)
         variance += dof_pairs @ rates.non_wave_covariance.real.reshape(
             len(dof_pairs), -1, len(rates.omega)

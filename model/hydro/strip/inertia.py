@@ -58,10 +58,11 @@ def inertia_elements(
     length_scale: float | None = None,
     nodes: NDArray = _NO_NODES,
 ) -> InertiaElements | None:
-    """Return the elements of the wetted members outside the potential flow, if there are any.
+    """Divide members into strips and joints with Morison's inertia terms, and add their buoyancy.
 
-    The density is in kg/m³ and gravity in m/s². Strips are at most a sixth of the length scale [m]
-    long, by default that of the members. They also end at any `nodes` (nodes, 3) on their axis.
+    Only wetted members outside the potential flow count; without any, the result is None. The
+    density is in kg/m³ and gravity in m/s². Strips are at most a sixth of `length_scale` [m] long,
+    by default of `members.length_scale`. They also end at any `nodes` (nodes, 3) on their axis.
     """
     morison_members = members.floating
     if not morison_members:
@@ -76,6 +77,7 @@ def inertia_elements(
     ]
     elements = _joined([*strips, *map(_joint, joints)])
 
+    # The buoyancy coefficient Cb scales the section with which a member displaces water.
     buoyant = [part for m in morison_members if m.buoyancy.any() for part in _buoyant(m)]
     volume, centre, stiffness = buoyancy(buoyant, density=density, gravity=gravity)
     return InertiaElements(
@@ -112,7 +114,9 @@ def meeting_ends(
 
 
 def drift_members(members: Members, hydro: HydroCoefficients) -> DriftMembers | None:
-    """Return the members for second-order forces, or None if they do not make up the hull.
+    """Return the strips and waterlines from which `member_drift` computes second-order forces.
+
+    The result is None unless the members have about the displaced volume of the hull, `hydro`.
 
     Each section has its two-dimensional added mass in ideal flow, and each free end that of a half
     sphere. The total is scaled in each direction to the added mass of the hull in long waves.
@@ -130,7 +134,7 @@ def drift_members(members: Members, hydro: HydroCoefficients) -> DriftMembers | 
 
     # The elements have added volumes, so this scale in x, y and z also includes the density.
     added_volume = np.einsum("saa->a", elements.added)
-    hull_added_mass = np.diagonal(hydro.added_mass[0])[:3]
+    hull_added_mass = np.diagonal(hydro.added_mass[0])[:3]  # at the lowest frequency
     ratio = np.maximum(hull_added_mass, 0.0) / np.maximum(added_volume, 1e-4 * hydro.volume)
     scale = np.outer(np.sqrt(ratio), np.sqrt(ratio))
 
@@ -223,8 +227,9 @@ def _strips(member: StripMember, along: NDArray, length: NDArray) -> _InertiaEle
         inertia = added + between(member.pressure, along)[:, None, None] * displaced
         diffracting = np.zeros_like(displaced)
 
+    # The dynamic pressure acts along the axis on the area by which the section grows over a strip.
     taper_area = length * taper.sum(axis=1) * between(member.axial_pressure, along)
-    is_upright = axis[2] > _UPRIGHT
+    is_upright = axis[2] > _UPRIGHT  # only these members scatter waves, and so get a radius
     return _InertiaElements(
         position=member.points(along),
         added=added,

@@ -116,8 +116,9 @@ class Joint:
     def outward(self, power: int, *, potential: bool = False) -> NDArray:
         """Return the sum (3,) over the ends of π R^power times the outward normal.
 
-        R is the radius of an end, so the power 2 gives the exposed area. Members of the potential
-        flow count only if `potential` is true.
+        R is the radius of a member's end. The power 2 gives the exposed area, 3 serves the added
+        mass, and 4 the second moment of area. Members that the potential flow includes count only
+        if `potential` is true.
         """
         total = np.zeros(3)
         for member, end in self.ends:
@@ -200,6 +201,7 @@ def ballast_slices(fillings: Sequence[Filling], density: float) -> list[RigidBod
     for filling in fillings:
         if not filling.tanks:
             continue
+        # The moments (4, 4) of a slice hold its mass, centre and inertia; see `bodies_of`.
         tanks = Solids(filling.tanks)
         filled_fraction = np.array([[tank.fraction_below(filling.level)] for tank in filling.tanks])
         thickness = tanks.length[:, None] * filled_fraction * _WEIGHTS / 2  # (tanks, slices)
@@ -230,19 +232,23 @@ def growth_slices(members: Members) -> list[RigidBody]:
         mass_per_area = member.growth[end] * member.growth_density[end]
         if not mass_per_area:
             continue
-        disk = joint.outward(power=4)  # π R⁴ n
+        disk = joint.outward(power=4)  # π R⁴ n; zero if the ends cover each other
         if disk.any():
             area = np.linalg.norm(joint.outward(power=2))
             centre = np.append(joint.position, 1.0)
             pi_r4 = np.linalg.norm(disk)
-            moments = area * np.outer(centre, centre)
+            moments = area * np.outer(centre, centre)  # parallel-axis theorem
             moments[:3, :3] += (pi_r4 * np.eye(3) - np.outer(disk, disk) / pi_r4) / 4
             slices.append(mass_per_area * moments)
     return bodies_of(slices)
 
 
 def bodies_of(moments: Iterable[NDArray]) -> list[RigidBody]:
-    """Convert moments ∫ p pᵀ dm (4, 4), p = (x, y, z, 1), to rigid bodies; skip massless ones."""
+    """Return a rigid body for each matrix of mass moments, unless it has no mass.
+
+    The moments (4, 4) are ∫ p pᵀ dm with p = (x, y, z, 1). Their last column has the first moments
+    and the mass, and their upper 3 × 3 block has the second moments about the origin.
+    """
     bodies = []
     for moment in moments:
         mass = float(moment[3, 3])

@@ -175,11 +175,13 @@ class Solids:
         They lie at the fractions `along` (members, points) of the lengths, inside a wall of the
         thickness `inset` [m].
         """
-        size = self.size[:, :1] + along[..., None] * (self.size[:, 1:] - self.size[:, :1])
+        # `size` (members, points, 2) is the extent along sides A and B, first outside the wall.
+        start_size, end_size = self.size[:, :1], self.size[:, 1:]
+        size = start_size + along[..., None] * (end_size - start_size)
         size = np.maximum(size - 2 * np.reshape(inset, (-1, 1, 1)), 0.0)
         area = self.fullness[:, None] * size.prod(axis=2)
 
-        # Parallel-axis theorem, per unit of area.
+        # Per unit of area: p pᵀ of the centre, plus the squared radii of gyration about it.
         centre = np.ones((*size.shape[:2], 4))
         centre[..., :3] = self.start[:, None] + along[..., None] * self.axis[:, None]
         moments = centre[..., None] * centre[..., None, :]
@@ -206,14 +208,15 @@ class Solids:
 def buoyancy(
     members: Sequence[MemberShape], *, density: float, gravity: float
 ) -> tuple[float, NDArray, NDArray]:
-    """Return the displaced volume [m³], its centre (3,) [m] and the stiffness (6, 6).
+    """Return the displaced volume [m³], its centre (3,) [m] and the hydrostatic stiffness (6, 6).
 
     Each member is a closed body, which still water may cut in any way. The integrals over the
     volume and the waterplane follow from the wetted surface by the divergence theorem.
     """
     panels = np.concatenate([np.zeros((0, 4, 3)), *(member.panels() for member in members)])
-    triangles = submerged(np.concatenate([panels[:, :3], panels[:, [0, 2, 3]]]))
-    a, b, c = triangles.swapaxes(0, 1)
+    halves = np.concatenate([panels[:, :3], panels[:, [0, 2, 3]]])  # two triangles for each panel
+    triangles = submerged(halves)
+    a, b, c = triangles.swapaxes(0, 1)  # the corners
 
     # Each triangle spans a signed tetrahedron with the origin; the waterplane would span none.
     volumes = np.vecdot(a, np.cross(b, c)) / 6
