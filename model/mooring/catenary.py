@@ -142,7 +142,8 @@ def line_profile(
 ) -> tuple[NDArray, NDArray, NDArray]:
     """Return shape and tension along solved lines.
 
-    The excess length of a slack line is distributed evenly along the seabed.
+    The excess length of a slack line is distributed evenly along the seabed. H, V and T are the
+    horizontal force, the vertical force and the tension in the line, and w its weight per length.
 
     Parameters
     ----------
@@ -201,6 +202,7 @@ def line_profile(
         nonzero_h / w * _arcsinh_difference(nonzero_h, v, anchor_v, t, anchor_t, w * hanging)
     )
     point_x = slack_factor * resting + hanging_x + stretch
+    # z = (T - T_anchor) / w + (V² - V_anchor²) / (2 w EA), in a form without cancellation.
     point_z = (v + anchor_v) * hanging * (1 / (t + anchor_t) + 0.5 / ea)
     return point_x, point_z, np.hypot(local_h, v)
 
@@ -402,12 +404,14 @@ def _solve(
 ) -> tuple[NDArray, NDArray, NDArray, tuple[NDArray, ...]]:
     """Solve the catenary equations for the spans x and z, optionally from a guess of (h, v).
 
-    Returns h, v, whether a part of each line lies on the seabed, and the flexibility.
+    Returns h, v, whether a part of each line lies on the seabed, and the flexibility
+    (dx/dh, dx/dv, dz/dh, dz/dv).
 
     The spans are in units of the length, and the forces h, v at the upper end in units of the
     line's weight. e is that weight over EA, and cb the seabed friction coefficient.
     """
     h, v = _first_guess(x, z, e, on_seabed) if guess is None else guess
+    # Slack, flat and vertical lines have a solution in closed form. The others are iterated.
     closed_form, h, v = _closed_forms(x, z, e, cb, on_seabed, h, v)
     steps = 40 if guess is None else _STEPS_NEARBY
     h, v, failed = _newton(h, v, x, z, e, cb, on_seabed, closed_form, steps)
@@ -519,14 +523,16 @@ def _closed_flexibility(
 ) -> tuple[NDArray, tuple[NDArray, ...]]:
     """Return h and the flexibility, with the exact limits for slack, flat and vertical lines.
 
-    `closed_form` marks these lines. The spans x, z are in units of the length, and the end forces
+    The general equations are singular for these lines, which `closed_form` marks. The flexibility
+    is (dx/dh, dx/dv, dz/dh, dz/dv). The spans x, z are in units of the length, and the end forces
     h, v in units of the line's weight. e is weight / EA, and cb the seabed friction coefficient.
     """
     dx_dh, dx_dv, dz_dh, dz_dv = (np.array(entry) for entry in flexibility)
     h_vanishes = closed_form & (h <= _TINY)
     h = np.where(h_vanishes, 0.0, h)
 
-    # A slack line, or a vertical loop, moves sideways freely. Only its weight resists lifting.
+    # A slack line, or a vertical loop, moves sideways freely. Only its weight resists lifting:
+    # z = v + e v² / 2 if it hangs down to the seabed, and z = (2 + e) (v - 1/2) in a loop.
     loose = h_vanishes & ((v < 1) | on_seabed & (v == 1))
     dx_dh[loose] = np.inf
     dz_dv[loose] = np.where(on_seabed, 1 + e * v, 2 + e)[loose]
@@ -592,6 +598,7 @@ def _bisection(
     The spans x, z are in units of the length, and the forces h, v at the upper end in units of the
     line's weight. e is that weight over EA, and cb the seabed friction coefficient.
     """
+    # The bracket runs from a slack line to one whose stretch e h alone exceeds the span.
     low = np.full(x.shape, np.log(1e-30))
     high = np.log(np.minimum((x + 1) / np.maximum(e, 1e-15) + cb + 1, 1e15))
     for _ in range(100):
@@ -613,8 +620,10 @@ def _vertical_force(h: NDArray, z: NDArray, e: NDArray, contact: NDArray | bool)
 
     z is in units of the line's length, and the forces in units of its weight; e is weight / EA.
     """
+    # With contact, the start is the inextensible solution. Without, it is the solution for z = 0.
     v = np.where(contact, np.sqrt(z * z + 2 * h * z), 0.5)
     for _ in range(60):
+        # t and t_lower are the tensions at the upper end, and at the lower end of a suspended line.
         t = np.sqrt(h * h + v * v)
         t_lower = np.sqrt(h * h + (v - 1) ** 2)
         suspended_z = (2 * v - 1) * (1 / (t + t_lower) + 0.5 * e)
@@ -640,7 +649,8 @@ def _inverse_flexibility(dx_dh: NDArray, dx_dv: NDArray, dz_dh: NDArray, dz_dv: 
     slack, flat = np.isinf(dx_dh), np.isinf(dz_dv)
     regular: NDArray | bool = True
     if slack.any() or flat.any():
-        # Their flexibility is diagonal. The ones only keep unused quotients finite.
+        # The flexibility of these lines is diagonal, so its entries are inverted one by one.
+        # A divisor of 1.0 only keeps finite a quotient that is discarded or overwritten below.
         stiffness[0, 0] = np.where(
             slack, 0.0, 1 / np.where(flat | ~slack & (dx_dv == 0), dx_dh, 1.0)
         )
@@ -700,7 +710,7 @@ def _in_si_units(
     weight: NDArray,
     anchor_is_upper: NDArray,
 ) -> LineState:
-    """Return scaled lines in metres and newtons, by fairlead and anchor.
+    """Convert dimensionless results at upper and lower ends to SI units at fairleads and anchors.
 
     `weight` is the submerged weight per length [N/m], negative for a buoyant line. `d_clearance`
     is d(upper h, upper v, lower h, lower v) / d(clearance) (4, ...), if any line is touching.
@@ -718,7 +728,8 @@ def _in_si_units(
     w = np.abs(weight)
     stiffnesses = w * np.stack(at_fairlead_and_anchor(lines.upper_stiffness, lines.lower_stiffness))
 
-    # Mirroring a buoyant line reverses z and v, and so does swapping the ends.
+    # Mirroring a buoyant line reverses z and v, and so does swapping the ends. In the stiffnesses
+    # (ends, 2, 2, ...), this changes the sign of dh/dz and dv/dx.
     sign = np.where((weight < 0) != anchor_is_upper, -1.0, 1.0)
     stiffnesses[:, 0, 1] *= sign
     stiffnesses[:, 1, 0] *= sign
@@ -831,6 +842,7 @@ def _touching_forces(x: NDArray, heights: NDArray, e: NDArray) -> tuple[NDArray,
     hanging = 2 * heights / (1 + np.sqrt(1 + 2 * e * heights))
     slack = x <= 1 - hanging.sum(axis=0)
 
+    # The bracket of h runs from a slack line to one whose stretch e h alone exceeds the span.
     low, high = np.full(x.shape, 1e-30), (x + 1) / np.maximum(e, 1e-15) + 1
     h = np.sqrt(low * high)
     for _ in range(200):
@@ -841,6 +853,7 @@ def _touching_forces(x: NDArray, heights: NDArray, e: NDArray) -> tuple[NDArray,
         arcsinh = np.arcsinh(v / h)
         gap = x - (1 + e * h + (h * arcsinh - v).sum(axis=0))
         low, high = np.where(gap > 0, h, low), np.where(gap > 0, high, h)
+        # The last term is the change of v with h, which keeps the ends at their heights.
         dx_dh = e + (arcsinh - v / t - dz_dh * dz_dh / dz_dv).sum(axis=0)
         step = gap / dx_dh
         done = slack | (np.abs(step) <= 1e-14 * h)

@@ -104,9 +104,11 @@ def _tension_curvature(
     steps = np.diag(np.where(motion < roll, 0.1, 0.002))  # m, rad
     sides = mooring_state(system, state.offset + np.stack([-steps, steps]))
     interval = 2 * np.diag(steps)[:, None, None]
+    # The transposition moves the axis of the varied DOF to the end. The stiffness is -F'.
     curvature = (np.diff(sides.tension_gradient, axis=0)[0] / interval).transpose(1, 2, 0)
     force_curvature = -(np.diff(sides.stiffness, axis=0)[0] / interval).transpose(1, 2, 0)
 
+    # The set-down K⁻¹ F'' of heave, roll and pitch. Locked motions have no stiffness, and stay.
     following = np.flatnonzero(np.isin(motion, [heave, roll, pitch]) & (np.diag(stiffness) != 0))
     loads = force_curvature[following].reshape(len(following), dofs * dofs)
     set_down = np.linalg.solve(stiffness[np.ix_(following, following)], loads)

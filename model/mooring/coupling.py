@@ -85,12 +85,11 @@ class Legs:
         return replace(self, stiffening=self.stiffening.astype(np.complex64), **real)
 
     def per_input(self, values: np.ndarray, at: np.ndarray | slice = slice(None)) -> np.ndarray:
-        """Convert values per imposed shape to values per platform motion and wave heading.
+        """Convert responses to the motion of fairleads and water into those to platform and waves.
 
         `values` is (cases, legs, frequencies, any, imposed shapes), at the frequencies with the
-        indices `at`.
-
-        The imposed shapes are the displacements of the fairleads, followed by those of the water.
+        indices `at`. The imposed shapes are the displacements of the fairleads, then of the water.
+        In the result, the last axis has the platform motions, then the wave headings.
         """
         fairlead_count = self.fairleads.shape[-2]
         per_motion = values[..., :fairlead_count] @ self.fairleads[:, :, None]
@@ -138,7 +137,7 @@ def platform_lines(
     heading: Sequence[float] | np.ndarray = (),
     omega: np.ndarray | None = None,
 ) -> PlatformLines:
-    """Return the lines of a mooring system with `dynamics` at one offset.
+    """Return the reduced dynamic models of all mooring lines, linearised about one offset.
 
     Parameters
     ----------
@@ -200,6 +199,7 @@ def lines_and_shapes(
         probes = np.zeros(0)
         bands = np.arange(len(omega))
 
+    # Legs whose arrays have equal shapes are stacked, so that they are solved together.
     jacobian = _point_jacobian(system, state.offset)
     by_layout: dict[tuple, list[tuple[Legs, LegShapes]]] = {}
     for mesh, coordinates in leg_meshes(system, state, spans):
@@ -215,7 +215,8 @@ def lines_and_shapes(
         legs[first_line] = stacked
         shapes_of_legs[first_line] = [shapes for _, shapes in group]
 
-    # Waves cause no quasi-static tension, so their columns are zero.
+    # The gradient gets the axes (1 offset, 2 ends, lines, 1 frequency, inputs). Waves cause no
+    # quasi-static tension, so their columns are zero.
     gradient = np.stack([state.tension_gradient, state.anchor_tension_gradient])[None, :, :, None]
     gradient = np.pad(gradient, [(0, 0)] * 4 + [(0, len(heading))])
     lines = PlatformLines(
@@ -285,6 +286,7 @@ def _reduced_leg(
     matrices[mass, :, shape_count:] = -inertia_force
 
     current = current_velocity(system.flow, mesh.position[:, 2]) if system.flow else 0.0
+    # The translations and rotations of the fairleads per platform motion, in the axes of the leg.
     fairleads = [
         leg.coordinates.axes.T @ jacobian[point, int(rotates)] for point, rotates in leg.fairleads
     ]
@@ -293,7 +295,7 @@ def _reduced_leg(
         blocks=leg.blocks,
         matrices=matrices,
         stiffening=rope_stiffening(system, mesh, omega),
-        motion=np.concatenate([virtual[..., :shape_count], -water], axis=-1),
+        motion=np.concatenate([virtual[..., :shape_count], -water], axis=-1),  # relative to water
         virtual=virtual,
         drag=drag,
         flow=(mesh.node_axes * current).sum(axis=-1),
@@ -320,6 +322,7 @@ def _water_shapes(
     water = _water_displacement(system, mesh, np.r_[omega, _coarse_frequencies(system)], heading)
     at_omega, sampled = np.hsplit(water, [len(omega) * len(heading)])
 
+    # The leading singular vectors are orthonormal, so the amplitudes follow by projection.
     principal, _, _ = np.linalg.svd(np.hstack([sampled.real, sampled.imag]), full_matrices=False)
     principal = principal[:, : _WATER_SHAPES * len(mesh.lines)]
     amplitude = (principal.T @ at_omega).reshape(-1, len(omega), len(heading)).swapaxes(0, 1)

@@ -180,7 +180,8 @@ def interpolation_error(
     error = np.abs(_variances(lines, interpolated, probed) - _variances(lines, exact, probed))
     variance = _variances(lines, response.tension[..., lines.bands].mT, spectra)
 
-    # The two spectral moments that govern σ and the DEL.
+    # The two spectral moments that govern σ and the DEL. The error of a minor tension is related to
+    # a fraction of the largest moment.
     moment_error = error @ lines.probes[:, None] ** _MOMENTS
     moment = variance @ lines.omega[lines.bands, None] ** _MOMENTS
     moment = np.maximum(moment, _MINOR**2 * moment.max(axis=(1, 2), keepdims=True))
@@ -272,7 +273,8 @@ def converged_drag(
     _, rate_covariance = spectra
     converged = {}
     for key, legs in lines.legs.items():
-        # Covariance of the rates of the shapes that fairleads and water impose.
+        # Fairleads and water impose shapes on a leg. With their amplitudes H (`imposed`) per unit
+        # platform motion and wave, the covariance of their rates is H S Hᴴ.
         imposed_count = legs.motion.shape[-1] - sum(legs.blocks)
         imposed = legs.per_input(np.tile(np.eye(imposed_count), (len(bands), 1, 1)), bands)
         covariance = (imposed @ rate_covariance[:, None] @ imposed.conj().mT).astype(np.complex64)
@@ -291,6 +293,7 @@ def converged_drag(
             )
             new = _linearised_drag(pending_legs, motion, covariance[pending])
             change = np.abs(new - old).max(axis=(-1, -2)) / new.max(axis=(-1, -2))
+            # The weighted geometric mean keeps the coefficients from alternating.
             drag[pending] = old ** (1 - _RELAXATION) * new**_RELAXATION
             pending = pending[change.max(axis=-1) >= tolerance]
             if not len(pending):
@@ -322,30 +325,32 @@ def _transfer(
     """
     omega = grid[at].astype(legs.matrices.dtype)
     dtype = np.result_type(omega, np.complex64)
-    items = coefficients.shape[:2]  # (cases, legs)
+    batch_shape = coefficients.shape[:2]  # (cases, legs)
     mode_count = sum(legs.blocks)
     equation_count, shape_count = legs.matrices.shape[-2:]
     imposed = np.arange(shape_count - mode_count)
 
     # The drag of the nodes, projected on the shapes, adds to the internal damping.
     virtual, nodes = (m.reshape(*m.shape[:2], -1, m.shape[-1]) for m in (legs.virtual, legs.motion))
-    drag = (virtual.mT * (legs.drag * coefficients).reshape(*items, 1, -1)) @ nodes
+    drag = (virtual.mT * (legs.drag * coefficients).reshape(*batch_shape, 1, -1)) @ nodes
+    # Each matrix gets the axes (equations, shapes, cases, legs, 1 frequency).
     stiffness, damping, mass, *ropes = legs.matrices.transpose(2, 3, 4, 0, 1)[..., None]
     damping = damping + drag.transpose(2, 3, 0, 1)[..., None]
 
     def impedance(rows: np.ndarray, columns: np.ndarray) -> np.ndarray:
         """Return a block (rows, columns, cases, legs, frequencies) of K + i ω B - ω² M."""
         block = rows[:, None], columns
-        z = np.empty((len(rows), len(columns), *items, len(omega)), dtype=dtype)
+        z = np.empty((len(rows), len(columns), *batch_shape, len(omega)), dtype=dtype)
         z.real = stiffness[block] - omega**2 * mass[block]
         z.imag = omega * damping[block]
         for k, rope in enumerate(ropes):
             z += rope[block] * legs.stiffening[:, :, k, at]
         return z
 
-    motion = np.zeros((*items, len(omega), shape_count, len(imposed)), dtype=dtype)
+    motion = np.zeros((*batch_shape, len(omega), shape_count, len(imposed)), dtype=dtype)
     motion[..., mode_count + imposed, imposed] = 1.0
-    force = np.zeros((*items, len(omega), equation_count - mode_count, len(imposed)), dtype=dtype)
+    end_count = equation_count - mode_count
+    force = np.zeros((*batch_shape, len(omega), end_count, len(imposed)), dtype=dtype)
     for modes, driving, ends in _uncoupled_blocks(legs):
         columns = np.r_[modes, mode_count + driving]
         response = -_solve(impedance(modes, columns), len(modes))
@@ -376,7 +381,9 @@ def _uncoupled_blocks(legs: Legs) -> Iterator[tuple[np.ndarray, np.ndarray, np.n
     load_groups = [end_loads] if len(legs.blocks) == 1 else [end_loads[~across], end_loads[across]]
     mode_groups = np.split(np.arange(mode_count), np.cumsum(legs.blocks)[:-1])
     for modes, ends in zip(mode_groups, load_groups, strict=True):
-        yield modes, np.r_[ends[ends < fairlead_count], water], ends
+        # A fairlead coordinate has the same index as the force on it.
+        driving = np.r_[ends[ends < fairlead_count], water]
+        yield modes, driving, ends
 
 
 def _solve(equations: np.ndarray, size: int) -> np.ndarray:

@@ -89,6 +89,7 @@ class QuadraticLineDrag(NonlinearForce):
             legs = group.legs
             loads = group.end_loads(motion)
             fairlead_force, end_tension = np.split(loads, [legs.fairleads.shape[1]], axis=2)
+            # The fairlead forces act on the lines. Virtual work sums their reactions on the hull.
             force[group.band] -= np.tensordot(fairlead_force, legs.fairleads, 2)
             by_end = end_tension.reshape(*end_tension.shape[:2], 2, -1)  # fairleads, anchors
             tension[group.band, :, legs.lines] = by_end.swapaxes(1, 2)
@@ -112,10 +113,11 @@ class QuadraticLineDrag(NonlinearForce):
         displacement = record.series(motion) - self.drift
         ratio = np.ones((len(displacement), len(self.names) // 2))
         grounded = self.mean_shape.grounded_length
-        for leg in (leg for group in self.groups for leg in group.legs.lines):
-            lowest = leg[grounded[leg].argmax()]
-            if grounded[lowest] > 0:
-                ratio[:, leg] = self._stiffness_ratio(lowest, displacement)[:, None]
+        for group in self.groups:
+            for leg_lines in group.legs.lines:
+                lowest = leg_lines[grounded[leg_lines].argmax()]
+                if grounded[lowest] > 0:
+                    ratio[:, leg_lines] = self._stiffness_ratio(lowest, displacement)[:, None]
         added = record.amplitudes(record.series(dynamic) * np.tile(ratio - 1, 2))  # at both ends
         added[0] = 0.0  # the mean tensions must still balance the mean loads on the platform
         return added
@@ -177,6 +179,7 @@ class _LegsInRecord:
         stiffening = interpolate(omega, grid, legs.stiffening[..., : len(grid)], axis=-1)
         for rope, factor in zip(ropes, stiffening.swapaxes(0, 1), strict=True):
             impedance += rope[:, None] * factor[..., None, None]
+        # Blocks of the impedance: its rows are modes, then ends; its columns modes, then imposed.
         self.receptance = np.linalg.inv(impedance[..., :modes, :modes])
         self.imposed_to_modes = impedance[..., :modes, modes:].copy()
         self.modes_to_ends = impedance[..., modes:, :modes].copy()
@@ -184,6 +187,7 @@ class _LegsInRecord:
         # Amplitudes (legs, harmonics, water shapes) in the waves of the record.
         water = interpolate(omega, grid, legs.waves[:, : len(grid)], axis=1)
         self.water = (water @ record.waves[self.band, : water.shape[-1], None])[..., 0]
+        # The quadratic less the linear drag (legs, harmonics, equations); `end_loads` iterates it.
         self.residual = np.zeros((leg_count, len(omega), self.virtual.shape[-1]), complex)
 
     def _modal_response(self, loads: NDArray) -> NDArray:

@@ -99,6 +99,7 @@ class DynamicMooring(Force):
         step = OFFSET_STEP * self.system.length_scale
         surge = np.arange(0, self.system.motions, 6)
         sway = surge + 1
+        # As the complex number surge + i sway, the drift has a distance and a direction.
         drift = (mean - self.rest)[:, surge] + 1j * (mean - self.rest)[:, sway]
         direction = np.rint(np.angle(drift, deg=True) / DIRECTION_STEP) * DIRECTION_STEP % 360
         drift = step * np.rint(np.abs(drift) / step) * np.exp(1j * np.radians(direction))
@@ -121,10 +122,14 @@ class DynamicMooring(Force):
     def _cached_lines(
         self, offset: np.ndarray, heading: np.ndarray, omega: np.ndarray
     ) -> PlatformLines:
-        """Return the line model at one offset (dofs,), which the mooring system caches."""
+        """Return the line model at one offset (dofs,), which the mooring system caches.
+
+        `heading` [rad] and `omega` [rad/s] are the wave directions and frequencies of the load
+        case. The frequencies matter only if the lines are `resolved` instead of interpolated.
+        """
         grid = resolving_frequencies(self.system, omega) if self.resolved else None
         cache = self.system.line_models
-        key = (*offset, *heading, grid is None or grid.tobytes())
+        key = (*offset, *heading, True if grid is None else grid.tobytes())
         if key not in cache:
             if len(cache) >= MAX_LINE_MODELS:
                 del cache[next(iter(cache))]  # the oldest
@@ -189,7 +194,11 @@ class _LinearLines(LinearisedForce):
         self.offsets: np.ndarray | None = None
 
     def _move_to(self, mean: np.ndarray) -> None:
-        """Take the line models at the mean positions (cases, dofs), if their offsets changed."""
+        """Linearise the lines anew if the `mean` positions (cases, dofs) have left their offsets.
+
+        This sets the line models, and the weights that convert between their frequencies and those
+        of the load case.
+        """
         offsets = self.force.offsets(mean, self.offsets)
         if self.offsets is not None and np.array_equal(offsets, self.offsets):
             return

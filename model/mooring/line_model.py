@@ -83,7 +83,7 @@ def leg_shapes(
     static = np.eye(len(index))[:, free_count:]  # all coordinates per unit of each held one
     modes = []
     for axes, count in zip(directions, mode_counts, strict=True):
-        group = index[np.isin(index % 3, axes)]
+        group = index[np.isin(index % 3, axes)]  # the coordinates in these directions
         free, held = group[group < free_count], group[group >= free_count]
         equations = np.concatenate([matrices, drag[None]])[:, free]
         factors = _sample_factors(system, mesh, in_plane=len(axes) == 2)
@@ -116,6 +116,7 @@ def leg_matrices(system: MooringSystem, mesh: Mesh, left: NDArray, right: NDArra
     """
     dynamics = system.dynamics
     assert dynamics is not None
+    # Each matrix is Σ (left deformation) × constant × (right deformation), over springs or nodes.
     left_strain = right_strain = mesh.deformation(left)
     left_nodes = right_nodes = _flat(mesh.node_motion(left))
     if right is not left:
@@ -123,7 +124,7 @@ def leg_matrices(system: MooringSystem, mesh: Mesh, left: NDArray, right: NDArra
         right_nodes = _flat(mesh.node_motion(right))
 
     line = mesh.element_line
-    stretch = slice(2 * len(line), 3 * len(line))  # it follows both transverse deformations
+    stretch = slice(2 * len(line), 3 * len(line))  # the axial rows, after two transverse sets
 
     def axial_matrix(force_per_strain: NDArray) -> NDArray:
         springs = force_per_strain / mesh.unstretched
@@ -131,6 +132,7 @@ def leg_matrices(system: MooringSystem, mesh: Mesh, left: NDArray, right: NDArra
 
     node_mass, _, _ = node_properties(system, mesh)
     stiffness = weighted_product(left_strain, mesh.springs, right_strain)
+    # The damping of a viscoelastic rope is omitted here, because its complex EA includes it.
     damping = axial_matrix((dynamics.damping * ~dynamics.viscoelastic)[line])
     mass = weighted_product(left_nodes, node_mass.ravel(), right_nodes)
     per_rope = [axial_matrix(line == rope) for rope in ropes(system, mesh)]
@@ -184,11 +186,13 @@ def mesh_response(
 
     # The free coordinates are loaded by Morison's force and by the motion of the fairleads.
     morison = (np.multiply.outer(s**2, inertia) + np.multiply.outer(s, drag))[..., None] * water
+    # Frequencies and inputs become the columns of one matrix, for a single sparse product.
     morison = _side_by_side(morison.reshape(len(omega), len(node_motion), -1))
     loads = scipy.sparse.csr_array(node_motion[:, :free_count].T) @ morison
     loads = loads.reshape(free_count, len(omega), -1).swapaxes(0, 1)
     loads = loads - np.tensordot(factors, matrices[..., free_count:], 1)
 
+    # The mesh moves by the response of the free coordinates plus the imposed shapes.
     amplitudes = _side_by_side(solve_combined(factors, matrices[..., :free_count], loads))
     dynamic = scipy.sparse.csr_array(_flat(free)) @ amplitudes
     return dynamic.reshape(*free.shape[:2], len(omega), -1).mT + imposed[..., None]
@@ -248,11 +252,13 @@ def _blocks(system: MooringSystem, mesh: Mesh) -> tuple[list[list[int]], tuple[i
     cables = int(np.count_nonzero(mesh.bending[mesh.ends[:, 0]]))
     lines_at_point = np.bincount(system.ends[mesh.lines].ravel(), minlength=len(system.point_names))
     in_series = len(points) == lines - 1 and np.all(lines_at_point[points] == 2)
-    side_load = system.flow or system.bathymetry or system.point_force[points, :2].any()
+    horizontal_force = system.point_force[points, :2]
+    side_load = system.flow or system.bathymetry or horizontal_force.any()
 
     # Cables, branches, free bodies and side loads on connect points make a leg spatial.
     if cables or not in_series or system.point_body[points].any() or (len(points) and side_load):
-        return [[along, up, across]], (_CABLE_SHAPES * cables + _SPATIAL_SHAPES * (lines - cables),)
+        mode_count = _CABLE_SHAPES * cables + _SPATIAL_SHAPES * (lines - cables)
+        return [[along, up, across]], (mode_count,)
     # In and across the plane, the first line has more shapes than each further one.
     counts = (first + (lines - 1) * further for first, further in zip(*_PLANE_SHAPES, strict=True))
     return [[along, up], [across]], tuple(counts)
@@ -294,10 +300,11 @@ def _modes_and_static_shapes(
     static = -scipy.linalg.cho_solve((cholesky, True), coupling[0], check_finite=False)
     response = -solve_combined(factors, matrices, np.tensordot(factors, coupling, 1))
 
+    # The snapshots are the real and imaginary parts of the responses, less the static shapes.
     # With K = L Lᵀ, the norm of Lᵀ x measures elastic energy. All snapshots get the same energy.
     snapshots = cholesky.T @ np.concatenate([*(response.real - static), *response.imag], axis=-1)
     snapshots /= np.maximum(np.linalg.norm(snapshots, axis=0), 1e-150)
-    largest = len(cholesky) - count, len(cholesky) - 1
+    largest = len(cholesky) - count, len(cholesky) - 1  # index range of the largest eigenvalues
     _, principal = scipy.linalg.eigh(
         snapshots @ snapshots.T, subset_by_index=largest, check_finite=False
     )

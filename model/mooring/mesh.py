@@ -217,7 +217,11 @@ class Mesh:
 
     @cached_property
     def springs(self) -> NDArray:
-        """Geometric, axial, bending, seabed and joint stiffness (springs,), in this order."""
+        """Stiffness (springs,) of the springs that represent the mesh, as ordered in `deformation`.
+
+        These are T / L twice across each element, EA / L along it, EI times the node's length at
+        each hinge, the seabed under the resting nodes, and the rotational springs of the joints.
+        """
         geometric = self.tension / self.stretched  # in both transverse directions
         axial = self.axial / self.unstretched
         hinge_nodes, _, _ = self.hinges
@@ -296,12 +300,10 @@ def solve_combined(factors: NDArray, matrices: NDArray, loads: NDArray) -> NDArr
     # All systems share one sparsity pattern, in the compressed-column format.
     columns, rows = np.nonzero(matrices.any(axis=0).T)
     starts = np.searchsorted(columns, np.arange(matrices.shape[-1] + 1))
-    systems = (
-        scipy.sparse.csc_array((v, rows, starts)) for v in factors @ matrices[:, rows, columns]
-    )
-    return np.stack(
-        [scipy.sparse.linalg.splu(a).solve(b) for a, b in zip(systems, loads, strict=True)]
-    )
+    nonzeros = factors @ matrices[:, rows, columns]  # (systems, entries)
+    systems = (scipy.sparse.csc_array((entries, rows, starts)) for entries in nonzeros)
+    pairs = zip(systems, loads, strict=True)
+    return np.stack([scipy.sparse.linalg.splu(matrix).solve(load) for matrix, load in pairs])
 
 
 def leg_meshes(
@@ -335,10 +337,10 @@ def leg_meshes(
 
 
 def node_properties(system: MooringSystem, mesh: Mesh) -> tuple[NDArray, NDArray, NDArray]:
-    """Return three properties (3, nodes) of the nodes in their axes.
+    """Return the coefficients of Morison's equation, lumped at the nodes of a mesh.
 
-    These are the mass with added mass [kg], the force per acceleration of the water [kg], and
-    ½ ρ Cd A [kg/m].
+    The three results are the mass with added mass [kg], the force per acceleration of the water
+    [kg], and ½ ρ Cd A [kg/m]. Each is (3, nodes): two directions across the line, then along it.
     """
     dynamics = system.dynamics
     assert dynamics is not None
@@ -346,7 +348,7 @@ def node_properties(system: MooringSystem, mesh: Mesh) -> tuple[NDArray, NDArray
     def lumped(normal: NDArray, axial: NDArray, of_points: NDArray) -> NDArray:
         """Return nodal values from values per length of the lines, and those of connect points."""
         on_lines = np.array([normal, axial])[:, mesh.line] * mesh.node_length
-        on_points = of_points[mesh.points].T * np.ones((2, 1))
+        on_points = of_points[mesh.points].T * np.ones((2, 1))  # a single value serves for both
         return np.concatenate([on_lines, on_points], axis=1)[[0, 0, 1]]  # normal, normal, axial
 
     diameter = system.diameter
@@ -383,6 +385,8 @@ def _catenary_fractions(touchdown: NDArray) -> NDArray:
     """
     start, stop = touchdown.round(9)  # rounding errors must not make an empty element
     contacts = np.array([fraction for fraction in (start, stop) if 0 < fraction < 1])
+
+    # The density of elements peaks at the touchdown points. It is integrated on a fine grid.
     fractions = np.union1d(np.linspace(0, 1, 1001), contacts)
     middles = (fractions[1:] + fractions[:-1]) / 2
     distance = np.hypot(middles - contacts[:, None], _TOUCHDOWN_WIDTH)
@@ -412,13 +416,14 @@ def _graded_fractions(system: MooringSystem, spans: Spans) -> NDArray:
 
     # Each line has four possible layers: at both ends, and at both touchdown points.
     centre = np.concatenate([np.tile([0.0, 1.0], (len(length), 1)), touchdown], axis=1)
+    # A connect point outside a free body carries no moment, so a clamp on it does not count.
     clamped = system.dynamics.clamp.any(axis=-1) & ~np.isin(system.ends, system.points["single"])
     exists = np.concatenate([clamped, (touchdown > 0) & (touchdown < 1)], axis=1)
     weight = (exists * [2, 2, 1, 1])[..., None]  # a clamp counts twice as much as a touchdown
     _, tension = spans.profile(centre)
     tension = tension + MIN_TENSION * np.abs(spans.lines.weight)[:, None] * length
     layer = np.sqrt(system.dynamics.bending_stiffness[:, None] / tension) / length
-    width = (layer * [0.25, 0.25, 1, 1])[..., None] + 1e-5
+    width = (layer * [0.25, 0.25, 1, 1])[..., None] + 1e-5  # narrower at the two clamps
 
     # The nodes divide the integral of the density evenly. It is inverted on a fine grid.
     fine = (1 - np.cos(np.linspace(0, np.pi, 2001))) / 2
@@ -488,6 +493,7 @@ def _catenary_mesh(
         across=spans.basis[np.r_[line, np.full(len(points), lines[0])], :, 2],
         axis=point_axes(system, state.point_position)[points],
         tension=np.maximum(element_tension, MIN_TENSION * line_weight[line[first]]),
+        # A strain curve lengthens the catenary. Its EA / L is referred to the original length.
         axial=(spans.stiffness * system.length / spans.length)[line[first]],
         seabed=np.concatenate([normal, np.tile([0.0, 0, 1], (len(points), 1))]),
         gap=np.r_[gap, connectors[:, 2] + system.depth_at(connectors)],
@@ -527,11 +533,13 @@ def _coordinates(
     free = [(point, rotates) for point, rotates in triples if point in mesh.points]
     held = [(point, rotates) for point, rotates in triples if point not in mesh.points]
 
+    # Unit motions of the mesh, as (nodes + joints, 3, triples, 3); those of inner nodes are first.
     motions = np.zeros((node_count + len(joints), 3, len(inner) + len(triples), 3))
     motions[inner, :, np.arange(len(inner))] = axes
     for column, (point, rotates) in enumerate(free + held, start=len(inner)):
         follows = owner == point
         if rotates:
+            # A rotation θ moves the tied nodes by θ × arm, and turns the joint itself.
             arm = position[tied_point[follows]] - position[point]
             motions[tied_node[follows], :, column] = -skew(arm) @ axes
             motions[node_count + np.searchsorted(joints, point), :, column] = axes
@@ -561,7 +569,8 @@ def _with_joints(
     points = np.r_[system.ends[mesh.lines].ravel(), mesh.points]
     clamp = system.dynamics.clamp[mesh.lines].reshape(-1, 3)
     clamped = np.flatnonzero(clamp.any(axis=1))
-    joints = np.unique(owner[np.r_[points[clamped], points[system.point_body[points] > 0]]])
+    body_points = points[system.point_body[points] > 0]
+    joints = np.unique(owner[np.r_[points[clamped], body_points]])
     coordinates = _coordinates(system, position, mesh, spans.basis[mesh.lines[0]], joints)
     if not len(joints):
         return mesh, coordinates
@@ -618,7 +627,8 @@ def _equilibrium(
     nodes, elements = len(start.position), len(start.first)
     weight = system.weight_per_length[start.line] * start.node_length
     on_points = point_loads(system, state.point_position)[start.points]
-    load = np.tensordot(np.r_[np.outer(weight, [0, 0, -1]), on_points], motions[:nodes], 2)
+    on_nodes = np.r_[np.outer(weight, [0, 0, -1]), on_points]
+    load = np.tensordot(on_nodes, motions[:nodes], 2)  # on the coordinates, by virtual work
     rest_length = _rest_lengths(system, start)
     min_tension = MIN_TENSION * np.abs(weight).sum() / len(start.lines)
 
@@ -636,7 +646,8 @@ def _equilibrium(
             mesh.curvature.ravel(),
             mesh.gap[mesh.gap <= 0],
         ]
-        joint_rotation = deformation[sum(map(len, deflections)) :] @ total_step
+        joint_rows = slice(sum(map(len, deflections)), None)
+        joint_rotation = deformation[joint_rows] @ total_step
         spring_force = mesh.springs * np.concatenate([*deflections, joint_rotation])
 
         drag, drag_gradient = _current_drag(
@@ -671,7 +682,10 @@ def _equilibrium(
 
 
 def _rest_lengths(system: MooringSystem, mesh: Mesh) -> NDArray:
-    """Return the lengths (elements,) without tension [m], on the tangent of any strain curve."""
+    """Return the lengths (elements,) [m] at which the elements' axial springs have no tension.
+
+    A strain curve is replaced by its tangent, whose strain at zero tension adds to the length.
+    """
     lengths = np.array(mesh.unstretched)
     for line, curve in enumerate(system.strain_curves):
         on_line = mesh.element_line == line

@@ -116,6 +116,7 @@ def usual_dynamics(mass_per_length: NDArray, diameter: NDArray) -> LineDynamics:
     """
     chain = mass_per_length > _CHAIN_DENSITY * np.pi / 4 * diameter**2
     zeros = np.zeros(chain.shape)
+    # The standard's 2.4 and 1.15 refer to the nominal diameter. Here they refer to D and to π D.
     return LineDynamics(
         drag=np.where(chain, 2.4 / 1.8, 1.6),
         axial_drag=np.where(chain, 1.15 / 1.8 / np.pi, 0.0),
@@ -253,7 +254,7 @@ class MooringSystem:
             object.__setattr__(self, name, frozen(getattr(self, name), dtype=int))
         object.__setattr__(self, "floater_origin", frozen(self.floater_origin))
         heading = 0.0 if self.floater_heading is None else self.floater_heading
-        per_floater = 0 * self.floater_origin[:, 0] + heading
+        per_floater = 0 * self.floater_origin[:, 0] + heading  # broadcasts a single heading
         object.__setattr__(self, "floater_heading", frozen(per_floater))
         for name in ("point_floater", "point_body"):
             value = getattr(self, name)
@@ -376,7 +377,7 @@ class MooringSystem:
 
     @cached_property
     def reversed_lines(self) -> NDArray:
-        """Which lines (lines,) have fewer lines between end b and an anchor than from end a."""
+        """Which lines (lines,) have end b nearer to an anchor than end a, counted in lines."""
         # Each pass extends the shortest paths from the anchors by one line (Bellman-Ford).
         count = np.where(np.array(self.point_kind) == "fixed", 0.0, np.inf)
         for _ in self.points["connect"]:
@@ -417,8 +418,8 @@ def at_water_level(system: MooringSystem, level: float) -> MooringSystem:
 def subsystem(system: MooringSystem, lines: ArrayLike) -> tuple[MooringSystem, NDArray]:
     """Return the system of some lines of one design, and the indices of its floaters.
 
-    It keeps only the points, free bodies and floaters that these lines touch, but at least one
-    floater.
+    `lines` are indices into the lines of `system`. The result keeps only the points, free bodies
+    and floaters that these lines touch, but at least one floater.
 
     Raises
     ------
@@ -524,7 +525,8 @@ def _check_points(system: MooringSystem) -> None:
 
 def _check_floaters(system: MooringSystem) -> None:
     """Raise ValueError unless every point has the index of a floater."""
-    origin, carrier = system.floater_origin, system.point_floater
+    origin = system.floater_origin
+    carrier = system.point_floater  # the index of the floater that carries each point
     if origin.shape[1:] != (3,):
         raise ValueError(f"floater_origin has shape {origin.shape}, needs (m, 3)")
     points = len(system.point_names)

@@ -158,7 +158,8 @@ class QuasiStaticMooring(Force):
         # The scale makes translations and rotations comparable. Axes without motion are skipped.
         variance, axes = np.linalg.eigh(covariance * self.scale[:, None] * self.scale[..., None])
         std = np.sqrt(np.where(variance > NEGLIGIBLE_MOTION**2, variance, 0.0))
-        nodes = (_NODE * std[..., None] * axes.mT / self.scale[:, None])[:, std.any(axis=0)]
+        excursions = _NODE * std[..., None] * axes.mT / self.scale[:, None]  # (cases, axes, dofs)
+        nodes = excursions[:, std.any(axis=0)]
         points = np.concatenate([np.zeros_like(mean[:, None]), nodes, -nodes], axis=1)
         state = mooring_state(self.system, mean + points.swapaxes(0, 1))
 
@@ -206,16 +207,18 @@ class QuasiStaticMooring(Force):
         tension[..., lines] = np.einsum("nkbk->nbk", solved[..., lines])  # line k in direction k
         tension *= tension[np.abs(LEVELS) <= 3].any(axis=0)  # rarer loads are not resolved
 
+        # Mean and σ over the Gaussian levels replace those of the tensions that reach zero.
         mean = np.tensordot(_PROBABILITY, tension, 1)
         std = np.sqrt(np.tensordot(_PROBABILITY, (tension - mean) ** 2, 1))
         kinked = near_zero & (tension.min(axis=0) == 0)
         matching_gradient = (std / fairlead_std)[..., None] * fairlead_gradient
         anchor_gradient = np.where(kinked[..., None], matching_gradient, anchor_gradient)
+        clipped = np.dstack([0 * tension, tension * kinked])  # fairleads (zero), then anchors
         return replace(
             restoring,
             tension=np.hstack([fairlead_mean, np.where(kinked, mean, anchor_mean)]),
             gradient=np.hstack([fairlead_gradient, anchor_gradient]),
-            clipped_tensions=np.moveaxis(np.dstack([0 * tension, tension * kinked]), 0, -1),
+            clipped_tensions=np.moveaxis(clipped, 0, -1),
         )
 
 
@@ -229,7 +232,11 @@ class _Catenaries(NonlinearForce):
         position: np.ndarray,
         restoring: MeanRestoring,
     ):
-        """Solve the lines at the mean position, as the start for every block of instants."""
+        """Solve the lines at the mean position, as the start for every block of instants.
+
+        The motion in the `record` is measured from the static equilibrium `position` (dofs,).
+        `restoring` holds the statistically linearised loads of the same load case.
+        """
         self.system = force.system
         self.record = record
         self.position = position
@@ -367,7 +374,11 @@ class _AveragedMooring(LinearisedForce):
         return _Coefficients(restoring, error, relaxation, coefficients.updates + 1, radius)
 
     def residual(self, motion: Motion, coefficients: _Coefficients) -> np.ndarray:
-        """Return the largest relative mismatch (cases,) of mean position, σ and mean tension."""
+        """Return how far the `motion` is from the one over which the mooring loads were averaged.
+
+        The result (cases,) is the largest relative mismatch of mean position, σ and mean tension.
+        The first two are relative to the σ of the motion.
+        """
         restoring = coefficients.restoring
         std = self._principal_std(motion.covariance)
         mean_error = np.linalg.norm((motion.mean - restoring.mean) * self.force.scale, axis=1)

@@ -60,7 +60,8 @@ class Bathymetry:
     def at(self, position: NDArray) -> tuple[NDArray, NDArray]:
         """Return the depth (...) [m] and its gradient (..., 2) at positions (..., 2 or 3)."""
         origin = self.axes[:2]
-        position = position[..., :2] @ self._to_grid.T + origin
+        position = position[..., :2] @ self._to_grid.T + origin  # x and y in the axes of the grid
+        # Bilinear interpolation between the four corners of each position's cell.
         i, weight_x, d_weight_x = _linear_weights(self.x, position[..., 0])
         j, weight_y, d_weight_y = _linear_weights(self.y, position[..., 1])
         corners = self.depth[j[..., :, None], i[..., None, :]]
@@ -150,8 +151,9 @@ def solve_contact(
     suspended_h, v = suspended
     clearance_a, _ = clearance
     h = np.maximum(suspended_h, _SLACK)
-    # A line rests if, suspended, its point nearest to the seabed would lie below it.
-    lowest = h * np.tan(angle) - v  # where the suspended line is parallel to the seabed
+    # A line rests if, suspended, its point nearest to the seabed would lie below it. There the line
+    # is parallel to the seabed: (v + s) / h = tan(angle), at the arc length s = `lowest` from a.
+    lowest = h * np.tan(angle) - v
     x, z, _ = _arc(h, v, np.clip(lowest, 0.0, 1.0), e)
     rests = (lowest > 0) & (lowest < 1) & (clearance_a + z * np.cos(angle) < x * np.sin(angle))
 
@@ -175,9 +177,9 @@ def _resting(
 ) -> tuple[NDArray, NDArray]:
     """Return touchdown tensions and hanging lengths (2, lines) of lines that rest on a slope.
 
-    The unknown is the tension at the touchdown point of the higher end. It is varied from a `guess`
-    until the line spans the `distance`. As in `solve_contact`, the line has unit length and weight,
-    `e` is its weight over EA, and `clearance` (2, lines) the height of its ends above the seabed.
+    The unknown, `pull`, is the tension at the touchdown point of the higher end. It is varied from
+    a `guess` until the line spans the `distance`. The line has unit length and weight, `e` is its
+    weight over EA, and `clearance` (2, lines) the height of its ends above the seabed.
     """
     # The ends are ordered so that b is the higher above the seabed.
     a, b = 0, 1
@@ -187,6 +189,7 @@ def _resting(
     # Weight and friction lower the tension by this much per grounded length.
     loss = np.sin(angle) + np.where(heights[a] > 0, 0.0, friction) * np.cos(angle)
 
+    # The bracket runs from a slack line to one whose stretch alone exceeds the distance.
     low = np.full(distance.shape, _SLACK)
     slack_reach, _, _ = _reach(low, heights, angle, e, loss)
     is_slack = slack_reach >= distance
@@ -258,6 +261,7 @@ def _hanging(
     # Newton's method starts near the length of an inextensible catenary on a flat seabed.
     length = np.sqrt(height * (height + 2 * tension)) / cosine
     for _ in range(_ITERATIONS):
+        # x and z are the horizontal and the vertical span of a catenary of this length.
         x, z, end_tension = _arc(tension * cosine, tension * sine, length, e)
         missing_height = height - z * cosine + x * sine
         height_per_length = length * cosine * (1 / end_tension + e)

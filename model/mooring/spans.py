@@ -81,7 +81,11 @@ class Spans:
         return self.sloping[..., None] * np.stack([lower, 1 - upper], axis=-1)
 
     def plane_profile(self, part: NDArray) -> tuple[NDArray, NDArray, NDArray]:
-        """Return x, z from end a [m] and tension [N] (..., lines, points) at length fractions."""
+        """Return shape and tension (..., lines, points) of the lines in their vertical planes.
+
+        `part` locates the points as fractions of the unstretched length. The results are their
+        horizontal and vertical distance x, z from end a [m], and the tension there [N].
+        """
         x, z, tension = line_profile(
             self.lines, *self.span, self.length, self.stiffness, self.friction, part
         )
@@ -113,10 +117,11 @@ def solve_spans(
 ) -> Spans:
     """Solve the lines between positions (..., points, 3) [m], optionally from a solution nearby."""
     ends = position[..., system.ends, :]
-    is_held = ~np.isin(system.ends, system.points["connect"])
+    is_held = ~np.isin(system.ends, system.points["connect"])  # anchors and fairleads
     height = ends[..., 2] - _seabed_height(system, ends)
     # Anchors and fairleads rest within a tolerance. Connect points must reach the seabed.
-    resting = height <= is_held * SEABED_TOLERANCE * system.length_scale
+    tolerance = np.where(is_held, SEABED_TOLERANCE * system.length_scale, 0.0)
+    resting = height <= tolerance
     return _solve(system, ends, resting, start)
 
 
@@ -151,6 +156,7 @@ def omitted_tension(system: MooringSystem, spans: Spans) -> NDArray:
     parabolic line between fixed ends (H. M. Irvine, Cable Structures, MIT Press, 1981, chapter 2):
     ΔT / T = Q² / (2 W² + 24 T³ / EA), with the drag Q and the weight W normal to the chord.
     """
+    # Each line is divided into straight elements, with the drag [N/m] at their middles.
     fraction = np.linspace(0, 1, _DRAG_ELEMENTS + 1)
     position, tension = spans.profile(fraction)
     chord = np.diff(position, axis=1)
@@ -161,7 +167,7 @@ def omitted_tension(system: MooringSystem, spans: Spans) -> NDArray:
     # Only the elements that are clear of the seabed count.
     touchdown_a, touchdown_b = spans.touchdown.T[..., None]
     hanging = (fraction[1:] <= touchdown_a) | (fraction[1:] > touchdown_b)
-    across = spans.basis[..., 2:]
+    across = spans.basis[..., 2:]  # the normal of the plane of each line
     side_drag = (hanging * (drag @ across)[..., 0]).mean(axis=1) * spans.length
     weight = np.abs(spans.lines.weight) * spans.length * hanging.mean(axis=1)
     x, z = spans.span
@@ -186,15 +192,17 @@ def _solve(
     stiffness = system.axial_stiffness
     spans = _catenaries(system, ends, resting, strain, stiffness, start)
 
-    # A strain curve is replaced by its tangent at the last tensions, until these settle.
+    # A strain curve is replaced by its tangent at the last tensions, until these settle. The
+    # tangent has the slope `stiffness`, and the value `strain` at zero tension.
     for _ in range(_CURVE_ITERATIONS if system.strain_curves else 0):
         tension = np.linalg.norm(spans.force, axis=-1)
         strain = np.zeros(strain.shape)
         stiffness = np.array(np.broadcast_to(stiffness, strain.shape))
-        for k, curve in enumerate(system.strain_curves):
+        for line, curve in enumerate(system.strain_curves):
             if curve is not None:
-                strain[..., k], compliance = curve.tangent(tension[..., k, 0], tension[..., k, 1])
-                stiffness[..., k] = 1 / compliance
+                at_a, at_b = tension[..., line, 0], tension[..., line, 1]
+                strain[..., line], compliance = curve.tangent(at_a, at_b)
+                stiffness[..., line] = 1 / compliance
         spans = _catenaries(system, ends, resting, strain, stiffness, spans.lines)
         if np.allclose(np.linalg.norm(spans.force, axis=-1), tension, rtol=1e-7, atol=0.0):
             break
@@ -231,7 +239,7 @@ def _catenaries(
     """
     chord = ends[..., 1, :] - ends[..., 0, :]
     # Friction lowers the tension towards the lower end, which must be that nearer the anchor.
-    # On a reversed line that lies flat, end a is therefore lifted by a negligible height.
+    # If a line lies flat and this end is b, end a is therefore lifted by a negligible height.
     lift = _LIFT * system.length * (system.reversed_lines & resting.all(axis=-1))
     x = np.sqrt(chord[..., 0] ** 2 + chord[..., 1] ** 2)
     z = chord[..., 2] - lift
@@ -244,7 +252,7 @@ def _catenaries(
 
     # Over a bathymetry, the lines are first solved as if there were no seabed.
     floor = np.where(resting, ends[..., 2], _seabed_height(system, ends))
-    height = np.maximum(ends[..., 2] - floor, 0.0) + lift[..., None] * [1, 0]
+    height = np.maximum(ends[..., 2] - floor, 0.0) + lift[..., None] * [1, 0]  # lifts end a only
     clearance = height.min(axis=-1) if system.bathymetry is None else np.full(x.shape, np.inf)
     lines = solve_lines(x, z, length, weight, stiffness, friction, clearance, start)
 
@@ -305,14 +313,15 @@ def _on_slope(spans: Spans, height: NDArray) -> Spans:
     """
     x, z = spans.span
     weight = np.abs(spans.lines.weight) * spans.length
-    angle = np.arctan2(np.diff(spans.floor)[..., 0], np.maximum(x, 1e-3 * spans.length))
+    seabed_rise = np.diff(spans.floor)[..., 0]  # from end a to end b
+    angle = np.arctan2(seabed_rise, np.maximum(x, 1e-3 * spans.length))
 
     # The contact is solved along and normal to the slope, in units of length and weight.
     distance = (x * np.cos(angle) + z * np.sin(angle)) / spans.length
     clearance = np.moveaxis(height, -1, 0) * np.cos(angle) / spans.length
     suspended = np.array([spans.lines.anchor_horizontal, spans.lines.anchor_vertical]) / weight
-    e = weight / spans.stiffness
-    contact = solve_contact(distance, clearance, angle, e, spans.friction, suspended)
+    weight_over_ea = weight / spans.stiffness
+    contact = solve_contact(distance, clearance, angle, weight_over_ea, spans.friction, suspended)
 
     spans = replace(spans, contact=contact)
     force = _end_forces(weight * contact.pull, spans.basis)
@@ -355,7 +364,8 @@ def _in_current(system: MooringSystem, spans: Spans) -> Spans:
     flexibility = (length / tension)[..., None, None] * (np.eye(3) - along)
     flexibility += (length / spans.stiffness[..., None, None])[..., None, None] * along
 
-    # The force method: four redundant forces close the gap.
+    # The force method: four redundant forces close the gap. They are the changes of the internal
+    # force in x and y along the whole line, and in z along each of the two hanging parts.
     x, y, z_a, z_b = range(4)
     unit_forces = np.zeros((3, 3, 4))  # (parts, directions, redundants)
     unit_forces[:, 0, x] = unit_forces[:, 1, y] = 1.0
@@ -365,6 +375,7 @@ def _in_current(system: MooringSystem, spans: Spans) -> Spans:
     matrix += 1e-9 * (spans.length / spans.stiffness)[..., None, None] * np.eye(4)  # empty parts
     redundant = np.linalg.solve(matrix, gap)[..., 0]
 
+    # End a takes the redundant force, and end b the rest of the drag.
     change_a, change_b = redundant[..., [x, y, z_a]], redundant[..., [x, y, z_b]]
     touches_seabed = touchdown[..., 1:] > 0
     at_a = np.where(touches_seabed, change_a, change_b)

@@ -206,7 +206,7 @@ def _solve_network(
     if system.points["connect"].size:
         balance = _point_equilibrium(system, position, guess, imbalance)
         _check_converged(system, balance.position, balance.force, balance.scale)
-        position = balance.lifted
+        position = balance.lifted  # points that sank into the seabed lie on its surface
         normal = balance.normal
         spans = balance.spans
     else:
@@ -243,7 +243,8 @@ def force_offset_curve(
         At all offsets.
     """
     direction = np.array([np.cos(heading), np.sin(heading), 0, 0, 0, 0])
-    largest = 1.5 * max(float(np.abs(np.asarray(o)[:2]).max()) for o in mean_offsets)
+    horizontal = slice(2)  # surge and sway
+    largest = 1.5 * max(float(np.abs(np.asarray(mean)[horizontal]).max()) for mean in mean_offsets)
     largest = max(largest, 0.05 * system.length_scale)
 
     # The range is halved while a line has no solution. The last resort is the point at rest.
@@ -275,7 +276,8 @@ def line_profiles(
 def point_rotations(system: MooringSystem, position: NDArray) -> NDArray:
     """Return the rotations (..., points, 3, 3) of the points of free bodies.
 
-    They lead from `system.position` to `position` (..., points, 3). Other points have the identity.
+    Each is the rotation that best maps the body's points from `system.position` to `position`
+    (..., points, 3). Points outside free bodies get the identity matrix.
     """
     rotations = np.array(np.broadcast_to(np.eye(3), (*position.shape, 3)))
     for body in system.bodies:
@@ -292,12 +294,13 @@ def point_axes(system: MooringSystem, position: NDArray) -> NDArray:
 
 
 def point_loads(system: MooringSystem, position: NDArray) -> NDArray:
-    """Return the forces (..., points, 3) on connect points, except of lines and seabed."""
+    """Return weight, buoyancy, external force and current drag (..., points, 3) [N] on points."""
     if system.flow is None:
         return system.point_load
     axis = point_axes(system, position)
     velocity = current_velocity(system.flow, position[..., 2])
-    drag = cylinder_drag(velocity, axis, *(0.5 * system.density * system.point_drag.T))
+    normal_factor, axial_factor = 0.5 * system.density * system.point_drag.T  # ½ ρ Cd A
+    drag = cylinder_drag(velocity, axis, normal_factor, axial_factor)
     return system.point_load + drag
 
 
@@ -317,8 +320,11 @@ def _vessel_arms(system: MooringSystem, offset: NDArray) -> NDArray:
 
 
 def vessel_motion(system: MooringSystem, offset: NDArray) -> NDArray:
-    """Return d(position of the vessel points) / d(offset) (..., fairleads, 3, dofs)."""
-    angles = offset.reshape(*offset.shape[:-1], -1, 6)[..., 3:]
+    """Return the displacement (..., fairleads, 3, dofs) of the fairleads per unit of each motion.
+
+    It is the derivative of their position in fixed axes, at the floaters' `offset` (..., dofs).
+    """
+    angles = offset.reshape(*offset.shape[:-1], -1, 6)[..., 3:]  # (..., floaters, 3)
     floater = _floaters(system)
 
     # A small rotation θ moves a point at the arm r by θ × r.
@@ -345,6 +351,7 @@ def _positions(
     """
     position = np.array(np.broadcast_to(system.position, batch + system.position.shape[-2:]))
     floater = _floaters(system)
+    # Surge, sway and heave of each fairlead's floater are given in the axes of its heading.
     translation = offset.reshape(*offset.shape[:-1], -1, 6, 1)[..., floater, :3, :]
     reference_point = system.floater_origin[floater] + (system.vessel_axes @ translation)[..., 0]
     position[..., system.points["vessel"], :] = reference_point + arm
@@ -400,10 +407,16 @@ def _moved(system: MooringSystem, position: NDArray, step: NDArray) -> NDArray:
 
 
 def _on_seabed(system: MooringSystem, position: NDArray) -> tuple[NDArray, NDArray, NDArray]:
-    """Lift single connect points that have sunk into the seabed onto it.
+    """Lift the connect points that have sunk into the seabed onto it, except those of free bodies.
 
-    Also returns the upward normals (..., points, 3) of the seabed under them, with a vertical
-    component of 1, and how deep they had sunk (..., points). Both are zero for other points.
+    Returns
+    -------
+    lifted : (..., points, 3) array
+        New position of all points [m].
+    normal : (..., points, 3) array
+        Upward normal of the seabed with a vertical component of 1; zero unless the point rests.
+    penetration : (..., points) array
+        Height by which each point was lifted [m].
     """
     single = system.points["single"]
     z = position[..., single, 2]
@@ -435,7 +448,7 @@ def _sliding(motion: NDArray, normal: NDArray) -> NDArray:
 def _point_equilibrium(
     system: MooringSystem, position: NDArray, near: LineState | EndForces | None, imbalance: float
 ) -> _Balance:
-    """Return the lines with all connect points in equilibrium, or as near to it as they came.
+    """Move the connect points to their equilibrium; the caller checks whether it was reached.
 
     The energy of lines, weights and seabed is convex in the free coordinates, except for friction,
     which is weak. Damped Newton steps therefore converge: the damping grows until a step goes
@@ -453,11 +466,12 @@ def _point_equilibrium(
     for _, _, rotations, size in _body_coordinates(system):
         max_step[rotations] = _MAX_TURN * size
 
-    # Each item of the batch has its own damping, and stops on its own.
+    # Each offset and design of the batch has a separate damping, and stops when it has converged.
     damping = np.zeros(force.shape[:-1])
     searching = np.ones(force.shape[:-1], dtype=bool)
     for _ in range(_MAX_POINT_STEPS):
         step = _damped_step(force, stiffness, damping, max_step)
+        # The last line forces are a useful first guess only after a small step.
         near = trial.spans.lines if np.abs(step).max() < 0.01 * longest else None
         trial = _Balance(system, _moved(system, position, step), near)
         if trial.holds(imbalance):
@@ -482,6 +496,7 @@ def _point_equilibrium(
         if not searching.any():
             break
 
+        # The damping falls tenfold after an accepted step, and grows eightfold after a rejection.
         typical = _mean_diagonal(new_stiffness)
         relaxed = np.where(damping > 1e-6 * typical, 0.1 * damping, 0.0)
         damping = np.where(accepted, relaxed, np.maximum(8 * damping, 1e-3 * typical))
@@ -595,10 +610,12 @@ def _free_stiffness(
         d(force of the lines) / d(coordinates), of which the free ones are the last.
     """
     free_count = motion.shape[-1]
+    # By virtual work, the transposed motions carry the forces on the points to the coordinates.
     virtual = motion.reshape(*motion.shape[:-3], -1, free_count)
     stiffness = -virtual.mT @ force_jacobian.reshape(*virtual.shape[:-1], -1)
 
-    free_block = stiffness[..., -free_count:]  # a view
+    # The seabed is a spring along its normal. Adding to the view `free_block` changes `stiffness`.
+    free_block = stiffness[..., -free_count:]
     normal_motion = np.einsum("...i,...if->...f", normal, motion)
     free_block += _seabed_stiffness(system) * normal_motion.mT @ normal_motion
 
@@ -626,6 +643,7 @@ def _check_converged(
 
     unbalanced = ~(np.abs(force) <= 1e-6 * scale[..., None])
     if unbalanced.any():
+        # The message names the points that an unbalanced coordinate moves.
         affected = unbalanced[..., None, None, :] & (_free_motion(system, position) != 0)
         point_axis = -3  # of (..., points, 3, free)
         which = named_points(system, affected.nonzero()[point_axis])
@@ -692,19 +710,19 @@ def _loads(
     on_vessel = _line_forces(system, spans)[..., system.points["vessel"], :, None]
     total = _sum_on_floaters(system, on_vessel, skew(arm) @ on_vessel)[..., 0]
 
-    # The last axis of these is (anchor, fairlead).
+    anchor, fairlead = 0, 1  # along the last axis of the next three arrays
     horizontal = np.hypot(spans.force[..., 0], spans.force[..., 1])
     vertical = spans.force[..., 2]
     tension = np.hypot(horizontal, vertical)
     return MooringForces(
         offset=np.array(np.broadcast_to(offset, total.shape)),
         force=total,
-        fairlead_tension=tension[..., 1],
-        anchor_tension=tension[..., 0],
-        fairlead_horizontal=horizontal[..., 1],
-        fairlead_vertical=-vertical[..., 1],
-        anchor_horizontal=horizontal[..., 0],
-        anchor_vertical=vertical[..., 0],
+        fairlead_tension=tension[..., fairlead],
+        anchor_tension=tension[..., anchor],
+        fairlead_horizontal=horizontal[..., fairlead],
+        fairlead_vertical=-vertical[..., fairlead],
+        anchor_horizontal=horizontal[..., anchor],
+        anchor_vertical=vertical[..., anchor],
         grounded_length=np.diff(spans.touchdown)[..., 0] * system.length,
         point_position=position,
     )
@@ -742,7 +760,8 @@ def _with_derivatives(
 
     # -d(r × F) = r × (-dF) + F × dr, where only rotations change the arm r.
     force_stiffness = -d_force[..., vessel, :, :]
-    d_arm = d_fairleads * (np.arange(system.motions) % 6 >= 3)
+    is_rotation = np.arange(system.motions) % 6 >= 3
+    d_arm = d_fairleads * is_rotation
     moment_stiffness = skew(arm) @ force_stiffness + skew(force[..., vessel, :]) @ d_arm
 
     # A tension changes by the component of dF along its line.
@@ -787,7 +806,10 @@ def _static_condensation(stiffness: NDArray) -> NDArray:
 
 
 def fairlead_forces(mooring: MooringSystem, offset: NDArray) -> NDArray:
-    """Return the fairlead forces (..., lines, 3) at platform offsets (..., 6)."""
+    """Return the forces (..., lines, 3) [N] of the lines on their fairleads at offsets (..., 6).
+
+    They are in fixed axes. The horizontal part points from the fairlead towards the anchor.
+    """
     state = mooring_forces(mooring, offset)
     plan = state.point_position[..., :2]
     to_anchor = plan[..., mooring.end_a, :] - plan[..., mooring.end_b, :]

@@ -240,7 +240,8 @@ def floater_cost(
     if anchor == "drag" and line_kind not in ("tendon", "taut"):
         anchor_mass = drag_anchor_mass(capacity, soil)
     else:
-        *_, anchor_mass = suction_pile_size(capacity, "soft_clay" if anchor == "drag" else soil)
+        pile_soil = "soft_clay" if anchor == "drag" else soil
+        *_, anchor_mass = suction_pile_size(capacity, pile_soil)
         anchor = "suction pile"
 
     # The lines are numbered leg by leg, so the sections repeat.

@@ -45,6 +45,7 @@ def line_failures(system: MooringSystem) -> list[tuple[np.ndarray, np.ndarray]]:
     no line remains of a floater that drifts free.
     """
     moorings = np.flatnonzero(~power_cables(system))
+    # `holding` lines join the floater to an anchor. `ballast` lines only hang from the floater.
     holding = _holding(system, moorings)
     ballast = np.setdiff1d(_holding(system, moorings, kinds={"vessel"}), holding)
     is_dead_end = _connectors_of_degree(system, holding, count=1)
@@ -63,7 +64,10 @@ def line_failures(system: MooringSystem) -> list[tuple[np.ndarray, np.ndarray]]:
 def steady_load(
     system: System, position: np.ndarray, mooring_force: np.ndarray
 ) -> ConstantMatrices:
-    """Return all loads but the moorings, which balance a mooring force (6,) at a position (6,).
+    """Return a linear model of all loads on a floater except those of its moorings.
+
+    These are weight, buoyancy and the steady loads of the environment. They follow from a known
+    equilibrium, where they balance the `mooring_force` (6,) at the `position` (6,).
 
     The loads are taken at zero yaw and keep their direction, as under a nacelle that tracks the
     wind. The stiffness is therefore zero in the columns of surge, sway and yaw.
@@ -98,6 +102,7 @@ def seen_from(system: MooringSystem, offset: np.ndarray) -> MooringSystem:
     axes = attitude(offset[3:])
     points = mooring_state(system, offset).point_position
     on_floater = np.array(system.point_kind)[:, None] == "vessel"
+    # Fairleads are given in the floater's axes, so only the other points are transformed.
     position = np.where(on_floater, system.position, (points - offset[:3]) @ axes)
     axis = point_axes(system, points)
     return replace(
@@ -122,8 +127,11 @@ def _in_series(system: MooringSystem, lines: np.ndarray) -> list[np.ndarray]:
 def _connected_lines(
     system: MooringSystem, lines: np.ndarray, joins: np.ndarray
 ) -> list[np.ndarray]:
-    """Return the groups of lines that are connected through the marked points (points,)."""
-    # The vertices of the graph are the lines, then the points.
+    """Split the indices `lines` into groups that are connected through certain points.
+
+    The mask `joins` (points,) marks the points that connect the lines which end there.
+    """
+    # The vertices of the graph are the lines, then the points. An edge ties a line to a marked end.
     ends = _ends(system, lines)
     count = len(lines)
     side, line = np.nonzero(joins[ends])

@@ -90,13 +90,15 @@ def semisubmersible(
     """
     # At this point, the local variables are just the arguments.
     dimensions = {name: value for name, value in locals().items() if value is not None}
-    if problems := list(_semisubmersible_problems(dimensions)):
+    problems = list(_semisubmersible_problems(dimensions))
+    if problems:
         raise ValueError("\n".join(problems))
     around = partial(ring, count=int(columns))
     plate_diameter = plate_ratio * diameter
     plate_top = plate_height - draft
 
     # A column and its heave plate form one tank: only the ring around the column is plated.
+    # `plated` holds the closed fractions of a member's bottom and top.
     tank = partial(Member, wall=column_wall, ballast=True)
     column = partial(tank, part="Side columns", diameter=diameter, drag=COLUMN_DRAG, plated=(0, 1))
     plate = partial(
@@ -165,7 +167,8 @@ def _braces(size: dict[str, float]) -> Iterator[Member]:
 
 def _semisubmersible_problems(size: dict[str, float]) -> Iterator[str]:
     """Yield a message for each reason why the dimensions in `size` give no semisubmersible."""
-    if wrong := [name for name, value in size.items() if not value > 0]:
+    wrong = [name for name, value in size.items() if not value > 0]
+    if wrong:
         yield from (f"{name} is {size[name]:g}; it must be positive" for name in wrong)
         return
     diameter, radius, draft, columns = (size[n] for n in ("diameter", "radius", "draft", "columns"))
@@ -222,7 +225,7 @@ def spar(
     wall: float = 0.05,
     fairlead_depth: float | None = None,
 ) -> Hull:
-    """Return a body of revolution.
+    """Return a spar as a stack of cylinders and cones on the tower axis.
 
     Parameters
     ----------
@@ -280,7 +283,7 @@ def barge(
     freeboard: float = 10.0,
     wall: float = 0.05,
 ) -> Hull:
-    """Return a box with its length along x.
+    """Return a rectangular barge with its length along x, and three fairleads at the keel.
 
     Parameters
     ----------
@@ -331,7 +334,7 @@ def tension_leg_platform(
     reach = diameter / 2 + pontoon_length
     fairlead_depth = draft
     if pontoon_length:
-        depth = pontoon_depth or draft - pontoon_diameter / 2
+        depth = pontoon_depth if pontoon_depth else draft - pontoon_diameter / 2
         fairlead_depth = depth + pontoon_diameter / 2  # on the underside of the pontoons
         starts, ends = (ring(r, -depth, pontoons, first=0.0) for r in (diameter / 2, reach))
         tubes = _tubes("pontoon", starts, ends, pontoon_diameter, wall)

@@ -89,7 +89,8 @@ def float_hull(hull: Hull, turbine: TurbineMass, mooring: MooringSystem) -> Moor
             " larger draft, larger columns or thinner walls"
         )
 
-    # The moments are ∫ p pᵀ dm with p = (x, y, z, 1).
+    # The moments are ∫ p pᵀ dm with p = (x, y, z, 1). Their last column holds the first moments,
+    # and the parallel-axis theorem moves the second moments to the centre of mass.
     level, ballast = hull.ballast(ballast_mass)
     moments = hull.steel.sum(axis=0) + ballast
     centre = moments[:3, 3] / mass

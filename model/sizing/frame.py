@@ -58,8 +58,10 @@ def hull_with_frame(hull: Hull, mass: float, base_height: float) -> ElasticHull:
     links = []
     for member in hull.members:
         for end in (member.start, member.end):
-            if host := next((m for m in hull.members if _ends_on(m, end, member)), None):
-                links.append((end, host.points(_station_near(host, end, stations[host]))))
+            host = next((other for other in hull.members if _ends_on(other, end, member)), None)
+            if host:  # the column on which this brace ends
+                on_axis = host.points(_station_near(host, end, stations[host]))
+                links.append((end, on_axis))
 
     joints: dict[tuple[float, ...], int] = {}  # indices by rounded position
 
@@ -130,7 +132,10 @@ def _section(member: Member, along: float) -> BeamSection:
 
 
 def _plates_and_ballast(hull: Hull, ballast: float) -> Iterator[AttachedMass]:
-    """Yield the end plates, and a mass of ballast [kg] from the keel up."""
+    """Yield the masses that the beams lack: the members' end plates, and the ballast.
+
+    The `ballast` [kg] fills the tanks from the keel up to a common level.
+    """
     level, _ = hull.ballast(max(ballast, 0.0))
     for member in hull.members:
         inside = member.resized(member.size - 2 * member.wall)

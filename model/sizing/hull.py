@@ -112,7 +112,7 @@ class Hull:
         for column in self.columns:
             above = [m.end for m in self.members if np.array_equal(m.start, column.end)]
             top = above[-1] if above else column.end  # another member may continue the column
-            x, y = np.array(column.sides or (0.0, 0.0)) / 2
+            x, y = np.array(column.sides or (0.0, 0.0)) / 2  # a round column has no `sides`
             corners = dict.fromkeys([(x, y), (-x, y), (-x, -y), (x, -y)])  # one, if it is round
             points += [top + [*corner, 0.0] for corner in corners]
         return np.array(points)
@@ -198,7 +198,8 @@ class Hull:
             If the tanks are too small.
         """
         tanks = _Solids([m for m in self.members if m.ballast])
-        half_height = np.where(tanks.upright, 0.0, tanks.size[:, 0, 1] / 2)  # of pontoons
+        # A pontoon reaches above and below its axis by half of its second side, which is vertical.
+        half_height = np.where(tanks.upright, 0.0, tanks.size[:, 0, 1] / 2)
         bottom = tanks.start[:, 2] - half_height
         height = tanks.axis[:, 2] + 2 * half_height
 
@@ -219,7 +220,8 @@ class Hull:
             )
 
         top = (bottom + height).max()
-        if mass > (capacity := filled(top)[3, 3]):
+        capacity = filled(top)[3, 3]
+        if mass > capacity:
             raise ValueError(
                 f"{mass / 1000.0:.0f} t of ballast of {self.ballast_density:g} kg/m3 do not fit"
                 f" into the hull, only {capacity / 1000.0:.0f} t; use a denser ballast or a"

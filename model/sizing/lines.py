@@ -115,6 +115,7 @@ def spread_mooring(
             f"lines of {np.min(length):g} m do not reach their anchors at a straight distance of "
             f"{straight.max():.1f} m"
         )
+    # Each anchor lies in the direction of its fairlead from the tower axis.
     scale = np.asarray(anchor_radius)[..., None] / np.linalg.norm(fairleads[..., :2], axis=-1)
     anchors = fairleads * scale[..., None]
     anchors[..., 2] = -depth
@@ -155,7 +156,7 @@ def length_for_stiffness(
         return surge_stiffness - stiffness
 
     exists = (excess(short) > 0) & (excess(long) < 0)
-    for _ in range(28):
+    for _ in range(28):  # each step halves the interval
         middle = (short + long) / 2
         too_stiff = excess(middle) > 0
         short, long = np.where(too_stiff, middle, short), np.where(too_stiff, long, middle)
@@ -182,7 +183,8 @@ def state_under_thrust(mooring: MooringSystem, thrust: float) -> MooringState:
     # The search ends at the offset at which the first line is straight and stretched by 1 %.
     chord = mooring.position[mooring.end_b[0]] - mooring.position[mooring.end_a[0]]
     length = mooring.length[0]
-    furthest = np.sqrt(max((1.01 * length) ** 2 - chord[2] ** 2, 0.0)) - np.hypot(*chord[:2])
+    span_at_rest, height = np.hypot(*chord[:2]), chord[2]
+    furthest = np.sqrt(max((1.01 * length) ** 2 - height**2, 0.0)) - span_at_rest
 
     def state(offset: float) -> MooringState:
         return mooring_state(mooring, [offset, 0.0, 0.0, 0.0, 0.0, 0.0])

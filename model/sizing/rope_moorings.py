@@ -76,9 +76,10 @@ def _section(kind: str, diameter: float, length: float) -> LineSection:
 def leg_mooring(
     fairleads: np.ndarray, span: float, sections: Sequence[LineSection], water: Water
 ) -> MooringSystem:
-    """Return equal legs from fairleads (legs, 3) outwards to anchors at a horizontal distance [m].
+    """Return a mooring system of equal legs, radially outwards from the fairleads (legs, 3).
 
-    The lines are numbered leg by leg, from the anchor to the fairlead. They have no friction.
+    `span` is the horizontal distance from a fairlead to its anchor [m]. Each of the `sections`
+    becomes a line without seabed friction. They are numbered leg by leg, from the anchor upwards.
     """
     count = len(fairleads)
     length = np.array([section.length for section in sections])
@@ -96,7 +97,10 @@ def leg_mooring(
         for name in ("mass_per_length", "diameter", "axial_stiffness")
     )
     # The viscoelastic constants scale with the MBL of a rope, and are zero for chain.
-    rope_mbl = np.tile([s.breaking_load * (s.kind == "polyester") for s in sections], count)
+    rope_mbl = np.tile(
+        [section.breaking_load if section.kind == "polyester" else 0.0 for section in sections],
+        count,
+    )
     # Chain has 80 % of the critical damping of one segment.
     dynamics = replace(
         usual_dynamics(mass, diameter),
@@ -172,6 +176,7 @@ class _Legs:
             fairleads=fairleads,
             sections=tuple(sections),
             span=span,
+            # The last line ends at the fairlead, and the first begins at the anchor.
             horizontal=state.fairlead_horizontal[:, -1],
             tension=state.fairlead_tension[:, -1],
             uplift=state.anchor_vertical[:, 0],
@@ -220,6 +225,7 @@ class _Legs:
 
         `span` is that at rest [m], and `max_offset` [m] is allowed under the steady `load` [N].
         """
+        # Tension, seabed contact and uplift are interpolated in their tables over `self.span`.
         spans = self.extreme_spans(span, load)
         strength = min(section.breaking_load for section in self.sections)
         if SAFETY * np.interp(spans.max(), self.span, self.tension) > strength:
@@ -296,7 +302,8 @@ def rope_mooring(
             sections = _semi_taut_sections(height, rope_size, chain_diameter, water)
             legs = _Legs.of(fairleads, sections, water)
             legs, span = _place_anchors(legs, load, offset, given_span, water)
-        if not (reason := legs.problem(span, load, offset)):
+        reason = legs.problem(span, load, offset)
+        if not reason:
             return _summary(system, legs, span, load, water)
     raise ValueError(
         f"no {system.replace('_', '-')} legs hold {load / 1e3:.0f} kN in {depth:g} m of water "
@@ -324,7 +331,11 @@ def _taut_legs(
     tension: float,
     water: Water,
 ) -> _Legs:
-    """Return legs whose rope has the length that gives a fairlead tension [N] at a span."""
+    """Return legs of chain, rope and chain, with the rope length that gives a pretension.
+
+    `tension` [N] is wanted at the fairleads when they lie the horizontal distance `span` [m] from
+    the anchors. The sizes are nominal diameters [m].
+    """
     chord = np.hypot(span, water["depth"] + fairleads[0, 2])
     end_chain = _section("chain", chain_size, END_CHAIN)
     if chord < 4 * END_CHAIN:
@@ -386,6 +397,8 @@ def _place_anchors(
     span = float(next((s for s in fine if legs.offset(s, load) <= offset), span))
     if given_span is None:
         return legs, span
+
+    # The chain takes up the difference in span, but stays at least half as long as the rope.
     ground_chain, rope = legs.sections
     length = max(ground_chain.length + given_span - span, rope.length / 2)
     return _Legs.of(legs.fairleads, (replace(ground_chain, length=length), rope), water), given_span
@@ -397,7 +410,8 @@ def _summary(system: str, legs: _Legs, span: float, load: float, water: Water) -
     surge = legs.offset(span, load)
     unit_surge = np.eye(6)[0]
     state = mooring_state(mooring, surge * unit_surge)
-    surge += (load + state.force[0]) / state.stiffness[0, 0]  # removes the error of interpolation
+    # The surge was interpolated in a table. One Newton step removes that error.
+    surge += (load + state.force[0]) / state.stiffness[0, 0]
     state = mooring_state(mooring, surge * unit_surge, start=state.point_position)
     return StationKeeping(
         mooring=mooring,

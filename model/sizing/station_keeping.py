@@ -230,7 +230,7 @@ def _spread_for_offset(
 
     The result is None if even straight lines of this length [m] allow a larger offset.
     """
-    radius = np.hypot(*fairleads[0, :2])
+    radius = np.hypot(*fairleads[0, :2])  # of the fairleads, from the tower axis
     height = water["depth"] + fairleads[0, 2]
 
     def system(span: float) -> MooringSystem:
@@ -294,6 +294,7 @@ def tendon_mooring(
             " or fairlead_radius"
         )
 
+    # Take the thinnest strand that holds the peak tension. The pretension stretches it to `height`.
     maximum = pretension / count + DYNAMICS * change
     anchors = porches * [1.0, 1.0, 0.0] - [0.0, 0.0, depth]
     height = depth + float(porches[0, 2])
@@ -355,6 +356,7 @@ def yaw_stiffness_in_wind(mass: ArrayLike, damping: ArrayLike, stiffness: ArrayL
         return 0.0
 
     # The minimum is the first candidate that stays stable up to `YAW_MARGIN` times its value.
+    # After the zero, the candidates form a geometric series, so that range has a fixed length.
     step_ratio = added[2] / added[1]
     window = 1 + int(np.ceil(np.log(YAW_MARGIN) / np.log(step_ratio)))
     stays_stable = np.lib.stride_tricks.sliding_window_view(stable[1:], window).all(axis=1)

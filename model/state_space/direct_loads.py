@@ -82,6 +82,7 @@ def with_direct_loads(
     _, high = fitted.band
     omega = np.union1d(np.linspace(0.0, 2 * high, _NODES)[1:], waves.omega[waves.omega < high])
     case_sea = _amplitudes(omega, interpolate(omega, waves.omega, sea))
+    # The spectrum of the short sea is constant up to its peak, and then falls as ω⁻⁵.
     short_sea = _amplitudes(omega, np.clip(_SHORT_SEA * high / omega, _SHORT_SEA, 1.0) ** 5)
     weight = np.hypot(case_sea, short_sea)[:, None]
 
@@ -91,6 +92,7 @@ def with_direct_loads(
     basis = frequency_response(fit.a, fit.b[:, None], np.eye(len(fit.a)), omega)[..., 0] * weight
 
     # Further poles are judged in the sea of the load case alone, relative to σ of each channel.
+    # The factor `in_sea` exchanges the weight in the `loads` for that measure.
     per_load = reindex(inverse_std, tuple(channel_signals(fitted.outputs)), waves.extra_load_names)
     in_sea = case_sea[:, None] / weight * per_load
     orthonormal, _ = orthogonal(basis)
@@ -99,6 +101,8 @@ def with_direct_loads(
     # In an orthonormal basis, the least-squares solution is a projection.
     basis, to_states = orthogonal(np.hstack([basis, partial_fractions(1j * omega, poles) * weight]))
     coefficients = (basis.conj().T @ loads).real
+
+    # The added poles become further states, which the six platform loads do not use.
     a, b = realisation(poles)
     peak = np.maximum(np.abs(loads).max(axis=0), 1e-300)
     return replace(

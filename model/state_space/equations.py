@@ -181,7 +181,11 @@ def wind_forces(system: System) -> NDArray:
 
 
 def solved_equations(system: System, outputs: LinearOutputs, response: Response) -> LinearEquations:
-    """Return the equations of a solved load case, with every force as it was linearised there."""
+    """Return the equations of a solved load case, with every force as it was linearised there.
+
+    Constant matrices, radiation and rotor stay separate terms. All other dependence on frequency,
+    such as that of dynamic mooring lines, is tabulated as the `remainder`.
+    """
     dofs = system.dofs
     omega = response.excitation.omega
     terms = response.constant + response.linearised.reindexed(response.retained, dofs)

@@ -207,7 +207,7 @@ class WaveForce:
 
 
 def wave_loads(equations: LinearEquations, response: Response, raos: NDArray) -> WaveForce:
-    """Recover the wave loads of a load case from its solution.
+    """Recover the wave loads of a load case, including its linearised drag, from its solution.
 
     The total loads are known: the forces sum to zero, and the channels equal the `raos` (headings,
     frequencies, channels). The wave loads are these totals less the loads due to the motion.
@@ -221,7 +221,7 @@ def wave_loads(equations: LinearEquations, response: Response, raos: NDArray) ->
     # A vector of loads has the force on each DOF, followed by the value of each output channel.
     per_motion = equations.motion_loads(omega)
     motion = response.to_wave[..., None]
-    totals = np.pad(raos, ((0, 0), (0, 0), (dofs, 0)))
+    totals = np.pad(raos, ((0, 0), (0, 0), (dofs, 0)))  # zero forces, then the channels
     loads = totals - (per_motion @ motion)[..., 0]
 
     # Beside the platform forces, keep the loads that exceed the rounding error of this difference.
@@ -233,7 +233,7 @@ def wave_loads(equations: LinearEquations, response: Response, raos: NDArray) ->
 
     # `WaveForce` evaluates the elevation and the potential flow itself, and tabulates the rest.
     loads[..., dofs:] -= np.moveaxis(channel_elevation(outputs, response.excitation), 0, -1)
-    free = np.isin(platform, names).astype(float)
+    free = np.isin(platform, names).astype(float)  # 0 for the locked motions
     drag = np.array(reindex(loads, names, platform + others))
     drag[..., :6] -= free * excitation_at(
         system.hydro, omega, heading, low_frequency=system.low_frequency
@@ -283,6 +283,8 @@ def fit_wave_force(
     peak = np.abs(force[in_band]).max(axis=0)
     scale = froude_factor(waves.hydro)
 
+    # Only loads with an effect are fitted. An error counts relative to the peak of its load, with a
+    # weight that differs in the band, beside it, and where the force has faded.
     importance = _importance(force[in_band], targets, scale)
     acting = np.flatnonzero(importance)
     if not len(acting):
@@ -293,6 +295,7 @@ def fit_wave_force(
 
     # The constants of the fit hold at full scale, so the frequencies are scaled there and back.
     long_enough = [(delay, order) for delay, order in _SHIFTS if delay >= min_shift * scale]
+    shifts = long_enough if long_enough else [(LONG_SHIFT, _LONG_ORDER)]
     poles, coefficients, shift, worst_error = fit_excitation(
         omega / scale,
         force[:, acting],
@@ -300,7 +303,7 @@ def fit_wave_force(
         replace(targets, omega=targets.omega / scale),
         force_weight,
         acting,
-        shifts=long_enough or [(LONG_SHIFT, _LONG_ORDER)],
+        shifts=shifts,
         robust=robust,
     )
     a, b = realisation(poles * scale)
@@ -337,7 +340,8 @@ def _importance(force: NDArray, targets: ForceTargets, scale: float) -> NDArray:
     share = np.abs(relative_gain * force[:, None]).max(axis=(0, 1), initial=0.0)
     # A load whose whole effect is below a fifth of the allowed error is not fitted.
     importance = np.minimum(share, 1.0) * (share > _TARGET / 5)
-    importance[:6][acting_forces(force[:, :6], scale)] = 1.0
+    platform = slice(6)  # the first loads
+    importance[platform][acting_forces(force[:, platform], scale)] = 1.0
     return importance
 
 
@@ -407,6 +411,8 @@ def fit_excitation(
         [first * _FIRST_KINK, last * _LAST_KINK, targets.omega[-1] * np.r_[_ABOVE, _BEYOND]]
     )
 
+    # Longer shifts make the force more nearly causal, but need more states. Only the last one is
+    # never given up as hopeless.
     fits: list[tuple[float, _ForceFit]] = []
     weighted = force * (force_weight.max(axis=0) if force_weight.any() else 1.0)
     for shift, order in shifts:
@@ -451,7 +457,8 @@ def _with_more_poles(fit: _ForceFit, hopeless: float) -> tuple[float, _ForceFit]
 def _impulse_response(omega: NDArray, force: NDArray, shift: float) -> NDArray:
     """Return samples (times, loads) of h(t) = Re ∫ F(ω) exp(iω (t − shift)) dω from t = 0.
 
-    The force F (frequencies, loads) at omega [rad/s] is normalised by its peak.
+    This is the impulse response of the wave force F (frequencies, loads), delayed by `shift` [s].
+    F is given at omega [rad/s], and is normalised by its peak. The time step is `_SAMPLE`.
     """
     # The given frequencies reach `_HIGHEST` times as far as the band of the fitted responses.
     band_end = omega[-1] / _HIGHEST
@@ -519,7 +526,8 @@ class _ForceFit:
     ) -> None:
         """Build the basis of the poles, and the weighted equations of the two aims of the fit.
 
-        `fit_excitation` describes the arguments. `targets.gain` is the response per unit load, and
+        The wave `force` (frequencies, loads) at omega [rad/s] is delayed by `shift` [s];
+        `fit_excitation` describes all arguments. `targets.gain` is the response per unit load, and
         `targets.inverse_size` is one over the exact response, or zero where it does not count.
         """
         self.arguments = omega, force, in_band, targets, force_weight, acting
@@ -527,7 +535,7 @@ class _ForceFit:
         self.in_band = np.flatnonzero(in_band)
         self.poles = poles
         self.shift = shift
-        self.weight = np.ones(len(self.omega))
+        self.weight = np.ones(len(self.omega))  # of each frequency, which `solve` adapts
         self.basis, self.to_fractions = orthogonal(partial_fractions(1j * omega, poles))
         self.basis_parts = parts(self.basis, axis=1)
 
@@ -558,13 +566,14 @@ class _ForceFit:
         """
         solutions = []
         for _ in range(rounds):
-            x = self._least_squares(self.weight)
-            error = self._errors(x)
-            solutions.append((float(error.max()), x, float(self.omega[error.argmax()])))
+            unknowns = self._least_squares(self.weight)
+            error = self._errors(unknowns)
+            solutions.append((float(error.max()), unknowns, float(self.omega[error.argmax()])))
+            # Frequencies with large errors get more weight in the next round.
             weight = self.weight * lawson_factor(error, error.max())
             self.weight = weight / weight.mean()
-        worst_error, x, worst_omega = min(solutions, key=lambda s: s[0])
-        return self.to_fractions @ x, worst_error, worst_omega
+        worst_error, unknowns, worst_omega = min(solutions, key=lambda solution: solution[0])
+        return self.to_fractions @ unknowns, worst_error, worst_omega
 
     def solve_robustly(self, rounds: int) -> tuple[NDArray, float]:
         """Return coefficients (states, loads) with Cauchy's weights, and the largest error."""
@@ -592,10 +601,13 @@ class _ForceFit:
     def _normal_equations(self, weight: NDArray) -> tuple[NDArray, NDArray]:
         """Return matrix and right side of the normal equations, for weights (frequencies,).
 
-        At one frequency, the fitted wave force f (real parts, then imaginary parts) has the cost |R
-        f − r|² + |W (f − f₀)|². R f are the weighted ratios of the fitted to the exact responses,
-        and r their ideal values. f₀ is the exact delayed force, with the weights W. Each frequency
-        contributes `square` = Rᵀ R + W² and `target` = Rᵀ r + W² f₀.
+        At one frequency, the fitted wave force f (real parts, then imaginary parts) has the cost
+
+            |R f − r|² + |W (f − f₀)|².
+
+        R f are the weighted ratios of the fitted to the exact responses, and r their ideal values.
+        f₀ is the exact delayed force, with the weights W. Each frequency contributes
+        `square` = Rᵀ R + W² and `target` = Rᵀ r + W² f₀.
         """
         size = self.force_weight.shape[1]  # twice the number of loads
         matrix = self.ratio_matrix * weight[:, None, None]

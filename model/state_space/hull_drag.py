@@ -103,8 +103,10 @@ class HullDrag:
 
         def signed_square(flow: NDArray) -> NDArray:
             speed = np.sqrt(borgman_square + (flow**2).sum(axis=-1, keepdims=True))
+            # A one-sided plate has the further term r², along its first direction.
             return (speed + self.one_sided[:, None] * flow[..., :1]) * flow
 
+        # t: sample, e: element, a: direction of the element, i: platform motion
         flow = water + self.current - np.einsum("eai,ti->tea", self.motion, velocity)
         change = signed_square(flow) - signed_square(self.current)
         return np.einsum("tea,eai->tei", change, self.force)
@@ -129,7 +131,9 @@ def hull_drag(
     height: float,
     intensity: NDArray,
 ) -> HullDrag:
-    """Collect the drag members and the quadratic damping matrix as one set of elements.
+    """Return the hull's quadratic drag for a simulation, as elements with two directions each.
+
+    The elements are those of the drag members, then the columns of the quadratic damping matrix.
 
     Each operating point has one of the `responses`, a `third_order_damping` (6, 6) and a turbulence
     `intensity`. `height` is their significant wave height [m].
@@ -150,6 +154,7 @@ def hull_drag(
         _squares(problem, response, motion)
         for problem, response in zip(problems, responses, strict=True)
     ]
+    # The padding gives the columns zeros for what only members have, such as waves and current.
     return HullDrag(
         position=np.pad(drag.members.position, [(0, len(columns)), (0, 0)]),
         direction=np.pad(resisted_directions(drag.members), [(0, len(columns)), (0, 0), (0, 0)]),
@@ -173,7 +178,8 @@ def _platform_motion(response: Response) -> Motion:
     """
     omega = response.excitation.omega
     dofs = response.dofs
-    values, vectors = np.linalg.eigh(reindex(response.incoherent, dofs, PLATFORM.dofs, 1, 2))
+    incoherent = reindex(response.incoherent, dofs, PLATFORM.dofs, 1, 2)
+    values, vectors = np.linalg.eigh(incoherent)
     coherent = reindex(response.motion, dofs, PLATFORM.dofs, 0)
     spectra = np.vstack([response.excitation.stacked(coherent.shape[1]), np.maximum(values.T, 0)])
 
@@ -181,6 +187,7 @@ def _platform_motion(response: Response) -> Motion:
         inverse = np.linalg.inv(response.dynamic_stiffness)
         return np.moveaxis(reindex(inverse, dofs, PLATFORM.dofs, 1, 2), 0, -1)[None]
 
+    # `Motion` holds a batch of load cases, so each array gets a leading axis of length one.
     return Motion(
         dofs=PLATFORM.dofs,
         omega=omega,
@@ -261,13 +268,13 @@ def third_order_damping(
     if dynamic_stiffness is None:
         return np.zeros((6, 6))
     omega = response.excitation.omega
-    damping = dynamic_stiffness[0].imag / omega[:, None, None]
+    damping = dynamic_stiffness[0].imag / omega[:, None, None]  # B(ω) of the only load case
     forces = np.einsum("mij,jm->im", interpolate(frequency, omega, damping), shape)
     return forces @ np.linalg.pinv(shape)
 
 
 def with_fewer_elements(drag: HullDrag) -> HullDrag:
-    """Return some of the elements, weighted so that they have the force of all.
+    """Return a few of the drag elements, scaled so that they reproduce the force of all.
 
     The weights are positive, so the drag still dissipates energy. This is the greedy cubature of
     An, Kim and James, ACM Transactions on Graphics 27 (2008).
@@ -286,6 +293,7 @@ def with_fewer_elements(drag: HullDrag) -> HullDrag:
         weights, _ = nnls(directions[:, chosen], target)
         error = target - directions[:, chosen] @ weights
 
+    # The weights belong to samples of unit length, so they are divided by the `size` again.
     retained = np.array(chosen, dtype=int)[weights > 0]
     return replace(
         drag,
@@ -317,6 +325,7 @@ def _sampled_forces(drag: HullDrag) -> NDArray:
     fastest = np.abs(drag.motion @ velocity.T).max(axis=(0, 1))
     velocity *= (np.geomspace(0.1, 2.0, _SAMPLES) / fastest)[:, None]  # m/s
 
+    # The first two `squares` are the squared Borgman coefficients of an element's two directions.
     borgman_squares = drag.squares[:, :, :2].sum(axis=-1)  # of waves and turbulence together
     in_load_case = borgman_squares.mean(axis=0)  # over the operating points
     forces = np.vstack(

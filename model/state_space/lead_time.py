@@ -79,12 +79,14 @@ def fit_with_lead(
     top = omega[-1]
     # The force is also fitted beside the band, where an error would excite moorings and tower.
     omega = np.r_[omega[0] * np.linspace(0.1, 0.9, 5), omega, top * np.geomspace(1.005, 3, 200)]
+    # Relative to the early elevation, the loads are delayed. They fade to zero above the band.
     delay = fading(omega, top) * np.exp(-1j * omega * lead_time)
     loads = waves.at(omega, column) * delay[:, None]
     acting = np.flatnonzero(acting_forces(loads[:, :6], scale))
     if not len(acting):
         return NO_FORCE
 
+    # The `gain` (frequencies, channels, loads) is the response of the channels per unit load.
     _, gain = equations.responses(omega, _LOSS_FACTOR)
     gain = reindex(gain, tuple(equations.loads), waves.names)
     raos = np.einsum("ncl,nl->nc", gain, loads)
@@ -131,6 +133,7 @@ def _least_squares(basis: NDArray, gain: NDArray, force: NDArray) -> NDArray:
     """
     loads = force.shape[1]
     basis, to_states = orthogonal(basis)
+    # With real and imaginary parts side by side, the cost is (f − force)ᵀ square (f − force).
     real_gain = real_matrix(gain)
     square = real_gain.mT @ real_gain
     target = np.einsum("nij,nj->ni", square, side_by_side(force))

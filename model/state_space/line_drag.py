@@ -101,6 +101,7 @@ def line_drag(
     The `spectra` (frequencies, tensions) include the variance that this adds. A high-pass filter
     with the `corner` [rad/s] separates the wave-frequency part of a tension from the slow drift.
     """
+    # The variance of the linear, filtered tension in each frequency band is |H|² S Δω.
     high_pass = integration_weights(omega) * omega**2 / (omega**2 + corner**2)
     linear_bands = high_pass[:, None] * spectra / nonlinear_variance_factor(nonlinearity)
     cumulative = np.cumsum(linear_bands, axis=0)

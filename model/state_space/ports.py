@@ -153,8 +153,9 @@ def with_thrust_slope(space: StateSpace, tangent: Block) -> StateSpace:
     `tangent` is the linearised rotor. The sensed wind is the relative wind due to the motion, and
     `SENSED_BLEND` is the value of it from which the nonlinear thrust was computed.
     """
-    entry = list(tangent.outputs).index("rotor_thrust"), list(tangent.inputs).index("relative_wind")
-    slope = tangent.d[entry]  # ∂T/∂U [N s/m]
+    thrust_row = list(tangent.outputs).index("rotor_thrust")
+    wind_column = list(tangent.inputs).index("relative_wind")
+    slope = tangent.d[thrust_row, wind_column]  # ∂T/∂U [N s/m]
     thrust = space.inputs.index("rotor_thrust")
     sensed_wind = SENSED_ROWS[:1]
     return replace(
@@ -190,7 +191,11 @@ def linear_range(
 
 
 def _linear_offset(mooring: MooringSystem, mean: MooringState, axis: int) -> float:
-    """Return the distance [m], at most 60, at which the force along an axis becomes nonlinear."""
+    """Return the surge (`axis` 0) or sway (1) [m] at which the mooring force becomes nonlinear.
+
+    There its change from the `mean` differs from the linear one by the fraction `_LINEAR_FORCE`.
+    Both directions are searched in steps of 1 m, up to 60 m.
+    """
     distances = np.arange(1.0, 61.0)
     shifts = np.concatenate([distances, -distances])
     offsets = mean.offset + shifts[:, None] * np.eye(6)[axis]
@@ -233,6 +238,7 @@ def shaft_torque(system: System, mean: MeanPosition, drivetrain: Drivetrain) -> 
     It is torque_ratio Q_generator + J d(Ω + slip)/dt, where the rotor speed Ω and Q_generator are
     DOFs. The slip is the generator speed on the low-speed shaft less Ω.
     """
+    # These two masks serve as unit vectors over the DOFs.
     speed = np.isin(system.dofs, "rotor_speed")
     torque = np.isin(system.dofs, "generator_torque")
     slip_per_position, slip_per_velocity = system.sensed[:, -1]  # the last of the `SENSED`
@@ -265,7 +271,11 @@ def force_ports(
     ports = []
 
     def add(name: str, motion: NDArray, direct: NDArray, start: Sequence[float] | NDArray) -> None:
-        """Add a port for each axis of a point's `motion` (3 or 6, dofs)."""
+        """Add a port for each axis of a point's `motion` (3 or 6, dofs).
+
+        `direct` (6, channels) is what unit loads add to the channels without any motion, and
+        `start` is the load at the operating point.
+        """
         # By virtual work, the generalised forces of a unit load equal the motion of its point.
         loads = np.hstack([motion, direct[: len(motion)]])
         for axis, unit, load, value in zip(AXES, units, loads, start, strict=False):
@@ -305,7 +315,7 @@ def _section_loads(
     deflected = position + translation @ turbine.point
     about_origin = Frame(tuple(deflected)).motion(PLATFORM_DOFS)
     heel = attitude(reindex(turbine.point, turbine.dofs, PLATFORM_DOFS[3:]))
-    rotated = about_origin @ np.kron(np.eye(2), heel.T)
+    rotated = about_origin @ np.kron(np.eye(2), heel.T)  # both the force and the moment
 
     # `sections.transfer` gives the channels per unit force and moment about the origin.
     is_below = sections.heights < position[2]
@@ -353,7 +363,8 @@ def kinematic_outputs(
     """
     labels = [MOTION_CHANNELS[dof] for dof in PLATFORM_DOFS]
     motion_names = tuple(name for name, _ in labels)
-    motion = reindex(known.position, known.names, motion_names, 0)  # zero for locked motions
+    # The output matrix (6, dofs) of the platform motions, with zeros for the locked ones.
+    motion = reindex(known.position, known.names, motion_names, 0)
 
     def channels(units: Mapping[str, str], **matrices: Any) -> LinearOutputs:
         return make_outputs(list(units), list(units.values()), system.dofs, **matrices)
@@ -407,6 +418,7 @@ def _fairlead_forces(system: System, state: MooringState, mooring: MooringSystem
     offset = state.offset
     steps = np.diag(_SMALL)
     forces = fairlead_forces(mooring, np.concatenate([[offset], offset + steps, offset - steps]))
+    # The offsets are the mean, six steps forward and six steps backward.
     at_mean, forward, backward = np.split(forces.reshape(len(forces), -1), [1, 7])
     gradient = (forward - backward).T / (2 * _SMALL)
     names = [f"fairlead_{k}_{a}" for k in range(1, len(mooring.line_names) + 1) for a in "xyz"]

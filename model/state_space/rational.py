@@ -169,6 +169,7 @@ def frequency_response(a: NDArray, b: NDArray, c: NDArray, omega: ArrayLike) -> 
     -------
     (frequencies, outputs, inputs) array
     """
+    # The response is the sum of residue / (iω − pole) over the eigenvalues of a.
     poles, vectors = np.linalg.eig(a)
     residues = (c @ vectors).T[:, :, None] * np.linalg.solve(vectors, b + 0j)[:, None, :]
     return np.tensordot(1 / (1j * np.asarray(omega)[:, None] - poles), residues, axes=1)
@@ -206,7 +207,7 @@ def fit_rational(
     rounds: int = 3,
     relocations: int = 3,
 ) -> tuple[RationalFit, float]:
-    """Return the rational functions with the smallest largest error.
+    """Fit rational functions with common poles to frequency responses, by vector fitting.
 
     Points with large errors gain weight from round to round, so that the largest error decreases.
 
@@ -259,6 +260,7 @@ def fit_proper(
     functions may approach their constant as 1/s. The best of some `rounds` of pole relocation and
     reweighting is taken. `min_damping` is the smallest damping ratio of a pole.
     """
+    # The starting pairs of poles are spread evenly among the given frequencies.
     quantiles = np.linspace(0, 1, order // 2 + 2)[1:-1]
     poles = (1j - _SMOOTH_START_DAMPING) * np.quantile(omega, quantiles)
     part_weights = np.stack([weight, weight])  # of real and imaginary parts
@@ -348,9 +350,9 @@ def orthogonal(basis: NDArray) -> tuple[NDArray, NDArray]:
     norms = np.linalg.norm(basis, axis=0)
     stacked = np.concatenate([basis.real, basis.imag]) / norms
     # The triangle of a QR decomposition has the same singular values, and is much smaller.
-    _, s, vt = np.linalg.svd(np.linalg.qr(stacked, mode="r"), full_matrices=False)
-    independent = s > 1e-12 * s[0]
-    combinations = vt[independent].T / s[independent]
+    _, singular, vt = np.linalg.svd(np.linalg.qr(stacked, mode="r"), full_matrices=False)
+    independent = singular > 1e-12 * singular[0]
+    combinations = vt[independent].T / singular[independent]
     real, imaginary = np.split(stacked @ combinations, 2)
     return real + 1j * imaginary, combinations / norms[:, None]
 

@@ -125,6 +125,7 @@ class Reduction:
         loaded : bool
             Whether each of the `LinearEquations.loads`, and `SPEED_RATE`, is a further input.
         """
+        # `connect` joins the blocks by the names of their signals.
         equations = self.equations
         channels = equations.outputs
         structure, *fits = self.blocks()
@@ -159,7 +160,8 @@ class Reduction:
         # columns in the equations of the structure move to the right-hand side.
         is_moving = np.isin(equations.dofs, equations.mechanical_dofs)
         matrices = np.stack([equations.stiffness, equations.damping, equations.mass])
-        signal_forces = np.hstack(list(-matrices * np.outer(is_moving, ~is_moving)))
+        signal_on_structure = np.outer(is_moving, ~is_moving)  # a mask of these entries
+        signal_forces = np.hstack(list(-matrices * signal_on_structure))
         output_matrix = np.hstack([channels.position, channels.velocity, channels.acceleration])
         matrix = np.hstack([np.vstack([signal_forces, output_matrix]), loads])
 
@@ -171,7 +173,10 @@ class Reduction:
         return Block.of(matrix, states={}, inputs={**motions, **inputs}, outputs=equations.loads)
 
     def _structure(self) -> Block:
-        """Return M x'' + B x' + K x = f as a block from the forces f to x, x' and x''."""
+        """Return M x'' + B x' + K x = f as a state space from the forces f to x, x' and x''.
+
+        The states are all displacements, followed by the velocities of the DOFs that have a mass.
+        """
         equations = self.equations
         # The DOFs that become states; the others are rotor signals, such as the thrust.
         dofs = equations.mechanical_dofs
@@ -189,13 +194,14 @@ class Reduction:
         identity = np.eye(len(states), len(states) + len(dofs))
         position, velocity_states = np.split(identity, [len(dofs)])
         net_force = np.hstack([-stiffness, -damping[:, has_mass], np.eye(len(dofs))])
+        # Each equation is solved for x'', or for x' if the DOF has no mass.
         highest_derivative = np.linalg.inv(np.where(has_mass, mass, damping)) @ net_force
         velocity = highest_derivative.copy()
         velocity[has_mass] = velocity_states
         acceleration = highest_derivative * has_mass[:, None]
 
         rates = [velocity, acceleration[has_mass]]
-        matrix = np.vstack([*rates, position, velocity, acceleration])
+        matrix = np.vstack([*rates, position, velocity, acceleration])  # [[A, B], [C, D]]
         return Block.of(matrix, states, force_signals(dofs), motion_signals(dofs, 0, 1, 2))
 
     def _radiation(self) -> Block:
@@ -281,13 +287,14 @@ def reduce_equations(
     remainder = fitter.remainder()
     rotor = fitter.rotor() if fit_rotor else None
     wind_lag = fitter.wind_lag() if equations.wind_lag else None
-    if like is not None:
+    if like is not None:  # only the fits above depend on the operating point
         return replace(
             like, equations=equations, remainder=remainder, wind_lag=wind_lag, rotor=rotor
         )
     radiation = _radiation_fit(equations, waves, indices, data, natural)
 
     # The waves are known in advance, so their loads can supply what these causal fits miss.
+    # `waves` gains these corrections, and `fitted` has the fits in place of the exact terms.
     inputs = columns if elevations else {}
     exact_waves = waves
     fitted = replace(equations, remainder=remainder, rotor=rotor or equations.rotor)
@@ -378,10 +385,12 @@ def _wave_fits(
     """
     fits: dict[str, ExcitationFit] = {}
     # A fit is repeated if a later one needs a longer shift. A shift of 0 means there is no force.
-    while pending := [n for n in targets if n not in fits or 0 < fits[n].shift < shift]:
+    while True:
+        pending = [name for name in targets if name not in fits or 0 < fits[name].shift < shift]
+        if not pending:
+            return fits
         name = pending[0]
         fits[name] = fit_wave_force(
             waves, columns[name], targets[name], min_shift=shift, robust=robust
         )
         shift = max(shift, fits[name].shift)
-    return fits

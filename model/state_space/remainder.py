@@ -62,13 +62,16 @@ class RemainderFitter:
         """Solve the equations for all excitations, and weight each load by its effect on them.
 
         The excitations are the `wave_loads` (frequencies, loads, headings), the wind inputs, the
-        rotor's controls, and a unit force on each moving DOF.
+        rotor's controls, and a unit force on each moving DOF. This sets `motion`, the motion under
+        each excitation, and `per_load`, the largest relative change of a response per unit error
+        of a load.
         """
         self.equations = equations
         self.omega = omega
         self.first_wind = wave_loads.shape[2]
         loads = np.concatenate([wave_loads, equations.wind_loads(omega)], axis=2)
         if equations.rotor is not None:
+            # Any control inputs of the rotor follow those that it senses.
             control_loads = equations.rotor_loads(omega)[..., len(SENSED) :]
             loads = np.dstack([loads, control_loads])
         # The DOFs and the output channels per unit load, (frequencies, dofs or channels, loads).
@@ -150,6 +153,7 @@ class RemainderFitter:
         fit = self._fit("rotor", values, drive, SENSED, outputs, per_load)
 
         state = {speed: SIGNALS[speed]}
+        # The lag is speed' = decay (leading speed - speed), written as [[A, B], [C, D]].
         lag = Block.of([[-decay, decay], [1, 0]], state, inputs=leading_speed, outputs=state)
         return connect([lag, fit], SENSED, SIGNALS)
 
@@ -159,7 +163,8 @@ class RemainderFitter:
         Interpolated or simulated frequency responses are not exactly causal, so no stable fit
         follows them. The wave filter can supply the difference, because its input is advanced.
 
-        `wave` is the index of the heading among the excitations.
+        `fitted` are the equations with the fits in place of the exact terms, and `wave` is the
+        index of the wave heading in `self.motion`.
         """
         error = self.equations.motion_loads(self.omega) - fitted.motion_loads(self.omega)
         loads = np.einsum("nlq,nq->nl", error, self.motion[..., wave])
@@ -198,6 +203,7 @@ class RemainderFitter:
             search = _resonant_poles if resonant and matters.any() else _fewest_poles
             fit = search(self.omega, values[:, matters, k], weight[:, matters])
 
+            # The state space [[A, B], [C, D]] from this input to the outputs that matter.
             a, b = realisation(fit.poles)
             matrix = np.block([[a, b[:, None]], [fit.coefficients.T, fit.constant[:, None]]])
             states = numbered(f"{prefix}_{name}", len(a))
@@ -254,8 +260,9 @@ def _fewest_poles(omega: NDArray, values: NDArray, weight: NDArray) -> RationalF
     for order in _ORDERS:
         fits.append(fit_proper(omega[nodes], values[nodes], weight, order))
         errors = [error for _, error in fits]
-        earlier_best = min(errors[:-_PATIENCE], default=np.inf)
-        if errors[-1] < _TOLERANCE or _IMPROVEMENT * min(errors) > earlier_best:
+        earlier_best = min(errors[:-_PATIENCE], default=np.inf)  # before the last few orders
+        stalled = _IMPROVEMENT * min(errors) > earlier_best
+        if errors[-1] < _TOLERANCE or stalled:
             break
     return _first_sufficient(fits)
 

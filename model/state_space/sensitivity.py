@@ -161,6 +161,9 @@ def largest_of_unit(sizes: NDArray, units: Sequence[str]) -> NDArray:
 def excited(size: NDArray, units: Sequence[str], peak: NDArray | None = None) -> NDArray:
     """Return where responses are large enough to be compared.
 
+    A response must exceed the fraction `_FAINT` of its peak, and that peak must exceed the fraction
+    `_UNEXCITED` of the largest peak with the same unit.
+
     Parameters
     ----------
     size : (frequencies, channels) array
@@ -228,13 +231,14 @@ def response_sensitivity(
         smooth = _smooth(exact, (damped_gain @ loads)[..., 0])
         used, inverse = _relevant(exact, smooth, equations.outputs.units, at_nodes)
         gains.append(gain[:, used, forces] @ platform)
-        motions.append((platform.T @ motion @ loads).mT.repeat(used.sum(), axis=1))
+        platform_motion = (platform.T @ motion @ loads).mT  # the same for all channels
+        motions.append(platform_motion.repeat(used.sum(), axis=1))
         inverses.append(inverse)
 
     # Each platform motion under a force in its own direction, as far as there are data.
     compliance = platform.T @ motion[..., forces] @ platform
     damped_compliance = platform.T @ damped_motion[..., forces] @ platform
-    exact, damped = np.einsum("knii->kni", [compliance, damped_compliance])
+    exact, damped = np.einsum("knii->kni", [compliance, damped_compliance])  # their diagonals
     smooth = _smooth(exact, damped) & (omega <= omega[at_nodes][-1])[:, None]
     used, inverse = _relevant(exact, smooth, _PLATFORM_UNITS, at_nodes)
     gains.append(compliance[:, used])
@@ -294,7 +298,7 @@ def force_targets(
     return ForceTargets(
         omega=omega,
         gain=gain_of(fitted)[:, used],
-        inverse_size=valid / np.where(valid, response, 1.0),
+        inverse_size=valid / np.where(valid, response, 1.0),  # 1 / response, or 0 if not valid
         data=at_nodes,
         weight=np.maximum(weight, relevant),
         phase_weight=np.maximum(weight, PHASE_WEIGHT * relevant),

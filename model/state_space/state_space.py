@@ -200,7 +200,8 @@ def modal_form(system: StateSpace) -> ModalForm:
             shared_mean=system.shared_mean,
         )
 
-    # The eigenvalues of the balanced matrix, slowest first.
+    # Scaling the states improves the accuracy of the eigenvectors. The real poles and the complex
+    # pairs are each sorted with the slowest first.
     _, (scale, _) = matrix_balance(system.a, permute=False, separate=True)
     values, vectors = _eigenvectors(system.a / scale[:, None] * scale)
     real = np.flatnonzero(values.imag == 0)
@@ -305,9 +306,10 @@ def reduce_balanced(system: StateSpace, order: int) -> tuple[StateSpace, NDArray
     controllability = _root(solve_continuous_lyapunov(a, -b @ b.T))
     observability = _root(solve_continuous_lyapunov(a.T, -c.T @ c))
     u, values, vt = svd(observability.T @ controllability)
-    bound = 2 * (values.sum() - np.cumsum(values))
+    bound = 2 * (values.sum() - np.cumsum(values))  # for each number of retained states
     keep = min(order, int(np.sum(values > 1e-14 * values[0])))
     root = np.sqrt(values[:keep])
+    # The reduced states are z = left x, and approximate the original ones by x = right z.
     right = (controllability @ vt[:keep].T / root) * state_scale[:, None]
     left = (observability @ u[:, :keep] / root).T / state_scale
     reduced = replace(

@@ -76,6 +76,7 @@ class TensionTable:
         drift, covariance : (6,), (6, 6) array
             Mean and covariance of the motion about this position in the load case.
         """
+        # A simulation adds the tabulated tension, so its mean and slope must not count twice.
         # `self.motion` (2, 6) gives the horizontal offset of the fairleads, the table's argument.
         table_tension, _ = self._tangent(self.motion @ offset)
         table_slope = self._mean_slope(offset + drift, covariance)
@@ -132,7 +133,7 @@ class TensionTable:
 def tension_table(
     system: System, mean: MeanPosition, means: Sequence[NDArray], reach: NDArray
 ) -> TensionTable:
-    """Return the tensions of the catenaries around several mean positions.
+    """Return a spline table of the static line tensions over the horizontal fairlead offset.
 
     Parameters
     ----------
@@ -148,7 +149,7 @@ def tension_table(
     mooring = system.mooring
     assert mooring is not None
     fairlead_centre = mooring.position[mooring.points["vessel"]].mean(axis=0)
-    motion = point_motion(fairlead_centre)[:2]
+    motion = point_motion(fairlead_centre)[:2]  # its x and y per unit of each platform motion
 
     positions = np.asarray(means) @ motion.T
     first = positions.min(axis=0) - reach
@@ -184,7 +185,7 @@ def _tensions_at(system: System, mean: MeanPosition, offset: NDArray) -> NDArray
     """
     assert system.mooring is not None
     assert mean.mooring is not None
-    z = 2
+    z = 2  # the index of heave; `:z` selects surge and sway
     at_mean = mean.mooring
     shift = np.zeros((*offset.shape[:-1], 6))
     shift[..., :z] = offset

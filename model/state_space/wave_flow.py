@@ -62,6 +62,7 @@ def fit_flow(
         # The outputs have the same delay as the wave forces, and vanish above the band.
         delay = np.exp(-1j * omega * fit.shift) * (omega <= band_top)
         target = np.hstack([force, velocity]) * delay[:, None]
+        # The responses (frequencies, states) of the filter's states are the basis of the fit.
         states = frequency_response(fit.a, fit.b[:, None], np.eye(len(fit.a)), omega)[..., 0]
         coefficients.append(_real_least_squares(weight * states, weight * target))
     return np.vstack(coefficients).T

@@ -37,9 +37,10 @@ def rotor_gain(
 
 
 def averaging_filter(wind: WindState, rotor: RotorSensitivity | ParkedSensitivity) -> NDArray:
-    """Return the time constants (3,) [s] of H(s) = (1 + T2 s) / ((1 + T1 s) (1 + T3 s)).
+    """Return T1, T2 and T3 [s] of the filter from the hub wind to the rotor-averaged wind.
 
-    Its amplitudes are those of `rotor_gain`, weighted by the energy of the wind over the rotor.
+    The filter is H(s) = (1 + T2 s) / ((1 + T1 s) (1 + T3 s)). The logarithm of |H| is fitted to
+    that of `rotor_gain`, weighted by the energy of the wind over the rotor.
     """
     gain = rotor_gain(wind, rotor, _OMEGA)
     weight = np.sqrt(wind_spectrum(wind, _OMEGA) * _OMEGA) * gain

@@ -140,6 +140,7 @@ def fit_radiation(
     known = KnownRadiation(omega=omega, k=k, floor=floor, trust=trust)
 
     # Each block of coupled motions is fitted alone, and then all are refined together.
+    # The mask `known.nodes` selects the frequencies of the data.
     inertia = omega[known.nodes][-1] * np.abs(np.diag(infinite_added_mass(hydro)))
     significant = _significant(np.abs(k[known.nodes].real).max(axis=0), inertia)
     blocks = _blocks(significant)
@@ -154,6 +155,7 @@ def fit_radiation(
         change[np.ix_(block, block)] = symmetric(fit.constant)
         same_block[np.ix_(block, block)] = True
 
+    # The reported error is that of K at the frequencies of the data, relative to its peak.
     a, b, c = _stack(blocks, fits)
     memory = frequency_response(a, b, c, omega[known.nodes])
     fitted = memory + 1j * omega[known.nodes, None, None] * change
@@ -204,7 +206,7 @@ def _beside_singularities(hydro: HydroCoefficients, data: NDArray) -> NDArray:
     peak = np.abs(retardation_transform(hydro, data).real).max(axis=0)
     inertia = data[-1] * np.abs(np.diag(infinite_added_mass(hydro)))
     radiates = np.diag(_significant(peak, inertia))
-    scatter = np.einsum("nii->ni", _noise(hydro, data))
+    scatter = np.einsum("nii->ni", _noise(hydro, data))  # of the diagonal of K
     singular = (scatter > np.diag(peak))[:, radiates].any(axis=1)
     if singular.mean() > 0.5:  # this is general noise, not a resonance
         return data
@@ -217,9 +219,10 @@ def _noise(hydro: HydroCoefficients, omega: NDArray) -> NDArray:
     It is the second difference of the added mass that the damping does not imply, times omega. No
     causal fit can follow it.
     """
-    data = hydro.omega[:, None, None]
+    data_omega = hydro.omega[:, None, None]
     residual = hydro.added_mass - added_mass_of_damping(hydro, hydro.omega)
-    scatter = data[1:-1] * np.abs(np.diff(residual, 2, axis=0))
+    scatter = data_omega[1:-1] * np.abs(np.diff(residual, 2, axis=0))
+    # Each omega takes the largest scatter among the nearby frequencies of the data.
     near = np.abs(hydro.omega[1:-1] / omega[:, None] - 1) < _NOISE_WIDTH
     return (near[..., None, None] * scatter).max(axis=1, initial=0.0)
 
@@ -345,7 +348,9 @@ def _block_problem(known: KnownRadiation, per_error: NDArray, block: list[int]) 
 def _fit_from(problem: _BlockProblem, poles: NDArray) -> _PassiveFit:
     """Return the passive fit with the poles that vector fitting finds from starting poles.
 
-    Its coefficients follow by least squares, reweighted where errors are large.
+    The fitted function is G = K / (iω), with the radiation kernel K of one group of coupled DOFs.
+    The coefficients follow by least squares, reweighted where errors are large. Each round moves
+    them to the nearest ones without negative damping, and the best round is taken.
     """
     vector_fit, _ = fit_rational(
         problem.omega, problem.g, problem.weight, poles, problem.error_weight
@@ -383,6 +388,8 @@ def _least_squares(basis: NDArray, g: NDArray, weight: NDArray) -> tuple[NDArray
     """
     coefficients = []
     roots = []
+    # A pair is one entry of the matrix G. `weight` (2, frequencies, pairs) applies to its real and
+    # its imaginary part.
     for pair in range(g.shape[1]):
         matrix = weighted_parts(basis, weight[..., pair])
         target = weighted_parts(g[:, [pair]], weight[..., pair]).ravel()

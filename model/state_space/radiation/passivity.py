@@ -71,6 +71,7 @@ class DampingCheck:
         multiplicity = np.where(i == j, 1.0, 2.0)  # of an entry in the symmetric matrix
         planes = []
         for mode in range(len(self.scale)):
+            # The negative local minima of this eigenvalue over frequency, also at both ends.
             padded = np.pad(values[:, mode], 1, constant_values=np.inf)
             before, value, after = padded[:-2], padded[1:-1], padded[2:]
             minima = np.flatnonzero((value < -_ZERO) & (value <= before) & (value < after))
@@ -153,8 +154,10 @@ def min_damping(
     damping = frequency_response(a, b, c, grid).real / np.outer(scale, scale)
     lowest = np.linalg.eigvalsh((damping + damping.mT) / 2)[:, 0]
 
-    minima = np.flatnonzero((lowest[1:-1] < lowest[:-2]) & (lowest[1:-1] <= lowest[2:])) + 1
-    return float(lowest.min()), [float(w) for w in grid[minima[lowest[minima] < 0]]]
+    before, inner, after = lowest[:-2], lowest[1:-1], lowest[2:]
+    minima = np.flatnonzero((inner < before) & (inner <= after)) + 1
+    negative_minima = minima[lowest[minima] < 0]
+    return float(lowest.min()), [float(omega) for omega in grid[negative_minima]]
 
 
 def check_grid(poles: NDArray, omega: NDArray) -> NDArray:
@@ -166,7 +169,7 @@ def check_grid(poles: NDArray, omega: NDArray) -> NDArray:
     top = omega.max()
     natural = np.abs(poles)[:, None]
     damping_ratio = -poles.real[:, None] / natural
-    near = natural * (1 + damping_ratio * np.linspace(-4, 4, 17))
+    near = natural * (1 + damping_ratio * np.linspace(-4, 4, 17))  # ±4 half-widths of each peak
     near = near[(near > 0) & (near < 50 * top)]
     wide = np.geomspace(omega[0] / 10, 50 * top, 200)
     return np.unique(np.concatenate([wide, np.linspace(0, top, 1200)[1:], near]))
@@ -225,6 +228,7 @@ def nearest_passive(
             for check, matrices, v in zip(checks, damping, values, strict=True)
         ]
         planes = np.concatenate([planes, *violated])
+        # The smallest change with which the damping on all planes is at least `_PLANE_LEVEL`.
         change, active = _minimum_change(root, planes, _PLANE_LEVEL - planes @ free)
         coefficients = free + change
         planes = planes[active]

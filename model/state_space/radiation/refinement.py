@@ -94,9 +94,10 @@ def refine_radiation(
     target: KnownRadiation,
     responses: ResponseSensitivity,
 ) -> tuple[list[RationalFit], float]:
-    """Return fits of all blocks with a smaller largest error of any pair or response.
+    """Improve the radiation fits together, so that the largest error of K or a response falls.
 
-    Poles are added where the largest error is.
+    Each fit belongs to a block of coupled platform motions, and a pair is one entry of its kernel
+    K. Poles are added where the largest error is. The results have no negative damping.
 
     Parameters
     ----------
@@ -173,7 +174,7 @@ class _Solution:
         return replace(self, problem=problem, errors=problem.errors(self.z))
 
     def with_pole(self) -> _Refinement:
-        """Return the problem with one pair of poles more where the largest error is."""
+        """Return the fitting problem with two more poles, at the frequency of the largest error."""
         problem = self.problem
         errors = self.errors
         # `errors.pair` (data frequencies, entries) is that of the radiation kernel itself. Each
@@ -273,7 +274,10 @@ class _Refinement:
         return np.concatenate(values), spans, checks
 
     def with_pole(self, z: NDArray, block: int, omega: float) -> _Refinement:
-        """Return the problem with another pole pair in a block, starting from coefficients z."""
+        """Return the problem with a further pair of poles at omega [rad/s] in the fit of a block.
+
+        It starts from the same function as the present unknowns z.
+        """
         fits = self.fits(z)
         old = fits[block]
         fits[block] = replace(
@@ -316,12 +320,13 @@ class _Refinement:
         target = np.einsum("nij,nj->ni", matrix, side_by_side(exact))
         weight = response_weight / _RESPONSE_LIMIT
         matrix = matrix * weight[..., None]
+        # Each entry of K has the basis functions of its block, at the frequencies of the responses.
+        bases = [parts(self.at_responses[block], axis=1) for block in self.block_of]
         normal, right = normal_equations(
-            [parts(self.at_responses[b], axis=1) for b in self.block_of],
-            matrix.mT @ matrix,
-            np.einsum("nij,ni->nj", matrix, target * weight),
+            bases, matrix.mT @ matrix, np.einsum("nij,ni->nj", matrix, target * weight)
         )
 
+        # The error of each entry of K counts relative to its allowed value, peak × limit.
         weight = pair_weight * self.trust[self.target.nodes] / (self.peak * self.limit)
         pair_normal, pair_right = self._pair_equations(
             self.target.nodes, np.stack([weight, weight])
@@ -459,17 +464,18 @@ def _solve(
 def _exactly_passive(
     problem: _Refinement, z: NDArray, equations: tuple[NDArray, NDArray]
 ) -> tuple[list[RationalFit], float]:
-    """Remove negative damping between grid points; return the fits and their minimum damping.
+    """Return radiation fits that are passive at all frequencies, and their minimum damping.
 
-    The unknowns z solve the normal `equations`. The check grids of `problem` are extended in place.
+    The unknowns z solve the normal `equations`, with a damping that was checked on grids only.
+    Negative minima between the grid points are added to the grids of `problem`, in place.
     """
     planes = None
     top = problem.target.omega.max() / 2
     for _ in range(_PASSIVITY_ROUNDS):
         fits = problem.fits(z)
         dampings = [
-            min_damping(*realise(f), check.scale, top)
-            for f, check in zip(fits, problem.checks, strict=True)
+            min_damping(*realise(fit), check.scale, top)
+            for fit, check in zip(fits, problem.checks, strict=True)
         ]
         if all(lowest > -ROUNDING or not minima for lowest, minima in dampings):
             break
