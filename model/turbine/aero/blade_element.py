@@ -331,12 +331,16 @@ class _Flow:
 
 
 def _flow(rotor: BladeElementRotor, wind: NDArray, speed: NDArray, pitch: NDArray) -> _Flow:
-    """Return the flow without a wake at a wind speed [m/s], rotor speed [rad/s] and pitch [rad]."""
+    """Return the geometry of the blade sections and the wind that they meet without induction.
+
+    The wind speed [m/s], rotor speed [rad/s] and blade pitch [rad] have the same shape. Two
+    azimuths stand for a revolution of the tilted rotor.
+    """
     blade = rotor.blade
     curve = blade.curve_angle
     wind, speed, pitch = wind[..., None], speed[..., None], pitch[..., None]
     from_shaft = blade.radius * np.cos(rotor.cone) - blade.prebend * np.sin(rotor.cone)
-    # a curved blade that pitches turns part of its curve into the plane of rotation
+    # A curved blade that pitches turns part of its curve into the plane of rotation.
     local_cone = rotor.cone + np.arcsin(np.sin(curve) * np.cos(pitch))
     axial = wind * np.cos(rotor.tilt) * np.cos(local_cone)
     # The wind in the tilted disk varies as sin ψ. The two values ±√½ have the same mean square.
@@ -374,14 +378,14 @@ class _Wake:
         self.ends = rotor.ends
 
     def induction(self) -> tuple[NDArray, NDArray]:
-        """Return the axial and the tangential induction."""
+        """Return the axial and tangential induction factors a and a' that balance the momentum."""
         _, axial, tangential = self.residual(self._inflow())
         # At the `ends`, Prandtl's tip or hub loss is complete. As in AeroDyn, no wind passes there.
         axial = np.where(self.ends, 1.0, axial)
         tangential = np.where(self.ends, 0.0, tangential)
-        return np.clip(axial, -_MAX_AXIAL, _MAX_AXIAL), np.clip(
-            tangential, -_MAX_TANGENTIAL, _MAX_TANGENTIAL
-        )
+        axial = np.clip(axial, -_MAX_AXIAL, _MAX_AXIAL)
+        tangential = np.clip(tangential, -_MAX_TANGENTIAL, _MAX_TANGENTIAL)
+        return axial, tangential
 
     def _inflow(self) -> NDArray:
         """Return the inflow angle [rad] of zero residual, by bisection and the Illinois method."""
@@ -427,9 +431,11 @@ class _Wake:
         """
         sine, cosine = np.sin(inflow), np.cos(inflow)
         lift, drag = polar_coefficients(self.blade, inflow - self.attitude)
+        # Cn and Ct. The switches of the wake model act as factors of 0 or 1.
         normal = lift * cosine + self.model.drag_axial * drag * sine
         tangential = lift * sine - self.model.drag_tangential * drag * cosine
 
+        # F is the product of the tip and the hub loss, each with its scaled distance `gap`.
         loss = np.ones_like(inflow)
         for gap in self.gaps:
             loss = loss * (2 / np.pi) * np.arccos(np.exp(-gap / np.abs(sine)))

@@ -52,5 +52,6 @@ class DynamicInflow:
         """
         default_tau1 = 1.1 / (1 - 1.3 * min(induction, 0.5)) * radius[-1] / wind_speed
         tau2_over_tau1 = 0.39 - 0.26 * (radius / radius[-1]) ** 2
-        s = 1j * omega[:, None] * (self.time_constant or default_tau1)
+        tau1 = self.time_constant or default_tau1
+        s = 1j * omega[:, None] * tau1
         return (1 + FEEDTHROUGH * s) / (1 + s) / (1 + tau2_over_tau1 * s)

@@ -360,7 +360,7 @@ def wind_from_load(
     *,
     kind: str = "torque",
 ) -> NDArray:
-    """Return the wind relative to the hub in which a rotor has a torque or a thrust.
+    """Return the wind speed relative to the hub at which a rotor has a given torque or thrust.
 
     Parameters
     ----------
@@ -379,9 +379,9 @@ def wind_from_load(
         Wind speed [m/s], by bisection between 3 and 35 m/s, where both loads grow with the wind.
     """
     rotor_speed, load = np.asarray(rotor_speed, dtype=float), np.asarray(load, dtype=float)
-    spline, arm = (
-        (rotor.torque_spline, rotor.radius) if kind == "torque" else (rotor.thrust_spline, 1.0)
-    )
+    # The load is ½ ρ A U² arm C, with the coefficient C from the spline.
+    spline = rotor.torque_spline if kind == "torque" else rotor.thrust_spline
+    arm = rotor.radius if kind == "torque" else 1.0
     low, high = np.full_like(load, 3.0), np.full_like(load, 35.0)
     for _ in range(40):
         wind = (low + high) / 2
@@ -508,19 +508,22 @@ def hub_sensitivity(
 ) -> tuple[NDArray, NDArray]:
     """Return hub force and moment per wind at the hub and per rotation rate of the nacelle.
 
-    They are summed over three or more equal blades, whose elements respond to their own axial and
-    tangential wind. Collective axial wind and rotor speed give thrust and torque. Wind along the
-    disk gives a moment of half of dT/dOmega about its own direction and a force along it. A tilt or
-    yaw rate makes a gradient of axial wind, damped by gradient_arm times dT/dU, and a force of half
-    of dQ/dU. The force along the disk is -dQ/dOmega / (2 r²) with r² = radius² / 3. It assumes drag
-    that is spread evenly along the blades, which the table cannot confirm.
+    A rotor table gives only the thrust T and the torque Q. The other loads follow from a sum over
+    three or more equal blades, whose elements respond to their local axial and tangential wind:
+
+    - A wind along the shaft, or a rotation about it, changes T and Q as the table says.
+    - A unit wind in the plane of the disk gives the moment ½ ∂T/∂Ω about its direction, and the
+      force -∂Q/∂Ω / (2 r²) along it. Here r² = radius² / 3 assumes drag that is spread evenly along
+      the blades, which the table cannot confirm.
+    - A unit tilt or yaw rate acts as a gradient of the axial wind. It gives the moment
+      -gradient_arm ∂T/∂U about its axis, and the force ½ ∂Q/∂U along it.
 
     Parameters
     ----------
     frame : RotorFrame
         It gives the direction of the shaft.
     rotor : RotorDerivatives
-        Derivatives of thrust T and torque Q with respect to wind speed U and rotor speed Omega.
+        Derivatives of thrust T and torque Q with respect to wind speed U and rotor speed Ω.
     gradient_arm : float
         Moment of a unit gradient over the thrust of a unit wind [m²].
     radius : float
@@ -578,8 +581,10 @@ def gyroscopic_matrix(frame: RotorFrame, momentum: float) -> NDArray:
 def follower_stiffness(shapes: TowerModes, frame: RotorFrame, rotor: RotorDerivatives) -> NDArray:
     """Return the stiffness (dofs, dofs) of mean thrust and torque that turn with the nacelle.
 
-    Forces are in space and moments about the moving reference point, as in a linearisation: heave
-    by pitch is +T, sway by yaw -T. The DOFs are the platform motions, then the tower modes.
+    As in a linearisation file, forces are in fixed axes and moments about the moving reference
+    point. For a level thrust T, K[heave, pitch] = T and K[sway, yaw] = -T. The DOFs are the
+    platform motions, then the tower modes `shapes`. `frame` gives the position and motion of the
+    hub.
     """
     translations, rotations, modes = slice(3), slice(3, 6), slice(6, None)
     thrust = rotor.thrust * frame.axis
@@ -614,7 +619,7 @@ def operating_turbine(
     gradient_arm: float | None = None,
     collective: bool = True,
 ) -> TurbineMatrices:
-    """Return the turbine at an operating point with fixed rotor speed and pitch and rigid blades.
+    """Return the matrices of an operating turbine with rigid blades and constant speed and pitch.
 
     Structure, gravity and structural damping are those of the parked turbine. Aerodynamic damping
     and stiffness, gyroscopic moments, mean thrust and torque and the wind force are added. The
@@ -662,10 +667,13 @@ def _with_rotor_loads(
 ) -> TurbineMatrices:
     """Return the structural matrices plus the linearised loads of the rotor on the hub.
 
-    The tower is bent by `deflection` (modes,) [m]; see `operating_turbine` for the other arguments.
+    The tower `modes` have the `deflection` (modes,) [m]. `gradient_arm` [m²] is the moment of a
+    unit wind gradient over the thrust of a unit wind. Unless `collective` is set, thrust and torque
+    are constant.
     """
     structural = structural_matrices(structure, modes, deflection)
     frame = rotor_frame(structure, structural.dofs, structural.point)
+    # Force and moment on the hub (6, 3) per unit wind vector and per unit rotation rate
     d_wind, d_rate = hub_sensitivity(
         frame, rotor, gradient_arm, structure.rotor.diameter / 2, collective=collective
     )
@@ -699,14 +707,13 @@ def _with_rotor_loads(
 def best_point(rotor: RotorPerformance, fine_pitch: float | None) -> tuple[float, float]:
     """Return tip speed ratio and pitch [rad] of the largest power coefficient.
 
-    With a fine pitch it is the largest at that pitch.
+    If `fine_pitch` is given, only that pitch is searched. The search is on a fine grid.
     """
     ratio = np.linspace(rotor.tip_speed_ratio[0], rotor.tip_speed_ratio[-1], 600)
-    pitch = (
-        np.linspace(rotor.pitch[0], rotor.pitch[-1], 600)
-        if fine_pitch is None
-        else np.array([fine_pitch])
-    )
+    if fine_pitch is None:
+        pitch = np.linspace(rotor.pitch[0], rotor.pitch[-1], 600)
+    else:
+        pitch = np.array([fine_pitch])
     _require_in_table("fine pitch", pitch[0], rotor.pitch, scale=180 / np.pi, unit=" deg")
     power = ratio[:, None] * rotor.torque_spline(ratio, pitch)
     i, j = np.unravel_index(np.argmax(power), power.shape)

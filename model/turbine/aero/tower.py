@@ -66,7 +66,8 @@ class TowerInfluence:
     def velocity(self, along: NDArray, across: NDArray, height: NDArray) -> tuple[NDArray, NDArray]:
         """Return the disturbance along and across the wind, as fractions of the wind speed.
 
-        The points (...) lie at distances [m] from the tower axis and at heights above still water.
+        The points (...) lie `along` and `across` the wind from the tower axis, and at a `height`
+        above still water [m].
         """
         diameter, drag = self.tower.at(height)
 
@@ -90,7 +91,8 @@ class TowerInfluence:
             deficit = np.minimum(
                 drag / width * np.cos(np.pi / 2 * y / width) ** 2, _LARGEST_DEFICIT
             )
-            u -= deficit * ((x > 0) & (np.abs(y) < width))
+            in_wake = (x > 0) & (np.abs(y) < width)
+            u -= deficit * in_wake
         return u, v
 
 
@@ -124,7 +126,10 @@ def cross_flow_drag(
 def with_tower_drag(
     turbine: TurbineMatrices, structure: TurbineStructure, tower: TowerDrag, air_density: float
 ) -> TurbineMatrices:
-    """Return the matrices of a rotor table with the drag of the tower in a uniform wind along x."""
+    """Return the turbine with the mean force, damping and wind force of the tower's drag added.
+
+    The wind is uniform and along x, with the speed at the hub.
+    """
     pose = upright_pose(structure, dict(zip(turbine.dofs, turbine.point, strict=True)))
     motion = pose.tower_motion(turbine.dofs)
     factor = air_density / 2 * tower.areas(structure.tower)

@@ -54,7 +54,7 @@ class TurbulentThrust:
 def linearise_thrust(
     rotor: RotorPerformance, wind_speed: float, rotor_speed: float, thrust: float, std: float
 ) -> TurbulentThrust:
-    """Return the gain and the change of the mean of the thrust in turbulence.
+    """Return how turbulence changes the mean thrust, and the slope of the thrust over the wind.
 
     Parameters
     ----------
@@ -80,6 +80,7 @@ def linearise_thrust(
     mean = float(_WEIGHTS @ thrusts)
     slope = float(_WEIGHTS @ (thrusts * _NODES)) / std
 
+    # The thrust in steady wind, and its slope by a central difference
     step = 0.01 * wind_speed
     low, middle, high = _thrust(
         rotor, wind_speed + step * np.array([-1.0, 0.0, 1.0]), rotor_speed, pitch
@@ -93,7 +94,7 @@ def linearise_thrust(
 def with_turbulent_thrust(
     turbine: TurbineMatrices, thrust: TurbulentThrust, hub_row: NDArray
 ) -> TurbineMatrices:
-    """Return a turbine with the gain of turbulence in its wind forces and aerodynamic damping.
+    """Return a turbine whose wind forces and aerodynamic damping have the slope in turbulence.
 
     The mean force stays that of steady wind.
 
@@ -106,6 +107,7 @@ def with_turbulent_thrust(
     hub_row : (dofs,) array
         Translation of the hub downwind per unit of each degree of freedom.
     """
+    # A velocity of the hub acts as the opposite wind, so the damping grows with the wind force.
     excess = thrust.gain - 1
     return replace(
         turbine,
@@ -139,6 +141,7 @@ def _pitch_of_thrust(
             f"to {rotor.tip_speed_ratio[-1]:g})"
         )
 
+    # The thrust at each pitch of the table, less the wanted thrust
     coefficient = CubicSpline(rotor.tip_speed_ratio, rotor.thrust)(ratio)
     excess = rotor.pressure_area * wind_speed**2 * coefficient - thrust
     peak = int(np.argmax(excess))

@@ -151,8 +151,9 @@ def unsteady_slopes(
     else:
         effective, separation, added = _hgm_filters(unsteady, s)
 
-    # The two lags have the static gain 1, which the polars contain. The added force is normal to
-    # the chord, and is resolved into lift and drag.
+    # The effective angle and the separation point lag behind the angle of attack, with the static
+    # gain 1 that the polars contain. The added force is normal to the chord, and is resolved into
+    # lift and drag.
     d_angle, d_separation = _gains(
         StaticRelations(blade, unsteady, slope[:, None]), attack, amplitude
     )
@@ -190,11 +191,11 @@ def _beddoes_leishman_filters(
 
     They lead from the angle of attack to the effective angle, to the angle that sets the separation
     point, and to an added Cn (Damiani and Hayman, equations 1.7 to 1.36). `s` is i times the
-    reduced frequency.
+    reduced frequency, and `slope` (sections,) is ∂Cn/∂α in attached flow.
 
     These models take the rate of the angle of attack as the pitch rate, also in plunge.
     """
-    beta = np.sqrt(1 - mach**2)
+    beta = np.sqrt(1 - mach**2)  # Prandtl-Glauert
     low_pass = unsteady.filter_cutoff / (unsteady.filter_cutoff + s)
     wake = _shed_wake(unsteady, s / beta**2)
     effective = wake * low_pass
@@ -205,6 +206,7 @@ def _beddoes_leishman_filters(
     impulsive = 4 * plunge * rate / (1 + 2 * mach * plunge * s)
     impulsive -= 2 * pitch * s * rate / (1 + 2 * mach * pitch * s)
 
+    # The pressure lags the normal force, and the boundary layer lags the pressure.
     pressure = (effective + impulsive * beta / slope) / (1 + unsteady.pressure_lag * s)
     separation = pressure / (1 + _REATTACHMENT_FACTOR * unsteady.separation_lag * s)
     if unsteady.model == GONZALEZ:
@@ -320,6 +322,7 @@ def _gains(sections: StaticRelations, attack: NDArray, amplitude: float) -> tupl
     # The difference in one of them is averaged over both values of the other.
     low, middle, high = (attack[:, None] + amplitude * x for x in (edges[:-1], centres, edges[1:]))
     before, after = sections.separation(low), sections.separation(high)
+    # The axes are (2 effective angles, 2 separation points, Cl and Cd, sections, intervals).
     corners = [
         [sections.coefficients(middle, angle, points) for points in (before, after)]
         for angle in (low, high)

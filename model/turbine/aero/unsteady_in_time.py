@@ -117,7 +117,7 @@ def _beddoes_leishman(
     static = StaticRelations(blade, unsteady, slope.T)
     pressure_angle = _lagged(effective + added_normal / slope, travel / unsteady.pressure_lag)
     steady_points = np.ascontiguousarray(static.separation(pressure_angle.T).mT)
-    rising = rate * (filtered - unsteady.zero_lift_angle) > 0
+    rising = rate * (filtered - unsteady.zero_lift_angle) > 0  # α moves away from zero lift
     points = _separation_points(steady_points, travel / unsteady.separation_lag, rising)
     lift, drag = static.coefficients(attack.T, effective.T, points.mT).mT
     if unsteady.model == GONZALEZ:

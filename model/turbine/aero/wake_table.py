@@ -61,6 +61,7 @@ class WakeTable:
         )
         pitch = (attitude - self.rotor.blade.twist) / _PITCH_STEP
 
+        # The table (pitches, directions, sections, 2) covers only the pitches that occur.
         lowest, highest = int(np.floor(pitch.min())), int(np.ceil(pitch.max()))
         table = np.array([self._at_pitch(steps) for steps in range(lowest, highest + 1)])
         section = np.broadcast_to(np.arange(axial.shape[1]), axial.shape)

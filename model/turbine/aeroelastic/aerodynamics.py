@@ -85,7 +85,10 @@ class BladeElementsInPose:
     """
 
     def __init__(self, state: MeanState, air: Airflow, pose: Pose) -> None:
-        """Find the axial and tangential directions and the chord angle of each bent element."""
+        """Find the axial and tangential directions and the chord angle of each bent element.
+
+        `pose` holds one or more deflected positions of the turbine, and `state` its rotor speed.
+        """
         blade = air.aerodynamics.blade
         self.state = state
         self.air = air
@@ -94,11 +97,11 @@ class BladeElementsInPose:
 
         # The normal is the x axis of the coned root, inclined by the local slope of the blade.
         sin_cone, attitude = _cone_and_attitude(self.points.slope, pose, blade.curve_angle)
-        x, y, z = np.moveaxis(pose.coned[:, :, None], -1, 0)
+        x, y, z = np.moveaxis(pose.coned[:, :, None], -1, 0)  # z points along the blade
         normal = np.sqrt(1 - sin_cone**2)[..., None] * x - sin_cone[..., None] * z
         self.axes = np.stack(np.broadcast_arrays(normal, y), axis=-2)
         self.attitude = attitude + blade.twist
-        self.shaft = pose.shaft[:, None, None, :, 0]
+        self.shaft = pose.shaft[:, None, None, :, 0]  # unit vector (poses, 1, 1, 3) along the shaft
 
     @cached_property
     def relative(self) -> NDArray:
@@ -131,6 +134,7 @@ class BladeElementsInPose:
         in_plane = np.linalg.norm(disk_wind - axial[..., None] * self.shaft, axis=-1)
         in_plane = np.maximum(in_plane, 1e-6)
         wake_angle = np.minimum(angle_ratio * np.arctan2(in_plane, axial), np.pi / 2)
+        # The radius vector projected on the direction of the in-plane wind is r cos ψ.
         increase = gain * np.tan(wake_angle / 2) * (self.radial @ disk_wind.mT)[..., 0] / in_plane
 
         attitude_and_skew = np.stack(np.broadcast_arrays(self.attitude, increase), axis=-1)
@@ -194,7 +198,8 @@ class AerodynamicLoads:
     def _variation(self) -> NDArray:
         """Cholesky factors (azimuths, elements, 2, 2) of the covariance of the local wind [m/s].
 
-        A small floor keeps the slopes of the forces defined in steady wind.
+        The two components are the axial and the tangential velocity at a blade element. A small
+        floor keeps the slopes of the forces defined in steady wind.
         """
         elements = self.elements
         air = self.air
@@ -233,7 +238,7 @@ class AerodynamicLoads:
         induced = induced_velocity(self.blades, flow + changes, np.maximum(from_shaft, 1e-6))
         centre, raised, lowered = induced[0], induced[1:4], induced[4:]
         slopes = np.moveaxis(raised - lowered, 0, -1) / (2 * steps[..., None, :])
-        mean = (4 * centre + raised[AXIAL] + lowered[AXIAL]) / 6
+        mean = (4 * centre + raised[AXIAL] + lowered[AXIAL]) / 6  # the Gauss-Hermite weights
         return mean, np.pad(slopes, [(0, 0)] * 3 + [(0, 1)])
 
     @cached_property
@@ -244,10 +249,10 @@ class AerodynamicLoads:
 
     @property
     def lull_induction(self) -> float:
-        """Axial induction at a wind speed two standard deviations lower, averaged over the disk."""
+        """The axial induction in a lull of two standard deviations, averaged over the disk [-]."""
+        # Axial and tangential velocity and chord angle (elements, 3), averaged over the azimuth
         flow = self.flow[..., :SKEW].mean(axis=0)
-        # The floor prevents reversed flow, to which
-        # momentum theory does not apply.
+        # The floor prevents reversed flow, to which momentum theory does not apply.
         flow[:, AXIAL] = np.maximum(
             flow[:, AXIAL] - 2 * self.air.disk_wind_std, 0.1 * flow[:, AXIAL]
         )
@@ -295,7 +300,8 @@ class AerodynamicLoads:
         # A delayed wake cannot follow the azimuth. The skew changes only the axial induction.
         induced, _ = self._wake
         induced = np.where(self._delayed, induced.mean(axis=0), induced)
-        inflow = flow[..., VELOCITY] + induced * (1 + flow[..., SKEW:] * [1.0, 0.0])
+        skew_factor = 1 + flow[..., SKEW:] * [1.0, 0.0]
+        inflow = flow[..., VELOCITY] + induced * skew_factor
 
         # The gusts are L z with standard normal z, so the slope of least squares is E[F zᵀ] L⁻¹.
         # L is `_variation`; `_SAMPLES` and `_PROBABILITY` are a Gauss-Hermite rule for z.
@@ -405,8 +411,12 @@ class AerodynamicLoads:
 
     @cached_property
     def rotor(self) -> LinearLoads:
-        """The linearised loads (generalised loads, coordinates) of the air on the blades."""
+        """The aerodynamic mean force, damping and stiffness (loads, coordinates) of the blades.
+
+        The derivatives are central differences over poses in which one coordinate is perturbed.
+        """
         state = self.state
+        # The change of the flow at each element per unit displacement and per unit velocity
         d_position, d_velocity = self.flow_by_motion
         # A displacement changes the flow, and also moves and rotates the mean forces.
         mean_forces, _, _ = self._forces
@@ -454,7 +464,11 @@ class AerodynamicLoads:
         return np.einsum("aepi,aei->ap", self.refined(self.unit_loads), force)
 
     def _tower_influence(self) -> NDArray:
-        """Return the change of the flow (refined azimuths, elements, 4) due to the tower."""
+        """Return the change of the flow (refined azimuths, elements, 4) due to the tower.
+
+        The tower changes the axial and the tangential velocity. The other two components of the
+        flow, the chord angle and the wake skew, are zero.
+        """
         pose = self.state.pose
         influence = self.air.aerodynamics.tower_influence
         position = self.refined(self.elements.points.position[0])
@@ -508,17 +522,15 @@ class AerodynamicLoads:
         drag = self.air.aerodynamics.tower
         levels = np.r_[tower.base_height, height, tower.top_height]
         drag_heights = self.tower_heights
-        factor = (
-            0 * drag_heights
-            if drag is None
-            else self.air.density / 2 * drag.diameter * drag.coefficient
-        )
-        lengths = (
-            interpolate(height, drag_heights, np.eye(len(drag_heights)))
-            * tower.length
-            / tower.nodes
-        )
-        return factor, interpolate(drag_heights, levels, np.eye(len(levels))), lengths
+        if drag is None:
+            factor = 0 * drag_heights
+        else:
+            factor = self.air.density / 2 * drag.diameter * drag.coefficient
+        # Interpolating an identity matrix gives the weights of the interpolation.
+        to_structural_nodes = interpolate(height, drag_heights, np.eye(len(drag_heights)))
+        lengths = to_structural_nodes * tower.length / tower.nodes
+        weights = interpolate(drag_heights, levels, np.eye(len(levels)))
+        return factor, weights, lengths
 
     def tower_points(self, pose: Pose) -> NDArray:
         """Return the positions (poses, nodes, 3) of the nodes of the tower's drag [m]."""
@@ -543,7 +555,10 @@ class AerodynamicLoads:
 
     @cached_property
     def tower(self) -> LinearLoads:
-        """The linearised loads (rows, coordinates) of the drag of the tower."""
+        """The mean force, damping and stiffness (loads, coordinates) of the wind drag on the tower.
+
+        The derivatives are central differences over poses in which one coordinate is perturbed.
+        """
         state = self.state
         mean_loads, _ = self._tower_drag(state.pose)
         varied_loads, _ = self._tower_drag(state.perturbed_poses)

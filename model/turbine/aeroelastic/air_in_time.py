@@ -114,7 +114,7 @@ class AirInTime:
         # The drag is quadratic in the part of the relative wind that is normal to the tower.
         nodes = self.mean.tower_points(pose)
         across = wind.velocity(nodes) + varying_wind(nodes, self.mean.tower_points(later))
-        up = pose.platform[..., 2:]
+        up = pose.platform[..., 2:]  # the z axis of the platform, as a column
         across -= across @ up * up.mT
         # `factor` is ½ ρ D Cd, and `lengths` lumps the drag per length at the structural nodes.
         factor, _, lengths = self.mean.tower_nodes
@@ -144,7 +144,8 @@ class AirInTime:
         # The influence ends one radius above the tower top.
         up = pose.platform[..., 2]
         height = np.einsum("tbei,ti->tbe", points - pose.origin[:, None, None], up)
-        beside = np.nonzero(height < influence.tower.height[-1] + influence.tower.diameter[-1] / 2)
+        highest = influence.tower.height[-1] + influence.tower.diameter[-1] / 2
+        beside = np.nonzero(height < highest)  # indices of instant, blade and element
         instant, _, _ = beside
         height = height[beside]
 
@@ -182,7 +183,10 @@ class AirInTime:
         return induced
 
     def _forces(self, flow: NDArray, step: float) -> NDArray:
-        """Return the forces (instants, elements, 2) [N] on a blade whose flow includes the wake."""
+        """Return the axial and tangential forces (instants, elements, 2) [N] on one blade.
+
+        `flow` (instants, elements, 4) includes the induced velocity, and has the time `step` [s].
+        """
         blade, unsteady = self.air.aerodynamics.blade, self.air.aerodynamics.unsteady
         axial, tangential, attitude, _ = np.moveaxis(flow, -1, 0).astype(float, order="C")
         attack = np.arctan2(axial, tangential) - attitude

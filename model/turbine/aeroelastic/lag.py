@@ -56,9 +56,9 @@ class Lag:
         self.speed = state.rotor_speed
         element_lag = loads.element_lag(self.speed * _RATIOS)
 
-        # The wind acts through weighted sums w of the flow components c, over azimuths a and
-        # elements e. They are evaluated for each wind input k.
-        self.weights, per_sum = _wind_shapes(loads, element_lag)
+        # For speed, the wind acts through a few weighted sums w of the flow components c, over
+        # azimuths a and elements e. `patterns` are these sums for each wind input k.
+        self.weights, flow_per_sum = _wind_shapes(loads, element_lag)
         wind = loads.flow_change(loads.wind_patterns(loads.elements.points.position[0]))
         azimuths = len(self.weights)
         self.patterns = np.einsum("aewc,kaec->wk", self.weights, wind[..., VELOCITY]) / azimuths
@@ -68,7 +68,7 @@ class Lag:
         d_position[..., [DRIVETRAIN, GENERATOR]] = 0.0  # the azimuth does not change mean loads
         coordinates_per_dof, rates_per_dof = columns
         per_displacement = d_position @ coordinates_per_dof + d_velocity @ rates_per_dof
-        flow = np.concatenate([per_displacement, d_velocity @ rates, per_sum], axis=-1)
+        flow = np.concatenate([per_displacement, d_velocity @ rates, flow_per_sum], axis=-1)
 
         def lag_loads(order: int) -> NDArray:
             """Return the loads (frequencies, rows, inputs) of an azimuthal harmonic of the flow."""
@@ -81,7 +81,7 @@ class Lag:
         # The conjugate of the cyclic part at Ω - ω is the part of order -1 at ω - Ω.
         collective, cyclic = lag_loads(0), lag_loads(1)
         table = np.concatenate([collective, cyclic, cyclic.conj()], dtype=np.complex64)
-        motions = 2 * rates.shape[1]
+        motions = 2 * rates.shape[1]  # a displacement and a velocity for each DOF
         self._motion_table = table[..., :motions].copy()
         self._wind_table = table[..., motions:].copy()
 
@@ -94,6 +94,7 @@ class Lag:
         """
         ratio = omega / self.speed
         ratios = np.stack([ratio, 1 + ratio, 1 - ratio])
+        # The fractional index stays below the last entry, so that it has a right neighbour.
         position = np.interp(ratios, _RATIOS, np.arange(len(_RATIOS))).clip(0, len(_RATIOS) - 1.001)
         left = position.astype(int) + len(_RATIOS) * np.arange(3)[:, None]
         fraction = position % 1
@@ -144,12 +145,13 @@ def _wind_shapes(loads: AerodynamicLoads, element_lag: NDArray) -> tuple[NDArray
 
     # Each generalised load (row) has its own unit, so it is divided by its quasi-steady size.
     # Indices: azimuth a, row p, element e, force component i, flow component c, frequency f.
-    unit_loads = loads.unit_loads[:: len(azimuth) // 4].transpose(0, 2, 1, 3)
+    quarter_turns = slice(None, None, len(azimuth) // 4)
+    unit_loads = loads.unit_loads[quarter_turns].transpose(0, 2, 1, 3)
     steady = np.einsum("apei,eic->apec", unit_loads, loads.slopes.mean(axis=0)[..., VELOCITY])
     size = np.linalg.norm(steady, axis=(2, 3))
     unit_loads = unit_loads / np.maximum(size.max(axis=0), 1e-9 * size.max())[:, None, None]
 
-    # The directions of z with the largest sum of squared lag loads
+    # The directions of z with the largest sum of squared lag loads are the last eigenvectors.
     lags = np.einsum("apei,feic->fapec", unit_loads, element_lag[_RANKED, ..., VELOCITY])
     lags = lags.reshape(-1, len(cholesky))
     gram = cholesky.T @ (lags.conj().T @ lags).real @ cholesky

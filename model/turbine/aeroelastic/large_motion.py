@@ -77,11 +77,13 @@ class LargeRotations(Force, NonlinearForce):
         # The linearisation has the loads at rest and their derivatives by position and
         # acceleration.
         self.state = state = with_each_blade(turbine)
-        varied = self._points(state.perturbed_poses)
-        at_rest = [0 * points for points in varied]
-        self.d_position = state.jacobian(self._mass_loads(state.perturbed_poses, at_rest))
-        self.steady = self._mass_loads(state.pose, [points[:1] for points in at_rest])
-        accelerated = self._mass_loads(state.pose, list(map(state.central_difference, varied)))
+        positions = self._points(state.perturbed_poses)
+        no_acceleration = [0 * points for points in positions]
+        self.d_position = state.jacobian(self._mass_loads(state.perturbed_poses, no_acceleration))
+        self.steady = self._mass_loads(state.pose, [zeros[:1] for zeros in no_acceleration])
+        # A unit acceleration of a coordinate q gives a point at r the acceleration ∂r/∂q.
+        unit_accelerations = list(map(state.central_difference, positions))
+        accelerated = self._mass_loads(state.pose, unit_accelerations)
         self.d_acceleration = state.padded_with_locked(accelerated - self.steady)
 
     def _points(self, pose: Pose) -> list[NDArray]:
@@ -94,7 +96,8 @@ class LargeRotations(Force, NonlinearForce):
     def _mass_loads(self, pose: Pose, accelerations: list[NDArray]) -> NDArray:
         """Return the generalised loads (poses, rows) of weight and inertia.
 
-        Each mass has the force -m (a + g e_z). The `accelerations` a are those of the `_points`.
+        Each mass has the force -m (a + g e_z). `accelerations` lists a for the masses of platform,
+        tower, nacelle, hub and blades, and then for the nacelle's accelerometer (IMU).
         """
         kinematics = pose.kinematics
         structure = kinematics.structure
@@ -117,9 +120,8 @@ class LargeRotations(Force, NonlinearForce):
         sensed = (imu_acceleration[:, None] @ pose.shaft)[:, 0]  # in the axes of the shaft
         loads[:, np.isin(kinematics.load_names, ACCELERATIONS)] = sensed
         # The aerodynamic hub loads and the equation of the generator get none of these loads.
-        return loads * ~np.isin(
-            kinematics.load_names, (THRUST_ROW, TORQUE_ROW, COORDINATES[GENERATOR])
-        )
+        excluded = np.isin(kinematics.load_names, (THRUST_ROW, TORQUE_ROW, COORDINATES[GENERATOR]))
+        return loads * ~excluded
 
     def _acceleration(self, series: NDArray) -> NDArray:
         """Return the second time derivative of a periodic series (instants, ...)."""
@@ -155,10 +157,10 @@ class LargeRotations(Force, NonlinearForce):
         return loads(pose, spin) - loads(state.pose, linear_spin)
 
     def residual(self, motion: NDArray) -> NDArray:
-        """Return the exact less the linearised loads in a motion (frequencies, dofs).
+        """Return the exact less the linearised loads of weight and inertia, as Fourier amplitudes.
 
-        The result (frequencies, dofs + channels + 3) ends with the same difference for
-        OpenFAST's roll, pitch and yaw.
+        `motion` has the shape (frequencies, dofs). The result (frequencies, dofs + channels + 3)
+        ends with the same difference for OpenFAST's roll, pitch and yaw.
         """
         mean = self.state.coordinates
         # This matrix maps the DOFs to ElastoDyn's `COORDINATES`. The record transforms between
@@ -168,6 +170,7 @@ class LargeRotations(Force, NonlinearForce):
         displacement[:, [GENERATOR, PITCH]] = 0.0  # azimuth and blade pitch keep their means
         pose = Pose(self.state.kinematics, mean + displacement)
 
+        # The exact loads of all point masses, less their mean and their linear terms
         loads = self._mass_loads(pose, list(map(self._acceleration, self._points(pose))))
         loads = loads - self.steady
         acceleration = self._acceleration(displacement)

@@ -37,7 +37,7 @@ class NonlinearBlades(Force, NonlinearForce):
     repeated = True
 
     def __init__(self, wind: WindOfField) -> None:
-        """Prepare the blade loads in a wind field; `passes` counts the calls of `residual`."""
+        """Prepare the blade loads in a wind field, for the iteration of the harmonic balance."""
         self.wind = wind
         self.turbine = wind.turbine
         self.record = wind.record
@@ -45,7 +45,7 @@ class NonlinearBlades(Force, NonlinearForce):
         self.dofs = (*wind.dofs, WIND_CORRECTION)
         self.names = wind.names
         self.air = AirInTime(wind.turbine, wind.at)
-        self.passes = 0
+        self.passes = 0  # the calls of `residual` so far
 
     def residual(self, motion: NDArray) -> NDArray:
         """Return the load amplitudes (frequencies, dofs + 1 + channels) for the next iteration.
@@ -70,7 +70,9 @@ class NonlinearBlades(Force, NonlinearForce):
     def _nonlinear(self, motion: NDArray, correction: NDArray) -> tuple[NDArray, NDArray]:
         """Return the nonlinear less the linear loads, and the next correction of the wind.
 
-        Their shapes are (frequencies, dofs + channels) and (frequencies,).
+        All are Fourier amplitudes: `motion` (frequencies, dofs), the loads (frequencies, dofs +
+        channels), and `correction` (frequencies,). The correction [m/s] is added to the wind of the
+        controller's simulation, until its rotor table gives the torque of the blade elements.
         """
         turbine = self.turbine
         motion = motion.copy()
@@ -105,7 +107,7 @@ class NonlinearBlades(Force, NonlinearForce):
         rates = record.series(motion @ velocity.T + record.rate(motion) @ per_rate.T, WIND_STEP)
         rates[:, GENERATOR] += turbine.state.rotor_speed
 
-        weight = 0.0
+        weight = 0.0  # the part of the blades' weight loads that varies with the azimuth
         if turbine.rotates:
             coordinates[:, GENERATOR] = azimuth - turbine.kinematics.azimuth[0]
             coordinates[:, DRIVETRAIN] = 0.0  # the azimuth includes the twist of the shaft
@@ -149,9 +151,11 @@ class NonlinearBlades(Force, NonlinearForce):
         mean = self.turbine.matrices
         wind_speed = mean.wind_speed + record.series(self.wind.effective, WIND_STEP)
         tip_speed = mean.rotor_speed * self.turbine.structure.rotor.diameter / 2
-        in_table = np.interp(tip_speed / np.maximum(wind_speed, 1e-6), _LULL, (1.0, 0.0))
+        tip_speed_ratio = tip_speed / np.maximum(wind_speed, 1e-6)
+        in_table = np.interp(tip_speed_ratio, _LULL, (1.0, 0.0))
         series = in_table * record.series(correction, WIND_STEP)
 
+        # Towards both ends of the record, the correction blends into its mean.
         time = self.wind.time
         from_ends = np.minimum(time, record.period - time) / record.time_scale
         weight = np.interp(from_ends, _SEAM, (0.0, 1.0))

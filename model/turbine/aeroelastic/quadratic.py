@@ -42,8 +42,9 @@ _REACH = 10.0  # of a convolution beyond its frequency; the integrand falls with
 def quadratic_forces(loads: AerodynamicLoads) -> NDArray:
     """Return the forces (azimuths, elements, 2, 3) per unit of v²/√2, v w and w²/√2 [N/(m/s)²].
 
-    They are the coefficients E[F H] of the orthonormal Hermite polynomials H of second order in
-    the lateral and vertical gusts v and w. The blades have no wake.
+    These are the axial and tangential forces F on the elements of parked or idling blades, which
+    have no wake. They are the coefficients E[F H] of the orthonormal Hermite polynomials H of
+    second order in the lateral and vertical gusts v and w.
     """
     air = loads.air
     blade = air.aerodynamics.blade

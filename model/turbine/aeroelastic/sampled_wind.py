@@ -63,8 +63,8 @@ class WindOfField(RecordedWind):
         record = self.record
         aero = turbine.aerodynamic
         state = turbine.state
-        # This matrix maps the DOFs to ElastoDyn's `COORDINATES`. Below, `widened(slope(...))` is
-        # the derivative of a position with respect to these coordinates.
+        # This matrix maps the DOFs to ElastoDyn's `COORDINATES`. Below, `state.jacobian` is the
+        # derivative of a position with respect to these coordinates.
         to_coordinates, _, _ = turbine.coordinate_matrices
         displacement = (self.offset + record.series(motion, self.step)) @ to_coordinates.T
 
@@ -96,7 +96,8 @@ class WindOfField(RecordedWind):
         # By Parseval's theorem, the effective wind speed has the variance Σ |amplitude|² / 2.
         blade = aero.air.aerodynamics.blade
         variance = np.average(wind[..., 0].var(axis=(0, 1)), weights=blade.radius * blade.length)
-        self.disk_wind_std = max(variance - (np.abs(self.effective[1:]) ** 2).sum() / 2, 0.0) ** 0.5
+        effective_variance = (np.abs(self.effective[1:]) ** 2).sum() / 2
+        self.disk_wind_std = max(variance - effective_variance, 0.0) ** 0.5
 
         resolved = slice(len(self.time) // 2)  # below the Nyquist frequency of the sampling
         parts = (

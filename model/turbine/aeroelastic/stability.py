@@ -75,9 +75,10 @@ class SingleBlade:
         return -(self._unit_loads @ slopes @ self._flows[_DAMPING, :, :, VELOCITY]).sum(axis=-3)
 
     def lowest_ratio(self, air_damping: NDArray) -> NDArray:
-        """Return the lowest damping ratio (..., azimuths) with a given `air_damping`.
+        """Return the lowest damping ratio (..., azimuths) among the modes of the blade.
 
-        It is -Re λ / |λ| for the eigenvalues λ of the state matrix [[0, I], [-M⁻¹ K, -M⁻¹ B]].
+        `air_damping` (..., azimuths, modes, modes) is added to the structural damping.
+        A ratio is -Re λ / |λ| for an eigenvalue λ of the state matrix [[0, I], [-M⁻¹ K, -M⁻¹ B]].
         """
         stiffness = self.elastic[_STIFFNESS] + self.aerodynamic[_STIFFNESS]
         stiffness = np.broadcast_to(stiffness, air_damping.shape)

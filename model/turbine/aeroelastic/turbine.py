@@ -157,13 +157,16 @@ class AeroelasticTurbine(LinearTurbine):
 
     @property
     def may_stop(self) -> bool:
-        """Whether the periodic torque can bring an idling rotor to rest, if inertia is ignored."""
+        """Whether the periodic torque can bring an idling rotor to rest, if inertia is ignored.
+
+        This is so if the variation of the speed that balances this torque exceeds the mean speed.
+        """
         if not self.idling:
             return False
-        k = self.dofs.index(_SPEED)
+        rotor = self.dofs.index(_SPEED)
         _, amplitudes = self.periodic
         # The DOF is a speed, so its "stiffness" is the torque per unit of rotor speed.
-        speed_variation = np.abs(amplitudes[:, k]).sum() / self.loads.stiffness[k, k]
+        speed_variation = np.abs(amplitudes[:, rotor]).sum() / self.loads.stiffness[rotor, rotor]
         return abs(speed_variation) > abs(self.state.rotor_speed)
 
     @cached_property
@@ -220,8 +223,8 @@ class AeroelasticTurbine(LinearTurbine):
         # The empty name matches no coordinate, so the columns of the signals start as zeros.
         moving = tuple(dof if dof not in ROTOR_SIGNALS else "" for dof in self.dofs)
         rates = reindex(np.eye(len(COORDINATES)), COORDINATES, moving)
-        position = rates.copy()
-        velocity = 0 * rates
+        position = rates.copy()  # P; `rates` is W
+        velocity = 0 * rates  # V
         position[PITCH] = self._unit(_PITCH)
         velocity[GENERATOR] = self._unit(_SPEED)
         if self.signals is not None:  # closed loop
@@ -274,9 +277,9 @@ class AeroelasticTurbine(LinearTurbine):
 
     @cached_property
     def _relative_wind(self) -> NDArray:
-        """The rotor-effective wind speed (2, dofs) per unit displacement and velocity.
+        """The rotor-effective wind speed (2, dofs) per unit displacement and per unit velocity.
 
-        It is the torque of the motion over the torque of a uniform wind of 1 m/s.
+        It is the uniform wind that would change the rotor torque as much as the motion does.
         """
         loads = self._open_loop
         # The generator's equation holds the shaft torque. Only structural motions count, so the
@@ -286,9 +289,10 @@ class AeroelasticTurbine(LinearTurbine):
 
     @cached_property
     def _unit_hub_loads(self) -> NDArray:
-        """The loads (rows, 2) of a unit thrust without torque, and a unit torque without thrust.
+        """The generalised loads (rows, 2) of a pure unit thrust and of a pure unit torque.
 
-        Both are distributed along the blades as the change of the forces with the wind is.
+        Both are spread along the blades in proportion to the element forces per unit of axial wind.
+        They apply the thrust and torque of the rigid-rotor simulation to the elastic turbine.
         """
         air = self.aerodynamic
         # Sum over azimuths a and elements e, for each generalised load p and for the axial and the
@@ -326,7 +330,7 @@ class AeroelasticTurbine(LinearTurbine):
 
     @cached_property
     def _with_simulated_thrust(self) -> LinearLoads:
-        """The linear loads, with the thrust of the closed-loop simulation in place of their own.
+        """The linear loads, in which the simulated closed-loop thrust replaces the linear thrust.
 
         Loads have the form force - stiffness y - damping y' for the DOFs y. The difference between
         the two thrusts is distributed along the blades, and added to every generalised load.
@@ -352,7 +356,11 @@ class AeroelasticTurbine(LinearTurbine):
 
     @cached_property
     def loads(self) -> LinearLoads:
-        """The equations of motion, then the `channels`, as loads (dofs + channels, dofs)."""
+        """The mean force, mass, damping and stiffness (dofs + channels, dofs) of the turbine.
+
+        The first rows are the equations of motion. Each further row gives one output channel as
+        force - stiffness y - damping y' - mass y'', for the DOFs y about their mean.
+        """
         dof_count = len(self.dofs)
         loads = self.with_air.combined(self.row_selection)
         # The rates of ElastoDyn's coordinates are velocity @ y + rates @ y' for the DOFs y.
@@ -422,7 +430,7 @@ class AeroelasticTurbine(LinearTurbine):
 
     @cached_property
     def matrices(self) -> TurbineMatrices:
-        """The constant matrices of the degrees of freedom."""
+        """The turbine's equations of motion, without the frequency-dependent aerodynamic lags."""
         dof_count = len(self.dofs)
         # The first rows of the loads are the equations of motion; the output channels follow.
         loads = self.loads
@@ -498,10 +506,10 @@ class AeroelasticTurbine(LinearTurbine):
         wind_per_displacement, wind_per_velocity = self._relative_wind
 
         # The hub moves along the shaft, and the nacelle pitches as its z axis tips towards x.
-        along = state.central_difference(state.perturbed_poses.apex) @ pose.shaft[0, :, 0]
-        pitch = (
-            state.central_difference(state.perturbed_poses.nacelle[..., 2]) @ pose.nacelle[0, :, 0]
-        )
+        shaft_axis = pose.shaft[0, :, 0]
+        nacelle_x = pose.nacelle[0, :, 0]
+        along = state.central_difference(state.perturbed_poses.apex) @ shaft_axis
+        pitch = state.central_difference(state.perturbed_poses.nacelle[..., 2]) @ nacelle_x
         return NacelleMotion(
             dofs=self.dofs,
             hub_along_shaft=state.padded_with_locked(along) @ rates,
@@ -609,10 +617,11 @@ class AeroelasticTurbine(LinearTurbine):
 
     @property
     def blade_weights(self) -> NDArray:
-        """The weights with which the wind at each blade element enters the loads of the turbine.
+        """The weights (azimuths, elements, quantities, 3) of the wind vector at each blade element.
 
-        They also give the wind inputs, and the sums that drive dynamic inflow and unsteady
-        aerofoils; see `wind_weights`. `_needed` is a mask of the generalised loads that are in use.
+        Each quantity is a weighted sum of the wind over the rotor: the four wind inputs, the
+        generalised loads, and the sums that drive dynamic inflow and unsteady aerofoils. `_needed`
+        is a mask of the generalised loads that are in use.
         """
         # The rotor-effective wind speed is the torque over that of a uniform wind of 1 m/s.
         select_torque = np.eye(len(self._needed))[self._hub_rows[_HUB_TORQUE]]
@@ -640,7 +649,9 @@ class AeroelasticTurbine(LinearTurbine):
         spectra.
         """
         spectra = np.zeros((WIND_INPUTS, len(omega)))
-        blades, tower = [np.tile(w + 0j, (len(omega), 1, 1)) for w in self.aerodynamic.wind_loads]
+        blades, tower = [
+            np.tile(loads + 0j, (len(omega), 1, 1)) for loads in self.aerodynamic.wind_loads
+        ]
         # Weighted sums of the wind over the disk drive the lags of wake and aerofoils.
         sums = None if self._lag is None else self._lag.patterns
         if self.turbulence is not None:
@@ -697,7 +708,10 @@ class AeroelasticTurbine(LinearTurbine):
         wind: WindState | None,
         headings: Sequence[float] | None = None,
     ) -> Excitation:
-        """Return the spectra of seas and of the `wind_inputs`, which are those of `turbulence`."""
+        """Return the spectra of the seas and of the wind inputs, with the loads of the wind.
+
+        `wind` is not used, because this turbine holds its turbulent wind in `turbulence`.
+        """
         waves = input_spectra(omega, seas, headings=headings)
         if self.air is None:
             return waves
@@ -740,7 +754,7 @@ class AeroelasticTurbine(LinearTurbine):
         resolved = min(len(weight), len(orders))
         amplitudes = np.zeros((len(orders), weight.shape[1]), complex)
         amplitudes[:resolved] = weight[:resolved] * (passing + imbalance)[:resolved, None]
-        acting = np.abs(imbalance) + passing > 1e-9
+        acting = np.abs(imbalance) + passing > 1e-9  # blade-passing orders, and unbalanced ones
         return orders[acting], amplitudes[acting]
 
     @cached_property
@@ -753,9 +767,8 @@ class AeroelasticTurbine(LinearTurbine):
         amplitudes = weight.copy()
         if self.air is not None:
             is_blade_passing = orders % self.structure.rotor.blades == 0
-            amplitudes[is_blade_passing] += fourier.amplitudes(self.aerodynamic.periodic)[
-                orders[is_blade_passing]
-            ]
+            air_harmonics = fourier.amplitudes(self.aerodynamic.periodic)
+            amplitudes[is_blade_passing] += air_harmonics[orders[is_blade_passing]]
 
         # Combine the generalised loads into the equations of the DOFs and the channels.
         loads = amplitudes @ self.row_selection.T

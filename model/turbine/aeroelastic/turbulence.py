@@ -116,6 +116,7 @@ class TurbulentLoads:
             d_products = np.pad(d_products * needed[:, None], no_inputs)
             on_blades = np.concatenate([on_blades, d_products], axis=-1)
 
+        # From here on, `on_blades` and `on_tower` are the weights in the principal loads.
         self.blades, on_blades = _principal(on_blades)
         self.tower, on_tower = _principal(on_tower)
         self.rates, self.table = _coherent_sums(wind, grid, self._node_weights(on_blades, on_tower))
@@ -127,11 +128,11 @@ class TurbulentLoads:
         self.pivots = self._pivots(np.pad(importance, (0, lag_sums), constant_values=_LAG_SHARE))
 
     def _node_weights(self, on_blades: NDArray, on_tower: NDArray) -> NDArray:
-        """Return the weights (orders, nodes, rank, components) of the wind at the grid's nodes.
+        """Move the loads per unit wind from blades and tower to the nodes of the wind grid.
 
-        They are harmonics over the azimuth. The arguments are the weights of the wind in the
-        principal loads at the blade elements (azimuths, elements, rank, components), and at the
-        points of the tower (points, rank, 3).
+        `on_blades` (azimuths, elements, rank, components) and `on_tower` (points, rank, 3) are the
+        principal loads per unit of each wind component at a point. The result (orders, nodes,
+        rank, components) holds their harmonics over the azimuth, with the tower's loads last.
         """
         loads = self.loads
         grid = self.grid
@@ -220,8 +221,9 @@ class TurbulentLoads:
         return spectra
 
     def at_rotor_speeds(self, omega: NDArray) -> NDArray:
-        """Return spectra (speeds, frequencies) at equally probable rotor speeds, over their mean.
+        """Return factors (speeds, frequencies) on the wind spectra at equally probable speeds.
 
+        A factor is the spectrum at one rotor speed over the mean of the spectra at all speeds.
         The spectrum of the first wind input represents all inputs. Both the frequencies of its
         harmonics and the force per unit of the wind are proportional to the rotor speed.
         """
@@ -298,6 +300,7 @@ class TurbulentLoads:
             pivot = k if k < WIND_INPUTS else int(share.round(6).argmax())
             pivots.append(pivot)
 
+            # One step of the factorisation, at all frequencies together
             explained = factor[..., :k] @ factor[:, pivot, :k, None].conj()
             column = spectra[:, pivot].conj() @ self.basis.T - explained[..., 0]
             diagonal = np.maximum(column[:, [pivot]].real, 1e-9 * total[:, [pivot]])
@@ -326,11 +329,13 @@ class TurbulentLoads:
         total = np.einsum("kd,nkd->kn", pivots, loads.real)
         spectra = np.zeros_like(total)
         for k, pivot in enumerate(pivots):
+            # Remove what the earlier inputs explain, and divide by the variance that remains.
             covariance = (loads[:, :k] @ pivot).conj() * spectra[:k].T
             unexplained = loads[:, k] - (covariance[:, None] @ loads[:, :k])[:, 0]
             variance = unexplained.real @ pivot
             spectra[k] = variance * (variance > 1e-9 * total[k])  # less than that is rounding
-            loads[:, k] = unexplained * (1 / np.where(spectra[k] > 0, spectra[k], np.inf))[:, None]
+            inverse_spectrum = 1 / np.where(spectra[k] > 0, spectra[k], np.inf)
+            loads[:, k] = unexplained * inverse_spectrum[:, None]
 
         # `self.blades` and `self.tower` expand the principal loads to the generalised loads (rows).
         on_blades, on_tower = np.split(loads.swapaxes(1, 2), [self.blades.shape[1]], axis=1)
@@ -393,7 +398,7 @@ def _principal(weights: NDArray) -> tuple[NDArray, NDArray]:
     flat = np.moveaxis(weights, -2, 0).reshape(weights.shape[-2], -1)
     gram = flat @ flat.T
     norm = np.sqrt(np.diag(gram))
-    inverse_norm = (norm > 0) / np.maximum(norm, 1e-300)
+    inverse_norm = (norm > 0) / np.maximum(norm, 1e-300)  # zero for a row without weights
     values, vectors = np.linalg.eigh(inverse_norm[:, None] * gram * inverse_norm)
     vectors = vectors[:, values > _RANK_TOLERANCE**2]
     return norm[:, None] * vectors, (vectors.T * inverse_norm) @ weights
@@ -416,7 +421,8 @@ def _single(values: NDArray) -> NDArray:
 def _coherent_sums(wind: WindState, grid: WindGrid, weights: NDArray) -> tuple[NDArray, NDArray]:
     """Tabulate W C Wᴴ for the coherence C = exp(-rate distance) between the nodes of the grid.
 
-    The weights W have the shape (orders, nodes, rank, components).
+    The weights W (orders, nodes, rank, components) are the principal loads per unit wind at each
+    node. W C Wᴴ times the spectrum of the wind at a point is the cross spectrum of these loads.
 
     Returns
     -------
@@ -432,7 +438,8 @@ def _coherent_sums(wind: WindState, grid: WindGrid, weights: NDArray) -> tuple[N
 
     # A regular grid has few distinct distances. Without rotor averaging, the coherence is 1.
     distinct_distances, index = np.unique(distance, return_inverse=True)
-    decay = np.exp(-np.outer(rates * (wind.averaging == "rotor"), distinct_distances))
+    decay_rates = rates if wind.averaging == "rotor" else np.zeros_like(rates)
+    decay = np.exp(-np.outer(decay_rates, distinct_distances))
     coherence = _single(decay).take(index.reshape(distance.shape), axis=1)
 
     orders, _, rank, components = weights.shape

@@ -254,11 +254,11 @@ def sample_at_rest(wind: RotorInWind, records: RandomRecords) -> Sample:
 def _feedback_response(
     wind: RotorInWind, records: RandomRecords, inputs: NDArray, signals: NDArray
 ) -> NDArray:
-    """Return the mean response (groups, harmonics, signals, 2) to nacelle velocity and pitch rate.
+    """Measure how the rotor signals respond to the nacelle motion that the controller feeds back.
 
     Some of the records, whose `inputs` gave the `signals`, are simulated again with a small probe
-    added to the motion that the controller feeds back. The response is the change of the signals
-    divided by the probe.
+    added to that motion. The result (groups, harmonics, signals, 2) is the mean change of the
+    signals divided by the probe, for nacelle velocity and pitch rate.
     """
     # The probe has all harmonics. Its quadratic phase spreads every band evenly over the record.
     harmonic = np.arange(len(records.omega))
@@ -269,7 +269,8 @@ def _feedback_response(
 
     response = np.zeros((records.groups, len(harmonic), _SIGNALS, 2), dtype=complex)
     feedback = wind.rotor.controller.feedback
-    for sensor in {PITCH_RATE if part.rotational else NACELLE_VELOCITY for part in feedback}:
+    sensors = {PITCH_RATE if part.rotational else NACELLE_VELOCITY for part in feedback}
+    for sensor in sensors:
         # The inputs are wind, velocity and pitch rate. A probe of the velocity is added to the
         # wind too, so that the relative wind does not change.
         affected = slice(2, 3) if sensor == PITCH_RATE else slice(0, 2)
@@ -278,6 +279,7 @@ def _feedback_response(
         perturbed[:, affected] += probe_series[:, None, None]
 
         change = wind.signals(perturbed, records.step) - signals[..., probed.ravel()]
+        # g: group, t: time, k: signal, c: record
         mean_change = np.einsum("gtkc,gc->gtk", records.by_group(change), weights)
         gain = fourier.amplitudes(mean_change, axis=1) / probe[:, None]
         response[:, 1:, :, sensor] = gain[:, 1:]  # the mean, harmonic 0, is not probed
@@ -290,14 +292,12 @@ def identify(
     """Return the best linear approximation of the simulated rotor (Pintelon and Schoukens, 2012).
 
     Each signal is y = G v + F m + e, with the relative wind v, the known response F to the motion m
-    that the controller feeds back, and a residual e. The instrument z is uncorrelated with e, so
-    the cross spectra S give G = S(y − F m, z) / S(v, z).
+    that the controller feeds back, and a residual e. The instrument z is the part of the relative
+    wind that waves and turbulence drive linearly. It is uncorrelated with e, so the cross spectra S
+    give G = S(y − F m, z) / S(v, z).
 
-    `weights` (groups,) are the probabilities of the groups of records, by default equal.
-
-    z is the part of the relative wind that waves and turbulence drive linearly. `sample.products`
-    (groups, harmonics, quantities, quantities) holds the cross spectra of y, m, v, z and the wind
-    u.
+    `sample.products` (groups, harmonics, quantities, quantities) holds S for y, m, v, z and the
+    wind u. `weights` (groups,) are the probabilities of the groups of records, by default equal.
     """
     weights = sample.equal_weights if weights is None else weights
     products = np.tensordot(weights.astype(np.float32), sample.products, 1).astype(complex)
@@ -389,10 +389,11 @@ class RotorStatistics:
     def deviations(self, duration: float, scale: NDArray) -> tuple[NDArray, NDArray]:
         """Return the expected maximum deviations (..., signals) above and below the mean.
 
-        The maximum in a duration [s] of n records has the distribution Fⁿ, where F is that of the
-        record maxima. The deviations are multiplied by `scale` (..., signals), but stay within the
-        range of the records: a signal that saturates keeps its limit.
+        A `duration` [s] spans n records, so its maximum has the distribution Fⁿ, where F is that of
+        the record maxima. The deviations are multiplied by `scale` (..., signals), but stay within
+        the range of the records: a signal that saturates keeps its limit.
         """
+        # The largest deviation (2, signals, records) of each record above and below the mean
         peaks = np.stack([self.maxima - self.mean[:, None], self.mean[:, None] - self.minima])
         cumulative = np.cumsum(self.probability[np.argsort(peaks)], axis=-1)
         distribution = (cumulative / cumulative[..., -1:]) ** (duration / self.length)
@@ -408,11 +409,14 @@ class RotorStatistics:
 
 
 def rotor_statistics(sample: Sample, weights: NDArray | None = None) -> RotorStatistics:
-    """Return the statistics of a sample whose groups have weights (groups,), by default equal."""
+    """Return the mean, standard deviation and extremes of the simulated rotor signals.
+
+    `weights` (groups,) are the probabilities of the groups of records, by default equal.
+    """
     weights = sample.equal_weights if weights is None else weights
     records = sample.records
     mean = weights @ sample.means
-    # The mean squares are taken about the unweighted mean.
+    # The mean squares refer to the unweighted mean, so its squared offset is subtracted.
     variance = weights @ sample.mean_squares - (mean - sample.means.mean(axis=0)) ** 2
 
     # Rounding must neither move a constant signal nor give it a standard deviation.
@@ -443,7 +447,7 @@ def linear_rotor(wind: RotorInWind, omega: NDArray) -> tuple[NDArray, RotorRespo
     else:  # the caller reports the divergence
         loop = None
         gains = np.zeros((len(omega), _SIGNALS, 3))
-    to_wind, to_velocity, to_pitch_rate = gains.T[:3]
+    to_wind, to_velocity, to_pitch_rate = gains.T[:3]  # the loop's further inputs are not needed
     response = RotorResponse(
         omega=omega,
         to_relative_wind=to_wind,

@@ -48,7 +48,7 @@ class ThrustCumulants:
         """
         # Project the channels' responses at the simulated harmonics on the orthonormal basis.
         responses = _band_means(self.omega, omega, to_wind) * self.amplitude
-        a = (responses @ self.basis.conj().T).real
+        a = (responses @ self.basis.conj().T).real  # the coefficients (..., basis)
         pairs = (a[..., None] * a[..., None, :]).reshape(*a.shape[:-1], -1)
         # The cumulants κ have their pairs of indices flattened, and one estimate per record group.
         third = pairs @ self.third.mean(axis=0)
@@ -96,8 +96,9 @@ def thrust_cumulants(
         probabilities (records,).
     """
     count = len(harmonics)
-    slow = [(linear[:count], residual[:count], p) for linear, residual, p in groups]
-    rms = np.sqrt(sum(np.abs(linear + residual) ** 2 @ p for linear, residual, p in slow))
+    slow = [(linear[:count], residual[:count], weight) for linear, residual, weight in groups]
+    # The root mean square of the input at each harmonic, over all records
+    rms = np.sqrt(sum(np.abs(linear + residual) ** 2 @ weight for linear, residual, weight in slow))
     rms = np.maximum(rms, 1e-6 * rms.max())
     basis = _basis(harmonics, omega, to_wind, rms)
     transfer = (basis / rms).astype(np.complex64)[:, None]  # from the input to the basis responses

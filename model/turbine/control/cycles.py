@@ -32,7 +32,7 @@ def record_damage(records: NDArray, exponent: float) -> NDArray:
     stack = np.empty(records.shape[1] + 2)
     for c, record in enumerate(records):
         count = _turning_points(record, stack)
-        top = 0
+        top = 0  # the index of the last open turning point
         for k in range(1, count):  # the stack overwrites the points that have been read
             value = stack[k]
             top = top + 1
@@ -75,9 +75,10 @@ def transition_damage(
 ) -> float:
     """Return the sum of rangeᵐ per record that is added by joining records in a random order.
 
-    The records have `minima`, `maxima` and a `probability` (records,). If N(u, v) counts the
+    Rainflow counting of single records misses the large cycles between the extremes of different
+    records. These have `minima`, `maxima` and a `probability` (records,). If N(u, v) counts the
     upcrossings of the interval from v to u, the damage is ∬ m (m − 1) (u − v)ᵐ⁻² N du dv
-    (Rychlik, 1993).
+    (Rychlik, 1993), with the `exponent` m.
     """
     edges, width = np.linspace(minima.min(), maxima.max(), _LEVELS + 1, retstep=True)
     levels = edges[:-1, None] + width / 2

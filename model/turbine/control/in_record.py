@@ -60,8 +60,9 @@ class RecordedWind(Force, NonlinearForce):
         self.given_azimuth = azimuth
         self.dofs = turbine.dofs
         self.names = turbine.channels.names
-        # The first call of `residual` takes this time step, and later ones the finer `WIND_STEP`.
-        self.steps = iter((FORCE_STEP,))  # the first pass needs only the slow motions
+        # The first call of `residual` needs only the slow motions, and takes this coarse time step.
+        # Later calls find the iterator empty, and take the finer `WIND_STEP`.
+        self.steps = iter((FORCE_STEP,))
         # The Fourier amplitudes of the rotor-effective wind speed, which `residual` updates.
         self.effective = np.zeros(len(record.omega), complex)
 
@@ -174,16 +175,17 @@ class SimulatedController(Force, NonlinearForce):
         return self.linear.nacelle.sensors(record.omega, self.dofs), gains
 
     def residual(self, motion: NDArray) -> NDArray:
-        """Return the part of the `ROTOR_SIGNALS` that `linear_part` lacks.
+        """Return the rotor signals (speed, pitch, ...) less their linear response to the motion.
 
-        It is their linear response to the wind, plus the excess of the simulation over the linear
-        model. The motion and the result are Fourier amplitudes (harmonics, dofs).
+        The solver already has that response in `linear_part`. What remains is the linear response
+        to the wind, plus the excess of the nonlinear simulation over the linear model. The motion
+        and the result are Fourier amplitudes (harmonics, dofs).
         """
         record = self.wind.record
         # The correction is the wind that gives the simulated rigid rotor the torque of the blades.
         wind = self.wind.effective[:, None] + reindex(motion, self.dofs, (WIND_CORRECTION,))
         sensors, gains = self._gains
-        sensed = sensors @ motion[..., None]
+        sensed = sensors @ motion[..., None]  # nacelle velocity, pitch rate and blade velocity
 
         # The nonlinear rotor, in a batch of one record.
         time = record.time()

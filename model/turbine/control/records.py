@@ -105,6 +105,7 @@ def random_records(
     wind = wind[:, None].astype(np.float32)
 
     pairs = math.ceil(realisations / GROUPS / 2)
+    # Each group has its own random phases. The records of all groups are put side by side.
     groups = (_phasors(len(harmonics), pairs, seed, group) for group in range(GROUPS))
     wind_phasors, wave_phasors, weights = map(np.hstack, zip(*groups, strict=True))
     # A shift over the harmonics gives each heading other phases.
@@ -156,6 +157,7 @@ def _selected_turbulence(rng: np.random.Generator, count: int) -> tuple[NDArray,
 
     Returns their phasors (slow harmonics, count) and their weights (count,), whose sum is 1.
     """
+    # Each harmonic of a candidate gets one of 256 equally spaced phases.
     unit_circle = np.exp(2j * np.pi * np.arange(256) / 256).astype(np.complex64)
     candidates = unit_circle[rng.integers(256, size=(_CANDIDATES * count, _SLOW_HARMONICS))]
     candidates[:, 0] = rng.standard_normal(len(candidates))  # the mean of a record is Gaussian
@@ -200,10 +202,11 @@ def _balanced(errors: NDArray) -> NDArray:
 
 
 def _features(phasors: NDArray) -> NDArray:
-    """Return measures (records, features), of mean 1, of the excursions of the wind speed.
+    """Return measures (records, features) of how far the wind speed strays in candidate records.
 
-    The records have phasors (records, slow harmonics). The measures are powers of the wind speed,
-    of its peak and of its range after several low-pass filters, and the square of its mean.
+    The importance sampling ranks and balances the records by them. The records have `phasors`
+    (records, slow harmonics). The measures are powers of the wind speed, of its peak and of its
+    range after several low-pass filters, and the square of its mean. Each is scaled to a mean of 1.
     """
     # The spectrum only determines the efficiency of the sampling, so it need not be that of the
     # load case. It is Kaimal's for a time scale of 30 s.

@@ -163,7 +163,7 @@ class RotorResponse:
         )
 
     def at(self, omega: NDArray) -> NDArray:
-        """Return the gains (frequencies, signals, 5) at omega [rad/s].
+        """Return the `ROTOR_SIGNALS` (frequencies, signals, 5) per unit input, at omega [rad/s].
 
         The five inputs are relative wind, nacelle velocity, pitch rate, wind and generator slip.
         At frequencies that the simulation does not resolve, the gains pass into those of the linear
@@ -203,11 +203,11 @@ class RotorResponse:
 
 
 def _linear_loop(plant: NDArray, controller: NDArray) -> NDArray:
-    """Close the loop of the frequency responses `NacelleMotion.plant` and `.controller`.
+    """Return the closed-loop response (frequencies, signals, inputs) of a rotor and its controller.
 
-    The signals y and the inputs u of `RotorResponse.at` obey E y = A y + B u. E is the identity,
-    except that the equation of the rotor speed sets the unbalanced torque to zero. The result is
-    (E − A)⁻¹ B, with the shape (frequencies, signals, inputs).
+    The `ROTOR_SIGNALS` y obey E y = A y + B u, where the inputs u are relative wind, nacelle
+    velocity, pitch rate, wind and generator slip. E is the identity, except that the equation of
+    the rotor speed sets the unbalanced torque to zero. The result is (E − A)⁻¹ B.
 
     `plant` (frequencies, 3, 6) gives thrust, unbalanced torque and power per unit of relative wind
     and of the `ROTOR_SIGNALS`. `controller` (frequencies, 2, 4) gives blade pitch and generator
@@ -248,8 +248,8 @@ def turbine_with_signals(
     structure : TurbineStructure
         The geometry of rotor and hub.
     turbine : TurbineMatrices
-        With a rotor that turns freely, but without its thrust and torque on the hub. Its last
-        degrees of freedom are the `ROTOR_SIGNALS`.
+        The equations with a freely turning rotor, but without its thrust and torque on the hub. The
+        last degrees of freedom are the `ROTOR_SIGNALS`: speed, pitch, torque, power and thrust.
     means : (signals,) array
         Mean values of the `ROTOR_SIGNALS`.
     torque_ratio : float

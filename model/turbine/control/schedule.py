@@ -119,7 +119,7 @@ class RotorSchedule:
         In region 2 it is Q = k Ω², which holds the tip-speed ratio of the point `best`. Steep ramps
         join it to zero below the minimum speed, and to region 3 at 99 % of the rated speed.
         """
-        rated = efficiency * self.rated_power / self.rated_speed
+        rated = efficiency * self.rated_power / self.rated_speed  # the rated torque
         gain = efficiency * best.torque / best.rotor_speed**2
 
         region_2_end = (1 - _SLIP) * self.rated_speed
@@ -150,7 +150,12 @@ class RotorSchedule:
         )
 
     def _pitch_control(self, rotor: RotorPerformance, inertia: float, fine: float) -> PitchControl:
-        """Return gains at each blade pitch of the table at which the rated power can be held."""
+        """Return a PI pitch controller whose gains are scheduled on the blade pitch.
+
+        At each pitch of the table that can hold the rated power, the gains give the speed loop its
+        wanted frequency and damping. `inertia` is that of rotor and generator [kg m²], and `fine`
+        the lowest blade pitch [rad].
+        """
         torque = self.rated_power / self.rated_speed
         slope = TORQUE_LAWS[self.torque_law] * torque / self.rated_speed  # dQ/dΩ of the generator
         pitches = rotor.pitch[rotor.pitch >= fine + _FIRST_GAINS]
@@ -177,12 +182,15 @@ class RotorSchedule:
 def at_constant_torque(
     rotor: RotorPerformance, speed: float, torque: float, pitches: np.ndarray
 ) -> list[RotorDerivatives]:
-    """Return the operating points at those blade pitches [rad] that can hold a torque [N m].
+    """Return the operating points in which the rotor has a `speed` [rad/s] and a `torque` [N m].
+
+    For each of the blade `pitches` [rad], the wind speed with this torque is found. Pitches without
+    such a wind speed are left out.
 
     Raises
     ------
     ValueError
-        There is no such point at this rotor speed [rad/s].
+        No pitch has such a point.
     """
     ratios = np.linspace(rotor.tip_speed_ratio[-1], rotor.tip_speed_ratio[0], 400)
     winds = speed * rotor.radius / ratios

@@ -143,10 +143,11 @@ class ControlledRotor:
     @property
     def limits(self) -> NDArray:
         """Lower and upper limits (2, signals) that the controller sets to the `ROTOR_SIGNALS`."""
-        lower = np.full(5, -np.inf)
+        lower = np.full(5, -np.inf)  # rotor speed, pitch, torque, power and thrust
         upper = np.full(5, np.inf)
         pitch, torque, power = map(OUTPUTS.index, ("pitch", "torque", "power"))
 
+        # The controller's torques refer to the low-speed shaft, but the signal to the generator.
         law = self.controller.torque
         highest = law.highest if law.constant_power else law.rated_torque
         torques = np.append(law.curve_torque, [min(law.lowest, 0.0), highest]) / self.gear_ratio
@@ -208,6 +209,7 @@ def _bilinear(source: Filter, step: float) -> NDArray:
     d = numerator[0]
     c = numerator[1:] - d * denominator[1:]
 
+    # The bilinear transform is the trapezoidal rule for x' = a x + b u.
     implicit = np.linalg.inv(np.eye(order) - step / 2 * a)
     discrete_a = implicit @ (np.eye(order) + step / 2 * a)
     discrete_b = implicit[:, :1] * step
@@ -368,7 +370,10 @@ class RotorStep:
         )
 
     def start(self, wind: ArrayLike) -> NDArray:
-        """Return states (states, cases) near the steady state in winds (cases,) [m/s]."""
+        """Return initial states (states, cases) near the steady state in winds (cases,) [m/s].
+
+        Integrators and filters start at their steady values too, which keeps the transient short.
+        """
         wind = np.maximum(np.atleast_1d(wind), self.drivetrain.minimum_wind, dtype=float)
         speed, pitch, torque = self.rotor.approximate_state(wind)
         law = self.law
@@ -386,7 +391,7 @@ class RotorStep:
             (wind, [law.estimator.measured, law.estimator.output]),
             (torque, [law.estimator.torque]),
         ):
-            for row, matrix in filters:
+            for row, matrix in filters:  # the index of its first state, and [[A, B], [C, D]]
                 a = matrix[:-1, :-1]
                 b = matrix[:-1, -1:]
                 state[row : row + len(a)] = np.linalg.solve(np.eye(len(a)) - a, b) * value
@@ -492,9 +497,12 @@ def _steady_guess(rotor: ControlledRotor, wind: NDArray) -> tuple[NDArray, NDArr
     # Between its limits, the rotor speed follows the optimal tip-speed ratio.
     ratios = np.linspace(performance.tip_speed_ratio[0], performance.tip_speed_ratio[-1], 200)
     power_coefficient = ratios * performance.torque_spline(ratios, [fine])[:, 0]
-    best_ratio = law.tip_speed_ratio or float(ratios[np.argmax(power_coefficient)])
+    best_ratio = law.tip_speed_ratio
+    if not best_ratio:  # the controller does not state it
+        best_ratio = float(ratios[np.argmax(power_coefficient)])
     speed = np.clip(best_ratio * wind / radius, law.minimum_speed, law.rated_speed)
 
+    # The torque that reaches the generator at that speed, from fine pitch to the end of the table
     ratio = np.clip(speed * radius / wind, ratios[0], ratios[-1])[:, None]
     pitches = np.linspace(fine, performance.pitch[-1], 500)
     scale = rotor.gearbox_efficiency * performance.pressure_area * radius * wind**2

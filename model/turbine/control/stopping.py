@@ -62,6 +62,10 @@ class StoppingRotor:
     def __init__(
         self, blades: BladeElementRotor, structure: TurbineStructure, performance: RotorPerformance
     ) -> None:
+        """Tabulate the loads of the blade elements up to feather and standstill, as coefficients.
+
+        They refer to the radius and the air density of `performance`, whose table they continue.
+        """
         # In a wind of 1 m/s, the force to which the coefficients refer is ρ A / 2.
         force = performance.pressure_area
         radius = performance.radius
@@ -98,11 +102,11 @@ def _spline(values: NDArray) -> RectBivariateSpline:
 
 
 def continued(table: CoefficientTable, beyond: RectBivariateSpline) -> CoefficientTable:
-    """Return a table of one coefficient with further cells, up to feather and standstill.
+    """Extend the table of one rotor coefficient to feather and standstill, for a shutdown.
 
-    The cells of `table` keep their values. The new cells are those of `beyond`, a spline of a
-    `StoppingRotor`, plus the difference between table and spline at the edge of the table. That
-    difference fades out, so that no load jumps.
+    The cells of `table` keep their values. The new cells come from `beyond`, a spline of the same
+    coefficient by blade-element theory, plus the difference between table and spline at the edge of
+    the table. That difference fades out, so that no load jumps.
     """
     first_ratio, ratio_step, first_pitch, pitch_step, values = table
     old_ratios, old_pitches = values.shape[:2]

@@ -62,14 +62,15 @@ class TangentRotor:
     controller: Block
 
     def scaled(self, wind: float, thrust: float) -> TangentRotor:
-        """Return the rotor with factors on the relative wind and on the thrust."""
+        """Return the rotor with the factor `wind` on its wind input, and `thrust` on its thrust."""
 
         def with_factors(block: Block) -> Block:
+            """Scale the relative wind and the thrust of a state-space model (a, b, c, d)."""
             input_gain = np.array(
                 [wind if name == "relative_wind" else 1.0 for name in block.inputs]
             )
             output_gain = np.array(
-                [[thrust if n == "rotor_thrust" else 1.0] for n in block.outputs]
+                [[thrust if name == "rotor_thrust" else 1.0] for name in block.outputs]
             )
             return replace(
                 block,
@@ -170,6 +171,7 @@ def _plant(step: RotorStep, steady: NDArray, wind: float) -> Block:
             advanced, _ = step(state, *inputs)
             state[-1] = advanced[-1]
 
+        # The rows are the rates of rotor speed and wake, then the outputs speed, power and thrust.
         advanced, outputs = step(state, *inputs)
         wake_rates = (advanced - state)[wake] / step.step
         power = state[ts.SPEED] * state[ts.TORQUE] * step.law.torque.efficiency
@@ -207,9 +209,10 @@ def _controller(step: RotorStep, steady: NDArray, wind: float) -> Block:
     The Jacobian of one time step is the matrix [[A, B], [C, D]] in discrete time, from the
     `MEASURED` to the `CONTROLS`. It is reduced to the active states, and made continuous.
     """
-    n = step.size
+    n = step.size  # the first n rows and columns of the Jacobian belong to the states
 
     def states_and_controls(values: NDArray) -> NDArray:
+        """Return the next states, pitch and torque, for columns of states and measured inputs."""
         speed, relative_wind, velocity, pitch_rate = values[n:]
         new, _ = step.control_at(values[:n], speed, relative_wind + velocity, velocity, pitch_rate)
         return np.vstack([new, new[ts.PITCH], new[ts.TORQUE] / step.rotor.gear_ratio])

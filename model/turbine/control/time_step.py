@@ -205,6 +205,7 @@ def _interpolate(curve: NDArray, x: NDArray, out: NDArray) -> None:
     for c in range(len(x)):
         out[c] = base
 
+    # The segments within the range of x add a ramp each.
     for k in range(first, segments):
         start = curve[_X, k]
         width, slope = _ramp(curve, k)
@@ -233,7 +234,8 @@ def _look_up(
 ) -> None:
     """Interpolate a table bilinearly at the tip-speed ratio and the blade pitch of each case.
 
-    Quantity v of the table is written into `work[v]`.
+    The rotor has the `radius` [m]; its `speed`, `wind` and `pitch` have the shape (cases,).
+    Quantity v of the table is written into `work[v]`, and the next two rows are overwritten.
     """
     values = table.values
     ratios, pitches, quantities = values.shape
@@ -311,7 +313,8 @@ def _advance_wake(
     _look_up(wake.induction, wake.radius, state[SPEED], wind, state[PITCH], work)
     induction = work[0]
 
-    # The induced velocity changes little with the wind speed, so the iteration converges quickly.
+    # A fixed-point iteration for V, in `out`. The induced velocity changes little with the wind
+    # speed, so it converges quickly.
     induction_at_v = work[1]
     for c in range(len(wind)):
         out[c], induction_at_v[c] = wind[c], induction[c]
@@ -332,6 +335,7 @@ def _advance_wake(
         slow[c] = 1 - np.exp(exponent)
         fast[c] = 1 - np.exp(exponent * (1 / WAKE_RATIO))
 
+    # The quasi-steady induced velocity passes the slow filter, and then the fast one.
     for c in range(len(wind)):
         quasi_steady = induction[c] * wind[c]
         midpoint = 1.5 * quasi_steady - 0.5 * last_quasi_steady[c]  # extrapolated by half a step
@@ -427,6 +431,7 @@ def _estimate_wind(
             estimated_speed[c] += step * acceleration
             # ROSCO compares the measured speed with the estimate of its previous step.
             innovation[c] = speed[c] - estimated_speed[c] + law.control_step * acceleration
+        # The estimated turbulence decays as the mean wind carries it past the rotor.
         for c in range(len(wind)):
             state[ESTIMATED_TURBULENCE, c] *= 1 - step * law.decay * mean[c]
         _correct(law.kalman_gains, state, last_wind, innovation)

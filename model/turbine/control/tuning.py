@@ -77,11 +77,12 @@ class GenericTuning:
     def schedule(self, frequency: float, damping_ratio: ArrayLike) -> np.ndarray:
         """Return the proportional and the integral gains (2, scheduled pitches) of `PitchControl`.
 
-        They give the rotor speed a natural frequency [rad/s] and a damping ratio, if the
-        derivatives of the torque are linear in the wind speed. The true sensitivity to the blade
-        pitch nearly vanishes at rated wind speed, and would give gains without bound.
-        `damping_ratio` may also be a pair for both ends of the schedule, which is interpolated
-        linearly in the wind speed.
+        They give the rotor speed a natural `frequency` [rad/s] and a `damping_ratio`. That may be a
+        pair for both ends of the schedule, which is interpolated linearly in the wind speed.
+
+        The derivatives of the torque are fitted as straight lines over the wind speed, because the
+        true sensitivity to the blade pitch nearly vanishes at rated wind speed, and would give
+        gains without bound.
         """
         fit_winds = np.linspace(self.rated_wind, self.cut_out, 31)[1:]
         d_speed = Polynomial.fit(fit_winds, self._at(fit_winds, "torque_speed"), deg=1)

@@ -63,7 +63,7 @@ def has_blade_inputs(record: Linearisation) -> bool:
 def wind_from_blade_inputs(
     records: Sequence[Linearisation], equations: SecondOrder, blades: int = 3
 ) -> BladeWind:
-    """Effect of the wind at every node, averaged over azimuth.
+    """Return the generalised forces of a uniform wind and of its gradients, averaged over azimuth.
 
     The radius of a node follows from its own moment: at azimuth ψ its thrust acts r cos ψ above the
     hub.
@@ -102,7 +102,7 @@ def wind_from_blade_inputs(
     thrust = force[..., equations.dofs.index("surge")]
     radius = _radii(thrust, force[..., equations.dofs.index("pitch")], azimuth)
     mean_thrust = thrust.sum(axis=1).mean(axis=0)
-    loaded = mean_thrust > 1e-4 * mean_thrust.sum()
+    loaded = mean_thrust > 1e-4 * mean_thrust.sum()  # a node without thrust reveals no radius
 
     # In a unit gradient, the wind at a node equals its distance above or beside the hub.
     above = radius * np.cos(azimuth)[..., None]

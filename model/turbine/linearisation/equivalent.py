@@ -98,8 +98,8 @@ def with_equivalent_masses(
     tower = structure.tower
     dofs = (*PLATFORM_DOFS, *modes)
     pose = upright_pose(structure, dict(zip(modes, deflection, strict=True)))
-    nodes = pose.tower_motion(dofs)
-    top = pose.nacelle_motion(pose.top[0], dofs)
+    nodes = pose.tower_motion(dofs)  # translations (nodes, 3, dofs)
+    top = pose.nacelle_motion(pose.top[0], dofs)  # translation and rotation (6, dofs)
 
     # The matrix is linear in 12 unknowns: the tower's mass per length at base and top, and the
     # mass, three first moments and six second moments of the head.
@@ -126,8 +126,9 @@ def with_equivalent_masses(
 
 
 def by_symmetry(mass: NDArray, free: NDArray, structure: TurbineStructure) -> NDArray:
-    """Complete the mass matrix of an upright turbine in the motions that are not `free`.
+    """Return the mass matrix of an upright turbine, with estimates for the locked platform motions.
 
+    A linearisation gives `mass` (dofs, dofs) only for the DOFs that the mask `free` (dofs,) marks.
     The turbine is taken to be symmetric about its fore-aft plane, with the same inertia in roll as
     in pitch. In the 5 to 22 MW reference turbines, the yaw inertia is that of the whole mass at a
     tenth of the rotor radius.

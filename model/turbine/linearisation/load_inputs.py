@@ -88,18 +88,20 @@ class LoadInputs:
 
     @cached_property
     def inverse_mass(self) -> NDArray:
-        """The inverse mass matrix (dofs, dofs), from the accelerations due to unit load inputs.
+        """The inverse mass matrix M⁻¹ (dofs, dofs), from the accelerations due to unit load inputs.
 
-        Couples between tower and platform act on the tower modes alone, in proportion to their
-        slopes. The slopes follow from the symmetry of M⁻¹, whose platform columns are known.
+        A load on one DOF alone gives one column of M⁻¹. The platform has such inputs. A moment on
+        the tower with its reaction on the platform (a couple) acts on the tower modes alone, in
+        proportion to their slopes. These slopes follow from the symmetry of M⁻¹.
 
-        The equations above the tower are scaled to unit inertia.
+        The columns of the DOFs above the tower are scaled to 1 on the diagonal.
         """
         tower = slice(6, len(self.point))
         inverse = np.eye(len(self.dofs))
         inverse[:, :6] = self.accelerations("ED Platform [XYZ] (force|moment)")
         if self.modes:
-            couples = self._couples("Tower" if self.columns("ED Tower") else "Nacelle", "Platform")
+            loaded_body = "Tower" if self.columns("ED Tower") else "Nacelle"
+            couples = self._couples(loaded_body, reaction="Platform")
             # couples = M⁻¹[:, tower] slopes. The weights make the six platform rows comparable.
             weights = np.abs(np.diag(inverse))[:6, None] ** -0.5
             slopes = np.linalg.pinv(weights * inverse[tower, :6].T) @ (weights * couples[:6])
@@ -116,10 +118,11 @@ class LoadInputs:
     def mass_rows(self) -> NDArray:
         """The rows (6 + tower modes, dofs) of the mass matrix M for platform and tower.
 
-        They give the identity with the first columns of M⁻¹. They give zero with the accelerations
-        of loads within rotor and nacelle, which do no work on platform and tower.
+        They are solved from M a = f for loads whose accelerations a are known. For the first
+        columns of M⁻¹, f is the identity. For loads within rotor and nacelle, which do no work on
+        platform and tower, f is zero.
         """
-        rigid = len(self.point)
+        rigid = len(self.point)  # the number of platform motions and tower modes
         responses = self.inverse_mass[:, :rigid]
         if len(self.dofs) > rigid:
             # The internal loads are the torques of yaw drive and generator, and moments on blades
@@ -149,7 +152,7 @@ class LoadInputs:
             -self.mass_rows[:6] @ self.accelerations(rf"HD {mesh} [XYZ] \w+ acceleration")
             for mesh in ("WAMIT", "Morison")
         )
-        size = np.sqrt(np.diag(self.mass_rows)[:6])
+        size = np.sqrt(np.diag(self.mass_rows)[:6])  # makes translations and rotations comparable
         total_mass = size[0] ** 2
         members_contribute = np.abs(members[:3]).sum() > 1e-5 * total_mass
         if body.shape != (6, 6) or members_contribute:
@@ -175,7 +178,7 @@ class LoadInputs:
 
         # These are -M a. Without the inertia of the elastic DOFs, that gives the rigid-body mass.
         accelerations = self.inverse_mass[:, :6]
-        heel = np.kron(np.eye(2), self.axes)
+        heel = np.kron(np.eye(2), self.axes)  # rotates six components from platform to fixed axes
         flexible = heel.T @ self.mass_rows[:6, 6:] @ accelerations[6:]
         measured = -(outputs + flexible) @ np.linalg.inv(accelerations[:6]) @ heel
 
@@ -188,7 +191,11 @@ class LoadInputs:
         return mass
 
     def geometry(self) -> dict[str, Any]:
-        """Return the fields of `TurbineGeometry` that the load inputs of a .lin file reveal."""
+        """Return the fields of `TurbineGeometry` that the load inputs of a .lin file reveal.
+
+        The generalised forces of a unit force on a node give the position of that node and the
+        mode shapes there. The result is empty if the file lacks the inputs for this.
+        """
         # The five coefficients of a mode shape need at least five tower nodes.
         if not self.complete or len(self.columns("ED Tower X force")) < 5:
             return {}
@@ -203,7 +210,8 @@ class LoadInputs:
         # A mode's five coefficients are fitted to its motion along x, or for side-side along y.
         powers = polynomial(np.eye(5), x)  # x² to x⁶
         for k, mode in enumerate(self.modes):
-            shape = shapes[:, k, int(mode.startswith("tower_ss"))]
+            direction = 1 if mode.startswith("tower_ss") else 0
+            shape = shapes[:, k, direction]
             tower[mode] = np.linalg.lstsq(powers, shape)[0]
         return tower | self._rotor() | self._accelerometer()
 
@@ -259,7 +267,8 @@ class LoadInputs:
         if not (known := [index for index in indices if index is not None]):
             return {}
 
-        # The outputs per unit acceleration of the whole turbine, in and about the tower top
+        # The outputs per load, over the accelerations per load, are the sensor's gains. Those for
+        # the six rigid-body accelerations are turned to platform axes, and moved to the tower top.
         loads = "ED (Platform|Tower) [XYZ] (force|moment)"
         nacelle_nodes, _ = self._nodes("Nacelle")
         top = nacelle_nodes[0]

@@ -79,6 +79,7 @@ def blade_matrices(azimuth: ArrayLike, blades: int) -> tuple[NDArray, NDArray, N
     """
     psi = np.asarray(azimuth)[..., None] + even_angles(blades)
     zero = np.zeros_like(psi)
+    # Each column is listed as its value, first derivative and second derivative.
     columns: list[tuple[NDArray, ...]] = [(zero + 1, zero, zero)]
     for k in range(1, (blades - 1) // 2 + 1):
         cos, sin = np.cos(k * psi), np.sin(k * psi)
@@ -90,7 +91,7 @@ def blade_matrices(azimuth: ArrayLike, blades: int) -> tuple[NDArray, NDArray, N
 
 
 def blade_groups(names: Sequence[str], rotating: NDArray, blades: int) -> Groups:
-    """Groups among named signals: names that differ in the blade's number only.
+    """Return the groups of rotating signals whose names differ only in the number of the blade.
 
     Parameters
     ----------
@@ -117,18 +118,21 @@ def blade_groups(names: Sequence[str], rotating: NDArray, blades: int) -> Groups
 def _complete_groups(
     names: Sequence[str], rotating: NDArray, blades: int
 ) -> tuple[Groups, list[int]]:
-    """Return the complete groups, and the indices of the other rotating signals."""
+    """Group the rotating signals that all blades have, such as RootMyb1, RootMyb2 and RootMyb3.
+
+    `rotating` marks the `names` that turn with the rotor. The second result holds the indices of
+    the rotating signals that some blade lacks.
+    """
     kinds: dict[str, dict[int, list[int]]] = {}  # indices by label and blade number
     for index in np.flatnonzero(rotating).tolist():
         label, blade = _blade_of(names[index])
         kinds.setdefault(label, {}).setdefault(blade, []).append(index)
 
     # zip stops at the blade with the fewest signals of a kind, which drops incomplete groups.
-    complete = [
-        (label, members)
-        for label, by_blade in kinds.items()  # a name may occur more than once
-        for members in zip(*(by_blade.get(b + 1, []) for b in range(blades)), strict=False)
-    ]
+    complete: list[tuple[str, tuple[int, ...]]] = []
+    for label, by_blade in kinds.items():  # a name may occur more than once
+        per_blade = [by_blade.get(b + 1, []) for b in range(blades)]
+        complete += [(label, members) for members in zip(*per_blade, strict=False)]
     indices = np.array([members for _, members in complete], dtype=int).reshape(-1, blades)
     groups = Groups(indices=indices, labels=tuple(label for label, _ in complete))
     return groups, np.setdiff1d(np.flatnonzero(rotating), indices).tolist()
@@ -160,10 +164,11 @@ def state_pairs(record: Linearisation) -> tuple[list[int], list[int]]:
 
 
 def azimuth_weights(azimuth: ArrayLike, blades: int) -> tuple[NDArray, float]:
-    """Return averaging weights, and the fraction of the blade-passing harmonic that remains.
+    """Return the weights that average linearisations at some azimuths [rad] over a revolution.
 
     The weights are equal for equal spacing. Otherwise they are the least-squares weights that
-    cancel this harmonic, as far as non-negative weights can.
+    cancel the blade-passing harmonic, as far as non-negative weights can. The second result is the
+    fraction of this harmonic that remains in the average.
     """
     harmonic = np.exp(1j * blades * np.asarray(azimuth, dtype=float))
     weights = np.ones(len(harmonic))
@@ -183,7 +188,7 @@ def azimuth_average(records: Sequence[Linearisation], blades: int) -> Linearisat
 
 
 def multi_blade(records: Sequence[Linearisation], blades: int) -> tuple[Linearisation, NDArray]:
-    """Transform the records of one operating point, and average them over azimuth.
+    """Transform linearisations of one operating point to the fixed frame, and average them.
 
     The degree of freedom blade1_flap1 becomes flap1_collective, and "ED RootMyb2, (kN-m)" becomes
     "ED RootMyb# [cosine], (kN-m)". Inputs and outputs that only some blades have are left out.
@@ -191,6 +196,7 @@ def multi_blade(records: Sequence[Linearisation], blades: int) -> tuple[Linearis
     Returns
     -------
     mean : Linearisation
+        The average over the azimuth, in multi-blade coordinates.
     periodic : (records, states, states) array
         The transformed state matrix of each record.
 
@@ -240,6 +246,7 @@ def multi_blade(records: Sequence[Linearisation], blades: int) -> tuple[Linearis
         "C": c[:, output_index],
         "D": d[:, output_index][..., input_index],
     }
+    # The operating point is z = T⁻¹ x, and its rate is T⁻¹ (x' - T' z).
     fixed["state_point"] = (inverse @ point[..., None])[..., 0]
     if first.state_derivative is not None:
         rates = np.array([r.state_derivative for r in records])[..., None]
@@ -259,9 +266,10 @@ def multi_blade(records: Sequence[Linearisation], blades: int) -> tuple[Linearis
 
 
 def mean_mass(records: Sequence[Linearisation], masses: Sequence[NDArray], blades: int) -> NDArray:
-    """Return the azimuth average of T⁻¹ M T, given a mass matrix M (dofs, dofs) for each record.
+    """Return the mass matrix in multi-blade coordinates, which is the azimuth average of T⁻¹ M T.
 
-    The matrices may have platform motions that the records lack, in their usual places.
+    `masses` holds M (dofs, dofs) for each record, and T turns multi-blade coordinates into the DOFs
+    of each blade. The matrices may have platform motions that the records lack.
     """
     first = records[0]
     states = blade_groups(first.state_names, first.state_rotating, blades)
@@ -280,7 +288,8 @@ def _state_transformation(
 ) -> tuple[NDArray, NDArray]:
     """Return T (records, states, states) from fixed to rotating states, and its time derivative.
 
-    A group of displacements is q = T₁ z, so its velocities are q' = T₁ z' + Ω (dT₁/dψ) z.
+    With T₁ of `blade_matrices`, the displacements of the blades are q = T₁ z in the multi-blade
+    coordinates z. Their velocities are q' = T₁ z' + Ω (dT₁/dψ) z, at the rotor speed Ω.
     """
     blades = states.indices.shape[1]
     to_blades, slope, curvature = blade_matrices([r.azimuth for r in records], blades)
@@ -304,7 +313,8 @@ def _signals(
 ) -> tuple[Groups, NDArray, dict]:
     """Bring names and operating points of the `kind` "input" or "output" to the fixed frame.
 
-    `to_blades` is T₁ of each record, and `weights` average the records.
+    `to_blades` (records, blades, blades) turns multi-blade coordinates into the values of each
+    blade. `weights` (records,) average the records over the azimuth.
 
     Returns
     -------
@@ -339,7 +349,7 @@ def _signals(
 
 
 def periodicity(matrices: NDArray) -> float:
-    """Return the RMS variation of state matrices (records, states, states) over their mean.
+    """Return how much state matrices (records, states, states) vary with azimuth, as std / mean.
 
     The Frobenius norm is taken after balancing, so that the units of the states hardly matter.
     """

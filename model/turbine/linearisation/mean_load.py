@@ -27,6 +27,7 @@ SHAFT_THRUST = "RotThrust|LSShftFx[as]|LSSGagFx[as]"  # with the rotor's weight 
 _FORE_AFT = np.array([True, False, True, False, True, False])
 _CONSTANT, _PER_THRUST = 0, 1  # the first two terms
 _FX, _MX, _MY = 0, 3, 4  # among the tower-base loads
+_HEAVE = 2  # among the degrees of freedom
 _LEAST_SENSITIVITY = 0.3  # of an output to the load that it is to measure
 
 
@@ -56,7 +57,7 @@ class MeanLoads:
         hub = self.separation.hub
         wind_speed = self.separation.files.wind_speed
         # Gravity acts as an acceleration in heave, and a wind as the opposite platform velocity.
-        weight = -self.separation.structure.gravity * self.separation.mass[:, 2]
+        weight = -self.separation.structure.gravity * self.separation.mass[:, _HEAVE]
         downwind = np.array([1.0, 0.0, 0.0])
         cross_wind = wind_speed * (downwind - hub.axis[0] * hub.axis)  # normal to the shaft
         constant = weight + self.damping[:, :3] @ cross_wind
@@ -105,7 +106,10 @@ class MeanLoads:
 
     @cached_property
     def rotor_thrust(self) -> float:
-        """The aerodynamic thrust [N] by the outputs of the rotor; NaN if they do not give it."""
+        """The mean aerodynamic thrust [N]; NaN if the outputs of the rotor do not give it.
+
+        It is AeroDyn's output if the files have that, and otherwise follows from the shaft force.
+        """
         separation = self.separation
         files = separation.files
         aerodynamic, _ = files.output(AERODYNAMIC_THRUST)
@@ -119,7 +123,7 @@ class MeanLoads:
         # `inertia` (dofs,) is the rotor's inertial force along the shaft per unit acceleration.
         inertia = self._rotor_mass * separation.hub.thrust_row
         inertia += separation.hub.axis @ separation.mass[:3] * is_blade_dof
-        weight = separation.structure.gravity * inertia[2]  # gravity acts as a heave acceleration
+        weight = separation.structure.gravity * inertia[_HEAVE]  # gravity acts as an acceleration
         # The three terms of the shaft force are the constant, per thrust and per torque.
         predicted = np.array([-weight, 1.0, 0.0]) - inertia @ self.accelerations
         shaft_output, _ = files.output(SHAFT_THRUST)
@@ -128,11 +132,15 @@ class MeanLoads:
 
     @property
     def _rotor_mass(self) -> float:
-        """The mass [kg] of hub and blades: that of the structure, or else by Newton's law."""
+        """The mass [kg] of hub and blades.
+
+        If the structure has no rotor masses, it follows from Newton's law for the rotor in a gust.
+        """
         files = self.separation.files
         hub = self.separation.hub
         rotor = self.separation.structure.rotor
-        if mass := rotor.hub_mass + rotor.blades * rotor.node_mass.sum():
+        mass = rotor.hub_mass + rotor.blades * rotor.node_mass.sum()
+        if mass:
             return mass
 
         # The shaft carries the force of a gust less the rotor's inertia. Moving upwind is a gust.
@@ -150,7 +158,7 @@ class MeanLoads:
 
     @property
     def thrust_from_slopes(self) -> float:
-        """The thrust [N] of a rotor with an equilibrium wake, by its derivatives.
+        """The thrust T [N] of a rotor with an equilibrium wake, estimated from its derivatives.
 
         Thrust is homogeneous of degree two in wind speed U and rotor speed Ω, so that by Euler's
         theorem 2 T = U ∂T/∂U + Ω ∂T/∂Ω. A platform that rolls about the shaft changes Ω.
@@ -173,7 +181,10 @@ class MeanLoads:
 
     @property
     def base_thrust(self) -> float:
-        """The thrust [N], tower drag included, by the shear force or moment at the tower base."""
+        """The thrust [N] with tower drag that explains the mean load at the tower base, or NaN.
+
+        The fore-aft shear force is used if it is an output, and otherwise the bending moment.
+        """
         separation = self.separation
         if separation.files.mean_acceleration is None:
             return np.nan  # the base carries the elastic force, whatever the thrust is
@@ -206,6 +217,7 @@ class MeanLoads:
             power = thrust * files.wind_speed * power_coefficient / thrust_coefficient
             candidates.append(power / files.record.rotor_speed)
 
+        # The side-side moment is linear in the torque, and is equated with OpenFAST's output.
         constant, per_thrust, per_torque = self._base_loads[_MX]
         if self.separation.measured[_MX] and per_torque > _LEAST_SENSITIVITY and reliable:
             outputs, _ = self.separation.base_outputs
@@ -236,7 +248,7 @@ class MeanLoads:
         set, and else from the modelled weight and rotor loads.
         """
         separation = self.separation
-        terms = np.array([1.0, thrust, torque])
+        terms = np.array([1.0, thrust, torque])  # loads and accelerations are linear in these
         modelled = (self.model @ terms)[:6]
         force = separation.mass @ self.accelerations @ terms
         if separation.files.mean_acceleration is None:

@@ -63,7 +63,7 @@ class NamedModes:
 
 
 def state_space_modes(record: Linearisation, periodic: NDArray) -> tuple[NamedModes, NDArray]:
-    """Return the structural modes of an averaged record, and how much each varies with azimuth.
+    """Return the structural modes of an azimuth-averaged linearisation, and how much each varies.
 
     The variation (modes,) is the largest relative change of an eigenvalue among the `periodic`
     state matrices (records, states, states), to first order.
@@ -73,7 +73,7 @@ def state_space_modes(record: Linearisation, periodic: NDArray) -> tuple[NamedMo
     left = left.conj()
 
     # Of the oscillating modes, the most structural ones are selected, at most one per displacement.
-    participation = np.abs(left * right)
+    participation = np.abs(left * right)  # of each state in each mode
     total_participation = participation.sum(axis=0).clip(1e-300)
     structural = participation[positions + rates].sum(axis=0) / total_participation
     oscillates = poles.imag > np.maximum(DRIFT, _OVERDAMPED * np.abs(poles))
@@ -121,17 +121,19 @@ def _family(dof: str) -> str:
 def _participation(
     dofs: Sequence[str], shape: NDArray, left: NDArray, speed: float
 ) -> tuple[list[str], NDArray]:
-    """Return the `_family` of each DOF, and its complex participation factors (dofs, modes).
+    """Return the mode name that each DOF suggests, and its participation factors (dofs, modes).
 
-    A factor is the product of the left and the right eigenvector. If the rotor has a speed [rad/s],
-    each pair of cosine and sine coordinates is replaced by a backward and a forward whirl.
+    A factor is the complex product of the `left` and the right eigenvector (`shape`). If the rotor
+    has a `speed` [rad/s], each pair of cosine and sine coordinates is replaced by a backward and a
+    forward whirl.
     """
     families = [_family(dof) for dof in dofs]
     factors = left * shape
     for cos, dof in enumerate(dofs):
-        partner = dof.replace("cosine", "sine")
-        if abs(speed) > STANDSTILL and partner != dof and partner in dofs:
-            sin = dofs.index(partner)
+        sine_dof = dof.replace("cosine", "sine")
+        is_cosine_of_pair = sine_dof != dof and sine_dof in dofs
+        if abs(speed) > STANDSTILL and is_cosine_of_pair:
+            sin = dofs.index(sine_dof)
             family = families[cos]
             for k, whirl, sign in ((cos, "backward_whirl", -1j), (sin, "forward_whirl", 1j)):
                 phase = sign * np.sign(speed)  # cos(ωt - ψ) travels with the rotor
@@ -155,7 +157,8 @@ def _names(
     score = np.abs(same_family @ factors)
     score /= (score / same_family.sum(axis=1)[:, None]).sum(axis=0)  # each family counts once
 
-    # The generator turns with the rotor below 1P. Above, it turns against it in a torsional mode.
+    # The generator turns with the rotor below 1P. Above, it turns against it in a torsional mode,
+    # so its score goes to the drivetrain, or without that DOF to the collective edgewise mode.
     if "generator_azimuth" in dofs:
         generator = dofs.index("generator_azimuth")
         above_1p = frequency > abs(speed)
@@ -191,7 +194,9 @@ class _TrackedMode(NamedTuple):
 
 
 def track(points: Sequence[NamedModes]) -> tuple[list[str], NDArray, NDArray]:
-    """Follow modes through operating points by MAC; frequency and name decide close cases.
+    """Link the modes of successive operating points into tracks, the lines of a Campbell diagram.
+
+    Modes are matched by the modal assurance criterion (MAC). Frequency and name decide close cases.
 
     Returns
     -------
@@ -200,7 +205,7 @@ def track(points: Sequence[NamedModes]) -> tuple[list[str], NDArray, NDArray]:
     index : (tracks, points) array
         The mode at each point; -1 where the track has none, for example if it is overdamped.
     mac : (tracks, points) array
-        With the previous mode of the track; NaN for the first.
+        The MAC of each mode with the previous mode of its track; NaN for the first.
     """
     tracks: list[list[_TrackedMode]] = []
     for p, modes in enumerate(points):

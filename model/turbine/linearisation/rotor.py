@@ -63,10 +63,11 @@ class FreeRotor:
 
     @cached_property
     def _shaft_row(self) -> NDArray:
-        """The weights (dofs,) that turn generalised forces into the balancing generator torque.
+        """The row (dofs,) whose product with generalised forces is the balancing generator torque.
 
-        They select the generator's equation, whose scale is arbitrary, and calibrate it in N m. In
-        `_rigid`, blades, drivetrain and yaw bearing are statically condensed.
+        It selects the generator's equation of the statically condensed turbine (`_rigid`). That
+        equation has an arbitrary scale, so it is divided by the force of a generator torque of
+        1 N m.
         """
         # `condense` transforms `wind_force`, so the force of a unit torque is passed in that field.
         driven = condense(
@@ -93,7 +94,7 @@ class FreeRotor:
         # The thrust is the force on the platform along the shaft, less the drag of the tower.
         along = hub.thrust_row * np.isin(rigid.dofs, ("surge", "sway", "heave"))
         along /= along @ along
-        drag_slope = 2 * rigid.tower_drag / rigid.wind_speed
+        drag_slope = 2 * rigid.tower_drag / rigid.wind_speed  # the drag is quadratic in the wind
         d_wind = along @ rigid.wind_force - drag_slope * hub.axis[0]
         return float(d_wind), float(along @ rigid.controls.force)
 
@@ -189,13 +190,14 @@ class FreeRotor:
         generalised forces (2, dofs - 1) per unit of blade pitch and of generator torque.
         """
         turbine = self.turbine
-        k = turbine.dofs.index(GENERATOR)
+        generator = turbine.dofs.index(GENERATOR)
+        inertia = turbine.mass[generator, generator]
 
         # `left` eliminates the generator's acceleration from the other equations, and `right` gives
-        # it the velocity at which its momentum M[k] x' is zero.
+        # it the velocity at which its momentum M[generator] x' is zero.
         unit = np.eye(len(turbine.dofs))
-        left = unit - np.outer(turbine.mass[:, k], unit[k]) / turbine.mass[k, k]
-        right = unit - np.outer(unit[k], turbine.mass[k]) / turbine.mass[k, k]
+        left = unit - np.outer(turbine.mass[:, generator], unit[generator]) / inertia
+        right = unit - np.outer(unit[generator], turbine.mass[generator]) / inertia
         free = replace(
             turbine,
             mass=left @ turbine.mass @ right,
@@ -208,13 +210,13 @@ class FreeRotor:
         others = tuple(dof for dof in turbine.dofs if dof != GENERATOR)
         assert turbine.controls is not None
         controls = np.stack([turbine.controls.force, self.torque_derivative]) @ left.T
-        return free.with_dofs(others), np.delete(controls, k, axis=1)
+        return free.with_dofs(others), np.delete(controls, generator, axis=1)
 
 
 def performance_through(
     rotor: RotorPerformance, points: Sequence[RotorDerivatives]
 ) -> RotorPerformance:
-    """Return coefficients that have the thrust, torque and derivatives of given operating points.
+    """Return a rotor table, corrected to the thrust, torque and derivatives of operating points.
 
     The difference between each point and the table of `rotor` is continued linearly about that
     point. These corrections are averaged with weights that fall with the fourth power of the
@@ -239,14 +241,18 @@ def performance_through(
     weight /= weight.sum(axis=0)
 
     def corrected(name: str, spline: scipy.interpolate.RectBivariateSpline, arm: float) -> NDArray:
-        """Return the coefficient C of "thrust" or "torque", where the load is ½ ρ A U² arm C."""
+        """Return the corrected table (ratios, pitches) of the "thrust" or "torque" coefficient C.
+
+        The load is ½ ρ A U² arm C, and `spline` interpolates the original table.
+        """
         table = spline(ratio, pitch)
         for k, point in enumerate(points):
             # With the tip speed ratio λ, U ∂load/∂U is ½ ρ A U² arm (2 C - λ ∂C/∂λ).
             scale = rotor.pressure_area * point.wind_speed**2 * arm
             value = getattr(point, name) / scale
             d_wind = getattr(point, f"{name}_wind") * point.wind_speed / scale
-            d_ratio = (2 * value - d_wind) / centres[k, 0]
+            point_ratio = centres[k, 0]
+            d_ratio = (2 * value - d_wind) / point_ratio
             d_pitch = getattr(point, f"{name}_pitch") / scale
 
             # The correction of the slopes fades with the distance from the point.

@@ -147,7 +147,11 @@ class Separation:
 
     @property
     def misfit(self) -> float:
-        """The relative error of the masses, from the balance of loads in the first tower mode."""
+        """The relative error of the masses of turbine and support; zero without a tower mode.
+
+        It is the largest load that a deflection of the first tower mode leaves unbalanced on the
+        platform, over the size of the inertia loads.
+        """
         if not self._bending_loads.size:  # there is no tower mode
             return 0.0
         # As the tower bends, the inertia of turbine and support must balance the known loads.
@@ -161,7 +165,7 @@ class Separation:
         return float(np.abs(error).max() / size)
 
     def with_fitted_mass(self) -> Separation:
-        """Return the separation with the mass matrix of the linearised turbine, if that differs.
+        """Return the separation with a turbine mass matrix that is fitted to the linearisation.
 
         A translation of the platform changes no force on the turbine, and the platform loads of
         tower bending are known. The mass matrix is changed as little as these conditions allow, by
@@ -213,6 +217,7 @@ class Separation:
         structure = self.structure
         scale = self._scale
         rigid = len(scale)
+        # The errors are relative to the size of the inertia forces in each column.
         sizes = np.linalg.norm(self.mass[:rigid] @ files.accelerations / scale[:, None], axis=0)
         base_loads = np.pad(self.to_base, [(0, 0), (0, rigid - 6)])
         # The turbine's yaw inertia is too small to show beside the aerodynamic moments.
@@ -228,19 +233,11 @@ class Separation:
         held = files.is_supported & (-np.diag(files.accelerations)[:3] > SLOWEST_SUPPORT**2)
         for column in np.flatnonzero(held).tolist():
             error = _RELATIVE_ERROR * sizes[column] + noise
-            yield (
-                column,
-                unchanged,
-                np.zeros(rigid),
-                (error + shear if column == _HEAVE else error),
-            )
-            if column == _HEAVE and self.measured[_HEAVE]:
-                yield (
-                    column,
-                    base_loads[[_HEAVE]],
-                    np.zeros(rigid),
-                    error + _VERTICAL_SHARE * shear,
-                )
+            total_error = error + shear if column == _HEAVE else error
+            yield column, unchanged, np.zeros(rigid), total_error
+            if column == _HEAVE and self.measured[_HEAVE]:  # shear hardly changes the vertical load
+                vertical_error = error + _VERTICAL_SHARE * shear
+                yield column, base_loads[[_HEAVE]], np.zeros(rigid), vertical_error
 
         # A bending tower has the `_bending_loads`. A massless support takes no load from it, so no
         # output is needed then.
@@ -285,6 +282,7 @@ class Separation:
             # The platform loads deviate by the rounding errors, and by unknown aerodynamic loads.
             rounding_variance = (self.files.rounding * self.files.accelerations[:, k]) ** 2
             aerodynamic_std = _BENDING_ERROR * np.linalg.norm(forces[:rigid, k] / self._scale)
+            # The covariance of the rounding errors in all forces with those in the platform loads
             covariance = (inertia * rounding_variance) @ inertia[free].T
             deviation_covariance = covariance[free] + np.diag(
                 (aerodynamic_std * self._scale[free]) ** 2
@@ -336,12 +334,13 @@ def is_turbine_mass(mass: NDArray, top_height: float) -> bool:
 
 
 def estimated_rotor_damping(total: NDArray, wind_force: NDArray, radius: float) -> NDArray:
-    """Return the rotor's part of a damping matrix (6, 6) with unknown dampers below the tower.
+    """Estimate the rotor's part of the `total` damping (6, 6), which has unknown platform dampers.
 
-    A surge velocity acts like a change of the wind, whose force (6,) is given. The damping of tilt
-    and yaw about the hub is 0.17 to 0.22 R² times that of surge in the 5 to 22 MW reference
-    turbines. The small damping in the rotor plane is taken from the sway-roll term if that is
-    plausible, and otherwise from the assumption of equal dampers in surge and sway.
+    A surge velocity acts like a change of the wind, whose load per m/s is `wind_force` (6,). With
+    the rotor's `radius` R [m], the damping of tilt and yaw about the hub is 0.17 to 0.22 R² times
+    that of surge in the 5 to 22 MW reference turbines. The small damping in the rotor plane is
+    taken from the sway-roll term if that is plausible, and otherwise from the assumption of equal
+    dampers in surge and sway.
     """
     axial = wind_force[_SURGE]
     height = wind_force[_PITCH] / axial

@@ -43,7 +43,11 @@ def subdyn_states(record: Linearisation) -> tuple[list[int], list[int]]:
 
 
 def with_rigid_hull(record: Linearisation) -> Linearisation:
-    """Return a record in which SubDyn's modes take the amplitudes that leave them unaccelerated."""
+    """Return a linearisation whose equations are those of a rigid hull.
+
+    SubDyn's modes η act on the platform only through their accelerations. They are therefore given
+    the amplitudes at which η'' = 0. A record without these modes is returned as it is.
+    """
     amplitudes, rates = subdyn_states(record)
     if not amplitudes:
         return record
@@ -99,17 +103,17 @@ def hull_modes(
     amplitudes, rates = subdyn_states(record)
     tower_states = [k for k, dof in zip(positions, dofs, strict=True) if dof in TOWER_MODES]
     load_inputs = input_columns(record, "ED Platform [XYZ] (force|moment)")
-    # The rates of the states per unit of each cause of a load on the interface.
+    # The rates of the states per unit tower deflection and per unit load on the platform
     d_load = np.hstack([record.A[:, tower_states], record.B[:, load_inputs]])
     if not d_load.size:
         return None
 
-    # The block of the modes is -M*⁻¹ K, where M* is their mass with the whole floater free.
+    # The modes' block of A is -M*⁻¹ K, with their stiffness K and their mass M* on a free floater.
     flexibility = -np.linalg.inv(record.A[np.ix_(rates, amplitudes)])  # K⁻¹ M*
     # A mode leaves the momentum of the floater unchanged, so turbine and hull recoil.
     recoil = -record.A[np.ix_(velocities, amplitudes)] @ flexibility
     momentum = turbine_mass[:6] @ recoil
-    mean_axes = -np.linalg.solve(hull_mass, momentum)
+    mean_axes = -np.linalg.solve(hull_mass, momentum)  # the rigid-body recoil of the hull
     base_motion = recoil[:6] - mean_axes
 
     # Each shape Ψ is found together with its elastic force K Ψ, which is all that is needed of K.
@@ -134,6 +138,7 @@ def _of_unit_stiffness(shape: NDArray, force: NDArray) -> tuple[NDArray, NDArray
     Both have one column for each shape. Combinations with hardly any strain energy are dropped.
     """
     stiffness = (shape.T @ force + force.T @ shape) / 2
+    # Each shape is scaled to unit stiffness, or to zero if its stiffness is not positive.
     scale = np.where(np.diag(stiffness) > 0, np.diag(stiffness), np.inf) ** -0.5
     energy, directions = np.linalg.eigh(stiffness * np.outer(scale, scale))
     independent = energy > _DEPENDENT
@@ -148,6 +153,7 @@ def _uncoupled(motion: NDArray, mass: NDArray, damping: NDArray, modal_mass: flo
     are 1 / ω², and a mode with the damping b has the ratio b ω / 2.
     """
     masses, modes = np.linalg.eigh((mass + mass.T) / 2)
+    # The order is reversed, so that the frequencies ascend.
     frequency = np.maximum(masses[::-1], _FASTEST**-2) ** -0.5
     modes = modes[:, ::-1]
     damping_ratio = np.diag(modes.T @ damping @ modes) * frequency / 2

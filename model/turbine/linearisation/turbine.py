@@ -113,7 +113,7 @@ def _euler_axes(angles: NDArray) -> NDArray:
 
 
 def mechanical_dofs(record: Linearisation) -> tuple[tuple[str, ...], list[int], list[int]]:
-    """Return the degrees of freedom of a record and the rows of their positions and velocities.
+    """Return the names of the DOFs, the indices of their position states, and of their velocities.
 
     Raises
     ------
@@ -161,7 +161,10 @@ def fixed_frame(records: Sequence[Linearisation], blades: int = 3) -> Linearisat
 
 
 def second_order(record: Linearisation, mass: NDArray) -> SecondOrder:
-    """Return M, B and K of a `fixed_frame` record, given its mass matrix; see `mean_mass`."""
+    """Return the mass, damping and stiffness matrices of a linearisation in the fixed frame.
+
+    Its state matrix holds only -M⁻¹ K and -M⁻¹ B, so the `mass` M (dofs, dofs) must be given.
+    """
     dofs, positions, rates = mechanical_dofs(record)
     wind = input_columns(record, WIND_INPUT)
     return SecondOrder(

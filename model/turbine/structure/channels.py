@@ -161,6 +161,14 @@ def matrix_loads(
         Whether the structure has the true mass distribution of the tower.
     all_components : bool
         Whether the forces of the yaw bearing are channels.
+
+    Returns
+    -------
+    channels : TurbineChannels
+    loads : LinearLoads
+        The equations of motion, followed by one row for each channel.
+    wind_loads : (dofs + channels, 4) array
+        The same rows per unit of the wind inputs.
     """
     # The empty name matches no coordinate, so the other DOFs do not move the structure.
     rigid_dofs = tuple(d if d in RIGID_ROTOR_DOFS else "" for d in turbine.dofs)
@@ -211,9 +219,10 @@ def matrix_loads(
 def _drag_below(
     channels: TurbineChannels, turbine: TurbineMatrices, structure: TurbineStructure
 ) -> NDArray:
-    """Return the error of each channel if 1 N of uniform tower drag is applied to the nacelle.
+    """Return the load (channels,) of the tower drag below each section, per N of the whole drag.
 
-    The error is the load of the drag below each section, which that section does not carry.
+    The drag is uniform along the tower. A section does not carry the part below it, which must
+    therefore be subtracted from the whole load on the platform. Other channels get zero.
     """
     tower = structure.tower
     share_below = np.clip((channels.heights - tower.base_height) / tower.length, 0.0, 1.0)

@@ -139,8 +139,9 @@ def turbine_contribution(turbine: TurbineMatrices) -> ConstantMatrices:
 def constrained_dofs(free: Sequence[str], point: NDArray, offset: NDArray) -> tuple[str, ...]:
     """Return the locked platform DOFs that must stay in the equations, held by stiff springs.
 
-    The motions other than `free` are held at the values `offset` (6,) at a `point` (3,). The
-    equations refer to the origin, so a DOF can be dropped only if it is zero there.
+    The DOFs that are not named in `free` are locked: at the `point` (3,) [m] of the platform, they
+    keep their values in `offset` (6,). The equations refer to the origin, so a locked DOF can be
+    dropped only if it is zero there too.
     """
     if not free:  # a floater that is held altogether still needs equations for its loads
         return PLATFORM_DOFS

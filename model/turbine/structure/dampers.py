@@ -94,13 +94,13 @@ def _contribution(
     mass, damping, stiffness = np.zeros((3, rigid + free, rigid + free))
     weight = damper.free_mass * structure.gravity
     for k, axis in enumerate(damper.axis):
-        i = rigid + k
-        mass[i, i] = damper.free_mass[k]
-        damping[i, i] = damper.damping[k]
-        stiffness[i, i] = damper.stiffness[k]
-        mass[i, :rigid] = mass[:rigid, i] = damper.free_mass[k] * axis @ translation
+        stroke = rigid + k  # the index of the new DOF
+        mass[stroke, stroke] = damper.free_mass[k]
+        damping[stroke, stroke] = damper.damping[k]
+        stiffness[stroke, stroke] = damper.stiffness[k]
+        mass[stroke, :rigid] = mass[:rigid, stroke] = damper.free_mass[k] * axis @ translation
         inclination = axis[1] * roll - axis[0] * pitch
-        stiffness[i, :rigid] = stiffness[:rigid, i] = weight[k] * inclination
+        stiffness[stroke, :rigid] = stiffness[:rigid, stroke] = weight[k] * inclination
     return ConstantMatrices(
         name=f"damper {damper.name}",
         source="structural control",

@@ -49,7 +49,7 @@ class TowerBase:
         )
 
     def equations(self, part: ConstantMatrices | TurbineMatrices) -> dict[str, Any]:
-        """Return the fields of constant equations, with the hull modes as further DOFs.
+        """Return the matrices, force and operating point of a `part`, extended to the hull modes.
 
         If T gives the motions of the part from the new DOFs, a matrix M becomes Tᵀ M T. The mean
         load adds a geometric stiffness, because the modes move its point of application.

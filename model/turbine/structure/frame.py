@@ -69,10 +69,11 @@ class Frame:
         return reindex(selected, all_dofs, tuple(dofs or local_dofs))
 
     def equations(self, local: Any) -> dict[str, Any]:
-        """Return `mass`, `damping`, `stiffness`, `force` and `point` in the platform's frame.
+        """Transform linear equations of motion from this frame to that of the platform.
 
-        `local` has these attributes and `dofs`, in this frame. The lever arm r of its mean force F
-        rotates with the platform, which adds the moment (θ × r) × F.
+        `local` has the attributes `dofs`, `mass`, `damping`, `stiffness`, `force` and `point` (the
+        operating point). The result holds the last five. The lever arm r of the mean force F
+        rotates with the platform by θ, which adds the moment (θ × r) × F.
         """
         dofs = local.dofs
         motion = self.motion(dofs)

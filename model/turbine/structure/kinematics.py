@@ -164,10 +164,11 @@ class Kinematics:
 
     @cached_property
     def tower_axes(self) -> tuple[NDArray, NDArray]:
-        """Directions (4, 3) of the tower modes, and their amplitudes (4, 4) per coordinate.
+        """The directions (4, 3) in which the tower modes bend, and their amplitudes (4, 4).
 
-        The modes are fixed to the platform. If a mode is free in one direction only, the tower
-        turns with the wind instead, so that the free mode keeps its direction to the rotor.
+        The amplitudes are per unit of the four tower coordinates, which lie along and across the
+        wind. The modes are fixed to the platform. If a mode is free in one direction only, the
+        tower turns with the wind instead, so that the free mode keeps its direction to the rotor.
         """
         free = np.isin(TOWER_MODES, self.dofs)
         fore_aft_free, side_side_free = free[:2], free[2:]
@@ -220,11 +221,12 @@ class Kinematics:
         """
         tower = self.structure.tower
         step = tower.length / tower.nodes
+        # The fraction (nodes, sections) of each element above a section; a node is its midpoint.
         above = np.clip((self.modes.height[:, None] - self.heights) / step + 0.5, 0, 1)
         above[:, 1] = 0.0  # nothing of the tower lies above the yaw bearing, in spite of rounding
         shares = np.zeros((tower.nodes, len(self.load_names)))
-        shares[:, :6] = 1.0
-        shares[:, self.section_rows] = above.repeat(6, axis=1)
+        shares[:, :6] = 1.0  # the platform loads
+        shares[:, self.section_rows] = above.repeat(6, axis=1)  # each section has six loads
         return shares
 
     @cached_by_grid
@@ -241,9 +243,10 @@ class Kinematics:
         return np.fft.irfft(1j * orders * np.fft.rfft(np.eye(count), axis=0), count, axis=0)
 
     def shares(self, azimuth: NDArray) -> NDArray:
-        """Return the weights (instants, blades, azimuths) that interpolate values to each blade.
+        """Return weights (instants, blades, azimuths) that interpolate periodic values to a blade.
 
-        The interpolation is trigonometric. `azimuth` (instants,) is that of blade 1 [rad].
+        The values are known at the equally spaced `self.azimuth`, and the interpolation is
+        trigonometric. `azimuth` (instants,) is the position of blade 1 [rad].
         """
         blades = self.structure.rotor.blades
         count = len(self.azimuth)
@@ -307,6 +310,7 @@ class Pose:
         self.mbc = np.stack(
             [np.ones_like(self.azimuth), np.cos(self.azimuth), np.sin(self.azimuth)], axis=-1
         )
+        # Each of the three blade modes deflects by collective + cosine cos ψ + sine sin ψ.
         self.deflection = self.mbc @ coordinates[:, BLADES].reshape(-1, 3, 3).swapaxes(1, 2)
 
     @property  # if it were cached, pose and points would keep their arrays in a reference cycle
@@ -330,6 +334,7 @@ class Pose:
         sinking : (poses, points, 4) array
             How far each point sinks per unit increase of each tower coordinate [-].
         """
+        # Translation, rotation and shortening of each point, per unit of the tower coordinates
         height, bending, slope, shortening = self.kinematics.tower_points
         structure = self.kinematics.structure
         deflection = self.coordinates[:, TOWER]
@@ -431,10 +436,15 @@ class Pose:
         return loads
 
     def tip_deflections(self) -> NDArray:
-        """Return rows (poses, rows) that hold the `TIP_DEFLECTIONS` [m], and are otherwise zero."""
+        """Return the blade's tip deflections [m], arranged as generalised loads (poses, rows).
+
+        The deflections out of and in the rotor plane each have a collective, a cosine and a sine
+        part. All other rows are zero, so that the result can be added to the loads.
+        """
         kinematics = self.kinematics
         tip = kinematics.blade_modes(kinematics.structure.rotor.node_radius).shape[-1]
         pitched = tip @ self.coordinates[:, BLADES].reshape(-1, 3, 3)
+        # The modes turn with the blade pitch, but the channels have the axes of the unpitched root.
         coned = about_axis(-self.coordinates[:, PITCH], _Z)[:, :2, :2] @ pitched
         return reindex(
             coned.reshape(-1, 6), multi_blade_rows(TIP_DEFLECTIONS), kinematics.load_names
@@ -495,10 +505,11 @@ class BladePoints:
         self.position = pose.apex[:, None, None] + local @ pose.pitched.swapaxes(2, 3)
 
     def motion(self, velocities: NDArray) -> NDArray:
-        """Return the global translations (motions, azimuths, points, 3) in some motions.
+        """Return the global translations (motions, azimuths, points, 3) of the blade's points.
 
-        `velocities` (motions, rows) gives each motion as a sum of the virtual displacements.
-        The pose must be a single one, and the points must have no prebend.
+        Each generalised load (row) has a virtual displacement. `velocities` (motions, rows) gives
+        each small motion of the turbine as a weighted sum of these. The pose must be a single one,
+        and the points must have no prebend.
         """
         pose = self.pose
         # The rigid motion of the hub: its translation at the global origin, then its rotation.

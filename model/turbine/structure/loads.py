@@ -205,8 +205,9 @@ def _mass(state: MeanState) -> NDArray:
 
     # The sensor has the axes of the shaft. The sign is negative because a row stands for -M x''.
     sensor = pose.on_nacelle(kinematics.structure.accelerometer)[0]
-    # The bracket is the nacelle's translation and rotation (6,) per unit of each free coordinate.
-    motion = point_motion(sensor) @ (state.velocities @ pose.nacelle_rows[0]).T
+    # Translation and rotation (6, free coordinates) of the nacelle per unit of each coordinate
+    nacelle_motion = (state.velocities @ pose.nacelle_rows[0]).T
+    motion = point_motion(sensor) @ nacelle_motion
     mass[np.isin(kinematics.load_names, ACCELERATIONS)] = -pose.shaft[0].T @ motion
     return state.padded_with_locked(mass.T)
 
@@ -241,7 +242,11 @@ def _gyroscopic(state: MeanState) -> NDArray:
 
 
 def _springs(kinematics: Kinematics, rotor_speed: float) -> tuple[NDArray, NDArray]:
-    """Return elastic stiffness and structural damping (rows, coordinates) at a speed [rad/s]."""
+    """Return the elastic stiffness and the structural damping, both (loads, coordinates).
+
+    They comprise tower, yaw bearing, drivetrain and blades. The blades are in multi-blade
+    coordinates, which makes their stiffness depend on the rotor speed [rad/s].
+    """
     structure = kinematics.structure
     rotor = structure.rotor
     _, mixing = kinematics.tower_axes  # amplitudes of the tower modes per coordinate

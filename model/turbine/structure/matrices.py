@@ -134,6 +134,7 @@ def elastodyn_mass(
     # At one azimuth, multi-blade coordinates are only another basis for the modes of the blades.
     azimuths = azimuth + even_angles(count)
     to_blades = np.column_stack([np.ones(count), np.cos(azimuths), np.sin(azimuths)])
+    # `basis` gives the model's coordinates, without the last (blade pitch), per DOF of the file.
     basis = reindex(np.eye(PITCH), COORDINATES[:PITCH], dofs)
     basis[BLADES] = reindex(np.kron(np.eye(3), np.linalg.pinv(to_blades)), blade_dofs, dofs)
 
@@ -147,7 +148,7 @@ def elastodyn_mass(
 
 
 def rotor_nacelle(structure: TurbineStructure) -> RigidBody:
-    """Return nacelle, hub and rigid blades as one body from the tower top.
+    """Return nacelle, hub and rigid blades as one body, with its origin at the tower top.
 
     It does not depend on the azimuth for three and more blades.
     """
@@ -276,7 +277,7 @@ def tower_bending(tower: Tower, frame: Frame, dofs: Sequence[str], heights: Arra
     shape[x == 1] = 1.0  # the coefficients of a file sum to 1 only within their rounding
 
     # Fore-aft modes deflect along the frame's x axis, and side-side modes along its y axis.
-    along = frame.axes[:, [int(mode.startswith("tower_ss")) for mode in TOWER_MODES]]
+    along = frame.axes[:, [1 if mode.startswith("tower_ss") else 0 for mode in TOWER_MODES]]
     about = np.cross([0.0, 0.0, 1.0], along, axis=0)
     motion = np.concatenate([along * shape[:, None], about * slope[:, None]], axis=1)
     return reindex(motion, TOWER_MODES, tuple(dofs))

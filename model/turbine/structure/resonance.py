@@ -62,6 +62,7 @@ def frequency_margin(
     margins = []
     for (mode, frequency), order in product(modes.items(), (1, blades)):
         ratios = order * np.abs(speeds) / frequency
+        # The margin is positive if the harmonic stays above the mode, or stays below it.
         value = float(max(ratios.min() - 1, 1 - ratios.max()))
         margins.append(FrequencyMargin(value=value, mode=mode, frequency=frequency, order=order))
     return min(margins, key=lambda margin: margin.value, default=None)
@@ -70,12 +71,12 @@ def frequency_margin(
 def tower_on_lower_branch(
     names: Sequence[str], dofs: Sequence[str], participation: np.ndarray
 ) -> tuple[str, ...]:
-    """Return the names of ascending modes, with each first tower mode on its lowest branch.
+    """Return the mode names, with those of the first tower modes moved to the lower coupled mode.
 
     Tower and rotor modes of similar frequency couple into two branches that share the bending of
     the tower. A name that follows the larger `participation` (dofs, modes) would change branch just
     where the coupling is strongest. The lower branch therefore takes the tower's name if the
-    tower's participation in it is at least `TOWER_SHARE`.
+    tower's participation in it is at least `TOWER_SHARE`. The modes ascend in frequency.
     """
     renamed = list(names)
     for tower in ("tower_fa1", "tower_ss1"):

@@ -337,7 +337,11 @@ def _tower_mass(tower: Tower, elements: int) -> float:
 
 
 def _absolute_nodal_motion(height: NDArray, plane: str, size: int) -> NDArray:
-    """Return absolute deflection and slope of each node in a plane, per unit of all `size` DOFs."""
+    """Return the absolute deflection and slope (2 × nodes, size) of the tower in one plane.
+
+    The `size` DOFs are the six platform motions, then the nodal DOFs relative to the base in the
+    planes "fa" and "ss". `height` (nodes,) begins at the base [m].
+    """
     nodal_dofs = 2 * (len(height) - 1)
     motion = np.zeros((nodal_dofs + 2, size))
     first = 6 + (nodal_dofs if plane == "ss" else 0)
@@ -354,7 +358,11 @@ def _absolute_nodal_motion(height: NDArray, plane: str, size: int) -> NDArray:
 
 
 def _head_jacobian(tower: Tower, head: RigidBody, size: int) -> NDArray:
-    """Return translation and rotation (6, size) of the centre of mass of the tower head."""
+    """Return translation and rotation (6, size) of the rotor-nacelle assembly's centre of mass.
+
+    The `size` DOFs are the six platform motions, then deflection and slope of each node in the
+    fore-aft plane, and then in the side-side plane.
+    """
     dofs_per_plane = (size - 6) // 2
     motion = np.zeros((6, size))
     motion[:3, :6] = point_motion(head.centre + [0.0, 0.0, tower.top_height])
@@ -454,7 +462,8 @@ def _shapes(
     basis = np.zeros((len(parts.mass), 6 + count))
     basis[:6, :6] = np.eye(6)
     for k, vector in enumerate(vectors.T):
-        nodal_dofs = parts.plane(PLANES[k // (count // 2)])
+        plane = PLANES[k // (count // 2)]
+        nodal_dofs = parts.plane(plane)  # deflection and slope alternate
         deflection = vector[nodal_dofs[::2]]
         top = deflection[-1]
         if abs(top) < 1e-9 * np.abs(deflection).max():

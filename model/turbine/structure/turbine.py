@@ -168,9 +168,9 @@ class TurbineStructure:
             "drivetrain": self.drivetrain.stiffness,
         }
         # The multi-blade coordinates of the blade modes need three blades.
-        modes = (
-            self.blade.modes_with_data if self.blade is not None and self.rotor.blades == 3 else ()
-        )
+        modes: tuple[str, ...] = ()
+        if self.blade is not None and self.rotor.blades == 3:
+            modes = self.blade.modes_with_data
         blades = (dof for dof in BLADE_DOFS if dof.startswith(modes))
         return (*(dof for dof, stiffness in springs.items() if stiffness > 0), *blades)
 
