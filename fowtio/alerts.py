@@ -156,16 +156,19 @@ def concerning(alerts: Iterable[Alert], cases: Iterable[str]) -> tuple[Alert, ..
 def require_plausible(
     alerts: Iterable[Alert], case: str | None = None, path: Path | None = None
 ) -> None:
-    """Raise an exception if there is an error.
+    """Raise an exception if the plausibility checks have found an error.
 
     Parameters
     ----------
     case : str, optional
         Only errors that concern this load case.
+    path : Path, optional
+        The study or deck that the message names.
 
     Raises
     ------
     CheckError
+        At least one of these alerts has the severity ERROR.
     """
     errors = [a for a in alerts if has_errors([a], case)]
     if errors:
@@ -186,10 +189,11 @@ def by_severity(alerts: Iterable[Alert]) -> list[Alert]:
 
 
 def by_cause(alerts: Iterable[Alert]) -> list[Alert]:
-    """Return one error or warning for each cause, in the order of `by_severity`; no notes.
+    """Condense errors and warnings to one alert per root cause, so that a report stays short.
 
-    It is the worst of the `similar` alerts about the cause. The others, and the alerts about its
-    consequences, become its `related` alerts.
+    Alerts that differ only in their values form a group, which its worst alert represents. The rest
+    of the group, and the alerts that can follow from it (`_CONSEQUENCES`), become the `related`
+    alerts of that one. Notes are left out, and the order is that of `by_severity`.
     """
     groups = similar(a for a in by_severity(alerts) if a.severity != INFO)
 
@@ -207,12 +211,12 @@ def by_cause(alerts: Iterable[Alert]) -> list[Alert]:
         # The remedy of the worst alert mentions the other alerts and their load cases (`states`).
         states = dict.fromkeys(name for alert in group for name in alert.states)
         remedy = worst.remedy
-        if others := [name for name in states if name not in worst.states]:
-            remedy += f" There are similar alerts for {first_few(map(repr, others))}."
+        if other_cases := [name for name in states if name not in worst.states]:
+            remedy += f" There are similar alerts for {first_few(map(repr, other_cases))}."
         elif len(group) > 1:
             remedy += f" There are {len(group)} alerts like this one."
-        if codes := dict.fromkeys(a.code for a in members if a not in group):
-            remedy += f" Related alerts: {', '.join(codes)}."
+        if related_codes := dict.fromkeys(a.code for a in members if a not in group):
+            remedy += f" Related alerts: {', '.join(related_codes)}."
         members.remove(worst)
         summaries.append(
             replace(worst, remedy=remedy.strip(), states=tuple(states), related=tuple(members))
@@ -226,8 +230,7 @@ def _explains(group: list[Alert], alert: Alert) -> bool:
     The group must concern a load case of the alert. Between alerts of the same code, the larger
     effect is the cause. A warning never explains an error, which it would hide.
     """
-    # `states` names an alert's load cases (empty for all); `effect` is its estimated relative
-    # error.
+    # `states` names an alert's load cases (empty for all); `effect` is its relative error.
     cause = group[0]
     return (
         alert.code in _CONSEQUENCES.get(cause.code, "").split()

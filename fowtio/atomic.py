@@ -109,13 +109,18 @@ def work_folder(folder: str | Path, *names: str | Path) -> Path:
     Raises
     ------
     OutputError
-        As in `path_inside`, or with all symbolic links, hard links and special files in the
-        subfolder.
+        `path_inside` refuses the path, or the subfolder contains symbolic links, hard links or
+        special files.
     """
     path = path_inside(folder, *names)
     path.mkdir(parents=True, exist_ok=True)
     statuses = {str(file): (path / file).lstat() for file in _files(path)}
-    if links := [f for f, s in statuses.items() if not stat.S_ISREG(s.st_mode) or s.st_nlink > 1]:
+    links = [
+        file
+        for file, status in statuses.items()
+        if not stat.S_ISREG(status.st_mode) or status.st_nlink > 1  # a hard link has several names
+    ]
+    if links:
         raise OutputError(
             f"{path} contains links or special files, through which a program could write "
             f"elsewhere: {', '.join(links)}; remove them or name another folder with -o"
@@ -276,11 +281,15 @@ def _in_use(file: str | Path, saved: Path, destination: Path) -> FileInUseError:
 
 @contextmanager
 def _workspace(folder: Path) -> Iterator[Path]:
-    """Yield a hidden folder in `folder`; then remove it and the folders created for it."""
-    missing = [p for p in (folder, *folder.parents) if not p.exists()]
+    """Yield a hidden, locked subfolder of `folder`, in which new results can be prepared.
+
+    Afterwards it is deleted, and so are the folders created for it if they are still empty. The
+    error of a failed write names the final path of the file instead of the temporary one.
+    """
+    created_folders = [p for p in (folder, *folder.parents) if not p.exists()]
     folder.mkdir(parents=True, exist_ok=True)
     with ExitStack() as stack:
-        stack.callback(_remove_empty, missing)
+        stack.callback(_remove_empty, created_folders)
         with _exclusive(folder):
             # On Windows, files from a folder of mkdtemp stay private to their owner when moved.
             workspace = folder / f"{_PREFIX}{secrets.token_hex(4)}"
@@ -290,9 +299,9 @@ def _workspace(folder: Path) -> Iterator[Path]:
         try:
             yield workspace
         except (OSError, RuntimeError) as error:
-            if (named := _with_result_path(error, workspace, folder)) is None:
+            if (renamed_error := _with_result_path(error, workspace, folder)) is None:
                 raise
-            raise named from error
+            raise renamed_error from error
 
 
 def _with_result_path(error: Exception, workspace: Path, folder: Path) -> OSError | None:
@@ -310,6 +319,7 @@ def _with_result_path(error: Exception, workspace: Path, folder: Path) -> OSErro
     if file is None:
         staged_files = [workspace / p for p in _files(workspace)]
         file = max(staged_files, key=lambda p: p.stat().st_mtime_ns, default=workspace)
+    # The file workspace/new/x would have become folder/x.
     parts = [p for p in Path(os.fsdecode(file)).relative_to(workspace).parts if p != "new"]
     return OSError(number, os.strerror(number), str(folder.joinpath(*parts)))
 
@@ -372,7 +382,11 @@ def _is_own(workspace: Path) -> bool:
 
 
 def _restore(workspace: Path, folder: Path) -> None:
-    """Move files back that an unfinished exchange has moved; it can itself be interrupted."""
+    """Undo an interrupted `_exchange`, so that `folder` has its earlier files again.
+
+    The journal lists the files that were to move from workspace/new into `folder`. The files that
+    they replaced are in workspace/old. If this function is interrupted, it can be called again.
+    """
     journal = workspace / "journal"
     if not journal.exists():
         return

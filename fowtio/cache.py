@@ -74,9 +74,11 @@ def input_key(*inputs: object) -> str | None:
 
 
 def memory_cached(kind: str, key: str | None, compute: Callable[[], T], count: int) -> T:
-    """Return a value from the last `count` of its kind in this process, or else compute it.
+    """Return the value that this process has cached under `key`, or else compute and cache it.
 
-    Its arrays are read-only, also without a key, so that reuse never changes what a script does.
+    Each `kind` of value has a cache of its own, which holds the `count` most recently used. A key
+    of None switches caching off. The arrays of the value are read-only in either case, so that
+    reuse never changes what a script does.
     """
     if key is None:
         return read_only(compute())
@@ -85,7 +87,7 @@ def memory_cached(kind: str, key: str | None, compute: Callable[[], T], count: i
     if (value := known.pop(key, None)) is None:
         value = read_only(compute())
     known[key] = value
-    for old in list(known)[:-count]:
+    for old in list(known)[:-count]:  # all but the `count` most recently used
         known.pop(old, None)
     return value
 
@@ -172,6 +174,7 @@ def _decoded(value: Any, arrays: Any) -> Any:
     items = {name: _decoded(item, arrays) for name, item in content.items()}
     if kind == "dict":
         return items
+    # Any other kind names a dataclass. Only those of the model are built from a file.
     module, name = kind.split(":")
     if not module.startswith("model.") or not is_dataclass(cls := vars(sys.modules[module])[name]):
         raise ValueError(f"{kind} is no data type of the model")

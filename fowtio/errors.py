@@ -56,12 +56,10 @@ class Problem:
     line: int | None = None
 
     def __str__(self) -> str:
-        where = (
-            ""
-            if self.path is None
-            else f"{self.path}" + (f", line {self.line}" if self.line else "") + ": "
-        )
-        return where + self.text
+        if self.path is None:
+            return self.text
+        line = f", line {self.line}" if self.line else ""
+        return f"{self.path}{line}: {self.text}"
 
 
 class CaseError(FowtioError):

@@ -79,6 +79,7 @@ class Release:
             pull = mooring_forces(system.mooring, displaced).force - mean.mooring.force
         except ValueError as error:
             raise ModelError(f"the moorings do not allow this release: {error}") from None
+        # The set-down is the additional downward pull over the heave stiffness.
         row = system.dofs.index("heave")
         set_down = -pull[PLATFORM_DOFS.index("heave")] / mean.stiffness[row, row]
         return self.offsets | {"heave": self.heave - set_down}

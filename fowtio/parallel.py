@@ -25,6 +25,8 @@ def workers(
 
     Parameters
     ----------
+    jobs : int
+        Number of processes or threads on this machine.
     cluster : str, optional
         Address of a Dask scheduler whose workers are used instead, host:port.
     threads : bool
@@ -60,7 +62,7 @@ def run_tasks(
     Parameters
     ----------
     function : callable
-        With `files` it returns a dict of arrays.
+        It receives one task. If the task has a file, it must return a dict of arrays.
     files : sequence of Path, optional
         The file (.npz) of the result of each task. What a file holds is not computed again,
         so that an interrupted run continues. This process writes them, so the workers need no
@@ -68,15 +70,16 @@ def run_tasks(
     message : str
         Logged with the numbers of finished tasks and of all tasks, such as "hull %d of %d".
     sizes : sequence of int, optional
-        What each task counts in the message, which then has a bar and the time left.
+        The amount of work in each task, such as its number of load cases. The message then counts
+        these instead of tasks, and shows a bar and the time left.
     """
     files = [None] * len(tasks) if files is None else files
-    missing = [k for k, file in enumerate(files) if file is None or not file.exists()]
+    pending = [k for k, file in enumerate(files) if file is None or not file.exists()]
     counts = sizes or [1] * len(tasks)
     results = [None] * len(tasks)
-    bar = ProgressBar(message, sum(counts) - sum(counts[k] for k in missing), sum(counts))
+    bar = ProgressBar(message, sum(counts) - sum(counts[k] for k in pending), sum(counts))
 
-    work = (delayed(_run_task)(k, function, tasks[k]) for k in missing)
+    work = (delayed(_run_task)(k, function, tasks[k]) for k in pending)
     finished = Parallel(return_as="generator_unordered")(work)
     while True:
         if message:
@@ -84,7 +87,10 @@ def run_tasks(
         with prefixed(str(bar) if sizes else ""):  # with a single job, `next` runs the task
             k, result = next(finished, (None, {}))
         if k is None:  # all tasks have finished
-            return [r if f is None else _load(f) for r, f in zip(results, files, strict=True)]
+            return [
+                in_memory if path is None else _load(path)
+                for in_memory, path in zip(results, files, strict=True)
+            ]
         bar.done += counts[k]
         if (file := files[k]) is None:
             results[k] = result

@@ -73,6 +73,7 @@ class ProgressBar:
         self._start = time.monotonic(), done
 
     def __str__(self) -> str:
+        """Return bar and message, and the time left once a rate of progress is known."""
         filled = self.WIDTH * self.done // max(self.total, 1)
         text = f"[{'#' * filled:{self.WIDTH}}] {self.message % (self.done, self.total)}"
         start, done_at_start = self._start
@@ -81,9 +82,12 @@ class ProgressBar:
         seconds_left = (
             (time.monotonic() - start) * (self.total - self.done) / (self.done - done_at_start)
         )
-        unit, unit_seconds = (
-            ("h", 3600) if seconds_left > 7200 else ("min", 60) if seconds_left > 120 else ("s", 1)
-        )
+        if seconds_left > 7200:
+            unit, unit_seconds = "h", 3600
+        elif seconds_left > 120:
+            unit, unit_seconds = "min", 60
+        else:
+            unit, unit_seconds = "s", 1
         return f"{text}, {seconds_left / unit_seconds:.0f} {unit} left"
 
 

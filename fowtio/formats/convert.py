@@ -150,7 +150,10 @@ def _assumption(name: str, value: float) -> str:
 
 
 def _convert_hydro(source: Path, target: Path, to: str, options: dict[str, Any]) -> _Written:
-    """Write coefficients in the format `to`; return the files and notes on what was assumed."""
+    """Convert hydrodynamic coefficients to a Capytaine file or a set of WAMIT files (`to`).
+
+    Return the files that were written, and notes on what was assumed or could not be written.
+    """
     length = options.pop("target_length", None)
     if to == "capytaine" and length is not None:
         raise FormatError(target, None, "no length scale for a Capytaine file", "--target-length")

@@ -91,14 +91,8 @@ class SeveralBodies(FormatError):
 
 
 def head_lines(head: bytes) -> list[str]:
-    """Return the lines of the first bytes of a text file.
-
-    Returns
-    -------
-    list of str
-        Empty for a binary file.
-    """
-    is_utf16 = head[:2] in (b"\xff\xfe", b"\xfe\xff")
+    """Return the lines in the first bytes of a file, to recognise its format; none if binary."""
+    is_utf16 = head[:2] in (b"\xff\xfe", b"\xfe\xff")  # a byte-order mark
     if b"\0" in head and not is_utf16:
         return []
     text = head.decode("utf-16", errors="replace") if is_utf16 else head.decode("latin-1")

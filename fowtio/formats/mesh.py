@@ -71,7 +71,11 @@ def _row(path: Path, lines: list[str], k: int, count: int, expected: str) -> lis
 
 
 def _gdf(path: Path) -> np.ndarray:
-    """Read a GDF file. As in WAMIT, what follows the 12 coordinates of a panel is ignored."""
+    """Read a GDF file. As in WAMIT, what follows the 12 coordinates of a panel is ignored.
+
+    The result is the corners (panels, 4, 3). The panels follow a header of four lines: title, ULEN
+    and GRAV, the symmetry flags, and the number of panels.
+    """
     lines = read_lines(path)
     symmetries = _row(path, lines, k=2, count=2, expected="ISX and ISY")
     count = int(_row(path, lines, k=3, count=1, expected="the number of panels")[0])
@@ -101,7 +105,10 @@ def _gdf(path: Path) -> np.ndarray:
 
 
 def _nemoh(path: Path) -> np.ndarray:
-    """Read the tables of nodes and panels, each of which ends with a row of zeros."""
+    """Return the corners (panels, 4, 3) of a Nemoh mesh, including a mirrored half.
+
+    The file has a table of nodes and then one of panels. Each ends with a row of zeros.
+    """
     lines = read_lines(path)
     k = 0  # index of the line that was read last
     nodes = {}

@@ -63,6 +63,7 @@ def read_raft_spectra(path: str | Path) -> ResponseSpectra:
     Raises
     ------
     FormatError
+        The headings are not RAFT's, the wave spectrum is missing, or the frequencies do not rise.
     """
     path = Path(path)
     lines = read_lines(path)
@@ -80,7 +81,7 @@ def read_raft_spectra(path: str | Path) -> ResponseSpectra:
     line_count = sum(quantity == "Tmoor" for quantity, _ in quantities) // 2
     columns = [_channel(quantity, number, line_count) for quantity, number in quantities]
     names, units, factors = zip(*columns, strict=True)
-    spectra = table[:, 1:] * np.array([factor**2 for factor in factors])
+    spectra = table[:, 1:] * np.array([factor**2 for factor in factors])  # to SI units squared
     if WAVE not in names:
         raise FormatError(path, 1, "a column wave_PSD", lines[0])
     responses = [k for k, name in enumerate(names) if name != WAVE]

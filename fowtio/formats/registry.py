@@ -173,6 +173,7 @@ def inspect(path: str | Path, **options: Any) -> Inspection:
     Raises
     ------
     FormatError
+        The file cannot be read, or options are given for a file without hydrodynamic coefficients.
     """
     path = Path(path)
     file_format = recognise(path)

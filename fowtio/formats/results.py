@@ -41,6 +41,7 @@ def read_results(path: str | Path) -> xr.Dataset:
     Raises
     ------
     FormatError
+        The file is not netCDF, or lacks the coordinates case, channel and frequency.
     """
     path = Path(path)
     try:
@@ -61,14 +62,17 @@ def read_results(path: str | Path) -> xr.Dataset:
 
 def without_complex(data: xr.Dataset) -> xr.Dataset:
     """Split complex variables into `<name>_real` and `<name>_imag`; netCDF has no complex type."""
-    split = {name: item.variable for name, item in data.items() if item.dtype.kind == "c"}
+    complex_variables = {
+        name: item.variable for name, item in data.items() if item.dtype.kind == "c"
+    }
     parts = {}
-    for name, item in split.items():
+    for name, item in complex_variables.items():
         for part, values in (("real", item.values.real), ("imaginary", item.values.imag)):
             text = f"{item.attrs.get('long_name', '')}, {part} part"
             attributes = item.attrs | {"long_name": text}
-            parts[f"{name}_{part[:4]}"] = xr.Variable(item.dims, values, attributes, fastpath=True)
-    return data.drop_vars(split).assign(parts)
+            suffix = part[:4]  # "real" or "imag"
+            parts[f"{name}_{suffix}"] = xr.Variable(item.dims, values, attributes, fastpath=True)
+    return data.drop_vars(complex_variables).assign(parts)
 
 
 def _with_complex(data: xr.Dataset) -> xr.Dataset:

@@ -162,6 +162,7 @@ def number(token: str) -> float:
     Raises
     ------
     ValueError
+        The token is no number, or its magnitude is not below `LARGEST`.
     """
     if not _PLAIN.fullmatch(token):
         raise ValueError(f"{token!r} is not a finite number")
@@ -196,6 +197,7 @@ def number_at(path: str | Path, line: int | None, text: str) -> float:
     Raises
     ------
     FormatError
+        The text is no finite number. The message names the file and the line.
     """
     try:
         return number(text.strip())
@@ -209,6 +211,7 @@ def numbers(line: str) -> list[float]:
     Raises
     ------
     ValueError
+        A word of the line is no finite number.
     """
     tokens = line.replace(",", " ").split()
     try:
@@ -280,8 +283,9 @@ def number_table(
     Returns
     -------
     table : (n, max(widths)) array
-        Rows that are shorter than the longest one end in NaN; as wide as the longest row.
+        It is as wide as the longest row, and shorter rows end in NaN. Blank lines are left out.
     line_numbers : (n,) array of int
+        The line of each row in the file.
 
     Raises
     ------
@@ -300,6 +304,7 @@ def number_table(
     padded = [lines[k] + " nan" * (max_width - n) for k, n in zip(filled, row_widths, strict=True)]
     try:  # the fast way, for clean lines
         table = np.loadtxt(padded, comments=None, ndmin=2)
+        # Every number of the file must be finite, so that NaN marks only the padding.
         is_in_file = np.arange(max_width) < np.array(row_widths)[:, None]
         if set(row_widths) <= set(widths) and np.array_equal(np.abs(table) < LARGEST, is_in_file):
             return table, line_numbers
@@ -323,6 +328,7 @@ def fixed_width_table(lines: Sequence[str], shape: tuple[int, int]) -> np.ndarra
         None when the lines are not such a matrix; `number_table` then says what is wrong.
     """
     rows, columns = shape
+    # The lines must be equally long, and consist of a blank indent and cells of equal width.
     width, indent = divmod(len(lines[0]) if lines else 0, columns)
     text = "".join([line[indent:] for line in lines])
     if (

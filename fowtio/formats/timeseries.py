@@ -83,10 +83,12 @@ class TimeSeries:
         Returns
         -------
         (n,) array
+            The value at each time, in the unit of the file.
 
         Raises
         ------
         FormatError
+            The series has no channel of that name.
         """
         return self.data[:, self._index(name)]
 
@@ -106,6 +108,7 @@ class TimeSeries:
         Raises
         ------
         FormatError
+            The series has no channel of that name.
         """
         return self.units[self._index(name)]
 
@@ -133,6 +136,7 @@ def checked_series(
     time : (n,) array
         Time of each sample [s].
     data : (n, channels) array
+        Values of the channels. Both arrays are made read-only.
 
     Raises
     ------
@@ -147,6 +151,7 @@ def checked_series(
         raise FormatError(
             path, expected="finite numbers", found=f"NaN or infinity in {names[column]}"
         )
+    # A name may occur twice, regardless of case, only if both columns have the same values.
     lower = [name.lower() for name in names]
     if len(set(lower)) < len(lower):
         repeated = next(k for k, name in enumerate(lower) if name in lower[:k])

@@ -108,7 +108,7 @@ def dynamic_inflow_of(source: InputFile) -> DynamicInflow | None:
     if is_aerodyn14(source):
         return DynamicInflow() if keyword(source, "InfModel") == "DYNIN" else None
     model = source.integer("DBEMT_Mod", 0)
-    old_mode_allows = source.integer("WakeMod", 2) % 10 == 2
+    old_mode_allows = source.integer("WakeMod", 2) % 10 == 2  # 2 or 12
     has_induction = source.integer("Wake_Mod", 1) != 0
     if model <= 0 or not old_mode_allows or not has_induction:
         return None
@@ -117,7 +117,7 @@ def dynamic_inflow_of(source: InputFile) -> DynamicInflow | None:
 
 
 def _blade(source: InputFile, hub_radius: float) -> BladeSections:
-    """Sections of the first blade."""
+    """Return the sections of blade 1 in AeroDyn 15, with their polars at `POLAR_ANGLES`."""
     blade = read_input(source.file("ADBlFile(1)")).table("NumBlNds")
     aerofoil_index = blade.integers("BlAFID") - 1
     names = source.files("AFNames", "NumAFfiles")
@@ -128,6 +128,7 @@ def _blade(source: InputFile, hub_radius: float) -> BladeSections:
             actual=f"{aerofoil_index.min() + 1} to {aerofoil_index.max() + 1}",
         )
     columns = polar_columns(source)
+    # Both are (aerofoils, angles). BlAFID then selects the aerofoil of each section.
     lift, drag = np.stack([resampled_polar(*polar_table(path, columns)) for path in names], axis=1)
     return BladeSections(
         radius=hub_radius + blade.numbers("BlSpn"),

@@ -68,18 +68,19 @@ def aerodyn14_aerodynamics(
     Raises
     ------
     FormatError
+        An input or an aerofoil file is invalid, or the blade does not begin at the hub radius.
     """
     elements = element_table(source)
     radius = _section_radii(elements, hub_radius)
     # The sections at root and tip repeat the elements that end there.
-    rows = np.pad(np.arange(len(elements)), 1, mode="edge")
-    of_elements = _element_aerofoils(source, elements)
-    aerofoils = [of_elements[row] for row in rows]
+    element_of_section = np.pad(np.arange(len(elements)), 1, mode="edge")
+    element_aerofoils = _element_aerofoils(source, elements)
+    aerofoils = [element_aerofoils[k] for k in element_of_section]
     lift, drag = np.stack([aerofoil.polar for aerofoil in aerofoils], axis=1)
     blade = BladeSections(
         radius=radius,
-        chord=elements.numbers("Chord")[rows],
-        twist=np.radians(elements.numbers("AeroTwst"))[rows],
+        chord=elements.numbers("Chord")[element_of_section],
+        twist=np.radians(elements.numbers("AeroTwst"))[element_of_section],
         angle=POLAR_ANGLES,
         lift=lift,
         drag=drag,
@@ -151,6 +152,7 @@ def _read_aerofoil(path: Path) -> _Aerofoil:
     if tables != 1:
         hint = "Keep only the table that applies in operation"
         raise FormatError(path, _TABLE_COUNT, "one aerofoil table", f"{tables:g}", hint)
+    # These files lack the lag constants. An empty input file gives their defaults.
     constants = lag_constants(InputFile(path, [])) | {
         "zero_lift_angle": np.radians(leading(_ZERO_LIFT_ANGLE, 1, "the angle of zero lift")[0]),
         "slope": leading(_NORMAL_SLOPE, 1, "the slope of the normal force")[0],

@@ -76,13 +76,14 @@ def _parsed_table(
     """
     header = input_of_lines(path, list(map(usual_form, header_lines(lines))))
     source = replace(header, repeated={})  # the first value of a repeated name counts
-    count = int(source.positive("NumAlf"))
+    row_count = int(source.positive("NumAlf"))
     count_line = source.line("NumAlf")
+    # The polar is the next NumAlf lines that are neither blank nor comments.
     below = enumerate(lines[count_line:], count_line + 1)
-    filled = ((line, text) for line, text in below if text.strip() and not is_comment(text))
-    rows = dict(islice(filled, min(count, len(lines))))
-    if len(rows) < count:
-        raise FormatError(path, count_line, f"{count} rows in the polar", f"{len(rows)} rows")
+    data_lines = ((line, text) for line, text in below if text.strip() and not is_comment(text))
+    rows = dict(islice(data_lines, min(row_count, len(lines))))
+    if len(rows) < row_count:
+        raise FormatError(path, count_line, f"{row_count} rows in the polar", f"{len(rows)} rows")
     angle, lift, drag = _polar_numbers(path, rows, columns).T
     return source, np.stack([np.radians(angle), lift, drag])
 
@@ -160,9 +161,10 @@ def aerofoil_constants(path: Path, model: int, columns: tuple[int, ...]) -> dict
     # The defaults are straight-line fits in attached flow. They stay zero for a cylinder.
     normal_slope = lift_slope = zero_lift_angle = 0.0
     if len(near_zero) > 1 and np.ptp(drag[near_zero]) > 0 and lift[near_zero].max() >= _MIN_LIFT:
-        normal = lift * np.cos(angle) + (drag - zero_lift_drag) * np.sin(angle)
-        rows = _linear_rows(source, angle, normal, near_zero[np.argmin(drag[near_zero])])
-        normal_slope, intercept = np.polyfit(angle[rows], normal[rows], 1)
+        normal_force = lift * np.cos(angle) + (drag - zero_lift_drag) * np.sin(angle)
+        minimum_drag_row = near_zero[np.argmin(drag[near_zero])]
+        rows = _linear_rows(source, angle, normal_force, minimum_drag_row)
+        normal_slope, intercept = np.polyfit(angle[rows], normal_force[rows], 1)
         lift_slope = np.polyfit(angle[rows], lift[rows], 1)[0]
         zero_lift_angle = -intercept / normal_slope if normal_slope else 0.0
 
@@ -179,7 +181,10 @@ def aerofoil_constants(path: Path, model: int, columns: tuple[int, ...]) -> dict
 
 
 def lag_constants(source: InputFile) -> dict[str, Any]:
-    """Return those `aerofoil_constants` whose defaults do not depend on the polar."""
+    """Return the constants of unsteady aerodynamics whose defaults do not depend on the polar.
+
+    The keys are fields of `UnsteadyAerofoils`, and the defaults are AeroDyn's.
+    """
     return {
         "wake_gains": (source.number("A1", 0.3), source.number("A2", 0.7)),
         "wake_rates": (_positive(source, "b1", 0.14), _positive(source, "b2", 0.53)),
@@ -211,6 +216,7 @@ def _linear_rows(source: InputFile, angle: np.ndarray, normal: np.ndarray, start
     centre = midpoints(angle)
     kernel = np.maximum(1 - ((centre[:, None] - centre) / _SMOOTHING_RADIUS) ** 2, 0) ** 3
     slope = kernel @ _ratio(np.diff(normal), np.diff(angle)) / kernel.sum(axis=1)
+    # The search is limited to the intervals `first` to `last`, which cover ±20°.
     first = max(int(np.searchsorted(centre, -_SEARCH_RANGE, "right")) - 1, 0)
     last = min(int(np.searchsorted(centre, _SEARCH_RANGE)), len(centre) - 1)
     start = min(max(start, first), last)
@@ -219,11 +225,13 @@ def _linear_rows(source: InputFile, angle: np.ndarray, normal: np.ndarray, start
         """Return the last angle before the slope falls clearly below the steepest one so far."""
         rows = np.arange(start, limit + direction, direction)
         steepest = np.maximum.accumulate(slope[rows]).clip(np.interp(angle[start], centre, slope))
-        stop = next(iter(rows[slope[rows] < _SLOPE_FRACTION * steepest]), limit)
+        too_flat = rows[slope[rows] < _SLOPE_FRACTION * steepest]
+        stop = next(iter(too_flat), limit)
         return angle[start] if stop == start else centre[stop - direction]
 
     lower = _angle(source, "alphaLower", end(direction=-1, limit=first))
     upper = _angle(source, "alphaUpper", end(direction=1, limit=last))
+    # Omit both ends of the range, and convert its angles to rows of the polar.
     margin = _FIT_MARGIN * (upper - lower)
     low = max(first, min(int(np.searchsorted(angle, lower + margin)), last - 1))
     high = min(int(np.searchsorted(angle, upper - margin, "right")) - 1, last)

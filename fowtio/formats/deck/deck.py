@@ -427,25 +427,28 @@ def _blades(primary: InputFile) -> Path | None:
 
 def _refuse_modules(primary: InputFile) -> None:
     """Raise FormatError for modules that describe another kind of machine or floater."""
-    for name, (known, allowed) in _REFUSED.items():
+    for name, (meanings, allowed) in _REFUSED.items():
         value = primary.integer(name, allowed[0])
         if value not in allowed:
-            setting = f"{value} ({known.get(value, 'unknown')})"
+            setting = f"{value} ({meanings.get(value, 'unknown')})"
             hint = "fowtio models a floater with the turbine that ElastoDyn describes"
             expected = f"{name} in {sorted(allowed)}"
             raise primary.error(name, expected, setting, hint)
 
 
 def _turbine(primary: InputFile) -> tuple[float, ElastoDyn]:
-    """Return gravity, of the primary file or (before OpenFAST 3) of ElastoDyn's, and ElastoDyn."""
+    """Return the acceleration of gravity [m/s²] and the content of ElastoDyn's files.
+
+    Gravity is in the primary file, or before OpenFAST 3 in ElastoDyn's.
+    """
     path = primary.file("EDFile")
     source = primary if primary.has("Gravity") else read_input(path, ELASTODYN_MAIN)
     gravity = source.positive("Gravity")
-    beams = []
+    beamdyn_files = []
     if primary.integer("CompElast", 1) == 2:  # BeamDyn models the blades
         names = [f"BDBldFile({k})" for k in (1, 2, 3)]
-        beams = [primary.file(n) for n in names if primary.text(n).lower() != "unused"]
-    return gravity, read_elastodyn(path, gravity, beams, of_deck=True)
+        beamdyn_files = [primary.file(n) for n in names if primary.text(n).lower() != "unused"]
+    return gravity, read_elastodyn(path, gravity, beamdyn_files, of_deck=True)
 
 
 def _inflow(primary: InputFile) -> InflowWind | None:
@@ -531,7 +534,11 @@ def _with_masses(hull: ElasticHull, platform: RigidBody, carried: list[RigidBody
 
 
 def _water(primary: InputFile, sea: DeckSea | None) -> tuple[float, float]:
-    """Return depth and density: those of the sea's file when given, else the primary file's."""
+    """Return the depth [m] and the density [kg/m³] of the water.
+
+    The values of the file with the waves (SeaState or HydroDyn) take precedence over those of the
+    primary file.
+    """
     if sea is None:
         return primary.positive("WtrDpth", np.inf), primary.positive("WtrDens", 1025.0)
 
@@ -562,7 +569,8 @@ def _mooring(
     path = primary.file("MooringFile")
     read, assemble = _MOORINGS[kind]
     file = read(path)
-    return None if water is None else assemble(file, **water), path
+    system = None if water is None else assemble(file, **water)
+    return system, path
 
 
 def _describe(deck: Deck) -> list[tuple[str, str]]:

@@ -66,6 +66,7 @@ def deck_hydro(deck: Deck, path: Path | None = None, **options: Any) -> HydroCoe
     potential = _potential_hydro(deck, path, water, options)
     if members is None:
         return potential
+    # Members with more than half the volume of the potential-flow body are taken to be that body.
     if not deck.hydrodyn.potential_flow and members.volume > (potential.volume or 0.0) / 2:
         hint = (
             "With PotMod 0 the members make up the hull, which would count twice. Set PotMod to 1,"
@@ -113,6 +114,7 @@ def _potential_hydro(
     if path is None:
         hydro = _switched(deck, deck.hydrodyn, _all_bodies(deck.hydrodyn, water | options))
     else:
+        # A file in WAMIT's layout has no volume, so that of the deck is the default.
         has_wamit_layout = {"length", "volume"} <= set(hydro_options(path))
         if has_wamit_layout and options.get("body") is None:
             options = {"volume": deck.hydrodyn.volume or None} | options
@@ -137,7 +139,9 @@ def _all_bodies(hydrodyn: HydroDyn, options: dict[str, Any]) -> HydroCoefficient
     except ValueError as error:
         hint = "Compute the excitation for a full turn"
         raise hydrodyn.input.error("PotFile", "common wave headings", str(error), hint) from None
-    if hydro.hydrostatic_stiffness is not None:  # HydroDyn takes the yaw column from PtfmCOBxt, yt
+    # Yaw moves the centre of buoyancy, which gives roll and pitch moments: C46 = -ρ g V x_B and
+    # C56 = -ρ g V y_B. As in HydroDyn, they come from PtfmCOBxt and PtfmCOByt, not from the file.
+    if hydro.hydrostatic_stiffness is not None:
         stiffness = hydro.hydrostatic_stiffness.copy()
         specific_weight = hydro.density * hydro.gravity
         stiffness[3:5, 5] = -specific_weight * hydrodyn.volume * hydrodyn.centre_of_buoyancy
@@ -183,15 +187,16 @@ def _switched(deck: Deck, hydrodyn: HydroDyn, hydro: HydroCoefficients) -> Hydro
 
     A deck for linearisation keeps them, because OpenFAST forces these values on it.
     """
-    off = not (hydrodyn.excitation_model and hydrodyn.radiation_model)
-    if not off or read_input(deck.path).flag("Linearize", False):
+    has_both_loads = hydrodyn.excitation_model and hydrodyn.radiation_model
+    if has_both_loads or read_input(deck.path).flag("Linearize", False):
         return hydro
     if hydrodyn.excitation_model == 0 and hydro.excitation is not None:
         note = EXCITATION_OFF
         hydro = replace(hydro, excitation=0 * hydro.excitation, notes=(*hydro.notes, note))
     if hydrodyn.radiation_model == 0:
         note = Note("there is no radiation damping and the added mass is constant (RdtnMod 0)")
-        mass, zero = infinite_added_mass(hydro), np.zeros_like(hydro.added_mass)
+        mass = infinite_added_mass(hydro)
+        zero = np.zeros_like(hydro.added_mass)  # (frequencies, 6, 6)
         hydro = replace(
             hydro,
             added_mass=zero + mass,

@@ -133,7 +133,7 @@ def read_hydrodyn(path: str | Path) -> HydroDyn:
     Raises
     ------
     FormatError
-        Also for what is not modelled: generalised modes.
+        An input is missing or invalid, or the file has generalised modes, which are not modelled.
     """
     deck = read_input(path, HYDRODYN_FILE)
     potential = _potential_flow(deck)
@@ -143,6 +143,7 @@ def read_hydrodyn(path: str | Path) -> HydroDyn:
         path=deck.path,
         potential_flow=potential,
         files=files,
+        # PtfmRefY is a fixed reference yaw only with PtfmYMod 0.
         yaw=0.0 if deck.integer("PtfmYMod", 0) else np.radians(deck.number("PtfmRefY", 0.0)),
         excitation_model=deck.integer("ExctnMod", 1),
         radiation_model=deck.integer("RdtnMod", 1),
@@ -239,10 +240,11 @@ def additional_arrays(deck: InputFile, files: Sequence[PotentialFile]) -> dict[s
 
 
 def _additional_loads(deck: InputFile, files: Sequence[PotentialFile]) -> dict[str, Any]:
-    """Return the fields of `HydroDyn` for the additional loads.
+    """Return AddF0, AddCLin, AddBLin and AddBQuad as the fields of `HydroDyn`.
 
-    They act at the reference points of the bodies, in the platform's axes. A preload off the origin
-    has a restoring moment. Since OpenFAST 2.6, there are none without potential flow.
+    The file gives them at the reference points of the bodies, in the platform's axes. The preload
+    and the linear matrices are moved to the origin. Since OpenFAST 2.6, all are zero without
+    potential flow.
     """
     arrays = additional_arrays(deck, files)
     active = bool(files) or not deck.has("NBody")  # NBody came with OpenFAST 2.6
@@ -256,6 +258,7 @@ def _additional_loads(deck: InputFile, files: Sequence[PotentialFile]) -> dict[s
     )
 
     stiffness = motion.T @ linear @ motion
+    # A rotation θ moves the point r of a force F by θ × r, which adds the moment (θ × r) × F.
     preload_forces = preload.reshape(-1, 6)[:, :3]
     stiffness[3:, 3:] -= (skew(preload_forces) @ skew(points)).sum(axis=0)
     return {

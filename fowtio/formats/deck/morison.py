@@ -75,7 +75,11 @@ class _Row:
 
 
 def _rows(table: InputTable, last_required: str = "") -> list[_Row]:
-    """Split a table into rows. After the last required column, any text begins a comment."""
+    """Split a table into rows, each of which knows the columns that it really has.
+
+    Optional columns follow the column `last_required`. The first of them that is not a number
+    begins a comment, and the row ends there.
+    """
     names = [name.lower() for name in table.columns]
     last = names.index(last_required.lower()) if last_required.lower() in names else len(names)
     rows = []
@@ -121,15 +125,16 @@ def read_members(deck: InputFile, potential_flow: bool) -> tuple[Members, tuple[
     Raises
     ------
     FormatError
+        A table has an invalid value, or refers to a row that does not exist.
     """
     tables = _Tables(deck)
     segments: list[StripMember] = []
     ends: dict[str, list[tuple[StripMember, int]]] = {key: [] for key in tables.joints}
-    tanks = {}
+    insides = {}
 
     # Divide each member into segments, and collect at each joint the segments that end there.
     for name, row in _keyed(deck.table("NMembers", columns=MEMBERS), "MemberID", "PropPot").items():
-        shape, tanks[name], order = _shape(tables, row)
+        shape, insides[name], order = _shape(tables, row)
         parts = list(_segments(tables, row, shape, order, potential_flow))
         segments += parts
         lower, upper = order
@@ -142,7 +147,7 @@ def read_members(deck: InputFile, potential_flow: bool) -> tuple[Members, tuple[
         for key, row in tables.joints.items()
     ]
     members = Members(tuple(segments), tuple(joint for joint in joints if joint.ends))
-    return members, tuple(_fillings(deck, tanks))
+    return members, tuple(_fillings(deck, insides))
 
 
 def reversed_tapers(deck: InputFile) -> Iterator[str]:
@@ -193,13 +198,14 @@ def _shape(tables: _Tables, row: _Row) -> tuple[MemberShape, MemberShape, list[i
     low, high = order = sorted(points, key=lambda k: tuple(points[k][[2, 0, 1]]))
     rows = [row.refers(f"MPropSetID{k}", sections, expected) for k in order]
     outer, inner = np.stack([_section(section, rectangular) for section in rows], axis=1)
+    # Outside and inside share their axis and orientation, and differ only in size.
     unit_shape = MemberShape(
         name=row.key("MemberID"),
         start=points[low],
         end=points[high],
         diameter=1.0,
         sides=(1.0, 1.0) if rectangular else None,
-        spin=(high - low) * np.radians(row.number("MSpinOrient", 0.0)),
+        spin=(high - low) * np.radians(row.number("MSpinOrient", 0.0)),  # high - low is ±1
     )
     return unit_shape.resized(outer), unit_shape.resized(inner), order
 
@@ -222,32 +228,32 @@ def _segments(
     `row` is the member's row, and `order` has the numbers (1, 2) of its lower and upper end.
     """
     coefficients = _MemberCoefficients(tables, row, shape, order)
-    potential = row.text("PropPot").lower().strip(".")[:1] in ("t", "1") and potential_flow
-    levels = _elevations(tables.growth, "MGDpth")
-    cuts = sorted({0.0, 1.0, *map(shape.fraction_below, [*levels, *coefficients.levels])})
+    in_potential_flow = row.text("PropPot").lower().strip(".")[:1] in ("t", "1") and potential_flow
+    growth_levels = _elevations(tables.growth, "MGDpth")
+    cuts = sorted({0.0, 1.0, *map(shape.fraction_below, [*growth_levels, *coefficients.levels])})
 
     # `along` has the fractions of the member's length at both ends of a segment.
     for along in map(np.array, pairwise(cuts)):
-        start, end = (shape.end if f == 1 else shape.points(f) for f in along)
+        start, end = (shape.end if fraction == 1 else shape.points(fraction) for fraction in along)
         z = np.array([start[2], end[2]])
-        growth, density = np.zeros((2, 2))
-        if len(levels) and levels[-1] <= z.mean() <= levels[0]:
+        thickness, density = np.zeros((2, 2))  # of the marine growth at both ends
+        if len(growth_levels) and growth_levels[-1] <= z.mean() <= growth_levels[0]:
             # The levels descend, but np.interp needs ascending ones.
-            growth, density = (
-                np.interp(-z, -levels, [r.number(name) for r in tables.growth])
+            thickness, density = (
+                np.interp(-z, -growth_levels, [r.number(name) for r in tables.growth])
                 for name in ("MGThck", "MGDens")
             )
-        values = coefficients.at(along, grown=bool(growth.any()))
+        values = coefficients.at(along, grown=bool(thickness.any()))
         has_hydrostatics = row.switch("MHstLMod", (0, 1, 2), default=1) > 0
         values["buoyancy"] *= has_hydrostatics
-        size = between(shape.size, along) + 2 * growth[:, None]
+        size = between(shape.size, along) + 2 * thickness[:, None]
         yield StripMember.of(
             replace(shape.resized(size), start=start, end=end),
             **values,
-            growth=growth,
+            growth=thickness,
             growth_density=density,
-            potential=potential,
-            diffracts=coefficients.diffracts and not potential,
+            potential=in_potential_flow,
+            diffracts=coefficients.diffracts and not in_potential_flow,
             faces=_side_faces(row) if shape.sides else (),
         )
 
@@ -256,6 +262,10 @@ class _MemberCoefficients:
     """The rows that give the coefficients of one member."""
 
     def __init__(self, tables: _Tables, row: _Row, shape: MemberShape, order: list[int]) -> None:
+        """Select the rows of coefficients that the member's `row` asks for with MCoefMod.
+
+        `order` has the numbers (1, 2) of the member's lower and upper end.
+        """
         model = row.switch("MCoefMod", tuple(_PREFIX))
         rows = tables.coefficients(model, bool(shape.sides))
         self.shape = shape
@@ -265,6 +275,7 @@ class _MemberCoefficients:
         # `cells` has a table row and the suffix of its columns for each depth, or for each end.
         if model == _BY_DEPTH:
             self.levels = z = _elevations(rows, "Dpth")
+            # The table must cover the submerged part of the member.
             low, high = shape.start[2], min(shape.end[2], 0.0)
             if not len(z) or (low <= 0 and (low < z[-1] or high > z[0])):
                 given_range = f"Dpth from {z[0]:g} to {z[-1]:g} m" if len(z) else "none"

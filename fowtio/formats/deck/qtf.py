@@ -63,13 +63,14 @@ def file_forces(
     options: Mapping[str, Any] | None,
     deck: Deck | None,
 ) -> tuple[QTF, QTF | None]:
-    """Return the forces of a study's DriftFile at difference and, for AQWA, at sum frequencies.
+    """Return the QTFs of a study's DriftFile at difference and at sum frequencies.
 
-    The `options` of the HydroFile apply: body, point, frequency and length. They are None without a
-    HydroFile. A WAMIT file then has the deck's length scale, and the position of its only body.
+    Only AQWA's files (.qtf) have sum frequencies; otherwise the second result is None. `use` is the
+    model of the forces: "full", "newman" or "mean". `hydro` supplies depth, density and gravity.
 
-    `use` is the model of the forces: "full", "newman" or "mean". `hydro` supplies the water.
-    Raises FormatError.
+    `options` are those of the study's HydroFile: body, point, frequency and length. They are None
+    without a HydroFile. A WAMIT file then has the deck's length scale, and the position of its only
+    body. Raises FormatError.
     """
     step = RELATIVE_STEP * hydro.frequency_scale
     if path.suffix.lower() == ".qtf":
@@ -92,8 +93,8 @@ def file_forces(
     bodies = [
         HydroBody(position=p) for p in per_body(path, "a point", points, len(chosen), width=3)
     ]
-    crests = np.zeros((len(chosen), 3))  # WAMIT's phases refer to the origin
-    drift = _joined([body_forces[k] for k in chosen], bodies, crests, use, hydro)
+    phase_origins = np.zeros((len(chosen), 3))  # WAMIT's phases refer to the origin
+    drift = _joined([body_forces[k] for k in chosen], bodies, phase_origins, use, hydro)
     return _with_band(drift, use, deck), None
 
 
@@ -121,6 +122,7 @@ def deck_sum_forces(deck: Deck, use: str = "full") -> QTF | None:
     Raises
     ------
     FormatError
+        SumQTF has an invalid value, or the file that it selects is missing or cannot be read.
     """
     if deck.hydrodyn is None or use != "full":
         return None
@@ -204,29 +206,29 @@ def _of_bodies(deck: Deck, paths: Sequence[Path], use: str) -> QTF:
 
 
 def _joined(
-    parts: Sequence[QTF],
+    body_forces: Sequence[QTF],
     bodies: Sequence[HydroBody],
-    crests: np.ndarray,
+    phase_origins: np.ndarray,
     use: str,
     water: Deck | HydroCoefficients,
 ) -> QTF:
-    """Return the sum about the origin of `parts`, the QTFs of the bodies in their own axes.
+    """Return the sum about the origin of `body_forces`, the QTFs of the bodies in their own axes.
 
-    `crests` (bodies, 3) are the points to which their wave phases refer [m]. `use` is "full",
-    "newman" or "mean". Newman's approximation is not linear, so it is applied before the forces are
-    moved.
+    `phase_origins` (bodies, 3) are the points to which their wave phases refer [m]. `use` is
+    "full", "newman" or "mean". Newman's approximation is not linear, so it is applied before the
+    forces are moved.
     """
     if np.array_equal(body_motions(bodies), np.eye(6)):  # one unrotated body at the origin
-        return parts[0] if use == "full" else replace(parts[0], transfer=None)
+        return body_forces[0] if use == "full" else replace(body_forces[0], transfer=None)
     about_origin = []
-    for part, body in zip(parts, bodies, strict=True):
+    for forces, body in zip(body_forces, bodies, strict=True):
         motion = body_motions([body])
-        transfer = part.transfer if use == "full" else None
+        transfer = forces.transfer if use == "full" else None
         if use == "newman":
-            transfer = np.array([newman_transfer(mean) for mean in part.mean])
+            transfer = np.array([newman_transfer(mean) for mean in forces.mean])
         transfer = None if transfer is None else transfer @ motion
-        about_origin.append(replace(part, mean=part.mean @ motion, transfer=transfer))
-    return superposed_qtf(about_origin, crests, water.depth, water.gravity)
+        about_origin.append(replace(forces, mean=forces.mean @ motion, transfer=transfer))
+    return superposed_qtf(about_origin, phase_origins, water.depth, water.gravity)
 
 
 def _per_body(path: Path, force: np.ndarray, sums: bool, **grid: Any) -> list[QTF]:
@@ -237,6 +239,7 @@ def _per_body(path: Path, force: np.ndarray, sums: bool, **grid: Any) -> list[QT
     fields omega, heading and step.
     """
     is_full_qtf = force.ndim == 4
+    # The mean drift is the diagonal of the QTF, where both frequencies are equal.
     mean = np.einsum("pnnk->pnk", force) if is_full_qtf else force
     if not len(mean) or np.any(np.isnan(mean)):
         expected = "forces of equal headings and equal periods for every period"
@@ -276,7 +279,7 @@ def _wamit(
     same_heading = np.flatnonzero(np.abs(np.diff(data.headings, axis=1)[:, 0]) < 1e-6)
     heading = np.radians(data.headings[same_heading, 0])
     modes = np.array(data.modes)
-    body_count = (modes.max(initial=1) + 5) // 6
+    body_count = (modes.max(initial=1) + 5) // 6  # WAMIT counts six modes per body, from 1
     force = np.zeros((len(heading), *data.force.shape[1:-1], 6 * body_count), dtype=complex)
     force[..., modes[modes > 0] - 1] = data.force[same_heading][..., modes > 0]
 

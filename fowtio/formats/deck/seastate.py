@@ -69,6 +69,7 @@ def read_seastate(path: str | Path) -> DeckSea:
     Raises
     ------
     FormatError
+        The file cannot be read, or an input of the waves or the current is missing or invalid.
     """
     return deck_sea(read_input(path, SEASTATE_FILE))
 
@@ -86,14 +87,17 @@ def deck_sea(deck: InputFile) -> DeckSea:
     Raises
     ------
     FormatError
+        An input of the waves or the current is missing or invalid.
     """
     text = deck.text("WaveMod")
-    kind = re.match(r"\d+", text)  # a phase may follow, as in 1P30
-    if kind is None:
+    digits = re.match(r"\d+", text)  # a phase may follow, as in 1P30
+    if digits is None:
         raise deck.error("WaveMod", "a number for WaveMod")
     notes: list[Problem] = []
-    read = {0: _still, 1: _regular, 2: _jonswap, 3: _white_noise, 5: _elevation, 7: _components}
-    seas = read[int(kind[0])](deck, notes) if int(kind[0]) in read else []
+    readers = {0: _still, 1: _regular, 2: _jonswap, 3: _white_noise, 5: _elevation, 7: _components}
+    wave_mod = int(digits[0])
+    # WaveMod 4 (a user's routine) and 6 (kinematics from files) give no sea state.
+    seas = readers[wave_mod](deck, notes) if wave_mod in readers else []
     interaction = deck.choice("WvCrntMod", (0, 1, 2), "WvCrntMod 0, 1 or 2", 0)
     return DeckSea(
         sea=seas[0] if seas else None,
@@ -223,7 +227,10 @@ def _current(deck: InputFile) -> Current | None:
 
 
 def _spreading(deck: InputFile) -> dict[str, float]:
-    """Return the spreading and its range. With one direction, SeaState has long-crested waves."""
+    """Return the directional spreading as fields of `SeaState`; none for long-crested waves.
+
+    SeaState spreads the waves only with WaveDirMod 1 and more than one direction.
+    """
     if deck.integer("WaveDirMod", 0) != 1 or deck.integer("WaveNDir", 0) == 1:
         return {}
     exponent, span = deck.number("WaveDirSpread"), np.radians(deck.number("WaveDirRange", 360.0))

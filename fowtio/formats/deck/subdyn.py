@@ -66,23 +66,23 @@ class SubDyn(NamedTuple):
 
 
 def read_subdyn(path: str | Path) -> SubDyn:
-    """Return a floating substructure.
+    """Return the substructure of a SubDyn file, as one rigid body and as an elastic beam frame.
 
     Raises
     ------
     FormatError
-        Also for a substructure that is fixed to the seabed.
+        An input is missing or invalid, or the substructure is fixed to the seabed.
     """
     deck = with_distinct_names(read_input(path))
     if deck.integer("NReact", 0) > 0:
         hint = "fowtio models floating turbines"
         raise deck.error("NReact", "NReact 0", hint=hint)
     joint_table = _table(deck, "NJoints", _JOINTS)
-    position = _rows(joint_table, "JointID", [f"Joint{c}ss" for c in "XYZ"])
-    joints = np.reshape(list(position.values()), (-1, 3))
-    index = {joint: k for k, joint in enumerate(position)}
-    members = list(_members(deck, joints, index))
-    masses = tuple(_joint_masses(deck, position))
+    position_by_id = _rows(joint_table, "JointID", [f"Joint{c}ss" for c in "XYZ"])
+    joints = np.reshape(list(position_by_id.values()), (-1, 3))
+    index_by_id = {joint: k for k, joint in enumerate(position_by_id)}
+    members = list(_members(deck, joints, index_by_id))
+    masses = tuple(_joint_masses(deck, position_by_id))
     massless = RigidBody(mass=0.0, centre=np.zeros(3), inertia=np.zeros((3, 3)))
     element_bodies = (
         body for kind, beam in members for body in _element_bodies(kind, beam, joints)
@@ -98,7 +98,7 @@ def read_subdyn(path: str | Path) -> SubDyn:
         beams=tuple(beam for _, beam in members),
         hinges=tuple(_hinges(joint_table)),
         base=tuple(
-            _look_up(index, joint, "JointID", deck, line)
+            _look_up(index_by_id, joint, "JointID", deck, line)
             for joint, line in zip(
                 interface.integers("IJointID"), interface.numbers_of_lines, strict=True
             )
@@ -147,13 +147,13 @@ def _damping_ratios(deck: InputFile) -> tuple[float, ...]:
 
 def _outputs(deck: InputFile, frame: BeamFrame) -> tuple[SectionLoad, ...]:
     """Return the section loads that SubDyn's channels ask for, and all end loads with OutAll."""
-    ends = end_loads(frame)
-    loads = {load.name: load for load in ends if deck.flag("OutAll", False)}
+    all_end_loads = end_loads(frame)
+    loads = {load.name: load for load in all_end_loads if deck.flag("OutAll", False)}
     if not deck.integer("NMOutputs", 0):
         return tuple(loads.values())
     table = _table(deck, "NMOutputs", "MemberID NOutCnt NodeCnt")
     divisions = max(deck.integer("NDiv", 1), 1)
-    elements = {beam.name: len(beam.sections) for beam in frame.beams}
+    element_count = {beam.name: len(beam.sections) for beam in frame.beams}
     components = [name.lower() for name in COMPONENTS]
 
     # A channel such as M2N3FKxe means the third node that the second row of the table lists. A row
@@ -162,18 +162,19 @@ def _outputs(deck: InputFile, frame: BeamFrame) -> tuple[SectionLoad, ...]:
         member, node = int(match[1]), int(match[3])
         is_at_node = match[2] in "Nn"
         component = components.index(match[4].lower())
-        row = table.rows[member - 1] if 0 < member <= len(table) else []
+        cells = table.rows[member - 1] if 0 < member <= len(table) else []
         # SubDyn writes zeros for a channel without a member or node, and for rigid links.
         if (
             is_at_node
-            and 0 < node < len(row) - 1
-            and any((load.beam, load.component) == (row[0], component) for load in ends)
+            and 0 < node < len(cells) - 1
+            and any((load.beam, load.component) == (cells[0], component) for load in all_end_loads)
         ):
-            member_id, node_text = row[0], row[1 + node]
+            member_id, node_text = cells[0], cells[1 + node]
             if not (node_text.isdigit() and 0 < int(node_text) <= divisions + 1):
                 raise table.error(member - 1, "NodeCnt from 1 to NDiv + 1", node_text)
             name = f"M{member}N{node}{COMPONENTS[component]}"
-            along = min((int(node_text) - 1) / elements[member_id], 1.0)  # a cable is not divided
+            # The fraction of the length is limited to 1, because a cable is not divided.
+            along = min((int(node_text) - 1) / element_count[member_id], 1.0)
             loads[name] = SectionLoad(name, member_id, along, component)
     return tuple(loads.values())
 
@@ -216,10 +217,12 @@ def _members(
     else:  # member types came with the cables
         members = _table(deck, "NMembers", f"{_MEMBERS} COSMID")
     kinds = [kind.lower().rstrip("c") for kind in kinds]  # 1c is the same as 1
-    tables = {kind: _property_sets(deck, _SECTIONS[kind], used=kind in kinds) for kind in _SECTIONS}
-    numbers = np.transpose([members.integers(name) for name in _MEMBERS.split()[1:]])
-    joint_ids = numbers[:, :2]
-    property_ids = numbers[:, 2:]
+    property_sets = {
+        kind: _property_sets(deck, _SECTIONS[kind], used=kind in kinds) for kind in _SECTIONS
+    }
+    ids = np.transpose([members.integers(name) for name in _MEMBERS.split()[1:]])
+    joint_ids = ids[:, :2]
+    property_ids = ids[:, 2:]
     labels = _labels(members, "MemberID")
     divisions = max(deck.integer("NDiv", 1), 1)
 
@@ -231,10 +234,12 @@ def _members(
     for k, (kind, line) in enumerate(zip(kinds, members.numbers_of_lines, strict=True)):
         if kind == _SPRING:
             continue
-        if kind not in tables:
+        if kind not in property_sets:
             raise FormatError(deck.path, line, "MType 1, 1c, 1r, 2, 3, 4 or 5", kind)
         start, end = (_look_up(index, n, "JointID", deck, line) for n in joint_ids[k])
-        first, last = (_look_up(tables[kind], n, "PropSetID", deck, line) for n in property_ids[k])
+        start_properties, end_properties = (
+            _look_up(property_sets[kind], n, "PropSetID", deck, line) for n in property_ids[k]
+        )
         chord = joints[end] - joints[start]
         if not chord.any():
             raise FormatError(deck.path, line, "a member between two positions", "zero length")
@@ -244,9 +249,10 @@ def _members(
 
         # The properties vary linearly along the member.
         elements = 1 if kind in (_CABLE, _LINK) else divisions
-        middles = np.linspace(first, last, 2 * elements + 1)[1::2]
+        middle_properties = np.linspace(start_properties, end_properties, 2 * elements + 1)[1::2]
         sections = [
-            _checked_section(deck, line, kind, properties) for properties in (first, *middles, last)
+            _checked_section(deck, line, kind, properties)
+            for properties in (start_properties, *middle_properties, end_properties)
         ]
         if kind != _CABLE:
             sections = [replace(s, rigidity=s.rigidity * rigidity_factors) for s in sections]
@@ -278,7 +284,7 @@ def _element_bodies(kind: str, beam: Beam, joints: np.ndarray) -> Iterator[Rigid
     points = np.linspace(start, end, 2 * len(beam.sections) + 1)  # ends and centres in turn
     length = np.linalg.norm(points[2] - points[0])
     for centre, section in zip(points[1::2], beam.sections, strict=True):
-        mass, *rotary = length * section.inertia
+        mass, *rotary = length * section.inertia  # the mass, and three rotary inertias
         # Rᵀ diag(principal moments) R, where the rows of R are the axes of the beam.
         inertia = beam.axes.T * (mass * length**2 * gyration + rotary) @ beam.axes
         yield RigidBody(mass=mass, centre=centre, inertia=inertia)
@@ -346,7 +352,11 @@ def _property_sets(deck: InputFile, section: _Section, used: bool) -> dict[int, 
 
 
 def _section_axes(deck: InputFile, row: InputTable, axes: np.ndarray) -> np.ndarray:
-    """Rotate the axes of a member by MSpin. Before OpenFAST 4.1, the column is a COSMID."""
+    """Return the `axes` (3, 3) of a member, as columns, with the orientation of its section.
+
+    The last cell of the member's `row` is MSpin, the angle about the member's axis [deg]. Before
+    OpenFAST 4.1 it is COSMID, which selects a direction cosine matrix that replaces the axes.
+    """
     if not _has(row, "MSpin/COSMID"):
         return axes
     (value,) = row.numbers("MSpin/COSMID")

@@ -62,7 +62,9 @@ def read_aqwa_ah1(
         "added_mass": file.matrices("ADDEDMASS", chosen, len(omega)),
         "radiation_damping": file.matrices("DAMPING", chosen, len(omega)),
     }
-    fields |= {k: file.matrices(v, chosen)[0] for k, v in _LIMITS.items() if v in file.sections}
+    for field, section in _LIMITS.items():  # the added mass at zero and infinite frequency
+        if section in file.sections:
+            fields[field] = file.matrices(section, chosen)[0]
     if "HYDSTIFFNESS" in file.sections:
         blocks, _ = file.blocks("HYDSTIFFNESS", [(s,) for s in chosen])
         fields["hydrostatic_stiffness"] = block_diag(*blocks)
@@ -84,7 +86,11 @@ def read_aqwa_ah1(
 def _bodies(
     file: _Database, chosen: list[int], volume: ArrayLike | None, density: float
 ) -> tuple[list[HydroBody], list[Note]]:
-    """Return the structures at their centres of gravity, and what was assumed."""
+    """Return the `chosen` structures at their centres of gravity, and notes on what was assumed.
+
+    The displaced volume [m³] is the given `volume`, or else that of the file. A file that lacks it
+    is taken to describe freely floating structures, whose volume is their mass over `density`.
+    """
     keys, notes = [(s,) for s in chosen], []
 
     def values(name: str, width: int) -> list:
@@ -106,23 +112,26 @@ def _bodies(
 
 
 def read_header(path: str | Path, lines: list[str], k: int) -> tuple[int, Grid, int]:
-    """Return structure and grid of the header at the line index k, and the index after it.
+    """Read the header that begins at the line index k, and may span several lines.
 
-    A header has the structure's number, the counts m and n, and then the grid of m headings [deg]
-    and n frequencies [rad/s]. It may span several lines.
+    It has the structure's number, the numbers of headings and of frequencies, the headings [deg]
+    and the frequencies [rad/s]. Return the structure's number, the pair of headings and
+    frequencies, and the index of the next line.
     """
     values = numbers_of(path, k, lines[k]) if k < len(lines) else []
     if len(values) < 3 or min(values[:3]) < 1:
         raise FormatError(path, k + 1, "structure, numbers of headings and frequencies", "fewer")
-    structure, m, n = map(int, values[:3])
+    structure, heading_count, frequency_count = map(int, values[:3])
     end = k + 1
-    while len(values) < 3 + m + n and end < len(lines):
+    while len(values) < 3 + heading_count + frequency_count and end < len(lines):
         values += numbers_of(path, end, lines[end])
         end += 1
-    if len(values) != 3 + m + n or min(values[-n:]) <= 0:
-        expected = f"{m} headings and {n} frequencies above zero"
+    if len(values) != 3 + heading_count + frequency_count or min(values[-frequency_count:]) <= 0:
+        expected = f"{heading_count} headings and {frequency_count} frequencies above zero"
         raise FormatError(path, k + 1, expected, f"{len(values) - 3} numbers")
-    return structure, (np.array(values[3 : 3 + m]), np.array(values[3 + m :])), end
+    heading = np.array(values[3 : 3 + heading_count])
+    omega = np.array(values[3 + heading_count :])
+    return structure, (heading, omega), end
 
 
 class _Database:

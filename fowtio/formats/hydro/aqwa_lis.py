@@ -86,6 +86,7 @@ def read_aqwa_lis(
         )
         forces.append(_lis_force(path, lines, structure_pages, heading, omega))
 
+    # The structures do not interact, so each matrix that all of them have is block-diagonal.
     matrices = {
         name: _uncoupled([part[name] for part in body_matrices])
         for name in (*MATRICES, "buoyancy")
@@ -170,21 +171,25 @@ def aqwa_coefficients(
     forces : sequence of (headings, frequencies, 6) array
         Excitation of each body, e^{+iωt}.
     **fields
-        Those of `coefficients`, and as far as the file has them, the stiffness of `buoyancy` and
-        the additional `mass` and `damping` (6 k, 6 k).
+        Arguments of `coefficients` in the file's units. If the file has them, also the stiffness of
+        `buoyancy` and the user's additional `mass` and `damping`, each (6 × bodies, 6 × bodies).
 
     Raises
     ------
     FormatError
+        The units are not metres with kilograms or tonnes, or the coefficients are invalid.
     """
     mass_unit = _mass_unit(path, fields["density"], fields["gravity"])
     angle = np.radians(heading)
     for name in fields.keys() & {"density", "buoyancy", *ADDITIONAL, *MATRICES}:
         fields[name] = mass_unit * fields[name]
     fields["contents"] = _separate_additional(bodies, fields)
-    k = wave_number(path, omega, fields["depth"], fields["gravity"])
-    parts = [phase_to_origin(f, angle, k, b.position) for f, b in zip(forces, bodies, strict=True)]
-    force = mass_unit * np.concatenate(parts, axis=-1)
+    wavenumbers = wave_number(path, omega, fields["depth"], fields["gravity"])
+    body_forces = [
+        phase_to_origin(body_force, angle, wavenumbers, body.position)
+        for body_force, body in zip(forces, bodies, strict=True)
+    ]
+    force = mass_unit * np.concatenate(body_forces, axis=-1)
     return coefficients(path, bodies, omega=omega, heading=angle, excitation=force, **fields)
 
 
@@ -265,9 +270,10 @@ _KINDS = {
 
 
 def _pages(lines: list[str]) -> list[_ListingPage]:
-    """Return the pages of the listing that matter.
+    """Split a listing into pages, and return those whose title is one of `_KINDS`.
 
-    A page begins with a spaced-out title between asterisks.
+    A page begins with a spaced-out title between asterisks, and ends at the next title. Its
+    structure number is 0 if no title gives one.
     """
     titles = [k for k, line in enumerate(lines) if "* * *" in line]
     pages: list[_ListingPage] = []
@@ -310,7 +316,10 @@ def _lis_value(path: str | Path, lines: list[str], label: str) -> float:
 def _lis_grid(
     path: str | Path, lines: list[str], pages: Sequence[_ListingPage], structure: int
 ) -> tuple[np.ndarray, np.ndarray]:
-    """Return headings [deg] and frequencies [rad/s] of their table, which may span pages."""
+    """Return the wave headings [deg] and frequencies [rad/s] at which a structure was solved.
+
+    They come from the table WAVE FREQUENCIES/PERIODS AND DIRECTIONS, which may span pages.
+    """
     omega: dict[int, float] = {}
     heading: list[float] = []
     current_structure = 0  # a structure has its number only in the first of its rows
@@ -373,6 +382,7 @@ def _lis_matrices(
         text = " ".join(lines[k].split())
         if value := re.search(rf"WAVE FREQUENCY =\s*{_NUMBER}", text):
             frequency = number_at(path, k + 1, value[1])
+        # Only the title of a matrix has a `name`. Its rows follow in the next lines.
         constant = re.search("FREQUENCY INDEPENDENT (DAMPING|ADDED MASS)", text)
         name = _MATRIX_TITLES.get(constant[0] if constant else text.partition(" FOR FORCE")[0])
         if name is None:
@@ -387,9 +397,8 @@ def _lis_matrices(
         elif page.kind == "parameters":
             by_frequency[name].setdefault(frequency, matrix)
         elif name == "added_mass":  # on other pages it is a limit at low or high frequency
-            matrices["added_mass_zero" if frequency < omega.max() else "added_mass_infinite"] = (
-                matrix
-            )
+            limit = "added_mass_zero" if frequency < omega.max() else "added_mass_infinite"
+            matrices[limit] = matrix
 
     for name, table in by_frequency.items():
         # The frequencies have four decimals here, and five in their own table.
@@ -429,7 +438,10 @@ def _lis_motions(
     grid: tuple[np.ndarray, np.ndarray],
     water: dict[str, float],
 ) -> PrintedMotions | None:
-    """Return RAOs and mass of a structure; `grid` has headings [deg] and frequencies [rad/s]."""
+    """Return the RAOs that AQWA printed and the mass matrix, to check the coefficients against.
+
+    `grid` has the headings [deg] and frequencies [rad/s]. The result is None without readable RAOs.
+    """
     try:
         raos = _lis_table(path, lines, pages, _RAOS, *grid)
     except FormatError:  # a resonance may overflow its column, which harms no coefficient
@@ -458,7 +470,11 @@ def _lis_motions(
 
 
 def _matrix(path: str | Path, lines: list[str], start: int, last: int) -> np.ndarray:
-    """Return the next matrix (6, 6), rows labelled X to RZ."""
+    """Return the first matrix (6, 6) between the line indices `start` and `last`.
+
+    Its rows begin with the labels X to RZ. Any text may precede it, but only blank lines may lie
+    between its rows.
+    """
     rows: list[list[float]] = []
     for k in range(start, last):
         label, _, rest = lines[k].strip().partition(" ")
@@ -541,7 +557,7 @@ def _lis_table(
 
     # Check the order of the rows, and take the headings out so that all rows have one length.
     for k, (row, line) in enumerate(zip(rows, line_indices, strict=True)):
-        m, n = divmod(k, len(omega))
+        m, n = divmod(k, len(omega))  # the indices of heading and frequency
         # The tolerances allow for rounding to two decimals in degrees and three in rad/s.
         wrong_heading = len(row) == 15 and abs(row.pop(2) - heading[m]) > 0.006
         if wrong_heading or abs(row[1] - omega[n]) > 6e-4:

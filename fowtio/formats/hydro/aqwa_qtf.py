@@ -56,21 +56,22 @@ def read_aqwa_qtf(path: str | Path, *, body: BodyChoice = None) -> AqwaSecondOrd
     block_structure = table[::4, 0]
     # A structure without its own header has the grid of the highest-numbered one.
     grids = {int(s): grids.get(s, grids[max(grids)]) for s in sorted({*block_structure, *grids})}
-    count = sum(len(heading) * len(omega) ** 2 for heading, omega in grids.values())
-    is_complete = len(table) == 4 * count and np.array_equal(
+    block_count = sum(len(heading) * len(omega) ** 2 for heading, omega in grids.values())
+    is_complete = len(table) == 4 * block_count and np.array_equal(
         has_indices, np.arange(len(table)) % 4 == 0
     )
-    indices = (_indices(s, *map(len, grid)) for s, grid in grids.items())
-    if not is_complete or np.any(table[::4, :4] != np.concatenate(list(indices))):
-        expected = f"{count} blocks of 4 rows in the order of structure, heading, frequencies"
+    expected_indices = (_indices(s, *map(len, grid)) for s, grid in grids.items())
+    if not is_complete or np.any(table[::4, :4] != np.concatenate(list(expected_indices))):
+        expected = f"{block_count} blocks of 4 rows in the order of structure, heading, frequencies"
         raise FormatError(
             path, None, expected, f"{len(table)} rows, or others", "Is the file complete?"
         )
 
     chosen = [list(grids)[k] for k in choose_bodies(path, body, list(grids), "structure")]
     heading, omega = common_grid(path, [grids[s] for s in chosen])
+    # The six forces follow the four indices in the first row of a block, and begin the others.
     blocks = table.reshape(-1, 4, 10)
-    rows = np.concatenate([blocks[:, :1, 4:], blocks[:, 1:, :6]], axis=1)  # without indices
+    rows = np.concatenate([blocks[:, :1, 4:], blocks[:, 1:, :6]], axis=1)
     values = np.concatenate([rows[block_structure == s] for s in chosen], axis=-1)
     values = values.reshape(len(heading), len(omega), len(omega), 4, -1)
     return AqwaSecondOrder(

@@ -84,16 +84,17 @@ def read_capytaine(
     data = _rigid_motions(path, data, [names[k] for k in chosen])
     added = _matrices(data["added_mass"])
     damping = _matrices(data["radiation_damping"])
-    finite = np.isfinite(omega) & (omega > 0)
-    force = _excitation(path, data.isel({frequency_dim: finite}), frequency_dim)
+    # The frequencies zero and infinity hold only the limits of the added mass.
+    is_finite = np.isfinite(omega) & (omega > 0)
+    force = _excitation(path, data.isel({frequency_dim: is_finite}), frequency_dim)
     return coefficients(
         path,
         bodies,
         repair=repair,
         notes=notes,
-        omega=omega[finite],
-        added_mass=added[finite],
-        radiation_damping=damping[finite],
+        omega=omega[is_finite],
+        added_mass=added[is_finite],
+        radiation_damping=damping[is_finite],
         added_mass_zero=_limit(added, omega == 0),
         added_mass_infinite=_limit(added, np.isinf(omega)),
         heading=None if force is None else data["wave_direction"].values.astype(float).ravel(),
@@ -175,9 +176,10 @@ def _open(path: Path) -> xr.Dataset:
 
 
 def _single_problem(path: str | Path, data: xr.Dataset) -> xr.Dataset:
-    """Return the data without dimensions of length one.
+    """Return the dataset without its dimensions of depth, density, gravity, body name and speed.
 
-    Several depths, densities or speeds are refused.
+    Capytaine can store a parameter sweep in one file. FormatError is raised unless each of these
+    has a single value, and the forward speed is zero.
     """
     if "added_mass" not in data or "radiation_damping" not in data:
         variables = ", ".join(map(str, data)) or "nothing"
@@ -361,9 +363,8 @@ def write_capytaine(
     path, hydro = Path(path), tabulated(hydro)
 
     # Each limit of the added mass that exists adds a frequency at its end of the range.
-    zero, infinite = (
-        [] if a is None else [a] for a in (hydro.added_mass_zero, hydro.added_mass_infinite)
-    )
+    zero = [] if hydro.added_mass_zero is None else [hydro.added_mass_zero]
+    infinite = [] if hydro.added_mass_infinite is None else [hydro.added_mass_infinite]
     pad = len(zero), len(infinite)
     omega = np.pad(hydro.omega, pad, constant_values=(0.0, np.inf))
     added = np.array([*zero, *hydro.added_mass, *infinite])

@@ -224,44 +224,26 @@ def describe_hydro(hydro: HydroCoefficients) -> list[tuple[str, str]]:
     """
     added_mass_limits = [("zero", hydro.added_mass_zero), ("infinite", hydro.added_mass_infinite)]
     limits = " and ".join(name for name, value in added_mass_limits if value is not None) or "none"
-    stiffness, centre = hydro.hydrostatic_stiffness, hydro.centre_of_buoyancy
-    c = None if stiffness is None else np.diagonal(stiffness)
+    frequencies = "none"
+    if len(hydro.omega):
+        frequencies = f"{len(hydro.omega)}, {span(hydro.omega[[0, -1]], 'rad/s')}"
+    headings = "no excitation"
+    if hydro.heading is not None:
+        headings = f"{len(hydro.heading)}, {span(np.degrees(hydro.heading), 'deg')}"
+    depth = "infinite" if np.isinf(hydro.depth) else f"{hydro.depth:g} m"
+    stiffness = "none"
+    if hydro.hydrostatic_stiffness is not None:
+        heave, roll, pitch = np.diagonal(hydro.hydrostatic_stiffness)[2:5]
+        stiffness = (
+            f"heave {heave:.5g} N/m, roll {roll:.5g}, pitch {pitch:.5g} N m/rad, about the origin"
+        )
+    centre = hydro.centre_of_buoyancy
     return [
-        (
-            "frequencies",
-            (
-                f"{len(hydro.omega)}, {span(hydro.omega[[0, -1]], 'rad/s')}"
-                if len(hydro.omega)
-                else "none"
-            ),
-        ),
+        ("frequencies", frequencies),
         ("limits of added mass", f"{limits} frequency" if limits != "none" else limits),
-        (
-            "headings",
-            (
-                "no excitation"
-                if hydro.heading is None
-                else f"{len(hydro.heading)}, {span(np.degrees(hydro.heading), 'deg')}"
-            ),
-        ),
-        (
-            "water",
-            (
-                f"{hydro.density:g} kg/m3, g {hydro.gravity:g} m/s2, depth"
-                f" {'infinite' if np.isinf(hydro.depth) else f'{hydro.depth:g} m'}"
-            ),
-        ),
-        (
-            "hydrostatic stiffness",
-            (
-                "none"
-                if c is None
-                else (
-                    f"heave {c[2]:.5g} N/m, roll {c[3]:.5g}, pitch {c[4]:.5g} N m/rad,"
-                    " about the origin"
-                )
-            ),
-        ),
+        ("headings", headings),
+        ("water", f"{hydro.density:g} kg/m3, g {hydro.gravity:g} m/s2, depth {depth}"),
+        ("hydrostatic stiffness", stiffness),
         *describe_contents(hydro),
         (
             "displaced volume",
@@ -368,7 +350,10 @@ def coefficients(
     notes: Sequence[Note] = (),
     **fields: Any,
 ) -> HydroCoefficients:
-    """Return repaired coefficients of k rigidly joined bodies about the origin.
+    """Turn the arrays that a reader has found into `HydroCoefficients` about the origin.
+
+    Every reader ends here. Faulty values are repaired, and the `bodies` are joined rigidly. `notes`
+    are the reader's own, to which those on the repairs are added.
 
     Parameters
     ----------
@@ -391,6 +376,7 @@ def coefficients(
     except ValueError as error:
         hint = "Is the file complete?"
         raise FormatError(path, None, "consistent coefficients", str(error), hint) from None
+    # Radiation damping cannot be negative, so mostly negative values show a misread file.
     diagonal = np.einsum("nii->ni", hydro.radiation_damping)
     if np.mean(diagonal < 0) > 0.75:
         expected, actual = "a radiation damping that is not negative", "mostly negative values"
@@ -418,9 +404,11 @@ def checked_sum(
     """
     total, parts = finite(total), finite(parts)
     # The three forces of a body share one scale, and so do its three moments.
-    size = np.nan_to_num(np.abs(parts)).max(axis=(0, 1, 2)).reshape(-1, 3).max(axis=1)
+    largest_by_mode = np.nan_to_num(np.abs(parts)).max(axis=(0, 1, 2))
+    size = largest_by_mode.reshape(-1, 3).max(axis=1)
     wrong = np.abs(parts.sum(axis=0) - total) > tolerance * np.repeat(size, 3)
-    if wrong.any(axis=(0, 2)).mean() >= 0.5:
+    is_wrong_frequency = wrong.any(axis=(0, 2))
+    if is_wrong_frequency.mean() >= 0.5:
         hint = "One of the three is corrupt or comes from another run"
         raise FormatError(path, None, expected, "other values at most frequencies", hint)
     return np.where(wrong, np.nan, total)
@@ -447,6 +435,7 @@ def _repair(fields: dict, outliers: bool) -> list[Note]:
 
     Missing values are always replaced, and unphysical ones if `outliers` is true.
     """
+    # Missing values become NaN. The depth is exempt, because it may be infinite.
     for name in fields.keys() - {"depth"}:
         fields[name] = finite(fields[name]) if np.ndim(fields[name]) else fields[name]
     order = np.argsort(fields["omega"])

@@ -65,6 +65,7 @@ def read_hams(
         weight=weight,
         repair=repair,
     )
+    # The length scale is 1 m unless the user gives one. Say so if the control file has another.
     if length or _values(control, "Reference_body_length") == [1]:
         return hydro
     text = (

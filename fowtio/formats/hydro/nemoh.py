@@ -58,7 +58,7 @@ def read_nemoh(
         fields |= _excitation(excitation, results, case, chosen, omega)
 
     # Nemoh gives the stiffness about the centre of gravity, not about the reference point.
-    bodies, blocks = [], []
+    bodies, stiffnesses = [], []
     for index in chosen:
         statics = _statics(folder, len(case["bodies"]), index)
         point = case["bodies"][index]["point"]
@@ -67,11 +67,11 @@ def read_nemoh(
         bodies.append(HydroBody(position=point, volume=volume, centre_of_buoyancy=centre))
         if "stiffness" in statics:
             buoyancy = case["density"] * case["gravity"] * volume
-            blocks.append(
+            stiffnesses.append(
                 stiffness_about(statics["stiffness"], statics["centre_of_gravity"], point, buoyancy)
             )
-    if len(blocks) == len(bodies):
-        fields["hydrostatic_stiffness"] = block_diag(*blocks)
+    if len(stiffnesses) == len(bodies):
+        fields["hydrostatic_stiffness"] = block_diag(*stiffnesses)
     return coefficients(folder, bodies, repair=repair, **fields)
 
 
@@ -135,9 +135,11 @@ class _Cal:
 
 
 def _read_cal(path: Path) -> dict:
-    """Return what Nemoh.cal says.
+    """Return the settings of a run from Nemoh.cal.
 
-    Water, wave reference point, bodies, numbers of frequencies and headings.
+    The keys are "density", "gravity" and "depth"; "wave_point", the x and y to which the phases
+    refer; "bodies", each as `_body` returns it; the numbers of "frequencies" and "headings"; and
+    the "range" of the frequencies [rad/s].
     """
     cal = _Cal(path)
     cal.rule()
@@ -180,19 +182,16 @@ def _body(cal: _Cal) -> dict:
     cal.rule()
     cal.next("name of the mesh file")
     cal.row("number of points and panels", 2)
-    motions = [
-        cal.row("a degree of freedom (7 numbers)", 7)
-        for _ in range(int(cal.row("number of degrees of freedom", 1)[0]))
-    ]
-    forces = [
-        cal.row("a force (7 numbers)", 7) for _ in range(int(cal.row("number of forces", 1)[0]))
-    ]
+    motion_count = int(cal.row("number of degrees of freedom", 1)[0])
+    motions = [cal.row("a degree of freedom (7 numbers)", 7) for _ in range(motion_count)]
+    force_count = int(cal.row("number of forces", 1)[0])
+    forces = [cal.row("a force (7 numbers)", 7) for _ in range(force_count)]
     for _ in range(int(cal.row("number of additional lines", 1)[0])):
         cal.next("an additional line")
 
     modes = [_mode(cal, row) for row in motions]
     directions = [_mode(cal, row) for row in forces]
-    points = {tuple(row[4:]) for row in motions + forces if row[0] == 2}
+    points = {tuple(row[4:]) for row in motions + forces if row[0] == 2}  # centres of rotation
     if len(points) > 1:
         raise FormatError(
             cal.path,
@@ -205,7 +204,10 @@ def _body(cal: _Cal) -> dict:
 
 
 def _mode(cal: _Cal, row: list[float]) -> int:
-    """Return the index (0 to 5) of a rigid motion along or about a global axis."""
+    """Return the index (0 for surge to 5 for yaw) of a motion or force in Nemoh.cal.
+
+    Its `row` begins with the kind (1 translation, 2 rotation) and the unit vector of its axis.
+    """
     kind, axis = int(row[0]), np.array(row[1:4])
     if kind not in (1, 2) or sorted(axis) != [0, 0, 1]:
         text = " ".join(f"{v:g}" for v in row)
@@ -306,6 +308,9 @@ def _force(path: Path, case: dict, chosen: list[int]) -> tuple[np.ndarray, np.nd
     """Return omega [rad/s], headings [deg] and forces (headings, frequencies, modes), e^{-iωt}.
 
     `case` is the content of Nemoh.cal, and `chosen` are indices of bodies.
+
+    The file has a zone for each heading, with a column of amplitudes and one of phases [rad] for
+    each force.
     """
     forces = sum(len(b["forces"]) for b in case["bodies"])
     omega, titles, values = _zones(path, 1 + 2 * forces, case["headings"])

@@ -83,7 +83,7 @@ def read_orcaflex(
     Raises
     ------
     FormatError
-        Also for units other than SI and for constant added mass.
+        The file is incomplete, has units other than SI, or has a constant added mass.
     """
     path = Path(path)
     tree = _parse(path)
@@ -231,6 +231,7 @@ def _radiation(
     blocks = _get(path, draught_data, "FrequencyDependentAddedMassAndDamping", kind=list)
     values = np.array([_number(path, _get(path, b, "AMDPeriodOrFrequency")) for b in blocks])
     keys = [", ".join(name + axis for axis in _AXES) for name in ("AddedMassMatrix", "Damping")]
+    # The key of a matrix is the list of its column names: "DampingX, DampingY, ...".
     added, damping = _KILO * np.array([[_matrix(path, b, k, (6, 6)) for b in blocks] for k in keys])
 
     infinite = np.isinf(values)
@@ -300,7 +301,7 @@ def _load_raos(
     heading, force = [], []
     for table in tables:
         heading.append(_number(path, _get(path, table, "RAODirection")))
-        rows = _matrix(path, table, names, (None, 13))
+        rows = _matrix(path, table, names, (None, 13))  # frequency, and six amplitudes with phases
 
         # The rows must come in the order of the frequencies of the added mass.
         rao_omega = np.asarray(to_omega(rows[:, 0]), dtype=float)
@@ -331,20 +332,14 @@ def _load_raos(
 
 def _phasors(path: Path, vessel: dict, amplitude: np.ndarray, phase: np.ndarray) -> np.ndarray:
     """Return complex forces [N, N m per metre of amplitude] by the vessel type's conventions."""
-    phase = (
-        np.radians(phase)
-        if _choice(path, vessel, "RAOPhaseUnitsConvention", ("degrees", "radians")) == "degrees"
-        else phase
-    )
-    phase_sign = (
-        1.0 if _choice(path, vessel, "RAOPhaseConvention", ("leads", "lags")) == "leads" else -1.0
-    )
+    if _choice(path, vessel, "RAOPhaseUnitsConvention", ("degrees", "radians")) == "degrees":
+        phase = np.radians(phase)
+    phase_convention = _choice(path, vessel, "RAOPhaseConvention", ("leads", "lags"))
+    phase_sign = 1.0 if phase_convention == "leads" else -1.0
+    # The phases may refer to a crest, a trough or a zero crossing of the wave.
     reference_phase = _EVENTS[_choice(path, vessel, "RAOPhaseRelativeToConvention", tuple(_EVENTS))]
-    to_amplitude = (
-        1.0
-        if _choice(path, vessel, "RAOWaveUnit", ("amplitude", "double amplitude")) == "amplitude"
-        else 2.0
-    )
+    wave_unit = _choice(path, vessel, "RAOWaveUnit", ("amplitude", "double amplitude"))
+    to_amplitude = 1.0 if wave_unit == "amplitude" else 2.0
     # The first of the two possible directions of each mode is the positive one in fowtio.
     signs = [
         1.0 if _choice(path, vessel, key, values) == values[0] else -1.0

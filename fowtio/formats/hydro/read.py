@@ -67,7 +67,7 @@ def read_hydro(path: str | Path, **options: Any) -> HydroCoefficients:
     Raises
     ------
     FormatError
-        Also for an option that the format does not take.
+        The file is missing or cannot be read, or its format does not take one of the options.
 
     Examples
     --------
@@ -95,6 +95,7 @@ def hydro_options(path: str | Path) -> list[str]:
     Raises
     ------
     FormatError
+        The path does not exist, or holds no hydrodynamic coefficients of a known format.
     """
     read, _ = _reader(Path(path))
     return [p for p in signature(read).parameters if p != "path"]
@@ -115,6 +116,7 @@ def _reader(path: Path) -> tuple[Callable[..., HydroCoefficients], str]:
     if path.is_file():
         with open(path, "rb") as file:
             head = file.read(65536)
+        # A single WAMIT file stands for its whole set, unless it belongs to a HAMS folder.
         if any(f.recognises(path, head) for f in WAMIT_MEMBERS) and not HAMS.recognises(path, head):
             return read_wamit, WAMIT_SET.name
     elif not path.exists() and not WAMIT_SET.recognises(path, b""):

@@ -110,7 +110,7 @@ def radiation_of(
     period, period_index = np.unique(table[:, 0], return_inverse=True)
     i, j = table[:, 1:3].T.astype(int) - 1
     index = period_index, i, j
-    seen = _given(path, (len(period), size, size), index, lines)
+    is_given = _given(path, (len(period), size, size), index, lines)
 
     # Only the limits of zero and infinite frequency may come without damping.
     damping = table[:, 4] if table.shape[1] > 4 else np.full(len(table), np.nan)
@@ -119,7 +119,7 @@ def radiation_of(
         raise FormatError(
             path, lines[lacking.argmax()], "5 columns at a finite period", "4 columns"
         )
-    matrices = np.zeros((2, *seen.shape))  # added mass and damping, each (periods, modes, modes)
+    matrices = np.zeros((2, *is_given.shape))  # A and B, each (periods, modes, modes)
     matrices[0][index] = finite(table[:, 3])
     matrices[1][index] = finite(np.nan_to_num(damping))
 
@@ -128,9 +128,9 @@ def radiation_of(
     # `magnitude` is the largest value over the periods, without single spikes.
     root_diagonal = np.sqrt(magnitude(np.einsum("nii->ni", mass)))
     is_large = mass > 1e-3 * np.outer(root_diagonal, root_diagonal)
-    matters = is_large.any(axis=0) & (is_large.sum(axis=0) >= 0.5 * seen.sum(axis=0))
-    matrices[:, ~seen & matters] = np.nan
-    added, damping = _fill_symmetric(matrices, seen.sum(axis=0))
+    matters = is_large.any(axis=0) & (is_large.sum(axis=0) >= 0.5 * is_given.sum(axis=0))
+    matrices[:, ~is_given & matters] = np.nan
+    added, damping = _fill_symmetric(matrices, is_given.sum(axis=0))
     return WamitRadiation(period=period, added_mass=added, damping=damping)
 
 
@@ -160,7 +160,7 @@ def read_wamit_excitation(path: str | Path, *, body: BodyChoice = None) -> Wamit
     row_text = "a .3 row: period, heading, i, modulus, phase, real, imaginary"
     table, lines = wamit_table(path, (7,), row_text)
     mode = table[:, 2]
-    is_moment = ((mode - 1) % 6 // 3).astype(int)
+    is_moment = ((mode - 1) % 6 // 3).astype(int)  # 1 for the modes 4 to 6 of each body
     check_polar(path, finite(table[:, -4:]), is_moment, lines)
     return excitation_of(path, table, lines, body)
 
@@ -177,8 +177,8 @@ def excitation_of(
     period, period_index = np.unique(table[:, 0], return_inverse=True)
     heading, heading_index = np.unique(table[:, 1], return_inverse=True)
     index = heading_index, period_index, table[:, 2].astype(int) - 1
-    seen = _given(path, (len(heading), len(period), size), index, lines)
-    force = np.where(~seen & seen.any(axis=1, keepdims=True), np.nan, 0j)
+    is_given = _given(path, (len(heading), len(period), size), index, lines)
+    force = np.where(~is_given & is_given.any(axis=1, keepdims=True), np.nan, 0j)
     force[index] = finite(table[:, -2] + 1j * table[:, -1])
     return WamitExcitation(period=period, heading=heading, force=force)
 
@@ -193,19 +193,19 @@ def read_wamit_hydrostatics(path: str | Path, *, body: BodyChoice = None) -> np.
     table, lines, size = choose_modes(path, table, lines, columns=(0, 1), body=body)
     between_bodies = np.kron(np.eye(size // 6), np.ones((6, 6))) == 0
     i, j = (table[:, k].astype(int) - 1 for k in (0, 1))
-    seen = np.zeros((size, size), dtype=int)
-    seen[i, j] = 1
+    is_given = np.zeros((size, size), dtype=int)
+    is_given[i, j] = 1
     stiffness = np.zeros((size, size))
     stiffness[i, j] = table[:, 2]
 
     # A row differs from the matrix if another row has overwritten it with another value.
     repeated = np.flatnonzero(stiffness[i, j] != table[:, 2])
-    if len(repeated) or not np.all(seen | seen.T | between_bodies):
-        fault = "an element with two values" if len(repeated) else f"{seen.sum()} elements"
+    if len(repeated) or not np.all(is_given | is_given.T | between_bodies):
+        fault = "an element with two values" if len(repeated) else f"{is_given.sum()} elements"
         line = lines[repeated[0]] if len(repeated) else None
         expected = "36 elements, each once, or one triangle"
         raise FormatError(path, line, expected, fault, "Is the file complete?")
-    return _fill_symmetric(stiffness, seen)
+    return _fill_symmetric(stiffness, is_given)
 
 
 def read_wamit(
@@ -401,6 +401,7 @@ def dimensional_radiation(
     Raises
     ------
     FormatError
+        The file has only the limits of zero and infinite frequency.
     """
     is_wave = radiation.period > 0  # -1 stands for zero frequency, and 0 for infinite frequency
     if not np.any(is_wave):
@@ -441,6 +442,8 @@ def dimensional_excitation(
     Raises
     ------
     FormatError
+        The frequencies differ from those of the radiation, and are too few to interpolate or cover
+        too short a range.
     """
     is_wave = data.period > 0  # the other rows are the limits of zero and infinite frequency
     force_omega = 2 * np.pi / data.period[is_wave]
@@ -452,11 +455,11 @@ def dimensional_excitation(
 
     notes = []
     if len(force_omega) != len(omega) or not np.allclose(force_omega, omega, rtol=1e-4):
+        # The grids differ, so interpolate from the frequencies at which no value is missing.
         is_complete = ~np.isnan(force).any(axis=(0, 2))
         force = _interpolated(path, force_omega[is_complete], force[:, is_complete], omega)
-        lacking = omega[
-            ~np.isclose(omega[:, None], force_omega[is_complete], rtol=1e-4).any(axis=1)
-        ]
+        has_force = np.isclose(omega[:, None], force_omega[is_complete], rtol=1e-4).any(axis=1)
+        lacking = omega[~has_force]
         if 0 < len(lacking) < len(omega) / 4:  # otherwise the files are of two runs
             text = f"at {span(lacking, 'rad/s')}, the excitation is missing and is interpolated"
             notes.append(Note(text, lacking[0]))
@@ -498,13 +501,15 @@ def wamit_table(
 
     Returns
     -------
-    table : (rows, max(widths)) array
+    table : (rows, columns) array
+        Rows that are shorter than the longest end in NaN.
     lines : (rows,) array of int
         Line numbers.
 
     Raises
     ------
     FormatError
+        The file has no rows, or a row has text or a wrong number of columns.
     """
     lines = read_lines(path)
     first_line = mark_missing(lines[0]).split("!")[0]
@@ -559,6 +564,7 @@ def choose_modes(
     Raises
     ------
     FormatError
+        A mode number is invalid, the chosen body is absent, or none of several is chosen.
     """
     modes = table[:, columns]
     wrong = np.any((modes < 1) | (modes > 6 * _MAX_BODIES) | (modes != np.round(modes)), axis=1)
@@ -607,19 +613,13 @@ def check_polar(
     group : (rows,) array of int
         0 for forces, 1 for moments.
     lines : (rows,) array of int
-
-    Raises
-    ------
-    FormatError
+        Line numbers, for the message.
     """
     modulus, phase, real, imaginary = columns.T
-    largest_in_group = np.array(
-        [np.nanmax(np.abs(modulus[group == g]), initial=0.0) for g in range(group.max() + 1)]
-    )[group]
-    wrong = (
-        np.abs(modulus * np.exp(1j * np.radians(phase)) - real - 1j * imaginary)
-        > 1e-2 * np.abs(modulus) + 1e-6 * largest_in_group
-    )
+    maxima = [np.nanmax(np.abs(modulus[group == g]), initial=0.0) for g in range(group.max() + 1)]
+    largest_in_group = np.array(maxima)[group]
+    difference = np.abs(modulus * np.exp(1j * np.radians(phase)) - real - 1j * imaginary)
+    wrong = difference > 1e-2 * np.abs(modulus) + 1e-6 * largest_in_group
     if np.any(wrong):
         k = int(np.argmax(wrong))
         polar = modulus[k] * np.exp(1j * np.radians(phase[k]))
@@ -697,7 +697,11 @@ def _radiation_rows(hydro: HydroCoefficients, length: float) -> list[str]:
 
 
 def _excitation_rows(hydro: HydroCoefficients, length: float) -> list[str]:
-    """Return the lines of a .3 file for ULEN = `length` [m]."""
+    """Return the lines of a .3 file for ULEN = `length` [m].
+
+    A line has period, heading, mode, modulus, phase, real part and imaginary part. Forces are
+    divided by ρ g L² and moments by ρ g L³.
+    """
     assert hydro.heading is not None
     force = hydro.excitation / (hydro.density * hydro.gravity * length ** (2.0 + _ROTATIONS))
     modulus, phase = np.abs(force), np.degrees(np.angle(force))

@@ -107,7 +107,12 @@ def read_wamit_out(
 
 
 def _head(path: str | Path, lines: list[str]) -> dict:
-    """Return gravity, length scale, depth and what the head says of each body."""
+    """Return the values in the header of a .out file, which ends at the first wave period.
+
+    The keys are "gravity", "length" (ULEN), "depth" and, if they are printed, "density" and
+    "control", the name of the force control file. "bodies" has a dict for each body, with its
+    "origin", its "angle" about z [rad], and what `_body_line` finds.
+    """
     head: dict[str, Any] = {"bodies": []}
     for k, line in enumerate(lines):
         if line.lstrip().startswith("Wave period"):
@@ -163,11 +168,11 @@ def _body_line(path: str | Path, k: int, lines: list[str], body: dict) -> None:
         following = [*lines[k + 1 : k + 3], "", ""]
         roll_row = _values(path, k + 1, following[0].split(":")[-1], 3)
         pitch_row = _values(path, k + 2, following[1].split(":")[-1], 2)
-        c = np.zeros((6, 6))
-        c[2, 2:5], c[3, 3:6], c[4, 4:6] = heave_row, roll_row, pitch_row
+        stiffness = np.zeros((6, 6))
+        stiffness[2, 2:5], stiffness[3, 3:6], stiffness[4, 4:6] = heave_row, roll_row, pitch_row
         # Heave, roll and pitch are symmetric; the coupling with yaw is not.
-        c[2:5, 2:5] += np.triu(c[2:5, 2:5], 1).T
-        body["stiffness"] = c
+        stiffness[2:5, 2:5] += np.triu(stiffness[2:5, 2:5], 1).T
+        body["stiffness"] = stiffness
 
 
 def _square(path: str | Path, first: int, lines: list[str], size: int) -> np.ndarray:
@@ -261,6 +266,7 @@ def _blocks(path: str | Path, lines: list[str]) -> list[_PeriodBlock]:
             found="none",
             hint="Did FORCE run to its end?",
         )
+    # The header has a line for each period that was solved.
     announced = sum(bool(_SOLVED.match(line)) for line in lines[: starts[0]])
     if announced > len(starts):
         raise FormatError(
@@ -270,7 +276,7 @@ def _blocks(path: str | Path, lines: list[str]) -> list[_PeriodBlock]:
             hint="Is the file complete?",
         )
 
-    limits = {"infinite": -1.0, "zero": 0.0}
+    limits = {"infinite": -1.0, "zero": 0.0}  # by the word for the period, not the frequency
     blocks = []
     for first, last in zip(starts, [*starts[1:], len(lines)], strict=True):
         match = _PERIOD.search(lines[first])
@@ -286,9 +292,9 @@ def _section(lines: list[str], first: int, last: int, title: str) -> int | None:
 
 
 def _rows(lines: list[str], start: int, last: int) -> tuple[int, int]:
-    """Return first and last line of the table that follows.
+    """Return the line indices of the start and the end (exclusive) of the next table of numbers.
 
-    It begins with a digit and ends at a blank line.
+    The search runs from `start` to `last`. The table begins with a digit and ends at a blank line.
     """
     first = next(
         (k for k in range(start, last) if lines[k].strip()[:1].lstrip("-").isdigit()), last
@@ -335,7 +341,10 @@ def _excitation(
 def _by_heading(
     path: str | Path, lines: list[str], blocks: list[_PeriodBlock], title: str, body: BodyChoice
 ) -> WamitExcitation | None:
-    """Return the forces or motions under a title; None if no period has it."""
+    """Return the forces or motions under a `title`, collected from the blocks of all periods.
+
+    The result is None if no period has that title. FormatError is raised if only some have it.
+    """
     waves = [(period, first, last) for period, first, last in blocks if period > 0]
     starts = [_section(lines, first, last, title) for _, first, last in waves]
     if all(start is None for start in starts):

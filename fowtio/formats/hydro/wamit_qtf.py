@@ -79,6 +79,7 @@ def read_wamit_drift(path: str | Path, *, frequency: str = "period") -> WamitDri
     Raises
     ------
     FormatError
+        A row is faulty, repeated or missing, or modulus and phase contradict the complex number.
     """
     table, lines = wamit_table(
         path,
@@ -112,6 +113,8 @@ def read_wamit_second_order(path: str | Path, *, frequency: str = "period") -> W
     Raises
     ------
     FormatError
+        The suffix is another, a row is faulty or repeated, or modulus and phase contradict the
+        complex number.
     """
     kind = {"d": "difference", "s": "sum"}.get(Path(path).suffix.lower()[-1:])
     if kind is None:
@@ -199,15 +202,15 @@ def _mirrored(force: np.ndarray, headings: np.ndarray, kind: str) -> np.ndarray:
     Exchanging the two waves conjugates the force of the `kind` "difference" and keeps that of
     "sum".
     """
-    order = {tuple(pair): n for n, pair in enumerate(headings)}
-    swapped = [order.get((b, a)) for a, b in headings]
-    out = force.copy()
+    index_of_pair = {tuple(pair): n for n, pair in enumerate(headings)}
+    swapped = [index_of_pair.get((b, a)) for a, b in headings]
+    filled = force.copy()
     for n, other in enumerate(swapped):
         if other is not None:
             mirror = np.swapaxes(force[other], 0, 1)
             mirror = np.conj(mirror) if kind == "difference" else mirror
-            out[n] = np.where(np.isnan(out[n]), mirror, out[n])
-    return out
+            filled[n] = np.where(np.isnan(filled[n]), mirror, filled[n])
+    return filled
 
 
 def _modes(

@@ -181,6 +181,7 @@ class Metocean:
         Returns
         -------
         (times, quantities) array
+            In SI units, with the columns in the order of the names.
         """
         names = quantities or tuple(self.values)
         table = np.stack([self[name] for name in names], axis=1)
@@ -314,14 +315,15 @@ def _wind_of_components(
 
     `attributes` has the units by heading. The choice is appended to `notes`.
     """
-    names = {split_heading(heading)[0]: heading for heading in table}
-    heights = [n[1:] for n in names if re.fullmatch(r"u\d+", n) and f"v{n[1:]}" in names]
-    if not heights:
+    by_name = {split_heading(heading)[0]: heading for heading in table}
+    # The heights, as texts such as "10", that have both components.
+    levels = [n[1:] for n in by_name if re.fullmatch(r"u\d+", n) and f"v{n[1:]}" in by_name]
+    if not levels:
         return table
-    level = min(heights, key=lambda z: abs(int(z) - height))
-    pair = names[f"u{level}"], names[f"v{level}"]
+    level = min(levels, key=lambda z: abs(int(z) - height))
+    uv_headings = by_name[f"u{level}"], by_name[f"v{level}"]
     components = []
-    for heading in pair:
+    for heading in uv_headings:
         component = pd.to_numeric(table[heading], errors="coerce").to_numpy(dtype=float)
         _, to_si = _unit(path, "wind_speed", heading, attributes.get(heading, ""))
         components.append(component * to_si)
@@ -330,9 +332,9 @@ def _wind_of_components(
     speed = np.hypot(east, north)
     # An implausible speed, as from a code for missing values, gives no direction.
     bearing = np.where(speed <= QUANTITIES["wind_speed"].high, np.arctan2(east, north), np.nan)
-    notes.append(f"{' and '.join(pair)}: taken as the eastward and northward wind")
+    notes.append(f"{' and '.join(uv_headings)}: taken as the eastward and northward wind")
     derived = {f"wind speed at {level} m": speed, "wind to direction (rad)": bearing}
-    return table.drop(columns=[names[c + h] for c in "uv" for h in heights]).assign(**derived)
+    return table.drop(columns=[by_name[c + h] for c in "uv" for h in levels]).assign(**derived)
 
 
 def _headings_by_quantity(
@@ -419,37 +421,37 @@ def _unit(path: Path, quantity: str, heading: str, stated_unit: str) -> tuple[st
     return unit, factors[unit]
 
 
-def _intensity(column: pd.Series, unit: str, count: _Count) -> tuple:
+def _intensity(column: pd.Series, unit: str, faults: _Count) -> tuple:
     """Return the unit and the cells of a turbulence intensity, which may be in per cent."""
     text = column.astype(str)
     if text.str.endswith("%").any():
         return "%", text.str.removesuffix("%")
     if not unit and pd.to_numeric(column, errors="coerce").median() > 1:
-        count.notes.append(f"{column.name}: taken as per cent")
+        faults.notes.append(f"{column.name}: taken as per cent")
         return "%", column
     return unit, column
 
 
-def _numbers(column: pd.Series, quantity: str, count: _Count) -> np.ndarray:
+def _numbers(column: pd.Series, quantity: str, faults: _Count) -> np.ndarray:
     """Return a column as numbers, with NaN for cells that hold no number.
 
-    The masks of the missing and of the unreadable cells are stored in `count`.
+    The masks of the missing and of the unreadable cells are stored in `faults`.
     """
     values = pd.to_numeric(column, errors="coerce").to_numpy(dtype=float)
     bad = ~np.isfinite(values)
     missing = bad.copy()
     missing[bad] = column[bad].map(lambda t: str(t).strip().lower()).isin(_MISSING_TEXT)
-    count.missing[quantity] = missing
-    count.unreadable[quantity] = bad & ~missing
+    faults.missing[quantity] = missing
+    faults.unreadable[quantity] = bad & ~missing
     return np.where(bad, np.nan, values)
 
 
 def _believable(
-    raw: np.ndarray, factor: float, quantity: str, sentinels: tuple[float, ...], count: _Count
+    raw: np.ndarray, factor: float, quantity: str, sentinels: tuple[float, ...], faults: _Count
 ) -> np.ndarray:
     """Return `raw` times its SI `factor`, with NaN outside the quantity's plausible range.
 
-    The masks of the rejected rows are stored in `count`, separately for `sentinels`, the codes for
+    The masks of the rejected rows are stored in `faults`, separately for `sentinels`, the codes for
     missing values.
     """
     limits = QUANTITIES[quantity]
@@ -459,8 +461,8 @@ def _believable(
     # -99 is a plausible angle, except among bearings that run from 0 to 360 degrees.
     if (raw[~is_sentinel] > 180).any() and not (raw[~is_sentinel] < 0).any():
         outside |= is_sentinel & (raw < 0)
-    count.sentinel[quantity] = outside & is_sentinel
-    count.out_of_range[quantity] = outside & ~is_sentinel
+    faults.sentinel[quantity] = outside & is_sentinel
+    faults.out_of_range[quantity] = outside & ~is_sentinel
     return np.where(outside, np.nan, values)
 
 
@@ -487,13 +489,15 @@ def _at_common_step(time: np.ndarray, values: dict, notes: list[str]) -> tuple[n
     seconds = (time - np.datetime64("1970")) / np.timedelta64(1, "s")
     # Each quantity as a series over time, without NaN and with each time once.
     valid = {q: pd.Series(v, seconds).dropna().groupby(level=0).first() for q, v in values.items()}
-    steps = {q: step for q in _SAMPLED if q in valid and (step := _sampling_step(valid[q].index))}
+    all_steps = {q: _sampling_step(valid[q].index) for q in _SAMPLED if q in valid}
+    steps = {q: step for q, step in all_steps.items() if step}  # only the regular ones [s]
     everything = np.full(len(time), True)
     if not steps:
         return everything, values
     rarest = max(steps, key=steps.__getitem__)
 
     def nearest(quantity: str, fraction: float) -> np.ndarray:
+        """Return for each row the nearest valid value within a fraction of the longest step."""
         reach = fraction * steps[rarest]
         return valid[quantity].reindex(seconds, method="nearest", tolerance=reach).to_numpy()
 
@@ -511,25 +515,28 @@ def _at_common_step(time: np.ndarray, values: dict, notes: list[str]) -> tuple[n
     }
 
 
-def _ordered(path: Path, time: np.ndarray, values: dict, columns: tuple, count: _Count) -> Metocean:
+def _ordered(
+    path: Path, time: np.ndarray, values: dict, columns: tuple, faults: _Count
+) -> Metocean:
     """Return the record sorted by time, each time once, with its report.
 
     `columns` has the quantity, heading, unit and SI factor of each column. For each kind of fault
-    in _WRONG, `count` has the masks of the faulty rows by quantity; it also collects the notes.
+    in `_WRONG`, `faults` has the masks of the faulty rows by quantity; it also collects the notes.
     """
     bad_time = np.isnat(time)
     if bad_time.all():
         raise FormatError(
             path, expected="times that can be read", found="none in the column of time"
         )
-    kept, values = _at_common_step(time, values, count.notes)
+    kept, values = _at_common_step(time, values, faults.notes)
     # A fault counts only if its row is kept and no adjacent row has supplied the value.
-    fault_counts: dict = {
-        kind: {
-            q: int(np.sum(getattr(count, kind)[q] & kept & np.isnan(v))) for q, v in values.items()
+    fault_counts: dict = {}
+    for kind in _WRONG:
+        masks = getattr(faults, kind)
+        fault_counts[kind] = {
+            quantity: int(np.sum(masks[quantity] & kept & np.isnan(column)))
+            for quantity, column in values.items()
         }
-        for kind in _WRONG
-    }
 
     time = time[kept & ~bad_time]
     values = {k: v[kept & ~bad_time] for k, v in values.items()}
@@ -538,6 +545,7 @@ def _ordered(path: Path, time: np.ndarray, values: dict, columns: tuple, count: 
     time, values = time[order], {k: v[order] for k, v in values.items()}
     time, values, duplicates, conflicting = _merge_equal_times(time, values)
 
+    # A gap is an interval in which at least one regular step is skipped.
     seconds = np.diff(time) / np.timedelta64(1, "s")
     step = float(np.median(seconds)) if len(seconds) else 0.0
     skipped_steps = np.round(seconds / step).astype(int) - 1 if step > 0 else np.zeros(0, dtype=int)
@@ -552,7 +560,7 @@ def _ordered(path: Path, time: np.ndarray, values: dict, columns: tuple, count: 
         step=step,
         gaps=int(np.sum(skipped_steps > 0)),
         missing_steps=int(skipped_steps[skipped_steps > 0].sum()),
-        notes=tuple(count.notes),
+        notes=tuple(faults.notes),
     )
     for array in (time, *values.values()):
         array.setflags(write=False)

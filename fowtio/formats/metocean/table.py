@@ -42,6 +42,7 @@ def read_table(path: Path) -> tuple:
     Returns
     -------
     table : pandas.DataFrame
+        The columns by heading, from a text file, a workbook or a netCDF file.
     units : dict of str
         Unit by heading where the file has them as attributes, in comments or in a row below the
         headings.
@@ -49,6 +50,7 @@ def read_table(path: Path) -> tuple:
     Raises
     ------
     FormatError
+        The file is damaged, or has no table with headings and rows.
     """
     head = read_bytes(path)[:8]
     if head[:4] == b"PK\x03\x04":  # a workbook is a zip archive
@@ -255,8 +257,11 @@ def times(
     Raises
     ------
     FormatError
+        There is no column of time, the dates are ambiguous or plain numbers, or the time zone is
+        unknown.
     """
     parts = time_parts(table)
+    # Year, month, day and so on may have a column each.
     if given is None and "year" in parts:
         frame = pd.DataFrame(
             {k: pd.to_numeric(table[h], errors="coerce") for k, h in parts.items()}
@@ -287,6 +292,7 @@ def times(
         else:
             stamps = _stamps(path, table[heading], day_first, notes)
 
+    # Times without a zone are taken to be in `zone`. Then all are converted to UTC.
     if getattr(stamps.dtype, "tz", None) is None:
         try:
             local = stamps.dt.tz_localize(zone, ambiguous="NaT", nonexistent="NaT")
@@ -357,6 +363,7 @@ def _stamps(path: Path, column: pd.Series, day_first: bool | None, notes: list[s
         return pd.to_datetime(text, format="%Y-%m-%d-%H", errors="coerce")
     if re.match(r"\d{1,2}[/.-]\d{1,2}[/.-]\d{2,4}", first):
         return _day_and_month(path, text, day_first)
+    # A plain number is a date only if it has the length of 20200131 to 20200131235959.
     if re.fullmatch(r"[-+]?\d+(\.\d*)?", first) and len(first.split(".")[0]) not in (8, 10, 12, 14):
         raise FormatError(
             path,

@@ -73,6 +73,7 @@ class MooringFile:
         Raises
         ------
         FormatError
+            An entry is repeated, regardless of case.
         """
         names = [row[0] for _, row in self.rows[section]]
         count = Counter(name.lower() for name in names)
@@ -162,7 +163,7 @@ def section_name(rule: str, titles: Mapping[str, str]) -> str | None:
 def read_table(
     path: str | Path, name: str, lines: list[tuple[int, str]]
 ) -> tuple[list[str], list[str], list[tuple[int, list[str]]]]:
-    """Return a section that is a table; a line with the number of rows above it is checked.
+    """Split a section of a mooring file into column names, units and rows.
 
     Parameters
     ----------
@@ -181,6 +182,7 @@ def read_table(
     Raises
     ------
     FormatError
+        The column names or the units are missing, or the number of rows is not the stated one.
     """
     if not lines:
         return [], [], []
@@ -216,6 +218,7 @@ def check_width(file: MooringFile, widths: Mapping[str, int]) -> None:
     Raises
     ------
     FormatError
+        A section is absent or empty, or one of its rows is too short.
     """
     for name, width in widths.items():
         if not file.rows.get(name):
@@ -240,7 +243,8 @@ def line_types(
     types : (k, 4 or 13) array
         Diameter [m], mass per length [kg/m], axial stiffness [N], seabed friction [-], and the
         values of `dynamics`.
-    type_of_line : (n,) array of int
+    type_of_line : (lines,) array of int
+        The row of `types` for each line.
 
     Raises
     ------

@@ -48,10 +48,12 @@ def read_feamooring(path: str | Path) -> FeaMooringFile:
     Raises
     ------
     FormatError
+        The file has no section of a mooring line, or such a section lacks a value.
     """
     path = Path(path)
     mooring_lines: list[dict[str, float]] = []
     starts: list[int] = []
+    # Each section MOORING LINES begins a line, whose inputs have the form "value name".
     for i, text in enumerate(read_lines(path), start=1):
         if is_rule(text):
             if "mooring lines" in text.lower():
@@ -90,11 +92,13 @@ def feamooring_mooring(
     Raises
     ------
     FormatError
+        The values do not describe a possible mooring system.
     """
     column = {name: np.array([line[name] for line in file.lines]) for name in _NAMES}
     count = len(file.lines)
 
     def ends(radius: str, angle: str, below: str) -> np.ndarray:
+        """Return positions (lines, 3) from the inputs that give their cylindrical coordinates."""
         turn = np.radians(column[angle])
         along = column[radius]
         return np.stack([along * np.cos(turn), along * np.sin(turn), -column[below]], axis=1)

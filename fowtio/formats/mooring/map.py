@@ -59,6 +59,7 @@ def read_map(path: str | Path) -> MooringFile:
     Raises
     ------
     FormatError
+        A section or its two lines of headings are missing, or a row has too few columns.
     """
     path = Path(path)
     rows: dict[str, list] = {name: [] for name in _COLUMNS}
@@ -110,14 +111,16 @@ def map_mooring(
     Raises
     ------
     FormatError
+        A value is invalid, a line names an unknown type or node, or the system is impossible.
     """
     file.identifiers("line types")  # raises an error for a repeated name
     points = [_node(file.path, i, row, depth) for i, row in file.rows["nodes"]]
-    deepest = max((-z for kind, (_, _, z), *_ in points if kind == "fixed"), default=0.0)
+    anchor_depths = (-position[2] for kind, position, *_ in points if kind == "fixed")
+    deepest = max(anchor_depths, default=0.0)
     if deepest > depth / 2:  # MAP++ ignores the depth: a line rests at the level of its anchor
         depth = float(deepest)
     lines = [_line(file, i, row, points, depth, density) for i, row in file.rows["lines"]]
-    angles = np.radians((0.0, *_repeat(file)))
+    angles = np.radians((0.0, *_repeat(file)))  # of the original lines and their copies
     with possible_system(file.path):
         return _repeated(points, lines, angles, depth, gravity, density)
 
@@ -150,10 +153,10 @@ def write_map(system: MooringSystem, path: str | Path) -> Path:
         "Line  LineType  UnstrLen  NodeAnch  NodeFair  Flags",
         "(-)  (-)  (m)  (-)  (-)  (-)",
     ]
-    for j, kind in enumerate(type_of_line):
+    for j, type_index in enumerate(type_of_line):
         ends = f"{system.end_a[j] + 1}  {system.end_b[j] + 1}"
         length = row_text([system.length[j]])
-        text.append(f"{j + 1}  type{kind + 1}  {length}  {ends}  tension_fair tension_anch")
+        text.append(f"{j + 1}  type{type_index + 1}  {length}  {ends}  tension_fair tension_anch")
         if system.weight_per_length[j] == 0:  # MAP++ has no catenary without weight
             text[-1] += " linear_spring"
         if system.seabed_offset[j] == np.inf:

@@ -103,6 +103,7 @@ def read_moordyn(path: str | Path) -> MooringFile:
     Raises
     ------
     FormatError
+        A section is missing, repeated or malformed, or a row has too few columns.
     """
     path = Path(path)
     sections = read_sections(path, _SECTIONS, comment="!#%")
@@ -169,7 +170,8 @@ def moordyn_mooring(
     Raises
     ------
     FormatError
-        Also for what is not modelled: external loads, pinned bodies and rods.
+        A value is invalid, or the file has what is not modelled: external loads, pinned bodies
+        or pinned rods.
     """
     for i, row in file.rows.get("loads", []):
         raise FormatError(file.path, i, "a mooring system without external loads", " ".join(row))
@@ -362,12 +364,12 @@ def _lines_text(
             "Line  LineType  UnstrLen  NumSegs  NodeAnch  NodeFair  Outputs",
             "(-)  (-)  (m)  (-)  (-)  (-)  (-)",
         ]
-    for j, kind in enumerate(type_of_line):
+    for j, type_index in enumerate(type_of_line):
         ends = f"{system.end_a[j] + 1}  {system.end_b[j] + 1}"
         length = row_text([system.length[j]])
         count = segments[j]
         body = f"{length}  {count}  {ends}" if version == 1 else f"{ends}  {length}  {count}"
-        text.append(f"{j + 1}  type{kind + 1}  {body}  -")
+        text.append(f"{j + 1}  type{type_index + 1}  {body}  -")
     return text
 
 
@@ -420,7 +422,10 @@ def _seabed(file: MooringFile, deck_depth: float | None) -> tuple[float, Bathyme
 
 
 def _bathymetry(path: Path) -> Bathymetry:
-    """Read a title, nGridX, nGridY, a row of x, and for each y a row of y and the depths."""
+    """Return the seabed depths on the grid of a MoorDyn bathymetry file.
+
+    The file has a title, nGridX, nGridY, a row of x, and for each y a row with y and the depths.
+    """
     rows = [(i, tokens(text)) for i, text in enumerate(read_lines(path)[1:], 2) if text.strip()]
     if len(rows) < 4:
         raise FormatError(path, None, "nGridX, nGridY, a row of x and rows of y with depths")
@@ -431,7 +436,8 @@ def _bathymetry(path: Path) -> Bathymetry:
         raise FormatError(path, ny_line, "nGridY rows of nGridX depths", f"{len(rows) - 3} rows")
 
     table = []
-    for (i, row), width in zip(rows[2:], [nx] + [nx + 1] * ny, strict=False):
+    widths = [nx] + [nx + 1] * ny  # the row of x, then the rows that begin with their y
+    for (i, row), width in zip(rows[2:], widths, strict=False):
         if len(row) < width:
             raise FormatError(path, i, f"{width} numbers", " ".join(row))
         table.append([number_at(path, i, text) for text in row[:width]])
@@ -465,7 +471,11 @@ def _line_type(
 
 
 def _curve(file: MooringFile, i: int, name: str) -> StrainCurve:
-    """Return the curve of a file that a line type names in place of EA."""
+    """Return the tension-strain curve in the file that a line type names in place of EA.
+
+    Rows of two numbers are strain and tension [N]. Those without positive strain are replaced by
+    the origin. `i` is the line of the type in the MoorDyn file, for messages.
+    """
     path = find_file(file.path.parent, name.strip("\"'"))
     if path is None:
         raise FormatError(file.path, i, "a number for EA, or a file of strain and tension", name)
@@ -526,7 +536,7 @@ def _axial_dynamics(
     is_curve = not is_number(static_ba) and find_file(file.path.parent, static_ba)
     damping = 0.0 if is_curve else number_at(file.path, i, static_ba)
     _, mass, static, curve = _line_type(file, i, row)
-    if damping < 0:  # a negative BA is the damping ratio of a segment
+    if damping < 0:  # a negative BA is minus a damping ratio ζ: BA = ζ × segment length × √(m EA)
         damping *= -segment_length * np.sqrt(abs(mass * static))
 
     if len(dynamic_terms) > 2 or len(dynamic_ba) > min(len(dynamic_terms), 1):

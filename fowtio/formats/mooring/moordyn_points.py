@@ -89,6 +89,7 @@ def read_points(
     Raises
     ------
     FormatError
+        A row is invalid or names an unknown attachment, or an anchor lies below the seabed.
     """
     reader = _Reader(file, depth, bathymetry, density, floaters)
     for i, row in file.rows.get("bodies", []):
@@ -159,6 +160,7 @@ class _Reader:
         force = self.force(i, row)
         if carrier.kind == "connect":
             k = self.file.columns["points"].index("cda")
+            # The row may end before CdA and Ca, which are then zero.
             drag, added = np.append(self.numbers(i, row[k : k + 2]), [0.0, 0.0])[:2]
             loads |= {"force": force, "drag": [drag] * 2}  # across and along the axis
             loads["added_mass"] = [added * self.density * volume] * 2
@@ -266,8 +268,8 @@ class _Reader:
         inertia = self.components(i, inertia_text, {1: isotropic, 3: xyz})
         added = self.components(i, added_text, {1: isotropic, 3: xyz})
         drag = self.components(i, drag_text, {1: isotropic, 2: isotropic, 3: xyz, 6: xyz})
-        moments = inertia.sum() / 2 - inertia  # ∫ x² dm, ∫ y² dm and ∫ z² dm
-        if mass < 0 or moments.min() < -1e-9 * inertia.sum() or (inertia.any() and not mass):
+        second_moments = inertia.sum() / 2 - inertia  # ∫ x² dm, ∫ y² dm and ∫ z² dm
+        if mass < 0 or second_moments.min() < -1e-9 * inertia.sum() or (inertia.any() and not mass):
             expected = "a mass, and moments of inertia of which none exceeds the sum of the others"
             raise FormatError(self.file.path, i, expected, f"{mass_text} {inertia_text}")
 
@@ -278,7 +280,7 @@ class _Reader:
         self.points.add(name, carrier, np.zeros(3), volume=volume, axis=carrier.turn[:, 2], **loads)
 
         # Masses of m/6 at ±arm on each axis reproduce the inertia: m arm² / 3 = ∫ x² dm.
-        arms = np.diag(np.sqrt(3 * np.maximum(moments, 0.0) / (mass or 1.0)))
+        arms = np.diag(np.sqrt(3 * np.maximum(second_moments, 0.0) / (mass or 1.0)))
         for k, arm in enumerate([*arms, *-arms], 1):
             self.points.add(f"{name}.{k}", carrier, centre + arm, mass=mass / 6)
 

@@ -79,6 +79,7 @@ def read_discon(path: str | Path) -> Discon:
     Raises
     ------
     FormatError
+        The file is not ROSCO's, or an input that the controller needs is missing or invalid.
     """
     file = read_parameters(Path(path))
     gear_ratio = file.number("WE_GearboxRatio", 1.0)
@@ -107,7 +108,7 @@ def read_discon(path: str | Path) -> Discon:
         path=file.path,
         controller=controller,
         performance_file=find_file_or_beside(file.path.parent, name),
-        shutdown_speed=file.number("SD_MaxGenSpd", 0.0) / gear_ratio or None,
+        shutdown_speed=file.number("SD_MaxGenSpd", 0.0) / gear_ratio or None,  # 0 means no limit
     )
 
 
@@ -119,6 +120,7 @@ def read_parameters(path: Path) -> InputFile:
     Raises
     ------
     FormatError
+        The file is not ROSCO's, or an input that must be translated is invalid.
     """
     file = parameters_of_lines(path, read_lines(path))
     if not file.has("PC_GS_KP"):
@@ -135,10 +137,11 @@ def write_parameters(path: Path, folder: Path) -> Path:
     Raises
     ------
     FormatError
-        Also when a table that the controller needs is missing.
+        The file cannot be read, or a table that the controller needs is missing.
     """
     file = read_parameters(path)
     values = {}
+    # A table is copied if it exists. It must exist if the switch that uses it is on.
     for name, mode in (("PerfFileName", "WE_Mode"), ("OL_Filename", "OL_Mode")):
         if file.integer(mode, 0) or file.optional_file(name):
             table = find_file_or_beside(file.path.parent, file.text(name, "")) or file.file(name)
@@ -253,7 +256,8 @@ def _with_values(file: InputFile, values: Mapping[str, object]) -> InputFile:
             old, _, comment = lines[file.line(name) - 1].partition("!")
             lines[file.line(name) - 1] = f"{value} ".ljust(min(len(old), 20)) + f"!{comment}"
         else:  # an empty last line stands for the final line break, and stays last
-            lines.insert(len(lines) - (not lines[-1]), f"{value}   ! {name}")
+            end = len(lines) if lines[-1] else len(lines) - 1
+            lines.insert(end, f"{value}   ! {name}")
     return parameters_of_lines(file.path, lines)
 
 
@@ -276,7 +280,8 @@ def _new_inputs(file: InputFile) -> dict[str, object]:
         values["SD_MaxPitchRate"] = file.text("PC_MaxRat")
         values["SD_MaxTorqueRate"] = file.text("VS_MaxRat")
     for mode, inputs in _NEW_WITH_MODE.items():
-        values |= inputs if file.integer(mode, 0) else {}
+        if file.integer(mode, 0):
+            values |= inputs
     return values
 
 
@@ -285,6 +290,7 @@ def _redefined_inputs(file: InputFile) -> dict[str, object]:
     values: dict[str, object] = {}
     if not file.has("VS_ConstPower"):  # before 2.9 the odd modes held the power constant
         mode = file.choice("VS_ControlMode", range(4), "a VS_ControlMode of 0, 1, 2, 3")
+        # The old modes 0 and 1 become 1 (k ω²), and 2 and 3 become 2 (tip-speed-ratio tracking).
         values = {"VS_ControlMode": 1 + mode // 2, "VS_ConstPower": mode % 2}
     if file.integer("Fl_Mode", 0) == _rotational_mode(file):
         values["Fl_Mode"] = 2  # feedback of the pitch rate
@@ -294,7 +300,10 @@ def _redefined_inputs(file: InputFile) -> dict[str, object]:
 
 
 def _notch_inputs(file: InputFile) -> dict[str, object]:
-    """Translate F_NotchType of versions before 2.9: 1 generator speed, 2 tower top, 3 both."""
+    """Return the inputs of ROSCO 2.10 that replace the single notch filter of earlier versions.
+
+    Before 2.9, F_NotchType assigned it to the generator speed (1), the tower top (2) or both (3).
+    """
     kind = file.integer("F_NotchType", 0)
     if not kind or file.number("F_NotchCornerFreq") <= 0:
         return {}
@@ -304,9 +313,9 @@ def _notch_inputs(file: InputFile) -> dict[str, object]:
         "F_NotchFreqs": file.text("F_NotchCornerFreq"),
         "F_NotchBetaNum": numerator,
         "F_NotchBetaDen": denominator,
-        "F_GenSpdNotch_N": kind % 2,
+        "F_GenSpdNotch_N": kind % 2,  # one filter for the types 1 and 3
         "F_GenSpdNotch_Ind": 1,
-        "F_TwrTopNotch_N": kind // 2,
+        "F_TwrTopNotch_N": kind // 2,  # one filter for the types 2 and 3
         "F_TwrTopNotch_Ind": 1,
     }
 
@@ -396,7 +405,11 @@ def _torque_mode(file: InputFile) -> tuple[str, bool]:
 
 
 def _torque_control(file: InputFile, gear_ratio: float) -> TorqueControl:
-    """Return ROSCO's torque control, referred from the generator to the rotor shaft."""
+    """Return ROSCO's torque control, referred from the generator to the rotor shaft.
+
+    With the gear ratio N, speeds are divided by N and torques multiplied by N. A gain of torque per
+    speed therefore takes N², and one of torque per squared speed N³.
+    """
     mode, constant = _torque_mode(file)
     corner = file.number("F_VSRefSpdCornerFreq")
     return TorqueControl(
@@ -449,7 +462,7 @@ def _floating_feedback(file: InputFile) -> MotionFeedback:
     high = high_pass(_floating_high_pass(file))
     corner = _numbers(file, "F_FlCornerFreq")
     feedback = MotionFeedback(
-        rotational=mode != 1,
+        rotational=mode != 1,  # Fl_Mode 1 feeds back the translation, and 2 the pitch rate
         # Frequency and damping ratio of the low-pass filter, by default 0 and 1.
         corner=np.append(corner, [0.0, 1.0][len(corner) :])[:2],
         filter=_in_series([high, *_notches(file, "TwrTop")]),

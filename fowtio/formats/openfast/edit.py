@@ -27,8 +27,10 @@ def set_values(text: str, values: Mapping[str, str], layout: str = "") -> str:
 
     Parameters
     ----------
+    values : mapping
+        The new text of each value, by the name of its input.
     layout : str
-        Names in the order of the file, as of `read_input`.
+        The expected names in their order, which correct misspelt ones as in `read_input`.
 
     Raises
     ------
@@ -55,9 +57,10 @@ def set_matrix(text: str, name: str, matrix: np.ndarray, digits: int = 5) -> str
     ----------
     name : str
         Name of the matrix, which follows its first row.
-    matrix : (r, c) array
+    matrix : (rows, columns) array
+        The new values. They replace as many lines as there are rows.
     digits : int
-        After the decimal point.
+        Number of digits after the decimal point.
     """
     lines = text.split("\n")
     first = next(i for i, line in enumerate(lines) if f" {name} " in line and "- " in line)
@@ -83,7 +86,8 @@ def set_table(text: str, count: str, rows: Sequence[str]) -> str:
     lines[count_line] = re.sub(
         r"^(\s*)\d+", lambda m: f"{len(rows):>{len(m.group(0))}}", lines[count_line]
     )
-    return "\n".join([*lines[: count_line + 3], *rows, *lines[count_line + 3 + old_count :]])
+    first_row = count_line + 3  # below the count, the column names and the units
+    return "\n".join([*lines[:first_row], *rows, *lines[first_row + old_count :]])
 
 
 def map_rows(text: str, change: Callable[[dict[str, str]], Mapping[str, str]]) -> str:
@@ -108,10 +112,7 @@ def map_rows(text: str, change: Callable[[dict[str, str]], Mapping[str, str]]) -
 def set_channels(text: str, names: Sequence[str]) -> str:
     """Return the text of an input file with another list of output channels.
 
-    Returns
-    -------
-    str
-        As it was when the file has no such list.
+    The list lies between the line with OutList and the next END. A file without it is unchanged.
     """
     lines = text.split("\n")
     first = next((k for k, line in enumerate(lines, 1) if _CHANNELS.search(line)), len(lines))

@@ -67,6 +67,7 @@ def read_fast7_lin(path: str | Path) -> tuple[Linearisation, ...]:
     Raises
     ------
     FormatError
+        The file is incomplete, or its counts, lists and matrices do not agree.
     """
     path = Path(path)
     lines = read_lines(path)
@@ -154,7 +155,11 @@ def _record(
     names: dict[str, _Signals],
     rotor_speed: float,
 ) -> Linearisation:
-    """Return the record of the azimuth whose title stands at line index `start`."""
+    """Return the linearisation at the azimuth whose title stands at the line index `start`.
+
+    A block of the state equations and one of the output equations follow that title. `counts` are
+    the numbers in the file's header, and `names` its lists of signals.
+    """
     dofs, controls, winds, outputs = (counts[k] for k in ("dofs", "controls", "winds", "outputs"))
     title = _AZIMUTH.search(lines[start])
     assert title is not None
@@ -247,6 +252,7 @@ def _second_order(
         raise FormatError(
             path, line, expected="a mass matrix that can be inverted", found="a singular one"
         ) from None
+    # `solved` is M⁻¹ [K, C, F]. So A = [[0, I], [-M⁻¹ K, -M⁻¹ C]] and B = [[0], [M⁻¹ F]].
     rates = np.eye(dofs, 2 * dofs, k=dofs)
     return {
         "A": np.vstack([rates, -solved[:, : 2 * dofs]]),
@@ -274,7 +280,11 @@ def _linearisation(
     rotor_speed: float,
     dof_count: int,
 ) -> Linearisation:
-    """Return the matrices of one azimuth with the names and flags that OpenFAST would give them."""
+    """Return the matrices of one azimuth with the names and flags that OpenFAST would give them.
+
+    `model` holds the matrices and operating points, and `title` matches the line with the azimuth.
+    The states are the displacements of all degrees of freedom, followed by their velocities.
+    """
     azimuth, blade_up_azimuth = map(number, title.groups())  # [deg]
     dofs = tuple(name for name, _ in names["dofs"])
     inputs = names["controls"] + names["winds"]

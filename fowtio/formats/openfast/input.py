@@ -242,7 +242,8 @@ class InputFile:
         except ValueError:
             matrix = [[]]  # reported below as a row of the wrong length
 
-        # The padding lets a file that ends too early fail in the same way.
+        # The other rows are the next lines that are not blank or comments. The padding lets a file
+        # that ends too early fail like a row of the wrong length.
         below = enumerate([*self.lines[first:], *["end of file"] * rows], first + 1)
         filled = [(i, text) for i, text in below if text.strip() and not is_comment(text)]
         lines = [(first, self.lines[first - 1]), *filled[: rows - 1]]
@@ -269,6 +270,7 @@ class InputFile:
         Raises
         ------
         FormatError
+            The table is absent, or has fewer or more rows than stated.
         """
         if count:
             rows = self.integer(count)
@@ -356,6 +358,7 @@ def read_input(path: str | Path, layout: str = "") -> InputFile:
     Raises
     ------
     FormatError
+        The file, or one that it includes, is missing, empty or not text.
     """
     source = _parsed(Path(path), tuple(included_lines(Path(path))), layout)
     # Record the corrected names for the report of which inputs are used.
@@ -370,7 +373,7 @@ def _parsed(path: Path, lines: tuple[str, ...], layout: str) -> InputFile:
 
 
 def input_of_lines(path: Path, lines: list[str], layout: str = "") -> InputFile:
-    """Return an input file from its lines, as `read_input`."""
+    """Parse the lines of an input file into its values by name; `layout` is as in `read_input`."""
     source = InputFile(path, lines)
     rows = []  # line number, tokens, and values with their name
     for i, line in enumerate(without_epilogue(lines), start=1):
@@ -465,7 +468,8 @@ def _name_by_position(source: InputFile, rows: list[tuple], layout: str) -> None
     values = []
     for i, parts, named in rows:
         value, name = named or (parts[:1], "")
-        described = parts[len(value) + bool(name) :][:1] in (["-"], ["–"])  # no row of a table
+        after_name = parts[len(value) + (1 if name else 0) :]
+        described = after_name[:1] in (["-"], ["–"])  # a description follows, unlike in a table
         before_comment = list(takewhile(lambda part: part[0] not in "!#%([", parts))
         alone = len(before_comment) == 1 and (
             _is_number(before_comment[0]) or before_comment[0].lower() in _TRUE | _FALSE
@@ -473,6 +477,7 @@ def _name_by_position(source: InputFile, rows: list[tuple], layout: str) -> None
         if i > 2 and value and (described or alone or name.lower() in expected):
             values.append((i, value, name))
 
+    # Enter each corrected name. A known alias needs no note.
     names = by_position([name for *_, name in values], layout)
     for (i, value, spelling), name in zip(values, names, strict=True):
         if name == spelling or name.lower() in source.entries:
@@ -489,12 +494,12 @@ def _name_by_position(source: InputFile, rows: list[tuple], layout: str) -> None
 
 
 def named_value(parts: list[str]) -> tuple[list[str], str] | None:
-    """Values and name of a line `values  Name  - description`.
+    """Split the tokens of a line of the form `values  Name  - description`.
 
     Returns
     -------
     tuple or None
-        (values, name), None for another kind of line.
+        The tokens of the values, and the name. None for another kind of line.
     """
     if len(parts) >= 2 and parts[1] in "-–" and _NAME.fullmatch(parts[0]):
         return [], parts[0]  # a name without a value
@@ -511,6 +516,7 @@ def _table(source: InputFile, start: int, rows: int, name: str) -> InputTable:
 
     `rows` is the number of rows. `name` is that of the table's count or first column.
     """
+    # Find the line of column names, and skip the line of units below it.
     lines, i = source.lines, start
     while i < len(lines) and (not lines[i].strip() or is_rule(lines[i])):
         if rows == 0 and lines[i].strip() and not is_comment(lines[i]):
@@ -551,12 +557,8 @@ def _check_end(source: InputFile, i: int, columns: list[str], rows: int, what: s
     while i < len(source.lines) and is_comment(source.lines[i]):
         i += 1
     parts = tokens(source.lines[i].split("!")[0]) if i < len(source.lines) else []
-    if (
-        parts
-        and len(parts) >= len(columns)
-        and _is_number(parts[0])
-        and _is_number(parts[1] if len(parts) > 1 else "0")
-    ):
+    # A further row has all columns and begins with two numbers; an input has its name second.
+    if parts and len(parts) >= len(columns) and all(map(_is_number, parts[:2])):
         raise FormatError(
             source.path,
             i + 1,

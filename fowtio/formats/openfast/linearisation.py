@@ -93,7 +93,7 @@ def read_linearisation(path: str | Path) -> Linearisation:
     Raises
     ------
     FormatError
-        Also for a file that is cut short, or whose counts, lists and matrices do not agree.
+        The file is of another kind or cut short, or its counts, lists and matrices do not agree.
 
     Examples
     --------
@@ -117,7 +117,7 @@ def read_linearisation(path: str | Path) -> Linearisation:
         path, lines, "Order of outputs:", counts["outputs"]
     )
     matrices = _checked(path, lines, _matrices(path, lines), counts)
-    has_wind = any(map(WIND_SPEED.search, lines[:60]))
+    has_wind = any(map(WIND_SPEED.search, lines[:60]))  # the header may lack a valid wind speed
     return Linearisation(
         **{name: matrices.pop(name) for name in _SHAPES},
         state_names=states,
@@ -345,8 +345,8 @@ def _orders(path: Path, names: Sequence[str], orders: Sequence[str]) -> list[int
 
 
 def _matrices(path: Path, lines: list[str]) -> dict[str, np.ndarray]:
-    """Return the matrices of the file by name."""
-    out = {}
+    """Return the matrices of the file by name. Each follows a line such as "A: 30 x 30"."""
+    matrices = {}
     i = 0
     while i < len(lines):
         match = _SIZE.match(lines[i]) if ":" in lines[i] else None
@@ -354,11 +354,11 @@ def _matrices(path: Path, lines: list[str]) -> dict[str, np.ndarray]:
         if not match:
             continue
         name, rows, columns = match[1], int(match[2]), int(match[3])
-        if name in out:
+        if name in matrices:
             raise FormatError(path, i, expected=f"matrix {name} once", found=lines[i - 1])
-        out[name] = _matrix(path, lines[i : i + rows], i + 1, (rows, columns), name)
+        matrices[name] = _matrix(path, lines[i : i + rows], i + 1, (rows, columns), name)
         i += rows
-    return out
+    return matrices
 
 
 def _matrix(

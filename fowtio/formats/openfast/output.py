@@ -33,6 +33,7 @@ def read_output(path: str | Path) -> TimeSeries:
     Raises
     ------
     FormatError
+        The file is missing, incomplete or of another kind, or its time does not ascend.
     """
     path = Path(path)
     data = read_bytes(path)
@@ -84,14 +85,19 @@ class _Buffer:
 
 
 def _read_binary(path: Path, content: bytes) -> TimeSeries:
-    """Return the time series in the bytes of an .outb file with FileFmtID 1 to 4."""
+    """Return the time series in the bytes of an .outb file with FileFmtID 1 to 4.
+
+    FileFmtID 1 stores the times, and the others a start and a step. FileFmtID 3 stores doubles, and
+    the others 16-bit integers with a slope and an offset for each channel. Only FileFmtID 4 states
+    the length of the names.
+    """
     buffer = _Buffer(path, content)
     file_id = int(buffer.scalar("<i2", "FileFmtID"))
-    width = int(buffer.scalar("<i2", "name length")) if file_id == _LONG_NAMES else SHORT_NAME
+    name_length = int(buffer.scalar("<i2", "name length")) if file_id == _LONG_NAMES else SHORT_NAME
     channels, samples = (
         int(buffer.scalar("<i4", what)) for what in ("number of channels", "number of time steps")
     )
-    if not (0 < channels < 100_000 and 0 < samples < 2**31 and 0 < width < 1000):
+    if not (0 < channels < 100_000 and 0 < samples < 2**31 and 0 < name_length < 1000):
         raise FormatError(
             path,
             expected="counts of an .outb header",
@@ -110,8 +116,8 @@ def _read_binary(path: Path, content: bytes) -> TimeSeries:
 
     # The names and units begin with those of the time.
     description = buffer.text(int(buffer.scalar("<i4", "length of the description")), "description")
-    names = [buffer.text(width, "channel names") for _ in range(channels + 1)]
-    units = [buffer.text(width, "channel units").strip("()[]") for _ in range(channels + 1)]
+    names = [buffer.text(name_length, "channel names") for _ in range(channels + 1)]
+    units = [buffer.text(name_length, "channel units").strip("()[]") for _ in range(channels + 1)]
     if file_id == _WITH_TIME:
         time = (buffer.take("<i4", samples, "packed time") - time_offset) / time_scale
 
@@ -197,7 +203,7 @@ def outb_bytes(series: TimeSeries) -> bytes:
         The series needs two of long names, varying time steps and double precision; each FileFmtID
         offers at most one of these.
     """
-    width = max(
+    name_length = max(
         len(text.encode("latin-1", "replace"))
         for text in (*series.names, *(f"({u})" for u in series.units))
     )
@@ -212,8 +218,8 @@ def outb_bytes(series: TimeSeries) -> bytes:
     elif not packs_well:
         file_id = _UNCOMPRESSED
     else:
-        file_id = _LONG_NAMES if width > SHORT_NAME else _WITHOUT_TIME
-    names_fit = width <= SHORT_NAME or file_id == _LONG_NAMES
+        file_id = _LONG_NAMES if name_length > SHORT_NAME else _WITHOUT_TIME
+    names_fit = name_length <= SHORT_NAME or file_id == _LONG_NAMES
     values_fit = packs_well or file_id == _UNCOMPRESSED
     if not (names_fit and values_fit):
         raise ModelError(
@@ -222,11 +228,11 @@ def outb_bytes(series: TimeSeries) -> bytes:
         )
 
     # The header has the sizes, the time axis, the scales of the channels, and the texts.
-    width = max(width, SHORT_NAME)
+    name_length = max(name_length, SHORT_NAME)
     count, channels = series.data.shape
     chunks = [np.int16(file_id).tobytes()]
     if file_id == _LONG_NAMES:
-        chunks.append(np.int16(width).tobytes())
+        chunks.append(np.int16(name_length).tobytes())
     chunks.append(np.array([channels, count], dtype="<i4").tobytes())
     if file_id == _WITH_TIME:
         *timing, time = _packed_time(series.time)
@@ -238,8 +244,8 @@ def outb_bytes(series: TimeSeries) -> bytes:
         chunks += [slope.astype("<f4").tobytes(), offset.astype("<f4").tobytes()]
     text = series.description.encode("latin-1", "replace")
     chunks += [np.int32(len(text)).tobytes(), text]
-    chunks += [_field(n, width) for n in ("Time", *series.names)]
-    chunks += [_field(f"({u})", width) for u in ("s", *series.units)]
+    chunks += [_field(n, name_length) for n in ("Time", *series.names)]
+    chunks += [_field(f"({u})", name_length) for u in ("s", *series.units)]
 
     if file_id == _WITH_TIME:
         chunks.append(time.tobytes())

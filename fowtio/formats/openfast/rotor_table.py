@@ -56,18 +56,18 @@ def _blocks(path: Path) -> dict[str, tuple[int, str, list[tuple[int, str]]]]:
     A block begins with a comment that is its title. Its rows are pairs of line number and text.
     """
     blocks: dict[str, tuple] = {}
-    lines: list | None = None
+    rows: list | None = None
     for i, line in enumerate(read_lines(path), start=1):
         if line.lstrip().startswith("#"):
             title = " ".join(line.strip("# \t").lower().split())
             name = next((n for n, text in _TITLES.items() if title.startswith(text)), None)
             if name in blocks:
                 raise FormatError(path, i, expected=f"'{_TITLES[name]}' once", found=line)
-            lines = [] if name else None
+            rows = [] if name else None
             if name:
-                blocks[name] = (i, title, lines)  # the following rows are appended to `lines`
+                blocks[name] = (i, title, rows)  # this list is filled from the lines below
         elif line.strip():
-            if lines is None:
+            if rows is None:
                 raise FormatError(
                     path,
                     i,
@@ -76,7 +76,7 @@ def _blocks(path: Path) -> dict[str, tuple[int, str, list[tuple[int, str]]]]:
                     ),
                     found=line,
                 )
-            lines.append((i, line))
+            rows.append((i, line))
     return blocks
 
 
@@ -95,7 +95,7 @@ def _block(path: Path, name: str, blocks: dict) -> tuple:
 
 def _vector(path: Path, name: str, blocks: dict) -> np.ndarray:
     """Return the numbers of a vector, which ascend and are as many as its title says."""
-    at, title, lines = _block(path, name, blocks)
+    title_line, title, lines = _block(path, name, blocks)
     values = []
     for i, line in lines:
         try:
@@ -106,7 +106,9 @@ def _vector(path: Path, name: str, blocks: dict) -> np.ndarray:
             ) from None
     stated = re.search(r"(\d+) entries", title)
     if stated and int(stated[1]) != len(values):
-        raise FormatError(path, at, expected=f"{stated[1]} entries", found=f"{len(values)} numbers")
+        raise FormatError(
+            path, title_line, expected=f"{stated[1]} entries", found=f"{len(values)} numbers"
+        )
     if np.any(np.diff(values) <= 0):
         first_line, first_text = lines[0]
         raise FormatError(
@@ -117,7 +119,7 @@ def _vector(path: Path, name: str, blocks: dict) -> np.ndarray:
 
 def _table(path: Path, name: str, blocks: dict, shape: tuple[int, int, int]) -> np.ndarray:
     """Return the coefficient `name` with the shape (wind speeds, tip speed ratios, pitches)."""
-    at, _, lines = _block(path, name, blocks)
+    title_line, _, lines = _block(path, name, blocks)
     wind_count, ratio_count, pitch_count = shape
     rows = wind_count * ratio_count
     what = f"a row of the {_TITLES[name]}"
@@ -130,7 +132,7 @@ def _table(path: Path, name: str, blocks: dict, shape: tuple[int, int, int]) -> 
     if len(table) != rows:
         raise FormatError(
             path,
-            at,
+            title_line,
             expected=f"{rows} rows of the {_TITLES[name]}",
             found=f"{len(table)} rows",
             hint="Is the file complete?",

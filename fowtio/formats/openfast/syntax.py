@@ -52,9 +52,8 @@ def included_lines(path: Path, parents: tuple[Path, ...] = ()) -> list[str]:
     return lines
 
 
-@shared_results(
-    4096
-)  # readers and the input coverage need the same lines, and aerofoils share most
+# The readers and the input coverage need the same lines, and aerofoil files share most of theirs.
+@shared_results(4096)
 def usual_form(line: str) -> str:
     """Return a line with plain numbers, the value before the name, and units in parentheses.
 
@@ -65,9 +64,9 @@ def usual_form(line: str) -> str:
         text = re.sub(r"(?<=[\d.])(?=[-+])", "E", values[0].replace(";", " "))
         text = re.sub(r"(\d+)\*([^\s,]+)", lambda m: " ".join([m[2]] * int(m[1])), text)
         line = text + line[values.end() :]
-    if line.lstrip().startswith("["):
+    if line.lstrip().startswith("["):  # a line of units
         return line.replace("[", "(").replace("]", ")")
-    if "!" in line:
+    if "!" in line:  # "5!comment" becomes "5 !comment"
         line = _ATTACHED_COMMENT.sub(r"\1 !", line)
     # "Name value" becomes "value Name".
     swapped = _NAME_FIRST.match(line)

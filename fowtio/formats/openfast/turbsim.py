@@ -40,6 +40,8 @@ def read_turbsim(path: str | Path) -> WindField:
     Raises
     ------
     FormatError
+        The header is invalid, the size of the file does not match it, or the velocities are
+        implausible.
     """
     path = Path(path)
     data = read_bytes(path)
@@ -51,7 +53,7 @@ def read_turbsim(path: str | Path) -> WindField:
         )
     ident, nz, ny, tower_points, steps, *values, text_length = _HEADER.unpack_from(data)
     dz, dy, dt, speed, hub, bottom, *scales = values
-    slope, offset = np.array(scales[0::2]), np.array(scales[1::2])
+    slope, offset = np.array(scales[0::2]), np.array(scales[1::2])  # of u, v and w
     if (
         not np.all(np.isfinite(values))
         or np.any(slope == 0)
@@ -111,9 +113,9 @@ def write_turbsim(field: WindField, path: str | Path) -> Path:
     packed = np.round(field.velocity * slope + offset).astype("<i2")
     description = field.description.encode("latin-1", "replace")
     header = _HEADER.pack(
-        8 if field.periodic else 7,
-        *(len(field.z), len(field.y), 0, len(field.time)),
-        *(axis[1] - axis[0] for axis in (field.z, field.y, field.time)),
+        8 if field.periodic else 7,  # the identifier of the format
+        *(len(field.z), len(field.y), 0, len(field.time)),  # 0 is the number of tower points
+        *(axis[1] - axis[0] for axis in (field.z, field.y, field.time)),  # dz, dy and dt
         *(field.mean_speed, field.hub_height, field.z[0]),
         *np.column_stack([slope, offset]).ravel(),
         len(description),

@@ -28,7 +28,7 @@ def read_elevation(path: Path) -> TimeSeries:
     Raises
     ------
     FormatError
-        Also if the time steps are uneven.
+        The file cannot be read, has fewer than two rows, or has uneven time steps.
     """
     time, elevation = read_wave_rows(path, 2).T
     steps = np.diff(time)

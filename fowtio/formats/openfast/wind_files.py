@@ -30,7 +30,7 @@ def read_wind_field(path: Path, hub_height: float) -> WindField:
     Raises
     ------
     FormatError
-        Also if the hub is outside the grid.
+        The file cannot be read, or the hub is outside its grid.
     """
     field = _read_bladed_field(path) if path.suffix.lower() == ".wnd" else read_turbsim(path)
     if not field.z[0] <= hub_height <= field.z[-1]:
@@ -119,7 +119,7 @@ def _read_bladed_field(path: Path) -> WindField:
     *signature, dz, dy, dx, half_steps, speed, nz, ny = _BLADED_HEADER.unpack(
         data[:header_size].ljust(header_size)
     )
-    count = 2 * half_steps * nz * ny * 3
+    count = 2 * half_steps * nz * ny * 3  # 16-bit values; the header has half the time steps
     # The signature is the marker -99, turbulence model 4, and three velocity components.
     if (
         signature != [-99, 4, 3]
@@ -128,6 +128,7 @@ def _read_bladed_field(path: Path) -> WindField:
     ):
         raise FormatError(path, None, "a complete field in TurbSim's .wnd layout", "other data")
 
+    # The summary gives the hub height, the turbulence intensities and the directions of the axes.
     summary = find_file(path.parent, f"{path.stem}.sum") or path.with_suffix(".sum")
     text = "\n".join(read_lines(summary)).lower()
     hub = _find(summary, text, "{} +hub height")

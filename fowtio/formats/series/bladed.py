@@ -32,6 +32,7 @@ def read_bladed(path: str | Path) -> TimeSeries:
     Raises
     ------
     FormatError
+        The run has no output group over time, or a header or data file is incomplete.
     """
     path = Path(path)
     headers = bladed_files(path)[::2]  # header and data files alternate

@@ -98,10 +98,10 @@ def find_channel(
     The names `given` in the study come first, then the channel's own name, then the names in other
     modules and versions. A leading - or _ reverses the sign, as in the output lists of OpenFAST.
     """
-    # `_instance` gives the file's name for the channel by this row, or None if the row is
-    # another's.
     for row in given:
-        if (wanted := _instance(row.channel, row.name, name)) == "":  # the study excludes it
+        # The name in the file according to this row; None if the row is for another channel.
+        wanted = _instance(row.channel, row.name, name)
+        if wanted == "":  # the study excludes the channel
             return None
         spellings = {wanted.lower(), split_unit(wanted)[0].lower()} if wanted else set()
         for candidate in present:  # HAWC2's "17: Mx coo: tower" is also found by its number
@@ -148,6 +148,7 @@ def file_channels(
             continue
         channels[name] = FileChannel(column.name, column.unit or file_unit, factor)
 
+        # Note it if the study's factor contradicts a known unit in the file.
         dimension, file_factor = channel_unit(file_unit) or ("", 1.0)
         if dimension and not isclose(abs(factor), file_factor, rel_tol=1e-3):
             text = (

@@ -74,7 +74,11 @@ class _Layout(NamedTuple):
         return len(cells) == self.width and _is_value(cells[self.numeric[0]])
 
     def headings(self, line: str) -> list[str]:
-        """Return the cells of a line of names or units; none if it is another kind of line."""
+        """Return the names or units that a line gives to the numeric columns.
+
+        The result is empty unless the line has one cell for each column, has letters, and has no
+        numbers.
+        """
         line = line.lstrip("#%! ")
         candidates = [self.cells(line)]
         if self.separator == " ":
@@ -234,7 +238,11 @@ def _is_value(cell: str) -> bool:
 
 
 def _layout(path: Path, lines: Sequence[str]) -> _Layout:
-    """Find the separator that turns the largest part of the lines into numbers."""
+    """Detect the separator, the number of columns and the numeric columns of a text table.
+
+    Each separator is tried on a sample of the lines. Its score is the fraction of the cells that it
+    turns into numbers, summed over the lines.
+    """
     sample = lines[:: max(len(lines) // _SAMPLE, 1)]
     rows = {}
     score = {}
@@ -298,6 +306,7 @@ def _headings(lines: Sequence[str], layout: _Layout) -> tuple[int, list[str], li
             for cell, (name, unit) in zip(cells, map(split_unit, cells), strict=True)
         ]
         known = [unit for unit in as_units if unit and (channel_unit(unit) or frequency_unit(unit))]
+        # A line holds units if its first cell, or most of its cells, are known units.
         is_unit_line = known and (as_units[0] in known or 2 * len(known) > len(cells))
         is_mostly_filled = 2 * sum(map(bool, cells)) > len(units)
         if is_unit_line and not any(units):

@@ -24,6 +24,7 @@ def read_hawc2(path: str | Path) -> TimeSeries:
     Raises
     ------
     FormatError
+        A file is missing, or the data do not have the size that the .sel file states.
     """
     header, results = hawc2_files(Path(path))
     lines = read_lines(header)
@@ -32,6 +33,7 @@ def read_hawc2(path: str | Path) -> TimeSeries:
             break
     else:
         raise FormatError(header, expected="a line with scans, channels, time and ASCII or BINARY")
+    # A scan is a time step, and `count` is the number of channels.
     scans, count, duration = int(counts[1]), int(counts[2]), float(counts[3])
     channels = [line for line in lines[counts_line + 1 :] if line[: _NAME.start].strip().isdigit()]
     if len(channels) != count:
@@ -49,8 +51,9 @@ def read_hawc2(path: str | Path) -> TimeSeries:
 
     time = np.arange(1, scans + 1) * duration / scans
     time_columns = [k for k, line in enumerate(channels) if line[_NAME].strip().lower() == "time"]
-    if time_columns:  # 16 bits cannot resolve the steps of a long run, so only the start is taken
+    if time_columns:
         recorded = data[:, time_columns[0]]
+        # 16 bits cannot resolve the steps of a long run, so a binary file gives only the offset.
         time = time + np.mean(recorded - time) if binary else recorded
 
     signals = [k for k in range(count) if k not in time_columns]

@@ -21,6 +21,7 @@ def read_series_netcdf(path: str | Path) -> TimeSeries:
     Raises
     ------
     FormatError
+        The file is not netCDF, or its variables are not finite values over an ascending time.
     """
     path = Path(path)
     try:

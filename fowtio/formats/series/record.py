@@ -247,7 +247,11 @@ def _not_at_rest(
 def _at_reference_point(
     source: str, values: dict[str, np.ndarray], sensor: tuple[float, float, float]
 ) -> dict[str, np.ndarray]:
-    """Translations of the platform reference point from those of the sensor."""
+    """Return the translations of the platform reference point, from those measured at a sensor.
+
+    `sensor` is its position relative to that point [m]. The displacement that roll, pitch and yaw
+    cause there is subtracted. `source` names the file in the error for a missing rotation.
+    """
     translations = list(PLATFORM)[:3]
     rotations = list(PLATFORM)[3:]
     present = [k for k, name in enumerate(translations) if name in values]

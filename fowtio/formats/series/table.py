@@ -34,6 +34,7 @@ def table_series(table: Columns, time: str = "", seconds: float = 0.0) -> TimeSe
     FormatError
         There is no time column, or the time does not increase.
     """
+    # Find the time column, and then its unit.
     lower = [name.lower() for name in table.names]
     index: int | None
     if time.lower() in lower:

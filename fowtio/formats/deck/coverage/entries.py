@@ -175,16 +175,17 @@ class _Deck:
 
         # The wave inputs of an old HydroDyn file are judged by the rules of SeaState.
         if module == "hydrodyn" and "wavemod" in file.values:  # before OpenFAST 4
-            sea = input_table("seastate").by_name
-            waves = [item for item in file.items if key(item.name) in sea]
-            self.files["seastate", path] = _File(self, "seastate", path, waves)
-            file.items = [item for item in file.items if key(item.name) not in sea]
+            seastate_rules = input_table("seastate").by_name
+            wave_inputs = [item for item in file.items if key(item.name) in seastate_rules]
+            self.files["seastate", path] = _File(self, "seastate", path, wave_inputs)
+            file.items = [item for item in file.items if key(item.name) not in seastate_rules]
 
-        # `rule.opens` is the module of the file that an input names.
-        links = {key(name) for r in input_table(module).rules if r.opens for name in r.names}
-        for item in (item for item in file.items if key(item.name) in links):
-            if (rule := next(file.rules(item))) and rule.opens:
-                with suppress(FormatError):
+        # Follow the inputs that name further files. `rule.opens` is the module of such a file.
+        file_inputs = {key(name) for r in input_table(module).rules if r.opens for name in r.names}
+        for item in (item for item in file.items if key(item.name) in file_inputs):
+            rule = next(file.rules(item))
+            if rule and rule.opens:
+                with suppress(FormatError):  # the readers report a faulty file
                     for linked in file.named_files(item):
                         self.open(rule.opens, linked)
 
@@ -210,13 +211,14 @@ class _File:
 
     def named_files(self, item: Item) -> list[Path]:
         """Return the existing files that an input names."""
-        if key(item.name) == "afnames":
+        if key(item.name) == "afnames":  # the aerofoil files stand on several lines
             return read_input(self.path).files("AFNames", "NumAFfiles")
-        count = self.values.get(f"num{key(item.name).removesuffix('files')}", 1)  # as NumNStC
+        # A list of files has its length in another input: NumNStC for NStCfiles.
+        count = self.values.get(f"num{key(item.name).removesuffix('files')}", 1)
         names = [unquote(text) for text in item.values[: int(count)]]
         # ROSCO's table, and the files of ElastoDyn without an .fst file, may lie beside this file.
-        alone = self.module == "elastodyn" and all(m != "main" for m, _ in self.deck.files)
-        find = find_file_or_beside if alone or key(item.name) == "perffilename" else find_file
+        lacks_fst = self.module == "elastodyn" and all(m != "main" for m, _ in self.deck.files)
+        find = find_file_or_beside if lacks_fst or key(item.name) == "perffilename" else find_file
         return [path for name in names if name and (path := find(self.path.parent, name))]
 
     def column(self, name: str) -> Sequence[object]:
@@ -253,14 +255,16 @@ class _File:
     def entries(self) -> Iterator[Entry]:
         """Yield, for each input of the file, whether the model uses it (its state) and why.
 
-        The cells of a table column that have the same state share one entry.
+        The cells of a table column that have the same state share one entry, that of the first. An
+        entry shows at most three values.
         """
         seen = set()
         pairs = [(item, rule) for item in self.items for rule in self.rules(item)]
         for item, rule in pairs:
             state = self._state(item, rule)
-            if (kind := (item.name, item.section, item.column, state)) not in seen:
-                seen.add(kind)
+            identity = item.name, item.section, item.column, state
+            if identity not in seen:
+                seen.add(identity)
                 value = " ".join(map(unquote, item.values[:3]))
                 if len(item.values) > 3:
                     value += " ..."

@@ -46,6 +46,7 @@ def file_items(module: str, path: Path, names: Mapping[int, Sequence[str]]) -> l
     Raises
     ------
     FormatError
+        The file cannot be read, or its tables are malformed.
     """
     if module == "moordyn":
         return list(_mooring_items(read_moordyn(path)))
@@ -56,6 +57,7 @@ def file_items(module: str, path: Path, names: Mapping[int, Sequence[str]]) -> l
         return [Item(name, values, line) for line, values, name in entries]
     if module == "aerofoil":  # up to the first polar; AFTabMod accounts for the others
         return list(_named_items(header_lines(included_lines(path)), names, first=1))
+    # The inputs of the other files begin in line 3, below a heading and a title.
     lines = without_epilogue(included_lines(path))
     if module == "aerodyn14":  # its table has no line of units by which to recognise it
         source = read_input(path)
@@ -80,9 +82,9 @@ def _named_items(
     lines = [usual_form(line) for line in lines]
     for i, line in enumerate(lines[first - 1 :], first):
         # Skip output channels, comments, lines of units and blank lines.
-        ends = ends_channels(line)
-        in_channel_list = not ends and (in_channel_list or bool(CHANNEL_LIST.match(line)))
-        if in_channel_list or ends or is_comment(line) or line.lstrip()[:1] in "(":
+        ends_list = ends_channels(line)
+        in_channel_list = not ends_list and (in_channel_list or bool(CHANNEL_LIST.match(line)))
+        if in_channel_list or ends_list or is_comment(line) or line.lstrip()[:1] in "(":
             continue
 
         parts = tokens(line.split("!")[0])
@@ -95,10 +97,10 @@ def _named_items(
             yield from _cells(names[i], parts, i)
         elif heading and all(map(is_number, parts[:2])):
             yield from _cells(heading, parts, i)
-        else:
+        else:  # values followed by their name, to which the dash of the description may be joined
             words = [part.rstrip("-:") or part for part in parts]
-            values, name = named_value(words) or (parts[:1], "")
-            if values and (name := names.get(i, [name])[0]):
+            values, name_in_file = named_value(words) or (parts[:1], "")
+            if values and (name := names.get(i, [name_in_file])[0]):
                 heading = ()
                 yield Item(name, [*values, *_further_rows(lines[i:], name)], i)
 
@@ -114,7 +116,11 @@ def _further_rows(lines: Sequence[str], name: str) -> list[str]:
 def _cells(
     heading: Sequence[str], cells: Sequence[str], line: int, section: str = ""
 ) -> Iterator[Item]:
-    """Yield the cells of a row, including numbers beyond the last heading."""
+    """Yield the cells of a table row as items that are named after the columns of `heading`.
+
+    Numbers beyond the last heading are named "column 7" and so on. Each item also carries its whole
+    row, because the condition of a rule may refer to the other cells.
+    """
     named = list(zip(takewhile(bool, heading), cells, strict=False))
     extra = takewhile(is_number, cells[len(named) :])
     named += [(f"column {k}", cell) for k, cell in enumerate(extra, len(named) + 1)]
@@ -137,7 +143,11 @@ def _mooring_items(file: MooringFile) -> Iterator[Item]:
 
 
 def _map_items(file: MooringFile) -> Iterator[Item]:
-    """Yield the table cells of a MAP++ file, then its options and line flags by their names."""
+    """Yield the table cells of a MAP++ file, then its options and line flags by their names.
+
+    The flags of a line, such as GX_POS, follow its five regular columns. The coverage rules name
+    them like inputs, whatever their position.
+    """
     for item in _mooring_items(file):
         if "options" not in item.section and (item.section != "lines" or item.column < _MAP_FLAGS):
             yield item

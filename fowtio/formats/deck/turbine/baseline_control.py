@@ -130,7 +130,11 @@ def _torque_control(constant_power: bool) -> TorqueControl:
     slope = end_torque / (_RATED - synchronous)
     transition = (slope - np.sqrt(slope * (slope - 4 * _OPTIMAL * synchronous))) / (2 * _OPTIMAL)
     region_2_speed = np.linspace(ramp_end, transition, 30)
+    region_2_torque = _OPTIMAL * region_2_speed**2
     region_3_speed = np.linspace(_RATED, 1.5 * _RATED, 30)
+    region_3_torque = (
+        _POWER / region_3_speed if constant_power else np.full(len(region_3_speed), rated_torque)
+    )
     return TorqueControl(
         mode="curve",
         rated_speed=_REFERENCE / _RATIO,
@@ -149,14 +153,5 @@ def _torque_control(constant_power: bool) -> TorqueControl:
         rated_power=_POWER * _EFFICIENCY,
         efficiency=_EFFICIENCY,
         curve_speed=np.concatenate([[0.0, ramp_start], region_2_speed, region_3_speed]) / _RATIO,
-        curve_torque=_RATIO
-        * np.concatenate(
-            [
-                [0.0, 0.0],
-                _OPTIMAL * region_2_speed**2,
-                _POWER / region_3_speed
-                if constant_power
-                else np.full(len(region_3_speed), rated_torque),
-            ]
-        ),
+        curve_torque=_RATIO * np.concatenate([[0.0, 0.0], region_2_torque, region_3_torque]),
     )

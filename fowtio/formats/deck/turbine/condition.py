@@ -43,7 +43,10 @@ class Condition:
 
     @property
     def state(self) -> str:
-        """One of "parked", "idling", "fixed speed" (with fixed pitch) and "operating"."""
+        """One of "parked", "idling", "fixed speed" (with fixed pitch) and "operating".
+
+        `fixed_speed` is None if the rotor turns freely, and `held_pitch` under pitch control.
+        """
         if self.fixed_speed == 0:
             return "parked"
         if self.held_pitch is None:
@@ -63,7 +66,11 @@ def locked_azimuth(elastodyn: InputFile) -> float | None:
 
 
 def read_condition(elastodyn: InputFile, servodyn: ServoDyn | None, duration: float) -> Condition:
-    """Return the state in the middle of a run of this duration [s]; raise FormatError."""
+    """Return the state of rotor, generator and nacelle that the deck's switches give.
+
+    The analysis is stationary, so timed events such as a pitch manoeuvre or braking count if they
+    begin in the first half of the run's `duration` [s]. Raises FormatError.
+    """
     time = duration / 2
     fixed_speed = None
     if not elastodyn.flag("GenDOF", True):

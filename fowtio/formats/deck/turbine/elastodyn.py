@@ -93,12 +93,13 @@ def read_elastodyn(
         BeamDyn files of the blades, which then have the masses given there, and the stiffness and
         the modes of ElastoDyn's blade file.
     of_deck : bool
-        The paths of tower and blade files must exist, as in OpenFAST. Otherwise a file of the same
-        name beside this one replaces a missing one.
+        If true, the paths of tower and blade files must exist, as in OpenFAST. If false, a file of
+        the same name beside this one replaces a missing one.
 
     Raises
     ------
     FormatError
+        A file is missing, or an input is missing or out of range.
     """
     deck = read_input(path, ELASTODYN_MAIN)
     notes = list(deck.notes)
@@ -270,16 +271,19 @@ def _rotor(
 
     span_fraction = _blade_nodes(deck)
     element_length = (tip_radius - hub_radius) / len(span_fraction)
-    read = _beam_mass if is_beamdyn else blade_mass
-    density = {path: read(path, span_fraction, notes) for path in dict.fromkeys(blade_files)}
-    blades = np.arange(1, len(blade_files) + 1)
-    tip_mass = np.array([deck.number(f"TipMass({k})", 0.0) for k in blades])
-    cone = np.radians([deck.number(f"PreCone({k})") for k in blades])
-    mass = np.array([density[path] * element_length for path in blade_files])
+    read_mass = _beam_mass if is_beamdyn else blade_mass
+    mass_per_length = {
+        path: read_mass(path, span_fraction, notes) for path in dict.fromkeys(blade_files)
+    }
+    blade_numbers = np.arange(1, len(blade_files) + 1)
+    tip_mass = np.array([deck.number(f"TipMass({k})", 0.0) for k in blade_numbers])
+    cone = np.radians([deck.number(f"PreCone({k})") for k in blade_numbers])
+    element_mass = np.array([mass_per_length[path] * element_length for path in blade_files])
 
     tilt, overhang = np.radians(deck.number("ShftTilt")), deck.number("OverHang")
+    # The mass of each element is lumped at its midpoint, and TipMass at a last node at the tip.
     radius = np.append(hub_radius + span_fraction * (tip_radius - hub_radius), tip_radius)
-    moments = np.column_stack([mass, tip_mass]) @ radius  # the first moment of mass of each blade
+    moments = np.column_stack([element_mass, tip_mass]) @ radius  # first moments of the blades
     return Rotor(
         blades=len(blade_files),
         tilt=tilt,
@@ -291,8 +295,9 @@ def _rotor(
         hub_inertia=deck.number("HubIner"),
         hub_offset=deck.number("HubCM"),
         node_radius=radius,
-        node_mass=np.append(mass.mean(axis=0), tip_mass.mean()),
+        node_mass=np.append(element_mass.mean(axis=0), tip_mass.mean()),
         diameter=2 * tip_radius * np.cos(cone.mean()),
+        # The relative deviation of each blade's moment from the mean; empty for equal blades.
         imbalance=tuple((moments / moments.mean() - 1).tolist()) if np.ptp(moments) else (),
     )
 
@@ -324,6 +329,7 @@ def _blade(
             table = _blade_table(blade)
             station = table.numbers("BlFract")
             twist = np.interp(nodes, station, np.radians(table.numbers("StrcTwst")))
+            # Bending stiffness at the nodes, shape coefficients, damping ratio and stiffness tuner.
             mode_data[mode] = (
                 np.interp(nodes, station, _positive(table, column)) * blade.positive(factor),
                 _mode_shape(blade, shape, notes if needed or is_beamdyn else []),
@@ -381,6 +387,7 @@ def _beam_mass(path: Path, x: np.ndarray, notes: list[Problem]) -> np.ndarray:
     """
     blade = read_input(read_input(path).file("BldFile"))
     rows = [row for row in map(plain_numbers, blade.lines) if len(row) in (1, 6)]
+    # A station starts with a single number, which the 12 rows of its two matrices follow.
     starts = [k for k, row in enumerate(rows) if len(row) == 1 and k + 12 < len(rows)]
     mass_row = 7  # the first row of the mass matrix, which begins with the mass per length
     count = blade.integer("station_total")

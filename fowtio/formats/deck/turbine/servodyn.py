@@ -138,10 +138,12 @@ def read_servodyn(path: str | Path) -> ServoDyn:
     Raises
     ------
     FormatError
+        The file or a file of structural control cannot be read. A faulty input file of the
+        controller only gives a note.
     """
     deck = read_input(path, SERVO)
     pitch_mode, torque_mode = (deck.integer(name, 0) for name in ("PCMode", "VSContrl"))
-    uses_library = 5 in (pitch_mode, torque_mode)
+    uses_library = 5 in (pitch_mode, torque_mode)  # mode 5 is the Bladed-style DLL
     if uses_library:
         controller = "Bladed-style library"
     else:
@@ -188,7 +190,7 @@ def _variable_speed(deck: InputFile) -> VariableSpeed:
 
 
 def control_files(deck: InputFile) -> list[tuple[Path, str]]:
-    """Return the files of structural control and the parts they belong to."""
+    """Return the file of each structural control in ServoDyn, and the part that carries it."""
     files = []
     for letter, part in CONTROL_PARTS.items():
         count = deck.integer(f"Num{letter}StC", 0)
@@ -197,6 +199,7 @@ def control_files(deck: InputFile) -> list[tuple[Path, str]]:
             expected = f"{count} files of structural control"
             raise deck.error(f"{letter}StCfiles", expected, str(len(names)))
         files += [(_existing(deck, f"{letter}StCfiles", name), part) for name in names]
+    # Up to OpenFAST 2.5, nacelle and tower could each have one tuned mass damper.
     for letter, part in _OLD_PARTS.items():
         if deck.flag(f"Comp{letter}TMD", False):
             files.append((deck.file(f"{letter}TMDfile"), part))
@@ -226,6 +229,7 @@ def read_structural_control(path: str | Path, part: str = "platform") -> Structu
     Raises
     ------
     FormatError
+        The file cannot be read, or a required input is missing.
     """
     has_old_names = read_input(path).has("TMD_DOF_MODE")
     prefix = "TMD" if has_old_names else "StC"
@@ -277,6 +281,7 @@ def _liquid_mass(deck: InputFile) -> float:
     for c in "XY":
         names = (f"L_{c}", f"B_{c}", f"area_{c}", f"area_ratio_{c}", f"rho_{c}")
         length, width, area, ratio, density = (deck.number(name) for name in names)
+        # The legs have the length L - B in all. The duct has the length B and the area / ratio.
         total += density * area * (length - width + width / ratio)
     return total
 
