@@ -171,14 +171,15 @@ def point_statistics(
         rainflow=settings.rainflow,
         spectra=spectra,
     )
-    return unlimited.limited(*point.limits(unlimited.names))
+    lower, upper = point.limits(unlimited.names)
+    return unlimited.limited(lower, upper)
 
 
 def with_rotor(model: Model, point: OperatingPoint, rotor: RotorSimulation | None) -> System:
     """Return the equations of motion of an operating point, ready to be solved.
 
-    They get the linearised response of the closed-loop simulation `rotor`, if there is one, and a
-    damping for moored motions that have none.
+    If the rotor was simulated in closed loop on the moving floater (`rotor`), its linearised
+    response replaces that with a fixed hub. Moored motions without damping get `added_damping`.
     """
     system = point.system
     if rotor is not None:

@@ -44,7 +44,11 @@ class Batch:
 
 
 def batches(points: OperatingPoints) -> Iterator[Batch]:
-    """Yield the load cases in groups that share operating point, rotor simulation and QTF."""
+    """Yield the load cases in groups that can be solved together on one frequency grid.
+
+    The load cases of a batch share the operating point, the rotor simulation, the QTF of the slow
+    drift, and the wave headings. A large group is split, which limits the memory.
+    """
     model, settings = points.model, points.settings
     for point, cases in points.cases_by_point.items():
         groups = defaultdict(list)

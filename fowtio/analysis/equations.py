@@ -89,6 +89,7 @@ def equations_of_motion(model: Model, operation: Operation, point: TurbinePoint)
         )
 
     # ElastoDyn locks a motion at its reference point, where the model's origin may still move.
+    # Such a motion therefore remains a DOF, and a stiff spring holds the reference point.
     dofs = _free_dofs(model, operation, turbine, dampers)
     structural_dofs = [dof for dof in dofs if dof not in ROTOR_SIGNALS]
     if constrained := constrained_dofs(structural_dofs, model.reference_point, model.locked_offset):
@@ -142,25 +143,33 @@ def _on_hull(point: TurbinePoint, base: TowerBase) -> TurbinePoint:
 def _free_dofs(
     model: Model, operation: Operation, turbine: TurbineMatrices, dampers: list[ConstantMatrices]
 ) -> list[str]:
-    """Return the unknowns of the equations: structure, then dampers, then rotor signals."""
+    """Return the names of the unknowns: structural DOFs, then dampers, then rotor signals.
+
+    The signals, such as rotor speed and blade pitch, are unknowns if the `turbine` has them.
+    """
     excluded = set(ROTOR_SIGNALS)
-    if isinstance(turbine_model(model, operation), ControlledTurbine):  # a rotor table is rigid
+    if isinstance(turbine_model(model, operation), ControlledTurbine):
+        # The rotor of a performance table is rigid, so its matrices lack the elastic rotor DOFs.
         excluded |= set(model.structure.rotor_dofs) - set(turbine.dofs)
     hull_modes = model.tower_base.modes if model.tower_base else ()
     wanted = turbine.dofs if model.dofs == ALL_DOFS else (*model.dofs, *hull_modes)
-    return [
-        *(d for d in wanted if d not in excluded),
-        *(d for damper in dampers for d in damper.dofs if d.startswith("damper")),
-        *(d for d in ROTOR_SIGNALS if d in turbine.dofs),
-    ]
+    structural = [dof for dof in wanted if dof not in excluded]
+    # The matrices of a damper also have the DOFs of the structure that carries it.
+    damper_dofs = [dof for damper in dampers for dof in damper.dofs if dof.startswith("damper")]
+    signals = [dof for dof in ROTOR_SIGNALS if dof in turbine.dofs]
+    return [*structural, *damper_dofs, *signals]
 
 
 def _with_surface_current(system: System, profile: Current, doppler: bool) -> System:
-    """Add the current at z = 0 to the surface drag, and with `doppler` to the wave kinematics."""
+    """Return the system with the current at still water level in the drag of the splash zone.
+
+    With `doppler`, this current also shifts the frequency of the wave kinematics at the members.
+    """
     velocity = tuple(current_velocity(profile, 0.0).tolist())
     doppler_current = velocity[:2] if doppler else ()  # horizontal components
     hydro, surface = system.hydro, system.surface_drag
     if doppler_current and hydro.members is not None:
         hydro = replace(hydro, members=replace(hydro.members, doppler=doppler_current))
-    surface = surface and replace(surface, current=velocity, doppler=doppler_current)
+    if surface:
+        surface = replace(surface, current=velocity, doppler=doppler_current)
     return replace(system, hydro=hydro, surface_drag=surface, doppler=doppler_current)

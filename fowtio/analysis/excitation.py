@@ -48,9 +48,11 @@ def batch_excitation(
     qtfs: Sequence[QTF | None],
     headings: Sequence[float] | None = None,
 ) -> Excitation:
-    """Return the spectra of load cases that have the same operating point and headings.
+    """Return the wave and wind spectra of load cases that share operating point and headings.
 
-    The first axis of each spectrum is the load case. The `qtfs` add second-order wave forces.
+    The first axis of each spectrum is the load case, and `omega` holds the frequencies [rad/s].
+    Each of the `qtfs` that is not None adds its second-order wave forces. The wave `headings` [rad]
+    are by default those of the first load case.
     """
     # The wind is that of the first load case; only the waves differ.
     first = point.excitation(omega, cases[0].seas, headings)

@@ -24,7 +24,7 @@ class Shutdown:
     Attributes
     ----------
     pitch_rate : float
-        [rad/s]
+        Constant rate at which the blades turn to feather [rad/s].
     torque_time : float
         Time in which the torque falls linearly to zero [s]; 0 is a loss of the grid.
     gust : str, float or None
@@ -92,7 +92,7 @@ class LoadCase:
     shutdown : Shutdown or None
         A transient that begins in these conditions; only `fatigue_study` takes such a load case.
     hours : float
-        In a year.
+        Time for which the load case occurs in a year [h].
     safety : float
         Partial safety factor on the extremes; 0 for a load case that counts for fatigue only.
     design_case : str

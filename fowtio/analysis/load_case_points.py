@@ -126,12 +126,14 @@ def steady_case(wind_speed: float) -> LoadCase:
 def modal_points(model: Model, speeds: Sequence[float] = ()) -> OperatingPoints:
     """Return the operating points for natural modes, at wind speeds [m/s] or in all load cases.
 
-    A load case at one of these wind speeds gives the current. A turbine with its controller is in
-    steady wind, because only there the closed loop is linear and has poles.
+    If the study has an operating load case at one of the `speeds`, that load case is used, with
+    its current. In closed loop the turbulence is removed, because only in steady wind is the
+    controlled turbine linear, so that it has poles.
     """
     cases = model.source.load_cases if model.source else ()
     by_speed = {case.wind_speed: case for case in cases if case.parked is None}
-    chosen = [by_speed.get(speed) or steady_case(float(speed)) for speed in speeds] or list(cases)
+    at_speeds = [by_speed.get(speed) or steady_case(float(speed)) for speed in speeds]
+    chosen = at_speeds if at_speeds else list(cases)
     if not chosen:
         raise ModelError("the model has no study and therefore no load cases; give wind speeds")
     for k, case in enumerate(chosen):

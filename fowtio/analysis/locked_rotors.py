@@ -26,10 +26,12 @@ LockedRotorObserver = Callable[[LoadCase, LoadCaseResult], None]
 
 
 def locked_rotors(point: OperatingPoint) -> list[Parked]:
-    """Return the positions that the extremes of a parked rotor at an unknown azimuth must cover.
+    """Return the azimuths in which to lock a parked rotor, to find its extreme loads.
 
-    In steady wind there are none, because the averaged model has the mean loads of each azimuth.
-    One blade stands where its damping is lowest, because a stalled blade vibrates most.
+    The list is empty unless the azimuth is unknown and the wind is turbulent: in steady wind, the
+    azimuth-averaged model already has the mean loads of each azimuth. The first position puts a
+    blade where its damping is lowest, because a stalled blade vibrates most. The others follow
+    evenly within the angle between two blades.
     """
     turbine = point.system.linear_turbine
     parked = point.operation.parked

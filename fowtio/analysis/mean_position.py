@@ -40,10 +40,12 @@ class Equilibrium(NamedTuple):
 def relinearised(
     turbines: Sequence[tuple[Model, Operation, TurbinePoint]], balance: Balance
 ) -> list[Equilibrium]:
-    """Linearise turbines about their equilibrium by Newton's method; ModelError if it diverges.
+    """Return the static equilibrium of each floater, with its turbine linearised about it.
 
-    `turbines` holds the model, the operating condition and a first linearisation of each floater.
-    `balance` solves the static equilibrium of all floaters.
+    The equilibrium and the linearisation depend on each other, so they are iterated (Newton's
+    method). `turbines` holds the model, the operating condition and a first linearisation of each
+    floater. `balance` solves the static equilibrium of all floaters. ModelError is raised if the
+    iteration does not converge.
     """
     models, operations, first_points = zip(*turbines, strict=True)
     points = list(first_points)

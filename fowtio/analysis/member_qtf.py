@@ -90,7 +90,7 @@ def drift_of_members(
         step=RELATIVE_STEP * hydro.frequency_scale,
         omega=omega,
         heading=headings,
-        mean=np.einsum("pnnk->pnk", transfer).real,
+        mean=np.einsum("pnnk->pnk", transfer).real,  # the diagonal in the two frequencies
         transfer=np.array(transfer),
         band=(0.0, np.inf),
         source=f"the members of the hull, with {mean_source}",
@@ -108,7 +108,10 @@ def _take_horizontal(forces: np.ndarray, omega: np.ndarray, mean: QTF, heading: 
 def _motions(
     point: OperatingPoint, sea: SeaState, omega: np.ndarray, headings: np.ndarray
 ) -> np.ndarray:
-    """Return the platform motions (headings, frequencies, 6) per metre of wave amplitude."""
+    """Return the platform RAOs (headings, frequencies, 6) per metre of wave amplitude.
+
+    The drag is linearised in the given `sea`, which comes from each of the `headings` in turn.
+    """
     # Load case k of the batch has all its waves at heading k, and so its own linearised drag.
     count = len(headings)
     calm = np.zeros((count, len(omega)))
@@ -120,6 +123,6 @@ def _motions(
         turbulence_spectra=np.stack([calm] * (WIND_INPUTS - 1), axis=1),
     )
     response = solve(point.system, point.mean, spectra)
-    # The first and third axes of the motion are the load case and the input.
+    # The motion has the axes (load cases, dofs, inputs, frequencies); input k is wave heading k.
     motions = np.stack([response.motion[k, :, k].T for k in range(count)], dtype=complex)
     return reindex(motions, response.dofs, PLATFORM_DOFS)

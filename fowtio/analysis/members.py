@@ -20,7 +20,10 @@ _CHUNK = 6 * POINTS  # channels; each takes a megabyte in turbulent wind
 
 
 def member_stresses(result: LoadCaseResult) -> Statistics | None:
-    """Return the statistics of the `stress_channels`, with Dirlik's DEL; None without any tube."""
+    """Return the statistics of the stresses [Pa] at the ends of the tubular members of a hull.
+
+    The DELs are those of Dirlik's method. The result is None for a rigid hull or one without tubes.
+    """
     point = result.point
     outputs = _stress_outputs(point, result.model.options.drag_model) if point.system.hull else None
     if outputs is None:
@@ -45,8 +48,9 @@ def member_stresses(result: LoadCaseResult) -> Statistics | None:
 def _stress_outputs(point: OperatingPoint, drag: str) -> LinearOutputs | None:
     """Return the stresses [Pa] as combinations of member loads; None if the hull has no tubes."""
     assert point.system.hull is not None
-    loads, names, factors = stress_channels(point.system.hull.modes.hull.frame)
+    loads, names, stress_per_load = stress_channels(point.system.hull.modes.hull.frame)
     if not names:
         return None
-    channels = names, ["Pa"] * len(names), factors
+    units = ["Pa"] * len(names)
+    channels = names, units, stress_per_load
     return MemberLoads(point.system, point.mean, loads, drag, channels).outputs()

@@ -171,7 +171,7 @@ class Model:
     dofs : tuple of str
         Degrees of freedom of platform and turbine; ``("all",)`` keeps all of the turbine model.
     gravity, air_density : float
-        [m/s²], [kg/m³]
+        Acceleration of gravity [m/s²] and density of the air [kg/m³].
     current, shear : Current or None, float
         Current and wind shear exponent of load cases that give none.
     upflow : float
@@ -286,6 +286,7 @@ class Model:
                 " missing?)"
             )
 
+        # Every number within these attributes must be finite.
         parts: tuple[str, ...] = (
             "platform",
             "tower",
@@ -388,8 +389,11 @@ class Model:
         }
 
     def _changed(self, name: str, change: Callable[[Any], Any]) -> Model:
-        """Return a copy in which `change` maps the old value of a name to the new one."""
-        # A name of ROSCO stands for an attribute of the controller, which has other units.
+        """Return a copy in which the value `name` is replaced by `change(old value)`.
+
+        `name` is a dotted path of attributes, or one of ROSCO's `gains`; see `with_value`.
+        """
+        # A gain of ROSCO stands for an attribute of the controller: attribute = factor × gain.
         if gain := rosco_gains(self.drivetrain.gear_ratio).get(name):
             if name not in self.gains:
                 raise ModelError(f"cannot change {name}: the model has no such controller")

@@ -277,7 +277,10 @@ def design_points(
 
 
 def variant_point(model: Model, reference: OperatingPoint) -> OperatingPoint:
-    """Return the operating point of another floater under the linearised turbine of a reference."""
+    """Return the operating point of a changed floater, reusing the turbine of a `reference`.
+
+    The turbine is not linearised again at the new heel, which makes this fast but approximate.
+    """
     operation = reference.operation
     turbine = reference.mounted_turbine
     with _as_model_error(model, mooring=True):
@@ -297,21 +300,26 @@ def coupled_points(
     Each model has one of the `cases`. `balance` solves the static equilibrium of all floaters.
     """
     keys = [(model, case.operation) for model, case in zip(models, cases, strict=True)]
+    distinct_cases = dict(zip(keys, cases, strict=True))
     turbines = {}  # equal floaters in equal winds start from one turbine
     with _in_load_case(cases[0]):
-        for (model, operation), case in dict(zip(keys, cases, strict=True)).items():
+        for (model, operation), case in distinct_cases.items():
             turbine = _turbine_point(model, case, settings)
             if turbine.linearise_at is None:  # constant matrices, still in the turbine's own frame
                 turbine = mounted_on_floater(model, operation, turbine)
             turbines[model, operation] = turbine
-        states = relinearised([(*key, turbines[key]) for key in keys], balance)
-    return [_with_channels(*key, state) for key, state in zip(keys, states, strict=True)]
+        starts = [(model, operation, turbines[model, operation]) for model, operation in keys]
+        states = relinearised(starts, balance)
+    return [
+        _with_channels(model, operation, state)
+        for (model, operation), state in zip(keys, states, strict=True)
+    ]
 
 
 def _turbine_point(model: Model, case: LoadCase, settings: Settings) -> TurbinePoint:
     """Return the turbine at zero heel; raise ModelError if no turbine model covers the case."""
     if (turbine := turbine_model(model, case.operation)) is None:
-        if model.source and model.source.obstacles:
+        if model.source and model.source.obstacles:  # why the files gave no operating turbine
             raise ModelError(f"{case_label(case)}: {model.source.obstacles}")
         raise ModelError(
             f"{case_label(case)}: no linearisation at {case.wind_speed:g} m/s, nor below and above "
@@ -365,10 +373,11 @@ def _operating_point(model: Model, case: LoadCase, settings: Settings) -> Operat
 def _equilibria(
     models: Sequence[Model], operation: Operation, turbine: TurbinePoint
 ) -> list[Equilibrium]:
-    """Return the mean positions of models that all have the turbine of the first."""
+    """Return the static equilibria of floaters that carry the same `turbine`, one per model."""
     if turbine.linearise_at is not None:
         # Each floater has its own heel, and so its own linearisation.
         return [relinearised([(model, operation, turbine)], uncoupled)[0] for model in models]
+    # Constant matrices are mounted once, and all floaters are solved together.
     turbine = mounted_on_floater(models[0], operation, turbine)
     systems = [equations_of_motion(model, operation, turbine) for model in models]
     means = equilibria(systems) if len(systems) > 1 else [equilibrium(systems[0])]
@@ -426,5 +435,6 @@ def _as_model_error(model: Model, *, mooring: bool = False) -> Iterator[None]:
         if model.source is None or model.physical_changes:
             raise ModelError(str(error)) from error  # the traceback may end in the user's code
         study = model.source.study
-        path = (mooring and model.source.mooring_path) or study.deck or study.path
+        mooring_path = model.source.mooring_path if mooring else None
+        path = mooring_path or study.deck or study.path
         raise ModelError(f"{path}: {error}") from None

@@ -32,9 +32,11 @@ Solver = Callable[[Batch], list[LoadCaseResult]]
 def solve_accurately(
     solve: Solver, batch: Batch, refinements: Sequence[list[Peak]] = ()
 ) -> Iterator[LoadCaseResult]:
-    """Yield the results of a batch, with dynamic lines and narrow peaks resolved.
+    """Yield the results of a batch, solving again the load cases that are not accurate enough.
 
-    `refinements` holds the peaks at which the frequency grid has been refined, step by step.
+    `solve` solves a batch once. A load case is repeated if its dynamic mooring lines need more
+    frequencies, or if its spectra have peaks that the grid does not resolve. The function calls
+    itself for this, with the peaks of each earlier solution in `refinements`.
 
     Raises
     ------
@@ -64,7 +66,8 @@ def solve_accurately(
         alone = replace(batch, cases=[result.case])
         unresolved = tuple(peak for peak in peaks if peak.error > ALERT_TOLERANCE)
         if unresolved and len(results) > 1 and not batch.settings.frequencies:
-            # Refinement at an undamped resonance would amplify the rounding errors of the batch.
+            # Start again with this load case alone, because refinement at an undamped resonance
+            # would amplify the rounding errors of the batch.
             yield from solve_accurately(solve, alone)
         elif refined := _on_finer_grid(solve, alone, [*refinements, peaks]):
             yield _with_confirmed_peaks(refined, peaks, result.all_statistics.std)

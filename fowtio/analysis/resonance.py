@@ -26,7 +26,8 @@ def tower_margin(
     if model.tower_in_subdyn:  # the tower bends in the modes of the hull
         bending_dofs = (*bending_dofs, *model.tower_base.modes) if model.tower_base else ()
     modes = point.modes
-    shares = modes.participation[np.isin(point.system.dofs, bending_dofs)].sum(axis=0)
+    is_bending = np.isin(point.system.dofs, bending_dofs)
+    shares = modes.participation[is_bending].sum(axis=0)  # the tower's share in each mode
     tower_modes = np.flatnonzero(shares >= TOWER_SHARE)
     frequencies = {modes.names[k]: float(modes.frequency[k]) for k in tower_modes}
     return frequency_margin(frequencies, speeds, model.rotor.blades)

@@ -83,7 +83,7 @@ class RotorSimulator:
         """Return a JONSWAP sea that moves the hub about as fast as the seas of a load case do.
 
         The hub velocity is rounded, so that similar load cases can share one rotor simulation. The
-        result is None if it would be more than twice as high as those seas.
+        result is None if the reference sea would be over twice as high as the given `seas`.
         """
         rotor = self.controlled.rotor
         hydro = self.point.system.hydro
@@ -104,7 +104,7 @@ class RotorSimulator:
             )
             for factor in _PERIODS
         ]
-        if level > 1:  # in large motions, their frequency matters to the controller too
+        if level > 1:  # in large motions, prefer the sea that moves the hub at a similar frequency
             candidates.sort(key=lambda sea: abs(self._hub_velocity([sea]).omega - actual.omega))
 
         # The velocity is proportional to the wave height, which is 1 m in the candidates.
@@ -137,7 +137,8 @@ class RotorSimulator:
         if headings not in self._hub_gains:
             self._hub_gains[headings] = disk_cached("hub_gains", self._key(headings), gains)
         spectrum = directional_spectrum(seas, self.omega, np.array(headings))
-        m0, m1 = moments((spectrum * self._hub_gains[headings]).sum(axis=0), self.omega, (0, 1))
+        velocity_spectrum = (spectrum * self._hub_gains[headings]).sum(axis=0)
+        m0, m1 = moments(velocity_spectrum, self.omega, (0, 1))
         height = 4 * np.sqrt(np.trapezoid(spectrum.sum(axis=0), self.omega))
         return _HubVelocity(std=np.sqrt(m0), omega=m1 / max(m0, 1e-300), wave_height=float(height))
 
@@ -195,16 +196,17 @@ class RotorSimulator:
     def _standard_errors(
         self, simulation: RotorSimulation, sample: Sample, full_response: Response
     ) -> dict[str, np.ndarray]:
-        """Return, by channel, the sampling errors of mean, σ, DEL and extremes (`ESTIMATES`).
+        """Estimate the errors of the statistics that the finite number of random records causes.
 
-        They are the σ over replicates, which are reweightings of the simulated records `sample`.
-        Each replicate also has its error of the mean thrust and torque in the equilibrium. Only the
-        response to the inputs of the simulation varies; the remaining spectra are constant.
+        The statistics are computed again for replicates, which are reweightings of the simulated
+        records in `sample`; the standard error is their σ. The result maps each channel to the
+        errors of its `ESTIMATES` (mean, σ, DEL and extremes).
         """
         point = self.point
         outputs = replace(point.outputs, lag=None)
 
-        # The constant spectra enter the statistics in the place of the rotating loads.
+        # Only the response to the inputs of the simulation varies between replicates. The rest
+        # of the spectra is constant, and enters the statistics in the place of the rotating loads.
         simulated = full_response.to_rotor_inputs()
         constant_spectra = response_spectra(point_channels(point, full_response), full_response)
         constant_spectra -= response_spectra(channel_response(point.outputs, simulated), simulated)
@@ -212,6 +214,7 @@ class RotorSimulator:
             spectra=np.maximum(constant_spectra, 0.0), periodic=None, lines=0 * constant_spectra
         )
 
+        # Each replicate also has an error in the mean rotor signals, which shifts the equilibrium.
         mean_per_signal = outputs.position @ _static_response(point)
         replicated = replicates(simulation, sample, full_response)
         replicate_estimates = []
@@ -235,7 +238,8 @@ class RotorSimulator:
             )
             replicate = replace(replicate, mean=replicate.mean + tension_shift)
             replicate_estimates.append([getattr(replicate, name) for name in ESTIMATES])
-        return dict(zip(replicate.names, np.std(replicate_estimates, axis=0).T, strict=True))
+        errors = np.std(replicate_estimates, axis=0)  # (estimates, channels)
+        return dict(zip(replicate.names, errors.T, strict=True))
 
 
 def _static_response(point: OperatingPoint) -> np.ndarray:
@@ -256,7 +260,10 @@ def _static_response(point: OperatingPoint) -> np.ndarray:
 def rotor_simulations(
     model: Model, point: OperatingPoint, cases: Sequence[LoadCase], settings: Settings
 ) -> Iterator[RotorSimulation | None]:
-    """Yield the simulation of each load case of a point; None without a closed loop in turbulence.
+    """Yield the closed-loop rotor simulation for each load case of one operating point.
+
+    Load cases with similar seas get the same simulation. Without a controller or in steady wind
+    nothing is simulated, and each load case gets None.
 
     Raises
     ------

@@ -68,7 +68,7 @@ class Realisation:
     count, step : int, float
         The number t, and the time step [s].
     elevation : (t,) array, optional
-        Of the waves at the origin [m].
+        Wave elevation at the origin [m].
     field : WindField, optional
         For a turbine with blade elements.
     start : float
@@ -80,7 +80,7 @@ class Realisation:
     disk_wind_std : float, optional
         Standard deviation of the wind speed within the disk in that wind [m/s].
     azimuth : (t,) array, optional
-        Of blade 1 [rad]. By default it follows from the simulated rotor speed.
+        Azimuth of blade 1 [rad]. By default it follows from the simulated rotor speed.
     release : mapping of str to float, optional
         The platform starts at rest, at these offsets from its equilibrium [m, rad]. The last
         `PULL_DURATION` of the instants bring it there, and must be discarded.
@@ -130,6 +130,7 @@ def simulate_channels(result: LoadCaseResult, given: Realisation) -> dict[str, n
     except ValueError as error:
         raise ModelError(f"{case_label(result.case)} cannot be simulated: {error}") from None
 
+    # Drop the extra unknown of the controller, and collect the Fourier amplitudes of all series.
     solved = replace(solved, motion=solved.motion[:, : len(point.system.dofs)])
     outputs = join_outputs([point.outputs, point.cyclic])
     amplitudes = [
@@ -138,7 +139,8 @@ def simulate_channels(result: LoadCaseResult, given: Realisation) -> dict[str, n
         _channels(result, outputs, record, solved),
     ]
 
-    # The histories have all harmonics, even if the time step does not resolve them.
+    # The time step may not resolve all harmonics, so one period is synthesised with a finer step
+    # and then sampled. `index` is the position of each requested instant within the period.
     substeps = math.ceil(2 * len(record.omega) / samples)
     index = np.arange(given.count) % samples
     data = fourier.series(np.column_stack(amplitudes), substeps * samples)[substeps * index]
@@ -149,7 +151,8 @@ def simulate_channels(result: LoadCaseResult, given: Realisation) -> dict[str, n
     for name in turning_channels(point.cyclic.names):
         series[name] += series.pop(f"{name} cosine") * np.cos(azimuth)
         series[name] += series.pop(f"{name} sine") * np.sin(azimuth)
-    limits = point.limits(list(series)).T
+
+    limits = point.limits(list(series)).T  # (lower, upper) of each channel, from the controller
     return {name: np.clip(series[name], *limit) for name, limit in zip(series, limits, strict=True)}
 
 
@@ -203,6 +206,7 @@ def _samples_per_period(result: LoadCaseResult, given: Realisation) -> int:
         candidates = candidates[same & given.field.periodic]
     for series in known:
         tolerance = 2e-3 * np.std(series)  # OpenFAST packs its output into 16 bits
+        # Comparing the first value is a fast test before comparing the whole shifted series.
         candidates = candidates[candidates < given.count]
         candidates = candidates[np.abs(series[candidates] - series[0]) <= tolerance]
         repeats = [np.abs(series[k:] - series[:-k]).max() <= tolerance for k in candidates]
@@ -231,6 +235,7 @@ def _amplitudes(series: np.ndarray, samples: int, count: int) -> np.ndarray:
         first_column = np.fft.irfft(precision, samples)[:gap]
         period[-gap:] = -scipy.linalg.solve_toeplitz(first_column, coupling)
     amplitudes = fourier.amplitudes(period)[1 : min(count, samples // 2)]
+    # The mean and the harmonics that the time step does not resolve are zero.
     return np.pad(amplitudes, (1, count - 1 - len(amplitudes)))
 
 
@@ -243,6 +248,7 @@ def _wave_record(
     """
     sea = result.response.excitation
     period = samples * given.step
+    # The highest harmonic [rad/s] is limited by the Nyquist frequency π / Δt of a time step.
     highest = min(sea.omega[-1], np.pi / WIND_STEP / result.model.time_scale)
     if not result.case.wind_speed:  # the waves have no frequency that the series does not resolve
         highest = min(highest, np.pi / min(given.step, _LONGEST_STEP * result.model.time_scale))
@@ -255,8 +261,9 @@ def _wave_record(
     omega = np.arange(0.0, highest, 2 * np.pi / period)
 
     variance = fourier.spectral_amplitudes(omega, sea.omega, sea.wave_spectrum.T) ** 2
-    if sea.regular:  # several harmonics would beat
-        variance = np.outer(omega == omega[variance.sum(axis=1).argmax()], variance.sum(axis=0))
+    if sea.regular:  # all energy goes into the strongest harmonic, because several would beat
+        is_strongest = omega == omega[variance.sum(axis=1).argmax()]
+        variance = np.outer(is_strongest, variance.sum(axis=0))
     elevation = np.sqrt(variance.sum(axis=1)) * fourier.random_phasors(rng, len(omega))
     if given.elevation is not None:
         elevation = _amplitudes(given.elevation, samples, len(omega))
@@ -297,15 +304,15 @@ def _wind(
     # This is the static equilibrium in the turbine's own degrees of freedom.
     base = point.system.of_turbine @ point.mean.offset
     position = reindex(base, point.system.dofs, turbine.dofs)
-    if given.rotor_wind is None and (
-        sampled := sampled_wind(turbine, position, record, azimuth, given.field, given.start, rng)
-    ):
-        return sampled
+    if given.rotor_wind is None:
+        sampled = sampled_wind(turbine, position, record, azimuth, given.field, given.start, rng)
+        if sampled:
+            return sampled
 
     # Without a field, the wind inputs have random phases. The first is the rotor-effective wind,
     # whose slow harmonics and mean may be given.
     spectra = result.response.excitation
-    density = spectra.stacked()[len(spectra.heading) :]
+    density = spectra.stacked()[len(spectra.heading) :]  # the wind inputs follow the wave headings
     sizes = fourier.spectral_amplitudes(record.omega, spectra.omega, density.T)
     inputs = sizes * fourier.random_phasors(rng, sizes.shape)
     if given.rotor_wind is not None:
@@ -335,13 +342,14 @@ def _forces(result: LoadCaseResult, wind: RecordedWind) -> list[Force]:
         rotor = point.rotor_in_wind
         means = point.controlled.means
         forces.append(SimulatedController(rotor, system.rotor, means, wind, _unknowns(result)))
-    if (additional := model.additional) is not None:
+    if (additional := model.additional) is not None:  # such as HydroDyn's AddCLin in yaw
         stiffness = reindex(additional.stiffness, additional.dofs, ("yaw",), 0, 1).item()
         heel = reindex(point.mean.offset, system.dofs, ("roll", "pitch"))
         forces.append(EulerYawSpring(stiffness, heel, record))
 
     # The variances of roll, pitch and yaw tell whether large rotations must be iterated.
-    angle_variances = reindex(result.response.covariance.diagonal(), system.dofs, wind.dofs[3:6])
+    rotations = wind.dofs[3:6]
+    angle_variances = reindex(result.response.covariance.diagonal(), system.dofs, rotations)
     turbine = system.linear_turbine
     return forces + turbine_residuals(turbine, wind, model, point.operation, angle_variances.max())
 
@@ -382,7 +390,11 @@ def _channels(
 
 
 def simulated_statistics(result: LoadCaseResult, count: int) -> Statistics:
-    """Return the statistics of a result, with the mean extremes of `count` simulated records."""
+    """Return the statistics of a result, with the extremes taken from time simulations.
+
+    The load case is simulated with `count` seeds. The means of their maxima and minima replace the
+    expected extremes of the frequency domain; all other statistics are unchanged.
+    """
     linear = result.all_statistics
     step = _EXTREMES_STEP * result.model.time_scale
     ranges = []
@@ -390,7 +402,7 @@ def simulated_statistics(result: LoadCaseResult, count: int) -> Statistics:
         log.info(f"simulating record {seed} of {count} of {result.case.name}")
         given = Realisation(count=round(linear.duration / step), step=step, seed=seed)
         series = simulate_channels(result, given)
-        for name in linear.cross_moments:  # the resultants
+        for name in linear.cross_moments:  # a resultant is the magnitude of two channels
             x, y = (series.get(part, 0.0) for part in COMPONENTS[name])
             series[name] = np.hypot(x, y)
         ranges.append([(series[name].min(), series[name].max()) for name in linear.names])

@@ -31,9 +31,9 @@ class ControlledPoint:
         Standard deviation of the rotor-effective wind speed [m/s].
     speed_std : float
         Standard deviation of the rotor speed with the hub at rest [rad/s].
-    means : (k,) array
-        Of the `ROTOR_SIGNALS` with the hub at rest.
-    mean_errors : (g, k) array
+    means : (signals,) array
+        Mean values of the `ROTOR_SIGNALS` with the hub at rest.
+    mean_errors : (groups, signals) array
         Replicates of the sampling error in the mean `ROTOR_SIGNALS` of the equilibrium.
     realisations : int
         Number of records in which the rotor is to be simulated on the floater.

@@ -75,12 +75,14 @@ def analyse_designs(
     omega = 2 * np.pi * np.array(settings.frequencies)
     systems = [point.system for point in points]
     means = [point.mean for point in points]
-    # Raises LinAlgError, a ValueError, unless every floater is statically stable.
+    # A floater is statically stable if K + Kᵀ is positive definite. Otherwise the factorisation
+    # raises LinAlgError, which is a ValueError.
     np.linalg.cholesky([mean.stiffness + mean.stiffness.T for mean in means])
 
     excitation = case_excitation(first, points[0], case, omega)
     solve = partial(solve_designs, systems, means, excitation, drag=first.options.drag_model)
-    if (response := solve(settings)).unresolved_lines.any():
+    response = solve(settings)
+    if response.unresolved_lines.any():  # dynamic lines need more frequencies
         response = solve(settings.with_resolved_lines())
     if response.failure:
         raise ModelError(f"{case_label(case)}: {response.failure}")

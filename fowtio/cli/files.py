@@ -123,7 +123,8 @@ def init(
     from fowtio.study.from_deck import write_deck_study
     from fowtio.study.from_files import write_files_study
 
-    if sum(map(bool, (study != "oc4", deck or files, hull, example_hulls))) > 1:
+    sources = (study != "oc4", deck or files, hull, example_hulls)  # "oc4" is the default
+    if len([source for source in sources if source]) > 1:
         raise typer.BadParameter(
             "give only one of --study, --deck or --files, --hull and --example-hulls"
         )

@@ -32,10 +32,11 @@ def inspection_document(path: Path, **options: Any) -> Document:
         texts.setdefault(label, []).append(text)
     values = {label: group[0] if len(group) == 1 else group for label, group in texts.items()}
     problems = Bullets(with_count(len(inspection.problems), "problem"), inspection.problems)
+    all_clear = None if "warning" in texts else "no problems"
     return Document(
         summary=[
             Rows(str(path), [("format", inspection.format), *inspection.rows]),
-            problems if inspection.problems else None if "warning" in texts else "no problems",
+            problems if inspection.problems else all_clear,
         ],
         data={
             **values,
@@ -74,7 +75,11 @@ def _kind(path: Path) -> tuple[str, Callable[[Path], Contents]] | None:
 
 
 def _has_load_cases(path: Path) -> bool:
-    """Whether a table is a scatter matrix, or has the column WindSpeed or Safety, and no time."""
+    """Return whether the headings of a CSV or Excel file are those of a table of load cases.
+
+    This holds for an Hs-Tp scatter matrix, and for a table with the column WindSpeed or Safety. A
+    column of time marks the latter as a metocean record instead.
+    """
     from fowtio.study.load_case_table import column_name, table_rows
     from fowtio.study.scatter_matrix import is_scatter_matrix
 

@@ -157,7 +157,9 @@ def statespace(
         raise typer.BadParameter("cannot be combined with --no-waves", param_hint="--heading")
     folder = output_folder(out, f"{study.stem}_state_space")
     # None selects the headings of the seas, and an empty list gives no wave inputs.
-    headings = ([radians(angle) for angle in heading or ()] or None) if waves else []
+    headings: list[float] | None = []
+    if waves:
+        headings = [radians(angle) for angle in heading] if heading else None
     model = state_space(study, case, loop=loop, steady_wind=steady_wind, headings=headings)
     return write_document(
         state_space_document(model, study), folder, figures=figures, images=images

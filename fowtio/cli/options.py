@@ -39,7 +39,7 @@ def number_list(text: str | None) -> list[float]:
         try:
             numbers = [float(word) for word in part.split(":")]
             # A single number is the range from itself to itself.
-            first, last, step = [*numbers, *numbers, 1.0] if len(numbers) == 1 else numbers
+            first, last, step = [numbers[0], numbers[0], 1.0] if len(numbers) == 1 else numbers
             count = floor((last - first) / step + 1e-9) + 1
         except (ValueError, ArithmeticError):
             count = 0
@@ -121,9 +121,10 @@ def presented(function: Callable[..., Document]) -> Callable[..., None]:
 
 
 def refuse_options(context: typer.Context, names: str, reason: str) -> None:
-    """Raise a usage error if one of some options, separated by spaces, was given.
+    """Raise a usage error with the `reason` if the user gave one of the options in `names`.
 
-    A command that does several jobs calls this for the options that the chosen job would ignore.
+    `names` holds parameter names, separated by spaces. A command that does several jobs calls this
+    for the options that the chosen job would ignore.
     """
     for parameter in context.command.params:
         if parameter.name in names.split():

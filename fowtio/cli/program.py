@@ -53,7 +53,8 @@ class _CommandsByJob(TyperGroup):
         name, command, arguments = super().resolve_command(ctx, args)
         if command is not None:
             options = {option for parameter in command.params for option in parameter.opts}
-            for old in {word.partition("=")[0] for word in arguments} - options:
+            given = {word.partition("=")[0] for word in arguments}  # --name=value counts as --name
+            for old in given - options:
                 if _RENAMED_OPTIONS.get(old) in options:
                     ctx.fail(f"The option {old} was renamed. Use {_RENAMED_OPTIONS[old]}.")
         return name, command, arguments

@@ -85,17 +85,17 @@ class Axis:
         exponents = range(math.floor(math.log10(self.low)), math.ceil(math.log10(self.high)) + 1)
         values = [mantissa * 10.0**exponent for exponent in exponents for mantissa in mantissas]
         visible = [value for value in values if self.low * 0.999 <= value <= self.high * 1.001]
-        stride = math.ceil(len(visible) / (count + 2))
+        stride = math.ceil(len(visible) / (count + 2))  # thins them to at most count + 2 ticks
         return [(value, _log_tick(value)) for value in visible[::stride]]
 
     def _linear_ticks(self, count: int) -> list[tuple[float, str]]:
         """Return ticks at the multiples of `self.step`, or else of a round step."""
         smallest_step = 0.9 * (self.high - self.low) / count
         decade = 10.0 ** math.floor(math.log10(smallest_step))
-        step = self.step or decade * next(
-            m for m in (1, 2, 2.5, 5, 10) if m * decade >= smallest_step
-        )
+        round_steps = (decade * m for m in (1, 2, 2.5, 5, 10) if m * decade >= smallest_step)
+        step = self.step or next(round_steps)
 
+        # The texts need as many decimals as the step; the small terms absorb rounding errors.
         decimals = -math.floor(math.log10(step) + 1e-9)
         if round(step / decade, 3) == 2.5:  # has two significant digits
             decimals += 1
@@ -119,7 +119,7 @@ class Curve:
     dash : str
         SOLID, DASHED, DOTTED, or lengths of dashes and gaps.
     width : float
-        Of the line, or of the markers [px].
+        Width of the line, or size of the markers [px].
     marker : str, optional
         Shape drawn at each point instead of a line; its outline only if `hollow`.
     low : (n) array, optional
@@ -145,7 +145,7 @@ class Plot:
     Attributes
     ----------
     height : float
-        [px]
+        Length of the y axis [px].
     note : str
         In the upper right corner.
     texts : sequence of (x, y, str)
@@ -176,7 +176,7 @@ class Panel:
     marks : sequence of (float, str)
         Values of x with a vertical line behind the curves, and its colour.
     width : float
-        Of the image [px].
+        Width of the image [px].
     """
 
     title: str
@@ -388,6 +388,7 @@ def linear_axis(
     if zero:
         low, high = min(low, 0.0), max(high, 0.0)
     varies = high - low > 1e-9 * abs(high)
+    # Constant values have no span, so their margin follows from their size.
     room = margin * (high - low) if varies else 0.06 * (abs(high) or 1.0)
     room_below = room if low < 0 or not zero else 0.0
     return Axis(low=low - room_below, high=high + room, label=label)

@@ -127,7 +127,8 @@ def _earlier_files(report: Path) -> list[Path]:
     text = report.read_text(encoding="utf-8", errors="replace")
     listing = re.search(r'<meta name="files" content="([^"]*)">', text)
     files = [report]
-    for entry in unescape(listing[1]).split("|") if listing else ():
+    entries = unescape(listing[1]).split("|") if listing else []
+    for entry in entries:
         digest, _, name = entry.partition(" ")
         with suppress(OutputError, OSError):
             file = path_inside(report.parent, name)

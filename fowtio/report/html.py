@@ -79,7 +79,7 @@ def to_html(document: Document, pictures: Mapping[str, Picture], files: Mapping[
     verdicts = [
         replace(v, reason=first_page.without_advice(v.reason, v.title)) for v in cover.verdicts
     ]
-    causes = by_cause(document.alerts)
+    causes = by_cause(document.alerts)  # errors and warnings, each with its `related` ones
     remedies = []
     if cover.for_client:
         remedies = [str(alert) for alert in causes if alert.remedy]
@@ -233,7 +233,7 @@ class _Page:
         parts = []
         for start in range(0, len(names), _MAP_COLUMNS):
             part_columns = names[start : start + _MAP_COLUMNS]
-            groups: dict[str, dict[str, dict]] = {}
+            groups: dict[str, dict[str, dict]] = {}  # the cells by group, row and column
             for (group, row, column), cell in heat.cells.items():
                 if column in part_columns:
                     groups.setdefault(group, {}).setdefault(row, {})[column] = cell
@@ -255,7 +255,7 @@ def _serious_html(alerts: Sequence[Alert]) -> str:
         f"{escape(str(a))} <code>{escape(a.code)}</code></li>"
         for a in alerts
     )
-    return rows and f'<ul class="serious">{rows}</ul>'
+    return f'<ul class="serious">{rows}</ul>' if rows else ""
 
 
 def alerts_html(alerts: Sequence[Alert]) -> str:

@@ -154,7 +154,11 @@ def chart_figure(chart: Chart, given: GivenAxes = None) -> Figure:
 
 
 def _draw_on(axes: list[Axes], chart: Chart) -> Figure:
-    """Draw all plots of a chart on the axes of a user, or only the first plot of each panel."""
+    """Draw a chart on matplotlib axes that the user gives, and return their figure.
+
+    With one axes per plot, all plots are drawn. With one per panel, only the first plot of each
+    panel is drawn, such as the magnitude without the phase.
+    """
     plots = [(panel, plot) for panel in chart.panels for plot in panel.plots]
     if len(axes) == len(chart.panels):
         plots = [(panel, panel.plots[0]) for panel in chart.panels]

@@ -47,6 +47,7 @@ def input_table(files: Sequence[Path], *, singly: bool = False) -> Table:
     paths = list(dict.fromkeys(Path(os.path.abspath(f)) for f in files))
     root = paths[0].parent
     rows = []
+    # Consecutive files form a series if their folder and their name without digits are equal.
     for _, numbered in groupby(paths, key=lambda p: (p.parent, re.sub(r"\d+", "#", p.name))):
         group = list(numbered)
         in_one_row = len(group) >= _MANY and not singly

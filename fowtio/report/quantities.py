@@ -133,7 +133,7 @@ def channel_label(name: str) -> str:
         return f"Line tension {line[1]}"
     if line := _ANCHOR_TENSION.fullmatch(name):
         return f"Anchor tension {line[1]}"
-    if section := _SECTION.fullmatch(name):
+    if section := _SECTION.fullmatch(name):  # TwrMy@40m is labelled like TwrBsMyt, with its height
         component, height = section.groups()
         load = channel_label(f"TwrBs{component}t").replace("-base", "")
         return f"{load} at {height} m"
@@ -210,6 +210,7 @@ def worth_drawing(names: Sequence[str], units: Sequence[str], size: ArrayLike) -
     """
     size = np.asarray(size)
     kinds = [(unit, name.startswith("TTDsp")) for name, unit in zip(names, units, strict=True)]
+    # Each channel is compared with the largest one of its kind.
     largest = {kind: max(size[[other == kind for other in kinds]]) for kind in kinds}
     return [k for k, kind in enumerate(kinds) if size[k] > max(_NEGLIGIBLE * largest[kind], 1e-12)]
 

@@ -29,7 +29,7 @@ def _object(document: Document) -> dict[str, Any]:
     notes = [alert for alert in document.alerts if alert.severity == INFO]
     data.setdefault("alerts", [*by_cause(document.alerts), *notes])
     data.setdefault("files", document.files)
-    stated = data.pop("units", {})
+    stated = data.pop("units", {})  # these override the units that dataclasses declare
     return {**data, "units": _units(data) | stated}
 
 

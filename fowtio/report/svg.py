@@ -132,12 +132,12 @@ def _plot(panel: Panel, plot: Plot, top: float, labels: Sequence[str]) -> str:
     for curve in plot.curves:
         points = _pixels(panel, plot, curve.x, curve.y)
         if curve.low is not None:
-            data = _area(points, _pixels(panel, plot, curve.x, curve.low))
+            data = _area(points, _pixels(panel, plot, curve.x, curve.low))  # a filled band
         elif curve.marker:
             shape = _marker(curve, _UNITS)
             finite = np.isfinite(points).all(axis=1)
             data = "".join(f"M{x} {y}{shape}" for x, y in _integers(points[finite]).tolist())
-        else:
+        else:  # a line, broken at its gaps and without the points that do not change its shape
             data = "".join(_polyline(piece[_needed(piece)]) for piece in _pieces(points))
         key = f' data-key="{labels.index(curve.label)}"' if curve.label in labels else ""
         paths.append(f'<path{key} d="{data}" {_style(curve, _UNITS)}/>')
@@ -252,7 +252,7 @@ def _needed(points: np.ndarray) -> np.ndarray:
     tests only every second point, so that these neighbours remain.
     """
     indices = np.arange(len(points))
-    for start in (1, 2, 1, 2, 1, 2):
+    for start in (1, 2, 1, 2, 1, 2):  # three times the odd points, then the even ones
         tested = np.arange(start, len(indices) - 1, 2)
         x_before, y_before = points[indices[tested - 1]].T
         x, y = points[indices[tested]].T

@@ -197,6 +197,7 @@ class Table:
         ]
         widths = self._widths(break_at_hyphens=False)
         minimum = self._widths(break_at_hyphens=True)
+        # A block maps the indices of the columns that stand side by side to their widths.
         blocks = (
             [dict(enumerate(widths))] if width is None else _blocks(widths, minimum, is_text, width)
         )
@@ -204,7 +205,11 @@ class Table:
         return f"{self.title}\n{texts}\n{self.note}".rstrip("\n")
 
     def _widths(self, *, break_at_hyphens: bool) -> list[int]:
-        """Return the width of every column whose heading is broken at blanks, or at hyphens too."""
+        """Return the width in characters that each column needs for its cells and its heading.
+
+        Headings may be broken at blanks. With `break_at_hyphens` they may be broken at hyphens too,
+        which gives the narrowest possible columns.
+        """
         body = self.text()
         widths = []
         for k, column in enumerate(self.columns):
@@ -238,7 +243,8 @@ class Table:
             column = self.columns[k]
             headings.append(_wrapped(column.name, width) + _unit_heading(column))
         height = max(map(len, headings))
-        heading_lines = lines([[""] * (height - len(heading)) + heading for heading in headings])
+        bottom_aligned = [[""] * (height - len(heading)) + heading for heading in headings]
+        heading_lines = lines(bottom_aligned)
         rule = "─" * _total(list(widths.values()))
         body = (lines([_wrapped(row[k], widths[k]) for k in widths]) for row in self.text())
         return "\n".join([*heading_lines, rule, *(line for row in body for line in row)])
@@ -310,7 +316,9 @@ def marked(table: Table, alerts: Sequence[Alert]) -> Table:
                 a for a in row_alerts if channel in re.findall(r"[\w\[\]]+", a.message)
             )
         subject = channel or cells.get("Load case")
-        rows.append(tuple(f"{c} {MARK}" if row_alerts and c and c is subject else c for c in row))
+        if row_alerts and subject:
+            row = tuple(f"{cell} {MARK}" if cell is subject else cell for cell in row)
+        rows.append(tuple(row))
     table = replace(table, rows=tuple(rows))
     if any(map(has_mark, rows)):
         return replace(table, note=f"{table.note} {MARK} Doubtful; see the alerts.".strip())
@@ -434,7 +442,11 @@ def transposed(rows: Sequence[Mapping[str, Any]]) -> dict[str, list]:
 
 
 def joined(name: str, title: str, label: str, tables: Sequence[tuple[str, Table]]) -> Table:
-    """Stack tables, given as (key, table) pairs; a new first column `label` holds the keys."""
+    """Stack several tables into one, with a new first column that says where each row comes from.
+
+    `tables` holds (key, table) pairs. The new column has the heading `label` and shows the keys.
+    Cells of columns that a table lacks are empty.
+    """
     columns = tuple(dict.fromkeys(c for _, t in tables for c in t.columns))
     _, first_table = tables[0]
     rows = []
@@ -464,6 +476,7 @@ def number(value: float | None, unit: str = "", decimals: int | None = None) -> 
         return "–"
     digits = DECIMALS.get(unit) if decimals is None else decimals
     if digits is None:
+        # Four significant digits, with at most six decimals and without trailing zeros.
         digits = 3 if value == 0 else min(max(0, 3 - math.floor(math.log10(abs(value)))), 6)
         text = f"{value:,.{digits}f}"
         text = text.rstrip("0").rstrip(".") if "." in text else text
@@ -512,9 +525,10 @@ def without_options(text: str) -> str:
     """Return a text without the parentheses and clauses that name a command-line option."""
     if not re.search(_OPTION, text):
         return text
-    text = re.sub(rf" ?\([^()]*{_OPTION}[^()]*\)", "", text)
+    text = re.sub(rf" ?\([^()]*{_OPTION}[^()]*\)", "", text)  # parentheses with an option
     sentences = []
     for sentence in _SENTENCE_END.split(text):
-        if clauses := [c for c in sentence.split("; ") if not re.search(_OPTION, c)]:
+        clauses = [clause for clause in sentence.split("; ") if not re.search(_OPTION, clause)]
+        if clauses:
             sentences.append("; ".join(clauses).removesuffix(".") + ".")
     return " ".join(sentences)

@@ -137,7 +137,8 @@ def _text(document: Document, width: int, limit: int | None, *, is_part: bool = 
     detail_blocks = [
         block for block in document.details or section_blocks if block not in document.summary
     ]
-    for block in [*document.summary, *(() if limit else detail_blocks)]:
+    shown_blocks = document.summary if limit else [*document.summary, *detail_blocks]
+    for block in shown_blocks:
         if isinstance(block, Table):
             blocks.append(_table(marked(block, document.alerts), width, limit))
         else:
@@ -165,9 +166,10 @@ def _text(document: Document, width: int, limit: int | None, *, is_part: bool = 
 
 
 def _table(table: Table, width: int, limit: int | None) -> str:
-    """Return a table with its note, or with at most `limit` rows.
+    """Return a table as text: whole and with its note, or shortened to `limit` rows.
 
-    Marked rows are preferred, and then those with the largest value of a column.
+    A shortened table prefers the rows that are marked as doubtful, and then those that hold the
+    largest magnitude of a column. Its note says how many rows are omitted.
     """
     if not table.rows:
         return ""
@@ -216,11 +218,12 @@ def _alert_box(document: Document, width: int, limit: int | None) -> str:
     lines = []
     for alert in causes[:limit]:
         lines.append(_wrapped(f"{alert} [{alert.code}]", width - 2, f"{alert.severity.upper():8}"))
-        for related in () if limit else alert.related:
-            lines.append(_wrapped(f"{related} [{related.code}]", width - 2, "        - "))
+        if not limit:
+            for related in alert.related:
+                lines.append(_wrapped(f"{related} [{related.code}]", width - 2, "        - "))
     lines.append(_omitted(len(causes) - len(causes[:limit]), "alert"))
     failed_cases = dict.fromkeys(
-        n for a in document.alerts if a.severity == ERROR for n in a.states
+        name for alert in document.alerts if alert.severity == ERROR for name in alert.states
     )
     if failed_cases and document.omits_errors:
         lines.append(f"No statistics for {first_few(failed_cases)}.")

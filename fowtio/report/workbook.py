@@ -92,7 +92,7 @@ def _write_tables(
     row = 2 if title else 0
     for k, width in enumerate(widths):
         sheet.set_column(k, k, width)
-    frozen_rows = row + 2 if len(tables) == 1 else 0
+    frozen_rows = row + 2 if len(tables) == 1 else 0  # down to the table's title and headings
     sheet.freeze_panes(frozen_rows, col=1)
     _write_cell(sheet, 0, 0, title or None, style(bold=True, font_size=13))
 
@@ -127,7 +127,8 @@ def _write_cell(
     """Write a text, which never becomes a formula, link or markup, or a finite number."""
     if isinstance(value, str):
         text = _CONTROL.sub("", value)
-        markup = text.endswith("</r>")  # XlsxWriter would not escape it
+        # XlsxWriter would take this for rich-text XML and not escape it, so a blank is appended.
+        markup = text.endswith("</r>")
         status = sheet.write_string(row, column, f"{text} " if markup else text, style)
     elif value is not None and math.isfinite(value):
         status = sheet.write_number(row, column, float(value), style)

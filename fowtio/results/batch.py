@@ -119,6 +119,7 @@ def _farm_figures(document: Document) -> list[Table]:
 
 def _overview(documents: Mapping[str, Document], errors: Sequence[FowtioError]) -> Document:
     """Return alerts and files of each study, and the key figures of all in one table."""
+    # `marked` flags the rows of each study's key figures that its alerts concern.
     tables = [
         (label, marked(block, document.alerts))
         for label, document in documents.items()

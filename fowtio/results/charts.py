@@ -46,7 +46,7 @@ class Curves:
     label : str
         Name in the legend.
     omega : (n) array
-        [rad/s]
+        Frequencies [rad/s].
     names, units : (c) tuple of str
         Channels by OpenFAST's names, and their SI units.
     values : (n, c) array
@@ -175,7 +175,8 @@ def _channel_units(
             ):
                 size[name] = max(size[name], amplitude(values, result.omega))
         main = [name for name in _MAIN if name in units]
-        main += sorted(tension_names(units), key=lambda name: -size[name])[:1]
+        tensions_by_size = sorted(tension_names(units), key=lambda name: -size[name])
+        main += tensions_by_size[:1]
         main = main or list(units)  # a record may have none of them
         visible = worth_drawing(
             main, [units[name] for name in main], np.array([size[name] for name in main])
@@ -187,7 +188,11 @@ def _channel_units(
 def _x_axis(
     curves: Sequence[Curves], channels: Sequence[str], over: str, log: bool, threshold: float
 ) -> Axis:
-    """Return the axis over which any channel exceeds a fraction `threshold` of its maximum."""
+    """Return the frequency or period axis that covers the significant part of all curves.
+
+    A value is significant if it exceeds the fraction `threshold` of the maximum of its channel.
+    `over` is the unit of the axis: "Hz", "rad/s" or "s".
+    """
     if over not in _LABELS:
         raise ValueError(f"over={over!r}: expected {', '.join(map(repr, _LABELS))}")
     significant = []

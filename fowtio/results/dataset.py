@@ -148,6 +148,7 @@ def _load_cases(loads: Sequence[LoadCaseResult]) -> dict[str, xr.Variable]:
     turbulence = [str(case.turbulence or "none") for case in cases]
     waves = _PER_HERTZ * _padded([e.wave_spectrum for e in excitations])
     wind = _PER_HERTZ * _padded([e.wind_spectrum for e in excitations])
+    # The turbulence spectra are those of the lateral wind, and then of the wind gradients.
     lateral = _PER_HERTZ * _padded([e.turbulence_spectra[0] for e in excitations])
     gradients = _PER_HERTZ * _padded(
         [e.turbulence_spectra[1 : WIND_INPUTS - 1] for e in excitations]
@@ -191,6 +192,12 @@ def _transfers(loads: Sequence[LoadCaseResult], names: Sequence[str]) -> dict[st
     Channels, headings and frequencies that a load case lacks are NaN.
     """
     channels = [item.channels for item in loads]
+    inputs = (  # variable, attribute of `ChannelResponse`, extra dimension, description, unit
+        ("rao", "to_wave", "heading", "a wave of unit amplitude", "m"),
+        ("rao_wind", "to_wind", "", "the wind speed", "(m/s)"),
+        ("rao_lateral", "to_lateral", "", "the lateral wind speed", "(m/s)"),
+        ("rao_gradient", "to_gradients", "gradient", "a gradient of the wind", "(m/s/m)"),
+    )
     return {
         name: variable(
             f"case {dimension} frequency channel",
@@ -198,12 +205,7 @@ def _transfers(loads: Sequence[LoadCaseResult], names: Sequence[str]) -> dict[st
             f"transfer function of each channel to {excitation}",
             f"{_CHANNEL} per {unit}",
         )
-        for name, attribute, dimension, excitation, unit in (
-            ("rao", "to_wave", "heading", "a wave of unit amplitude", "m"),
-            ("rao_wind", "to_wind", "", "the wind speed", "(m/s)"),
-            ("rao_lateral", "to_lateral", "", "the lateral wind speed", "(m/s)"),
-            ("rao_gradient", "to_gradients", "gradient", "a gradient of the wind", "(m/s/m)"),
-        )
+        for name, attribute, dimension, excitation, unit in inputs
     }
 
 
@@ -250,6 +252,7 @@ def _points(operating_points: OperatingPoints) -> dict[str, xr.Variable]:
         with np.errstate(divide="ignore"):  # a motion without stiffness
             period.append(_aligned(2 * np.pi / modes.frequency, modes.names, mode_names))
         damping.append(_aligned(modes.damping_ratio, modes.names, mode_names))
+        # The shapes (dofs, modes) are extended to all DOFs first, and then to all modes.
         by_dof = _aligned(modes.shape.T.astype(complex), point.system.dofs, dofs).T
         shape.append(_aligned(by_dof, modes.names, mode_names))
 
@@ -361,7 +364,8 @@ def _moorings(operating_points: OperatingPoints) -> dict[str, xr.Variable]:
         ("mooring_force", f"{point_dim} motion", "force of the moorings", "N, N m"),
         ("mooring_stiffness", f"{point_dim} motion motion_column", "mooring stiffness", _MATRIX),
     ):
-        values = [getattr(s, name.removeprefix("mooring_")) for s in states]
+        attribute = name.removeprefix("mooring_")  # of `MooringState`
+        values = [getattr(state, attribute) for state in states]
         out[name] = variable(dims, values, text, unit)
     return out
 
@@ -369,7 +373,10 @@ def _moorings(operating_points: OperatingPoints) -> dict[str, xr.Variable]:
 def _line_tensions(
     operating_points: OperatingPoints, loads: Sequence[LoadCaseResult]
 ) -> dict[str, xr.Variable]:
-    """Return σ of the tension along the lines; empty unless all are dynamic."""
+    """Return the dataset variable with the standard deviation of the tension along each line.
+
+    The result is empty unless every load case was solved with dynamic mooring lines.
+    """
     if operating_points.model.mooring is None or any(item.response.lines is None for item in loads):
         return {}
     deviation = []

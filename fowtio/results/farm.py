@@ -28,7 +28,7 @@ class FarmResults:
     Attributes
     ----------
     points : tuple of FarmPoint
-        Of each load case: `position` is the coupled equilibrium, and `modes` the coupled modes.
+        One per load case: `position` is the coupled equilibrium, and `modes` the coupled modes.
     case_results : tuple of FarmCaseResult
         `floaters` holds the `LoadCaseResult` of each floater by name, and `tensions` the statistics
         of the shared moorings.

@@ -29,7 +29,8 @@ def input_files(model: Model) -> list[Path]:
     for reference in study.references:
         files += [part for file in reference.files for part in series_files(file)]
         files += reference.wind_fields
-    return list({Path(os.path.abspath(f)): None for f in files if Path(f).is_file()})
+    existing = (Path(os.path.abspath(file)) for file in files if Path(file).is_file())
+    return list(dict.fromkeys(existing))  # each once, in their order
 
 
 def repeat_command(

@@ -184,7 +184,11 @@ def statistics_frame(statistics: Statistics) -> pd.DataFrame:
 
 
 def wave_transfers(loads: Sequence[LoadCaseResult]) -> list[Curves]:
-    """Return the transfer functions of load cases to their main wave headings."""
+    """Return the RAOs of load cases as curves for a chart, one set per main wave heading.
+
+    The main headings of a load case are those with the most wave energy. The labels name the
+    heading only if the headings differ.
+    """
 
     headings = {
         (case_index, heading_index): float(

@@ -69,7 +69,9 @@ def simulated_series(
         step = resolving_step(result) if step is None else step
         if duration is None:
             duration = DURATION if field is None else field.duration - 2 * field.lead
-        time = step * np.arange(round(duration / step) if 0 < step < duration < np.inf else 0)
+        # An invalid step or duration gives no samples, which is reported below.
+        count = round(duration / step) if 0 < step < duration < np.inf else 0
+        time = step * np.arange(count)
     elif duration or step:
         raise ModelError("given waves have their own duration and step; omit both options")
     else:
@@ -102,7 +104,10 @@ def simulated_series(
 def in_openfast_units(
     result: LoadCaseResult, time: np.ndarray, series: dict[str, np.ndarray], description: str
 ) -> TimeSeries:
-    """Return the time series of inputs and channels (t,) of a load case, given in SI units."""
+    """Convert the simulated histories of a load case from SI to a series in OpenFAST's units.
+
+    `series` maps the names of inputs and channels to their values at the instants `time` [s].
+    """
     outputs = result.point.outputs
     si_units = _INPUT_UNITS | dict(zip(outputs.names, outputs.units, strict=True))
     units, factors = zip(*(openfast_unit(name, si_units[name]) for name in series), strict=True)
@@ -126,7 +131,11 @@ def _recorded(record: TimeSeries) -> tuple[np.ndarray, dict[str, np.ndarray]]:
 
 
 def _checked_field(result: LoadCaseResult, path: Path) -> WindField:
-    """Return a wind field that the turbine of a load case can sample."""
+    """Read a TurbSim wind field, and check that it suits a load case.
+
+    The turbine must have blade elements in turbulence, the grid must cover the rotor, and the mean
+    wind speed at the hub must be that of the load case.
+    """
     point, speed = result.point, result.case.wind_speed
     field = read_wind_field(path, point.structure.hub_height)
     if point.system.linear_turbine.turbulence is None:
@@ -135,7 +144,8 @@ def _checked_field(result: LoadCaseResult, path: Path) -> WindField:
         )
     lateral = -point.turbine.frame.inverse.position[1]
     require_rotor_inside(field, point.structure.rotor.diameter, lateral)
-    at_hub = np.hypot(*hub_wind(field)[:, :2].mean(axis=0, dtype=float))
+    mean_u, mean_v = hub_wind(field)[:, :2].mean(axis=0, dtype=float)  # horizontal components
+    at_hub = np.hypot(mean_u, mean_v)
     if abs(at_hub - speed) > _SAME_WIND * speed:
         raise ModelError(
             f"{path}: the mean wind speed is {at_hub:.3g} m/s at the hub, but that of load case"
@@ -151,14 +161,18 @@ def resolving_step(item: LoadCaseResult) -> float:
     # A sine with the same ratio of curvature to amplitude has the frequency (m4 / m0)^¼.
     # The floor of 1/6 Hz gives the longest step of 0.5 s.
     longest = 1 / (_SAMPLES_PER_PEAK * np.max((m4 / m0) ** 0.25, initial=1 / 6))
-    steps = np.array([1, 2, 2.5, 5]) / 10 ** -np.floor(
-        np.log10(longest)
-    )  # round ones of its decade
+
+    # Take the longest round step in the same decade that does not exceed this limit.
+    exponent = np.floor(np.log10(longest))
+    steps = np.array([1, 2, 2.5, 5]) / 10**-exponent
     return float(steps[steps <= longest * (1 + 1e-9)][-1])
 
 
 def _scatter(result: LoadCaseResult, duration: float) -> dict[str, float]:
-    """Return the relative scatter of σ between records of a duration [s], for the main channels."""
+    """Return how much σ of the main channels scatters between random records, as a fraction of σ.
+
+    The records have a `duration` [s]. The result is empty in a regular wave or without excitation.
+    """
     inputs = result.response.excitation
     if inputs.regular or not inputs.stacked().any():
         return {}
@@ -183,6 +197,7 @@ def _record_alerts(result: LoadCaseResult, step: float, duration: float) -> Iter
         )
 
     point = result.point
+    # The frequency domain averages over the azimuth of an idling or unlocked parked rotor.
     is_averaged_at_rest = point.operation.parked is not None and point.system.linear_turbine.rotates
     revolutions = abs(point.turbine.rotor_speed) * duration / (2 * np.pi)
     if result.case.wind_speed and is_averaged_at_rest and revolutions < 1:

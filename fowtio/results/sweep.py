@@ -246,6 +246,7 @@ def reuse_error(reused: Statistics, full: Statistics) -> float:
     """
     of_rotor = np.isin(full.names, ROTOR_CHANNELS)
     largest = np.abs(full.largest)
+    # σ and DEL are compared in the `varying` channels, and mean and extremes in the `loaded` ones.
     varying = of_rotor & (full.std > 0)
     varying[compared_channels(full.names, full.units, full.std)] = True
     # In still water nothing varies, but the means are still compared.
@@ -345,6 +346,7 @@ def _axes(reference: Any, values: Sequence[Any]) -> list[_Axis]:
         return separate_axes
 
     farthest = changes[np.linalg.norm(changes, axis=1).argmax()]
+    # Each change is projected onto the line through the farthest one.
     offsets = changes @ farthest / max(farthest @ farthest, 1e-300)
     distance_from_line = np.abs(changes - np.outer(offsets, farthest)).max()
     if distance_from_line > 0.01 * np.abs(farthest).max():
@@ -386,6 +388,7 @@ class _Box:
         """
 
         def is_distant(corner: _Variant) -> bool:
+            """Return whether any parameter of a corner is far from the reference design."""
             return any(
                 abs(axis[index]) > _NEAR * max(map(abs, axis.values()))
                 for axis, index in zip(self.axes, corner, strict=True)
@@ -395,12 +398,12 @@ class _Box:
         return [_Task(self.case, c, "both") for c in corners if c not in self.interpolated]
 
     def shrunk(self, errors: Mapping[_Variant, float], tolerance: float) -> _Box:
-        """Return narrower parameter ranges in which to reuse the turbine of the reference design.
+        """Return a smaller box, because reusing the reference turbine errs too much in this one.
 
-        `errors` are those of the reuse at the corners of this box. An axis maps the indices of one
-        parameter's values to their offsets from the reference design, and a side is one of its
-        ends. The side with the largest product of mean error and offset moves inwards. A box
-        without such sides becomes empty.
+        `errors` are the relative errors of the reuse at the corners. A side of the box is the
+        lowest or highest value of one parameter. The worst side, judged by its mean error times its
+        offset from the reference design, moves inwards. If no parameter has two values left, the
+        box becomes empty.
         """
 
         def badness(side: tuple[int, int]) -> float:
@@ -408,6 +411,8 @@ class _Box:
             on_side = [error for corner, error in errors.items() if corner[dimension] == end]
             return abs(self.axes[dimension][end]) * sum(on_side) / max(len(on_side), 1)
 
+        # A side is given by the number of its parameter and the index of its value. An axis maps
+        # these indices to their offsets from the reference design.
         sides = [(k, end) for k, ends in enumerate(self.ends()) if len(ends) > 1 for end in ends]
         dimension, end = max(sides, key=badness, default=(0, None))
         axis = self.axes[dimension]
@@ -483,6 +488,7 @@ def _solve(
                 smaller.append(box.shrunk(errors, tolerance))
         undecided = smaller
 
+    # Every variant is solved in full, unless it lies in a box that has passed.
     tasks = {task.position: task for box in all_boxes for task in box.tasks("full")}
     tasks |= {task.position: task for box in passed for task in box.tasks("reuse")}
     # In the order of the load cases, so that each reference design is solved once.
@@ -495,7 +501,7 @@ def _dataset(
     cases: Sequence[LoadCase],
     by_index: Mapping[tuple[int, ...], _Outcome],
 ) -> xr.Dataset:
-    """Return outcomes as labelled arrays.
+    """Return the dataset of `sweep`, with a dimension for each parameter and for the load case.
 
     `values` holds the values of each parameter. The keys of `by_index` are the indices of these
     values, followed by that of the load case.

@@ -277,23 +277,27 @@ def natural_periods(operating_points: OperatingPoints, *, without_memory: bool =
             if without_memory:
                 cells.append(_period(modes.frequency_infinite[k]))
             rows.append((operating_points.label(point), dof_label(modes.names[k]), *cells))
+    note = (
+        "Undamped natural periods, with the added mass at the frequency of each mode. "
+        "Damping of radiation, structure and aerodynamics, per cent of critical."
+    )
+    if closed_loop:
+        note += " In operation, periods and damping include the controller in closed loop."
     return Table(
         name="natural_periods",
         title="Natural periods",
         columns=columns(headings),
         rows=tuple(rows),
-        note="Undamped natural periods, with the added mass at the frequency of each mode. "
-        "Damping of radiation, structure and aerodynamics, per cent of critical."
-        + (
-            " In operation, periods and damping include the controller in closed loop."
-            if closed_loop
-            else ""
-        ),
+        note=note,
     )
 
 
 def published_periods(operating_points: OperatingPoints) -> Table | None:
-    """Return the natural periods and the published ones; None without any."""
+    """Return a table that compares the natural periods with the study's published ones.
+
+    Each mode has two periods, with the added mass at its own frequency and at infinite frequency.
+    The result is None if no published period matches a mode.
+    """
     point = operating_points.points[0]
     source = operating_points.model.source
     frequencies = np.column_stack([point.modes.frequency, point.modes.frequency_infinite])
@@ -315,11 +319,9 @@ def published_periods(operating_points: OperatingPoints) -> Table | None:
             "With infinite-frequency added mass [s] | Its difference [%:.1f]"
         ),
         rows=tuple(rows),
-        note=f"{point.label}. Published periods from a linearisation without "
-        "radiation "
-        "memory contain the infinite-frequency added mass, those from decay tests the added mass "
-        "at "
-        "the frequency of the mode.",
+        note=f"{point.label}. Published periods from a linearisation without radiation memory "
+        "contain the infinite-frequency added mass, those from decay tests the added mass at the "
+        "frequency of the mode.",
     )
 
 
@@ -445,7 +447,7 @@ def mooring_tensions(
     for item in loads:
         state, statistics = item.point.mean.mooring, item.statistics
         assert state is not None
-        for line, k in enumerate(tension_channels(item.statistics.names)):
+        for line, k in enumerate(tension_channels(item.statistics.names)):  # k indexes the channels
             kind_a = system.point_kind[system.end_a[line]]
             kind_b = system.point_kind[system.end_b[line]]
             tensions = (
@@ -484,7 +486,11 @@ def mooring_tensions(
 
 
 def statistics_table(item: LoadCaseResult) -> Table:
-    """Return the statistics of every channel, in turbulence also by cause."""
+    """Return the table of the statistics of every channel in one load case, in engineering units.
+
+    In turbulence or with a turning rotor, σ is also split into the parts due to waves and to wind.
+    Only forces and moments have a Wöhler exponent and a DEL.
+    """
     statistics, peak_period = item.statistics, item.peak_period
     turning = has_rotation(item)
     std_by_cause = _std_by_cause(item) if has_wind(item) or turning else []
@@ -712,14 +718,14 @@ def _cable_row(item: LoadCaseResult, cable: CableLoads) -> tuple:
         verdict = "fail"
     else:
         verdict = "no limit" if None in utilisations else "pass"
+    curvature = cable.curvature_max[sharpest_bend]
+    bend_radius = 1 / float(curvature) if curvature else None
     return (
         item.case.name,
         str(item.model.mooring.line_names[cable.line]),
         1e-3 * float(cable.tension_max.max()),
         1e-3 * float(cable.tension_min.min()),
-        1 / float(cable.curvature_max[sharpest_bend])
-        if cable.curvature_max[sharpest_bend]
-        else None,
+        bend_radius,
         float(cable.arc[sharpest_bend]),
         *utilisations,
         verdict if cable.converged else "inconclusive",

@@ -127,7 +127,7 @@ class TowerReport:
     deck_frequency : (4) array
         Natural frequencies of the polynomials of the deck on a clamped base [rad/s].
     deck_first_alone : (2) array
-        Of its first polynomials without the second ones [rad/s].
+        Clamped frequencies of the deck's first polynomials without the second ones [rad/s].
     """
 
     path: Path
@@ -176,6 +176,8 @@ def tower_report(path: str | Path) -> TowerReport:
 
     # The frequency of each first mode as the only degree of freedom.
     alone = [clamped_frequencies(structure, (name,))[0] for name in ("tower_fa1", "tower_ss1")]
+
+    # Ignored inputs are reported if they concern the structure.
     inputs = deck.not_modelled if deck else input_coverage("elastodyn", path)
     structural = [entry for entry in inputs if entry.module != "seastate"]
     alerts = tuple(entry_alerts(structural, dict.fromkeys(_PARTS, ())))
@@ -194,7 +196,10 @@ def tower_report(path: str | Path) -> TowerReport:
 
 
 def _read(path: Path) -> tuple[Deck | None, TurbineStructure, list[str]]:
-    """Return the deck of a primary file, the structure, and what was assumed."""
+    """Read the turbine's structure from a primary file (.fst) or an ElastoDyn file.
+
+    Returns the deck, which is None for an ElastoDyn file, the structure, and notes on assumptions.
+    """
     source = read_input(path)
     if source.has("EDFile"):
         deck = read_deck(path)
@@ -233,6 +238,8 @@ def _floating(
     hydro = deck_hydro(deck)
     if hydro.hydrostatic_stiffness is None:
         return None, ["There are no modes on the platform: the coefficients have no hydrostatics."]
+
+    # The tower stands on the rigid platform, with its matrices (6, 6) in still water.
     mass, stiffness, _ = platform_matrices(structure.platform, structure.gravity)
     mass = mass + infinite_added_mass(hydro)
     stiffness = stiffness + hydro.hydrostatic_stiffness + deck.hydrodyn.stiffness

@@ -102,6 +102,8 @@ def simulate_event(
     log.info(f"simulating {duration:.0f} s of {case.name}")
     # In waves, an unstable floater has no periodic response from which a gust could start.
     is_periodic = not has_waves(case) or all(alert.code != "unstable" for alert in alerts)
+    # The harmonic balance needs an event that ends at the operating point. The others are
+    # integrated in time by an FMU.
     if isinstance(event, Release) or (isinstance(event, OperatingGust) and is_periodic):
         channels = _by_harmonic_balance(result, event, time, seed)
     else:
@@ -229,7 +231,8 @@ class EventRunner(ExitStack):
 
         # The FMU also flags the wind of a gust, although its rotor follows that nonlinearly.
         checked_from = GUST_DURATION if isinstance(wind_event, OperatingGust) else 0.0
-        times_outside = fmu_time[(channels.pop(_IN_RANGE) < 0.5) & (fmu_time >= checked_from)]
+        out_of_range = channels.pop(_IN_RANGE) < 0.5  # the flag is 1 in range and 0 outside
+        times_outside = fmu_time[out_of_range & (fmu_time >= checked_from)]
         if len(times_outside):
             text = (
                 f"The response leaves the valid range of the model after {times_outside[0]:.1f} s."
@@ -240,10 +243,10 @@ class EventRunner(ExitStack):
     def _shutdown_commands(
         self, event: Shutdown, time: np.ndarray, wind: np.ndarray, seed: int
     ) -> Channels:
-        """Return the blade pitch and the generator torque of a shutdown at each time.
+        """Return the blade pitch [rad] and generator torque [N m] of a shutdown at each time [s].
 
-        An FMU takes them only if it lacks the controller. Until the shutdown, it repeats the
-        commands of one that has the controller, in the same waves and wind.
+        Only an FMU without a controller accepts these commands. Their values before the shutdown
+        therefore come from a first run with the controller, in the same waves and `wind` [m/s].
         """
         before = time <= max(event.delay, GUST_DURATION)  # one run serves all instants of a gust
         key = seed, event.gust, before.sum()
@@ -315,7 +318,11 @@ class EventRunner(ExitStack):
 
 
 def _operating_speeds(wind: np.ndarray) -> list[float]:
-    """Return the operating points [m/s] that an FMU approaches in a wind (t,), which it filters."""
+    """Return the wind speeds [m/s] at which an FMU needs operating points for a wind history.
+
+    The FMU's operating point follows the `wind` through a first-order low-pass filter. The speeds
+    are evenly spaced over the range of that filtered wind, extended to the final wind speed.
+    """
     share = _FMU_STEP / WIND_MEMORY
     slow = wind[0] + lfilter([share], [1.0, share - 1], wind - wind[0])
     reached = np.append(slow, wind[-1])

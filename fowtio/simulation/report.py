@@ -120,7 +120,11 @@ def _extremes_table(series: TimeSeries, names: Sequence[str]) -> Table:
 
 
 def _decays(series: TimeSeries, dofs: Sequence[str]) -> tuple[Mapping[str, Any], list[Block]]:
-    """Return the fits of the released motions in SI units, and a sentence on each motion."""
+    """Fit period and damping to the free decay of each of the released `dofs`.
+
+    Returns the successful fits by DOF, in SI units, and the sentences of the report, which give
+    each fit or say why there is none.
+    """
     fits = {}
     sentences: list[Block] = []
     for dof in dofs:
@@ -145,8 +149,8 @@ def _decays(series: TimeSeries, dofs: Sequence[str]) -> tuple[Mapping[str, Any],
         }
         sentences.append(_decay_text(dof, decay, series.unit(name)))
 
-    for (first, a), (second, b) in combinations(fits.items(), 2):
-        if isclose(a["period_s"], b["period_s"], rel_tol=_SAME_PERIOD):
+    for (first, first_fit), (second, second_fit) in combinations(fits.items(), 2):
+        if isclose(first_fit["period_s"], second_fit["period_s"], rel_tol=_SAME_PERIOD):
             sentences.append(f"The equal periods of {first} and {second} may be those of one mode.")
     return fits, sentences
 

@@ -48,7 +48,7 @@ class FarmPoint:
     position : FarmPosition
         The coupled equilibrium in the mean wind and current, without waves.
     points : tuple of OperatingPoint
-        Of each floater, with the others held. Their modes include those of tower and rotor.
+        One per floater, with the other floaters held. Their modes include tower and rotor.
     """
 
     position: FarmPosition
@@ -115,7 +115,8 @@ def farm_points(farm: Farm, cases: Sequence[LoadCase], settings: Settings) -> li
         local_cases = [floater.own_case(case) for floater in farm.floaters]
         for floater, local in zip(farm.floaters, local_cases, strict=True):
             check_headings(floater.model, [replace(local, name=f"{case.name}, {floater.name}")])
-        if (key := _conditions(farm, case)) not in point_by_conditions:
+        key = _conditions(farm, case)
+        if key not in point_by_conditions:
             log.info(f"operating point of {len(local_cases)} floaters: {case.name}")
             try:
                 point_by_conditions[key] = _farm_point(farm, case, local_cases, settings)
@@ -142,7 +143,10 @@ def _farm_point(
     positions: list[FarmPosition] = []
 
     def balance(systems: Sequence[System]) -> list[tuple[System, MeanPosition]]:
-        """Append the farm's equilibrium to `positions`; return each floater, the others held."""
+        """Solve the equilibrium of the farm, and append it to `positions`.
+
+        Return the equations and the mean position of each floater, with the others held fixed.
+        """
         previous = positions[-1] if positions else None
         position = farm_equilibrium(farm.names, systems, mooring, start=previous)
         positions.append(position)
@@ -219,12 +223,12 @@ def _solve_case(farm: Farm, case: LoadCase, point: FarmPoint, settings: Settings
     floaters = list(_floaters(farm, case, point, settings))
     log.info(f"solving {case.name} for {len(floaters)} floaters")
     peaks: list[Peak] = []
-    for _ in range(2):
+    for _ in range(2):  # the second pass refines the grid at the peaks that the first one found
         natural, damping = _resonances(point)
         omega = common_grid(point.points, natural, damping, case.seas, settings, peaks)
         phases, responses, line_responses = _solve(farm, case, point, floaters, omega, settings)
         unresolved = list(map(_unresolved_peaks, point.points, responses, repeat(omega)))
-        peaks = [peak for of_floater in unresolved for peak in of_floater]
+        peaks = [peak for floater_peaks in unresolved for peak in floater_peaks]
         if not peaks or settings.frequencies:  # a grid that the user gave is not refined
             break
     for response in (*responses, *line_responses):
@@ -284,14 +288,18 @@ def _floaters(
 
 
 def _resonances(point: FarmPoint) -> tuple[np.ndarray, np.ndarray]:
-    """Return frequencies and damping ratios of the coupled modes and those of the turbines."""
+    """Return the natural frequencies [rad/s] and damping ratios at which the grid is refined.
+
+    They belong to the coupled platform modes of the farm and to the elastic modes of each turbine.
+    """
     modes = [np.stack([point.modes.frequency, point.modes.damping_ratio])]
     for floater in point.points:
         elastic = ~np.isin(floater.modes.names, PLATFORM_DOFS)
         modes.append(np.stack([floater.modes.frequency, floater.modes.damping_ratio])[:, elastic])
     frequency, damping = np.hstack(modes)
 
-    # Similar floaters repeat their modes. Of those in one narrow band, keep the least damped.
+    # Similar floaters repeat their modes. Keep only the least damped mode in each frequency band
+    # of the relative width `SAME_PEAK`.
     order = np.argsort(np.abs(damping))
     band = np.rint(np.log(frequency[order]) / SAME_PEAK)
     _, first_in_band = np.unique(band, return_index=True)
@@ -307,7 +315,15 @@ def _solve(
     omega: np.ndarray,
     settings: Settings,
 ) -> tuple[list[np.ndarray], list[Response], list[Response]]:
-    """Return the wave phases at the floaters, their responses, and those of the groups of lines."""
+    """Solve the coupled equations of motion of a farm at the frequencies `omega` [rad/s].
+
+    Returns
+    -------
+    phases : list of (headings, frequencies) complex arrays
+        The wave at each floater per unit of the wave at the origin of the farm.
+    floater_responses, line_responses : list of Response
+        One for each floater, and one for each group of shared mooring lines.
+    """
     # A wave reaches a floater with the phase −k s, where s is its distance along the heading.
     heading = np.array(wave_headings(case.seas))
     water = floaters[0].model  # all floaters have the same depth and gravity
@@ -328,6 +344,7 @@ def _solve(
 
     try:
         solution = farm_response(point.position, floater_inputs, heading, phases, settings)
+        # If any dynamic line needs more frequencies, the whole farm is solved again.
         if any(response.unresolved_lines for responses in solution for response in responses):
             resolved = settings.with_resolved_lines()
             solution = farm_response(point.position, floater_inputs, heading, phases, resolved)
@@ -356,6 +373,7 @@ def _tensions(
     for group, state, response in zip(position.groups, position.states, responses, strict=True):
         stiffness = position.stiffness_of(group.dofs)
         line_numbers = group.lines + 1
+        # Each line has two channels: the tensions at its fairlead and at its anchor.
         tensions = fairlead_channels(group.system, state, stiffness, line_numbers)
         curvature = np.array([tension.curvature for tension in tensions])
         tensions += anchor_channels(state, curvature, line_numbers)
@@ -369,6 +387,7 @@ def _tensions(
         transfers.append(channels.transfer * phases[group.floaters[0]])
         spectra.append(response_spectra(channels, response))
 
+    # The channels of all groups are joined, and sorted by the numbers of their lines.
     joined = join(group_statistics) if group_statistics else None
     line_count = sum(len(group.lines) for group in position.groups)
     names = tension_names(line_count)

@@ -31,7 +31,7 @@ class Floater:
     model : Model
         In its own axes. Its `mooring` holds this floater alone, and may be None.
     position : (2,) tuple of float
-        Of its origin [m].
+        Horizontal position of its origin in the axes of the farm [m].
     heading : float
         Direction of its x axis, counter-clockwise from that of the farm [rad].
     winds : mapping of str to Operation
@@ -54,7 +54,8 @@ class Floater:
         """Return a load case in the axes of the floater, with its own wind."""
         # `winds` can give this floater another wind in a load case. The current remains the farm's.
         if operation := self.winds.get(case.name):
-            case = replace(case, **operation._replace(current=case.current)._asdict())
+            in_farm_current = operation._replace(current=case.current)
+            case = replace(case, **in_farm_current._asdict())
         if not self.heading:
             return case
 

@@ -39,14 +39,15 @@ def aeroelastic_turbine(
     disk_wind_std: float | None = None,
     inflow: DynamicInflow | None = None,
 ) -> AeroelasticTurbine:
-    """Linearise the turbine at a position that includes `rotor_speed` and `blade_pitch`.
+    """Linearise the flexible turbine with its blade elements about a mean position.
 
-    `disk_wind_std` is the standard deviation of the wind within the disk [m/s]; by default the
-    blades meet all of the turbulence. Without `inflow`, the wake is in equilibrium.
-
-    `position` maps the names of the degrees of freedom to their mean values; missing ones are zero.
+    `position` maps the degrees of freedom, including `rotor_speed` and `blade_pitch`, to their mean
+    values; missing ones are zero. `disk_wind_std` is the standard deviation of the wind within the
+    disk [m/s]; by default the blades meet all of the turbulence. Without `inflow`, the wake is in
+    equilibrium.
     """
     has_wind_loads = operation.wind_speed > 0 and model.aerodynamics is not None
+    # Without wind loads the rotor cannot operate, so it stands still. None means in operation.
     parked = operation.parked or (None if has_wind_loads else model.standstill)
     idling = has_wind_loads and parked is not None and parked.idling
 

@@ -117,7 +117,7 @@ class ControlledTurbine:
         """Return the turbine in an operating condition that this model covers."""
         speed = operation.wind_speed
         schedule = model.controller
-        if not isinstance(schedule, RotorSchedule):
+        if not isinstance(schedule, RotorSchedule):  # a feedback controller
             loop = _ClosedLoop(self, model, operation, settings)
             if model.aerodynamics is None:
                 return loop.without_blade_elements()
@@ -132,6 +132,7 @@ class ControlledTurbine:
         if self.uses_blades(model):
             held = {"rotor_speed": rotor.rotor_speed, "blade_pitch": rotor.pitch}
             return held_point(model, operation, settings, held, self.inflow)
+        # Otherwise the loads are the derivatives of the performance table, on a rigid rotor.
         matrices = operating_turbine(model.structure, model.tower_modes, rotor)
         if model.aerodynamics is not None and (tower := model.aerodynamics.tower) is not None:
             matrices = with_tower_drag(matrices, model.structure, tower, model.air_density)
@@ -196,9 +197,19 @@ def _at_fixed_hub(
 ) -> tuple[RotorResponse, np.ndarray, np.ndarray, np.ndarray, np.ndarray]:
     """Simulate the rotor in turbulence with the hub at rest, or take the result from the cache.
 
-    Returns the best linear approximation, the means and standard deviations of the signals,
-    replicates (groups, signals) of the error of the means, and the relative errors of the standard
-    deviations. All depend on the floater through its heel only.
+    The result depends on the floater only through its heel. Its arrays have one column for each of
+    the `ROTOR_SIGNALS`.
+
+    Returns
+    -------
+    response : RotorResponse
+        The best linear approximation of the simulated rotor.
+    means, std : (signals,) array
+        Means and standard deviations of the signals.
+    mean_errors : (groups, signals) array
+        Replicates of the sampling error of the means, one per group of records.
+    std_error : (signals,) array
+        Relative sampling errors of the standard deviations.
     """
     record_count = settings.realisations or FEWEST_RECORDS
     seed = settings.seed
@@ -223,7 +234,8 @@ def _needed_records(std_error: np.ndarray, settings: Settings) -> int:
     their small standard deviations then matter little.
     """
     error = std_error[np.isin(ROTOR_SIGNALS, ("rotor_speed", "rotor_thrust"))].max()
-    # Powers of two let similar designs and load cases share their records.
+    # The records must grow by (error / tolerance)². This is rounded up to a power of two, which
+    # lets similar designs and load cases share their records.
     doublings = np.ceil(2 * np.log2(max(error / settings.sampling_tolerance, 1.0)))
     return settings.realisations or int(min(FEWEST_RECORDS * 2**doublings, MOST_RECORDS))
 
@@ -306,7 +318,12 @@ class _ClosedLoop:
         return replace(turbine, signals=signals)
 
     def _simulate_at(self, position: Position) -> ControlledPoint:
-        """Simulate the rotor with coefficients adapted to the loads of the displaced turbine."""
+        """Simulate the controlled rotor as it stands on the displaced floater.
+
+        The simulation knows only the coefficients of a rigid, upright rotor. They are scaled to
+        give the mean thrust and torque of the aeroelastic turbine at `position`, which holds the
+        mean displacements and the mean `ROTOR_SIGNALS` by name.
+        """
         signals = np.array([position[name] for name in ROTOR_SIGNALS])
         thrust, torque = self._aeroelastic(position, signals).hub_loads
         rigid = _rigid_performance(self.model)
@@ -443,10 +460,8 @@ def _rotor_turbulence(
     geometry = model.structure.rotor
     torque_control = rotor.controller.torque
     # The rotor speed follows the controller's tip-speed ratio, or is rated if that ratio is zero.
-    rotor_speed = (
-        torque_control.tip_speed_ratio * speed / rotor.performance.radius
-        or torque_control.rated_speed
-    )
+    tracking_speed = torque_control.tip_speed_ratio * speed / rotor.performance.radius
+    rotor_speed = tracking_speed if tracking_speed else torque_control.rated_speed
     rotor_speed = float(
         np.clip(rotor_speed, torque_control.minimum_speed, torque_control.rated_speed)
     )
@@ -458,5 +473,6 @@ def _rotor_turbulence(
         heading=np.zeros(0),
         wave_spectrum=np.zeros((0, len(omega))),
         wind_spectrum=axial,
+        # The vertical and the lateral gradient have the same spectrum.
         turbulence_spectra=np.stack([lateral, gradients, gradients]),
     )

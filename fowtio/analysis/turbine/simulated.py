@@ -56,9 +56,10 @@ def sampled_wind(
 def turbine_residuals(
     turbine: LinearTurbine, wind: RecordedWind, model: Model, operation: Operation, variance: float
 ) -> list[Force]:
-    """Return the forces that a simulation adds to the linear turbine: wind and large rotations.
+    """Return the nonlinear forces that a time simulation adds to the linearised turbine.
 
-    `variance` is the largest of those of roll, pitch and yaw [rad²].
+    These are the loads of the `wind` and the effects of large platform rotations. `variance` is the
+    largest variance among roll, pitch and yaw [rad²].
 
     The blade elements stay linear without a wind field, and where their nonlinear loads would
     replace the thrust and torque that the study gives.

@@ -145,6 +145,8 @@ class TabulatedTurbine:
         turbine, added_dofs = with_locked_dofs(
             turbine, model.structure, (*PLATFORM_DOFS, *wanted_dofs)
         )
+
+        # The user is told which of the wanted DOFs the linearisation did not have.
         missing = ", ".join(dof for dof in wanted_dofs if dof in (*point.locked, *added_dofs))
         if model.equivalent_structure and set(added_dofs) & set(TOWER_MODES):
             raise ModelError(

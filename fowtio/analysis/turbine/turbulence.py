@@ -68,7 +68,10 @@ def with_yaw_error(turbine: TurbineMatrices, error: float) -> TurbineMatrices:
 
 
 def in_turbulence(model: Model, point: TurbinePoint, wind: WindState | None) -> TurbinePoint:
-    """Linearise the thrust statistically if the model has a thrust table.
+    """Return the turbine with its mean thrust and thrust slope averaged over the turbulence.
+
+    The thrust is nonlinear in the wind speed, so both differ from their values in steady wind
+    (statistical linearisation). Without a thrust table or in steady wind, nothing changes.
 
     Raises
     ------
@@ -86,6 +89,7 @@ def in_turbulence(model: Model, point: TurbinePoint, wind: WindState | None) -> 
         model.thrust_table, rotor.diameter / 2, model.air_density, speed
     )
 
+    # The mean surge force less the tower drag is the horizontal part of the thrust.
     surge = 0
     mean_thrust = float(turbine.force[surge] - turbine.tower_drag) / np.cos(rotor.tilt)
     try:

@@ -103,11 +103,10 @@ def point_alerts(
     *,
     lowest_wind: bool = True,
 ) -> list[Alert]:
-    """Return the `model_alerts` about some load cases and their operating points.
+    """Run the checks of some load cases and their operating points, before they are solved.
 
-    `lowest_wind` says whether these include the lowest wind speed of the study, at which some
-    checks run once. `run_checks` takes a group of checks, their arguments, and the load cases
-    concerned.
+    The notes on assumptions follow the alerts. `lowest_wind` says whether the `points` include the
+    lowest wind speed of the study, at which some checks run once.
     """
     sorted_points = sorted(dict.fromkeys(points), key=lambda point: point.wind_speed)
     alerts = run_checks("settings", (settings, sorted_points), cases=())
@@ -172,7 +171,8 @@ def _merged(alerts: Iterable[Alert]) -> list[Alert]:
 
 def _notes(model: Model, points: Sequence[OperatingPoint]) -> list[Alert]:
     """Return the assumptions that were made in reading and assembly."""
-    texts = [*(model.source.notes if model.source else ()), *(n for p in points for n in p.notes)]
+    from_reading = model.source.notes if model.source else ()
+    texts = [*from_reading, *(text for point in points for text in point.notes)]
     texts += [f"second-order wave forces of {source}" for source in second_order_sources(model)]
     notes = _merged_by_text(
         [n if isinstance(n, Alert) else note("assumption", n) for n in dict.fromkeys(texts)]
@@ -190,8 +190,12 @@ def _notes(model: Model, points: Sequence[OperatingPoint]) -> list[Alert]:
 def second_order_sources(model: Model) -> Iterator[str]:
     """Yield a description of each source of second-order wave forces."""
     if model.drift_members is not None:
-        mean = model.drift and f"the mean forces of {model.drift.source}"
-        yield f"the members of the hull, with {mean or 'waves scattered by columns'}"
+        mean_source = (
+            f"the mean forces of {model.drift.source}"
+            if model.drift
+            else "waves scattered by columns"
+        )
+        yield f"the members of the hull, with {mean_source}"
     elif model.drift is not None:
         yield model.drift.source
     if model.surface_drag is not None and model.options.drag_model == "third_order":

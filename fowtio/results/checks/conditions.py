@@ -172,6 +172,7 @@ def _tower_direction(model: Model, case: LoadCase) -> Iterator[Finding]:
     first_tuners = tower.stiffness_tuner[::2]  # of the first fore-aft and side-side modes
     stiffness = first_tuners * [tower.stiffness_fa.mean(), tower.stiffness_ss.mean()]
     first_paired = ("tower_fa1" in modes) == ("tower_ss1" in modes)
+    # The relative difference is 1 if one direction is rigid. It counts with sin² of the heading.
     difference = np.ptp(stiffness) / stiffness.max() if first_paired else 1.0
     if modes and difference * np.sin(case.operation.wind_heading) ** 2 > 0.05:
         yield (
@@ -256,11 +257,11 @@ def _angles(model: Model, case: LoadCase) -> Iterator[Finding]:
 
 @check("case", "heading", "Compute the coefficients for this heading, or in steps of 10°.")
 def _headings(model: Model, case: LoadCase) -> Iterator[Finding]:
-    """Report a wave heading at which the interpolated excitation is inaccurate.
+    """Report a wave heading at which the excitation, interpolated between headings, is inaccurate.
 
-    The spectrum is weighted as for a motion, which falls as ω⁻² above the peak.
-
-    Directional spreading averages the error out. Steps of 45° can hide a force from the estimate.
+    The error is estimated with the wave spectrum weighted as for a motion, whose RAO falls as ω⁻²
+    above the peak. With directional spreading, the error averages out and is not reported. A gap of
+    45° or more is always reported, because it can hide a force from the estimate.
     """
     hydro = model.hydro
     if hydro.heading is None or not np.any(hydro.excitation) or len(hydro.omega) < 2:
@@ -294,6 +295,7 @@ def _headings_of_openfast(model: Model, case: LoadCase) -> Iterator[Finding]:
     The deck's own load case is expected to give the results of OpenFAST.
     """
     hydro, source = model.hydro, model.source
+    # A study without a table of load cases has just the load case of its deck.
     if source is None or source.study.cases or hydro.heading is None or len(hydro.heading) < 2:
         return
     headings = wave_headings(case.seas)
@@ -301,7 +303,8 @@ def _headings_of_openfast(model: Model, case: LoadCase) -> Iterator[Finding]:
         return
 
     # Interpolating the unit vectors gives the weight of each heading h of the data at each wave
-    # heading m. The other indices are the frequency n, the DOF d and the method k.
+    # heading m. The other indices are the frequency n, the DOF d and the method k: first fowtio's
+    # interpolation, then OpenFAST's.
     nodes = np.eye(len(hydro.heading))
     weights = [np.interp(headings, hydro.heading, node, period=2 * np.pi) for node in nodes]
     linear = np.einsum("hm,hnd->mnd", weights, excitation_at(hydro, hydro.omega, hydro.heading))
@@ -352,7 +355,9 @@ def _wind(model: Model, case: LoadCase) -> Iterator[Finding]:
     if case.wind_speed > 27 and case.parked is None:
         yield f"The turbine of {case.name!r} operates at a wind speed of {case.wind_speed:g} m/s."
     intensity = case.turbulence if isinstance(case.turbulence, float) else 0.0
-    if 0 < intensity < 0.02 or (intensity > 0.35 and intensity * case.wind_speed > 4):
+    too_low = 0 < intensity < 0.02
+    too_high = intensity > 0.35 and intensity * case.wind_speed > 4  # σ above 4 m/s
+    if too_low or too_high:
         hint = "; the value is read in per cent" if intensity < 0.02 else ""
         yield f"The turbulence of {case.name!r} is {100 * intensity:.2g} %{hint}."
 
@@ -368,11 +373,10 @@ def _operation(model: Model) -> Iterator[Finding]:
         yield from _rotor_table(model.thrust_table)
     if controller is None:
         return
-    if (
-        isinstance(controller, RotorSchedule)
-        and abs(pitch := np.degrees(controller.fine_pitch or 0.0)) > 10
-    ):
-        yield f"The blade pitch below rated wind is {pitch:.3g}°."
+    if isinstance(controller, RotorSchedule):
+        pitch = np.degrees(controller.fine_pitch or 0.0)
+        if abs(pitch) > 10:
+            yield f"The blade pitch below rated wind is {pitch:.3g}°."
 
     rating = controller if isinstance(controller, RotorSchedule) else controller.torque
     velocity_scale = np.sqrt(basin_scale(model))  # Froude scaling

@@ -76,7 +76,8 @@ def _balance(model: Model, point: OperatingPoint) -> Iterator[Finding]:
 def _offset(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """Report a mean tilt, heave, horizontal offset or yaw that is large for a linear model.
 
-    Beyond a tenth of the draft the water-plane and the volume change, beyond 10° the axes.
+    A heave beyond a tenth of the draft changes the water-plane area and the displaced volume.
+    Angles beyond 10° are no longer small rotations.
     """
     offset = dict(zip(point.system.dofs, point.mean.offset, strict=True))
     where = point.label.lower()
@@ -158,7 +159,8 @@ def _published(model: Model, point: OperatingPoint) -> Iterator[Finding]:
         ours = 2 * np.pi / modes.frequency[k]
         if abs(ours / period - 1) <= 0.1:
             continue
-        # The publication may be a linearisation without radiation memory.
+        # The publication may be a linearisation without radiation memory, so the period with the
+        # added mass at infinite frequency is accepted too.
         if abs(2 * np.pi / modes.frequency_infinite[k] / period - 1) > 0.1:
             yield f"The natural period in {name} is {ours:.4g} s, the published one {period:g} s."
 

@@ -35,7 +35,7 @@ def farm_alerts(
         ]
 
     shared_alerts = [*_omissions(farm, cases, points), *_mooring_input_alerts(farm)]
-    for point in dict.fromkeys(points):
+    for point in dict.fromkeys(points):  # load cases share points; check each point once
         names = [case.name for case, other in zip(cases, points, strict=True) if other is point]
         shared_alerts += _mooring_state_alerts(farm, point, names)
     return tuple(by_severity([*shared_alerts, *_named(by_floater)]))

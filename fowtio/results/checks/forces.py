@@ -73,7 +73,7 @@ def _converged_terms(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
 
     initial_ratios = dict(zip(point.modes.names, point.modes.damping_ratio, strict=True))
     for name, ratio in zip(modes.names, modes.damping_ratio, strict=True):
-        if ratio < -DAMPING_MARGIN < initial_ratios.get(name, 0.0):
+        if ratio < -DAMPING_MARGIN < initial_ratios.get(name, 0.0):  # unstable now, but not before
             yield f"{where}, {name} is unstable: its damping is {100 * ratio:.2g} % of critical."
 
 
@@ -85,7 +85,9 @@ def _converged_terms(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
 def _force_tangent(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """Report a user force that deviates from its tangent within the range of the motion.
 
-    Each DOF is displaced by ±2σ, and the others by their conditional means.
+    The analysis represents the force by its tangent at the mean position. To test that, each DOF is
+    displaced by ±2σ, and the other DOFs by the values to be expected with that displacement. The
+    error is compared with the restoring force of the whole floater.
     """
     dofs, mean, response = item.point.system.dofs, item.point.mean, item.response
     for force in model.forces:
@@ -95,6 +97,7 @@ def _force_tangent(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
         std = np.sqrt(np.diag(response.covariance))
         (at_mean,), (tangent,) = static_terms([force], dofs, mean.offset[None])
         for k in np.flatnonzero(np.isin(dofs, force.dofs) & (std > _AT_REST)):
+            # For Gaussian motions, E[x | x_k = n σ_k] = n cov(x, x_k) / σ_k.
             step = response.offset + np.outer([-2, 2], response.covariance[k] / std[k])
             (exact,), _ = static_terms([force], dofs, mean.offset + step)
             # The tangent is a stiffness K, so the linear force is F(mean) - K step.

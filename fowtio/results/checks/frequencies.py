@@ -66,7 +66,7 @@ def _response_in_range(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     low, high = default_range(item.point)
     # The variance of each tail is the PSD at that end of the grid times this width.
     tail_widths = np.array([omega[0] - low, omega[-1] / 4 * (1 - (omega[-1] / high) ** 4)])
-    if np.all(tail_widths < 1e-6 * low):
+    if np.all(tail_widths < 1e-6 * low):  # the grid covers the default range
         return
     spectra = excited_spectra(outputs, item.omega, item.fixed_frame_spectra)
     omitted = spectra[:, [0, -1]] @ tail_widths.clip(0.0)
@@ -124,6 +124,7 @@ def _stationary(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     peak_omega = omega[spectra.argmax(axis=1)]
     near_peak = np.abs(omega - peak_omega[:, None]) < 10 * min_width
     peak_variance = moments(spectra * near_peak, omega, 0)
+    # The half-width of a peak is its variance over π S_max.
     too_narrow = peak_variance < np.pi * min_width * spectra.max(axis=1)
 
     fraction = np.where(too_narrow, peak_variance / moments(spectra, omega, 0), 0.0)
@@ -131,7 +132,7 @@ def _stationary(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     if fraction[worst] > 0.1:
         channel = item.point.outputs.names[worst]
         yield (
-            fraction[worst],
+            fraction[worst],  # the estimated effect, which sets the severity
             f"An almost undamped resonance at {peak_omega[worst] / 2 / np.pi:.3g} Hz causes "
             f"{100 * fraction[worst]:.0f} % of the variance of {channel} in "
             f"{item.case.name!r}. It builds up for longer than a sea state lasts.",
@@ -156,7 +157,7 @@ def _finite_duration(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
         share = np.pi / duration * spectrum.max() / moments(spectrum, omega, 0)
         if share > ALERT_TOLERANCE:
             yield (
-                share,
+                share,  # the estimated effect, which sets the severity
                 f"The {dof} resonance is undamped in {item.case.name!r}, so its variance grows with"
                 f" time. The result is the mean over the first {duration / 3600:.2g} h.",
             )

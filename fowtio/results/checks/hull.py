@@ -68,18 +68,23 @@ def _quadratic_damping(model: Model) -> Iterator[Finding]:
 def _tapered_members(model: Model, hydrodyn: HydroDyn) -> Iterator[Finding]:
     """Report tapered members that meet two defects of HydroDyn, which fowtio does not reproduce."""
     members = hydrodyn.members
+
+    # The first defect concerns the loads on submerged ends, from drag or from strip theory.
     wet_joints = (joint for joint in members.joints if joint.position[2] <= 0)
     with_end_loads = {
-        member.name for j in wet_joints for member, _ in j.ends if j.drag or not member.potential
+        member.name
+        for joint in wet_joints
+        for member, _ in joint.ends
+        if joint.drag or not member.potential
     }
-    if names := ", ".join(
-        name for name in reversed_tapers(hydrodyn.input) if name in with_end_loads
-    ):
+    names = ", ".join(name for name in reversed_tapers(hydrodyn.input) if name in with_end_loads)
+    if names:
         yield (
             f"HydroDyn exchanges the sections MPropSetID1 and MPropSetID2 in the end loads of the"
             f" tapered members {names}; fowtio does not. Exchange their ends in the member table."
         )
 
+    # The second defect concerns round, tapered members with ballast or marine growth.
     filled = [
         tank
         for filling in hydrodyn.fillings
@@ -195,7 +200,8 @@ def _radiation_damping(model: Model) -> Iterator[Finding]:
 def _haskind(model: Model) -> Iterator[Finding]:
     """Report excitation and radiation damping that violate Haskind's relation.
 
-    Published data meet the relation within 20 %.
+    The relation gives the damping from the square of the excitation. `ratio` is that damping over
+    the damping of the data, for each DOF. Published data meet the relation within 20 %.
     """
     hydro = model.hydro
     ratio = haskind_ratio(hydro)
@@ -270,7 +276,8 @@ def _another_hull(model: Model) -> Iterator[Finding]:
 def _long_waves(model: Model) -> Iterator[Finding]:
     """Report a heave or surge excitation that has the wrong limit at low frequencies.
 
-    In long waves a hull moves with the water, so the forces follow from mass and stiffness.
+    In long waves a hull moves with the water. The heave force per metre of wave then equals the
+    hydrostatic stiffness, and the surge force accelerates the displaced mass and the added mass.
     """
     hydro = model.hydro
     if hydro.excitation is None or hydro.members is not None or not np.any(hydro.excitation):

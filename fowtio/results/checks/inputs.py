@@ -33,17 +33,22 @@ def applied_coverage(model: Model, cases: Sequence[LoadCase]) -> list[Entry]:
     inputs = model.source.inputs
     # An input can be listed under several parts. If one is used, its unused entries are dropped.
     applied = {(entry.path, entry.line, entry.name) for entry in inputs if entry.part in used_parts}
-    return [
-        entry
-        if entry.part in used_parts or entry.state == NO_EFFECT
-        else entry._replace(state=NO_EFFECT, effect=f"It applies {PARTS[entry.part]}.")
-        for entry in inputs
-        if entry.part in used_parts or (entry.path, entry.line, entry.name) not in applied
-    ]
+    entries = []
+    for entry in inputs:
+        if entry.part in used_parts:
+            entries.append(entry)
+        elif (entry.path, entry.line, entry.name) not in applied:
+            if entry.state != NO_EFFECT:
+                entry = entry._replace(state=NO_EFFECT, effect=f"It applies {PARTS[entry.part]}.")
+            entries.append(entry)
+    return entries
 
 
 def input_alerts(model: Model, cases: Sequence[LoadCase]) -> Iterator[Alert]:
-    """Yield the alerts for the inputs of the parts that the load cases use."""
+    """Yield alerts on the OpenFAST inputs that are ignored or stand in the wrong line.
+
+    An ignored input is reported only if a load case uses its part of the model, such as the waves.
+    """
     if model.source is None:
         return
     parts_by_case = [(case.name, _parts(model, model.source, case)) for case in cases]
@@ -102,8 +107,11 @@ def entry_alerts(inputs: Sequence[Entry], cases: Mapping[str, tuple[str, ...]]) 
 
 
 def _listed(entries: Sequence[Entry]) -> str:
-    """Return inputs with their lines by file. An input in several files is listed for the first."""
-    first_path = {entry.name: entry.path for entry in reversed(entries)}
+    """Return a text such as "setting (line 3), setting (line 7) in file" for deck inputs.
+
+    Files that only repeat the inputs of earlier ones are just named at the end, after "also in".
+    """
+    first_path = {entry.name: entry.path for entry in reversed(entries)}  # the earliest one wins
     listed_paths = dict.fromkeys(
         entry.path for entry in entries if first_path[entry.name] == entry.path
     )

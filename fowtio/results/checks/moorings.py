@@ -120,15 +120,15 @@ def _asymmetric(model: Model, mooring: MooringSystem) -> Iterator[Finding]:
         return
     # The lower limit serves vertical tendons, which have no horizontal tension.
     total = max(float(state.fairlead_horizontal.sum()), 0.01 * float(state.fairlead_tension.sum()))
-    pull = float(np.hypot(*state.force[:2]))
+    pull = float(np.hypot(*state.force[:2]))  # the resultant of surge and sway
     if pull > 0.03 * total:
         yield (
-            pull / total,
+            pull / total,  # the estimated effect, which sets the severity
             f"The moorings exert a net horizontal force of {pull / 1000.0:.4g} kN on the"
             f" undisplaced platform, {100 * pull / total:.0f} % of the horizontal line tensions.",
         )
 
-    # Unequal lines at the fairleads may be the cause.
+    # Unequal lines at the fairleads may be the cause. Power cables are not compared.
     cables = power_cables(mooring)
     units = {"length": "m", "mass_per_length": "kg/m", "diameter": "m", "axial_stiffness": "N"}
     for name, unit in units.items():
@@ -145,9 +145,8 @@ def _asymmetric(model: Model, mooring: MooringSystem) -> Iterator[Finding]:
 def _line_properties(model: Model, mooring: MooringSystem) -> Iterator[Finding]:
     """Report lines with an implausible density, ratio of EA to mass, or seabed friction.
 
-    Mooring lines are between fibre rope and steel; EA over mass is that of the material.
-
-    The lower limit of EA over mass is reduced by the Froude scale of a basin model.
+    The density and the ratio of EA to mass per length depend on the material only, which lies
+    between fibre rope and steel. The lower limit of the ratio is Froude-scaled for a basin model.
     """
     mass, stiffness = mooring.mass_per_length, mooring.axial_stiffness
     area = np.pi / 4 * mooring.diameter**2
@@ -175,6 +174,7 @@ def _lines(mooring: MooringSystem, state: MooringState, where: str) -> Iterator[
     Chain and wire break below 2 % strain, and fibre ropes at 10 to 25 %. Drag anchors are laid for
     little or no uplift. `where` is the label of the operating point.
     """
+    # The strain is T / EA, unless the line has a tension-strain table.
     strain = state.fairlead_tension / mooring.axial_stiffness
     beyond_table = np.zeros(len(strain), dtype=bool)
     for k, curve in enumerate(mooring.strain_curves):
@@ -190,7 +190,8 @@ def _lines(mooring: MooringSystem, state: MooringState, where: str) -> Iterator[
     slack = state.fairlead_horizontal < 0.02 * state.fairlead_tension
     anchored = np.isin(mooring.end_a, mooring.points["fixed"])
     for lines, _ in mooring.legs:  # a leg that is mostly fibre rope is taut by design
-        anchored[lines] &= (mooring.length * fibre)[lines].sum() < mooring.length[lines].sum() / 2
+        fibre_length = (mooring.length * fibre)[lines].sum()
+        anchored[lines] &= fibre_length < mooring.length[lines].sum() / 2
     uplift = np.where(anchored, np.degrees(state.anchor_uplift_angle), 0.0)
 
     for bad, text in (
@@ -213,7 +214,8 @@ def _emerged(mooring: MooringSystem, state: MooringState, where: str) -> Iterato
     Free points, rods, bodies and lines keep their whole buoyancy at any height.
     """
     free = mooring.points["connect"]
-    if len(above := free[state.point_position[free, 2] > 0]):
+    above = free[state.point_position[free, 2] > 0]  # z above still water
+    if len(above):
         names = _listed(mooring.point_names, above)
         yield (
             f"Point {names} of the moorings is above the water ({where}), but has "
@@ -244,10 +246,11 @@ def _light_lines(mooring: MooringSystem, state: MooringState, where: str) -> Ite
     if mooring.flow is None:
         return
     omitted = omitted_tension(mooring, solve_spans(mooring, state.point_position))
-    if len(lines := np.flatnonzero((omitted > 0.05) & ~power_cables(mooring))):
+    lines = np.flatnonzero((omitted > 0.05) & ~power_cables(mooring))
+    if len(lines):
         names = _listed(mooring.line_names, lines)
         yield (
-            omitted[lines].max(),
+            omitted[lines].max(),  # the relative error of the tension, which sets the severity
             f"The current deflects line {names} sideways ({where}). Its drag acts to "
             "first order only, so the mean tension is too low by more than 5 %.",
         )

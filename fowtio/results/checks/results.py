@@ -117,7 +117,10 @@ def require_stable(point: OperatingPoint, response: Response, case_name: str) ->
 def _unstable_modes(
     point: OperatingPoint, response: Response, case_name: str
 ) -> Iterator[tuple[str, float, str]]:
-    """Yield name, damping ratio and a sentence for each unstable mode, with a load case's drag."""
+    """Yield the name, damping ratio and a message for each mode that is unstable despite drag.
+
+    The drag is the linearised one of the `response` to the load case named `case_name`.
+    """
     ratios = point.modes.damping_ratio
     doubtful = np.flatnonzero(ratios < -1e-4).tolist()  # drag only dissipates energy
     damping = response.drag_damping
@@ -166,7 +169,8 @@ def _overspeed(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     servodyn = model.source.deck.servodyn if model.source and model.source.deck else None
     discon = servodyn.discon if servodyn else None
     rated = item.point.controlled.rotor.controller.torque.rated_speed
-    limit = (discon and discon.shutdown_speed) or _SHUTDOWN * rated
+    # The limit is that of the controller's input file (DISCON), if it has one.
+    limit = discon.shutdown_speed if discon and discon.shutdown_speed else _SHUTDOWN * rated
     highest = float(item.statistics.maximum[item.statistics.index("RotSpeed")])
     if highest > limit:
         rpm = 30 / np.pi
@@ -247,6 +251,7 @@ def _air_gap(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     transfer = to_inputs[: len(excitation.heading)]
     spectra = np.abs(transfer) ** 2 * excitation.wave_spectrum
     m0, _, m2, _ = stress_moments(spectra.sum(axis=0), excitation.omega)
+    # The expected largest relative crest; the deepest trough has the same size.
     crest = float(np.sqrt(m0) * peak_factor(upcrossing_rate(m0, m2), item.settings.duration))
 
     mean_rise = -float(at_tower.mean[0])
@@ -319,6 +324,8 @@ def _taut_lines(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
         std=1.0,
         nonlinearity=np.minimum(tensions.nonlinearity, 1.0),
     )
+    # The design point of a tension T, n standard deviations above its mean, is
+    # x = mean + cov(x, T) n / σ_T.
     positions = restoring.mean + covariance * np.where(std > 0, peak_over_std / std, 0.0)[:, None]
     try:
         # Each line is taken at its own design point.
@@ -331,7 +338,7 @@ def _taut_lines(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     k = shortfall.argmax()
     if shortfall[k] > WARNING_EFFECT:
         yield (
-            shortfall[k],
+            shortfall[k],  # the estimated effect, which sets the severity
             f"A line is pulled taut in {item.case.name!r}: at the extreme offset, the static "
             f"tension {tensions.names[k]} is {static[k] / tensions.maximum[k]:.2f} times its "
             f"expected maximum. Maximum and DEL can be {100 * shortfall[k]:.0f} % too low.",

@@ -235,10 +235,11 @@ def _small_margin(model: Model, point: OperatingPoint) -> str:
 
 
 def _bursts(item: LoadCaseResult) -> str:
-    """Describe a resonance at only some of the rotor speeds; empty if there is none.
+    """Describe a tower resonance that occurs at only some rotor speeds; empty if there is none.
 
-    The DELs are those of a stationary response to a normally distributed rotor speed. Bursts at
-    some speeds do more damage, above all if the controller holds the rotor at them.
+    The DELs assume a stationary response to a normally distributed rotor speed. If the variance of
+    a tower moment depends strongly on that speed, the response comes in bursts, which do more
+    damage, above all if the controller holds the rotor at such a speed.
     """
     turbine, outputs = item.point.system.linear_turbine, item.point.outputs
     names = [name for name in _TOWER_MOMENTS if name in outputs.names]

@@ -30,7 +30,8 @@ def _gyration(model: Model) -> Iterator[Finding]:
     if not volume:
         return
     radii = np.sqrt(np.diag(platform.inertia) / platform.mass)
-    for name, radius, minimum in zip(("roll", "pitch", "yaw"), radii, (0.2, 0.2, 0.1), strict=True):
+    minima = (0.2, 0.2, 0.1)  # over the cube root of the volume
+    for name, radius, minimum in zip(("roll", "pitch", "yaw"), radii, minima, strict=True):
         if not minimum < radius / volume ** (1 / 3) < 2.5:
             yield (
                 f"The platform's radius of gyration in {name} is {radius:.3g} m; its displacement "
@@ -48,7 +49,8 @@ def _centre_of_mass(model: Model) -> Iterator[Finding]:
             f"The platform's centre of mass, z = {z:.4g} m, is outside the hull, "
             f"{keel:.4g} to {top:.3g} m."
         )
-    if np.hypot(x, y) > (cube_side(model.hydro) or np.inf):
+    hull_size = cube_side(model.hydro)  # zero if the displaced volume is unknown
+    if hull_size and np.hypot(x, y) > hull_size:
         yield f"The platform's centre of mass is {np.hypot(x, y):.3g} m from the tower axis."
 
 

@@ -122,7 +122,10 @@ def _solvable(
 
 
 def _description(group: Variations) -> dict[str, Any]:
-    """Return the texts and slider position of a group's first load case, which the others vary."""
+    """Return the name, conditions and slider positions of a load case for the explorer page.
+
+    This load case is the first of its `group`; the others are its variations.
+    """
     case = next(iter(group))
     return {
         "name": case.name,
@@ -178,7 +181,10 @@ def _rounded(values: np.ndarray) -> list[float]:
 
 
 def _operating_point(result: LoadCaseResult) -> dict[str, Any]:
-    """Return the data that results with the same operating point and frequency grid share."""
+    """Return the channels, frequencies, natural modes and mooring shapes for the explorer page.
+
+    The page stores them once for all results with the same operating point and frequency grid.
+    """
     return {
         "channels": result.statistics.names,
         "units": result.statistics.units,
@@ -220,6 +226,7 @@ def _lines(point: OperatingPoint) -> dict[str, Any] | None:
         positions, _ = line_profiles(system, mooring_state(system, offset), _LINE_POINTS)
         return positions
 
+    # Each step displaces one motion only, so its maximum is its size.
     rates = [
         (shape(state.offset + step) - shape(state.offset - step)) / (2 * step.max())
         for step in np.diag(_STEP)

@@ -53,9 +53,11 @@ def slider_stops(model: Model, cases: Sequence[LoadCase], *, brief: bool) -> lis
     for k, case in enumerate(cases):
         initial = _position(model, case)
         group = {case: initial}
-        for change in _changes(model, case, initial) if k in varied_indices else ():
-            if change := {name: value for name, value in change.items() if value != initial[name]}:
-                group[_changed(case, change)] = initial | change
+        if k in varied_indices:
+            for sliders in _changes(model, case, initial):
+                moved = {name: value for name, value in sliders.items() if value != initial[name]}
+                if moved:
+                    group[_changed(case, moved)] = initial | moved
         groups.append(group)
     return groups
 
@@ -101,7 +103,9 @@ def _changes(model: Model, case: LoadCase, initial: Position) -> Iterator[Positi
         "speed": _wind_speeds(model, case),
         "turbulence": INTENSITIES,
     }
-    yield from ({name: float(value)} for name in stops if name in initial for value in stops[name])
+    for name, values in stops.items():
+        if name in initial:  # this slider applies to the load case
+            yield from ({name: float(value)} for value in values)
 
 
 def _seas(height: float, period: float, gravity: float) -> Iterator[tuple[float, float]]:
@@ -110,11 +114,13 @@ def _seas(height: float, period: float, gravity: float) -> Iterator[tuple[float,
     The given height and period are among the stops. A very short period implies a basin, for which
     periods are Froude-scaled by a factor and heights by its square.
     """
-    scale = 1.0 if period > PERIODS[0] * 2 / 3 else float(f"{period / 10:.1g}")
+    is_full_scale = period > PERIODS[0] * 2 / 3
+    # In a basin, the given period stands for about 10 s; the factor is rounded to one digit.
+    scale = 1.0 if is_full_scale else float(f"{period / 10:.1g}")
     heights = {height, *(round(h * scale**2, 9) for h in HEIGHTS)}
     periods = {period, *(round(t * scale, 9) for t in PERIODS)}
     for h, t in product(sorted(heights), sorted(periods)):
-        if h <= MAX_STEEPNESS * gravity * t**2 / (2 * np.pi):
+        if h <= MAX_STEEPNESS * gravity * t**2 / (2 * np.pi):  # the wavelength is g T² / 2π
             yield h, t
 
 

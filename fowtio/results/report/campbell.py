@@ -46,7 +46,7 @@ class Campbell:
     label : str
         Source of the modes, for the legend.
     wind_speed, rotor_speed : (p,) array
-        [m/s], NaN if unknown, and [rad/s].
+        Mean wind speed [m/s], NaN if unknown, and rotor speed [rad/s] at each operating point.
     names : tuple of str
         Such as "pitch", "tower_fa1" or "edge1_backward_whirl".
     frequency_hz, damping_ratio : (k, p) array
@@ -88,6 +88,7 @@ class Campbell:
         points = list(map(condition_label, self.wind_speed, self.rotor_speed))
         row_of_mode = _below(self, max_frequency)
         has_gaps = bool(np.isnan(self.frequency_hz[list(row_of_mode.values())]).any())
+        note = "A dash marks a mode that does not oscillate or was not found." if has_gaps else ""
         return [
             Table(
                 name="campbell",
@@ -97,9 +98,7 @@ class Campbell:
                     (dof_label(name), *(None if np.isnan(v) else cell(v) for v in values[k]))
                     for name, k in row_of_mode.items()
                 ),
-                note="A dash marks a mode that does not oscillate or was not found."
-                if has_gaps
-                else "",
+                note=note,
             )
             for title, unit, cell, values in (
                 ("Natural frequency", "Hz", float, self.frequency_hz),
@@ -176,7 +175,7 @@ def campbell(model: Model | Study | str | Path, wind_speeds: Sequence[float] = (
 
 
 def campbell_of_points(operating_points: OperatingPoints) -> Campbell:
-    """Return the diagram of all operating points."""
+    """Return the Campbell diagram of a model, with its modes tracked over its operating points."""
     points = operating_points.points
     return tracked(
         "fowtio",
@@ -321,6 +320,8 @@ def rotor_crossings(
     for row, order in product(rows, orders):
         frequency = diagram.frequency_hz[row, turning]
         line = np.stack([speeds[turning], frequency, diagram.damping_ratio[row, turning]], axis=1)
+        # `line` has the speed, frequency and damping of the mode at each point. They are
+        # interpolated to where its gap to the harmonic changes sign.
         gap = frequency - order * one_p
         for k in np.flatnonzero(gap[:-1] * gap[1:] < 0):
             crossings.append(line[k] + (line[k + 1] - line[k]) * gap[k] / (gap[k] - gap[k + 1]))
@@ -378,7 +379,11 @@ def _labelled(curves: list[Curve], marks: list[Curve], x: Axis, y: Axis) -> Plot
 def _rotor_frequency(
     diagram: Campbell, speeds: np.ndarray, x: Axis
 ) -> tuple[np.ndarray, np.ndarray]:
-    """Return a fine grid over the operating points with a turning rotor, and 1P on it [Hz]."""
+    """Return the curve of the rotor frequency 1P in a Campbell diagram, as x and y [Hz].
+
+    `speeds` are the positions of the operating points on the axis `x`. The curve covers only the
+    points at which the rotor turns.
+    """
     turning, hertz = _turning(diagram, speeds)
     if not turning:
         return np.zeros(0), np.zeros(0)

@@ -129,9 +129,8 @@ def check_document(operating_points: OperatingPoints, inputs: bool = False) -> D
     # An input that occurs in several files or lines counts once.
     entries = applied_coverage(operating_points.model, operating_points.cases)
     distinct = {(entry.state, entry.module, entry.name) for entry in entries}
-    data["input_counts"] = counts = dict(
-        Counter(state for state, _, _ in sorted(distinct, reverse=True))
-    )
+    counts = dict(Counter(state for state, _, _ in sorted(distinct, reverse=True)))
+    data["input_counts"] = counts
     if counts:
         listed = ", ".join(f"{n} {state}" for state, n in counts.items())
         advice = "" if inputs else " The option --inputs lists them."
@@ -139,12 +138,13 @@ def check_document(operating_points: OperatingPoints, inputs: bool = False) -> D
     if inputs:
         data["inputs"] = [entry._asdict() for entry in entries]
         summary += _input_lists(entries)
+    else:
+        for point in operating_points.points:
+            details += [
+                tables.subtracted_parts(operating_points, point),
+                tables.contributions(operating_points, point),
+            ]
 
-    for point in () if inputs else operating_points.points:
-        details += [
-            tables.subtracted_parts(operating_points, point),
-            tables.contributions(operating_points, point),
-        ]
     title = f"{study_path(operating_points)}: {origin(operating_points.model)['title']}"
     return replace(
         _model_document(operating_points, data), title=title, summary=summary, details=details
@@ -230,7 +230,7 @@ def model_contents(operating_points: OperatingPoints) -> Rows:
 
 
 def _members(members: Any) -> str:
-    """Return the properties of the members outside the potential flow."""
+    """Describe the strip-theory members in one line: volume, heave stiffness and added mass."""
     mass, names = np.diag(added_mass_of(members)) / 1e3, members.names
     return (
         f"{len(names)} (PropPot False: {first_few(names)}); volume {members.volume:.1f} m³, "
@@ -256,7 +256,7 @@ def mode_data(point: OperatingPoint) -> list[NaturalMode]:
 
 
 def _contributions(point: OperatingPoint) -> dict[str, Any]:
-    """Return the parts of the equation of motion, and their sums."""
+    """Return the equations of motion as JSON data: the matrices of each part, and their sums."""
 
     def part(item: ConstantMatrices) -> dict[str, Any]:
         return {key: getattr(item, key) for key in ("name", "source", *_MATRICES, "force")}

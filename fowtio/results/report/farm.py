@@ -109,7 +109,9 @@ def _input_files(results: FarmResults) -> list[Path]:
     assert layout is not None
     files = [file for floater in results.farm.floaters for file in input_files(floater.model)]
     deck = layout.deck
-    farm_files = (layout.mooring, deck and deck.path, deck and deck.inflow and deck.inflow.path)
+    deck_path = deck.path if deck else None
+    inflow_path = deck.inflow.path if deck and deck.inflow else None
+    farm_files = (layout.mooring, deck_path, inflow_path)
     return list(dict.fromkeys([*files, *(path.resolve() for path in farm_files if path)]))
 
 
@@ -128,6 +130,7 @@ def _layout(results: FarmResults) -> Table:
         model = floater.model
         groups = results.points[0].position.groups
         deck = model.source.deck.path.name if model.source and model.source.deck else None
+        # The indices of the other floaters in the groups of lines that hold this one.
         connected = {j for group in groups if k in group.floaters for j in group.floaters} - {k}
         line_count = str(len(model.mooring.line_names)) if model.mooring else "0"
         names = ", ".join(results.farm.names[j] for j in sorted(connected)) or None
@@ -201,6 +204,7 @@ def _anchor_forces(group: LineGroup, state: MooringState) -> Iterator[tuple[str,
         # The horizontal unit vector from end A to end B; zero for a vertical line.
         direction = (state.point_position[b] - state.point_position[a])[:2]
         direction = direction / (np.linalg.norm(direction) or 1.0)
+        # The state calls end A the anchor and end B the fairlead, but either can be fixed.
         at_a = np.r_[state.anchor_horizontal[k] * direction, state.anchor_vertical[k]]
         at_b = -np.r_[state.fairlead_horizontal[k] * direction, state.fairlead_vertical[k]]
         for point, force in ((a, at_a), (b, at_b)):

@@ -40,7 +40,8 @@ def plan_view(farm: Farm, point: FarmPoint, label: str) -> Drawing:
         anchors += list(anchor_points)
     for floater, floater_point in zip(farm.floaters, point.points, strict=True):
         offset = [floater_point.mean_offset.get(dof, 0.0) for dof in ("surge", "sway")]
-        centres.append(floater.position + turn_about_z(floater.heading)[:2, :2] @ offset)
+        to_farm = turn_about_z(floater.heading)[:2, :2]  # the offset is in the floater's axes
+        centres.append(floater.position + to_farm @ offset)
     at_rest = [floater.position for floater in farm.floaters]
     curves += [
         _markers(anchors, "anchor", marker="triangle", colour=SEABED),
@@ -64,10 +65,11 @@ def plan_view(farm: Farm, point: FarmPoint, label: str) -> Drawing:
 
 
 def _lines(farm: Farm, point: FarmPoint) -> Iterator[tuple[np.ndarray, np.ndarray, bool]]:
-    """Yield each set of mooring lines in plan view, in the axes of the farm.
+    """Yield the mooring lines in plan view, in the axes of the farm [m].
 
-    A set consists of the shapes (lines, points, 2), the anchors (anchors, 2), and whether the lines
-    join floaters. The shared moorings come first, then each floater's own.
+    Each item holds the shapes (lines, points, 2), the positions of the anchors (anchors, 2), and
+    whether these lines join floaters. The groups of shared lines come first, and then the lines
+    from the deck of each floater.
     """
     for group, state in zip(point.position.groups, point.position.states, strict=True):
         anchors = state.point_position[group.system.points["fixed"], :2]

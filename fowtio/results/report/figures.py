@@ -42,7 +42,7 @@ _PERIODS = 3.0, 35.0  # s, of linear transfer functions
 def drawings(
     operating_points: OperatingPoints, loads: Sequence[LoadCaseResult]
 ) -> Iterator[Drawing]:
-    """Give all figures of a study, one after the other."""
+    """Yield the figures of a study: RAOs, spectra, the floater and its coefficients."""
     tensions = tension_names(loads[0].channels.names)
     for where, transfers in _in_waves(loads):
         yield _linear(where, transfers, (*MOTIONS, "TwrBsMyt", "TwrBsMxt", *tensions))
@@ -130,7 +130,8 @@ def _rao_wind(loads: Sequence[LoadCaseResult]) -> Drawing:
     first = next(item for item in loads if has_wind(item))
     std = dict(zip(first.channels.names, first.statistics.std, strict=True))
     tensions = sorted(tension_names(first.channels.names), key=lambda name: -std[name])
-    chart, omitted = _bode(transfers, (*_WIND_LOADS, *tensions[:1]), "(m/s)")
+    # Of the mooring lines, only the one whose tension varies most is drawn.
+    chart, omitted = _bode(transfers, (*_WIND_LOADS, *tensions[:1]), per="(m/s)")
     return Drawing(
         name="rao_wind",
         group="rao",
@@ -149,17 +150,19 @@ def _suffix(where: str) -> str:
 
 
 def _shown(item: Curves | ChannelResponse, channels: Sequence[str], size: np.ndarray) -> list[str]:
-    """Return those of the `channels` that are worth drawing.
+    """Return the `channels` that are worth drawing, because they are not negligible.
 
-    `size` has a value for every channel of the item. Surge, heave and pitch are kept unless they
-    are zero.
+    `size` is a measure of the response, such as σ, for every channel of `item`. Surge, heave and
+    pitch are drawn unless they are zero.
     """
     wanted = [k for k, name in enumerate(item.names) if name in channels]
     names = [item.names[k] for k in wanted]
     units = [item.units[k] for k in wanted]
     visible = worth_drawing(names, units, size[wanted])
     return [
-        n for i, n in enumerate(names) if i in visible or (n in _MAIN and size[wanted[i]] > 1e-12)
+        name
+        for k, name in enumerate(names)
+        if k in visible or (name in _MAIN and size[wanted[k]] > 1e-12)
     ]
 
 
@@ -199,7 +202,10 @@ def _spectra(item: LoadCaseResult) -> Drawing:
     def part(
         label: str, spectra: np.ndarray, source: str, unit: str, source_psd: np.ndarray
     ) -> Curves:
-        """Return a part of the spectra, with the spectrum of its cause as a further channel."""
+        """Return the response `spectra` due to waves or wind, as curves for the chart.
+
+        The spectrum of that input, `source_psd`, is added as a channel named `source`.
+        """
         return Curves(
             label=label,
             omega=item.omega,

@@ -38,7 +38,7 @@ class MemberCheck:
     Attributes
     ----------
     position : (3,) array
-        [m]
+        Position of the joint at this end [m].
     stress : float
         Largest magnitude in any load case, with its safety factor [Pa].
     case : LoadCase
@@ -65,6 +65,7 @@ def strength_checks(
     Each end has `POINTS` consecutive points around its circumference. `end.end` is 0 at the first
     joint of a beam, and 1 at the second.
     """
+    # The largest stress around each end, as (ends, load cases).
     by_end = np.abs(stress).reshape(len(cases), -1, POINTS).max(axis=2).T
     return [
         MemberCheck(
@@ -141,6 +142,7 @@ def mode_drawing(point: OperatingPoint) -> Drawing:
     for k, name in enumerate(modes.names):
         if name in ("tower_fa1", *body.dofs[elastic][: _DRAWN_MODES - 1]):
             amplitude = reindex(modes.shape[:, k], point.system.dofs, body.dofs[elastic])
+            # The complex mode is scaled so that its largest component is real and equal to 1.
             amplitude = (amplitude / amplitude[np.abs(amplitude).argmax()]).real
             shape = size * (displacement @ amplitude).reshape(points.shape)
             deformed = points + shape

@@ -289,7 +289,7 @@ def _cards(operating_points: OperatingPoints, loads: Sequence[LoadCaseResult]) -
 
 
 def _description(operating_points: OperatingPoints) -> Rows:
-    """Return the main data of turbine, floater and site."""
+    """Return the table "Main data" of the report: dimensions, masses, water and DOFs."""
     model = operating_points.model
     structure, tower, hydro = model.structure, model.tower, model.hydro
     values = (

@@ -50,9 +50,12 @@ def workbook_sheets(
         "Power cables": cable_table(loads),
         "Statistics": statistics_sheet(results.to_pandas(resultants=True), results.settings),
     }
-    for item in loads if spectra else ():
-        contents[f"RAO {item.case.name}"] = _rao(item)
-        contents[f"PSD {item.case.name}"] = _psd(item)
+    if spectra:
+        for item in loads:
+            contents[f"RAO {item.case.name}"] = _rao(item)
+            contents[f"PSD {item.case.name}"] = _psd(item)
+
+    # Each of these sheets joins the tables of all operating points that have one.
     for name, title, tabulate in (
         ("Contributions", "Contributions to the equation of motion", tables.contributions),
         ("Subtracted", "Subtracted from the linearisations", tables.subtracted_parts),

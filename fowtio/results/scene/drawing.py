@@ -54,7 +54,7 @@ def draw_turbine(axes: Axes, scene: Scene) -> None:
 def _draw_hull(axes: Axes, scene: Scene) -> None:
     """Draw the hull with the lowest part of the tower."""
     tower_z = scene.tower[..., 2]
-    stub = scene.tower[tower_z.min(axis=1) <= tower_z.min() + 1e-6]
+    stub = scene.tower[tower_z.min(axis=1) <= tower_z.min() + 1e-6]  # the lowest ring of panels
     rim = stub[..., 2].max()
     centre = np.append(scene.structure.reference_point[:2], rim)
     # The stub is closed by a copy of its panels, whose lower corners move to the centre of its rim.
@@ -73,13 +73,16 @@ def _draw_oblique(
     upwards and towards the viewer.
     """
     hull_points = np.concatenate([scene.hull.reshape(-1, 3), *scene.shape.outline])
-    reach = max(reach, 1.35 * np.hypot(*hull_points.T[:2]).max(), 0.3 * np.ptp(hull_points[:, 2]))
+    hull_radius = np.hypot(*hull_points.T[:2]).max()
+    hull_height = np.ptp(hull_points[:, 2])
+    reach = max(reach, 1.35 * hull_radius, 0.3 * hull_height)
     water = level_circle(reach, count=73)
     lowest = hull_points[:, 2].min() - 0.15 * reach
     lines = [_within(line, reach, lowest) for line in scene.lines]
     _draw_bodies(axes, scene, view, turbine, lines)
     axes.add_patch(Polygon(water @ view[:, :2], color=SKY, alpha=0.3, lw=0, zorder=_WATER))
 
+    # The limits of the axes enclose the bodies and the water. The label stands below them all.
     screen_points = (
         np.concatenate([hull_points, water, joined(turbine).reshape(-1, 3)]) @ view[:, :2]
     )
@@ -147,6 +150,7 @@ def _draw_bodies(
     projected = panels @ view
     back_to_front = np.argsort(projected[..., towards_viewer].mean(axis=1))
     visible = back_to_front[normal[back_to_front, towards_viewer] > 0]
+    # The translucent water is painted between the submerged panels and the others.
     is_wet = panels[visible, :, 2].mean(axis=1) < -1e-6
     for part, layer in ((visible[is_wet], _UNDER_WATER), (visible[~is_wet], _ABOVE_WATER)):
         polygons = projected[part, :, :2]

@@ -32,7 +32,7 @@ class Scene:
     Attributes
     ----------
     depth : float
-        Of the water [m].
+        Water depth [m].
     aerodynamics : Aerodynamics or None
         Gives chord and twist of the blades, and the diameter of the tower.
     """
@@ -79,9 +79,8 @@ class Scene:
         # The nacelle is a box along the shaft, from just behind the apex to beyond the tower.
         width = _NACELLE_WIDTH * rotor.diameter / 2
         overhang, _, _ = rotor.apex
-        front, rear = np.copysign(1.0, -overhang) * np.array(
-            [0.3 * width, abs(overhang) + 2 * width]
-        )
+        towards_tower = np.copysign(1.0, -overhang)  # +1 for an upwind rotor
+        front, rear = towards_tower * np.array([0.3 * width, abs(overhang) + 2 * width])
         nacelle = MemberShape(
             name="nacelle",
             start=self.apex + front * self.shaft,

@@ -29,7 +29,7 @@ class HullShape:
     Attributes
     ----------
     panels : (p, 4, 3) array
-        [m]
+        Corners of the panels [m].
     source : str
         Sentences for the caption.
     outline : tuple of (k, 3) array
@@ -107,9 +107,11 @@ def _meshes(coefficients: Path) -> Iterator[Path]:
 def outline_hull(
     volume: float, waterplane: float, points: np.ndarray, freeboard: float
 ) -> HullShape:
-    """Return the smallest upright cylinder with a volume [m³] and a waterplane area [m²] or more.
+    """Return a dashed cylinder that stands for a hull of unknown shape.
 
-    It contains the points (k, 3) [m], such as the fairleads, and reaches up to the freeboard [m].
+    The cylinder is upright, and has at least the displaced `volume` [m³] and the `waterplane` area
+    [m²]. It contains the `points` (points, 3) [m], such as the fairleads, and reaches up to the
+    `freeboard` [m].
     """
     # The last term keeps the radius above zero for a hull without waterplane area or points off
     # axis.

@@ -42,7 +42,11 @@ def displaced_volume(panels: np.ndarray) -> float:
 
 
 def refined(panels: np.ndarray, size: float) -> np.ndarray:
-    """Return panels divided at still water and to a size [m], for sorting them by distance."""
+    """Cut panels at still water, and halve them until no edge spans more than `size` [m].
+
+    A drawing paints the panels in the order of their distance, which fails for long panels and for
+    those that are partly submerged.
+    """
     # A cut crosses the two opposite edges from corner 0 to 3 and from 1 to 2. Rolling the corners
     # brings the other two edges there, so each kind of cut takes two passes.
     starts, ends = [0, 1], [3, 2]
