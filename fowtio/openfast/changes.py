@@ -77,7 +77,9 @@ def _differences(old: Path | None, new: Path) -> Iterator[tuple[str, str, Values
     Inputs that name different input files are followed into these files. `old` is None for a file
     that only the new deck has.
     """
-    before, after = _inputs(old) if old else {}, _inputs(new)
+    # Both map the lower-case name of an input to its name and its values.
+    before = _inputs(old) if old else {}
+    after = _inputs(new)
     for key, (name, _) in (after | before).items():
         _, old_values = before.get(key, ("", []))
         _, new_values = after.get(key, ("", []))
@@ -85,6 +87,7 @@ def _differences(old: Path | None, new: Path) -> Iterator[tuple[str, str, Values
             continue
         # The file of MAP++ has nothing in common with those of the other mooring modules.
         other_format = key == "mooringfile" and _uses_map(after) != _uses_map(before)
+        # Files are compared one by one if both decks name equally many, or the old one none.
         can_pair = new_values and not other_format and len(old_values) in (0, len(new_values))
         if can_pair and all(map(_is_input_file, [*old_values, *new_values])):
             for k, file in enumerate(new_values):
@@ -127,7 +130,7 @@ def _cells(lines: list[str]) -> Iterator[tuple[str, list[str]]]:
         if is_rule(line) or line.startswith("("):
             # A separator ends a table, whereas its line of units does not.
             columns = [] if line.startswith(("--", "==")) else columns
-        elif below.startswith("("):
+        elif below.startswith("("):  # units follow, so this line has the column names
             rectangles = cells[:1] == ["SimplCdA"]  # shares names with the table of cylinders
             columns = ["SimplRectangular"] * len(cells) if rectangles else cells
         elif columns:

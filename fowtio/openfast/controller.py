@@ -61,6 +61,7 @@ def choose_controller(
     discon = servodyn.discon
     # Only a controller with a parameter file of its own can be replaced by ROSCO.
     parameters = discon.path if discon is not None and discon.path != servodyn.path else None
+    # A library that came with the deck is foreign code, which needs the user's permission.
     if given is None and library_of_deck is not None and library_of_deck != installed_rosco():
         library = NativeLibrary(library_of_deck, f"DLL_FileName in {servodyn.path.name}")
         require_permission([library], allowed)

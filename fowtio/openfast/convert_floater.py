@@ -126,6 +126,7 @@ def convert_feamooring(system: MooringSystem, source: Path, folder: Path) -> str
     path = path_inside(folder, "MoorDyn.dat")
     write_moordyn(replace(system, dynamics=dynamics), path, segments=segments)
 
+    # MoorDyn's time step is a fraction of the time in which an axial wave crosses one segment.
     axial_wave_speed = np.sqrt(system.axial_stiffness / system.mass_per_length)
     step = _COURANT * np.min(system.length / segments / axial_wave_speed)
     write_file(path, set_values(read_text(path), {"dtM": f"{step:.2g}"}))
@@ -143,7 +144,7 @@ def convert_moordyn(path: Path, folder: Path) -> str:
         A file of version 1 has point forces or line control, for which version 2 has no column.
     """
     file = read_moordyn(path)
-    is_version_1 = "fx" in file.columns["points"]
+    is_version_1 = "fx" in file.columns["points"]  # only that version has point forces
     lines = _reordered(file) if is_version_1 else _without_outputs(file, folder)
     tensions = [f"{end}Ten{row[0]}" for end in ("Fair", "Anch") for _, row in file.rows["lines"]]
     lines += [rule("OUTPUTS"), *tensions, "END", rule("need this line")]
@@ -155,13 +156,13 @@ def _without_outputs(file: MooringFile, folder: Path) -> list[str]:
     """Return the text lines of a MoorDyn 2 file before its outputs, with paths from `folder`."""
     lines = included_lines(file.path)
     # The stiffness EA (fourth column) and the options may hold unquoted file names.
-    # Rows and options are stored with their line number k, counted from 1.
-    stiffnesses = [(k, row[3]) for k, row in file.rows["line types"]]
-    for k, cell in (*stiffnesses, *file.options.values()):
+    # Rows and options are stored with their line number, counted from 1.
+    stiffnesses = [(line, row[3]) for line, row in file.rows["line types"]]
+    for line, cell in (*stiffnesses, *file.options.values()):
         if not is_number(cell):
             adapted = unquote(moved(f'"{cell}"', file.path.parent, folder))
-            lines[k - 1] = lines[k - 1].replace(cell, adapted, 1)
-    last = max(k for rows in (*file.rows.values(), file.options.values()) for k, _ in rows)
+            lines[line - 1] = lines[line - 1].replace(cell, adapted, 1)
+    last = max(line for rows in (*file.rows.values(), file.options.values()) for line, _ in rows)
     return lines[:last]
 
 
@@ -178,6 +179,7 @@ def _reordered(file: MooringFile) -> list[str]:
         for row, ei_cell in headings + [(row, "0") for _, row in file.rows[section]]:
             cells = dict(enumerate(row))
             lines.append("  ".join(ei_cell if k is None else cells.get(k, "-") for k in order))
+    # The options are copied as they are; each is stored with its line number, counted from 1.
     original = included_lines(file.path)
     return [*lines, rule("OPTIONS"), *(original[k - 1] for k, _ in file.options.values())]
 

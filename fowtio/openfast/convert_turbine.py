@@ -46,6 +46,7 @@ def convert_elastodyn(path: Path, folder: Path, aerodyn: InputFile | None) -> st
     source = read_input(path, ELASTODYN_MAIN)
     values = {"NBlGages": "0"}
     blades = source.integer("NumBl")
+    # Earlier versions lack these two inputs.
     if not source.has("HubIner_Teeter"):
         values["HubIner_Teeter"] = source.text("HubIner") if blades == 2 else "0"
     if not source.has("BldNodes") and aerodyn is not None and aerodyn.has("BldNodes"):
@@ -106,7 +107,10 @@ def convert_aerodyn(source: InputFile, folder: Path) -> str:
 
 
 def _aerodyn_switches(source: InputFile) -> dict[str, str]:
-    """Return the switches that OpenFAST 4 redefined, as its own reader translates them."""
+    """Return the values of AeroDyn's new switches for a file that still has the old ones.
+
+    OpenFAST 4 redefined WakeMod, SkewMod and AFAeroMod; they are translated as its reader does.
+    """
     values = {}
     if source.has("WakeMod"):
         polar, wake = divmod(source.integer("WakeMod"), 10)  # 10 to 12: polar BEM in version 3.5
@@ -119,8 +123,9 @@ def _aerodyn_switches(source: InputFile) -> dict[str, str]:
     if source.has("AFAeroMod"):
         unsteady = source.integer("AFAeroMod") == 2
         values["AoA34"] = source.text("AoA34", str(unsteady))
-        values |= {} if unsteady else {"UA_Mod": "0"}
-    if not source.text("TwrShadow").isdigit():
+        if not unsteady:
+            values["UA_Mod"] = "0"
+    if not source.text("TwrShadow").isdigit():  # it was a flag, and is now a number
         values["TwrShadow"] = str(int(source.flag("TwrShadow")))
     return values
 
@@ -143,6 +148,7 @@ def convert_servodyn(path: Path, folder: Path, elastodyn: Path) -> str:
         initial = read_input(elastodyn, ELASTODYN_MAIN)
         values = {f"PitNeut({k})": initial.text(f"BlPitch({k})") for k in (1, 2, 3)}
 
+    # Each structural control is listed under the part that carries it, such as N for the nacelle.
     for letter, part in CONTROL_PARTS.items():
         files = [file for file, carrier in control_files(source) if carrier == part]
         names = [
@@ -163,10 +169,10 @@ def _structural_control(source: InputFile) -> str:
     """Return the text of a structural-control or TMD file in the format of OpenFAST 5."""
     rows = source.table("NKInpSt").rows if source.integer("NKInpSt", 0) else []
     lines = ["---- Structural control ----", "", *_sections(_STRUCTURAL_CONTROL), "----"]
-    at = 1 + next(k for k, line in enumerate(lines) if " NKInpSt " in line)
+    table_start = 1 + next(k for k, line in enumerate(lines) if " NKInpSt " in line)
     heading = ["---- SPRING TABLE ----", "X F_X Y F_Y Z F_Z", "(m) (N) (m) (N) (m) (N)"]
     # The spring table of a TMD file has no z columns; it gets Z = X and F_Z = 0.
-    lines[at:at] = heading + [" ".join([*row, row[0], "0"][:6]) for row in rows]
+    lines[table_start:table_start] = heading + [" ".join([*row, row[0], "0"][:6]) for row in rows]
     values = {"StC_DOF_MODE": str(dof_mode(source)), "NKInpSt": str(len(rows))}
     return filled("\n".join(lines), source, values)
 

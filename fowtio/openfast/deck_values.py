@@ -23,6 +23,7 @@ def deck_values(main: Path) -> list[str]:
         content = file.read_text(encoding="latin-1")
         values += text_values(content)
         for line in _without_comments(content):
+            # Files are named in quotation marks, or included by a line "@name".
             for name in re.findall(r'"([^"]+)"', line) + re.findall(r"^\s*@\s*(\S+)", line):
                 files += [f for f in _named(file.parent, name) if f not in files]
     return values

@@ -80,7 +80,8 @@ def filled(text: str, source: InputFile, values: Mapping[str, str] | None = None
         if not OUTPUT_SETTINGS.fullmatch(name) and not _ROW_COUNTS.fullmatch(name)
     }
     for name in ("InflowFile", "DLL_InFile"):  # FAST 8.08 has neither; the form names its own files
-        copied |= {name: '"unused"'} if f" {name} " in text and name not in copied else {}
+        if f" {name} " in text and name not in copied:
+            copied[name] = '"unused"'
     title = source.lines[1].strip(" \t!#%@") or source.path.name
     return set_values("\n".join([header, title, *lines]), copied | dict(values or {}))
 

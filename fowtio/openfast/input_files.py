@@ -203,6 +203,7 @@ def write_input(
     if switches := {missing.name: missing.value for missing in missing_hydrodynamics(deck)}:
         modules["HydroFile"] = switches
 
+    # The output channels by module. Up to OpenFAST 3, the waves are part of HydroDyn's file.
     channels = dict(_CHANNELS)
     channels["EDFile"] += tuple(name for name in _ON_REQUEST if name in point.outputs.names)
     if deck.sea is not None and deck.hydrodyn is not None:
@@ -323,6 +324,7 @@ def _structure(run: Run, point: OperatingPoint, pitch: float) -> dict[str, str]:
     controlled = point.controlled is not None
     parked = run.case.parked
     pitch = float(mean["BldPitch1"]) if controlled else pitch
+    # The DOFs that are free in the model are switched on.
     values = {
         STRUCTURE_FLAGS[d]: "True"
         for d in point.system.dofs
@@ -381,14 +383,20 @@ def _no_library(servodyn: ServoDyn, active: list[Path], folder: Path) -> dict[st
     source = read_input(servodyn.path)
     values = {name: "0" for name in _LIBRARY_SWITCHES if source.integer(name, 0) == LIBRARY_MODE}
     values |= {n: '"unused"' for n in ("DLL_FileName", "DLL_InFile") if source.optional_file(n)}
-    for part in "BNTS" if active else "":  # blade, nacelle, tower, substructure
-        name, copies = f"{part}StCfiles", []
-        for k, cell in enumerate(source.values(name)[: source.integer(f"Num{part}StC")], 1):
+    if not active:
+        return values
+
+    for part in "BNTS":  # blade, nacelle, tower, substructure
+        name = f"{part}StCfiles"
+        file_names = source.values(name)[: source.integer(f"Num{part}StC")]
+        copies = []
+        for k, cell in enumerate(file_names, 1):
             file = find_file(source.path.parent, unquote(cell))
             assert file is not None  # it was read with the deck
             text = _changed(read_input(file), {"StC_CMODE": "0"} if file in active else {}, folder)
             copies.append(_write(folder, f"{part}StC{k}.dat", text))
-        values |= {name: " ".join(copies)} if copies else {}
+        if copies:
+            values[name] = " ".join(copies)
     return values
 
 
@@ -434,15 +442,15 @@ def _waves(run: Run, deck_sea: DeckSea) -> dict[str, str]:
 
 
 def _directions(minimum: int, period: float, step: float) -> dict[str, str]:
-    """Return WaveNDir, and a WaveTMax that SeaState rounds up to the period or slightly more.
+    """Return WaveNDir and WaveTMax for a short-crested sea that lasts at least a `period`.
 
     SeaState needs an odd number of directions that divides the number of frequencies. It rounds
     the latter up to a product of small primes. `minimum` is the least number of directions,
     `period` the repeat period of the waves [s], and `step` is WaveDT [s].
     """
-    needed = round(period / step / 2)
+    needed_frequencies = round(period / step / 2)
     candidates = range(minimum | 1, 2 * minimum + 1, 2)  # odd numbers
-    frequencies = scipy.fft.next_fast_len(needed)
+    frequencies = scipy.fft.next_fast_len(needed_frequencies)
     while not (counts := [n for n in candidates if frequencies % n == 0]):
         frequencies = scipy.fft.next_fast_len(frequencies + 1)
     # WaveTMax is half a step short of 2 × frequencies steps, so that rounding up gives that number.
@@ -486,8 +494,9 @@ def _spectrum(sea: SeaState, deck_sea: DeckSea) -> dict[str, str]:
 
 
 def _square_grid(source: InputFile, period: float) -> dict[str, str]:
-    """Refine a kinematics grid in y for waves that do not run along x.
+    """Return SeaState's inputs for a kinematics grid with as many points in y as in x.
 
+    Waves that do not run along x need it. The result is empty if NY is already as large as NX.
     If the grid exceeds the memory limit, first its time step and then its spacing are increased.
 
     `source` is the input file of the sea, and `period` is the repeat period of the waves [s].

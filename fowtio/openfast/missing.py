@@ -43,9 +43,13 @@ def require_coefficients(deck: Deck) -> None:
     if deck.hydrodyn is None:
         return
     stems = [body.coefficients for body in deck.hydrodyn.files]
-    if names := [
-        f"{s.name}.{end}" for s in stems for end in ("1", "3", "hst") if not _exists(s, end)
-    ]:
+    names = [
+        f"{stem.name}.{suffix}"
+        for stem in stems
+        for suffix in ("1", "3", "hst")
+        if not _exists(stem, suffix)
+    ]
+    if names:
         raise ModelError(
             f"{deck.hydrodyn.path}, line {deck.hydrodyn.input.line('PotFile')}: the deck lacks "
             f"{', '.join(names)} (PotFile). OpenFAST needs the .1, .3 and .hst files; add them to "
@@ -81,6 +85,7 @@ def missing_hydrodynamics(deck: Deck) -> Iterator[Missing]:
         if deck.hydrodyn.excitation_model == 2:
             needs.append(("ssexctn", "ExctnMod", "Wave excitation comes from the .3 file.", "1"))
         for name, letter in _SECOND_ORDER.items():
+            # The value of such a switch is the number of WAMIT's file, as in .8 or .12d.
             if number := source.integer(name, 0):
                 suffix = f"{number}{letter if number >= _FIRST_QTF else ''}"
                 needs.append((suffix, name, "These second-order loads are switched off.", "0"))

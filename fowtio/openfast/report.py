@@ -96,7 +96,11 @@ def _alerts(deck: Deck, runs: Sequence[Run]) -> Iterator[Alert]:
 
 
 def _step_alerts(runs: Sequence[Run], mains: dict[str, Path]) -> Iterator[Alert]:
-    """Warn of the error of DBEMT in discrete time; see validation/scripts/inflow_time_step.py."""
+    """Warn of runs in turbulence whose time step is too long for AeroDyn's dynamic inflow.
+
+    This concerns DBEMT_Mod 1 and 2, which work in discrete time; see
+    validation/scripts/inflow_time_step.py. `mains` has the main file of each run by its name.
+    """
     for run in runs:
         main = read_input(mains[run.name])
         if not run.intensity or run.case.parked or main.integer("CompAero", 0) != 2:

@@ -179,6 +179,7 @@ def _planned_run(
     assert source.deck is not None
     deck = source.deck
     is_deck_case = not source.study.cases
+    # The deck can run in its own wind if it has blades, a wind above zero, and no missing .bts.
     has_wind = deck.aerodynamics and deck.blades is not None
     has_wind &= deck.inflow is not None and (deck.inflow.kind != "steady" or deck.wind.speed != 0)
     has_wind &= all(missing.name != "FileName_BTS" for missing in missing_files(deck))
@@ -232,10 +233,10 @@ def _with_event(
 def _rotor_switches(
     study: Study, deck: Deck, point: OperatingPoint
 ) -> tuple[tuple[str, bool], ...]:
-    """Return ElastoDyn's rotor DOF flags that the study changes, as pairs of name and value.
+    """Return ElastoDyn's rotor DOF flags in which the study differs from the deck, with values.
 
-    Linearisations can hold the flexibility of modes that are no DOFs (`condensed`). With them,
-    flags are only switched on; an aeroelastic turbine also switches flags off.
+    A turbine from linearisations may keep the flexibility of modes that are not among the study's
+    DOFs (`condensed`). Flags are then only switched on, and otherwise also off.
     """
     if study.dofs in (None, ALL_DOFS):
         return ()
@@ -365,14 +366,20 @@ def reference_table(study: Study, folder: Path) -> str:
         As `write_runs` returns it, with the records as references.
     """
     rows: list[dict[str, str | float]] = []
-    for r in study.references:
-        all_seeds = r.files[0].with_name(re.sub(r"_s\d+$", "_s*", r.files[0].stem))
+    for reference in study.references:
+        # Records are named CASE_s1.outb, CASE_s2.outb, ...; one pattern covers all seeds.
+        all_seeds = reference.files[0].with_name(re.sub(r"_s\d+$", "_s*", reference.files[0].stem))
         run_folder = relative_path(all_seeds, folder).as_posix()
         files = f"{run_folder}.outb"
         rows.append(
-            {"case": r.case, "files": files, "discard": r.discard, "tolerance": r.tolerance}
+            {
+                "case": reference.case,
+                "files": files,
+                "discard": reference.discard,
+                "tolerance": reference.tolerance,
+            }
         )
-        if r.wind_fields:
+        if reference.wind_fields:
             rows[-1]["wind_fields"] = f"{run_folder}/{WIND_FIELD}"
     lines = text_by_schema(STUDY_FILE, "", {"references": rows}).split("\n")
     return "\n".join([*lines[2:-2], ""])  # without the header and the end of the study file
@@ -560,7 +567,11 @@ def _description(run: Run, deck: Deck) -> str:
 
 
 def held_pitch(study: Study, deck: Deck, case: LoadCase, point: OperatingPoint) -> float:
-    """Return the blade pitch [rad] of a rotor without its controller."""
+    """Return the blade pitch [rad] at which a run holds the blades if it has no controller.
+
+    It is that of the parked load case, of the deck, or of the deck that made the linearisation at
+    this wind speed. ModelError is raised if none of these applies.
+    """
     if case.parked is not None:
         return case.parked.blade_pitch
     if deck.condition.state == "fixed speed" and not (study.linearisations or study.rotor):

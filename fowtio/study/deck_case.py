@@ -56,6 +56,7 @@ def _case(deck: Deck, sea: SeaState, wind: HubWind) -> LoadCase:
     """Return the load case of a sea and a wind, with the turbine as its deck sets it."""
     turbine = deck.condition
     heading = remainder(wind.heading, tau) if wind.speed else 0.0  # from -π to π
+    # Rounding removes floating-point noise, which would count as a yaw error below.
     yaw_error = round(remainder(heading - turbine.nacelle_yaw, tau), 15)
     pitch = turbine.held_pitch
     parked = Parked(

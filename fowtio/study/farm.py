@@ -77,9 +77,10 @@ def deck_layout(path: Path) -> FarmLayout:
 
 
 def read_layout(contents: Contents) -> FarmLayout | None:
-    """Return the floaters of a study file, or None for a single one, and note the problems.
+    """Return the floaters of a farm, or None if the study has a single floater.
 
-    The Deck of the contents becomes that of the first floater if it is a FAST.Farm deck or absent.
+    `contents` is the parsed study file, in which problems are noted. If its Deck is absent or a
+    FAST.Farm deck, it is replaced there by the deck of the first floater.
     """
     path = contents["deck"]
     floaters = contents.rows("floaters", FloaterEntry)

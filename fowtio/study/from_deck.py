@@ -100,21 +100,21 @@ def write_deck_study(
     ):
         file_notes.append(_CONTROLLER_REPLACED)
     linearisations = linearisation_rows(entries, folder)
-    tabulated = bool(entries and speeds)
+    tabulated = bool(entries and speeds)  # linearisations give the turbine in wind
 
     # The source of the turbine in wind also gives the wind speeds of the load cases.
-    rotor, notes = _rotor_values(parsed_deck)
+    rotor_values, notes = _rotor_values(parsed_deck)
     values: dict[str, Any] = {"deck": relative_path(parsed_deck.path, folder)}
     if generic_controller:
         rating, notes = _rating(parsed_deck)
         values |= rating | {"generic_controller": True, "torque_law": "constant_torque"}
         speeds = speeds or _speeds_about_rated(parsed_deck, rating["rated_power"])
-    elif rotor and tabulated:
-        values["thrust_table"] = relative_path(rotor["path"], folder)
-    elif rotor:
-        speeds = speeds or _operating_speeds(parsed_deck, rotor)
+    elif rotor_values and tabulated:
+        values["thrust_table"] = relative_path(rotor_values["path"], folder)
+    elif rotor_values:
+        speeds = speeds or _operating_speeds(parsed_deck, rotor_values)
         if not parsed_deck.can_operate:
-            values |= rotor | {"path": relative_path(rotor["path"], folder)}
+            values |= rotor_values | {"path": relative_path(rotor_values["path"], folder)}
     elif parsed_deck.has_controller and parsed_deck.library_controller and not speeds:
         law = parsed_deck.library_controller.controller.torque
         speeds, notes = _speeds_about_rated(parsed_deck, law.rated_power / law.efficiency), []
@@ -124,7 +124,9 @@ def write_deck_study(
             notes.append(why_no_operation(parsed_deck))
 
     sea, noise_band, sea_notes = _sea_columns(parsed_deck)
-    values |= noise_band | {"linearisations": linearisations} if linearisations else noise_band
+    values |= noise_band
+    if linearisations:
+        values["linearisations"] = linearisations
     values["cases"] = _load_case_rows(parsed_deck, speeds, sea, notes, tabulated=tabulated)
     text = text_by_schema(STUDY_FILE, parsed_deck.title or parsed_deck.path.stem, values)
     write_file(path, text)
@@ -147,20 +149,25 @@ def find_linearisations(
 ) -> tuple[tuple[LinearisationEntry, ...], list[str]]:
     """Return the linearisations below a folder in ascending order of wind speed, with notes.
 
-    Of several at one speed, that of the largest series of sibling folders is taken. With
-    `unknown`, files that state no wind speed come last, with NaN; otherwise they are left out.
+    The .lin files of all azimuths of one run make one entry. If several runs have the same wind
+    speed, the one whose folder has the most sibling folders with runs is taken. With `unknown`,
+    files that state no wind speed come last, with NaN; otherwise they are left out.
     """
-    groups: dict[Path, list[Path]] = {}
+    files_by_pattern: dict[Path, list[Path]] = {}
     for file in paths_below(location, "*.lin"):
         if not re.search(r"\.\d+\.[A-Za-z]\w*\.lin$", file.name):  # of one module: root.1.ED.lin
-            groups.setdefault(_pattern(file), []).append(file)
-    sibling_count = Counter(folder.parent for folder in {pattern.parent for pattern in groups})
+            files_by_pattern.setdefault(_pattern(file), []).append(file)
+    sibling_count = Counter(
+        folder.parent for folder in {pattern.parent for pattern in files_by_pattern}
+    )
 
     # The first at a wind speed is kept, so those with the most siblings and azimuths come first.
     entries: list[LinearisationEntry] = []
     notes = []
-    for pattern in sorted(groups, key=lambda p: (-sibling_count[p.parent.parent], -len(groups[p]))):
-        files, speed = tuple(groups[pattern]), _header_speed(groups[pattern][0])
+    for pattern in sorted(
+        files_by_pattern, key=lambda p: (-sibling_count[p.parent.parent], -len(files_by_pattern[p]))
+    ):
+        files, speed = tuple(files_by_pattern[pattern]), _header_speed(files_by_pattern[pattern][0])
         if speed is None and unknown:
             entries.append(LinearisationEntry(wind_speed=np.nan, files=files))
             notes.append(f"{pattern}: its header has no wind speed; give it in both tables")
@@ -278,10 +285,10 @@ def _rounded(value: float, unit: float) -> float:
 
 
 def _operating_speeds(deck: Deck, rotor: Mapping[str, Any]) -> list[float]:
-    """Wind speeds [m/s] below, at and above rated.
+    """Return wind speeds [m/s] of about 0.7, 1 and 1.5 times rated, for the load cases.
 
-    `rotor` is from `_rotor_values`. If rated power is never reached, only the highest wind speed
-    with a steady operating point is returned.
+    `rotor` has the path of the rotor table and the rated values. If rated power is never reached,
+    only the highest wind speed with a steady operating point is returned.
     """
     winds = np.arange(_CUT_IN, _CUT_OUT + 0.1, 0.5)
     table = read_rotor_table(rotor["path"])
@@ -289,7 +296,7 @@ def _operating_speeds(deck: Deck, rotor: Mapping[str, Any]) -> list[float]:
     possible = []  # each wind speed with an operating point, and whether it gives rated power
     for wind in winds:
         try:
-            run = operating_schedule(
+            operation = operating_schedule(
                 rotor_performance(table, radius, deck.air_density, wind),
                 wind,
                 rated_power=rotor["rated_power"],
@@ -299,7 +306,7 @@ def _operating_speeds(deck: Deck, rotor: Mapping[str, Any]) -> list[float]:
             )
         except ValueError:
             continue
-        possible.append((float(wind), bool(run.power[0] > 0.999 * rotor["rated_power"])))
+        possible.append((float(wind), bool(operation.power[0] > 0.999 * rotor["rated_power"])))
 
     at_rated_power = [wind for wind, rated in possible if rated]
     if not at_rated_power:
@@ -310,7 +317,10 @@ def _operating_speeds(deck: Deck, rotor: Mapping[str, Any]) -> list[float]:
 
 
 def _rating(deck: Deck) -> tuple[dict[str, Any], list[str]]:
-    """Return rated power [W] and speed [rad/s] of the rotor, None if unknown, with a note."""
+    """Return the rated power [W] and speed [rad/s] of the rotor by name, and a note on the source.
+
+    They follow from the deck's controller or from ServoDyn's inputs, and are None if implausible.
+    """
     structure = deck.elastodyn.structure
     if deck.library_controller is not None:
         law = deck.library_controller.controller.torque
@@ -338,6 +348,7 @@ def _rating(deck: Deck) -> tuple[dict[str, Any], list[str]]:
 def _speeds_about_rated(deck: Deck, power: float | None) -> list[float]:
     """Wind speeds [m/s] below, at and above that of a rated power [W], for a usual rotor."""
     radius = deck.elastodyn.structure.rotor.diameter / 2
+    # P = Cp ρ/2 π R² U³, with the power coefficient Cp of a usual rotor
     disk = deck.air_density / 2 * np.pi * radius**2
     rated = np.cbrt(power / (_USUAL_POWER * disk)) if power else _USUAL_RATED_WIND
     # Rounded to 0.5 m/s
@@ -375,7 +386,11 @@ def _load_case_rows(
 
 
 def _sea_columns(deck: Deck) -> tuple[dict[str, Any], dict[str, Any], list[str]]:
-    """Return the deck's sea as columns of table LOAD CASES, its white-noise band, and notes."""
+    """Return the waves for the load cases that are added to the study of a deck.
+
+    The results are the wave columns of table LOAD CASES, the study's NoiseLow and NoiseHigh (empty
+    unless the sea has such a band), and notes on what was assumed.
+    """
     sea = deck.sea.sea if deck.sea else None
     notes = []
     if sea is None or sea.kind not in ("jonswap", "white_noise", "pierson_moskowitz"):

@@ -84,7 +84,7 @@ def write_files_study(location: str | Path, folder: str | Path) -> tuple[Path, l
     if hydro is None:
         optional += ["WtrDpth", "HydroVolume"]
         notes.append("give WtrDpth and HydroVolume too, unless the HydroFile states them")
-    if "controller" in part_files.keys() - values.keys():
+    if "controller" in part_files.keys() - values.keys():  # it was looked for, but not found
         optional.append("ControllerFile")
         notes.append("the generator is free; to close the loop, name a DISCON.IN as ControllerFile")
     write_file(
@@ -110,10 +110,10 @@ def _formats(location: Path) -> Iterator[tuple[Path, Format]]:
 def _chosen(
     name: str, formats: Mapping[Path, Format], wanted: Collection[Format], notes: list[str]
 ) -> Path | None:
-    """Return the first file in the order of the `wanted` formats; of WAMIT's files, the stem.
+    """Return the file for the study's input `name`, or None if there is none of a `wanted` format.
 
-    `formats` has the format of every file found. A note on the choice for the input `name` is
-    appended to `notes`.
+    `formats` has the format of every file found. Earlier `wanted` formats are preferred, and
+    WAMIT's files are named by their common stem. A note on the choice is appended to `notes`.
     """
     paths = [
         path for kind in wanted for path, file_format in formats.items() if file_format is kind
@@ -166,8 +166,9 @@ def _study_text(
     ]
     text = text_by_schema(STUDY_FILE, f"Floating turbine from the folder {title}", values)
 
-    # UNKNOWN replaces the wind speeds that are NaN, and then DEFAULT of the needed inputs.
+    # UNKNOWN replaces a wind speed of NaN, at the start of a row or after a load case's name.
     text = re.sub(r"(?m)^((?:wind_\S+ +)?)nan {1,5}", r"\1UNKNOWN ", text)
+    # It also replaces DEFAULT in the lines `"DEFAULT"  Name  - ...` of the needed inputs.
     return re.sub(rf'"DEFAULT"(?= +({"|".join(needed)}) +-)', "UNKNOWN  ", text)
 
 

@@ -214,17 +214,22 @@ def read_load_cases(path: str | Path, conditions: Conditions | None = None) -> L
 
 
 def load_cases_text(cases: Sequence[LoadCase]) -> str:
-    """Return the table (.csv) from which `read_load_cases` reads load cases of one plain sea."""
+    """Return the text of a table of load cases (.csv), which `read_load_cases` can read.
+
+    Only the first sea of each load case is written, without its spreading.
+    """
     rows = [
         load_case_row(case)
         | {"design_case": case.design_case, "hours": case.hours, "safety": case.safety}
         for case in cases
     ]
-    used = [column for column in _COLUMNS if any(row.get(column.key) is not None for row in rows)]
-    used.sort(key=lambda column: column.name not in ("Name", "DLC"))  # these two come first
-    lines = [[f"{c.name} [{c.kind.unit}]" if c.kind.unit else c.name for c in used]]
+    columns = [
+        column for column in _COLUMNS if any(row.get(column.key) is not None for row in rows)
+    ]
+    columns.sort(key=lambda column: column.name not in ("Name", "DLC"))  # these two come first
+    lines = [[f"{c.name} [{c.kind.unit}]" if c.kind.unit else c.name for c in columns]]
     for row in rows:
-        cells = ("" if row.get(c.key) is None else c.kind.write(row[c.key]) for c in used)
+        cells = ("" if row.get(c.key) is None else c.kind.write(row[c.key]) for c in columns)
         lines.append([f"{number(cell):.{_DIGITS}g}" if is_number(cell) else cell for cell in cells])
     return "".join(",".join(line) + "\n" for line in lines)
 
@@ -234,7 +239,10 @@ def _note(text: str) -> Alert:
 
 
 def column_name(heading: str) -> str | None:
-    """Return the name of the column that a heading or a synonym stands for; None if unknown."""
+    """Return the standard name of the column with a heading, or None if it is unknown.
+
+    The heading may be that name itself, a synonym, or the name of a quantity in metocean records.
+    """
     name, _ = split_heading(heading)
     known = {column.name.lower(): column.name for column in _COLUMNS}
     names = [known.get(name.replace(" ", ""))]
@@ -279,7 +287,11 @@ class _Columns:
 
     @staticmethod
     def _converted(name: str, unit: str, cells: list[str]) -> tuple[list[str], str]:
-        """Return cells in the unit of their column, and the unit that remains to be checked."""
+        """Return the cells of the column `name`, converted from the `unit` of their heading.
+
+        The second result is empty after a conversion, and otherwise the `unit`, to be checked
+        later.
+        """
         column_unit = next((c.kind.unit for c in _COLUMNS if c.name == name), "")
         factor = _UNITS.get("s" if name == _TZ else column_unit, {}).get(unit)
         if name == "Turbulence" and unit in ("fraction", "-"):
@@ -306,7 +318,7 @@ class _Columns:
         return [number(cell) if is_number(cell) else 0.0 for cell in cells]
 
     def derive(self) -> Iterator[Alert]:
-        """Replace probabilities by hours and Tz by Tp."""
+        """Replace the column Probability by Hours and Tz by Tp; yield notes on the reading."""
         for given, derived in ((_PROBABILITY, "Hours"), (_TZ, "Tp")):
             if given in self.cells and derived in self.cells:
                 raise self._error(f"a column of {derived} or one of {given}", "both")
@@ -326,7 +338,10 @@ class _Columns:
             yield _note("Tp follows from Tz for the spectrum and the peak factor of each row.")
 
     def _peak_factors(self, periods: list[float]) -> list[float]:
-        """Return gamma of the rows that have a Tz; 0 stands for the default."""
+        """Return the JONSWAP peak factor of each row, for converting its Tz (`periods`) to Tp.
+
+        It is 1 for a Pierson-Moskowitz spectrum, and 0 stands for the default.
+        """
         empty = [""] * len(periods)
         gammas = [number(c) if is_number(c) else 0.0 for c in self.cells.get("Gamma", empty)]
         for k, spectrum in enumerate(self.cells.get("Spectrum", empty)):
@@ -344,7 +359,8 @@ class _Columns:
         names = self.cells.get("Name", [""] * len(cells))
         by_case: dict[str | int, float] = {}
         for k, (name, value) in enumerate(zip(names, values, strict=True)):
-            by_case.setdefault(name.removeprefix("+") or k, value)  # further seas do not count
+            # Rows of one name (or +NAME) are seas of one load case, which counts once.
+            by_case.setdefault(name.removeprefix("+") or k, value)
         total = sum(by_case.values())
 
         # Without a unit, a sum above 2 is taken to be in per cent.
@@ -359,7 +375,10 @@ class _Columns:
         return _note(f"The probabilities add up to {text}; a year has {HOURS_PER_YEAR:g} hours.")
 
     def complete(self, conditions: Conditions) -> Iterator[Alert]:
-        """Fill empty cells of wind and turbulence, and let the turbine idle outside its range."""
+        """Fill the empty cells of WindSpeed and Turbulence from `conditions`, and yield notes.
+
+        Unless a row says otherwise, the turbine idles below cut-in and above cut-out.
+        """
         for name, value, write in (
             ("WindSpeed", conditions.wind_speed, repr),
             ("Turbulence", conditions.turbulence, TURBULENCE.write),
@@ -390,14 +409,15 @@ class _Columns:
 
 
 def table_rows(path: Path) -> list[tuple[int, list[str]]]:
-    """Return line and cells of the rows of a .csv or .xlsx file; none is longer than the first.
+    """Return the line number and the cells of each row of a .csv or .xlsx file, headings first.
 
-    Titles above the headings, which fill only their first cell, are skipped.
+    Titles above the headings, which fill only their first cell, are skipped. A row with more values
+    than there are headings raises FormatError.
     """
     rows = _workbook(path) if path.suffix.lower() in (".xlsx", ".xlsm") else _text(path)
     start = next((k for k, (_, cells) in enumerate(rows) if any(cells[1:])), 0)
     if not any(column_name(cells[0]) for _, cells in rows[:start]):
-        rows = rows[start:]  # titles
+        rows = rows[start:]  # the rows above are titles, and not a table of a single column
     match rows:
         case [(_, above), (line, [corner, *classes]), *entries] if sum(map(bool, above)) == 1:
             # The quantity of a scatter matrix's columns may stand above them.
@@ -412,7 +432,11 @@ def table_rows(path: Path) -> list[tuple[int, list[str]]]:
 
 
 def _text(path: Path) -> list[tuple[int, list[str]]]:
-    """Line and cells of every row; with semicolons a comma is the decimal sign."""
+    """Return the line number and the cells of each row of a text table, without # comments.
+
+    The first line with a tab, semicolon or comma decides the separator. With semicolons, a comma is
+    the decimal sign.
+    """
     lines = read_lines(path)
     heading = next((x for x in lines if not x.startswith("#") and re.search("[\t;,]", x)), "")
     separator = next((s for s in "\t;," if s in heading), ",")

@@ -42,7 +42,7 @@ def turbulence_kind(classes: Sequence[str], intensity: Kind) -> Kind:
 
 
 def read_columns(path: Path, expected: str, count: int) -> np.ndarray:
-    """Columns of numbers of a text file.
+    """Return the `count` columns of numbers in a text file.
 
     Parameters
     ----------
@@ -54,12 +54,12 @@ def read_columns(path: Path, expected: str, count: int) -> np.ndarray:
 
     Returns
     -------
-    (count, n) array
+    (count, rows) array
 
     Raises
     ------
     FormatError
-        A line holds something else.
+        A line does not hold `count` numbers.
     """
     rows: list[list[float]] = []
     for line, text in enumerate(read_lines(path), start=1):
@@ -369,6 +369,7 @@ def _check_against_table(row: dict[str, Any], omega: np.ndarray, spectrum: np.nd
 
     The tolerances admit the nominal values of a measured sea, whose peak scatters most.
     """
+    # Hs = 4 √m0, and Tp is the period at the peak of the spectrum.
     height = 4 * np.sqrt(np.trapezoid(spectrum, omega))
     period = 2 * np.pi / max(omega[spectrum.argmax()], 1e-9)
     for name, unit, stated, actual, tolerance in (
@@ -479,9 +480,10 @@ def parse_load_cases(contents: Contents, deck: Path | None = None) -> tuple[Load
     for row in contents.rows("cases", load_case):
         is_continuation = row.name.startswith("+") and row.name[1:] in cases
         first = cases.setdefault(row.name[1:] if is_continuation else row.name, row)
-        if any(getattr(first, k) != getattr(row, k) for k in _SHARED_BY_SEAS):
+        if any(getattr(first, name) != getattr(row, name) for name in _SHARED_BY_SEAS):
             text = f"two rows are named {row.name!r} but have different winds"
             contents.problem("cases", f"{text}; seas of one load case share its wind", row.line)
+        # A further row may repeat Hours and Safety of the first, or leave them blank or 0.
         safety = row.safety if (row.line, "safety") in contents.cells else first.safety
         if row.hours not in (0.0, first.hours) or safety not in (0.0, first.safety):
             text = f"two rows are named {row.name!r} but have different Hours or Safety"

@@ -443,7 +443,10 @@ def _dimensions(contents: Contents) -> dict[str, tuple[float | None, str]]:
 
 
 def site_cases(site: Site) -> list[tuple[LoadCase, float]]:
-    """Operating load cases of a site in coarse bins and all directions, with probabilities."""
+    """Return the operating load cases of a site, each with its fraction of the time.
+
+    There is one for every coarse bin of wind speed and Hs, and every direction of the site.
+    """
     # The last bin before cut-out is at least 1.5 m/s wide.
     winds = np.append(np.arange(site.cut_in, site.cut_out - 1.5, _WIND_STEP), site.cut_out)
     bins = binned_states(
@@ -485,7 +488,9 @@ def _load_cases(contents: Contents) -> tuple[LoadCase, ...]:
     # An empty table is reported only if no other problem has been noted for it.
     if not cases and contents.is_valid("cases"):
         contents.problem("cases", "the file names no load cases")
-    for case in () if contents["hull"] else cases:
+    if contents["hull"]:
+        return cases
+    for case in cases:
         if case.parked is None and (case.yaw_error or (case.shear and case.wind_speed)):
             text = "without a HullFile, an operating turbine has neither Shear nor a YawError"
             contents.problem("cases", f"{text}; set them to 0", case.line)
@@ -555,8 +560,8 @@ def _check_quantities(contents: Contents, cases: Sequence[str], has_probabilitie
     quantities = [("constraints", r["quantity"], r["line"]) for r in contents["constraints"]]
     quantities += [("stages", q, r["line"]) for r in contents["stages"] for q in r["objectives"]]
     for key, quantity, line in quantities:
-        if wrong := check_name(quantity, cases):
-            contents.problem(key, wrong, line)
+        if message := check_name(quantity, cases):
+            contents.problem(key, message, line)
         elif level_of(quantity) == LIFE and not has_probabilities:
             text = f"{quantity} needs load cases with a Share of the time, or a Site"
             contents.problem(key, text, line)
@@ -564,8 +569,8 @@ def _check_quantities(contents: Contents, cases: Sequence[str], has_probabilitie
     # The further columns of table PUBLISHED DESIGNS are quantities; its first row has them all.
     fixed = {"name", "stage", "line", *DIMENSIONS}
     for quantity in (q for row in contents["published"][:1] for q in row if q not in fixed):
-        if wrong := check_name(quantity, cases):
-            contents.problem("published", wrong)
+        if message := check_name(quantity, cases):
+            contents.problem("published", message)
 
 
 def _check_stages(contents: Contents, stages: Sequence[Stage]) -> None:

@@ -179,7 +179,10 @@ class Parts:
 
     @property
     def names(self) -> list[str]:
-        """Names in the study file of the given values that change the model."""
+        """The names of the inputs and tables by which the study file changes the model.
+
+        TowerBsTube is left out, because only the fatigue assessment uses it.
+        """
         items: list[Value | TableSchema] = [*entries(Parts), MEMBERS]
         if any(c.value is not None for c in self.coefficients):
             items.append(COEFFICIENTS)
@@ -215,12 +218,15 @@ SAME_POINT = 1e-3  # m between ends that form a joint
 
 
 def read_members(contents: Contents) -> Members | None:
-    """Return the members of a study, if any. A joint has the largest AxCd of its ends."""
+    """Return the members and joints of table DRAG MEMBERS, or None if it has no rows.
+
+    A joint has the largest AxCd of the ends that meet in it. Problems are noted in `contents`.
+    """
     members = []
     joints: list[Joint] = []
     for row in contents["members"]:
-        order = sorted((1, 2), key=lambda k: row[f"z{k}"])  # the lower end first
-        start, end = (np.array([row[f"{axis}{k}"] for axis in "xyz"]) for k in order)
+        end_numbers = sorted((1, 2), key=lambda k: row[f"z{k}"])  # the lower end first
+        start, end = (np.array([row[f"{axis}{k}"] for axis in "xyz"]) for k in end_numbers)
         if np.array_equal(start, end):
             contents.problem("members", f"the ends of {row['name']} coincide", row["line"])
             continue
@@ -232,7 +238,7 @@ def read_members(contents: Contents) -> Members | None:
 
         # Ends that coincide merge into one joint.
         face = FaceDrag(one_sided=row["one_sided"])
-        for side, k in enumerate(order):
+        for side, k in enumerate(end_numbers):
             joint = Joint(ends=((members[-1], side),), drag=row[f"axial{k}"], face=face)
             for other in [j for j in joints if dist(j.position, joint.position) < SAME_POINT]:
                 joints.remove(other)
@@ -274,14 +280,15 @@ def read_geometry(contents: Contents) -> dict[str, Any]:
     Values that cannot be used are noted as problems in `contents`, the parsed file.
     """
     values = {v.key: contents[v.key] for v in GEOMETRY if contents[v.key] is not None}
-    decks = [contents["deck"], contents["elastodyn"]]
-    if all(decks):
+    elastodyn_sources = [contents["deck"], contents["elastodyn"]]
+    if all(elastodyn_sources):
         contents.problem("elastodyn", "Deck and EDFile both give the turbine; name one of them")
-    decks += [row["deck"] for row in contents["linearisations"]]
+    elastodyn_sources += [row["deck"] for row in contents["linearisations"]]
 
-    # ElastoDyn's file overrules all but NcIMU, and the coefficients of a mode shape sum to 1.
+    # ElastoDyn's file overrules all but NcIMU. A mode shape is 1 at the tower top, so its
+    # coefficients sum to 1.
     for value in (v for v in GEOMETRY if v.key in values and v.name != "NcIMU"):
-        if any(decks):
+        if any(elastodyn_sources):
             text = f"{value.name} would have no effect, since ElastoDyn's file gives it; remove it"
             contents.problem(value.key, text)
         elif value.name in _SHAPES and abs((total := values[value.key].sum()) - 1) > 0.0015:

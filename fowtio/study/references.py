@@ -149,6 +149,7 @@ def _vector(names: str, unit: str, words: tuple[str, ...] = ()) -> Kind:
         if str(written).lower() in words:
             return str(written).lower()
         values = several.read(written, folder)
+        # Without quotation marks, only the first number reaches this function.
         if len(values) != len(names.split()) or (unit == "s" and values[0] >= values[1]):
             raise ValueError("write the numbers in quotation marks" if len(values) == 1 else "")
         return values
@@ -280,9 +281,10 @@ def read_references(
 
 
 def _giving_spectrum(reference: Reference, cases: tuple[dict, ...]) -> Reference:
-    """Put the recorded wave spectrum into the row of the load case, if that asks for it.
+    """Give a load case with the spectrum "reference" the wave spectrum of its recorded waves.
 
-    The row in `cases` is changed in place, and the returned reference has `gives_spectrum` set.
+    `cases` are the rows of table LOAD CASES, of which that of the reference is changed in place. If
+    so, the returned reference has `gives_spectrum` set.
     """
     rows = [r for r in cases if r["name"] == reference.case and r["spectrum"] == FROM_REFERENCE]
     if not rows:

@@ -41,7 +41,7 @@ def is_scatter_matrix(headings: list[str]) -> bool:
 def scatter_rows(
     path: Path, rows: Rows, winds: Sequence[WindClass] = ()
 ) -> tuple[Rows, list[Alert]]:
-    """Return a row for every cell above zero, and alerts on the sum of all cells.
+    """Convert scatter matrices to a table with a load case for each non-zero cell, with alerts.
 
     The corner of a matrix names the quantity of its rows, that of its columns, and optionally a
     wind speed, as in "Hs / Tp U=12". Several matrices follow one another. A matrix without a wind
@@ -56,7 +56,7 @@ def scatter_rows(
     axes = _axes(path, heading_line, corner)
     # An entry has its line, its classes (wind speed, row, column), and its value.
     entries = list(_entries(path, rows, axes))
-    total = sum(entry for _, _, entry in entries)
+    total = sum(occurrence for _, _, occurrence in entries)
     if not total:
         raise FormatError(path, heading_line, expected="a scatter matrix with entries above zero")
     note = f"The entries of the scatter matrix add up to {total:.6g}, which is taken as all time."
@@ -72,38 +72,40 @@ def scatter_rows(
         alerts.append(Alert(severity=INFO, code="load_table", message=_PAIRING))
 
     table = [(heading_line, ["Name", "WindSpeed", *axes, "Hours"])]
-    lines: dict[str, int] = {}
-    for line, cells, entry in entries:
+    line_of_name: dict[str, int] = {}
+    for line, cells, occurrence in entries:
         labels = ("U", *(axis.split()[0] for axis in axes))
         name = "_".join(label + cell for label, cell in zip(labels, cells, strict=True) if cell)
-        if first := lines.get(name):
+        if first := line_of_name.get(name):
             repeated = f"{name}, as in line {first}"
             hint = "Add up the entries of equal classes"
             raise FormatError(path, line, expected="each class once", found=repeated, hint=hint)
-        lines[name] = line
-        table.append((line, [name, *cells, repr(HOURS_PER_YEAR * entry / total)]))
+        line_of_name[name] = line
+        table.append((line, [name, *cells, repr(HOURS_PER_YEAR * occurrence / total)]))
     return table, alerts
 
 
 def _with_wind(
-    entries: list[tuple[int, list[str], float]], height: int, winds: Sequence[WindClass]
+    entries: list[tuple[int, list[str], float]], height_index: int, winds: Sequence[WindClass]
 ) -> Iterator[tuple[int, list[str], float]]:
     """Divide every entry among the wind speeds that have the same quantiles as its Hs.
 
     An entry has a line number, `cells` (wind speed, row bin, column bin) and an occurrence.
-    `height` is the index of Hs among the cells. Each of the `winds` has a speed and the cumulative
+    `height_index` is that of Hs among the cells. Each of the `winds` has a speed and the cumulative
     probabilities at the ends of its bin. At a given Hs, the period is independent of the wind.
     """
-    total = sum(entry for _, _, entry in entries)
-    for line, cells, entry in entries:
-        level = float(cells[height])
+    total = sum(occurrence for _, _, occurrence in entries)
+    for line, cells, occurrence in entries:
+        wave_height = float(cells[height_index])
         # This Hs spans the cumulative probabilities from low to high.
-        low = sum(x for _, other, x in entries if float(other[height]) < level) / total
-        high = sum(x for _, other, x in entries if float(other[height]) <= level) / total
+        low = sum(x for _, other, x in entries if float(other[height_index]) < wave_height) / total
+        high = (
+            sum(x for _, other, x in entries if float(other[height_index]) <= wave_height) / total
+        )
         for speed, start, end in winds:
             overlap = min(high, end) - max(low, start)
             if overlap > 1e-12:  # less is a rounding error
-                yield line, [f"{speed:g}", *cells[1:]], entry * overlap / (high - low)
+                yield line, [f"{speed:g}", *cells[1:]], occurrence * overlap / (high - low)
 
 
 def _warning(message: str, remedy: str) -> Alert:
@@ -111,7 +113,11 @@ def _warning(message: str, remedy: str) -> Alert:
 
 
 def _ambiguity_alerts(rows: Rows, entries: list[tuple[int, list[str], float]]) -> Iterator[Alert]:
-    """Warn of top left cells (corners), bins and totals of a scatter matrix that may be misread."""
+    """Yield warnings for what may be misread in a scatter matrix.
+
+    These are a stray number in a top left cell (corner), a class of 0, and percentages that add up
+    to less than 98. Each of the `entries` is a line number, its cells and its occurrence.
+    """
     for line, (first, *_) in rows:
         # A digit that belongs to neither the name of a quantity nor the wind speed
         if _AXIS.search(first) and re.search(r"\d", _WIND.sub("", _AXIS.sub("", first))):
@@ -137,7 +143,9 @@ def _conditional_alerts(entries: list[tuple[int, list[str], float]]) -> Iterator
     sums: dict[str, float] = defaultdict(float)
     for _, (wind_speed, _, _), entry in entries:
         sums[wind_speed] += entry
-    for whole in (1, 100) if len(sums) > 1 else ():
+    if len(sums) < 2:
+        return
+    for whole in (1, 100):
         if all(abs(total / whole - 1) < 0.02 for total in sums.values()):
             text = f"Each matrix adds up to {whole}, so all wind speeds are equally frequent."
             yield _warning(text, "Multiply each matrix by the probability of its wind speed.")

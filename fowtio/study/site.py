@@ -230,7 +230,7 @@ def write_site(site: Site, path: str | Path) -> Path:
 
 
 def site_text(site: Site) -> str:
-    """Text of a site's file.
+    """Return the text of a site file, with a table row for each parameter of the distribution.
 
     Returns
     -------

@@ -637,6 +637,7 @@ def load(path: str | Path) -> Study:
         cases=cases,
         options=contents.make(Options, extras=contents.make(ExtraOutputs)),
         settings=contents.make(Settings),
+        # `cells` has the line and key of every value that the file does not leave at DEFAULT.
         gives_duration=(contents.lines.get("duration"), "duration") in contents.cells,
         references=references,
         decays=decays,
@@ -664,9 +665,11 @@ def _hydro_options(contents: Contents) -> dict[str, Any]:
     """Return the study's keyword arguments of `read_hydro`, and note those that conflict."""
     given = [value for value in _HYDRO if contents[value.key] is not None]
     # `is_valid` tells an absent HydroFile from a faulty one, which has already been reported.
-    for value in given if contents.is_valid("hydro") and contents["hydro"] is None else ():
-        if value.name != "HydroRepair":
-            contents.problem(value.key, f"{value.name} describes a HydroFile, but none is named")
+    if contents.is_valid("hydro") and contents["hydro"] is None:
+        for value in given:
+            if value.name != "HydroRepair":
+                text = f"{value.name} describes a HydroFile, but none is named"
+                contents.problem(value.key, text)
 
     # HydroMass and HydroCM together make the argument `weight`.
     options = {value.key.removeprefix("hydro_"): contents[value.key] for value in given}

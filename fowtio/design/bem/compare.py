@@ -53,22 +53,25 @@ def compare(hydro: HydroCoefficients, reference: HydroCoefficients) -> list[Diff
     omega = omega[inside]
     differences = []
 
+    # Added mass, on the diagonal and in the couplings surge-pitch and sway-roll
     for i, j in ENTRIES:
         expected = np.interp(omega, reference.omega, reference.added_mass[:, i, j])
         if not _negligible(expected, reference.added_mass, (i, j)):
             scale, share_of = (
                 (expected, "its value") if i == j else (np.abs(expected).max(), "its largest value")
             )
-            gap = (hydro.added_mass[inside, i, j] - expected) / scale
-            differences.append(_difference(f"A{i + 1}{j + 1}", omega, gap, share_of))
+            relative_error = (hydro.added_mass[inside, i, j] - expected) / scale
+            differences.append(_difference(f"A{i + 1}{j + 1}", omega, relative_error, share_of))
 
     for i in range(6):
         expected = np.interp(omega, reference.omega, reference.radiation_damping[:, i, i])
         if not _negligible(expected, reference.radiation_damping, (i, i)):
             for peak in _peaks(expected):
-                gap = hydro.radiation_damping[inside, i, i][peak] / expected[peak] - 1
+                relative_error = hydro.radiation_damping[inside, i, i][peak] / expected[peak] - 1
                 name = f"B{i + 1}{i + 1}"
-                differences.append(_difference(name, omega[[peak]], np.array([gap]), "the peak"))
+                differences.append(
+                    _difference(name, omega[[peak]], np.array([relative_error]), "the peak")
+                )
 
     if hydro.heading is None or reference.heading is None:
         return differences

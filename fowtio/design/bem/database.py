@@ -36,7 +36,8 @@ def write_database(database: HydroDatabase, path: str | Path, plan: DatabasePlan
     # change from deep water is stored only up to the last frequency that it affects.
     change = values[1:] - values[0]
     affected = np.flatnonzero(np.any(change != 0, axis=(0, 1, 2, 3, 5)))
-    low = change[..., : int(affected.max()) + 1 if len(affected) else 0, :]
+    affected_count = int(affected.max()) + 1 if len(affected) else 0
+    low = change[..., :affected_count, :]
     data = xr.Dataset(
         {
             "deep": ((*DIMENSIONS, "scaled_frequency", "quantity"), _rounded(values[0])),

@@ -210,10 +210,11 @@ def solve_plan(
     files = [folder / f"{kind}{k:04d}_depth{depth:g}.npz" for kind, k, _, depth, _ in tasks]
     green_function()  # computes its table once, before the workers need it
     with workers(jobs, dask) as run:
-        solved = run(partial(_solve_task, plan), [p[2:] for p in tasks], files, "hull %d of %d")
+        arguments = [task[2:] for task in tasks]  # without kind and number
+        solved = run(partial(_solve_task, plan), arguments, files, "hull %d of %d")
 
     deep_count, hulls_per_depth = len(plan_sizes(plan)), int(np.prod(plan.depth_points))
-    shallow = [
+    shallow = [  # one array (hulls, frequencies, quantities) for each finite depth
         np.array([s["values"] for s in solved[k : k + hulls_per_depth]])
         for k in range(deep_count, len(solved), hulls_per_depth)
     ]
@@ -340,6 +341,7 @@ def assemble_database(
     for k, in_depth in enumerate(shallow, start=1):
         rows = in_depth.shape[1]
         change = in_depth - _between_grids(deep[:, :rows], axes, coarse)
+        # Row 0 is the zero frequency, which keeps its deep-water values.
         values[k, :, 1 : 1 + rows] += _between_grids(change, coarse, axes)
 
     shape = tuple(len(a) for a in axes)
@@ -365,6 +367,7 @@ def _between_grids(
     """
     weights = [lagrange(k, w) for k, w in zip(known, wanted, strict=True)]
     tail = values.shape[1:]
+    # Unfold the hulls into the axes diameter, radius and draft, and interpolate along each.
     values = values.reshape(*map(len, known), -1) / known[0][:, None, None, None] ** 2
     values = np.einsum("ai,bj,ck,ijkq->abcq", *weights, values)
     return (values * wanted[0][:, None, None, None] ** 2).reshape(-1, *tail)

@@ -53,6 +53,7 @@ def quick_coefficients(
         hull_flow(whole(mesh), None if deck is None else whole(deck))
         for mesh, deck in zip(meshes, sunk, strict=True)
     ]
+    # The wave force, and the added mass at zero and at infinite frequency
     force = extrapolated(*(_wave_force(hull, flow, columns, water) for flow in flows))
     coarse, fine = (still_added_mass(flow, density) for flow in flows)
     zero, infinite = (extrapolated(*pair) for pair in zip(coarse, fine, strict=True))
@@ -81,7 +82,8 @@ def quick_coefficients(
     # The damping gives the change of the added mass with frequency (Kramers-Kronig). Heave keeps
     # its computed value at infinite frequency, and the other motions that at zero.
     heave = np.arange(6) == 2  # its force has the flow of infinite frequency
-    infinite = np.where(heave | heave[:, None], infinite, zero - zero_added_mass_of_damping(hydro))
+    of_heave = heave | heave[:, None]  # its row and column of a matrix
+    infinite = np.where(of_heave, infinite, zero - zero_added_mass_of_damping(hydro))
     added_mass = infinite + added_mass_of_damping(hydro, OMEGA)
     return replace(hydro, added_mass=added_mass, added_mass_infinite=infinite)
 

@@ -186,13 +186,17 @@ def _convergence_table(solution: BemSolution) -> Table | None:
 def _checks(solution: BemSolution) -> list[tuple[str, str]]:
     """Return label and result of each numerical check of a solution."""
     quality = solution.quality
-    zero, pressure = quality["zero_frequency_gap"], quality["pressure_damping_gap"]
-    damping = ", ".join(f"{100 * pressure[k]:.1f} % in B{k + 1}{k + 1}" for k in (0, 2, 4))
+    surge, heave, pitch = 0, 2, 4
+    zero = quality["zero_frequency_gap"]
+    pressure = quality["pressure_damping_gap"]
+    damping = ", ".join(
+        f"{100 * pressure[k]:.1f} % in B{k + 1}{k + 1}" for k in (surge, heave, pitch)
+    )
     return [
         ("Asymmetry of the added mass", f"{100 * quality['asymmetry']:.2f} % of its largest entry"),
         (
             "Added mass, zero against lowest frequency",
-            f"{100 * zero[0]:.2f} % in surge, {100 * zero[2]:.2f} % in heave",
+            f"{100 * zero[surge]:.2f} % in surge, {100 * zero[heave]:.2f} % in heave",
         ),
         (
             "Seabed effect at infinite frequency, estimated",

@@ -133,6 +133,7 @@ def _assembled(hull: HullFile, omega: np.ndarray, rows: Sequence[dict]) -> BemSo
     settings = _settings(hull.bem)
     symmetry = meshes[0].symmetry
     wave_omega = omega[1:-1]
+    wave_rows = rows[1:-1]
 
     def on_meshes(name: str, chosen: Sequence[dict]) -> list[np.ndarray]:
         """Return a result (frequencies, ...) of each mesh; last, the extrapolation of two."""
@@ -145,10 +146,11 @@ def _assembled(hull: HullFile, omega: np.ndarray, rows: Sequence[dict]) -> BemSo
             [far_field(c, symmetry, w, settings) for c, w in zip(circle, wave_omega, strict=True)]
         )
 
+    # The last entry of `on_meshes` is the best estimate, and gives the coefficients.
     added = on_meshes("added_mass", rows)
-    radiation = [damping(circle) for circle in on_meshes("circle", rows[1:-1])]
-    pressure = on_meshes("pressure_damping", rows[1:-1])[-1]
-    force = np.swapaxes(on_meshes("excitation", rows[1:-1])[-1], 0, 1)
+    radiation = [damping(circle) for circle in on_meshes("circle", wave_rows)]
+    pressure = on_meshes("pressure_damping", wave_rows)[-1]
+    force = np.swapaxes(on_meshes("excitation", wave_rows)[-1], 0, 1)
     heading, force = full_circle(np.array(settings.headings), force, symmetry)
     stiffness, volume, centre = mesh_hydrostatics(meshes[-1], settings.density, settings.gravity)
     added_mass = added[-1]
@@ -168,6 +170,7 @@ def _assembled(hull: HullFile, omega: np.ndarray, rows: Sequence[dict]) -> BemSo
         depth=settings.depth,
     )
 
+    # The measures of accuracy, which `BemSolution` describes
     quality = {
         "panels": [len(whole(m)) for m in meshes],
         "asymmetry": float(max(r["asymmetry_0"] for r in rows)),
@@ -179,7 +182,7 @@ def _assembled(hull: HullFile, omega: np.ndarray, rows: Sequence[dict]) -> BemSo
             added_mass[-1, 2, 2] / settings.density, volume, settings.depth
         ),
     }
-    if len(meshes) == 2:
+    if len(meshes) == 2:  # the added mass at infinite frequency and the peak damping, by mesh
         quality["mesh_change"] = {
             f"{letter}{k + 1}{k + 1}": [float(v[:, k, k].max()) for v in values]
             for letter, values in (("A", [a[-1:] for a in added]), ("B", radiation))
@@ -187,7 +190,7 @@ def _assembled(hull: HullFile, omega: np.ndarray, rows: Sequence[dict]) -> BemSo
         }
 
     # The drift force is quadratic in the Kochin functions, so the force itself is extrapolated.
-    kochin = on_meshes("kochin", rows[1:-1])
+    kochin = on_meshes("kochin", wave_rows)
     drifts = [_drift(k, hydro, hull.bem) for k in kochin[: len(meshes)]]
     drift = drifts[0] if len(drifts) == 1 else extrapolated(*drifts)
     _, drift = full_circle(np.array(settings.headings), drift, symmetry)
@@ -226,6 +229,7 @@ def _free_velocity(
     centre = [*hydro.centre_of_buoyancy[:2], height]
     body = rigid_mass(mass, centre, mass * np.diag(np.square(gyration)))
     stiffness = hydro.hydrostatic_stiffness + weight_stiffness(mass, centre, hydro.gravity)
+    # Solve (-ω² (M + A) + iω B + C) x = X for the motion x; the velocity is iω x.
     omega = hydro.omega[:, None, None]
     dynamic = -(omega**2) * (body + hydro.added_mass) + 1j * omega * hydro.radiation_damping
     force = excitation_at(hydro, hydro.omega, heading)
@@ -253,13 +257,16 @@ def _peak_gap(damping: np.ndarray, pressure: np.ndarray) -> list[float]:
 def full_circle(
     heading: np.ndarray, force: np.ndarray, symmetry: str
 ) -> tuple[np.ndarray, np.ndarray]:
-    """Return excitation at ascending headings, with mirror images where the hull has them.
+    """Return headings and forces in ascending order, completed by symmetry about y = 0.
 
     Parameters
     ----------
     heading : (headings,) array
         Wave headings that were solved [rad].
     force : (headings, frequencies, 6) array
+        Wave excitation or drift force at these headings.
+    symmetry : str
+        As in `HullMesh`. Nothing is added for "none", or if negative headings were solved.
 
     Returns
     -------

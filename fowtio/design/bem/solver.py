@@ -273,6 +273,7 @@ def _radiation_and_diffraction(
     for column, wave in enumerate(waves, start=6):
         normal_velocity[:, column] = wave.boundary_condition
     k = float(wavenumber(omega, depth, settings.gravity))
+    # The influence matrices of the single and the double layer
     single, double = solver.engine.build_matrices(
         panels,
         panels,
@@ -284,16 +285,20 @@ def _radiation_and_diffraction(
     potential = _potential(single, double, normal_velocity, settings.method)[wet]
 
     # The force is -∫ p n dS, with the pressure p = i ω ρ φ.
-    weighted = (mode_normals * body.mesh.faces_areas[:, None]).T
-    forces = -1j * omega * settings.density * weighted @ potential
-    incident = -weighted @ np.stack(
+    normal_areas = (mode_normals * body.mesh.faces_areas[:, None]).T
+    forces = -1j * omega * settings.density * normal_areas @ potential
+    # The Froude-Krylov force of the incident waves
+    incident = -normal_areas @ np.stack(
         [airy_waves_pressure(body.mesh.faces_centers, wave) for wave in waves], axis=1
     )
     radiation = forces[:, :6]  # i ω A - B
     excitation = (forces[:, 6:] + incident).T
 
-    count = 6 + len(settings.headings)
-    kochin = _kochin(body.mesh, potential[:, :count], normal_velocity[wet, :count], k, depth)
+    # The waves at the requested headings come first; the others serve only for the damping.
+    kochin_count = 6 + len(settings.headings)
+    kochin = _kochin(
+        body.mesh, potential[:, :kochin_count], normal_velocity[wet, :kochin_count], k, depth
+    )
     return radiation.imag / omega, -radiation.real, excitation, kochin
 
 
@@ -304,11 +309,13 @@ def _kochin(
 
     The potentials φ and normal velocities ∂φ/∂n are (panels, problems); k is the wavenumber.
 
-    Integral of ψ ∂φ/∂n - φ ∂ψ/∂n over the hull, with ψ = cosh k(z + h) / cosh kh exp(-ik (x cos θ +
-    y sin θ)); J. N. Newman, J. Ship Research 11 (1967) 51.
+    The result is H = ∫ (ψ ∂φ/∂n - φ ∂ψ/∂n) dS over the hull, with the plane wave
+    ψ = cosh k(z + h) / cosh kh exp(-ik (x cos θ + y sin θ)) in the depth h.
+    J. N. Newman, J. Ship Research 11 (1967) 51.
     """
     x, y, z = mesh.faces_centers.T
     nx, ny, nz = mesh.faces_normals.T
+    # The ratio of the cosh terms, and tanh k(z + h), in a form that does not overflow in deep water
     seabed_term = np.exp(-2 * k * (z + depth)) if np.isfinite(depth) else 0.0
     cosh_ratio = np.exp(k * z) * (1 + seabed_term) / (1 + np.exp(-2 * k * depth))
     tanh = (1 - seabed_term) / (1 + seabed_term)
@@ -331,24 +338,27 @@ def _potential(single: Any, double: Any, condition: np.ndarray, method: str) -> 
     Symmetric hulls have block-circulant matrices; a discrete Fourier transform over the copies
     makes them block-diagonal.
     """
-    if isinstance(single, np.ndarray):
+    if isinstance(single, np.ndarray):  # a hull without symmetry
         return _solved(single, double, condition, method)
+    # There is one block for each copy of the symmetric part of the mesh.
     blocks = [np.asarray(m.blocks) for m in (single, double)]
-    if len(blocks[0]) == 6:
+    copy_count = len(blocks[0])
+    if copy_count == 6:
         return _three_fold(blocks[0], blocks[1], condition, method)
 
     # Each plane of symmetry is one axis of the transform, with two copies.
-    copies = (2, 2) if len(blocks[0]) == 4 else (2,)
+    copies = (2, 2) if copy_count == 4 else (2,)
     axes = tuple(range(len(copies)))
-    count = condition.shape[1]
-    transformed = np.fft.fftn(condition.reshape(*copies, -1, count), axes=axes).reshape(
-        len(blocks[0]), -1, count
-    )
+    problems = condition.shape[1]
+    by_copy = condition.reshape(*copies, -1, problems)
+    transformed = np.fft.fftn(by_copy, axes=axes).reshape(copy_count, -1, problems)
     diagonal = [
         np.fft.fftn(b.reshape(*copies, *b.shape[1:]), axes=axes).reshape(b.shape) for b in blocks
     ]
     potential = _solved(diagonal[0], diagonal[1], transformed, method)
-    return np.fft.ifftn(potential.reshape(*copies, -1, count), axes=axes).reshape(condition.shape)
+    return np.fft.ifftn(potential.reshape(*copies, -1, problems), axes=axes).reshape(
+        condition.shape
+    )
 
 
 def _solved(single: np.ndarray, double: np.ndarray, known: np.ndarray, method: str) -> np.ndarray:
@@ -370,8 +380,8 @@ def _three_fold(
     two parts that are each other's mirror image, so that one factorisation serves both.
     """
     n = single.shape[1]
-    count = condition.shape[1]
-    harmonics = np.fft.fft(condition.reshape(3, 2 * n, count), axis=0)
+    problems = condition.shape[1]
+    harmonics = np.fft.fft(condition.reshape(3, 2 * n, problems), axis=0)
     w = np.exp(2j * np.pi / 3)
 
     def split(blocks: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
@@ -388,6 +398,8 @@ def _three_fold(
 
     single_0, single_1 = split(single)
     double_0, double_1 = split(double)
+
+    # Harmonic 0 is solved as its even and its odd part with respect to the mirror plane.
     first, second = harmonics[0, :n], harmonics[0, n:]
     even, odd = _solved(single_0, double_0, np.stack([first + second, first - second]) / 2, method)
 
@@ -397,8 +409,8 @@ def _three_fold(
     potential = np.stack(
         [
             np.concatenate([even + odd, even - odd]),
-            rotating[:, :count],
-            np.roll(rotating[:, count:], n, axis=0),
+            rotating[:, :problems],
+            np.roll(rotating[:, problems:], n, axis=0),
         ]
     )
     return np.fft.ifft(potential, axis=0).reshape(condition.shape)

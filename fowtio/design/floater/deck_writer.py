@@ -104,19 +104,21 @@ def write_deck(model: Model, hull: Hull, turbine: str, path: Path, title: str) -
     """
     folder = path.parent
     write_wamit(model.hydro, path_inside(folder, "hydro", path.stem))
+
+    # The turbine's files come from its bundled example, and all others from that of OC4.
     templates = case_folder("oc4_deepcwind") / "input"
     turbine_case, _ = TURBINES[turbine]
-    of_turbine = case_folder(turbine_case) / "input"
+    turbine_folder = case_folder(turbine_case) / "input"
     for pattern in _TURBINE_FILES:
-        for file in of_turbine.glob(pattern):
+        for file in turbine_folder.glob(pattern):
             copy_path(file, folder / file.name)
     for name in ("SeaState.dat", "InflowWind.dat"):
         copy_path(templates / name, folder / name)
 
-    tower = (of_turbine / "ElastoDyn_Tower.dat").read_text(encoding="utf-8")
+    tower = (turbine_folder / "ElastoDyn_Tower.dat").read_text(encoding="utf-8")
     write_file(folder / "ElastoDyn_Tower.dat", _with_modes(tower, model.tower.modes))
     elastodyn = _elastodyn(
-        model.platform, turbine, (of_turbine / "ElastoDyn.dat").read_text(encoding="utf-8")
+        model.platform, turbine, (turbine_folder / "ElastoDyn.dat").read_text(encoding="utf-8")
     )
     write_file(folder / "ElastoDyn.dat", _titled(elastodyn, f"{title}, in operation"))
     hydrodyn = _hydrodyn(
@@ -222,28 +224,30 @@ def _hydrodyn(model: Model, hull: Hull, name: str, text: str) -> str:
 def _member_tables(cylinders: Sequence[Member]) -> tuple[list[str], ...]:
     """Return HydroDyn's rows of joints, members, transverse drag, sections and axial drag."""
     # Joints and members refer to these distinct values by their positions, counted from 1.
-    axial_values = sorted({m.axial_drag for m in cylinders} | {0.0})
-    ends = [m.diameters for m in cylinders]
-    diameters = sorted({diameter for pair in ends for diameter in pair})
+    axial_values = sorted({member.axial_drag for member in cylinders} | {0.0})
+    end_diameters = [member.diameters for member in cylinders]
+    diameters = sorted({diameter for pair in end_diameters for diameter in pair})
     joints, members, coefficients = [], [], []
-    for k, m in enumerate(cylinders, start=1):
+    for k, member in enumerate(cylinders, start=1):
         # Member k has the joints 2k - 1 and 2k. Only the first has axial drag.
-        for end, (point, coefficient) in enumerate(((m.start, m.axial_drag), (m.end, 0.0))):
+        for end, (point, coefficient) in enumerate(
+            ((member.start, member.axial_drag), (member.end, 0.0))
+        ):
             number = 2 * k - 1 + end
             location = " ".join(f"{_digits(v):>12}" for v in point)
             joints.append(
                 f"{number:7d} {location} {axial_values.index(coefficient) + 1:11d}           0"
             )
-        sizes = " ".join(f"{diameters.index(d) + 1:11d}" for d in ends[k - 1])
+        section_ids = " ".join(f"{diameters.index(d) + 1:11d}" for d in end_diameters[k - 1])
         # The columns after the section IDs are MSecGeom, MSpinOrient, MDivSize, MCoefMod, MHstLMod
         # and PropPot.
         members.append(
-            f"{k:8d} {2 * k - 1:9d} {2 * k:9d} {sizes}        1         0.0"
-            f" {max(2.0, m.diameter / 4):8.2f}        3        1    TRUE   ! {m.name}"
+            f"{k:8d} {2 * k - 1:9d} {2 * k:9d} {section_ids}        1         0.0"
+            f" {max(2.0, member.diameter / 4):8.2f}        3        1    TRUE   ! {member.name}"
         )
         # Cd at both ends; the other coefficients are 0, except for the four buoyancy factors.
         coefficients.append(
-            f"{k:5d} {_digits(m.drag)} {_digits(m.drag)}" + " 0.00" * 22 + " 1.00" * 4
+            f"{k:5d} {_digits(member.drag)} {_digits(member.drag)}" + " 0.00" * 22 + " 1.00" * 4
         )
     sections = [f"{k:9d} {_digits(d):>10}     0.06000" for k, d in enumerate(diameters, start=1)]
     # The columns after the ID are AxCd, AxCa, AxCp, AxFDMod, AxVnCOff and AxFDLoFSc.

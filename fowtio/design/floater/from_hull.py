@@ -236,14 +236,16 @@ def new_study(
     if folder.exists() and (not folder.is_dir() or set(folder.iterdir()) - resumable):
         raise FowtioError(f"{folder} exists and is not empty; name a new folder")
 
-    location = None if site is None else load_site(site)
-    machine = read_turbine(turbine)
-    cases = initial_cases(machine, location)
-    if depth is None and location is not None:
-        depth = location.depth
+    site_data = None if site is None else load_site(site)
+    turbine_data = read_turbine(turbine)
+    cases = initial_cases(turbine_data, site_data)
+    if depth is None and site_data is not None:
+        depth = site_data.depth
     log.info("ballast and moorings")
     _, rated_case, *_ = cases
-    new = propose_study(path, machine, depth, rated_case["significant_height"], current=current)
+    new = propose_study(
+        path, turbine_data, depth, rated_case["significant_height"], current=current
+    )
     new = replace(new, study=folder / new.study)
     if coefficients == "bem":
         new = replace(
@@ -288,14 +290,14 @@ def propose_study(
     current: float = 0.5,
     changes: Mapping[str, float] | None = None,
 ) -> NewStudy:
-    """Size the moorings and the ballast of a hull file as `new_study` does, without writing.
+    """Return the floater of a hull file with its moorings and ballast sized, and write nothing.
 
     Parameters
     ----------
     wave_height : float
         Significant wave height at rated wind, for the load on the moorings [m].
     changes : mapping, optional
-        See `read_hull`.
+        Numbers that replace those of the hull file, by names such as "draft".
     """
     file = read_hull(path, tower_base=turbine.structure.tower.base_height, changes=changes)
     hull = file.hull
@@ -358,6 +360,7 @@ def initial_cases(turbine: Turbine, site: Site | None) -> list[dict]:
         # `to_hub` is the factor from the site's wind speed to that at this turbine's hub.
         to_hub = replace(site, hub_height=turbine.structure.hub_height).to_hub
         seas = list(zip(*expected_sea(site.model, to_hub, speeds), strict=True))
+        # The storm has the highest wind and the highest sea on the 50-year environmental contour.
         beta = reliability_index(RETURN_PERIOD, site.state_duration)
         _, highest_wind = level_range(site.model, beta)
         _, *extreme_sea = highest_sea(site.model, beta)

@@ -37,7 +37,7 @@ def propose_moorings(file: HullFile, hull: Hull, turbine: Turbine, load: float) 
     """Return lines or tendons that hold a steady load [N]; raise ValueError if none do."""
     water, fairleads, settings = file.water, hull.fairleads, file.mooring
     _require_applicable(settings, hull)
-    if settings["system"] != "catenary":
+    if settings["system"] != "catenary":  # taut or semi-taut polyester ropes
         return rope_mooring(
             fairleads,
             load,
@@ -50,9 +50,13 @@ def propose_moorings(file: HullFile, hull: Hull, turbine: Turbine, load: float) 
             **water,
         )
     if hull.family == "tlp":
-        weight = water["density"] * water["gravity"] * hull.volume
-        arm = turbine.structure.hub_height - fairleads[0, 2]
-        return tendon_mooring(fairleads, load, arm, settings["pretension"] * weight, **water)
+        buoyancy = water["density"] * water["gravity"] * hull.volume
+        thrust_arm = turbine.structure.hub_height - fairleads[0, 2]
+        return tendon_mooring(
+            fairleads, load, thrust_arm, settings["pretension"] * buoyancy, **water
+        )
+
+    # Catenary lines are sized for the allowed offset, unless the file gives anchors and length.
     layout = {"anchor_radius": settings["anchor_radius"], "length": settings["line_length"]}
     if None in layout.values():
         return catenary_mooring(
@@ -145,6 +149,7 @@ def leg_stiffness(moorings: StationKeeping, length: float) -> np.ndarray:
     stiffness = np.zeros((6, 6))
     if not length:
         return stiffness
+    # The distances (lines,) of the anchors and of the fairleads from the tower axis
     anchor, fairlead = (np.hypot(*moorings.ends(kind)[:, :2].T) for kind in ("fixed", "vessel"))
     pull = mooring_state(moorings.mooring, np.zeros(6)).fairlead_horizontal
     pull = pull.reshape(len(anchor), -1)[:, -1]  # the top section of each line

@@ -72,7 +72,10 @@ def drag_cylinders(hull: Hull) -> list[Member]:
 
 
 def _cylindrical(member: Member) -> Member:
-    """Replace a rectangular column by its wetted inscribed cylinder with the same drag."""
+    """Replace a rectangular column by its wetted inscribed cylinder with the same drag.
+
+    The drag coefficients are scaled so that Cd D and AxCd D² stay the same.
+    """
     if member.sides is None or not member.upright:
         return member
     ratio = member.diameter / min(member.sides)

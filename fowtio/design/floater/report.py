@@ -57,48 +57,53 @@ def new_document(new: NewStudy) -> Document:
 
 def _quantities(new: NewStudy) -> list[tuple[str, str, float, str]]:
     """Return key, label, value and unit of the quantities of a new study."""
-    p, m = new.platform, new.moorings
-    anchors = m.ends("fixed")
+    platform, moorings = new.platform, new.moorings
+    anchors = moorings.ends("fixed")
     # The main section is the top one, except that a taut rope lies between two chains.
-    main = m.sections[-1 if m.kind != "taut" else 1]
+    main = moorings.sections[-1 if moorings.kind != "taut" else 1]
     line_label = {
         "chain": "chain (R4, studless)",
         "wire": "wire (spiral strand)",
         "tendon": "tendons (spiral strand)",
         "taut": "polyester rope, taut",
         "semi_taut": "polyester rope, semi-taut",
-    }[m.kind]
+    }[moorings.kind]
     chain_rows = [
-        ("chain_diameter", "chain (R4, studless)", m.sections[0].diameter * 1e3, "mm"),
+        ("chain_diameter", "chain (R4, studless)", moorings.sections[0].diameter * 1e3, "mm"),
         (
             "chain_length",
             "chain length per leg",
-            sum(s.length for s in m.sections) - main.length,
+            sum(s.length for s in moorings.sections) - main.length,
             "m",
         ),
     ]
     rows = (
-        ("displaced_volume", "displaced volume", p.hull.volume, "m3"),
-        ("steel_mass", "steel mass", p.hull.steel_mass / 1e3, "t"),
-        ("ballast_mass", "ballast mass", p.ballast_mass / 1e3, "t"),
-        ("ballast_level", "ballast level", p.ballast_level, "m"),
-        ("platform_mass", "platform mass", p.body.mass / 1e3, "t"),
-        ("centre_of_mass", "platform centre of mass", p.body.centre[2], "m"),
-        ("pitch_inertia", "platform pitch inertia", p.body.inertia[1, 1], "kg m2"),
-        ("yaw_inertia", "platform yaw inertia", p.body.inertia[2, 2], "kg m2"),
-        ("metacentric_height", "metacentric height with the turbine", p.metacentric_height, "m"),
+        ("displaced_volume", "displaced volume", platform.hull.volume, "m3"),
+        ("steel_mass", "steel mass", platform.hull.steel_mass / 1e3, "t"),
+        ("ballast_mass", "ballast mass", platform.ballast_mass / 1e3, "t"),
+        ("ballast_level", "ballast level", platform.ballast_level, "m"),
+        ("platform_mass", "platform mass", platform.body.mass / 1e3, "t"),
+        ("centre_of_mass", "platform centre of mass", platform.body.centre[2], "m"),
+        ("pitch_inertia", "platform pitch inertia", platform.body.inertia[1, 1], "kg m2"),
+        ("yaw_inertia", "platform yaw inertia", platform.body.inertia[2, 2], "kg m2"),
+        (
+            "metacentric_height",
+            "metacentric height with the turbine",
+            platform.metacentric_height,
+            "m",
+        ),
         ("thrust", "maximum thrust", new.turbine.thrust / 1e3, "kN"),
         ("heel", "heel at maximum thrust", np.degrees(new.heel), "deg"),
         ("load", "design load (thrust, current, drift)", new.load / 1e3, "kN"),
         ("lines", "number of lines", len(anchors), ""),
         ("line_diameter", line_label, main.diameter * 1e3, "mm"),
         ("line_length", "line length", main.length, "m"),
-        *(chain_rows if len(m.sections) > 1 else ()),
+        *(chain_rows if len(moorings.sections) > 1 else ()),
         ("anchor_radius", "anchor radius", np.hypot(*anchors[0, :2]), "m"),
         ("legs", "length of the bridle legs", new.legs, "m"),
-        ("steady_tension", "maximum steady tension", m.steady_tension / 1e3, "kN"),
-        ("breaking_load", "minimum breaking load", m.breaking_load / 1e3, "kN"),
-        ("offset", "mean offset at the design load", m.offset, "m"),
-        ("mooring_pull", "vertical mooring load", p.mooring_pull / 1e3, "kN"),
+        ("steady_tension", "maximum steady tension", moorings.steady_tension / 1e3, "kN"),
+        ("breaking_load", "minimum breaking load", moorings.breaking_load / 1e3, "kN"),
+        ("offset", "mean offset at the design load", moorings.offset, "m"),
+        ("mooring_pull", "vertical mooring load", platform.mooring_pull / 1e3, "kN"),
     )
     return [(key, label, float(value), unit) for key, label, value, unit in rows]

@@ -98,9 +98,10 @@ class Turbine:
     @cached_property
     def in_wind(self) -> list[TurbineMatrices]:
         """The turbine in steady operation, without its tower's bending, at winds 1 m/s apart."""
-        s = self.schedule
+        schedule = self.schedule
+        columns = (schedule.wind_speed, schedule.rotor_speed, schedule.pitch)
         # The schedule has steps of 0.1 m/s.
-        points = zip(*(a[::10] for a in (s.wind_speed, s.rotor_speed, s.pitch)), strict=True)
+        points = zip(*(column[::10] for column in columns), strict=True)
         return [
             operating_turbine(self.structure, (), rotor_derivatives(self.rotor, *map(float, point)))
             for point in points
@@ -170,7 +171,7 @@ def _schedule(discon: Discon, rotor: RotorPerformance) -> OperatingSchedule:
     tip_speed_ratio = schedule.rotor_speed * rotor.radius / schedule.wind_speed
     minimum = np.interp(wind, pitch.minimum_wind, pitch.minimum_pitch)
     shaved = np.maximum(schedule.pitch, minimum)
-    force = rotor.pressure_area * wind**2
+    force = rotor.pressure_area * wind**2  # ρ A U² / 2; power is this times U λ Cq
     return replace(
         schedule,
         pitch=shaved,

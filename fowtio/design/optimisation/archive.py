@@ -131,6 +131,7 @@ class Archive:
         """Write the archive to its file, whole or not at all."""
         if self.path is None:
             return
+        # Each member is the number of a generation and the row of one of its designs.
         members = [(k, row) for k, rows in enumerate(self.generations) for row in rows.tolist()]
         data = xr.Dataset(
             {
@@ -196,7 +197,8 @@ def failed_constraints(
     for text in filter(None, archive.reason):
         # A violated constraint reads "QUANTITY ... is not RELATION LIMIT ...".
         quantity = text.split(" ")[0]
-        if bound := " ".join(text.partition(" is not ")[2].split(" ")[:2]):
+        _, _, requirement = text.partition(" is not ")
+        if bound := " ".join(requirement.split(" ")[:2]):  # relation and limit
             constraint = f"{quantity} {bound}"
             counts[constraint if constraint in known else quantity] += 1
         else:

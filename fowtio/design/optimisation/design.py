@@ -224,7 +224,10 @@ class Design:
 
 
 def analyse_together(designs: Sequence[Design], case: LoadCase) -> None:
-    """Analyse designs as one batch where possible. The others are analysed on first use."""
+    """Analyse one load case for several designs as a batch, and store each result in its design.
+
+    This only saves time: a design that cannot be batched is analysed alone on first use.
+    """
     new = [design for design in designs if case.name not in design.results]
     if len(new) < 2:
         return

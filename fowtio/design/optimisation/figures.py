@@ -52,9 +52,11 @@ def evolution(result: OptimisationResult, name: str) -> Drawing:
     objectives = result.stages[name].stage.objectives
     curves: dict[str, list[Curve]] = defaultdict(list)
     for k, objective in enumerate(objectives):
+        # The archive row of the best design in each generation; None if none is feasible.
         bests = [archive.best(objective, members) for members in archive.generations]
         generations = 1 + np.flatnonzero([row is not None for row in bests])
         rows = [row for row in bests if row is not None]
+        # Each objective and each dimension of these designs has a panel.
         histories = {_with_unit(n): archive.value(n, rows) for n in objectives}
         for d, (dimension, length_unit) in enumerate(result.dimensions.items()):
             histories[f"{dimension_label(dimension)} [{length_unit}]"] = archive.designs[rows, d]

@@ -37,6 +37,7 @@ class Redraw(Mutation):
     ) -> np.ndarray:
         """Return the grid indices X (designs, variables) with some of them drawn anew."""
         x = X.astype(int)
+        # This is pymoo's mutation hook, with the bounds xl and xu. `change` is a random mask.
         change = chosen(x.shape, REDRAW_CHANCE, random_state)
         bounds = zip(problem.xl.astype(int), problem.xu.astype(int), strict=True)
         drawn = np.stack(
@@ -83,7 +84,11 @@ class Breeding(Mating):
         random_state: np.random.Generator | None = None,
         **kwargs: Any,
     ) -> Population:
-        """Return the children of a population: first by crossover, then as mutated copies."""
+        """Return `n_offsprings` children of the population `pop`; this is pymoo's mating hook.
+
+        A `fraction` of them comes from the crossover of two parents, and the others are mutated
+        copies of one parent. Parents are the winners of tournaments.
+        """
         crossed = round(self.fraction * n_offsprings)
         children, copies = Population.create(), Population.create()
         if crossed:

@@ -100,6 +100,7 @@ class ParametricDesigns(DesignModel):
         self._check_database(name)
         variables = self.study.spaces[name]
         fixed = self._fixed(variables)
+        # A line length that does not vary is computed for each design, instead of being fixed.
         rule = self._line_lengths if fixed.pop("line_length", None) else None
         return DesignSpace(variables=variables, fixed=fixed, length_rule=rule, names=self.names)
 
@@ -214,16 +215,16 @@ class ParametricDesigns(DesignModel):
                 "DEFAULT, or use a HullFile"
             )
 
-        variables = {v.name: v for v in self.study.spaces[space]}
+        variables = {variable.name: variable for variable in self.study.spaces[space]}
         for name in DIMENSIONS[:3]:  # diameter, radius and draft
-            v = variables.get(name)
+            variable = variables.get(name)
             low, *_, high = getattr(self._database, name)
-            if v is None:
+            if variable is None:
                 problems.append(f"space {space!r} lacks {name}; give equal bounds to hold it")
-            elif v.lower < low - 1e-9 or v.upper > high + 1e-9:
+            elif variable.lower < low - 1e-9 or variable.upper > high + 1e-9:
                 problems.append(
-                    f"{name} from {v.lower:g} to {v.upper:g} m in space {space!r}; the coefficient "
-                    f"database has {low:g} to {high:g} m"
+                    f"{name} from {variable.lower:g} to {variable.upper:g} m in space {space!r}; "
+                    f"the coefficient database has {low:g} to {high:g} m"
                 )
         if problems:
             raise ModelError("\n".join(f"{self.study.path}: {text}" for text in problems))

@@ -185,10 +185,10 @@ def _cards(result: OptimisationResult) -> list[Card]:
         for objective in stage.stage.objectives:
             reference = result.reference_values.get(objective)
             values = stage.archive.value(objective, stage.selected)
-            ends = values.min(), values.max()
+            value_ends = values.min(), values.max()
             # Equal ends of a range are written once.
-            change = " to ".join(dict.fromkeys(signed(percent(v, reference)) for v in ends))
-            value_range = " to ".join(dict.fromkeys(map(number, ends)))
+            change = " to ".join(dict.fromkeys(signed(percent(v, reference)) for v in value_ends))
+            value_range = " to ".join(dict.fromkeys(map(number, value_ends)))
             kind = "optimum" if stage.best is not None else f"{len(values)} picks"
             cards.append(
                 Card(
@@ -297,8 +297,8 @@ def _stage(result: OptimisationResult, findings: Findings, name: str) -> dict:
         "method": definition.method,
         "objectives": definition.objectives,
         "space": definition.space,
-        "optimum": best and {d: best[d] for d in result.dimensions},
-        "values": best and best["values"],
+        "optimum": None if best is None else {d: best[d] for d in result.dimensions},
+        "values": None if best is None else best["values"],
         "search_best": None if stage.found is None else _design(result, stage, stage.found),
         "ga_gap": tables.search_gap(result, name),
         "evaluations": len(archive.violation),

@@ -237,7 +237,7 @@ def _search(stage: Stage, archive: Archive, start: np.ndarray | None) -> None:
 
 
 def check_optimisation(study: OptimisationStudy) -> dict[str, int]:
-    """Prepare a study as `optimise_study` does before it searches.
+    """Check that an optimisation can start, by building its reference design and its spaces.
 
     Returns
     -------
@@ -247,7 +247,7 @@ def check_optimisation(study: OptimisationStudy) -> dict[str, int]:
     Raises
     ------
     ModelError
-        For what the search could not use.
+        The reference or a space cannot be built, or a limit refers to a later stage.
     """
     model = designs_of(study)
     reference = model.reference()

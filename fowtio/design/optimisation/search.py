@@ -45,7 +45,7 @@ def search(
         rows = archive.rows(indices)
         return archive.values_of(objectives, rows), archive.violation[rows]
 
-    def closed(indices: np.ndarray) -> None:
+    def close_generation(indices: np.ndarray) -> None:
         members = archive.rows(indices)
         archive.close_generation(members)
         log.info(_progress_text(archive, generations, objectives, members))
@@ -57,7 +57,7 @@ def search(
         generations,
         seed,
         evaluate,
-        closed,
+        close_generation,
         start,
     )
 

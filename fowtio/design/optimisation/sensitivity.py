@@ -169,7 +169,8 @@ def sensitivities(result: OptimisationResult, name: str) -> tuple[Sensitivity, .
     objective = stage.stage.objectives[0]
     names = tuple(dict.fromkeys([objective, *(c.quantity for c in stage.constraints)]))
 
-    # Each design moves one variable by some steps away from the optimum.
+    # Each design moves one variable away from the optimum. `variables` (designs,) holds the index
+    # of that variable, and `moves` (designs,) its number of grid steps.
     assert stage.optimum is not None
     centre = space.indices(stage.optimum)[0]
     variables, moves = np.transpose(

@@ -28,15 +28,21 @@ def sensitivity_statement(result: OptimisationResult, findings: Findings, name: 
         change = sensitivity.change(objective)
         spans[variable] = 100 * change[np.isfinite(change)]
 
-    much = [f"{_span(v)} with {text}" for text, v in spans.items() if np.abs(v).max() >= SLIGHT]
-    little = [
-        f"{text} ({_span(v, decimals=2)})" for text, v in spans.items() if np.abs(v).max() < SLIGHT
+    large_effects = [
+        f"{_span(changes)} with {text}"
+        for text, changes in spans.items()
+        if np.abs(changes).max() >= SLIGHT
+    ]
+    slight_effects = [
+        f"{text} ({_span(changes, decimals=2)})"
+        for text, changes in spans.items()
+        if np.abs(changes).max() < SLIGHT
     ]
     parts = []
-    if much:
-        parts.append(f"by {'; '.join(much)}")
-    if little:
-        parts.append(f"by less than {SLIGHT:g} % with {'; '.join(little)}")
+    if large_effects:
+        parts.append(f"by {'; '.join(large_effects)}")
+    if slight_effects:
+        parts.append(f"by less than {SLIGHT:g} % with {'; '.join(slight_effects)}")
 
     active = "; ".join(bound(c) for c in binding(result.stages[name], sensitivities))
     steps = max(int(np.abs(s.step).max()) for s in sensitivities)

@@ -206,10 +206,11 @@ def constraint_table(result: OptimisationResult, findings: Findings, name: str) 
     """
     stage, shown = result.stages[name], findings.shown[name]
     rows = []
-    for c in stage.constraints:
-        value = stage.archive.value(c.quantity, shown_row(stage))
-        limit = _SIGNS[c.relation], unit(c.quantity), c.limit
-        rows.append((label(c.quantity), *limit, value, margin(c, float(value))))
+    for constraint in stage.constraints:
+        quantity = constraint.quantity
+        value = stage.archive.value(quantity, shown_row(stage))
+        limit = _SIGNS[constraint.relation], unit(quantity), constraint.limit
+        rows.append((label(quantity), *limit, value, margin(constraint, float(value))))
 
     heads = columns(
         f"Constraint | Bound | Unit | Limit [{ROW}] | {shown.label} [{ROW}] | Margin [%:.1f]"
@@ -252,6 +253,7 @@ def load_case_table(result: OptimisationResult, findings: Findings) -> Table | N
         values = []
         for study in studies:
             load = study.design
+            # A name such as "T[" selects the channels of all mooring lines.
             columns_of = [k for k, c in enumerate(load.channels) if c.startswith(channel)]
             channel_loads = getattr(load, attribute)[..., columns_of]
             values.append(float(np.abs(channel_loads).max()) * factor)
@@ -308,10 +310,10 @@ def search_gap(result: OptimisationResult, name: str) -> float | None:
     stage = result.stages[name]
     problem = (stage.stage.space, stage.stage.objectives, stage.constraints)
     grid_searches = [
-        o
-        for o in result.stages.values()
-        if o.stage.method == "grid"
-        and (o.stage.space, o.stage.objectives, o.constraints) == problem
+        other
+        for other in result.stages.values()
+        if other.stage.method == "grid"
+        and (other.stage.space, other.stage.objectives, other.constraints) == problem
     ]
     if stage.stage.method != "ga" or not (grid_searches or result.study.polish):
         return None
@@ -319,7 +321,9 @@ def search_gap(result: OptimisationResult, name: str) -> float | None:
     # `found` and `best` are the rows of the optimum before and after the local search.
     assert stage.found is not None
     optima = [
-        o.archive.value(objective, o.best) for o in (stage, *grid_searches) if o.best is not None
+        other.archive.value(objective, other.best)
+        for other in (stage, *grid_searches)
+        if other.best is not None
     ]
     best = float(min(optima))
     return float(stage.archive.value(objective, stage.found) - best) / abs(best)

@@ -62,14 +62,14 @@ def cases_to_cut_out(
 
 
 def _strongest_turbulence(model: Model, given: Sequence[LoadCase], speed: float) -> float:
-    """Return the largest intensity of some load cases at another wind speed [m/s].
+    """Return the largest turbulence intensity of the `given` load cases, at a wind `speed` [m/s].
 
     An intensity that is given as a number changes as in the normal model of IEC 61400-1.
 
     The result is at least that of class C. Without a turbulent load case, it is that of class B.
     """
 
-    def normal(wind: float, category: str = _DEFAULT_TURBULENCE) -> float:
+    def normal_intensity(wind: float, category: str = _DEFAULT_TURBULENCE) -> float:
         full_scale = wind / model.time_scale  # by Froude's law, speeds scale as times do
         return turbulence_sigma(category, "NTM", full_scale) / full_scale
 
@@ -78,8 +78,14 @@ def _strongest_turbulence(model: Model, given: Sequence[LoadCase], speed: float)
         if isinstance(case.turbulence, str):
             intensities.append(turbulence_intensity(replace(case, wind_speed=speed), model.options))
         elif case.turbulence:
-            intensities.append(case.turbulence * normal(speed) / normal(case.wind_speed))
-    return max(*intensities, normal(speed, _LEAST_TURBULENCE)) if intensities else normal(speed)
+            intensities.append(
+                case.turbulence * normal_intensity(speed) / normal_intensity(case.wind_speed)
+            )
+    return (
+        max(*intensities, normal_intensity(speed, _LEAST_TURBULENCE))
+        if intensities
+        else normal_intensity(speed)
+    )
 
 
 def _in_normal_sea_or_higher(model: Model, case: LoadCase) -> LoadCase:

@@ -299,8 +299,10 @@ def _marked_line(label: str, x: ArrayLike, y: ArrayLike) -> list[Curve]:
 
 
 def _poles_chart(trials: dict[str, Trial]) -> Chart:
+    """Return the damping ratio of each mode, and the modulus margin, over the wind speed."""
     panels = []
     for name in (name for name in _MODES if name in trials["Before"].poles[0]):
+        # A pole is (frequency, damping ratio), and `modulus` below is (margin, frequency).
         values = {label: [poles[name][1] for poles in t.poles] for label, t in trials.items()}
         panels.append(_over_wind(f"{_MODES[name]}, damping ratio [-]", trials, values))
     values = {label: [m.modulus[0] for m in t.margins] for label, t in trials.items()}
@@ -427,6 +429,7 @@ def tuning_document(tuning: Tuning) -> Document:
         else:
             closing.append("The controller has no DISCON.IN; --json prints all gains.")
 
+    # The summary shows only the final controller; the details compare before and after.
     final = {"After": trials["After"]} if "After" in trials else trials
     margins = _margin_table(trials)
     responses = _response_table(tuning, trials)

@@ -339,21 +339,23 @@ def _search(evaluator: _Evaluator, limits: Tuning, critical: Sequence[LoadCase])
 
     @cache
     def outcome(*changes: float) -> np.ndarray:
-        """Return the logarithm of the DEL, and by how much both limits are kept.
+        """Return log(DEL), then the slack of the margin and of the overspeed; negative if missed.
 
         `changes` are those from the first guess, in the logarithms of ω, of ζ ω at rated and at
         cut-out wind speed and of the corner frequency, and in the factor on the feedback. A solved
         trial is appended to `trials`.
         """
-        of_omega, *of_damping, of_corner, of_feedback = np.clip(changes, -_FARTHEST, _FARTHEST)
-        frequency = omega * np.exp(of_omega)
-        decay = np.maximum(first_decay * np.exp(of_damping), least_decay)
+        log_omega, *log_decays, log_corner, feedback_change = np.clip(
+            changes, -_FARTHEST, _FARTHEST
+        )
+        frequency = omega * np.exp(log_omega)
+        decay = np.maximum(first_decay * np.exp(log_decays), least_decay)
         targets = Targets(
             omega=float(frequency),
             zeta=float(decay[0] / frequency),
             zeta_cut_out=float(decay[1] / frequency),
-            feedback=float(1 + of_feedback) * evaluator.usual_feedback,
-            corner=float(corner * np.exp(of_corner)),
+            feedback=float(1 + feedback_change) * evaluator.usual_feedback,
+            corner=float(corner * np.exp(log_corner)),
         )
         log.info(f"tuning: trial {len(trials) + 1} of at most {_TRIALS}")
         with suppress(ModelError):  # very unstable gains have no solution
@@ -365,6 +367,7 @@ def _search(evaluator: _Evaluator, limits: Tuning, critical: Sequence[LoadCase])
         fatigues = [t.fatigue for t in (limits.before, *trials) if np.isfinite(t.fatigue)]
         return np.array([np.log(2 * max(fatigues, default=_HUGE_DEL)), -1.0, -1.0])
 
+    # The optimiser's own result is not needed, because `outcome` collects all trials.
     scipy.optimize.minimize(
         lambda x: outcome(*x)[0],
         np.zeros(len(Targets._fields)),
@@ -496,6 +499,7 @@ def tune(
         [*named_cases, *pitching, *added] if gives_gains or not named_cases else named_cases
     )
 
+    # The wind speeds at which the margins are computed
     speeds = list(wind_speeds)
     if gives_gains or not speeds:
         whole_range = np.linspace(_LOWEST_WIND * generic.rated_wind, generic.cut_out, 6)

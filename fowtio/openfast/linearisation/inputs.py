@@ -98,9 +98,10 @@ def _with_values(text: str, values: Values, file: str) -> str:
 
 
 def linearisable(folder: Path, deck: Deck, overrides: Mapping[str, str]) -> RunInput:
-    """Return the input that `write_input` wrote, without the models that cannot be linearised.
+    """Return the input files in a run `folder`, changed so that OpenFAST can linearise them.
 
-    `overrides` are the user's values of OpenFAST inputs, by name.
+    `write_input` has written them. Models that cannot be linearised are switched off, and the
+    channels that the trim needs are added. `overrides` are the user's input values, by name.
     """
     main = read_input(folder / MAIN)
     texts = {MAIN: read_text(main.path), ED: read_text(folder / ED)}
@@ -143,6 +144,7 @@ def set_moorings(run: RunInput, deck: Deck) -> None:
     state = mooring_state(deck.mooring, np.zeros(6))
     step = _MAP_STEP * deck.depth
     heave = 2
+    # The lines go slack if one step changes their vertical force by more than that force.
     if state.stiffness[heave, heave] * step > abs(state.force[heave]):
         raise ModelError(
             f"{deck.mooring_path}: MAP++ linearises by moving the fairleads {step:.2f} m, which "
@@ -155,15 +157,21 @@ def set_moorings(run: RunInput, deck: Deck) -> None:
 
 
 def set_hydrodynamics(run: RunInput, deck: Deck) -> None:
-    """Remove convolution and quadratic drag, coarsen the members, and move ballast to ElastoDyn."""
+    """Change HydroDyn's input of a run so that it can be linearised.
+
+    Convolution and quadratic drag are removed, the members get longer elements to save time, and
+    the ballast becomes part of ElastoDyn's platform.
+    """
     if deck.hydrodyn is None:
         return
     source = run[HYDRO]
+    # Mode 1 is convolution or a precomputed excitation; the state-space models (2) may stay.
     run.set(HYDRO, {name: 0 for name in ("RdtnMod", "ExctnMod") if source.integer(name) == 1})
     element_size = deck.elastodyn.structure.hub_height / _ELEMENTS_PER_HUB_HEIGHT
     overrides = {name.lower(): value for name, value in run.overrides.items()}
 
     def changed(row: dict[str, str]) -> dict[str, str]:
+        """Return the new cells, by column name, of a row in any table of HydroDyn's file."""
         new = {name: "0" for name in row if _DRAG_COLUMN.fullmatch(name)}
         if "MDivSize" in row:
             length = max(number(row["MDivSize"]), element_size)

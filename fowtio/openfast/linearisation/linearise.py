@@ -187,6 +187,7 @@ def linearise(
     rotors = dict(zip(speeds, np.transpose([rotor_speeds, blade_pitches]).tolist(), strict=False))
     requests = [replace(template, wind_speed=u, rotor=rotors.get(u)) for u in sorted(speeds)]
     linearisations = _linearise(model, study, deck, requests, folder, tool, jobs)
+    # A study can use neither a clamped turbine nor BeamDyn's blades (CompElast 2).
     if system == "clamped" or read_input(linearisations.points[0].deck).integer("CompElast") != 1:
         return linearisations
     return replace(
@@ -237,6 +238,7 @@ def _linearise(
     require_coefficients(original)
     origin = {"deck": runs.deck_checksum(original), "fowtio": __version__}
     deck = runs.in_version_5(original, folder, wind=False)
+    # The key of a wind speed holds all that its result depends on, and is stored with it.
     keys = {request.name: asdict(request) | origin for request in requests}
     pending = {
         request.name: _prepare_job(model, study, deck, request, folder)
@@ -421,11 +423,15 @@ def _alerts(
                 "speed drifts, use --fixed-speed; if the floater drifts, use --system turbine.",
             )
 
+    # A stored wind speed is stale if it was made with other values of these inputs.
     shared = ("deck", "system", "fixed_speed", "overrides")
     stored = {
         f.parent.name: _stored(f.parent).get("input", {}) for f in folder.glob(f"*/{_RESULT}")
     }
-    if stale := sorted(n for n, old in stored.items() if any(old.get(k) != key[k] for k in shared)):
+    stale = sorted(
+        name for name, old in stored.items() if any(old.get(k) != key[k] for k in shared)
+    )
+    if stale:
         yield Alert(
             severity=INFO,
             code="stale_linearisation",

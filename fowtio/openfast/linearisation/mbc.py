@@ -189,8 +189,10 @@ def _averaged(records: Sequence[Linearisation]) -> AveragedPoint:
         raise ModelError(f"{first.source}: {error}") from None
 
     # For the modes, the azimuth's column of A is set to zero if it holds a spurious stiffness.
-    kept = ~_spurious_azimuth(mean)
-    modes, variation = state_space_modes(replace(mean, A=mean.A * kept), periodic * kept)
+    valid_columns = ~_spurious_azimuth(mean)
+    modes, variation = state_space_modes(
+        replace(mean, A=mean.A * valid_columns), periodic * valid_columns
+    )
     # The periodicity is the relative variation of A with azimuth. It is found before and after the
     # transformation; `periodic` has the transformed A of each azimuth.
     before, after = map(transformation.periodicity, (np.array([r.A for r in records]), periodic))
@@ -308,6 +310,7 @@ def _averaging_warnings(
 def _instability_warnings(point: AveragedPoint) -> Iterator[tuple[str, str, str]]:
     """Yield code, message and remedy of a warning if the averaged model is unstable."""
     model = point.state_space
+    # This mask selects the state of the azimuth angle, and not that of its rate.
     azimuth = (np.array(model.state_dof) == "generator_azimuth") & (model.state_rate == 0)
     # The azimuth is neutrally stable, so its averaged column of A is set to zero.
     eigenvalues = np.linalg.eigvals(model.A * ~azimuth)

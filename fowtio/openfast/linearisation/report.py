@@ -117,7 +117,10 @@ def mbc_document(result: MbcResult, axis: str | None, max_frequency: float) -> D
 
 
 def _mass_sources(points: Sequence[AveragedPoint]) -> list[str]:
-    """Return where the mass matrices come from; the most frequent source lists no points."""
+    """Return a sentence for each source of the mass matrix, with the points that it serves.
+
+    The operating points of the most frequent source are not listed one by one.
+    """
     labels: dict[str, list[str]] = {}
     for point in points:
         labels.setdefault(point.mass_source, []).append(point.label)

@@ -128,6 +128,8 @@ def trim_and_linearise(job: Job, program: Path) -> Trim:
     run.set(ED, {"GenDOF": False, "TTDspFA": mean.get("TTDspFA", 0.0)})
     if job.system == "turbine":
         _set_preload(run, springs(job.model, job.point).force)
+
+    # The residual is relative to its tolerance, so the trim has converged at 1 or less.
     while trim.residual > 1 and trim.iterations < MAX_ITERATIONS:
         trim = _newton_step(job, trim, _simulate(run, trim, program))
 
@@ -230,6 +232,7 @@ def _newton_step(job: Job, trim: Trim, record: dict[str, np.ndarray]) -> Trim:
     window = _window(record["Time"])
     mean_weights, _, _ = window
     mean = {name: float(mean_weights @ values) for name, values in record.items()}
+    # The next run starts with the mean deflections of the tower and of all blades.
     for kind in ("TTDspFA", "TTDspSS", "OoPDefl", "IPDefl"):
         run.set(ED, {kind: np.mean([v for k, v in mean.items() if k.startswith(kind)]).round(5)})
 
@@ -242,6 +245,8 @@ def _newton_step(job: Job, trim: Trim, record: dict[str, np.ndarray]) -> Trim:
     motion = window @ (np.linalg.solve(to_reference, _motion(record)).T - offset)
     _, velocity, _ = motion
 
+    # Correct the rotor's loads for the drift of the hub. `hub_surge` (6,) is its downwind motion
+    # per platform motion, and `gearing` the generator torque per rotor torque.
     hub_surge, _, _ = point_motion([0.0, 0.0, job.model.structure.hub_height])
     gearing = structure.number("GBoxEff") / 100 / structure.number("GBRatio")
     torque = 1e3 * mean["RotTorq"] if trim.rotor_speed else 0.0
@@ -260,7 +265,8 @@ def _newton_step(job: Job, trim: Trim, record: dict[str, np.ndarray]) -> Trim:
     # Only the whole floater moves, by at most _MAX_STEP. Springs take the load as preload.
     if job.system == "turbine":
         _set_preload(run, run[HYDRO].array("AddF0", 6, 1)[:, 0] - load)
-    step *= (job.system == "whole") / max(size / _MAX_STEP, 1)
+    share = 1.0 if job.system == "whole" else 0.0
+    step *= share / max(size / _MAX_STEP, 1)
     return replace(
         trim,
         offset=(trim.offset + step).tolist(),
@@ -304,10 +310,13 @@ def _rotor_step(
     slopes = rotor_derivatives(
         rotor.performance, start.wind_speed, start.rotor_speed, start.blade_pitch
     )
+    # A hub that moves downwind sees that much less wind.
     torque += slopes.torque_wind * hub_velocity
 
-    rated = start.generator_torque * rotor.gear_ratio > 0.99 * rotor.controller.torque.rated_torque
-    if rated and rotor.controller.pitch is not None and slopes.torque_pitch < 0:
+    is_rated = (
+        start.generator_torque * rotor.gear_ratio > 0.99 * rotor.controller.torque.rated_torque
+    )
+    if is_rated and rotor.controller.pitch is not None and slopes.torque_pitch < 0:
         pitch_for_rated = (
             trim.blade_pitch + (start.generator_torque / gearing - torque) / slopes.torque_pitch
         )
@@ -327,10 +336,11 @@ def _set_preload(run: RunInput, force: np.ndarray) -> None:
 
 
 def _set_linearisation(job: Job, duration: float) -> None:
-    """Linearise in the second revolution, or after `duration` at standstill.
+    """Set OpenFAST to linearise in the second revolution, or after `duration` [s] at standstill.
 
-    A large TrimTol is met at the first comparison of two revolutions. A small one is not met, and
-    OpenFAST then linearises at TMax. The added damping does not enter the matrices.
+    OpenFAST linearises when two revolutions agree within TrimTol, or else at TMax. A huge TrimTol
+    selects the former, and a tiny one the latter. The damping that is added to calm the tower and
+    the blades does not enter the matrices.
     """
     run = job.run
     structure = job.model.structure
@@ -342,7 +352,7 @@ def _set_linearisation(job: Job, duration: float) -> None:
         structure.tower.mass_density.mean() * structure.tower.length / structure.tower.nodes
     )
     masses = structure.rotor.node_mass
-    outer_node_mass = masses[-len(masses) // 3 :].mean()
+    outer_node_mass = masses[-len(masses) // 3 :].mean()  # of the outer third of a blade
 
     values = {
         "Linearize": True,

@@ -23,9 +23,10 @@ _SIDES = {"CdA": (0,), "CdB": (1,)}
 
 
 def _terms(row: Coefficient, members: Members) -> list[tuple[str, int, int]]:
-    """Return the coefficients of the model that a row sets, each as a kind with two indices.
+    """Return the coefficients of the model that a row of table COEFFICIENTS sets.
 
-    They are (damping matrix, dof, dof), ("AxCd", joint, 0) or ("Cd", segment, side).
+    Each is the name of an array with two indices: ("AddBLin" or "AddBQuad", dof, dof), ("AxCd",
+    joint, 0) or ("Cd", segment, side).
     """
 
     def is_target(member: StripMember) -> bool:
@@ -111,7 +112,12 @@ def damping_fields(model: Model, rows: Sequence[Coefficient]) -> dict[str, Any]:
     """Return the fields of `Model` that AddBLin and AddBQuad in table COEFFICIENTS change."""
     # The new diagonal terms of each matrix, by the name of the platform motion
     linear, quadratic = (
-        {d: r.value for r in rows if r.kind == kind and r.value is not None for d in r.targets}
+        {
+            dof: row.value
+            for row in rows
+            if row.kind == kind and row.value is not None
+            for dof in row.targets
+        }
         for kind in DAMPING
     )
     fields: dict[str, Any] = {}
@@ -142,10 +148,11 @@ def _quadratic(model: Model) -> tuple[np.ndarray, np.ndarray]:
 
 
 def _with_diagonal(matrix: np.ndarray, values: dict[str, float], power: int) -> np.ndarray:
-    """Set diagonal terms of a damping (6, 6) whose force is proportional to a power of velocity.
+    """Return a damping matrix (6, 6) with the diagonal `values`, given by platform motion.
 
-    A term is reduced by scaling its velocity, which reduces its couplings too. A matrix that
-    dissipates energy in every motion therefore still does.
+    `power` is 1 for linear and 2 for quadratic damping. A term is reduced by scaling its velocity
+    by a factor f, which reduces its couplings too. A matrix that dissipates energy in every motion
+    therefore still does.
     """
     old = np.diag(matrix)
     new = np.array([values.get(dof, old[k]) for k, dof in enumerate(PLATFORM_DOFS)])

@@ -78,6 +78,7 @@ def build_farm(study: Study | str | Path) -> Farm:
     floaters = []
     for entry in layout.floaters:
         deck = entry.deck or study.deck
+        # The wind of this floater by load case, where it may differ from that of the farm
         winds = {} if study.cases else {cases[0].name: _operation(deck_cases[deck][0])}
         winds |= dict(_winds(entry, layout.winds, cases))
         floaters.append(
@@ -103,7 +104,10 @@ def _operation(case: LoadCase) -> Operation:
 def _winds(
     floater: FloaterEntry, rows: Sequence[WindEntry], cases: Sequence[LoadCase]
 ) -> Iterator[tuple[str, Operation]]:
-    """Yield the load cases in which table WINDS gives a floater its own wind."""
+    """Yield the name of each load case in which table WINDS lists a floater, with its wind.
+
+    Empty cells of the table keep the values of the load case.
+    """
     by_name = {case.name: case for case in cases}
     for row in (row for row in rows if row.floater == floater.name and row.case in by_name):
         values = {key: getattr(row, key) for key in ("wind_speed", "turbulence", "wind_heading")}

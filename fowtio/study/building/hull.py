@@ -33,7 +33,7 @@ def study_hull(
     Raises
     ------
     CaseError
-        The study asks for modes or member loads that it cannot have.
+        HullModes is too small or the hull has no frame, or MemberLoads names no elastic beam.
     """
     hull = deck.hull if deck else None
     mode_count = study.options.hull_modes
@@ -127,7 +127,11 @@ def _of_hull_file(study: Study, structure: TurbineStructure) -> ElasticHull:
 
 
 def _distribution_notes(hull: ElasticHull, deck: Deck | None) -> list[str | Alert]:
-    """Say how the loads of one potential-flow body reach the members."""
+    """Return a note or warning on how the loads of a single potential-flow body reach the hull.
+
+    Such a body has only total loads, whereas an elastic hull needs their distribution. If the hull
+    has members (`is_estimated`), strip theory estimates it.
+    """
     potential = deck is None or (deck.hydrodyn and deck.hydrodyn.potential_flow)
     if len(hull.bodies) > 1 or not potential:
         return []

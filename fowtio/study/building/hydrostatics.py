@@ -52,11 +52,11 @@ def counted_once(model: Model, study: Study, members: Members) -> tuple[Model, l
 
 
 def _with_centre_of_buoyancy(model: Model, study: Study) -> tuple[Model, list[Alert]]:
-    """Complete a centre of buoyancy that no file states, as with WAMIT's tables, with alerts.
+    """Return the model with a horizontal centre of buoyancy if no file states one, with alerts.
 
-    It is HydroCOB, or else follows from the stiffness of buoyancy, whose yaw column is
-    (C46, C56) = -ρ g V (xB, yB). A weight in the file cancels these terms; the centre is then
-    that of the deck, or else assumed below the origin.
+    WAMIT's tables, for example, lack it. It is HydroCOB, or else follows from the yaw column of the
+    hydrostatic stiffness, (C46, C56) = -ρ g V (xB, yB). A weight in the file cancels these terms;
+    the centre is then that of the deck, or else assumed below the origin.
     """
     hydro = model.hydro
     buoyancy = buoyancy_force(hydro)
@@ -108,18 +108,19 @@ def _inferred_centre_alerts(model: Model, centre: np.ndarray) -> list[Alert]:
 def ballast_counted_once(
     model: Model, study: Study, deck: Deck | None
 ) -> tuple[Model, list[Alert]]:
-    """Remove the restoring moment of ballast from a study's AddCLin that repeats an old deck's.
+    """Return a model that does not count the ballast of an old deck twice, with an alert.
 
-    Before OpenFAST 2.6, that moment had to be in AddCLin, whereas the model has the ballast as a
-    mass. The study's matrix is taken to include it if roll and pitch both reach it. Values other
-    than that moment or zero can be meant in either way, and get a warning.
+    Before OpenFAST 2.6, the restoring moment of ballast had to be in AddCLin, whereas the model has
+    the ballast as a mass. If the study's AddCLin reaches that moment in both roll and pitch, it is
+    taken to include it, and the moment is subtracted. The alert is a warning unless both terms are
+    close to that moment, because other values are ambiguous.
     """
     ballast = deck.hydrodyn.ballast_stiffness if deck and deck.hydrodyn else None
     stated = study.parts.stiffness
     if ballast is None or stated is None or not (ballast[4, 4] and np.diag(stated)[3:5].any()):
         return model, []
     moment = ballast[4, 4]
-    shares = np.diag(stated)[3:5] / moment  # in roll and pitch
+    shares = np.diag(stated)[3:5] / moment  # of the ballast's moment, in roll and pitch
     includes_ballast = shares.min() > 1 - _SAME_BALLAST
     if includes_ballast:
         model = replace(
@@ -177,10 +178,12 @@ def _buoyancy_alone(model: Model, study: Study, members: Members) -> tuple[Model
         return _without_springs(model, estimates[0])
 
     # A roll or pitch stiffness that differs from all estimates may include a weight.
-    added = np.diag(additional_terms(model).stiffness)[3:5]
+    added = np.diag(additional_terms(model).stiffness)[3:5]  # AddCLin in roll and pitch
     for estimate in estimates:
-        height = estimate.error / buoyancy_force(hydro)
-        proof = f"confirmed by {estimate.source} within {height:.1g} m of metacentric height"
+        metacentric_error = estimate.error / buoyancy_force(hydro)
+        proof = (
+            f"confirmed by {estimate.source} within {metacentric_error:.1g} m of metacentric height"
+        )
         if _agree(roll_pitch, estimate):
             return _with_description(model, f"buoyancy alone, {proof}"), []
         if _agree(roll_pitch + added, estimate):  # the author has corrected the file in this way
@@ -191,19 +194,19 @@ def _buoyancy_alone(model: Model, study: Study, members: Members) -> tuple[Model
 def _estimates(model: Model, members: Members) -> list[BuoyancyEstimate]:
     """Return independent estimates of the hydrostatic stiffness, the most accurate first.
 
-    They come from the geometry of the members and from the excitation in long waves. `tilt` is the
-    stiffness in roll and pitch.
+    They come from the geometry of the members and from the excitation in long waves. The members
+    are preferred, unless their stiffness in roll and pitch (`tilt`) contradicts the excitation.
     """
     hydro = model.hydro
-    waves = from_long_waves(hydro)
+    by_waves = from_long_waves(hydro)
     heave = np.asarray(hydro.hydrostatic_stiffness)[2, 2]
-    if waves and hydro.contents.may_include == SPRINGS:
+    if by_waves and hydro.contents.may_include == SPRINGS:
         # The file's own heave stiffness may be too high.
-        heave = waves.heave
-    hull = from_members(hydro, members.segments, heave)
-    if hull and waves and not _agree(hull.tilt, waves):
-        return [waves, hull]  # such as a cylinder that stands for a square barge
-    return [estimate for estimate in (hull, waves) if estimate]
+        heave = by_waves.heave
+    by_members = from_members(hydro, members.segments, heave)
+    if by_members and by_waves and not _agree(by_members.tilt, by_waves):
+        return [by_waves, by_members]  # such as a cylinder that stands for a square barge
+    return [estimate for estimate in (by_members, by_waves) if estimate]
 
 
 def _agree(tilt: ArrayLike, estimate: BuoyancyEstimate) -> bool:
@@ -252,6 +255,7 @@ def _without_weight(
     is_expected = hydro.contents.may_include == WEIGHT and not of_deck
     # The excitation is from the same run as the stiffness, whereas members may be a sketch.
     is_measured = _agree(roll_pitch - excess, best) and any(e.source == WAVES for e in estimates)
+    # With two estimates, the members come first only if the excitation agrees with them.
     is_confirmed = len(estimates) > 1 and best.source == MEMBERS
 
     if not (is_known or (is_expected and is_measured)):
@@ -288,20 +292,21 @@ def _without_springs(model: Model, estimate: BuoyancyEstimate) -> tuple[Model, l
     The excess is that over the `estimate` in heave, roll and pitch. An alert reports the change.
     """
     hydro, contents = model.hydro, model.hydro.contents
-    stated = np.diag(np.asarray(hydro.hydrostatic_stiffness))[2:5]
+    heave_roll_pitch = slice(2, 5)
+    stated = np.diag(np.asarray(hydro.hydrostatic_stiffness))[heave_roll_pitch]
     excess = stated - [estimate.heave, *estimate.tilt]
     # This is the additional stiffness that the reader has already found in the file.
-    horizontal = contents.additional.get("stiffness", 0.0)
+    known_springs = contents.additional.get("stiffness", 0.0)
     if estimate.source == WAVES:
         # This estimate is rough. Within its error, the excess is rounded to the nearer of zero and
         # the stiffness of the study's moorings.
-        moorings = np.diag(_springs(model) - horizontal)[2:5]
+        moorings = np.diag(_springs(model) - known_springs)[heave_roll_pitch]
         nearest = np.where(np.abs(excess - moorings) < np.abs(excess), moorings, 0.0)
         error = [_SAME_HEAVE * estimate.heave, estimate.error, estimate.error]
         excess = np.where(np.abs(excess - nearest) < error, nearest, excess)
 
     springs = np.diag([0.0, 0.0, *excess, 0.0])
-    total = springs + horizontal
+    total = springs + known_springs
     contents = replace(contents, additional=contents.additional | {"stiffness": total})
     model = replace(model, hydro=replace(hydro, contents=contents))
     text = (
@@ -370,7 +375,8 @@ def _with_additional(model: Model, study: Study) -> tuple[Model, list[Alert]]:
 def _reason_to_omit(model: Model, name: str, matrix: np.ndarray) -> tuple[str, str]:
     """Return the severity of an alert, and why an additional matrix of the HydroFile is omitted.
 
-    The reason is empty if nothing in the study stands for the same mass, damping or stiffness.
+    `name` is "mass", "damping" or "stiffness". The reason is empty, and the matrix (6, 6) is used,
+    if nothing in the study stands for the same effect.
     """
     terms = additional_terms(model)
     has_damping = model.drag.factor.any() or model.quadratic_damping.any() or terms.damping.any()
@@ -380,7 +386,8 @@ def _reason_to_omit(model: Model, name: str, matrix: np.ndarray) -> tuple[str, s
         return WARNING, "it may stand for the study's strip-theory members"
     if name == "stiffness" and (model.mooring or terms.stiffness.any()):
         buoyancy = np.abs(np.asarray(model.hydro.hydrostatic_stiffness))
-        # Lines stiffen with the offset, and a few per cent of the buoyancy change little.
+        # The file's springs may exceed the study's by a factor 2, since lines stiffen with the
+        # offset, and by 3 % of the hydrostatic stiffness, which changes little.
         covered = 2 * np.abs(_springs(model)) + 0.03 * buoyancy
         if softer := ", ".join(np.array(PLATFORM_DOFS)[np.diag(matrix > covered)]):
             return WARNING, f"the study has its own moorings, which are much softer in {softer}"

@@ -143,9 +143,9 @@ def _without_controller(entries: Sequence[Entry]) -> Iterator[Entry]:
 def _of_linearised_decks(source: Source, record: Recording) -> dict[Entry, None]:
     """Return the inputs that fowtio does not model in the decks that made the .lin files.
 
-    The floater is subtracted from these files, so only general inputs and those of the platform
-    count, without the minor ones. `record` tells what the readers took. The result is an ordered
-    set.
+    Only general inputs and those of the platform are listed, without the minor ones, because the
+    floater is subtracted from these files. `record` tells which values the readers took. The inputs
+    are the keys of the result, which serves as an ordered set.
     """
     paths = (entry.deck or deck_beside(entry.files[0]) for entry in source.study.linearisations)
     read_decks = dict.fromkeys(path for path in paths if path and path in record.taken)
@@ -162,20 +162,20 @@ def _read(study: Study) -> Model:
     if study.deck is None and (missing := list(missing_inputs(study, files))):
         text = "without a Deck, the study must give the following (see fowtio init --files)"
         raise CaseError([Problem(text, study.path), *missing])
-    as_read = read_deck(study.deck) if study.deck else None
+    original_deck = read_deck(study.deck) if study.deck else None
     # The study may change the water. Linearisations still belong to the deck as it was read.
-    deck = replace(as_read, **study_water(study)) if as_read else None
+    deck = replace(original_deck, **study_water(study)) if original_deck else None
 
     hydro = study_hydro(study, deck)
     mooring = study_mooring(study, deck, hydro)
     turbine = study_turbine(study, deck, files, hydro)
-    values = _of_deck(deck) if deck else _of_single_files(files, turbine)
+    model_fields = _of_deck(deck) if deck else _of_single_files(files, turbine)
     members = study_members(study, deck)
-    values["drag"] = drag_members(members, (deck or hydro).density)
-    values["hull"], hull_notes = study_hull(study, deck, turbine.structure)
-    hull_notes += tower_alerts(deck, values["hull"], turbine.structure.tower)
+    model_fields["drag"] = drag_members(members, (deck or hydro).density)
+    model_fields["hull"], hull_notes = study_hull(study, deck, turbine.structure)
+    hull_notes += tower_alerts(deck, model_fields["hull"], turbine.structure.tower)
     try:
-        model = _floater(study, turbine, values | {"hydro": hydro, "mooring": mooring})
+        model = _floater(study, turbine, model_fields | {"hydro": hydro, "mooring": mooring})
     except CheckError as error:
         raise CheckError(error.alerts, study.deck or study.path) from None
 
@@ -185,13 +185,18 @@ def _read(study: Study) -> Model:
     mooring, mooring_notes = with_line_dynamics(mooring, study.options.line_dynamics)
     model = replace(model, mooring=mooring)
     _ = model.hull_loads  # all load cases and copies of the model share the reduced frame
-    model, turbine_notes = with_turbine(model, study, as_read, turbine, files)
+    model, turbine_notes = with_turbine(model, study, original_deck, turbine, files)
     model, qtf_notes = _with_second_order(model, study, deck)
     cases, case_notes = _load_cases(study, deck, model, waves=hydro.excitation is not None)
     notes = (*case_notes, *hull_notes, *mooring_notes, *turbine.notes, *turbine_notes, *qtf_notes)
     notes = (*ballast_notes, *hydro_notes, *notes)
     source = Source(
-        study=study, deck=as_read, members=members, original=model, load_cases=cases, notes=notes
+        study=study,
+        deck=original_deck,
+        members=members,
+        original=model,
+        load_cases=cases,
+        notes=notes,
     )
     return replace(model, source=source)
 
@@ -266,7 +271,10 @@ def _common_dofs(files: Sequence[LinFiles], turbine: KnownTurbine) -> tuple[str,
 
 
 def _of_single_files(files: Sequence[LinFiles], turbine: KnownTurbine) -> dict[str, Any]:
-    """Return the fields of `Model` that have defaults and that a study without a deck gives."""
+    """Return the optional arguments of `Model` for a study without a deck.
+
+    They are the DOFs and, with ElastoDyn's file, the position of the rotor at standstill.
+    """
     values: dict[str, Any] = {"dofs": _common_dofs(files, turbine)}
     if elastodyn := turbine.elastodyn:
         azimuth = elastodyn.locked_azimuth or 0.0
@@ -275,20 +283,24 @@ def _of_single_files(files: Sequence[LinFiles], turbine: KnownTurbine) -> dict[s
 
 
 def _of_deck(deck: Deck) -> dict[str, Any]:
-    """Return the fields of `Model` that have defaults and that a deck gives."""
+    """Return the optional arguments of `Model` that a deck gives, such as damping and shear."""
     hydrodyn = deck.hydrodyn
     assert hydrodyn is not None  # deck_hydro has checked it
     added = (hydrodyn.preload, hydrodyn.stiffness, hydrodyn.damping)
     additional = additional_contribution(*added, f"{hydrodyn.path.name} (AddF0, AddCLin, AddBLin)")
-    controls = deck.servodyn.controls if deck.servodyn else ()
-    pitch, azimuth = deck.condition.held_pitch, deck.condition.azimuth or 0.0
+    structural_controls = deck.servodyn.controls if deck.servodyn else ()
+    # The position of the rotor at standstill
+    azimuth = deck.condition.azimuth or 0.0
+    pitch = deck.condition.held_pitch
     pitch = deck.elastodyn.blade_pitch if pitch is None else pitch
 
     return {
         "quadratic_damping": hydrodyn.quadratic_damping,
         "quadratic_motion": hydrodyn.quadratic_motion,
         "additional": additional if any(np.any(term) for term in added) else None,
-        "dampers": tuple(Damper(**_values(Damper, c)) for c in controls if c.part != "blade"),
+        "dampers": tuple(
+            Damper(**_values(Damper, c)) for c in structural_controls if c.part != "blade"
+        ),
         "locked_offset": deck.elastodyn.locked_offset,
         "standstill": Parked(blade_pitch=pitch, azimuth=azimuth),
         "dofs": deck.elastodyn.dofs,
@@ -355,7 +367,11 @@ def _lost_ropes(mooring: MooringSystem) -> Iterator[Alert]:
 def _with_second_order(
     model: Model, study: Study, deck: Deck | None
 ) -> tuple[Model, list[str | Alert]]:
-    """Add the second-order wave forces, with notes. Published decks often omit their files."""
+    """Return the model with second-order wave forces and surface drag, with notes.
+
+    The forces come from the study's DriftFile, or else from the files of the deck. Published decks
+    often lack these files, which gives a warning instead of an error.
+    """
     wanted = study.options.wave_drift
     if wanted == "none":
         return model, ["second-order wave forces are omitted (WaveDrift none)"]
@@ -380,9 +396,9 @@ def _with_second_order(
         drift = None
         notes.append("no second-order wave forces: the members do not make up the hull")
     missing = ((missing_drift_file, members, _SLOW_FORCES), (missing_sum_file, None, _FAST_FORCES))
-    for file, instead, kind in missing:
+    for file, substitute, kind in missing:
         if file:
-            how = "left out" if instead is None else "estimated from the members of the hull"
+            how = "left out" if substitute is None else "estimated from the members of the hull"
             text = f"There is no {file}, so the {kind}, are {how}."
             remedy = "Add the file, or set WaveDrift to none."
             notes.append(

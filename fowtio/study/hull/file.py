@@ -358,17 +358,22 @@ def _hull(kind: str, shape: dict, platform: dict, mooring: dict, tower_base: flo
 
 
 def hull_dimensions(path: str | Path) -> dict[str, tuple[float, str]]:
-    """Numbers of a hull file with their units, by name; those of a table as "table.name"."""
+    """Return the value and unit of every number in a hull file, which a search may vary.
+
+    The keys are the names in the file, such as "draft", or "mooring.offset" within a table.
+    """
     data = tomllib.loads(read_text(Path(path)))
     # The shape stands above all tables, so its table has no name.
     schemas = {"": HULLS[read_hull(path).kind], **TABLES}
-    return {
-        ".".join(filter(None, (table, name))): (float(value), item.kind.unit)
-        for table, schema in schemas.items()
-        for name, value in (data.get(table, {}) if table else data).items()
-        if isinstance(value, int | float) and not isinstance(value, bool)
-        if isinstance(item := schema.items()[name], Value)
-    }
+    dimensions = {}
+    for table, schema in schemas.items():
+        values = data.get(table, {}) if table else data
+        prefix = f"{table}." if table else ""
+        for name, value in values.items():
+            is_number = isinstance(value, int | float) and not isinstance(value, bool)
+            if is_number and isinstance(item := schema.items()[name], Value):
+                dimensions[prefix + name] = (float(value), item.kind.unit)
+    return dimensions
 
 
 def changed_hull(path: str | Path, values: Mapping[str, float]) -> str:
@@ -377,7 +382,7 @@ def changed_hull(path: str | Path, values: Mapping[str, float]) -> str:
     Parameters
     ----------
     values : mapping
-        By name, in the units of the file.
+        The new numbers in the units of the file, by names such as "draft" or "mooring.offset".
     """
     lines = read_text(Path(path)).split("\n")
     table = ""
@@ -428,7 +433,10 @@ def _line_of(name: str, text: str) -> int | None:
 
 
 def _lines_of(text: str, table: str) -> str:
-    """Return a TOML text in which the lines of other tables are empty."""
+    """Return a TOML text in which all lines outside one table are empty.
+
+    A name can then be searched for in that table alone, and its line number stays the same.
+    """
     out, current = [], ""
     for line in text.split("\n"):
         if header := re.match(r"\s*\[([^\[\]]+)\]", line):
@@ -438,7 +446,7 @@ def _lines_of(text: str, table: str) -> str:
 
 
 def _problems(kind: str, shape: Contents, bem: Contents) -> Iterator[tuple[str, str]]:
-    """Keys and descriptions of values that contradict each other.
+    """Yield key and message for each value of a hull file that contradicts another.
 
     `kind` is the family of the hull, `shape` has its dimensions, and `bem` is the table [bem].
     """

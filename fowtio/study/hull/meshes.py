@@ -90,7 +90,10 @@ def panel_mesh(
 
 
 def _profile(hull: Hull, centre: tuple[float, float]) -> list[tuple[float, float]]:
-    """Return radius and elevation of the corners of the members on a vertical axis, downwards."""
+    """Return the outline of the wetted column whose axis is at `centre` (x, y) [m].
+
+    The outline is a list of (radius, elevation) [m], from still water down to the keel.
+    """
     stack = [m for m in hull.wetted if m.upright and np.allclose(m.start[:2], centre)]
     corners = []
     for member in sorted(stack, key=lambda m: -m.start[2]):
@@ -131,6 +134,7 @@ def _file_mesh(path: Path, scale: float = 1.0) -> HullMesh:
             expected="panels below still water (z < 0)",
             found=f"{mesh.nb_faces} panels, none of them wet",
         )
+    # Look up the corners of each face, which gives arrays (panels, 4, 3).
     part, lid = [
         np.asarray(m.vertices)[np.asarray(m.faces)] * scale for m in (wet, wet.generate_lid())
     ]
@@ -199,6 +203,7 @@ def semi_mesh(
     """
     if len(hull.columns) != 4:
         raise ValueError(f"the hull has {len(hull.columns) - 1} offset columns; the mesh takes 3")
+    # Each circle is x, y and radius; the central column comes first.
     (_, _, central_radius), (x, y, offset_radius), *_ = hull.waterline_circles
     centre = (x, y)
     profile = _profile(hull, centre)
@@ -338,24 +343,25 @@ def _brace(
     end: np.ndarray,
     radius: float,
     side: tuple[float, float],
-    first: tuple | None,
-    last: tuple | None,
+    start_surface: tuple | None,
+    end_surface: tuple | None,
     refine: int,
     size: float,
     around: int,
 ) -> np.ndarray:
     """Return the panels of one pontoon or brace between two surfaces.
 
-    `first` and `last` are the surfaces at `start` and `end`, as in `_reach`. Only the sector `side`
-    [rad] of the circumference is meshed. Panels are about `size` [m] long, with `around` on a full
-    circle, before `refine` divides their sides.
+    The tube is cut where it meets `start_surface` and `end_surface`, which are as in `_reach`. Only
+    the sector `side` [rad] of the circumference is meshed. Panels are about `size` [m] long, with
+    `around` on a full circle, before `refine` divides their sides.
     """
     length = float(np.linalg.norm(end - start))
 
     def trim(lines: np.ndarray, direction: np.ndarray) -> np.ndarray:
+        """Return the distances (lines, 2) [m] at which lines along the tube begin and end."""
         reach = [
             _reach(lines, direction, surface, nominal)
-            for surface, nominal in ((first, 0.0), (last, length))
+            for surface, nominal in ((start_surface, 0.0), (end_surface, length))
         ]
         return np.stack(reach, axis=1)
 
@@ -389,21 +395,31 @@ def _reach(
 def _radial_pontoons(hull: Hull, refine: int, size: float, around: int) -> list[np.ndarray]:
     """Return the panels of one quarter of the pontoons along ±x and ±y of a single column.
 
-    `refine`, `size` and `around` are as in `_brace`.
+    Panels are about `size` [m] long, with `around` on a full circle, before `refine` divides their
+    sides. Each pontoon begins at the wall of the column and is closed at its free end.
     """
-    pontoons = [m for m in hull.wetted if not m.upright]
+    pontoons = [pontoon for pontoon in hull.wetted if not pontoon.upright]
     if len(pontoons) not in (0, 4):
         raise ValueError(f"the hull has {len(pontoons)} pontoons; the symmetric mesh takes 4")
 
     # The quarter holds one half of the circumference of each of the first two pontoons.
     sides = ((np.pi / 2, 3 * np.pi / 2), (-np.pi / 2, np.pi / 2))
     parts = []
-    for m, side in zip(pontoons, sides, strict=False):
-        wall = ("wall", np.zeros(2), np.hypot(*m.start[:2]))  # axis and radius of the column
-        radius = m.diameter / 2
-        parts.append(_brace(m.start, m.end, radius, side, wall, None, refine, size, around))
+    for pontoon, side in zip(pontoons, sides, strict=False):
+        wall = ("wall", np.zeros(2), np.hypot(*pontoon.start[:2]))  # axis and radius of the column
+        radius = pontoon.diameter / 2
         parts.append(
-            end_cap(m.end, (m.end - m.start) / m.length, radius, side, refine, around // 2)
+            _brace(pontoon.start, pontoon.end, radius, side, wall, None, refine, size, around)
+        )
+        parts.append(
+            end_cap(
+                pontoon.end,
+                (pontoon.end - pontoon.start) / pontoon.length,
+                radius,
+                side,
+                refine,
+                around // 2,
+            )
         )
     return parts
 

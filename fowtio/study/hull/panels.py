@@ -152,6 +152,7 @@ def revolved(
     profile = _polyline(corners, size, refine, power)
     horizontal_axes = np.eye(3)[:2]
     arc = _arc(sector, refine * _sides(sector, around), horizontal_axes)
+    # Each point of the profile gives one ring of the grid (rings, corners of the arc, 3).
     radius, z = profile.T[..., None, None]
     return _quads(np.append(centre, 0.0) + radius * arc + z * _UP)
 
@@ -300,7 +301,9 @@ def box(
     (p, 4, 3) array
         The four corners of each panel [m].
     """
-    z = -draft * np.linspace(0.0, 1.0, refine * max(3, round(draft / size)) + 1) ** WATERLINE_POWER
+    # The grid lines x, y and z of the panels
+    rows = refine * max(3, round(draft / size))
+    z = -draft * np.linspace(0.0, 1.0, rows + 1) ** WATERLINE_POWER
     pool = moonpool / 2
     x, y = (_with_pool(half, pool, size, refine) for half in (half_length, half_width))
 
@@ -311,10 +314,10 @@ def box(
 
     # The walls of the moonpool, and the deck that closes it
     if pool:
-        inside = z if cap is None else np.concatenate([[-cap], z[z < -cap - 1e-9]])
+        pool_z = z if cap is None else np.concatenate([[-cap], z[z < -cap - 1e-9]])
         parts += [
-            _wall(x[x <= pool + 1e-9], inside, lambda s: (s, pool)),
-            _wall(y[y <= pool + 1e-9], inside, lambda s: (pool, s))[:, ::-1],
+            _wall(x[x <= pool + 1e-9], pool_z, lambda s: (s, pool)),
+            _wall(y[y <= pool + 1e-9], pool_z, lambda s: (pool, s))[:, ::-1],
         ]
     if pool and cap is not None:
         x, y = (axis[axis <= pool + 1e-9] for axis in (x, y))

@@ -74,7 +74,7 @@ def number(
     whole: bool = False,
     infinite: bool = False,
 ) -> Kind:
-    """Number in a unit of the file, converted to SI.
+    """Return the type of an input that is one number, which is checked and converted to SI.
 
     Parameters
     ----------
@@ -117,7 +117,7 @@ def number(
 
 
 def choice(words: Iterable[str], aliases: Mapping[str, str] | None = None) -> Kind:
-    """One of several words, in any case.
+    """Return the type of an input that is one of several words, in upper or lower case.
 
     Parameters
     ----------

@@ -285,7 +285,7 @@ def read_by_schema(schema: Schema, name: str | Path) -> Contents:
 
 
 def read_table(schema: Schema, path: Path, rows: Sequence[_Line]) -> Contents:
-    """Contents of a table in a file of its own.
+    """Check and convert a table that has a file of its own, such as a .csv file of load cases.
 
     Parameters
     ----------
@@ -297,7 +297,7 @@ def read_table(schema: Schema, path: Path, rows: Sequence[_Line]) -> Contents:
     Returns
     -------
     Contents
-        With the problems that were found.
+        The converted rows. If there are problems, CaseError is raised instead.
     """
     contents = Contents(path, path.stem)
     table = next(item for item in schema.items().values() if isinstance(item, TableSchema))
@@ -316,6 +316,7 @@ def read_table(schema: Schema, path: Path, rows: Sequence[_Line]) -> Contents:
             contents.problem(table.key, text, line)
         names.append(name if column else "")  # the other columns are checked all the same
 
+    # Store the table in the form that `scan` gives to a table within an input file.
     table_rows = [(line, names), *rows[1:]]
     stated_count = None
     _store_values(schema, contents, {table.name.lower(): (line, (stated_count, table_rows))})
@@ -438,11 +439,12 @@ def without_comment(line: str) -> str:
 
 
 def _table_lines(lines: Sequence[str], start: int, names: Mapping) -> Iterator[_Line]:
-    """Line number and cells of the lines of a table, up to a rule, the end or a named value.
+    """Yield the line number and the cells of each line of a table, beginning with its headings.
 
-    `start` is the index of the first line, and `names` has the schema's items by lower-case name.
+    The table ends at a rule of dashes, at END, or at a line "value Name" with one of the `names`,
+    which holds the schema's values and tables in lower case. `start` is the first line's index.
     """
-    width = 0  # of the heading
+    width = 0  # number of headings; 0 until their line is read
     for i in range(start, len(lines)):
         if is_comment(lines[i]) or not lines[i].strip():
             continue
@@ -523,9 +525,10 @@ def split_table(lines: Sequence[_Line]) -> tuple[Sequence[_Line], Sequence[_Line
 
 
 def _rows(table: TableSchema, contents: Contents, line: int | None, written: Any) -> Iterator[dict]:
-    """Rows of a table by key, each with its line; rows with a problem are left out.
+    """Yield each row of a table as a dictionary of its converted values and its "line".
 
     `written` is the stated number of rows and the table's lines, or None if the file lacks it.
+    Rows with a problem are noted in `contents` and left out.
     """
     stated, lines = written or (None, [])
     heading, rows = split_table(lines)
@@ -541,7 +544,9 @@ def _rows(table: TableSchema, contents: Contents, line: int | None, written: Any
 
     header_line, header = heading[0] if rows else (0, [])
     columns = _columns(table, contents, header, header_line) if rows else []
-    for row_line, cells in rows if columns else []:
+    if not columns:
+        return
+    for row_line, cells in rows:
         if len(cells) < len(header):
             words = f"a row of {len(cells)} values under {len(header)} columns; write - for none"
             contents.problem(table.key, words, row_line)
@@ -578,10 +583,11 @@ def _columns(
     unknown = [name for name in header if _column_name(name) not in columns]
 
     # Unless the table takes further columns, a name that resembles a missing one is a misspelling.
-    for name in () if table.user_column_kind else unknown:
-        if hint := nearest(name, [c.name for c in missing]):
-            contents.problem(table.key, f"unknown column {name}; {hint}", line)
-            return []
+    if not table.user_column_kind:
+        for name in unknown:
+            if hint := nearest(name, [c.name for c in missing]):
+                contents.problem(table.key, f"unknown column {name}; {hint}", line)
+                return []
     if names := [c.name for c in missing if c.default is REQUIRED]:
         text = f"table {table.title} has no column {', '.join(names)}"
         contents.problem(table.key, text, line)

@@ -66,7 +66,7 @@ class EditedFile:
         contents = Contents(path, "")
         self._lines = list(read_lines(path))
         self._given = scan(schema, self._lines, contents)
-        origin = relative_path(path.parent, folder)
+        old_folder = relative_path(path.parent, folder)
         self._schema = schema
         self._removed: set[int] = set()
 
@@ -74,9 +74,12 @@ class EditedFile:
         def rebase_paths(value: Value, line: int, index: int, text: str) -> None:
             is_word = text.lower() in (*contents.blank, *value.kind.options)
             if value.kind.path and not is_word and not is_number(text):
-                paths = ((origin / name.strip()).as_posix() for name in text.split(FILE_SEPARATOR))
+                paths = (
+                    (old_folder / name.strip()).as_posix() for name in text.split(FILE_SEPARATOR)
+                )
                 self._set(line, index, f'"{FILE_SEPARATOR.join(paths)}"')
 
+        # Paths may stand in single values, and in any cell of a table.
         for name, (line, written) in self._given.items():
             item = schema.items()[name]
             if isinstance(item, Value):
@@ -85,8 +88,8 @@ class EditedFile:
             header, _, rows = self._table(name)
             for column in (c for c in item.columns if c.name.lower() in header):
                 index = header.index(column.name.lower())
-                for at, cells in rows:
-                    rebase_paths(column, at, index, unquote(cells[index]))
+                for row_line, cells in rows:
+                    rebase_paths(column, row_line, index, unquote(cells[index]))
 
     def set_column(self, table: str, column: str, cells: Mapping[int, str]) -> None:
         """Set the cells of all rows, by line number; a missing column is added."""
@@ -96,11 +99,12 @@ class EditedFile:
                 self._set(line, column_names.index(column.lower()), text)
             return
 
-        # Insert the name, the unit if there is a line of units, and the cells after the last
-        # column.
-        for line, text in (*zip(heading_lines, (column, "(-)"), strict=False), *cells.items()):
+        # Append a column: its name, its unit if there is a line of units, and its cells.
+        headings = zip(heading_lines, (column, "(-)"), strict=False)
+        for line, text in (*headings, *cells.items()):
             old = self._lines[line - 1]
-            end = list(TOKEN.finditer(without_comment(old)))[: len(column_names)][-1].end()
+            old_cells = list(TOKEN.finditer(without_comment(old)))[: len(column_names)]
+            end = old_cells[-1].end()
             self._lines[line - 1] = f"{old[:end]}  {text}{old[end:]}"
 
     def remove(self, item: TableSchema | Value) -> None:

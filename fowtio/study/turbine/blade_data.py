@@ -64,6 +64,8 @@ def _linearised_shear(study: Study, files: Sequence[LinFiles]) -> tuple[float, l
     text = f"load cases without Shear have the exponent {shear:g}"
     if np.ptp(exponents) < _SAME_SHEAR:
         return shear, [f"{text} of the linearisations"]
+
+    # Differing exponents need a warning only if a load case in wind relies on the median.
     text = f"The wind shear differs between the linearisations, so {text}, which is their median."
     if not any(case.wind_speed and case.shear is None for case in study.cases):
         return shear, [text]

@@ -98,7 +98,8 @@ def with_study_structure(
 
     The second result names the properties that differ between the two structures.
     """
-    # The original has the study's geometry and mode shapes, so that these are not exchanged.
+    # `original` is the study's structure with the tower, nacelle and hub mass of the LinDeck. It
+    # keeps the study's geometry and mode shapes, so that only these properties are exchanged.
     tower = replace(
         linearised.tower,
         base_height=study.tower.base_height,
@@ -184,16 +185,15 @@ def model_parts(model: Model, offset: Sequence[float]) -> tuple[ConstantMatrices
 def _drag_of_finite_steps(
     members: DragMembers, floater: HydroDyn | Model, depth: float, source: str
 ) -> ConstantMatrices:
-    """Damping that HydroDyn's finite velocity steps make of quadratic drag in still water.
+    """Return the linear damping that HydroDyn's linearisation makes of drag in still water.
 
     The central difference of a drag c |v| v with the step Δv gives the linear damping c Δv.
     """
     # HydroDyn's step of the translational velocities [m/s] is proportional to the depth.
     step = np.radians(0.02) * max(depth, 1.0) if np.isfinite(depth) else 0.0
     quadratic = QuadraticDamping(floater.quadratic_damping, floater.quadratic_motion)
-    damping = quadratic.linear(
-        np.resize(np.repeat([step, ROTATION_STEP], 3), len(quadratic.matrix))
-    )
+    steps_of_body = np.repeat([step, ROTATION_STEP], 3)  # three translations, three rotations
+    damping = quadratic.linear(np.resize(steps_of_body, len(quadratic.matrix)))  # for each body
     if len(members):
         motion = element_motion(members, resisted_directions(members))
         member_damping, _ = linear_drag(members, motion, step * np.eye(2))
@@ -204,7 +204,7 @@ def _drag_of_finite_steps(
 
 
 def _early_ballast(lin_deck: Deck, hydrodyn: HydroDyn) -> ConstantMatrices:
-    """What HydroDyn before OpenFAST 4.1 adds to the mass of filled members.
+    """Return the error of HydroDyn before OpenFAST 4.1 in the mass matrix of filled members.
 
     The inertia of each element about its own centre has the opposite sign there (corrected in
     OpenFAST pull request 2646). Input files of those versions have no NPropSetsCyl.

@@ -90,8 +90,11 @@ class LinFiles:
         record = self.elastic_records[0]
         dofs, positions, rates = mechanical_dofs(record)
         # The conversion to the model's axes leaves these entries as they were written.
-        kept = [k for k, dof in enumerate(dofs) if dof not in PLATFORM_DOFS[3:]]
-        values = record.A[np.ix_(np.take(rates, kept), np.take(positions, kept))].ravel()
+        rotations = PLATFORM_DOFS[3:]
+        unconverted = [k for k, dof in enumerate(dofs) if dof not in rotations]
+        values = record.A[
+            np.ix_(np.take(rates, unconverted), np.take(positions, unconverted))
+        ].ravel()
         # The file has the least number of decimals that reproduces all of these entries.
         sufficient_decimals = (
             n for n in range(2, 16) if all(float(f"{v:.{n}e}") == v for v in values)
@@ -191,7 +194,8 @@ def record_alerts(files: LinFiles, blades: int) -> Iterator[Alert]:
 
     # The mean of the blade-passing harmonic vanishes for equally spaced azimuths.
     periodic_part = abs(np.mean([np.exp(1j * blades * r.azimuth) for r in records]))
-    # OpenFAST misses an azimuth by a time step or two. One missing file leaves 1 / (files found).
+    # The limit admits that OpenFAST misses an azimuth by a time step or two, but not a missing
+    # file, which leaves 1 / (files found). A rotor below 0.01 rad/s is at rest.
     if first.rotor_speed >= 0.01 and periodic_part >= min(0.1, 0.7 / len(records)):
         what = "there is one azimuth" if len(records) == 1 else "azimuths are not equally spaced"
         yield Alert(
@@ -203,7 +207,10 @@ def record_alerts(files: LinFiles, blades: int) -> Iterator[Alert]:
 
 
 def substructure_notes(files: Sequence[LinFiles], modes: BaseModes | None) -> Iterator[str | Alert]:
-    """Say what has become of SubDyn's states, given the modes that were found in them."""
+    """Yield a note or warning on whether SubDyn's states in .lin files make the hull elastic.
+
+    `modes` are the hull modes that were identified from these states, or None if that failed.
+    """
     elastic = [row for row in files if any(subdyn_states(row.records[0]))]
     if modes is not None:
         yield (

@@ -102,7 +102,7 @@ class LinearisedTurbine:
             turbine = turbine.with_dofs(tuple(dof for dof in turbine.dofs if dof != GENERATOR))
         removed = self._removed_parts()
         base_modes = self._hull_modes
-        if base_modes is not None:
+        if base_modes is not None:  # they are about ElastoDyn's platform reference point
             to_origin = Frame(tuple(-self._known.structure.reference_point)).motion(PLATFORM_DOFS)
             base_modes = replace(base_modes, motion=to_origin @ base_modes.motion)
 
@@ -153,6 +153,7 @@ class LinearisedTurbine:
                 f" the effect of the blade pitch in a closed loop; linearise with {advice}"
             )
 
+        # The generalised forces per unit of generator torque
         torque_derivative = reindex(
             self._separation.forces[:, TORQUE], derivatives.dofs, turbine.dofs
         )
@@ -242,25 +243,25 @@ class LinearisedTurbine:
         The turbine has the mass that is expected from the study's data (`_known`). The support has
         the rest of the files' mass matrix or, without one, the candidate that fits best.
         """
-        files = self._derivatives
-        dofs = files.rigid_dofs
-        rigid_count = len(files.rigid_dofs)
-        point = files.point[:rigid_count]
+        derivatives = self._derivatives
+        dofs = derivatives.rigid_dofs
+        rigid_count = len(derivatives.rigid_dofs)
+        point = derivatives.point[:rigid_count]
         azimuth = self.files.records[0].azimuth
-        expected = self._known.mass(dofs, point, azimuth)
+        expected_turbine = self._known.mass(dofs, point, azimuth)
         if self._file_masses:
             blades = self._known.structure.rotor.blades
-            mass = files.padded_with_locked(
+            mass = derivatives.padded_with_locked(
                 mean_mass(self.files.records, self._file_masses, blades), 0, 1
             )
-            # The files lack the entries of locked motions.
-            locked = ~np.outer(files.free[:rigid_count], files.free[:rigid_count])
-            mass[:rigid_count, :rigid_count][locked] = expected[locked]
+            # The files lack the entries of locked motions, so the study's turbine supplies them.
+            locked = ~np.outer(derivatives.free[:rigid_count], derivatives.free[:rigid_count])
+            mass[:rigid_count, :rigid_count][locked] = expected_turbine[locked]
         else:
             mass = self._known.mean_mass(self.files)
 
-        alone = Separation(
-            files=files,
+        without_support = Separation(
+            files=derivatives,
             structure=self._known.local,
             mass=mass,
             mass_slopes=self._known.mass_slopes(dofs, point, azimuth),
@@ -268,13 +269,13 @@ class LinearisedTurbine:
         )
         if self._file_masses:
             # What the files have in excess of the expected turbine belongs to its support.
-            support = mass[:6, :6] - expected[:6, :6]
-            if _relative_size(support, expected[:6, :6]) < SAME_MASS:
+            support = mass[:6, :6] - expected_turbine[:6, :6]
+            if _relative_size(support, expected_turbine[:6, :6]) < SAME_MASS:
                 support = np.zeros((6, 6))
             mass[:6, :6] -= support
-            below = self._split_support_mass(support, turbine_mass=expected[0, 0])
+            below = self._split_support_mass(support, turbine_mass=expected_turbine[0, 0])
         else:
-            below = self._best_mass(alone)
+            below = self._best_mass(without_support)
 
         declared = self.files.entry.contents
         if declared not in ("auto", below.contents):
@@ -282,7 +283,7 @@ class LinearisedTurbine:
                 f"Contents is {declared}, but the mass in {self.files.name} is that of"
                 f" {CONTENTS[below.contents]}; set it to {below.contents} or auto"
             )
-        return replace(alone, support_mass=below.mass(point[:6])), below
+        return replace(without_support, support_mass=below.mass(point[:6])), below
 
     @cached_property
     def _possible_masses(self) -> list[Below]:
@@ -309,12 +310,14 @@ class LinearisedTurbine:
         """
         # The candidates are no mass, a platform alone ("dry"), and one with added mass ("system").
         turbine_alone, dry, *_ = self._possible_masses
-        if support[0, 0] < MAX_MISFIT * turbine_mass:  # rounding errors, or a yaw inertia alone
+        surge_mass = support[0, 0]
+        if surge_mass < MAX_MISFIT * turbine_mass:  # rounding errors, or a yaw inertia alone
             return turbine_alone._replace(added=support)
         point = self._derivatives.point[:6]
         free = self._derivatives.free[:6]
         # Added mass differs between the directions, whereas the mass of a platform does not.
-        isotropic = np.ptp(np.diag(support)[:3][free[:3]]) < NEGLIGIBLE * support[0, 0]
+        translational_masses = np.diag(support)[:3][free[:3]]
+        isotropic = np.ptp(translational_masses) < NEGLIGIBLE * surge_mass
         wet = [below for below in self._possible_masses if below.contents == "system"]
         below = dry if isotropic or not wet else wet[0]
 
@@ -326,11 +329,11 @@ class LinearisedTurbine:
         self.candidates.masses.append(below)
         return below
 
-    def _best_mass(self, alone: Separation) -> Below:
+    def _best_mass(self, without_support: Separation) -> Below:
         """Return the masses below the tower that best balance the inertia as the tower bends.
 
-        `alone` holds the linearisation with no mass below the tower. Unless the fore-aft loads at
-        the tower base are outputs (`measured`), a poor fit gives a warning or a ValueError.
+        `without_support` is the linearisation with no mass below the tower. Unless the fore-aft
+        tower-base loads are outputs (`measured`), a poor fit gives a warning or a ValueError.
         """
         files = self.files
         point = self._derivatives.point[:6]
@@ -338,13 +341,13 @@ class LinearisedTurbine:
             return self._stated_mass()
 
         def misfit(below: Below) -> float:
-            return replace(alone, support_mass=below.mass(point)).misfit
+            return replace(without_support, support_mass=below.mass(point)).misfit
 
         # Very small misfits count as equal, so that the first such candidate is taken.
         below = min(self._possible_masses, key=lambda b: max(misfit(b), SAME_MASS / 4))
         if below.contents == "turbine" and misfit(below) < MAX_ADJUSTMENT:
             return below  # the misfit is that of the turbine's mass, which is adjusted
-        if misfit(below) < SAME_MASS or alone.measured[_SURGE_AND_PITCH].all():
+        if misfit(below) < SAME_MASS or without_support.measured[_SURGE_AND_PITCH].all():
             return below
         remedy = (
             "Check the turbine, and for a whole floater PtfmMass, PtfmCM, PtfmIner and HydroFile."
@@ -423,24 +426,26 @@ class LinearisedTurbine:
         That damping remains in the platform rows whose tower-base load is not an output.
         """
         separated = self._separation
-        files = self._derivatives
+        derivatives = self._derivatives
         # The derivatives of the generalised forces (rows) with respect to displacements, velocities
         # and inputs (columns). The rows of locked motions are set to zero.
-        forces = separated.forces * files.free[:, None]
+        forces = separated.forces * derivatives.free[:, None]
         controls = None
-        if files.input_point(PITCH) is not None:
-            pitch_derivative = forces[:, PITCH] + self._inertia_pitch_derivative() * files.free
+        if derivatives.input_point(PITCH) is not None:
+            pitch_derivative = (
+                forces[:, PITCH] + self._inertia_pitch_derivative() * derivatives.free
+            )
             controls = PitchInput(self.files.blade_pitch(default=np.nan), pitch_derivative)
         return TurbineMatrices(
-            dofs=files.dofs,
+            dofs=derivatives.dofs,
             mass=separated.mass,
-            damping=-forces[:, files.velocities],
+            damping=-forces[:, derivatives.velocities],
             stiffness=separated.stiffness,
-            force=np.zeros(len(files.dofs)),
-            point=files.point,
+            force=np.zeros(len(derivatives.dofs)),
+            point=derivatives.point,
             wind_force=forces[:, WIND],
-            wind_speed=files.wind_speed,
-            rotor_speed=files.record.rotor_speed,
+            wind_speed=derivatives.wind_speed,
+            rotor_speed=derivatives.record.rotor_speed,
             controls=controls,
             source=self.files.name,
         )
@@ -450,12 +455,12 @@ class LinearisedTurbine:
 
         M is the mass matrix, and a holds the accelerations at the operating point.
         """
-        files = self._derivatives
+        derivatives = self._derivatives
         known = self._known
         if not (self._blades_accelerate and self._has_blade_masses):
-            return np.zeros(len(files.dofs))
+            return np.zeros(len(derivatives.dofs))
         ahead, behind = (known.mean_mass(self.files, step) for step in (PITCH_STEP, -PITCH_STEP))
-        return (ahead - behind) / (2 * PITCH_STEP) @ files.mean_acceleration
+        return (ahead - behind) / (2 * PITCH_STEP) @ derivatives.mean_acceleration
 
     @cached_property
     def _is_ill_conditioned(self) -> bool:
@@ -466,12 +471,16 @@ class LinearisedTurbine:
 
     @cached_property
     def _damping(self) -> np.ndarray:
-        """The damping (dofs, dofs) of the turbine, without that of the support below the tower."""
-        files = self._derivatives
+        """The damping (dofs, dofs) of the turbine, without that of the support below the tower.
+
+        The support's share is all symmetric platform damping in calm air, and otherwise a candidate
+        or an estimate. A turbine that falls freely (not `is_supported`) has no such share.
+        """
+        derivatives = self._derivatives
         separated = self._separation
         damping = np.array(self._unseparated.damping)
-        rigid = slice(len(files.rigid_dofs))  # platform motions and tower modes
-        modes = slice(6, len(files.rigid_dofs))
+        rigid = slice(len(derivatives.rigid_dofs))  # platform motions and tower modes
+        modes = slice(6, len(derivatives.rigid_dofs))
         if self._is_ill_conditioned:
             text = (
                 "four digits are too few for a turbine without a platform; its damping and the"
@@ -480,21 +489,21 @@ class LinearisedTurbine:
             advice = self.files.advice("OutFmt ES17.9E3", "MdlOrder 2")
             self._notes.append(self.files.warning(text, f"Linearise with {advice}."))
 
-        if files.wind_speed == 0:
+        if derivatives.wind_speed == 0:
             # This damping is the support's, and so a candidate for the files in wind.
             self.candidates.damping.append(_symmetric(self._total_damping))
             # In calm air, only gyroscopic terms involve the platform motions.
             tower = damping[modes, modes].copy()
             damping[rigid, rigid] -= _symmetric(damping[rigid, rigid])
             damping[modes, modes] = tower
-        elif files.is_supported and self._is_ill_conditioned:
+        elif derivatives.is_supported and self._is_ill_conditioned:
             damping[:6, :6] = self._estimated_damping()
             # Fore-aft damping is nearly symmetric.
             damping[modes, _SURGE_AND_PITCH] = damping[_SURGE_AND_PITCH, modes].T
-        elif files.is_supported and not separated.measured[files.free[:6]].all():
+        elif derivatives.is_supported and not separated.measured[derivatives.free[:6]].all():
             # The rows whose tower-base load is no output still contain the support's damping.
             damping[:6, :6] -= separated.unmeasured(self._support_damping())
-        return damping * np.outer(files.free, files.free)
+        return damping * np.outer(derivatives.free, derivatives.free)
 
     @property
     def _total_damping(self) -> np.ndarray:
@@ -596,31 +605,37 @@ class LinearisedTurbine:
         )
 
     def _support_force(self) -> np.ndarray | None:
-        """Return the load (6,) of everything but the tower on the platform, if it is known."""
+        """Return the mean load (6,) of all but the tower on the platform, or None if it is unknown.
+
+        It is the platform's weight plus the loads of buoyancy, springs and moorings, at the
+        operating point of the .lin files.
+        """
         _, below = self._masses
         point = self._derivatives.point[:6]
         gravity = self._known.structure.gravity
         # A weight is -g times the heave column of a mass matrix.
+        heave = 2
         if not self._derivatives.is_supported:  # the platform falls freely
-            return -gravity * self._separation.support_mass[:, 2]
+            return -gravity * self._separation.support_mass[:, heave]
         # The study's floater applies only if the files contain a whole floater or are of its deck.
         if below.contents != "system" and not self.candidates.certain:
             return None
         platform, *others = self._parts
-        weight = -gravity * Below("dry", platform.mass, np.zeros((6, 6))).mass(point)[:, 2]
-        return weight + sum(p.force - p.stiffness @ (point - p.point) for p in others)
+        heeled_mass = Below("dry", platform.mass, np.zeros((6, 6))).mass(point)
+        weight = -gravity * heeled_mass[:, heave]
+        return weight + sum(part.force - part.stiffness @ (point - part.point) for part in others)
 
     @cached_property
     def _mean_load(self) -> tuple[np.ndarray, float, float]:
         """The generalised mean forces (dofs,), and the rotor's thrust [N] and torque [N m]."""
         loads = self._mean_loads
-        files = self._derivatives
+        derivatives = self._derivatives
         surge, roll = 0, 3
         # The modelled loads are linear in thrust and torque. `loads.balance` holds the loads that
         # the equation of motion of the platform requires, and `balanced` marks the reliable ones.
         constant, per_thrust, per_torque = loads.model.T
         balanced = np.zeros(6, bool)
-        if files.wind_speed == 0:
+        if derivatives.wind_speed == 0:
             force = loads.force(0.0, 0.0, balanced)  # without thrust and torque
             force[:6] = constant[:6]
             return force, 0.0, 0.0
@@ -632,7 +647,10 @@ class LinearisedTurbine:
         thrust = _first_known(*thrusts, balance_thrust if balanced[surge] else None)
         if np.isnan(thrust):
             thrust = self._estimated_thrust()
-        elif files.mean_acceleration is None or not (balanced | loads.separation.measured)[surge]:
+        elif (
+            derivatives.mean_acceleration is None
+            or not (balanced | loads.separation.measured)[surge]
+        ):
             self._notes.append(
                 f"the mean loads are those of a thrust of {thrust / 1e3:.4g} kN, without the drag"
                 " of the tower and the moment of wind shear"
@@ -654,23 +672,28 @@ class LinearisedTurbine:
         deck (`certain`) or falls freely; otherwise only in surge and pitch, after a check.
         """
         loads = self._mean_loads
-        files = self._derivatives
+        derivatives = self._derivatives
         surge, heave, pitch = 0, 2, 4
         if np.isnan(loads.balance).any():
             return np.zeros(6, bool)
         # In heave, a small error of the buoyancy would exceed the aerodynamic force.
-        components = files.free[:6] & (np.arange(6) != heave)
-        if self.candidates.certain or not files.is_supported:
+        components = derivatives.free[:6] & (np.arange(6) != heave)
+        if self.candidates.certain or not derivatives.is_supported:
             return components
         # The study's floater may differ from the linearised one. If it does not, the force that it
         # resists acts at the hub, or a little lower with the drag of the tower.
         constant, per_thrust, _ = loads.model[:6].T
         aerodynamic = loads.balance - constant
+        # The lever arm My / Fx of the aerodynamic load, over that of a thrust at the hub
         arm_ratio = aerodynamic[pitch] / aerodynamic[surge] / per_thrust[pitch] * per_thrust[surge]
         return components & np.isin(range(6), _SURGE_AND_PITCH) & (0.85 < arm_ratio < 1.1)
 
     def _estimated_thrust(self) -> float:
-        """Return the thrust of FAST v7 files without a usable output, with a warning."""
+        """Return a thrust [N] estimated from its derivatives, for files that do not give it.
+
+        This works only for FAST v7, and adds a warning to the notes. Otherwise it raises
+        ValueError.
+        """
         files = self.files
         thrust = self._mean_loads.thrust_from_slopes
         outputs = files.advice(
@@ -697,7 +720,7 @@ class LinearisedTurbine:
         """
         loads = self._mean_loads
         separated = self._separation
-        files = self._derivatives
+        derivatives = self._derivatives
         force, thrust, torque = self._mean_load
         weights = [1.0, thrust, torque]  # of the terms: constant, per thrust and per torque
         turbine = replace(
@@ -706,13 +729,13 @@ class LinearisedTurbine:
             force=force,
             wind_force=loads.wind_force,
             # The surge force that the modelled loads do not explain
-            tower_drag=force[0] - loads.model[0] @ weights if files.wind_speed else 0.0,
+            tower_drag=force[0] - loads.model[0] @ weights if derivatives.wind_speed else 0.0,
         )
 
         # Correct the columns of the tower modes for the mean acceleration, and replace those of the
         # platform motions by the stiffness of a rigid-body displacement.
         stiffness = np.array(turbine.stiffness)
-        rigid_count = len(files.rigid_dofs)
+        rigid_count = len(derivatives.rigid_dofs)
         acceleration = loads.accelerations @ weights
         stiffness[:rigid_count, 6:rigid_count] -= separated.inertial_stiffness(acceleration)
         stiffness[:, :6] = separation.rigid_body_stiffness(turbine, separated.structure.gravity)
@@ -721,21 +744,27 @@ class LinearisedTurbine:
     @cached_property
     def _matrices(self) -> TurbineMatrices:
         """The turbine with all six platform motions, about its base at still water."""
-        files = self._derivatives
+        derivatives = self._derivatives
         turbine = self._about_reference_point
-        if self.by_blades and files.wind_speed:
+        if self.by_blades and derivatives.wind_speed:
             turbine = self._with_blade_inputs(turbine)
         # Move the origin from the platform reference point to the still-water level.
         turbine = replace(mounted(turbine, self._to_still_water), frame=Frame())
-        if files.wind_speed:  # before the blade modes are condensed, since they respond to these
-            turbine, _ = with_gradients(turbine, self._known.structure, files.wind_speed)
+        # The blade modes respond to the wind gradients, so these are added before any condensation.
+        if derivatives.wind_speed:
+            turbine, _ = with_gradients(turbine, self._known.structure, derivatives.wind_speed)
         # Without a spring, a degree of freedom above the tower cannot be condensed statically.
+        # It is locked instead, if its natural frequency √(K / M) is below SLOWEST_HELD.
         soft = np.diag(turbine.stiffness) < SLOWEST_HELD**2 * np.diag(turbine.mass)
-        kept = (*PLATFORM_DOFS, *TOWER_MODES, GENERATOR)
-        held = [d for d, loose in zip(turbine.dofs, soft, strict=True) if loose and d not in kept]
-        if held:
-            self._notes.append(f"locked for lack of stiffness: {', '.join(held)}")
-        return turbine.with_dofs(tuple(dof for dof in files.dofs if dof not in held))
+        never_locked = (*PLATFORM_DOFS, *TOWER_MODES, GENERATOR)
+        locked = [
+            d
+            for d, loose in zip(turbine.dofs, soft, strict=True)
+            if loose and d not in never_locked
+        ]
+        if locked:
+            self._notes.append(f"locked for lack of stiffness: {', '.join(locked)}")
+        return turbine.with_dofs(tuple(dof for dof in derivatives.dofs if dof not in locked))
 
     def _with_blade_inputs(self, turbine: TurbineMatrices) -> TurbineMatrices:
         """Return the turbine with its response to a wind that varies over the rotor disk.
@@ -743,11 +772,13 @@ class LinearisedTurbine:
         The forces of wind gradients and the rotational sampling follow from the wind velocities at
         the blade nodes, which are inputs of the .lin files.
         """
-        files = self._derivatives
+        derivatives = self._derivatives
         separated = self._separation
         # The inputs give accelerations; the mass of turbine and support turns them into forces.
-        mass = separated.mass + np.pad(separated.support_mass, (0, len(files.dofs) - 6))
-        whole = second_order(files.record, reindex(mass, files.dofs, files.free_dofs, 0, 1))
+        mass = separated.mass + np.pad(separated.support_mass, (0, len(derivatives.dofs) - 6))
+        whole = second_order(
+            derivatives.record, reindex(mass, derivatives.dofs, derivatives.free_dofs, 0, 1)
+        )
         wind = wind_from_blade_inputs(self.files.records, whole, separated.structure.rotor.blades)
         self._notes.append(
             f"wind gradients and rotational sampling from the inputs of {len(wind.radius)} nodes"
@@ -755,7 +786,9 @@ class LinearisedTurbine:
         )
         sampling = sensitivity(wind, turbine.rotor_speed)
         return replace(
-            turbine, gradient_force=files.padded_with_locked(wind.gradient_force), sampling=sampling
+            turbine,
+            gradient_force=derivatives.padded_with_locked(wind.gradient_force),
+            sampling=sampling,
         )
 
     # --- what was removed -------------------------------------------------------------------------
@@ -767,13 +800,13 @@ class LinearisedTurbine:
         The support is all that lies below the tower. The result keeps the error that ElastoDyn's
         finite perturbation of the rotations causes. Rows and columns of locked motions are zero.
         """
-        files = self._derivatives
+        derivatives = self._derivatives
         separated = self._separation
-        total = self._total_resistance(files.accelerations[:, :6])
+        total = self._total_resistance(derivatives.accelerations[:, :6])
         force, _, _ = self._mean_load
         turbine = replace(self._unseparated, damping=self._damping, force=force)
         of_turbine = separation.rigid_body_stiffness(turbine, separated.structure.gravity)[:6]
-        return (total - of_turbine) * np.outer(files.free[:6], files.free[:6])
+        return (total - of_turbine) * np.outer(derivatives.free[:6], derivatives.free[:6])
 
     @cached_property
     def _elastic_record(self) -> Linearisation | None:
@@ -799,7 +832,7 @@ class LinearisedTurbine:
 
         The support is what was removed below the tower. Yields a note, or a warning if they differ.
         """
-        files = self._derivatives
+        derivatives = self._derivatives
         turbine = turbine_contribution(self._about_reference_point)
         support = ConstantMatrices(
             "support",
@@ -808,7 +841,7 @@ class LinearisedTurbine:
             damping=self._total_damping - self._damping[:6, :6],
             stiffness=self._support_stiffness,
         )
-        parts, dofs, record = [turbine, support], files.free_dofs, files.record
+        parts, dofs, record = [turbine, support], derivatives.free_dofs, derivatives.record
         # With SubDyn's states in the files, the elastic modes of the hull are included.
         if (hull := self._hull_modes) and self._elastic_record:
             parts = [replace(turbine, **hull.base.equations(turbine)), support, hull.matrices]
@@ -816,7 +849,7 @@ class LinearisedTurbine:
             record = self._elastic_record
 
         # The slow modes of a falling turbine are noise, and those with SubDyn are unreliable.
-        slowest = SLOWEST_MOORED if files.is_supported and hull is None else SLOWEST_TOWER
+        slowest = SLOWEST_MOORED if derivatives.is_supported and hull is None else SLOWEST_TOWER
         if (worst_mode := eigenvalue_error(record, parts, dofs, slowest)) is None:
             return
         error, period = worst_mode

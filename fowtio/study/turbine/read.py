@@ -68,7 +68,7 @@ def with_turbine(
     # The points are sorted by wind speed. A controller or blade data take over those in wind.
     calm_count = sum(row.entry.wind_speed == 0 for row in files)
     in_wind = points[calm_count:] if closed_loop or study.parts.aerodyn else []
-    tables = [points[: len(points) - len(in_wind)]]
+    tables = [points[: len(points) - len(in_wind)]]  # the other points stay as matrices
     if study.turbine is not None:
         tables.append([TurbinePoint(matrices=t) for t in study.turbine.table.turbines])
     tabulated = tuple(TabulatedTurbine.of(model, points) for points in tables if points)
@@ -139,12 +139,15 @@ def _linearised(
     files: Sequence[LinFiles],
     closed_loop: bool,
 ) -> tuple[list[TurbinePoint], list[FreeRotor]]:
-    """Return the turbines of all linearisations, and for a closed loop the rotors of those in wind.
+    """Return the turbine of each linearisation, and the free rotors that a closed loop needs.
+
+    The turbines have rotor speed and pitch held. There is a rotor for each linearisation in wind if
+    `closed_loop` is set, and otherwise none.
 
     Raises
     ------
     CaseError
-        With the problems of all rows of the table.
+        Rows of table LINEARISATIONS do not determine a turbine; all of them are listed.
     """
     by_blades = study.options.wind_inputs == "blades"
     if by_blades and (study.turbine or study.rotor):
@@ -159,21 +162,25 @@ def _linearised(
     points = []
     rotors = []
     problems = []
-    for row in files:
-        candidates, notes = _candidates(row, deck, of_study)
-        turbine = LinearisedTurbine(row, candidates, by_blades)
+    for lin_files in files:
+        candidates, notes = _candidates(lin_files, deck, of_study)
+        turbine = LinearisedTurbine(lin_files, candidates, by_blades)
         try:
             point = turbine.point
-            if closed_loop and row.entry.wind_speed > 0:
+            if closed_loop and lin_files.entry.wind_speed > 0:
                 rotors.append(turbine.rotor)
         except ValueError as error:
-            problems.append(Problem(str(error), study.path, row.entry.line))
+            problems.append(Problem(str(error), study.path, lin_files.entry.line))
             continue
-        notes += tower_alerts(row, point.matrices, candidates.turbine)
-        structures = candidates.turbine.structure, known.structure
-        matrices, changed = with_study_structure(point.matrices, *structures)
+        notes += tower_alerts(lin_files, point.matrices, candidates.turbine)
+        # If the study's tower or top masses differ from the linearised ones, they replace them.
+        matrices, changed = with_study_structure(
+            point.matrices, candidates.turbine.structure, known.structure
+        )
         if changed:
-            notes.append(f"{row.name}: {', '.join(changed)} taken from the study, not from LinDeck")
+            notes.append(
+                f"{lin_files.name}: {', '.join(changed)} taken from the study, not from LinDeck"
+            )
         points.append(replace(point, matrices=matrices, notes=(*notes, *point.notes)))
     if problems:
         raise CaseError(problems)
@@ -220,7 +227,7 @@ def _drivetrain(study: Study, rotors: Sequence[FreeRotor]) -> Drivetrain:
 
 
 def _inertia_alerts(model: Model, rotors: Sequence[FreeRotor]) -> Iterator[Alert]:
-    """Yield a warning if the linearised drivetrain is not that of the model."""
+    """Yield a warning if the first linearised rotor and the model differ in drivetrain inertia."""
     expected = spinning_inertia(model.structure) + model.drivetrain.inertia
     for rotor in rotors[:1]:
         inertia = rotor.inertia(model.drivetrain.torque_ratio)

@@ -142,12 +142,14 @@ class KnownTurbine:
         # The accelerations (dofs, 2) per unit collective flapwise and edgewise deflection
         accelerations = record.A[np.ix_(rates, positions)] @ collective
 
-        def work(pitch: float) -> float:
+        def squared_tower_force(pitch: float) -> float:
             mass = reindex(self._record_mass(record, pitch), with_platform(dofs), dofs, 0, 1)
             forces = mass[dofs.index("tower_fa1")] @ accelerations
             return forces @ forces
 
-        return minimize_scalar(work, bounds=np.radians([-10, 100]), options={"xatol": 1e-3}).x
+        return minimize_scalar(
+            squared_tower_force, bounds=np.radians([-10, 100]), options={"xatol": 1e-3}
+        ).x
 
 
 def tower_alerts(files: LinFiles, turbine: TurbineMatrices, known: KnownTurbine) -> Iterator[Alert]:
@@ -207,7 +209,8 @@ def missing_turbine_inputs(study: Study, files: Sequence[LinFiles]) -> Iterator[
             yield Problem(text, study.path, row.entry.line)
             return
 
-    # Files or study must give the dimensions without a default, and the tower's mode shapes.
+    # Files or study must give the dimensions without a default, and the tower's mode shapes,
+    # which have the names of their DOFs.
     assert reference is not None
     required = [
         f.name for f in fields(TurbineGeometry) if f.default is f.default_factory is MISSING
@@ -223,15 +226,21 @@ def _missing_columns(study: Study, files: Sequence[LinFiles]) -> Iterator[Proble
     Only files without tower modes can need them, and only if they lack a platform motion or a load
     input that gives the mass matrix (they are not `complete`).
     """
-    parked = any(row.entry.wind_speed == 0 for row in files)
+    has_calm_air = any(row.entry.wind_speed == 0 for row in files)
     for row in (row for row in files if not (row.inputs.modes or row.inputs.complete)):
         entry = row.entry
         record = row.records[0]
         if entry.contents == "auto" and row.mass is None and not row.has_mooring_module:
             text = f"Contents is missing: what {row.name} contains ({', '.join(CONTENTS)})"
             yield Problem(text, study.path, entry.line)
+        # Files in calm air, a wind input or the tower-base shear tell the platform's damping from
+        # the rotor's.
         measured = row.inputs.columns(WIND_INPUT) or output_index(record, "TwrBsFxt") is not None
-        if entry.damping is None and row.links("HydroDyn", FAST7) and not (parked or measured):
+        if (
+            entry.damping is None
+            and row.links("HydroDyn", FAST7)
+            and not (has_calm_air or measured)
+        ):
             text = f"LinDamping is missing: the linear damping of the platform in {row.name}"
             yield Problem(text, study.path, entry.line)
 
@@ -249,25 +258,29 @@ def identified_structure(
     CaseError
         What remains is not a turbine.
     """
-    reference = _reference(files)
-    assert reference is not None
-    inputs = reference.inputs
-    geometry = _geometry(study, reference)
-    point = geometry.pop("reference_point")
+    best_files = _reference(files)
+    assert best_files is not None
+    inputs = best_files.inputs
+    geometry = _geometry(study, best_files)
+    reference_point = geometry.pop("reference_point")
     # Heights are measured from the reference point during the fit, and shifted back afterwards.
-    massless = _raised(TurbineGeometry(**geometry).structure(gravity), -point[2])
+    massless = _raised(TurbineGeometry(**geometry).structure(gravity), -reference_point[2])
 
     # Subtract the platform, with all masses about the reference point.
     body = rigid_mass(platform.mass, platform.centre, platform.inertia)
-    candidates = possible_masses(reference, move_matrix(body, point), move_matrix(added, point))
-    mass = _turbine_mass(study, reference, candidates, massless)
+    candidates = possible_masses(
+        best_files, move_matrix(body, reference_point), move_matrix(added, reference_point)
+    )
+    mass = _turbine_mass(study, best_files, candidates, massless)
 
     # Fit equivalent masses, and keep the part of the matrix that they do not reproduce.
     structure = with_equivalent_masses(massless, mass, inputs.modes, inputs.point[6:])
     residual = mass - structural_matrices(structure, inputs.modes, inputs.point[6:]).mass
     residual[2, 2] = residual[0, 0]  # what remains of the added mass in heave has no weight
-    structure = replace(_raised(structure, point[2]), platform=platform, reference_point=point)
-    notes = tuple(_notes(reference.name, structure, mass))
+    structure = replace(
+        _raised(structure, reference_point[2]), platform=platform, reference_point=reference_point
+    )
+    notes = tuple(_notes(best_files.name, structure, mass))
     dofs = PLATFORM_DOFS + inputs.modes
     return KnownTurbine(structure=structure, dofs=dofs, residual=residual, notes=notes)
 
@@ -337,17 +350,21 @@ def _turbine_mass(
     turn = platform_rotation(PLATFORM_DOFS + inputs.modes, inputs.axes)
     free = np.diag(files.mass) > 0  # the rows of locked motions are zero
     # The tower-base loads, if they are outputs, measure the turbine's mass independently.
-    above = inputs.mass_above(tower.base_height) if inputs.complete else np.full((6, 6), np.nan)
+    from_base_loads = (
+        inputs.mass_above(tower.base_height) if inputs.complete else np.full((6, 6), np.nan)
+    )
     tonnes_left = (files.mass[0, 0] - candidates[-1].mass(inputs.point)[0, 0]) / 1e3
     reason = f"the remaining {tonnes_left:.4g} t do not have the mass distribution of a turbine"
 
     for below in (candidate.mass(inputs.point) for candidate in candidates):
         # Rotate the rest upright, and complete the rows of locked motions by symmetry.
         mass = by_symmetry(turn.T @ (files.mass - below) @ turn, free, bare)
-        error = np.nan_to_num(np.abs(mass[_FORE_AFT] / above[_FORE_AFT] - 1).max())
+        error = np.nan_to_num(np.abs(mass[_FORE_AFT] / from_base_loads[_FORE_AFT] - 1).max())
         # After a moderate error the tower-base loads are used; a large one means another platform.
         if TOWER_BASE_RTOL < error < ANOTHER_PLATFORM:
-            mass[:6, :6] = by_symmetry(np.nan_to_num(above), np.isfinite(np.diag(above)), bare)
+            mass[:6, :6] = by_symmetry(
+                np.nan_to_num(from_base_loads), np.isfinite(np.diag(from_base_loads)), bare
+            )
         if not is_turbine_mass(mass, tower.top_height):
             continue
         if error < ANOTHER_PLATFORM:
