@@ -168,14 +168,17 @@ def site_load_cases(
 def selected(cases: Sequence[LoadCase], design_cases: Collection[str]) -> tuple[LoadCase, ...]:
     """Return the load cases of some DLCs; raise ModelError if a DLC has none."""
     present = dict.fromkeys(name for case in cases for name in case.design_cases if name)
-    if missing := [name for name in design_cases if name not in present]:
+    missing = [name for name in design_cases if name not in present]
+    if missing:
         known = f"they belong to {', '.join(present)}" if present else "none of them names a DLC"
         raise ModelError(f"no load case belongs to DLC {', '.join(missing)}; {known}")
-    return tuple(
-        replace(case, design_case="/".join(wanted))
-        for case in cases
-        if (wanted := [name for name in case.design_cases if name in design_cases])
-    )
+    # A load case can belong to several DLCs, such as "1.1/1.2". It keeps only those requested.
+    chosen = []
+    for case in cases:
+        wanted = [name for name in case.design_cases if name in design_cases]
+        if wanted:
+            chosen.append(replace(case, design_case="/".join(wanted)))
+    return tuple(chosen)
 
 
 def _require_available(design_cases: Collection[str], *, has_shutdowns: bool) -> None:
@@ -240,7 +243,10 @@ def _normal_seas(site: Site, speeds: Sequence[float]) -> Iterator[tuple[float, .
 
 
 def _fatigue(site: Site, bins: BinWidths) -> Iterator[LoadCase]:
-    """Yield the joint distribution in bins, operating (1.1 and 1.2) or idling (6.4)."""
+    """Yield a fatigue load case for each bin of wind speed, Hs and Tp, with its hours per year.
+
+    The turbine operates between cut-in and cut-out (DLC 1.1 and 1.2), and otherwise idles (6.4).
+    """
     # The outermost bins include all that lies beyond them.
     highest_wind = max(30.0, site.cut_out + 1)
     wind_edges = np.arange(0.0, highest_wind + bins.wind_speed, bins.wind_speed)
@@ -268,7 +274,10 @@ def _fatigue(site: Site, bins: BinWidths) -> Iterator[LoadCase]:
 
 
 def _operation(site: Site, return_period: float, speeds: list[float]) -> Iterator[LoadCase]:
-    """Yield extreme turbulence in the normal sea (1.3), and the severe seas (1.6)."""
+    """Yield DLC 1.3 (extreme turbulence, normal sea) and 1.6 (severe sea) at hub wind `speeds`.
+
+    The severe sea has the largest Hs on the contour of the return period [years] at that speed.
+    """
     common = {"current": _current(site.normal_current), "safety": NORMAL}
     iec_class, scale = _turbulence_class(site)
     mean_wind = None if site.wind_class else marginal_mean(site.model, "wind_speed") * site.to_hub
@@ -294,7 +303,10 @@ def _wind_class(site: Site) -> str:
 
 
 def _shutdowns(site: Site, rotor: _PitchedRotor) -> Iterator[LoadCase]:
-    """Yield a loss of the grid (2.3) and a stop (4.2) in a gust, and an emergency stop (5.1)."""
+    """Yield a loss of the grid (2.3) and a stop (4.2) in a gust, and an emergency stop (5.1).
+
+    Each occurs in the normal sea, at rated wind speed, 2 m/s below and above it, and at cut-out.
+    """
     about_rated = [round(rotor.rated_wind + change, 1) for change in (-2, 0, 2)]
     speeds = [speed for speed in about_rated if site.cut_in <= speed < site.cut_out]
     iec_class, scale = _turbulence_class(site)
@@ -315,7 +327,11 @@ def _shutdowns(site: Site, rotor: _PitchedRotor) -> Iterator[LoadCase]:
 
 
 def _parked(site: Site, return_period: float) -> Iterator[LoadCase]:
-    """Yield idling in extreme wind in the highest sea: DLC 6.1, 6.2 and 6.3."""
+    """Yield DLC 6.1, 6.2 and 6.3, idling in a storm, for each yaw error and water level.
+
+    The storm combines the highest wind and the highest sea of the return period [years], which is
+    one year in DLC 6.3.
+    """
     extreme_current = _current(site.extreme_current, site.one_year_current, site.normal_current)
     one_year_current = _current(site.one_year_current) or extreme_current
     storm_levels = sorted(

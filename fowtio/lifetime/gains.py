@@ -71,11 +71,12 @@ def gains(item: LoadCaseResult) -> Gains:
     wind_inputs = slice(channels.headings, None)
     wind_spectra = np.abs(np.tensordot(projection, channels.transfer[:, wind_inputs], 1)) ** 2
     wind_spectra *= item.response.excitation.stacked(channels.transfer.shape[1])[wind_inputs]
-    spectra = (
+    non_wave_spectra = (
         wind_spectra.sum(axis=1)
         + projection**2 @ (channels.incoherent + channels.rotation_spectra).T
     )
 
+    # Solve for the RAOs of all headings, at the frequencies that overlap the bands.
     edges = band_edges(omega)
     in_waves = np.flatnonzero((edges[1:] > EDGES[0]) & (edges[:-1] < EDGES[-1]))
     raos = (
@@ -94,7 +95,7 @@ def gains(item: LoadCaseResult) -> Gains:
         names=tuple(names),
         waves=np.moveaxis(averages, 0, -1).astype(np.float32),
         non_wave_moments=scipy.integrate.trapezoid(
-            spectra[:, None] * omega ** ORDERS[:, None], omega
+            non_wave_spectra[:, None] * omega ** ORDERS[:, None], omega
         ),
     )
 

@@ -65,14 +65,14 @@ class Handover:
     obstacles: tuple[str, ...] = ()
 
     def text(self, folder: Path) -> str:
-        """Return the study file for a folder."""
+        """Return the text of a study with these load cases, with paths valid from `folder`."""
         rows = [
             load_case_row(case)
             | {"spreading": case.sea.spreading, "hours": case.hours, "safety": case.safety}
             | {"design_case": case.design_cases[-1] or None}
             for case in self.cases
         ]
-        if self.study.path.suffix.lower() == ".fst":
+        if self.study.path.suffix.lower() == ".fst":  # a deck alone, without a study file to edit
             values = {"deck": relative_path(self.study.path, folder), "cases": rows}
             return text_by_schema(STUDY_FILE, " ".join([self.study.title, *self.obstacles]), values)
         file = EditedFile(STUDY_FILE, self.study.path, folder)
@@ -151,16 +151,10 @@ def _governing(lifetime: FatigueStudy) -> dict[LoadCase, list[str]]:
     lines = sorted(
         (name for name in governing if name.startswith("T[")), key=lambda n: -extreme_value[n]
     )
+    ranked = (BASE_MOMENT, *lines[:3], OFFSET, HEEL, NACELLE_ACCELERATION, *ROTOR_LOADS, *lines[3:])
+    # After `MAX_EXTREMES` load cases, a channel is added only if one of them governs it.
     channels_by_case: dict[LoadCase, list[str]] = {}
-    for name in (
-        BASE_MOMENT,
-        *lines[:3],
-        OFFSET,
-        HEEL,
-        NACELLE_ACCELERATION,
-        *ROTOR_LOADS,
-        *lines[3:],
-    ):
+    for name in ranked:
         if name in governing and (
             governing[name] in channels_by_case or len(channels_by_case) < MAX_EXTREMES
         ):
@@ -170,7 +164,8 @@ def _governing(lifetime: FatigueStudy) -> dict[LoadCase, list[str]]:
 
 def _fatigue_channels(loads: LoadTable) -> list[str]:
     """Return the channels of tower base, lines and blade root that have a damage."""
-    names, damage = loads.statistics.names, loads.relative_damage.sum(axis=0)
+    names = loads.statistics.names
+    damage = loads.relative_damage.sum(axis=0)
     # A component of the tower-base moment counts only above a part of the resultant's damage.
     least_damage = dict.fromkeys(COMPONENTS[BASE_MOMENT], _WEAK * damage[names.index(BASE_MOMENT)])
     return [
@@ -282,7 +277,7 @@ def with_handover(document: Document, handover: Handover | None, folder: Path) -
 
 
 def _notes(handover: Handover) -> Iterator[str]:
-    """Yield notes on the study for OpenFAST, which changes no result of `loads`."""
+    """Yield a note on each way in which the study for OpenFAST falls short of the lifetime."""
     for text in handover.obstacles:
         yield f"{FILE}: {text}"
     if handover.changed:
@@ -295,7 +290,8 @@ def _notes(handover: Handover) -> Iterator[str]:
     for case, reason in handover.failed:
         yield f"{FILE} lacks the load case {case.name!r}, which fails when it is changed: {reason}"
     errors = {name: abs(error) for name, error in handover.errors.items() if name not in _BLADES}
-    if errors and errors[worst := max(errors, key=errors.__getitem__)] > TOLERANCE:
+    worst = max(errors, key=errors.__getitem__, default="")
+    if errors and errors[worst] > TOLERANCE:
         yield (
             f"The load cases of {FILE} miss the lifetime DEL of {worst} by"
             f" {100 * errors[worst]:.1f} %. Correct the DELs of OpenFAST by del_errors in JSON."

@@ -42,7 +42,7 @@ class Isoline:
 
 
 def site_reliability_index(site: Site, return_period: float) -> float:
-    """Reliability index of a return period [years].
+    """Return the reliability index β, the radius of the contour of a return period [years].
 
     Raises
     ------
@@ -88,7 +88,7 @@ def _isoline(
     """
     level = speed / site.to_hub  # the wind speed at the height of the distribution
     line = isoline(site.model, beta, level).copy()
-    line[:, 0] = speed
+    line[:, 0] = speed  # the columns are wind speed, Hs and Tp
     _, max_hs, tp_at_max_hs = crest(site.model, beta, level, "max_hs")
     _, hs_at_max_tp, max_tp = crest(site.model, beta, level, "max_tp")
     heights = [_largest_height(r, beta, level) for r in replicates]

@@ -55,7 +55,8 @@ def within_turbine_data(
     Above the data, the standard deviation σ of the wind is kept. Below them, σ is reduced so that
     U σ is kept, to which the variation of the thrust is proportional.
     """
-    speeds, limited = model.wind_speeds, {}
+    speeds = model.wind_speeds
+    limited = {}
     for case in cases if speeds else ():
         covered = any(turbine.covers(case.operation) for turbine in model.turbines)
         if case.wind_speed and case.parked is None and not covered:
@@ -79,9 +80,9 @@ def within_turbine_data(
 def in_direction(
     case: LoadCase, name: str, misalignment: float, fraction: float, wind_heading: float
 ) -> LoadCase:
-    """Return a load case in one of a site's directions [rad], with its fraction of the hours.
+    """Return a copy of a load case in one of a site's directions, with a `fraction` of its hours.
 
-    Its current flows with the waves.
+    The waves and the current travel at `misalignment` from `wind_heading` [rad].
     """
     heading = float(signed_angle(wind_heading + misalignment))
     return replace(
@@ -116,10 +117,13 @@ def load_case_label(case: LoadCase) -> str:
 
 def conditions_label(case: LoadCase) -> str:
     """Return wind, sea and operation of a load case in a few words."""
-    seas, parts = case.seas, [f"{case.wind_speed:.1f} m/s"]
-    if heights := [f"{s.significant_height:.2f}" for s in seas if s.significant_height is not None]:
+    seas = case.seas
+    parts = [f"{case.wind_speed:.1f} m/s"]
+    heights = [f"{s.significant_height:.2f}" for s in seas if s.significant_height is not None]
+    if heights:
         parts.append(f"Hs {' and '.join(heights)} m")
-    if periods := [f"{s.peak_period:.1f}" for s in seas if s.peak_period is not None]:
+    periods = [f"{s.peak_period:.1f}" for s in seas if s.peak_period is not None]
+    if periods:
         parts.append(f"Tp {' and '.join(periods)} s")
     if case.wind_heading:
         parts.append(f"wind {np.degrees(case.wind_heading):z.0f}°")

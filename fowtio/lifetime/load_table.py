@@ -145,7 +145,7 @@ class LoadTable:
         return dels[:, ::step]
 
     def take(self, keep: Callable[[LoadCase], bool]) -> LoadTable:
-        """Return the rows whose load cases meet a condition."""
+        """Return a table with only those solved load cases for which `keep` is true."""
         rows = [k for k, case in enumerate(self.cases) if keep(case)]
         return replace(
             self,
@@ -199,9 +199,11 @@ def table_of_rows(
     common = [
         name for name in statistics.names if all(name in channels for channels in channel_sets)
     ]
-    if partial := [name for name in statistics.names if name not in common]:
+    partial = [name for name in statistics.names if name not in common]
+    if partial:
         text = f"No design loads of {', '.join(partial)}: some load cases lack this channel."
         alerts.append(Alert(severity=INFO, code="assumption", message=text))
+    members = [row.members for row in rows if row.members]
     return LoadTable(
         model=model,
         settings=settings,
@@ -209,7 +211,7 @@ def table_of_rows(
         statistics=statistics.select(common),
         alerts=tuple(dict.fromkeys(alerts)),
         moorings=tuple(row.moorings for row in rows if row.moorings),
-        members=stack(members) if (members := [r.members for r in rows if r.members]) else None,
+        members=stack(members) if members else None,
         contemporaneous={case: row.contemporaneous for case, row in pairs if row.contemporaneous},
         failed=failed,
     )

@@ -36,17 +36,19 @@ def section_channels(model: Model, available: Collection[str]) -> dict[str, tupl
         sections = {"Tower base": model.base_moment_channels, joint: _TOWER_BASE}
     sections["Yaw bearing"] = tuple(f"YawBr{load}p" for load in _LOADS)
     sections["Blade root"] = BLADE_CHANNELS
-    if (mooring := model.mooring) is not None:
+    mooring = model.mooring
+    if mooring is not None:
         # Either end of a line can be a fairlead or an anchor; joints between segments are neither.
+        # The tensions are those at the ends B of all lines, followed by those at the ends A.
         tensions = np.array(tension_names(len(mooring.line_names)))
         kinds = np.array(mooring.point_kind)[np.r_[mooring.end_b, mooring.end_a]]
         sections["Fairleads"] = tuple(tensions[kinds == "vessel"].tolist())
         sections["Anchors"] = tuple(tensions[kinds == "fixed"].tolist())
-    return {
-        section: present
+    present = {
+        section: tuple(name for name in channels if name in available)
         for section, channels in sections.items()
-        if (present := tuple(name for name in channels if name in available))
     }
+    return {section: channels for section, channels in present.items() if channels}
 
 
 def contemporaneous_loads(result: LoadCaseResult) -> Contemporaneous:
@@ -71,7 +73,8 @@ def contemporaneous_loads(result: LoadCaseResult) -> Contemporaneous:
 
     # The rotor harmonics, if there are any, are reduced to the same channels.
     periodic = None
-    if (rotating := point.rotating(response)) and rotating.periodic:
+    rotating = point.rotating(response)
+    if rotating and rotating.periodic:
         selection = reindex(np.eye(count), channels, point.outputs.names)
         periodic = rotating.periodic.combined(selection)
     of_sections = result.all_statistics.select([*channels, *resultants])

@@ -90,7 +90,10 @@ def shutdown_loads(
 def _records(
     runner: EventRunner, event: Shutdown, rotor_speed: float
 ) -> tuple[list[Channels], list[Alert]]:
-    """Return the time series of all seeds, and their distinct warnings."""
+    """Simulate a shutdown once for each seed; return the time series and the distinct warnings.
+
+    `rotor_speed` [rad/s] is that before the shutdown.
+    """
     duration = event.delay + max(_DURATION, FEATHER / event.pitch_rate)
     time = np.arange(0.0, duration, EVENT_STEP)
     records, warnings = [], []

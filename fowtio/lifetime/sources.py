@@ -53,7 +53,8 @@ def read_cases(
             )
     if not paths:
         return None
-    if (text := given_options.get("turbulence")) is not None:
+    text = given_options.get("turbulence")
+    if text is not None:
         try:
             given_options["turbulence"] = TURBULENCE.read(text.removesuffix("%"), Path())
         except ValueError:
@@ -97,7 +98,10 @@ def chosen_cases(
     bins: BinWidths | None,
     return_period: float,
 ) -> LoadCases | Hindcast:
-    """Return the given load cases, or else the site's or the study's, of some DLCs or of all.
+    """Return the load cases to solve: those `given`, or else those of the site or of the study.
+
+    If `design_cases` names DLCs, only their load cases are kept. `bins` and `return_period` [years]
+    apply to the load cases of a site.
 
     Raises
     ------

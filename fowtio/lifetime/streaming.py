@@ -219,7 +219,8 @@ def _solve_point(
             check_headings(model, [case])
         except FowtioError as error:
             rows[case] = Row(failure=str(error))
-    if not (valid := [case for case in cases if case not in rows]):
+    valid = [case for case in cases if case not in rows]
+    if not valid:
         return rows
 
     try:
@@ -230,7 +231,8 @@ def _solve_point(
     except _FAILURES as error:
         return rows | dict.fromkeys(valid, Row(failure=str(error)))
     for case in valid:
-        if errors := [str(alert) for alert in alerts_of_point if has_errors([alert], case.name)]:
+        errors = [str(alert) for alert in alerts_of_point if has_errors([alert], case.name)]
+        if errors:
             rows[case] = Row(failure=" ".join(errors))
 
     # Solve the remaining load cases together. If that fails, solve them one by one.
@@ -249,7 +251,7 @@ def _solve_point(
 
 
 def _rows(operating_points: OperatingPoints, extras: _Extras) -> Iterator[tuple[LoadCase, Row]]:
-    """Solve the load cases of operating points, and yield each with its row."""
+    """Solve load cases, and yield each with a `Row` of its results or the reason of its failure."""
     locked_loads: dict[LoadCase, list[Contemporaneous]] = defaultdict(list)
 
     def observe(case: LoadCase, locked: LoadCaseResult) -> None:
@@ -271,7 +273,8 @@ def _rows(operating_points: OperatingPoints, extras: _Extras) -> Iterator[tuple[
             )
 
         alerts = loads_alerts(operating_points.model, [result])
-        if errors := [alert.message for alert in alerts if alert.severity == ERROR]:
+        errors = [alert.message for alert in alerts if alert.severity == ERROR]
+        if errors:
             # As in `run`, such a load case has no statistics, so no table can contain it.
             yield result.case, Row(failure=" ".join(errors), alerts=alerts)
             continue
@@ -302,7 +305,11 @@ _OF_MOORINGS = MooringLoads, MooringExtremes, TensionCycles
 
 
 def _pack(rows: list[Row]) -> dict[str, np.ndarray]:
-    """Return rows as a JSON tree and the numbers of its arrays, which are stored without pickle."""
+    """Convert the results of load cases to flat arrays, which can be stored without pickle.
+
+    "tree" is the structure of the rows as JSON, in which each array is replaced by its shape and
+    type. The other entries join the numbers of all arrays of one type, in the order of the tree.
+    """
     numbers: dict[str, list[np.ndarray]] = defaultdict(list)
 
     def tree(value: Any) -> Any:
@@ -322,7 +329,7 @@ def _pack(rows: list[Row]) -> dict[str, np.ndarray]:
 
 
 def _unpack(arrays: dict[str, np.ndarray]) -> tuple[Row, ...]:
-    """Return the rows of `_pack`."""
+    """Rebuild the rows from the JSON "tree" and the joined numbers that `_pack` has returned."""
     classes: dict[str, Callable] = {kind.__name__: kind for kind in _STORED + _OF_MOORINGS}
     texts: dict[str, str] = {}  # equal texts share one object, to save memory
     used = dict.fromkeys(arrays, 0)  # how many numbers of each type have been read
@@ -332,8 +339,9 @@ def _unpack(arrays: dict[str, np.ndarray]) -> tuple[Row, ...]:
             return tuple(map(value, tree))
         if not isinstance(tree, dict):
             return texts.setdefault(tree, tree) if isinstance(tree, str) else tree
-        if "shape" in tree:
-            first = used[kind := tree["type"]]
+        if "shape" in tree:  # an array takes the next numbers of its type
+            kind = tree["type"]
+            first = used[kind]
             used[kind] += math.prod(tree["shape"])
             return arrays[kind][first : used[kind]].reshape(tree["shape"])
         items = {key: value(item) for key, item in tree["items"].items()}

@@ -207,11 +207,17 @@ def _reconciled(comparison: Validation) -> Validation:
 def _compare_records(
     prediction: LoadCaseResult, reference: Reference, records: Records, quadratic_drag: bool
 ) -> Validation:
-    """Compare as much as the channels and the length of the records allow."""
+    """Compare a load case with time series, by the most detailed method that they allow.
+
+    Records without excitation give only means, and a regular wave gives one point of each RAO.
+    Spectra and a replay need the wave elevation and long records; otherwise only the statistics of
+    the `prediction` are compared.
+    """
     lacks_waves = _lacks_waves(prediction, records)
     if not lacks_waves and not is_excited(prediction, records):
         return _compare_means(prediction, reference, records)
-    if omega := regular_frequency(prediction, records):
+    omega = regular_frequency(prediction, records)
+    if omega:
         return _compare_regular(prediction, reference, records, omega)
     needed_duration = FEWEST * _shortest_segment(prediction, records)  # for Welch's method
     if lacks_waves:
@@ -313,6 +319,7 @@ def _compare_spectra(
     fields = reference.wind_fields or (
         _field_of_deck(deck, records, point.operation.wind_heading) if deck else ()
     )
+    # `winds` is the wind of each record and the name of its source, or None if it is unknown.
     winds = recorded_winds(point, records, fields)
 
     stationary = _without_transient(records, point.modes) if winds else records
@@ -322,7 +329,8 @@ def _compare_spectra(
     spectra = estimate(stationary.cut_waves, stationary.cut_channels, records.step, segment)
 
     linear = model.in_long_crested_waves and not winds
-    winds = winds or wind_of_thrust(model, stationary)  # the wind of each record, and its source
+    if not winds:
+        winds = wind_of_thrust(model, stationary)
     if linear:
         replay = replay_waves(model, stationary, spectra)
         if quadratic_drag:
@@ -425,7 +433,8 @@ def _compare(
     """Compare the prediction with the whole records, and the replay with their stationary part.
 
     The prediction is the result of the load case. The replay is the response of the model to the
-    recorded waves and wind. `figures` collects fields of `ChannelComparison`, by channel.
+    recorded waves and wind. `stationary` is `records` with a later start, and `spectra` is its
+    spectral estimate.
     """
     kind = WAVES if model.in_long_crested_waves else SPECTRA
     histories, correlations = _histories(stationary, replay)
@@ -435,6 +444,7 @@ def _compare(
     recorded = replace(pooled_statistics(by_record, records.names), mean=mean)
     errors = channel_errors(replay.statistics, recorded, datum)
 
+    # These are fields of `ChannelComparison`, each with one value per channel.
     figures: dict[str, Any] = {
         "prediction": _prediction_errors(model.prediction, records),
         **sampling_figures(model.prediction, records),
@@ -521,7 +531,8 @@ def _validation_fields(
     """Check all channels against their tolerances, and return the fields of a `Validation`.
 
     `errors` has one entry for each varying channel. So has each value of `figures`, whose keys are
-    fields of `ChannelComparison`. Channels at rest are compared by their means.
+    fields of `ChannelComparison`. Channels at rest are compared by their means. `kind`, such as
+    MEAN or SPECTRA, says what the records allow to be compared.
     """
     predicted = prediction.statistics
     fields = {
@@ -540,13 +551,14 @@ def _validation_fields(
         prediction, reference, {n: f["prediction"] for n, f in fields.items()}
     )
 
+    # Find the channels that are constant in the reference but should move, unless their σ is
+    # negligible (`small`) or has no tolerance.
     excluded = {(name, "std") for name in fields if reference.tolerance_of(name).std is None}
     inactive = () if kind == MEAN else check_constant(predicted, records, small | excluded)
     for finding in inactive:  # these channels move only in the model
         at_rest = fields[finding.subject]
         at_rest["prediction"] = replace(at_rest["prediction"], std_error=np.inf)
 
-    # `kind`, such as MEAN or SPECTRA, says what the records allow to be compared.
     def channel(name: str, kind: str) -> ChannelComparison:
         comparison = ChannelComparison(
             name=name,
@@ -633,6 +645,7 @@ def _amplitude_errors(
     def error(
         values: np.ndarray, against: np.ndarray = recorded, band: tuple[float, float] = whole_band
     ) -> np.ndarray:
+        """Return the weighted amplitude error (channels,) in a band [Hz]; NaN if it is empty."""
         low, high = np.clip(band, *whole_band)
         if low == high:
             return np.full(recorded.shape[1], NAN)
@@ -659,7 +672,7 @@ def _amplitude_errors(
 def _scatter(
     model: TransferModel, records: Records, spectra: Estimate, replay: Replay
 ) -> np.ndarray:
-    """Return the RAO error (channels,) that incoherent response can cause, at the 95 % level.
+    """Return the RAO error (channels,) that noise in the records can cause, at the 95 % level.
 
     A replay is the response of the model to the recorded waves. The part of a record that follows
     neither it nor the waves acts as noise in the estimated RAO.
@@ -690,8 +703,9 @@ def _peaks(
 ) -> dict[str, np.ndarray]:
     """Return the largest recorded resonance [Hz] of each channel, and the model's errors there.
 
-    The amplitudes have the shape (frequencies, channels). The leakage is the fraction of the
-    model's `unsmoothed` peak that the window of the spectral estimate removes.
+    The amplitudes have the shape (frequencies, channels), and the keys of the result are fields of
+    `ChannelComparison`. The leakage is the fraction of the model's `unsmoothed` peak that the
+    window of the spectral estimate removes.
     """
 
     def peak_of(amplitude: np.ndarray, band: tuple[float, float]) -> tuple[float, float]:
@@ -740,13 +754,14 @@ def _record_figures(
     The keys are fields of `ChannelComparison`. The means are measured from `records.datum`, the
     values at rest that were added to zeroed records.
     """
-    inside = spectra.frequency == spectra.frequency.clip(*_band(model))
+    in_band = spectra.frequency == spectra.frequency.clip(*_band(model))
     deviations = [y - y.mean(axis=0) for y in records.cut_channels]
-    means = model.mean - records.datum, spectra.mean - records.datum
+    model_mean = model.mean - records.datum
+    recorded_mean = spectra.mean - records.datum
     return {
         "scatter": spectra.scatter,
-        "mean_error_rest": mean_error(*means, spectra.std),
-        "coherence_mean": spectra.coherence[inside].mean(axis=0),
+        "mean_error_rest": mean_error(model_mean, recorded_mean, spectra.std),
+        "coherence_mean": spectra.coherence[in_band].mean(axis=0),
         "excess_kurtosis": kurtosis(
             np.concatenate([y / y.std(axis=0).clip(1e-300) for y in deviations])
         ),

@@ -124,6 +124,7 @@ def negligible(
         # σ is negligible beside that of the main component, or if the channel is nearly constant.
         if std[name] <= max(secondary * main_std, RESOLUTION * level):
             small.add((name, "std"))
+        # A mean is negligible beside the main mean or σ, or if it is too small to matter in design.
         smallest = small_difference(name, mean, std, hub_height)
         if mean[name] <= max(
             secondary * main_component(name, mean), SMALL_MEAN * main_std, smallest
@@ -138,8 +139,8 @@ def small_difference(
     """Return the difference between two means of a channel that is too small to matter.
 
     It is a fraction of the extreme value of the channel, or of the motion for which floaters are
-    designed. Lengths are relative to the hub height, so they hold at model scale too. See
-    `negligible` for the parameters.
+    designed. Lengths are relative to the hub height [m], so they hold at model scale too. `mean`
+    and `std` hold magnitudes by channel, in SI units.
     """
     design_range = {
         **dict.fromkeys(("PtfmSurge", "PtfmSway"), hub_height / 4),

@@ -94,16 +94,16 @@ class DecayComparison:
             obstacle=self.fit.defect,
         )
 
-        k = np.argmax(np.abs(self.level_errors))
+        worse = np.argmax(np.abs(self.level_errors))
         allowed = self.reference.damping_tolerance
         # This is the relative standard error of the damping; 1.96 times it covers 95 %.
         scatter = np.sqrt(np.diag(self.fit.level_covariance)) / self.fit.damping(self.fit.levels)
         damping = replace(
             period,
             quantity="damping",
-            error=float(self.level_errors[k]),
+            error=float(self.level_errors[worse]),
             tolerance=allowed,
-            uncertainty=float(abs(1.96 * scatter[k] * (1 + self.level_errors[k]))),
+            uncertainty=float(abs(1.96 * scatter[worse] * (1 + self.level_errors[worse]))),
         )
         if damping.verdict == PASS and 1.96 * scatter.max() > (allowed or 0.0):
             damping = replace(damping, obstacle="the noise of the decay exceeds the tolerance")
@@ -126,7 +126,7 @@ class DecayComparison:
 
 
 def compare_decay(model: OperatingPoints, reference: DecayReference) -> DecayComparison:
-    """Compare a free decay with the model.
+    """Fit period and damping to a recorded free decay, and compare them with the model's mode.
 
     Parameters
     ----------
@@ -140,6 +140,7 @@ def compare_decay(model: OperatingPoints, reference: DecayReference) -> DecayCom
     """
     log.info(f"decay of {reference.channel}")
     point = model.point_of(steady_case(reference.wind_speed))
+    # Find the mode by the name of its channel. MOTION_CHANNELS has (channel, unit) for each DOF.
     dofs = {MOTION_CHANNELS[n][0].lower(): n for n in point.modes.names if n in MOTION_CHANNELS}
     dof = dofs.get(reference.channel.lower())
     if dof is None:
@@ -165,6 +166,8 @@ def compare_decay(model: OperatingPoints, reference: DecayReference) -> DecayCom
         remedy = "Check Channel, Window and FroudeScale in table DECAY TESTS"
         raise ModelError(f"{series.source}: {error}. {remedy}") from None
 
+    # Drag makes the damping grow with the amplitude, so the model is evaluated from zero to the
+    # first amplitude of the record.
     amplitude = np.linspace(0.0, abs(fit.start), AMPLITUDES)
     decay = channel_decay(point, channel, amplitude)
     half_amplitude = abs(fit.start) / 2

@@ -90,7 +90,7 @@ def sampling_figures(prediction: LoadCaseResult, records: Records) -> dict[str, 
     total_duration = sum(map(len, series)) * records.step
 
     # A record misses the response that is slow compared with its length.
-    spacing = 0.25 / records.duration
+    spacing = 0.25 / records.duration  # Hz
     hertz = np.arange(1, prediction.omega[-1] / (2 * np.pi * spacing)) * spacing
     predicted = uniform_spectra(prediction, records.names, hertz)
     resolved = predicted * seen_by_record(hertz, records.duration)[:, None]
@@ -100,6 +100,7 @@ def sampling_figures(prediction: LoadCaseResult, records: Records) -> dict[str, 
     model_intervals = dict(zip(ESTIMATES, 1.96 * statistics.standard_error.T, strict=True))
 
     def interval(spectrum: np.ndarray, name: str) -> np.ndarray:
+        """Combine the relative intervals of records and model for the statistic `name`."""
         recorded = np.nan_to_num(deviation_interval(spectrum, spacing, total_duration))
         return np.hypot(recorded, ratio(model_intervals[name], getattr(statistics, name)))
 
@@ -229,6 +230,7 @@ def _replayed(c: ChannelComparison) -> Iterator[tuple[str, float, float]]:
     """
     if c.in_each_record:  # the replay is a simulation of each record
         std_uncertainty = c.interval_in_records
+        # The replay narrows the interval of the DEL by the same factor as that of σ.
         del_uncertainty = c.equivalent_interval * std_uncertainty / (c.interval or 1.0)
     else:  # a spectral replay; its gap to the replay in time shows the error of the input spectra
         std_uncertainty = (

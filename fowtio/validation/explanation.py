@@ -102,7 +102,8 @@ def differences(
 ) -> tuple[ExplainedDifference, ...]:
     """Return an explanation of each channel beyond its tolerance, the failed ones first.
 
-    `alerts` are the errors and warnings of the load case.
+    An explanation gives the frequency band of the difference, and those omissions of the model and
+    `alerts` of the load case that affect the channel there.
     """
     omissions = [
         *_omissions_of_reference(comparison, prediction),
@@ -195,7 +196,8 @@ def _evidence(
     text = f"Most of the difference lies between {low:.2g} and {high:.2g} Hz"
     if comparison.estimate.input_spectrum.any() and len(ranges) < 3:
         text += f", {' and '.join(ranges)} the wave frequencies"
-    if peaks := _peaks_inside(prediction, channel.name, low, high):
+    peaks = _peaks_inside(prediction, channel.name, low, high)
+    if peaks:
         text += f". This band contains {' and '.join(peaks)}"
     return (float(low), float(high)), set(ranges), f"{text}."
 
@@ -206,7 +208,11 @@ def _excess(
     channel: ChannelComparison,
     check: Check,
 ) -> np.ndarray:
-    """Return the contribution of each frequency to the error of a check; negative if it opposes."""
+    """Return how much each frequency of the spectral estimate contributes to a check's error.
+
+    For an RAO, it is the squared difference times the wave spectrum. Otherwise it is the difference
+    between the spectra of model and reference, counted positive where it has the sign of the error.
+    """
     k = comparison.channels.index(channel)
     hertz = comparison.estimate.frequency
     reference = comparison.estimate.output_spectrum[:, k]
@@ -216,7 +222,7 @@ def _excess(
         is_inside = hertz == hertz.clip(*comparison.band)
         return np.where(is_inside, error, 0.0) ** 2 * comparison.estimate.input_spectrum
 
-    # Only a replay that was simulated in time has statistics of `each` record.
+    # Only a replay that was simulated in time has statistics of each record.
     is_simulated = check.stage == REPLAY and replay.statistics_by_record
     model = np.nan_to_num(
         (replay.spectrum if is_simulated else comparison.predicted_spectrum)[:, k]
@@ -262,6 +268,7 @@ def _peaks_inside(prediction: LoadCaseResult, channel: str, low: float, high: fl
     if point.controlled is not None:
         rotor_hertz = prediction.statistics.select(["RotSpeed"]).mean[0] / (2 * np.pi)
         blades = point.structure.rotor.blades
+        # A single blade feels 1P and 2P, and the rest of the turbine the passing of all blades.
         harmonics = (1, 2) if channel.startswith("Root") else (blades, 2 * blades)
         names += [f"{n}P" for n in harmonics if low < n * rotor_hertz < high]
     return names
@@ -304,6 +311,7 @@ def _omissions(prediction: LoadCaseResult, header: str) -> Iterator[_Omission]:
     """
     model, point, case = prediction.model, prediction.point, prediction.case
     dofs = [dof for dof in point.system.dofs if dof not in point.system.constrained]
+    # A `header` that names MAP++ belongs to a record with quasi-static lines.
     if model.mooring is not None and prediction.response.lines is None:
         if "MAP++" not in header:
             text = "The lines are quasi-static, without inertia and drag (LineDynamics)."

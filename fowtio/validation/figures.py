@@ -57,15 +57,17 @@ _COHERENCE = Axis(low=0.0, high=1.05, step=1.0, label="γ²")
 def drawings(
     comparisons: Sequence[Validation], decays: Sequence[DecayComparison] = ()
 ) -> Iterator[Drawing]:
-    """Give all figures of comparisons and decay tests, one after the other."""
+    """Yield the detailed figures of a validation: RAOs, spectra, histories and decay tests."""
     for comparison in comparisons:
         if isinstance(comparison, TableValidation):
             yield _table_figure(comparison)
         if not isinstance(comparison, SpectralValidation):
             continue
         groups = _groups(comparison)
-        if raos := comparison.replay.rao:
-            yield from (_rao_figure(comparison, raos, n, label) for label, n in groups.items())
+        raos = comparison.replay.rao
+        if raos:
+            for label, names in groups.items():
+                yield _rao_figure(comparison, raos, names, label)
         for label, names in groups.items():
             yield _spectra_figure(comparison, names, label)
         shown = _present(comparison, (*MOTIONS, "TTDspFA")) or [comparison.channels[0].name]
@@ -129,7 +131,8 @@ def _table_figure(comparison: TableValidation) -> Drawing:
         if name in table.raos:
             values, unit = table.raos[name], f"{unit}/m"
         else:
-            values, unit, factor = table.spectra[name], f"{squared(unit)}/Hz", 2 * np.pi * factor**2
+            values, unit = table.spectra[name], f"{squared(unit)}/Hz"
+            factor = 2 * np.pi * factor**2  # from a spectrum per rad/s to one per Hz
         model = comparison.curves[name][inside] * factor
         curves = [
             Curve(x=hertz, y=model, label="prediction"),
@@ -160,7 +163,10 @@ def _records(comparison: SpectralValidation) -> str:
 def _rao_figure(
     comparison: SpectralValidation, raos: ModelRaos, names: Sequence[str], label: str
 ) -> Drawing:
-    """RAO magnitudes and phases with confidence bounds, and coherences."""
+    """Draw magnitude, phase and coherence of the recorded RAOs beside the model's `raos`.
+
+    Each of the channels `names` gets a panel; `label` names their group, such as "motions".
+    """
     estimate = comparison.estimate
     inside = (estimate.frequency >= comparison.band[0]) & (estimate.frequency <= comparison.band[1])
     x = _hertz(estimate.frequency[inside])
@@ -229,6 +235,7 @@ def _magnitude(
         Curve(x=f, y=rao[inside, k] * factor, label=text, colour=colour, dash=dash, width=width)
         for text, rao, colour, dash, width in shown
     ]
+    # The sharp peaks of the unsmoothed RAO may leave the plot.
     top = max(np.nanmax(c.y) for c in curves if c.label != "model, unsmoothed")
     return Plot(curves=curves, y=Axis(low=0.0, high=1.15 * top), height=150)
 
@@ -303,7 +310,8 @@ def _spectrum(comparison: SpectralValidation, inside: np.ndarray, k: int, factor
     `factor` converts the channel from SI to its display unit.
     """
     estimate, replay = comparison.estimate, comparison.replay
-    f, n = estimate.frequency[inside], estimate.degrees_of_freedom
+    f = estimate.frequency[inside]
+    n = estimate.degrees_of_freedom
     reference, model, waves, predicted = (
         s[inside, k] * factor**2
         for s in (
@@ -335,10 +343,11 @@ def _spectrum(comparison: SpectralValidation, inside: np.ndarray, k: int, factor
 
 
 def _history_figure(comparison: SpectralValidation, names: Sequence[str]) -> Drawing:
-    """Parts of the first record beside the model driven by the same waves."""
-    histories, window = comparison.histories, WINDOW * comparison.time_scale
-    part = histories.time < histories.time[0] + window
-    time = histories.time[part]
+    """Draw the start of the first record beside the model's response to the same waves and wind."""
+    histories = comparison.histories
+    window = WINDOW * comparison.time_scale
+    in_window = histories.time < histories.time[0] + window
+    time = histories.time[in_window]
     x = Axis(low=time[0], high=time[0] + window, label="Time [s]")
     shown = [
         ("reference", histories.reference, INK, ""),
@@ -349,7 +358,14 @@ def _history_figure(comparison: SpectralValidation, names: Sequence[str]) -> Dra
         channel = comparison.channels[k]
         correlation = channel.correlation_same_waves
         curves = [
-            Curve(x=time, y=values[part, k] * factor, label=text, colour=colour, dash=dash, width=1)
+            Curve(
+                x=time,
+                y=values[in_window, k] * factor,
+                label=text,
+                colour=colour,
+                dash=dash,
+                width=1,
+            )
             for text, values, colour, dash in shown
         ]
         title = f"{panel_label(channel.name)} [{unit}], correlation {correlation:.3f}"
@@ -417,8 +433,10 @@ def _damping(decay: DecayComparison) -> Panel:
     The curves are the single cycles of the reference record, the fit to that record, and the model.
     """
     unit, factor = display_unit(decay.unit)
-    amplitude, cycle_amplitude = decay.model.amplitude * factor, decay.fit.amplitude * factor
-    fit, model = 100 * decay.fit.damping(decay.model.amplitude), 100 * decay.model.damping
+    amplitude = decay.model.amplitude * factor
+    cycle_amplitude = decay.fit.amplitude * factor
+    fit = 100 * decay.fit.damping(decay.model.amplitude)
+    model = 100 * decay.model.damping
     by_cycle = 100 * decay.fit.cycle_damping
     curves = [
         Curve(

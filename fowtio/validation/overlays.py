@@ -46,6 +46,7 @@ def main_channels(comparisons: Sequence[Validation]) -> list[str]:
         for channel in comparison.channels:
             if not all(check.negligible for check in channel.checks):
                 std[channel.name] = max(std.get(channel.name, 0.0), channel.std_reference)
+    # `_TENSION` in `_MAIN` stands for the line tension with the largest σ.
     tension = max(tension_names(std), key=std.__getitem__, default="")
     names = [tension if name == _TENSION else name for name in _MAIN]
     varying = (channel.name for comparison in comparisons for channel in comparison.channels)
@@ -58,7 +59,10 @@ def overlay_name(comparison: Validation) -> str:
 
 
 def overlay(comparison: SpectralValidation, program: str) -> Drawing:
-    """Return the RAOs of a load case, or its spectra if it has none; `program` made the records."""
+    """Draw model and reference in one figure: the RAOs of the main channels, or else their spectra.
+
+    `program` names the reference in the legend.
+    """
     names = [channel.name for channel in comparison.channels]
     shown = [names.index(name) for name in main_channels([comparison])[:_PANELS]]
     has_raos = comparison.replay.rao is not None
@@ -127,6 +131,7 @@ def regular_waves(comparisons: Sequence[Validation], program: str) -> Iterator[D
 
 def _regular_panel(regular: Sequence[RegularValidation], name: str, program: str) -> Panel:
     """Plot the RAO of a channel, with points of model and reference for each regular wave."""
+    # This is the index of the channel in each test that has it.
     columns = {
         test: k
         for test in regular

@@ -58,8 +58,9 @@ def regular_figures(
 ) -> tuple[np.ndarray, dict[str, np.ndarray]]:
     """Return the recorded RAO magnitude of each channel, and fields of `ChannelComparison`.
 
-    A regular wave has no sampling error. What does not repeat with it remains from the start of the
-    record, and is the uncertainty of σ and DEL.
+    The RAO is the first harmonic of the channel over that of the wave, at `omega` [rad/s]. A
+    regular wave has no sampling error. The share of σ outside its harmonics is a remainder of the
+    initial transient, and serves as the uncertainty of σ and DEL ("start_interval").
     """
     harmonics = _harmonics(omega, records.step)
     raos, steady_shares = [], []

@@ -143,9 +143,11 @@ def _lead(study: StudyValidation) -> str:
         f" {reference_program(study) or 'reference data'} in {cases}, from"
         f" {with_count(records, 'record')}."
     ]
-    if others := study.cases_without_reference:
+    others = study.cases_without_reference
+    if others:
         sentences.append(f"The verdict does not cover {first_few(others)}.")
-    if assumed := dict.fromkeys(name for case in study.inferred for name in case.assumptions):
+    assumed = dict.fromkeys(name for case in study.inferred for name in case.assumptions)
+    if assumed:
         sentences.append(f"Section 1 lists what had to be assumed: {', '.join(assumed)}.")
     return " ".join(sentences)
 
@@ -172,7 +174,7 @@ def _drawings(study: StudyValidation) -> Iterator[Drawing]:
 
 
 def _largest_difference(study: StudyValidation) -> str | None:
-    """Return the explanation of the worst failure, of a main channel if one fails."""
+    """Explain the largest failing error in words, preferring main channels; None if none fails."""
     main = overlays.main_channels(study.comparisons)
     case_of_failure = {
         d: c.title for c in study.comparisons for d in c.differences if d.check.verdict == FAIL
@@ -198,7 +200,8 @@ def _largest_errors(cases: Sequence[Case]) -> dict[str, tuple[str, Check]]:
 
 def _sections(study: StudyValidation, cases: Sequence[Case]) -> list[Section]:
     """Return the sections of the validation report in their order."""
-    comparisons, decays = _validation_first(study), study.decays
+    comparisons = _validation_first(study)
+    decays = study.decays
     options = study.operating_points.model.options
     settings = (
         f"The model uses DragModel {options.drag_model}, LowFreqExctn"

@@ -183,9 +183,9 @@ class ChannelComparison(ChannelErrors):
     coherence_mean : float
         Mean coherence of the reference with its waves.
     excess_kurtosis : float
-        Of the reference.
+        Kurtosis of the reference, less 3.
     correlation_same_waves : float
-        Of the reference with the model driven by its waves (and rotor wind).
+        Correlation of the reference with the model driven by its waves (and rotor wind).
     checks : tuple of Check
         The errors with their tolerances, from which all verdicts follow.
     """

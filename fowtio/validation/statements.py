@@ -103,11 +103,13 @@ def headline(cases: Sequence[Case], use: str = VALIDATION) -> Verdict:
     parts = [f"Checks: {', '.join(counts)}."]
     if not cases:
         parts = ["The study has no reference that is independent of the calibration."]
-    if wrong := [case.title for case in cases if case.has_errors]:
-        parts.append(f"The reference data have errors: {'; '.join(wrong)}.")
+    faulty = [case.title for case in cases if case.has_errors]
+    if faulty:
+        parts.append(f"The reference data have errors: {'; '.join(faulty)}.")
     parts += _largest_errors(cases)
     for kind in (INCONCLUSIVE, NOT_EVALUATED):
-        if reasons := Counter(c.reason for c in checks if c.verdict == kind):
+        reasons = Counter(c.reason for c in checks if c.verdict == kind)
+        if reasons:
             listed = "; ".join(f"{reason} ({n})" for reason, n in reasons.items())
             parts.append(f"{kind.capitalize()}: {listed}.")
     title = "Validation" if use == VALIDATION else "Calibration cases (not a validation)"
@@ -155,6 +157,7 @@ def reference_program(study: StudyValidation) -> str:
         d.description for d in study.decays
     ]
     matches = [_PROGRAM.search(text) for text in descriptions]
+    # The groups of `_PROGRAM` are the name and, if the header has one, the version.
     names = {match[1] if match else "" for match in matches}
     versions = {match[2] for match in matches if match}
     if len(names) > 1 or "" in names:
@@ -164,7 +167,7 @@ def reference_program(study: StudyValidation) -> str:
 
 
 def limits(study: StudyValidation) -> list[str]:
-    """Return what the validation does not show."""
+    """Return the sentences of the report that say what the validation does not cover."""
     statements = [
         "The verdict applies to the listed load cases and channels. Extremes are not evaluated.",
         "The uncertainties cover sampling only. Measurement uncertainty, scale effects and"
@@ -177,6 +180,7 @@ def limits(study: StudyValidation) -> list[str]:
     if others := study.cases_without_reference:
         count, listed = with_count(len(others), "load case"), shorten(", ".join(others), 200)
         statements.append(f"No reference exists for {count} of the study: {listed}.")
+    # Each limit is stated once, after the titles of all load cases that it concerns.
     titles: dict[str, list[str]] = {}
     for comparison in study.comparisons:
         for text in _limits_of(comparison):
@@ -202,7 +206,7 @@ def _limits_of(comparison: Validation) -> Iterator[str]:
     if names := shorten(", ".join(comparison.unmatched), 200):
         yield f"no channel of the model is compared with {names}"
 
-    excluded: dict[str, dict[str, None]] = {}
+    excluded: dict[str, dict[str, None]] = {}  # by quantity, an ordered set of channels
     for check in comparison.checks:
         if check.tolerance is None and not check.negligible:
             excluded.setdefault(check.label, {})[check.channel] = None

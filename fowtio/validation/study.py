@@ -48,7 +48,7 @@ class StudyValidation:
     Attributes
     ----------
     comparisons, decays : tuple
-        Of each load case and decay test.
+        The comparison of each load case, and of each decay test.
     not_compared : tuple of NotCompared
         Records that cannot be read or solved.
     inferred : tuple of InferredCase
@@ -211,6 +211,7 @@ def validate_study(study: Study, *, quadratic_drag: bool = True, jobs: int = 1) 
     outcomes: list[Outcome] = [
         NotCompared(r.files, errors[r.case]) for r in rows if r.case in errors
     ]
+    # Each reference and decay test is one task for the worker processes.
     tasks: list[tuple[OperatingPoints, Reference | DecayReference]] = [
         (operating_points.with_cases([operating_points.named_case(row.case)]), row)
         for row in rows
@@ -284,6 +285,7 @@ def with_use(reference: Row, study: Study) -> Row:
         start, end = reference.window or (-inf, inf)
         other_start, other_end = other.window or (-inf, inf)
         same_file = set(other.files) & set(reference.files) and other.sheet == reference.sheet
-        if same_file and max(start, other_start) < min(end, other_end):
+        windows_overlap = max(start, other_start) < min(end, other_end)
+        if same_file and windows_overlap:
             return replace(reference, use=CALIBRATION)
     return reference

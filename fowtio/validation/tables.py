@@ -44,8 +44,8 @@ def summary(cases: Sequence[Case]) -> Table:
         counts = [float(sum(c.verdict == v for c in case.checks)) for v in verdicts]
         errors = []
         for stages in groups.values():
-            c = largest(c for c in case.checks if c.stage in stages)
-            errors.append(f"{error_text(c)} %, {c.label} {c.channel}" if c else "–")
+            check = largest(c for c in case.checks if c.stage in stages)
+            errors.append(f"{error_text(check)} %, {check.label} {check.channel}" if check else "–")
         verdict = verdict_of([case])
         if case.has_errors:
             verdict += " (reference data)"
@@ -67,18 +67,13 @@ def summary(cases: Sequence[Case]) -> Table:
 
 def all_checks(cases: Sequence[Case]) -> Table:
     """Return every error with its tolerance, uncertainty and verdict."""
-    rows = [
-        (
-            *(case.title, case.use, c.stage, c.channel, c.label),
-            *map(
-                _in_percent, [None] * 3 if c.negligible else (c.error, c.tolerance, c.uncertainty)
-            ),
-            *(c.verdict, c.reason),
-        )
-        for case in cases
+    rows = []
+    for case in cases:
         # The RAOs come first, and the replay last.
-        for c in sorted(case.checks, key=lambda check: (check.stage != RAO, check.stage == REPLAY))
-    ]
+        for c in sorted(case.checks, key=lambda check: (check.stage != RAO, check.stage == REPLAY)):
+            subject = case.title, case.use, c.stage, c.channel, c.label
+            numbers = (None, None, None) if c.negligible else (c.error, c.tolerance, c.uncertainty)
+            rows.append((*subject, *map(_in_percent, numbers), c.verdict, c.reason))
     headings = columns(
         "Case | Use | Stage | Channel | Quantity | Error [%:.1f] | Tolerance [%:.1f]",
         "Uncertainty [±%:.1f] | Verdict | Reason",
@@ -97,9 +92,8 @@ def channel_tables(comparison: Validation) -> tuple[Table, ...]:
         note = "The model is in static equilibrium, without waves and turbulence."
     if comparison.kind == TABLE:
         note = "Both statistics are those of the frequency range of the table."
-    else:
-        if comparison.reference.zero:
-            note += " Means are relative to the zero of the records."
+    elif comparison.reference.zero:
+        note += " Means are relative to the zero of the records."
     note += " Negligible values and differences have no error."
     tables = [rao_table(comparison), _statistics(comparison, PREDICTION, note)]
     if isinstance(comparison, SpectralValidation):
@@ -278,6 +272,7 @@ def staged_error(check: Check) -> str:
 def provenance(comparison: Validation) -> list[tuple[str, str]]:
     """Return the origin of a reference and how it was processed, as labels and texts."""
     r = comparison.reference
+    # `r.zero` is a keyword, the time window [s] in which the floater was at rest, or None.
     zero = (
         r.zero
         if isinstance(r.zero, str)

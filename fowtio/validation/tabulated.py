@@ -28,7 +28,10 @@ COVERED = 0.9  # of the predicted variance; a table that covers less is reported
 def compare_table(
     prediction: LoadCaseResult, reference: Reference, source: str | Path | pd.DataFrame | Columns
 ) -> TableValidation:
-    """Compare σ and DEL of spectra, and amplitudes and σ of RAOs, in the range of the table.
+    """Compare a load case with a table of response spectra or RAOs, within its frequency range.
+
+    A spectrum is compared by its σ and DEL. An RAO is compared by its magnitudes, and by the σ that
+    it gives in the sea of the load case.
 
     Raises
     ------
@@ -141,7 +144,10 @@ def _errors(
 def _rao_error(
     result: LoadCaseResult, table: FrequencyTable, name: str, curve: np.ndarray
 ) -> float:
-    """Relative root-mean-square error at the frequencies of the table; NaN for a spectrum."""
+    """Return the relative root-mean-square error of the model's RAO `curve` against a table.
+
+    It is evaluated at the frequencies of the table, and is NaN if that has a spectrum instead.
+    """
     if name not in table.raos:
         return NAN
     table_rao = table.raos[name]

@@ -80,7 +80,7 @@ class ChannelError:
     waves : str
         The inputs that bring the waves: "sea", "elevation" or "wave_force".
     std : float
-        Of the standard deviation.
+        The FMU's standard deviation over that of `analyse`, less 1.
     error, fatigue_error : float
         Root mean square of the difference, plain and weighted for fatigue.
     undamped, above_band : float
@@ -107,14 +107,15 @@ def channel_errors(linearised: Linearised) -> list[ChannelError]:
 
     The nonlinear rotor is replaced by the frequency response that `analyse` has for it.
     """
-    ways: list[str] = [way for way in ("sea", "elevation") if way in linearised.groups]
+    wave_inputs: list[str] = [group for group in ("sea", "elevation") if group in linearised.groups]
     if linearised.lead_time is not None:
-        ways.remove("elevation")  # see `lead_errors`
-    ways = ways or ["wave_force"]
+        wave_inputs.remove("elevation")  # `lead_errors` reports the errors of a chosen lead time
+    if not wave_inputs:
+        wave_inputs = ["wave_force"]
     return [
         error
         for k in range(len(linearised.solved))
-        for error in _errors_at_point(linearised, k, ways)
+        for error in _errors_at_point(linearised, k, wave_inputs)
     ]
 
 
@@ -142,7 +143,8 @@ def accuracy_alerts(errors: list[ChannelError]) -> Iterator[Alert]:
     for part, (what, remedy) in _NOT_COMPARED.items():
         ascending = sorted(errors, key=lambda e: getattr(e, part))
         shares = {e.channel: getattr(e, part) for e in ascending}
-        if names := sorted((n for n in shares if shares[n] > TOLERANCE), key=lambda n: -shares[n]):
+        names = sorted((n for n in shares if shares[n] > TOLERANCE), key=lambda n: -shares[n])
+        if names:
             listed = ", ".join(f"{name} {100 * shares[name]:.0f} %" for name in names[:_LISTED])
             yield Alert(
                 severity=severity_of(shares[names[0]]),
@@ -155,10 +157,11 @@ def accuracy_alerts(errors: list[ChannelError]) -> Iterator[Alert]:
 
 
 def lead_errors(linearised: Linearised) -> list[ChannelError]:
-    """Return the errors of the responses to each elevation input, if its lead time was chosen.
+    """Return the errors of the responses to each elevation input, if the user chose the lead time.
 
-    They are those at the wind speed of the load case, in long-crested waves with its spectrum.
-    Turbulence is left out, because its share of σ would hide them.
+    The lead time is how far in advance the FMU receives the elevation; a short one makes the fit of
+    the wave loads less accurate. The errors are evaluated in long-crested waves, with the spectrum
+    and the wind speed of the load case. Turbulence is left out, because it would hide them.
     """
     if linearised.lead_time is None:
         return []
@@ -178,6 +181,7 @@ def lead_errors(linearised: Linearised) -> list[ChannelError]:
         """Return the root mean squares (2, channels): plain, and weighted for fatigue."""
         return np.sqrt((weights * np.abs(raos) ** 2)[:, damped].sum(axis=1))
 
+    # The responses of the channels to the FMU's inputs, and to the loads of the exact equations.
     advance = np.exp(1j * omega * space.time_shift)[:, None, None]
     per_input = advance * _closed_loop(space, solved)[:, : len(channels.names)]
     _, per_load = equations.responses(omega)
@@ -284,10 +288,12 @@ def _uncorrelated_inputs(
     return np.dstack([coherent, incoherent]), amplitude[..., :heading_count], others
 
 
-def _errors_at_point(linearised: Linearised, k: int, ways: list[str]) -> Iterator[ChannelError]:
-    """Yield the errors of all excited channels at operating point k.
+def _errors_at_point(
+    linearised: Linearised, k: int, wave_inputs: list[str]
+) -> Iterator[ChannelError]:
+    """Yield the FMU's errors against `analyse` in all excited channels at operating point k.
 
-    `ways` are the groups of inputs that bring the waves: "sea", "elevation" or "wave_force".
+    The comparison is repeated for each of the `wave_inputs`: "sea", "elevation" or "wave_force".
     """
     solved = linearised.solved[k]
     space = linearised.linear[k]
@@ -311,12 +317,12 @@ def _errors_at_point(linearised: Linearised, k: int, ways: list[str]) -> Iterato
     moving_if_damped = compared_channels(channels.names, channels.units, damped_rms[plain])
     moving = compared_channels(channels.names, channels.units, total_rms[plain])
     in_waves = has_waves(solved.result.case)
-    for way in ways:
+    for wave_input in wave_inputs:
         # Waves above the band, and from headings that cannot enter, cause no error.
         reference = exact.copy()
-        if way == "elevation":
+        if wave_input == "elevation":
             reference[..., headings] *= fading(omega, solved.equations.band[1])[:, None, None]
-        per_wave, enters = _wave_columns(linearised, k, way)
+        per_wave, enters = _wave_columns(linearised, k, wave_input)
         fmu = gain @ np.dstack([per_wave * sea, others])
         fmu[..., headings][..., ~enters] = reference[..., headings][..., ~enters]
 
@@ -324,12 +330,12 @@ def _errors_at_point(linearised: Linearised, k: int, ways: list[str]) -> Iterato
         reference_rms = rms(reference)
         difference = rms(fmu - reference)
         for c in sorted({*moving_if_damped, *moving}):
-            # A channel that has nothing but an undamped resonance is relative to that.
+            # If a channel has only an undamped resonance, its errors refer to that resonance.
             scale = (damped_rms if c in moving_if_damped else total_rms)[:, c]
             error, fatigue_error = (difference[:, c] / scale).tolist()
             yield ChannelError(
                 wind_speed=solved.result.case.wind_speed,
-                waves=way,
+                waves=wave_input,
                 channel=channels.names[c],
                 std=float((fmu_rms[plain, c] - reference_rms[plain, c]) / scale[plain]),
                 error=error,
@@ -342,10 +348,12 @@ def _errors_at_point(linearised: Linearised, k: int, ways: list[str]) -> Iterato
 def _closed_loop(space: StateSpace, solved: SolvedCase) -> np.ndarray:
     """Return the transfer functions (frequencies, outputs, inputs) with a linear rotor in the loop.
 
-    The FMU takes its loads as linear in time within each sub-step, which has the gain `hold`.
+    `space` is the FMU's state space, whose inputs include the signals of the rotor. Here these
+    signals follow from the sensed motions and the wind, as they do in the load case `solved`.
     """
     omega = solved.result.omega
     rotor = solved.equations.system.rotor
+    # The FMU takes its loads as linear in time within each substep, which attenuates them.
     hold = hold_gain(omega, solved.result.point)
     gain = space.d + hold[:, None, None] * modal_form(space).state_response(omega)
     if rotor is None or (controlled := solved.result.point.controlled) is None:
@@ -366,7 +374,7 @@ def _closed_loop(space: StateSpace, solved: SolvedCase) -> np.ndarray:
     per_sensed, per_wind = via_rotor[..., :-1], via_rotor[..., -1]
     gain[..., space.inputs.index("wind")] += per_wind
 
-    # The sensed motions are outputs themselves, which closes the loop.
+    # The sensed motions s are outputs themselves: y = G u + P s, so s = (I - P_s)⁻¹ G_s u.
     sensed = [space.outputs.index(name) for name in SENSED_ROWS]
     loop_matrix = np.eye(len(sensed)) - per_sensed[:, sensed]
     return gain + per_sensed @ np.linalg.solve(loop_matrix, gain[:, sensed])
@@ -392,11 +400,11 @@ def _wind_columns(linearised: Linearised, k: int) -> np.ndarray:
     return columns * gain[:, None, None]
 
 
-def _wave_columns(linearised: Linearised, k: int, way: str) -> tuple[np.ndarray, np.ndarray]:
+def _wave_columns(linearised: Linearised, k: int, wave_input: str) -> tuple[np.ndarray, np.ndarray]:
     """Return the inputs of the FMU's state space at operating point k per metre of wave amplitude.
 
     The shape is (frequencies, inputs, headings). The second result marks the headings that the FMU
-    can represent. `way` says how it gets the waves: from an "elevation" input, from its own
+    can represent. `wave_input` says how it gets the waves: from an "elevation" input, from its own
     synthesised "sea", or from "wave_force" inputs.
     """
     solved = linearised.solved[k]
@@ -404,13 +412,13 @@ def _wave_columns(linearised: Linearised, k: int, way: str) -> tuple[np.ndarray,
     sea = linearised.tables.sea
     omega = solved.result.omega
     headings = solved.result.response.excitation.heading
-    if way == "elevation":  # each such input takes the waves of one heading, ahead in time
+    if wave_input == "elevation":  # each such input takes the waves of one heading, ahead in time
         same_heading = separation(linearised.headings, headings) < 1e-9
         advance = np.exp(1j * omega * space.time_shift)[:, None, None]
         entering = np.ravel(same_heading.any(axis=0))
         return reindex(advance * same_heading, tuple(linearised.columns), space.inputs, 1), entering
 
-    if way == "sea" and sea is not None:  # the FMU interpolates its table
+    if wave_input == "sea" and sea is not None:  # the FMU interpolates its table
         wrapped = sea.heading[0] + (headings - sea.heading[0] + 1e-9) % (2 * np.pi)
         force = interpolate(omega, sea.omega, interpolate(wrapped, sea.heading, sea.force), 1)
         force = force * (omega <= 2 * np.pi * SEA_TOP)[:, None]

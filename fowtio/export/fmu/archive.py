@@ -59,7 +59,11 @@ def write_fmu(
 
 
 def _reference_result(description: Description, version: str, data: bytes) -> dict[str, bytes]:
-    """Simulate the default experiment on this computer, whichever binaries the archive gets."""
+    """Return the files with the result of the default experiment, by their path in the archive.
+
+    The simulation runs the binary for this computer on the model's `data` file, whichever binaries
+    the archive gets. There are no files if that binary cannot be compiled.
+    """
     try:
         (host,) = target_platforms("host")
         binary = runtime_binary(host, version)
@@ -77,7 +81,8 @@ def _pack(files: Mapping[str, bytes], path: Path) -> None:
     with atomic_file(path) as temporary, zipfile.ZipFile(temporary, "w") as archive:
         for name in sorted(files):
             info = zipfile.ZipInfo(name, (1980, 1, 1, 0, 0, 0))
-            info.external_attr = (0o755 if name.startswith("binaries/") else 0o644) << 16
+            permissions = 0o755 if name.startswith("binaries/") else 0o644
+            info.external_attr = permissions << 16  # ZIP has the Unix mode in the upper 16 bits
             archive.writestr(info, files[name], zipfile.ZIP_DEFLATED)
 
 
@@ -207,7 +212,8 @@ def _along_axes(*kinds: str) -> list[str]:
 def _connections(d: Description) -> list[tuple[str, str, dict[str, str]]]:
     """Return the terminals for other models: name, description, and variables by their role.
 
-    The roles are the same everywhere, so that two models connect by them.
+    A terminal is a group of inputs and outputs that an importer connects in one step. A role, such
+    as "ForceX", has the same name in all models, so that the importer can match the variables.
     """
     signal_names = {v.name for v in d.variables if v.causality in ("input", "output")}
     forces = _along_axes("Force", "Moment")
@@ -235,9 +241,8 @@ def _connections(d: Description) -> list[tuple[str, str, dict[str, str]]]:
         ("Controller", "turbine controller", {n.replace(".", ""): n for n in controller}),
     ]
     # Each connection point has the variables Point.<name>.<role>.
-    for name in dict.fromkeys(
-        n.split(".")[1] for n in sorted(signal_names) if n.startswith("Point.")
-    ):
+    point_names = (n.split(".")[1] for n in sorted(signal_names) if n.startswith("Point."))
+    for name in dict.fromkeys(point_names):
         roles = _along_axes("Force", "Position", "Velocity", "Acceleration")
         members = {role: f"Point.{name}.{role}" for role in roles}
         groups.append((name, f"point {name}", members))

@@ -96,14 +96,17 @@ def hold_gain(omega: np.ndarray, point: OperatingPoint) -> np.ndarray:
 
 
 def series_gain(omega: np.ndarray, point: OperatingPoint) -> np.ndarray:
-    """Return the mean gain (n,) of a cubic that gives a series at the ends of the parts."""
+    """Return the mean gain (n,) of the cubic interpolation of the series that the FMU synthesises.
+
+    The short substeps of an elastic rotor end in turn on a sample and midway between two samples.
+    """
     half = omega * SERIES_STEP / 2
     midpoint = (9 * np.cos(half) - np.cos(3 * half)) / 8
     return (1 + midpoint) / 2 if longest_substep(point) < SERIES_STEP else np.ones(len(omega))
 
 
 def emphasis(omega: np.ndarray, point: OperatingPoint) -> np.ndarray:
-    """Return the factors (n,) on the turbulence that make up for both gains of an elastic rotor."""
+    """Return factors (n,) on an elastic rotor's turbulence that undo the hold and series gains."""
     resolved = (longest_substep(point) < SERIES_STEP) & (omega <= 2 * np.pi * NOISE_TOP)
     return 1 / np.where(resolved, hold_gain(omega, point) * series_gain(omega, point), 1.0)
 
@@ -117,7 +120,7 @@ def build_tables(
     controller: bool,
     dynamic_lines: bool,
 ) -> FmuTables:
-    """Return the tables of all that acts inside the FMU beside its state spaces.
+    """Return the tables of the FMU's own sea, turbulence, rotor, drag and line tensions.
 
     `case_index` is the exported load case among the operating points. The table of tensions covers
     the platform motions `reach` (6,); None omits it. `dynamic_lines` says whether the study has
@@ -187,7 +190,8 @@ def with_sea_headings(solved: SolvedCase, headings: Sequence[float], *, sea: boo
     new_headings = np.union1d(
         headings, _sea_headings(result.model.hydro, result.case) if sea else []
     )
-    new_headings = new_headings[separation(new_headings, old_headings).min(axis=1) > 1e-9]
+    is_unsolved = separation(new_headings, old_headings).min(axis=1) > 1e-9
+    new_headings = new_headings[is_unsolved]
     if not len(new_headings):
         return solved
 
@@ -228,9 +232,8 @@ def _sea_headings(hydro: HydroCoefficients, case: LoadCase) -> np.ndarray:
     """
     heading = hydro.heading
     assert heading is not None  # a Model always has wave excitation
-    covers_full_turn = len(heading) > 2 and np.all(
-        headings_cover(hydro, np.linspace(-np.pi, np.pi, 73))
-    )
+    every_5_degrees = np.linspace(-np.pi, np.pi, 73)
+    covers_full_turn = len(heading) > 2 and np.all(headings_cover(hydro, every_5_degrees))
     if covers_full_turn and heading[-1] - heading[0] < 2 * np.pi - 1e-6:
         heading = np.append(heading, heading[0] + 2 * np.pi)
     finer = _subdivided(heading, HEADING_STEP)
@@ -276,14 +279,16 @@ def _sea_table(solved: SolvedCase) -> SeaTable:
 
 
 def hull_exciting_drag(solved: SolvedCase) -> np.ndarray:
-    """Return the part (m, n, 6) of the wave loads that is the linearised drag of `drag_of`."""
+    """Return the part of the wave loads (headings, frequencies, 6) that is linearised hull drag.
+
+    The headings of the load case come first, followed by those added for the FMU.
+    """
     drag = platform_drag(solved.result.point.system)
     in_load_case = exciting_drag(drag, solved.result.response)
     if solved.response_with_more_headings is None:
         return in_load_case
-    return np.vstack(
-        [in_load_case, exciting_drag(drag, solved.response_with_more_headings)[len(in_load_case) :]]
-    )
+    added = exciting_drag(drag, solved.response_with_more_headings)[len(in_load_case) :]
+    return np.vstack([in_load_case, added])
 
 
 def _morison_table(solved: SolvedCase, sea: SeaTable, drag: HullDrag) -> MorisonTable | None:
@@ -364,9 +369,10 @@ def _height(case: LoadCase) -> float:
 
 
 def drag_of(results: Sequence[LoadCaseResult]) -> HullDrag | None:
-    """Return the drag of the hull in load cases that share one sea; None if it has no drag.
+    """Return the data from which the FMU computes the hull's quadratic drag; None without drag.
 
-    Drag with a high-pass filter is not included.
+    `results` are load cases in the same sea, one for each operating point. Drag with a high-pass
+    filter is not included.
     """
     options = results[0].model.options
     system = results[0].point.system
@@ -442,7 +448,8 @@ def _turbulence_table(
     The FMU synthesises its turbulence from the square roots of these spectra, the factors.
     `case_index` is the exported load case among those `solved`, and sets the bands.
     """
-    # The centres of the bands are harmonics of the period after which the wind repeats.
+    # The centres of the bands are harmonics of the period after which the wind repeats. `top`,
+    # `sharp`, `harmonics` and `edges` are frequencies in units of 1 / REPEAT_PERIOD.
     omega = solved[case_index].result.omega
     top = min(NOISE_TOP, omega[-1] / (2 * np.pi)) * REPEAT_PERIOD
     modes = solved[case_index].result.point.modes
@@ -493,9 +500,13 @@ def _turbulence_table(
 
 
 def _in_turbulence(result: LoadCaseResult) -> tuple[OperatingPoint, float]:
-    """Return the operating point with its turbulence or a nominal one, and the intensity."""
+    """Return the operating point of a load case in turbulent wind, and the turbulence intensity.
+
+    A steady load case gets a nominal intensity, so that the FMU has spectra that it can scale.
+    """
     point, model = result.point, result.model
-    if intensity := turbulence_intensity(result.case, model.options):
+    intensity = turbulence_intensity(result.case, model.options)
+    if intensity:
         return point, intensity
     wind = nominal_wind(model, point.wind_speed)
     system = point.system

@@ -174,7 +174,9 @@ def _simulation_findings(exported: Exported, path: Path) -> Iterator[Finding]:
     name = f"{path.name}: load case"
     if reason := _not_simulated(exported):
         yield Finding(name=name, passed=None, text=f"it is not simulated, because {reason}")
-    elif statistics := simulate_load_case(exported, path):
+        return
+    statistics = simulate_load_case(exported, path)
+    if statistics:
         # An `excess` above 1 is an error beyond both the sampling error and the tolerance.
         if any(statistic.excess > 1 for statistic in statistics):
             # Rare events make the scatter of few hours an uncertain measure of their error.
@@ -221,7 +223,8 @@ def _resonant_channels(exported: Exported) -> list[str]:
     Such a resonance falls between the harmonics of the internal sea and wind, and does not build up
     within the initial transient.
     """
-    result, names = exported.linearised.result, _moving_channels(exported)
+    result = exported.linearised.result
+    names = _moving_channels(exported)
     spectra = result.spectra[:, [result.channels.index(name) for name in names]].T
     variance, integral_of_square = np.trapezoid([spectra, spectra**2], result.omega)
     # For a single mode this is 1 / (ζ ω), the time in which its response builds up.
@@ -281,7 +284,11 @@ def _decay_of_excited_modes(exported: Exported) -> np.ndarray:
 def simulate_load_case(
     exported: Exported, path: str | Path, seeds: int = SEEDS
 ) -> list[SimulatedStatistic]:
-    """Simulate one period of the internal sea and wind per seed, and compare it with `analyse`."""
+    """Simulate the load case with the FMU, and return the errors of σ and DEL against `analyse`.
+
+    Each seed gives a record of one period of the internal sea and wind. The scatter between the
+    records gives the standard errors.
+    """
     result = exported.linearised.result
     # The analysis simulates a controlled rotor, so it has a sampling error too.
     if result.rotor is not None:
@@ -306,7 +313,7 @@ def simulate_load_case(
             names = [outputs[n] for n in reference.names]
             values = runner.run(steps, step, {}, names, start)[-count:]
             records = np.ascontiguousarray(values.T / reference.equivalent_range[:, None])
-            refine_peaks(records)
+            refine_peaks(records)  # the true peaks lie between the samples
             channels = zip(records[:, None], reference.exponent.astype(float), strict=True)
             damage = np.concatenate([record_damage(*pair) for pair in channels]) / REPEAT_PERIOD
             means.append(values.mean(axis=0))
@@ -318,6 +325,7 @@ def simulate_load_case(
     exponent = np.stack([np.full_like(reference.exponent, 2), reference.exponent])
     mean = np.mean(powers, axis=0)
     ratio = mean ** (1 / exponent)
+    # The relative standard error of an m-th root is 1/m times that of the mean.
     fmu_error = ratio * np.std(powers, axis=0, ddof=1) / np.sqrt(seeds) / (exponent * mean + 1e-300)
     _, std_error, del_error, _, _ = reference.standard_error.T
     analysis_error = np.array([std_error, del_error]) / [reference.std, reference.equivalent_range]
@@ -376,7 +384,8 @@ def compare_responses(
     slowest_decay = -np.linalg.eigvals(space.a).real.max()
     with Runner(path, silent=True) as runner:
         if slowest_decay * LONGEST_START > DECAY or not exported.description.linear:
-            periods = int(np.ceil(DECAY / max(slowest_decay, DECAY / LONGEST_START) / REPEAT))
+            transient = DECAY / max(slowest_decay, DECAY / LONGEST_START)  # s
+            periods = int(np.ceil(transient / REPEAT))
             fmu = _simulated_raos(runner, inputs, list(channels.values()), harmonics, periods)
         else:
             fmu = _derived_raos(runner, inputs, list(channels.values()), omega)
@@ -430,6 +439,7 @@ def _simulated_raos(
     """
     count = round(REPEAT / STEP)
     phase = fourier.random_phasors(np.random.default_rng(1), len(harmonics))
+    # Each input repeats one period with random phases, and ends on its first sample.
     series = {}
     for name, amplitude in inputs.items():
         spectrum = np.zeros(count // 2 + 1, dtype=complex)
@@ -439,9 +449,10 @@ def _simulated_raos(
 
     start = _linear_settings(runner)
     values = runner.run(count * (periods + 1), REPEAT / count, series, outputs, start)
-    last = fourier.amplitudes(values[count * periods : count * (periods + 1)], axis=0)[harmonics]
+    last_period = values[count * periods : count * (periods + 1)]
+    response = fourier.amplitudes(last_period, axis=0)[harmonics]
     interpolation = np.sinc(harmonics / count) ** 2  # inputs are linear between their samples
-    return last / (AMPLITUDE * phase * interpolation)[:, None]
+    return response / (AMPLITUDE * phase * interpolation)[:, None]
 
 
 def _derived_raos(

@@ -71,7 +71,7 @@ class FmuVariable:
 
     @property
     def causality(self) -> str:
-        """Causality in the sense of FMI."""
+        """The attribute `causality` of FMI for this kind of variable; states are "local"."""
         return {
             "time": "independent",
             "input": "input",
@@ -211,7 +211,7 @@ def describe(
     substep: float = MAX_SUBSTEP,
     notes: dict | None = None,
 ) -> Description:
-    """Describe the FMU of a state space, or of one for each wind speed; see `Description`.
+    """Return the variables and numbers of an FMU, from one state space for each wind speed.
 
     Parameters
     ----------
@@ -345,7 +345,10 @@ def _signals(space: StateSpace, tables: FmuTables, has_range: bool) -> list[_Sig
 
 
 def _with_signals(space: StateSpace, signals: Sequence[_Signal]) -> StateSpace:
-    """Return the state space with an input for every signal, and with the outputs they name."""
+    """Return the state space with an input for each signal that the runtime computes or reads.
+
+    The new inputs do not act on the states. A signal that names an `output` is passed on to it.
+    """
     new_inputs = [s for s in signals if s.column not in space.inputs]
     new_outputs = [s for s in signals if s.output]
     columns = (*space.inputs, *(s.column for s in new_inputs))

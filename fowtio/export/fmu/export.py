@@ -294,7 +294,10 @@ def _check_names(kind: str, names: Sequence[str], known: Sequence[str]) -> None:
 def _describe(
     linearised: Linearised, path: Path, model_exchange: bool, omitted: Sequence[Alert]
 ) -> Description:
-    """Return the description of the FMU, in which the signals of its nonlinear parts are hidden."""
+    """Return the description of the FMU, in which the signals of its nonlinear parts are hidden.
+
+    The file `path` gives its name. The alerts in `omitted` are stored in its notes.
+    """
     model = linearised.result.model
     tables = linearised.tables
     input_groups = {*linearised.groups, "point"}
@@ -339,9 +342,11 @@ def _title(model: Model, linearised: Linearised) -> str:
 
 def _notes(model: Model, linearised: Linearised) -> dict:
     """Return the origin of the FMU, the errors of its fits and its rotor data, as JSON data."""
-    case, radiation = linearised.case, linearised.reduction.radiation
+    case = linearised.case
+    radiation = linearised.reduction.radiation
     excitation = linearised.reduction.excitation.get("elevation")
     names = linearised.point.outputs.names
+    # With the hub displacement per unit of each channel, a record gives the velocity of the hub.
     hub_per_channel = linearised.point.hub_displacement(linearised.point.structure, names).round(9)
     _, passive_damping = radiation.min_damping  # before and after passivity was enforced
     return {
@@ -355,7 +360,7 @@ def _notes(model: Model, linearised: Linearised) -> dict:
         "radiation_least_damping": passive_damping,
         "excitation_error_of_peak": None
         if excitation is None
-        else float(excitation.error[:6].max()),
+        else float(excitation.error[:6].max()),  # over the six platform forces
         "excitation_shift_s": None if excitation is None else excitation.shift,
         "reduction_bound": linearised.reduction_bound,
         "wave_heading_rad": linearised.headings,

@@ -266,9 +266,13 @@ def _input_loads(
 def _command_errors(
     linearised: Linearised, runner: Runner, start: Mapping[str, float]
 ) -> list[InputResponse]:
-    """Lower the commands of torque and power by a fifth; the generator must follow them."""
+    """Ramp the torque and the power command down by a fifth, and return how well they are followed.
+
+    Each error is the root mean square deviation from the command, over the size of the ramp.
+    """
     step = _STEP / froude_factor(linearised.result.model.hydro)
     responses = []
+    # Generator.CommandMode is 1 for a torque command and 2 for a power command.
     for mode, output in enumerate(("Generator.Torque", "Generator.Power"), start=1):
         name = f"{output}Command"
         # A run of no steps gives the output at the start.

@@ -64,11 +64,11 @@ class Linearised:
     case_index : int
         Index of the load case itself. Its wave loads have all headings of the FMU.
     groups : tuple of str
-        Of the inputs.
+        The groups of inputs that the FMU has, among `GROUPS`.
     columns : dict of str to int
-        Index among these headings, by the name of each elevation input.
+        Index among the headings of the wave loads, by the name of each elevation input.
     lead_time : float or None
-        Of the elevation inputs [s], if the user has chosen it.
+        How far in advance the elevation inputs are known [s], if the user has chosen it.
     exact_waves : WaveForce
         The wave loads of the load case, without those that make up for errors of the fits.
     attached : tuple of ConnectionPoint
@@ -189,13 +189,14 @@ def linearise(
 
     # Tabulate the sea, the turbulence and the nonlinear parts.
     point = solved[case_index].result.point
-    held = point.system.mooring if moorings else None
+    fmu_mooring = point.system.mooring if moorings else None
     # Under Froude scaling, frequencies vary as 1/√length.
     length_scale = froude_factor(operating_points.model.hydro) ** -2
     # `reach` is the deviation of each platform DOF up to which the model stays nearly linear.
-    reach = ports.linear_range(held, point.mean, PLATFORM_DOFS, length_scale)
+    reach = ports.linear_range(fmu_mooring, point.mean, PLATFORM_DOFS, length_scale)
+    tension_reach = reach if fmu_mooring else None
     tables = build_tables(
-        solved, reductions, case_index, groups, reach if held else None, controller, dynamic_lines
+        solved, reductions, case_index, groups, tension_reach, controller, dynamic_lines
     )
 
     # Assemble the state spaces, with inputs for the loads of these tables.
@@ -283,7 +284,12 @@ def _cases_at_wind_speeds(
     groups: Collection[str],
     speeds: Sequence[float] | None,
 ) -> list[LoadCase]:
-    """Return the load case at each wind speed, with the study's turbulence at that speed."""
+    """Return the exported load case and its copies at other wind speeds, in ascending order.
+
+    The `speeds` [m/s] are by default those of the study, and each copy gets the study's turbulence
+    at its speed. There are no copies unless the turbine operates and the input `groups` let the
+    wind vary.
+    """
     wind_varies = operates(exported) and ("wind" in groups or "turbulence" in groups)
     if speeds and not wind_varies:
         raise ModelError(
@@ -314,7 +320,10 @@ def _solved(
     dynamic_lines: bool,
     allow_unstable: bool,
 ) -> list[SolvedCase]:
-    """Analyse the load cases; without `dynamic_lines`, the moorings are made quasi-static."""
+    """Analyse the load cases, and return the linear equations of each for the state-space fits.
+
+    Without `dynamic_lines`, the moorings are made quasi-static.
+    """
     model, settings = operating_points.model, fitting_settings(operating_points.settings)
     if not dynamic_lines and model.mooring is not None and model.mooring.dynamics is not None:
         model = replace(model, mooring=replace(model.mooring, dynamics=None))
@@ -431,7 +440,7 @@ def _state_space(
 
 
 def _reduced(space: StateSpace, order: int | None) -> tuple[StateSpace, float]:
-    """The system with at most `order` states, and the error bound."""
+    """Reduce a state space to at most `order` states, and return it with the error bound."""
     if order is None:
         return space, 0.0
     try:
@@ -446,7 +455,7 @@ def _with_moorings(
 ) -> StateSpace:
     """Return the state space of operating point k, adapted to the moorings of the FMU.
 
-    If the FMU has moorings, `inside.tension` tabulates their tensions over the platform offset from
+    If the FMU has moorings, `tables.tension` tabulates their tensions over the platform offset from
     the mean position of `reference`. The tension outputs then lose the linear part that this table
     supplies. If the importer models the moorings, their stiffness is removed.
     """

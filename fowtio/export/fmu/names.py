@@ -118,7 +118,10 @@ def si_unit(unit: str) -> str:
 
 
 def input_name(name: str) -> tuple[str, str]:
-    """Name and description of an input of the system in the FMU."""
+    """Return the FMU's name and description for an input of the state space.
+
+    For example, "wave_force_x" becomes "Wave.ForceX", and "wave_force_xx" becomes "Wave.MomentX".
+    """
 
     if name.startswith("elevation_"):
         text = "wave elevation of another heading, advanced by Wave.TimeShift"
@@ -137,7 +140,10 @@ def input_name(name: str) -> tuple[str, str]:
 
 
 def output_name(name: str) -> tuple[str, str, str]:
-    """Name and description of an output in the FMU, and its channel in OpenFAST."""
+    """Return the FMU's name, the description and the OpenFAST channel of a state-space output.
+
+    The channel is empty if OpenFAST has no such output.
+    """
     if name in _CHANNELS:
         label, text = _CHANNELS[name]
         channel = name if name[0].isupper() else ""  # internal signals are in lower case

@@ -42,8 +42,7 @@ def release_errors(exported: Exported, runner: Runner) -> dict[str, float]:
     errors = {}
     for k, state in enumerate(space.initial_names):
         name = initial_name(state)
-        # Each unit has a typical size of release. Column k of `initial` is the state per unit of
-        # it.
+        # Column k of `initial` is the state vector per unit of this initial condition.
         size = releases.sizes[space.initial_units[k]]
         errors[name] = releases.start_error({name: size}, size * space.initial[:, k])
         if checks_drag(exported):
@@ -64,7 +63,8 @@ class _Releases:
         # switch off waves, turbulence and periodic rotor loads.
         self.sizes = {unit: size * scale ** FROUDE_POWERS[unit] for unit, size in _SIZES.items()}
         self.calm = {name: 0.0 for name in _CALM if name in runner.variables}
-        # Displacements and velocities that depend on the states alone, by their rows.
+        # `names` has the FMU's name for each output index (row) of the state space. `kinematic`
+        # lists the rows of the displacements and velocities that depend on the states alone.
         kinematic = np.isin(self.space.output_units, list(_SIZES)) & ~self.space.d.any(axis=1)
         names = {v.index: v.name for v in exported.description.of_kind("output")}
         self.kinematic = [row for row in np.flatnonzero(kinematic).tolist() if row in names]

@@ -71,7 +71,7 @@ class NoiseTable:
     ----------
     columns : (l,) tuple of str
     edges : (n + 1,) array
-        Of the bands [Hz].
+        Frequencies at which the bands begin and end [Hz].
     factor : (n, r, l) complex array
         Its products, summed over the sources, are the one-sided cross spectra per Hz.
     scale : float
@@ -274,9 +274,11 @@ def rotor_table(
         for wind, speed in zip(winds, speeds, strict=True)
     ]
 
-    ratio, pitch = grid = uniform_grid(performance, ROTOR_CELLS)
+    grid = uniform_grid(performance, ROTOR_CELLS)
+    ratio, pitch = grid
     thrust = coefficient_table(grid, performance.thrust_spline(ratio, pitch))
     torque = coefficient_table(grid, performance.torque_spline(ratio, pitch))
+    # The wind estimator of the controller may have its own table, `known`, with a smaller range.
     known_torque = known.torque_spline(
         np.clip(ratio, *known.tip_speed_ratio[[0, -1]]), np.clip(pitch, *known.pitch[[0, -1]])
     )

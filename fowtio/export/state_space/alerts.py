@@ -67,7 +67,7 @@ def stability_alerts(*matrices: np.ndarray) -> Iterator[Alert]:
 
 
 def input_alerts(model: LinearModel, result: LoadCaseResult) -> Iterator[Alert]:
-    """Yield a note on the controls that an operating turbine lacks."""
+    """Yield a note if the state space of an operating turbine lacks the pitch or torque input."""
     missing = " or ".join(name for name in CONTROLS if name not in model.inputs)
     if missing and operates(result.case):
         yield Alert(
@@ -107,7 +107,8 @@ def omission_alerts(model: LinearModel, result: LoadCaseResult, waves: bool) -> 
     # The effect is known only for the closed loop with all wave headings of the load case.
     text = f"The state space omits {'; '.join(terms)}."
     severity = INFO if spectra.added_force is None else WARNING
-    if waves and model.controller is None and (changes := _std_changes(model, result)):
+    changes = _std_changes(model, result) if waves and model.controller is None else {}
+    if changes:
         names = sorted(changes, key=lambda name: -abs(changes[name]))[:_LISTED]
         listed = ", ".join(f"{name} {100 * changes[name]:+.1f} %" for name in names)
         text += f" The standard deviations that differ most from the load case are {listed}."
@@ -128,7 +129,8 @@ def _std_changes(model: LinearModel, result: LoadCaseResult) -> dict[str, float]
     nearest = separation(model.headings, spectra.heading).argmin(axis=0)
     wave_psd = np.eye(wave_inputs)[:, nearest] @ spectra.wave_spectrum
     # The spectra of the four wind inputs (two speeds, two gradients) follow those of the waves.
-    wind_psd = spectra.stacked(len(spectra.heading) + 4)[-4:][:wind_inputs]
+    all_wind_psd = spectra.stacked(len(spectra.heading) + 4)[-4:]
+    wind_psd = all_wind_psd[:wind_inputs]
     psd = np.vstack([wave_psd, wind_psd])
 
     gain = np.abs(model.frequency_response(result.omega)[..., : len(psd)]) ** 2

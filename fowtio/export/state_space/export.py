@@ -194,7 +194,11 @@ def _fitted_model(
 def _compared(
     model: LinearModel, equations: LinearEquations, omega: np.ndarray, reference: np.ndarray
 ) -> ResponseCheck:
-    """Pair the model's responses with the reference, in the band and away from undamped modes."""
+    """Return the check of the model's transfer functions against those of the frequency domain.
+
+    `reference` (frequencies, channels, inputs) holds the latter at `omega` [rad/s]. Frequencies
+    outside the band of the fits or near undamped modes are left out.
+    """
     low, high = equations.band
     outputs = equations.outputs
     undamped = undamped_frequencies(model.A, equations.band)
@@ -223,7 +227,10 @@ def _wind_inputs(result: LoadCaseResult) -> dict[str, str]:
 
 
 def _assembled(result: LoadCaseResult, reduction: Reduction, loop: Loop) -> LinearModel:
-    """Join the rational fits of `reduction` and the rotor of `loop` into one state space."""
+    """Join the rational fits of `reduction` and the rotor of `loop` into one state space.
+
+    The model gets the means of the load case as its operating point, and a description in words.
+    """
     equations = loop.equations
     point = result.point
     # Beside the waves, the inputs are wind and controls. `loads` has a column per unit of each.
@@ -283,7 +290,7 @@ def _reference(
         solved = np.moveaxis(channels.transfer, -1, 0)
         reference[..., :wave_count] = solved[..., columns[:wave_count]]
         # Skip the first wind input of a simulated rotor, whose `to_wind` is not linear.
-        first = int(result.rotor is not None)
+        first = 0 if result.rotor is None else 1
         if result.point.system.linear_turbine.turbulence is not None:
             wind_count = 0  # the inputs of `analyse` include the turbulence correlated with them
         for k in range(first, min(wind_count, solved.shape[2] - channels.headings)):

@@ -114,7 +114,7 @@ class LinearModel:
 
 
 def variables(model: LinearModel) -> dict[str, Any]:
-    """Return the attributes of a model as arrays, strings and dictionaries."""
+    """Return the attributes of a model for MATLAB and JSON files, without those that are None."""
     values = {item.name: getattr(model, item.name) for item in fields(model)}
     values |= {
         "headings": np.array(model.headings),

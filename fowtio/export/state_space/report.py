@@ -90,12 +90,14 @@ def _drawings(check: ResponseCheck) -> Iterator[Drawing]:
     names, units = tuple(check.channels), tuple(check.channels.values())
     sources = {"Frequency domain": check.reference, "State space": check.exported}
     for k, (name, unit) in enumerate(check.inputs.items()):
+        # The error is NaN for a channel that this input does not excite.
         excited = np.array(names)[np.isfinite(check.errors["error"][:, k])]
         curves = [
             Curves(label=label, omega=check.omega, names=names, units=units, values=values[..., k])
             for label, values in sources.items()
         ]
-        if shown := [channel for channel in _DRAWN if channel in excited][:_PANELS]:
+        shown = [channel for channel in _DRAWN if channel in excited][:_PANELS]
+        if shown:
             yield Drawing(
                 name=f"bode_{name}",
                 group="bode",

@@ -56,11 +56,12 @@ def _isolines(study: ContourStudy) -> Drawing:
         curves.append(_isoline(study.isolines[0].line, "all wind speeds", INK))
     else:
         count = len(study.isolines)
-        labelled = np.linspace(0, count - 1, 6).round()
+        labelled = np.linspace(0, count - 1, 6).round()  # the legend names at most six isolines
         for k, item in enumerate(study.isolines):
             text = f"{item.hub_wind_speed:g} m/s" if k in labelled else ""
             curves.append(_isoline(item.line, text, to_hex(colormaps["viridis"](k / count))))
 
+    # Mark and connect the sea states of largest Hs, for the return period and for one year.
     for isolines, years, colour in (
         (study.isolines, f"{study.return_period:g} years", INK),
         (study.reference, "1 year", ORANGE),
@@ -96,17 +97,17 @@ def _quantiles(fitted: RecordFit) -> Drawing:
     """Draw a Q-Q plot of the metocean record against the fitted distribution, for each variable."""
     panels = []
     for item in fitted.fit.variables:
-        model, data = item.goodness.model_quantiles, item.goodness.data_quantiles
-        ends = np.array([min(model[0], data[0]), max(model[-1], data[-1])])
-        given = item.variable.given
-        unit = "standard normal" if given else UNITS.get(item.variable.name, "")
-        name = label(item.variable.name) + (f" given {label(given[0])}" if given else "")
+        of_fit, of_record = item.goodness.model_quantiles, item.goodness.data_quantiles
+        axis_range = np.array([min(of_fit[0], of_record[0]), max(of_fit[-1], of_record[-1])])
+        conditions = item.variable.given
+        unit = "standard normal" if conditions else UNITS.get(item.variable.name, "")
+        name = label(item.variable.name) + (f" given {label(conditions[0])}" if conditions else "")
         curves = [
-            Curve(x=ends, y=ends, label="equality", colour=GREY, width=1),
-            Curve(x=model, y=data, label="record"),
+            Curve(x=axis_range, y=axis_range, label="equality", colour=GREY, width=1),
+            Curve(x=of_fit, y=of_record, label="record"),
         ]
-        x = Axis(low=ends[0], high=ends[1], label=f"Distribution [{unit}]")
-        y = linear_axis(ends, zero=False)
+        x = Axis(low=axis_range[0], high=axis_range[1], label=f"Distribution [{unit}]")
+        y = linear_axis(axis_range, zero=False)
         panels.append(single_panel(name, curves, x, y, height=170))
     caption = (
         "Quantiles of the record (vertical axis) against those of the fit. Conditional variables"
@@ -116,7 +117,7 @@ def _quantiles(fitted: RecordFit) -> Drawing:
 
 
 def _pair(study: PairStudy) -> Drawing:
-    """Contours of two quantities over the record."""
+    """Draw the contour of each method over the recorded states, for a record of two quantities."""
     vertical, horizontal = study.names
     curves = [_record_points(study.fitted, horizontal, vertical)]
     for k, (name, line) in enumerate(study.contours.items()):

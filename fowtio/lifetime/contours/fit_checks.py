@@ -52,13 +52,14 @@ def length_alerts(years: float, return_period: float) -> Iterator[Alert]:
 def fit_alerts(
     model: JointDistribution, states: States, duration: float, return_period: float
 ) -> Iterator[Alert]:
-    """Warn once of each variable whose distribution contradicts the states that it was fitted to.
+    """Yield one warning for each variable whose fitted distribution contradicts the record.
 
     Parameters
     ----------
     states : mapping of str to (n,) array
+        The recorded values to which `model` was fitted, by variable.
     duration, return_period : float
-        Of a state [h], and of the contour [years].
+        Duration of a sea state [h], and return period of the contour [years].
     """
     years = len(states[HEIGHT]) * duration / HOURS_PER_YEAR
     # A long record may well exceed the contour, but hardly that of a much longer return period.
@@ -67,7 +68,7 @@ def fit_alerts(
     for variable in model.variables:
         name = variable.name
         findings = list(_above_return_value(model, name, states[name], beta, rare_period))
-        if variable.given == (WIND,):
+        if variable.given == (WIND,):  # Hs, which is conditional on the wind speed
             findings += _above_contour(model, states, beta, rare_period)
         findings += _quantile_misfits(model, name, states[name])
         if variable.given:
@@ -107,9 +108,10 @@ def _above_contour(
     wind_variable, height_variable = model.variables[:2]
     speed, height = states[WIND], states[HEIGHT]
     wind_normal = variable_to_normal(wind_variable, speed)
-    reached = np.abs(wind_normal) < beta
-    speed, height = speed[reached], height[reached]
-    height_normal = np.sqrt(beta**2 - wind_normal[reached] ** 2)
+    within_contour = np.abs(wind_normal) < beta
+    speed, height = speed[within_contour], height[within_contour]
+    # The upper branch of the circle u_wind² + u_Hs² = β² gives the largest Hs of the contour.
+    height_normal = np.sqrt(beta**2 - wind_normal[within_contour] ** 2)
     contour_hs = variable_from_normal(height_variable, height_normal, speed)
     worst = np.argmax(height / contour_hs)
     if height[worst] > (1 + WARNING_EFFECT) * contour_hs[worst]:
@@ -120,7 +122,11 @@ def _above_contour(
 
 
 def _quantile_misfits(model: JointDistribution, name: str, values: np.ndarray) -> Iterator[str]:
-    """Yield findings where the fit misses the recorded median, upper tail or largest value."""
+    """Yield findings where the fit misses the recorded median, upper tail or largest value.
+
+    `values` are the recorded values of the variable `name`. The tail is compared at the level that
+    the `_TAIL_STATES` highest values exceed, but at least at the 90 % quantile.
+    """
     unit = UNITS[name]
     # -ndtri(p) is the standard normal value that is exceeded with the probability p.
     for exceedance in (0.5, min(_TAIL_STATES / len(values), 0.1)):
@@ -146,6 +152,7 @@ def _storm_misfits(variable: Variable, states: States) -> Iterator[str]:
     """
     (given,) = variable.given
     storms = np.argsort(states[given])[-_TAIL_STATES:]
+    # The standard normal value u = 0 gives the conditional median.
     fitted = np.median(variable_from_normal(variable, u=0.0, given=states[given][storms]))
     recorded = np.median(states[variable.name][storms])
     if abs(fitted - recorded) > WARNING_EFFECT * recorded:

@@ -16,18 +16,21 @@ from model.environment.sea import PERIOD_RATIOS, peak_period_of
 
 
 def with_peak_periods(record: Metocean) -> tuple[Metocean, list[str]]:
-    """Return a record whose missing Tp follow from Tz, Tm01 or Te, and sentences that say so."""
+    """Return a record whose missing Tp follow from Tz, Tm01 or Te, and sentences that say so.
+
+    The other periods are tried in the order of `PERIOD_RATIOS`. Each fills the gaps that remain.
+    """
     notes = []
     for kind in (kind for kind in PERIOD_RATIOS if kind in record.values):
-        period = record.values.get(PERIOD, np.nan)
+        peak_period = record.values.get(PERIOD, np.nan)
         derived = peak_period_of(record[HEIGHT], record[kind], kind=kind)
-        filled = np.isnan(period) & np.isfinite(derived)
-        values = {**record.values, PERIOD: np.where(filled, derived, period)}
+        is_filled = np.isnan(peak_period) & np.isfinite(derived)
+        values = {**record.values, PERIOD: np.where(is_filled, derived, peak_period)}
         record = replace(record, values=values)
-        if filled.any():
-            factor = span((derived / record[kind])[filled].round(2), "")
+        if is_filled.any():
+            ratio_text = span((derived / record[kind])[is_filled].round(2), "")
             notes.append(
-                f"In {filled.sum()} rows, Tp is {factor} times the {QUANTITIES[kind].what}"
+                f"In {is_filled.sum()} rows, Tp is {ratio_text} times the {QUANTITIES[kind].what}"
                 f" {record.column_name(kind)!r}, as in a JONSWAP spectrum with the default gamma."
             )
     return record, notes

@@ -141,7 +141,7 @@ def site_of_record(
     Raises
     ------
     ModelError, FormatError
-        As `fit_record` and `assumed_period_alert`.
+        The record cannot be fitted, or it lacks a wave period but has unrecognised columns.
     """
     names = measured_variables(record)
     fitted = fit_record(record, names, wind, method)
@@ -191,7 +191,7 @@ def record_alerts(site: Site, return_period: float) -> Iterator[Alert]:
 
 
 def describe_report(report: MetoceanReport) -> str:
-    """Doubtful values of a record, counted in one line."""
+    """Return one line of text that counts the faulty rows and values of a metocean record."""
     by_quantity = {
         "missing": report.missing,
         "sentinels": report.sentinel,

@@ -21,9 +21,11 @@ from model.environment.metocean.joint_distribution import UNITS, WIND, JointDist
 
 
 def contours_document(study: ContourStudy | PairStudy, *, is_written: bool = True) -> Document:
-    """Return the contours of a site or of two quantities; a fitted site has its file attached.
+    """Return the report of the contours of a site, or of two quantities of a metocean record.
 
-    If a record gives no site file, or the document is not to be written, the summary says why.
+    A site that was fitted to a record has its site file attached. The summary says why there is no
+    such file if the record has only two quantities, or if the report is not written to a folder
+    (`is_written` is false).
     """
     document = _pair_document(study) if isinstance(study, PairStudy) else _site_document(study)
     if study.fitted is None:

@@ -69,13 +69,18 @@ def open_contours(
     wind, method : str
         Distribution of the wind speed of a record, and method of the fit.
     **options
-        Heights, depth and wind, as in `open_site`. Without them, `speeds` and `study`, a record of
-        two quantities gives the contours in their plane.
+        Heights, depth and wind, as in `open_site`.
+
+    Returns
+    -------
+    ContourStudy or PairStudy
+        The contour surface of wind speed, Hs and Tp. A record with only two of these gives their
+        plane contours instead, unless `options`, `speeds` or `study` ask for a site.
 
     Raises
     ------
     FormatError, CaseError, ModelError
-        As `open_site`, `contour_study` and `pair_study`.
+        The source cannot be read or fitted, or has no contour of this return period.
     """
     wants_site = speeds or study or any(value is not None for value in options.values())
     pair = None if wants_site else pair_record(source)

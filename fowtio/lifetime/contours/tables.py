@@ -82,14 +82,14 @@ def line_table(study: ContourSurface) -> Table:
 def distribution_table(distribution: JointDistribution) -> Table:
     """Return the parameters of a joint distribution with their coefficients."""
     rows = []
-    for v in distribution.variables:
-        for name, parameter in v.parameters.items():
+    for variable in distribution.variables:
+        for name, parameter in variable.parameters.items():
             given = f", x = {label(parameter.given)}" if parameter.given else ""
             values = [f"{c:.6g}".replace("-", "−") for c in parameter.coefficients]
             rows.append(
                 (
-                    label(v.name),
-                    v.family.replace("_variance", "").capitalize(),
+                    label(variable.name),
+                    variable.family.replace("_variance", "").capitalize(),
                     PARAMETERS.get(name, name),
                     parameter.form + given,
                     *(values + ["", ""])[:3],  # blank cells for unused coefficients
@@ -126,7 +126,7 @@ def fit_table(fitted: RecordFit) -> Table:
 
 
 def worst_table(worst: WorstState) -> Table:
-    """Return the state of each operating point that makes the channel largest."""
+    """Return a table of the sea state that makes the load largest at each wind speed."""
     unit, factor = display_unit(worst.unit)
     rows = tuple(
         (*state, float(value * factor))
@@ -142,11 +142,12 @@ def worst_table(worst: WorstState) -> Table:
 
 
 def extreme_table(study: PairStudy) -> Table:
-    """Return the largest of both quantities on every contour, with the associated other one."""
+    """Return a table of the two points of each contour at which one quantity is largest."""
     first, second = map(label, study.names)
     first_unit, second_unit = (UNITS[n] for n in study.names)
     rows = []
     for name, line in study.contours.items():
+        # Each is a point (first, second). In the table, the maximised quantity comes first.
         at_largest_first, at_largest_second = line[np.argmax(line, axis=0)].tolist()
         rows.append((METHODS[name], *at_largest_first, *reversed(at_largest_second)))
     headings = columns(

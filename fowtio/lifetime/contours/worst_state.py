@@ -143,13 +143,13 @@ def find_worst_state(
 def _statistics(operating_points: OperatingPoints, channel: str) -> Statistics:
     """Solve the load cases, and return the statistics of one channel in their original order."""
     try:
-        rows = {
-            item.case: item.all_statistics.select([channel])
-            for item in iter_results(operating_points)
+        by_case = {
+            result.case: result.all_statistics.select([channel])
+            for result in iter_results(operating_points)
         }
     except KeyError as error:  # there is no such channel
         raise ModelError(error.args[0]) from None
-    return stack([rows[case] for case in operating_points.cases])
+    return stack([by_case[case] for case in operating_points.cases])
 
 
 def _on_isoline(site: Site, beta: float, speed: float, angles: np.ndarray) -> np.ndarray:

@@ -33,10 +33,12 @@ def turbulence_summary(cases: Sequence[LoadCase]) -> str:
     # A turbulence is the name of an IEC class, an intensity, or None or 0 in steady wind.
     values = [s.turbulence for s in cases if s.hours and s.wind_speed]
     parts = [f"IEC class {name}" for name in sorted({v for v in values if isinstance(v, str)})]
-    if intensities := [100 * v for v in values if v and not isinstance(v, str)]:
-        distinct_ends = dict.fromkeys(f"{end(intensities):.3g}" for end in (min, max))
+    intensities = [100 * v for v in values if v and not isinstance(v, str)]
+    if intensities:
+        distinct_ends = dict.fromkeys([f"{min(intensities):.3g}", f"{max(intensities):.3g}"])
         parts.append(f"intensity {' to '.join(distinct_ends)} %")
-    if steady_count := sum(not v for v in values):
+    steady_count = sum(not v for v in values)
+    if steady_count:
         parts.append(f"none in {with_count(steady_count, 'load case')}")
     return "; ".join(parts) or "no wind"
 
@@ -120,9 +122,11 @@ def _turbulence_alerts(cases: Sequence[LoadCase]) -> Iterator[Alert]:
     )
     windy = [case for case in cases if case.wind_speed > (0.0 if case.parked is None else CUT_IN)]
     intensity = {case: turbulence_intensity(case, ModelOptions()) for case in windy}
-    if steady := [case for case in windy if not intensity[case]]:
+    steady = [case for case in windy if not intensity[case]]
+    if steady:
         yield no_verdict(code, f"There is no turbulence in {listed_cases(steady)}", remedy, steady)
-    if weak := [case for case in windy if 0 < intensity[case] <= MAX_MISREAD_INTENSITY]:
+    weak = [case for case in windy if 0 < intensity[case] <= MAX_MISREAD_INTENSITY]
+    if weak:
         largest = 100 * max(intensity[case] for case in weak)
         reason = f"The turbulence intensity is at most {largest:.2g} % in {listed_cases(weak)}"
         yield no_verdict(code, reason, remedy, weak)
@@ -147,7 +151,8 @@ def _inactivity_alerts(cases: Sequence[LoadCase]) -> Iterator[Alert]:
         (stopped, "The turbine does not operate", f"Check WindSpeed and Turbine; {_WEIBULL}"),
         (without_waves, "There are no waves", "Check the columns Hs and Spectrum."),
     ):
-        if (fraction := total_hours(inactive) / total_hours(cases)) > MAX_INACTIVE:
+        fraction = total_hours(inactive) / total_hours(cases)
+        if fraction > MAX_INACTIVE:
             reason = f"{text} in {100 * fraction:.0f} % of the hours"
             yield no_verdict("fatigue_conditions", reason, remedy, inactive)
 

@@ -56,7 +56,10 @@ def wind_classes(speeds: Sequence[float]) -> np.ndarray:
 
 
 def wind_statistics(table: LoadTable) -> WindStatistics | None:
-    """Return the statistics of the load cases of power production that have hours, if any."""
+    """Average the statistics of power production in each class of wind speed, weighted by hours.
+
+    σ is averaged as a variance and the DEL as a damage. The result is None without such load cases.
+    """
     loads = table.take(lambda case: produces_power(case) and case.hours > 0)
     if not loads.cases:
         return None

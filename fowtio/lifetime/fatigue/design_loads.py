@@ -49,7 +49,7 @@ class DesignLoads:
     equivalent_range : (c,) array
         DELs at 1 Hz throughout the hours of the load cases; 0 without hours.
     damage_fraction : (s, c) array
-        Of each load case in the damage.
+        Share of each load case in the damage.
     design_cases : tuple of str
         The f design load cases with extremes.
     extreme : (f, c) array
@@ -106,7 +106,7 @@ def design_loads(
     *,
     mooring_factors: tuple[float, float] = MooringSettings.uls_factors,
 ) -> DesignLoads:
-    """Design loads of the load cases of a table.
+    """Return the lifetime DELs and the factored extremes of all channels in a table of load cases.
 
     DLC 1.1 has the loads of the blade that are exceeded once in the return period. Responses of the
     platform are not extrapolated: they follow from a thrust that the controller limits, and have
@@ -140,7 +140,8 @@ def design_loads(
         ranges = {EXTRAPOLATED: {}} | ranges  # puts DLC 1.1 first
         ranges[EXTRAPOLATED] |= extrapolated
 
-    # The extreme of a DLC is the end of its range with the larger magnitude.
+    # The extreme of a DLC is the end of its range with the larger magnitude. A channel that the DLC
+    # lacks gets the zero in `absent`.
     absent = [Extreme(value=0.0, safety=1.0, design_case="", case=case) for case in loads.cases[:1]]
     extremes = [
         [max(of_dlc.get(name, absent), key=lambda end: abs(end.value)) for name in channels]
@@ -197,6 +198,7 @@ def _extrapolated(running: LoadTable, return_period: float) -> dict[str, _Range]
     for k, name in enumerate(running.statistics.names):
         if name in BLADE_CHANNELS:
             factor = safety if running.statistics.units[k] in LOAD_UNITS else 1.0
+            # The signs 1 and -1 give the maximum and the minimum.
             tails = (_tail(running, k, return_period, sign) for sign in (1, -1))
             ends = (Extreme(factor * value, factor, EXTRAPOLATED, case) for value, case in tails)
             ranges[name] = _Range(*ends)
@@ -208,11 +210,14 @@ def _tail(loads: LoadTable, k: int, return_period: float, sign: int) -> tuple[fl
 
     `sign` is 1 for the maximum and -1 for the minimum. The return period is in years.
     """
-    mean, nonlinearity = loads.statistics.mean[:, k], loads.statistics.nonlinearity[:, k]
+    mean = loads.statistics.mean[:, k]
+    nonlinearity = loads.statistics.nonlinearity[:, k]
     # The tail is that of the random part, shifted by what harmonics add to the expected extreme.
-    shift = loads.statistics.periodic_extremes[:, k, int(sign < 0)]
+    side = 1 if sign < 0 else 0  # the last axis has the maximum, then the minimum
+    shift = loads.statistics.periodic_extremes[:, k, side]
     random_moments = loads.statistics.moments[:, k] - loads.statistics.periodic_moments[:, k]
     m0, _, m2, _ = np.maximum(random_moments, 0.0).T
+    # Each load case has a mean, a standard deviation, an up-crossing rate and a probability.
     distributions = sign * mean + shift, np.sqrt(m0), upcrossing_rate(m0, m2), loads.probability
     value = long_term_extreme(*distributions, return_period, loads.settings.duration, nonlinearity)
     governing = contributions(value, *distributions, loads.settings.duration, nonlinearity).argmax()
@@ -222,7 +227,10 @@ def _tail(loads: LoadTable, k: int, return_period: float, sign: int) -> tuple[fl
 def _ranges(
     table: LoadTable, design_case: str, mooring_factors: tuple[float, float]
 ) -> dict[str, _Range]:
-    """Return the factored maximum and minimum of each channel in one DLC."""
+    """Return the maximum and minimum of each channel in one DLC, times the partial safety factors.
+
+    Motions get no factor. `mooring_factors` apply to the mean and the dynamic part of a tension.
+    """
     loads = table.take(lambda case: case.design_case == design_case and case.safety > 0)
     statistics, cases = loads.statistics, loads.cases
     safety = np.array([case.safety for case in cases])
@@ -231,6 +239,7 @@ def _ranges(
     max_and_min = np.array([statistics.maximum, statistics.minimum])
 
     def extreme(factored: np.ndarray, unfactored: np.ndarray, row: np.intp) -> Extreme:
+        """Return the extreme of the load case `row`, with the factor that it has in effect."""
         factor = factored[row] / unfactored[row] if unfactored[row] else 1.0
         return Extreme(factored[row], factor, design_case, cases[row])
 

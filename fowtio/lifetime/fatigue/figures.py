@@ -63,7 +63,7 @@ def drawings(study: LifetimeLoads) -> Iterator[Drawing]:
 
 
 def _damage_along(lines: Sequence[LineFatigue]) -> Drawing:
-    """Damage along the mooring lines, with the design fatigue factors."""
+    """Draw the damage times the design fatigue factor over the length of each mooring line."""
     curves = [
         Curve(
             x=100 * fatigue.distance / fatigue.distance[-1],
@@ -77,7 +77,8 @@ def _damage_along(lines: Sequence[LineFatigue]) -> Drawing:
     curves.append(horizontal_line(x, 1.0, INK, label="Limit"))
     values = np.concatenate([curve.y for curve in curves])
     decades = np.clip(np.log10(values.max() / max(values.min(), 1e-300)) + 0.3, 1.0, 8.0)
-    title, y = "Damage times design fatigue factor", log_axis(values, decades)
+    y = log_axis(values, decades)
+    title = "Damage times design fatigue factor"
     return Drawing(
         name="line_damage",
         group="moorings",
@@ -144,7 +145,8 @@ def _over_wind_speed(study: LifetimeLoads, table: WindStatistics) -> Iterator[Dr
     x = linear_axis(speeds, zero=False, label=_WIND_SPEED)
     names = [name for name in _OVER_WIND if name in table.names]
     names += study.loads.model.base_moment_channels
-    if lines := tension_channels(table.names):
+    lines = tension_channels(table.names)  # their indices
+    if lines:
         most_loaded = lines[table.maximum[:, lines].max(axis=0).argmax()]
         names.append(table.names[most_loaded])
 
@@ -183,7 +185,7 @@ def _over_wind_speed(study: LifetimeLoads, table: WindStatistics) -> Iterator[Dr
 
 
 def _damage_around(study: LifetimeLoads) -> Drawing:
-    """Damage around the tower base."""
+    """Draw the damage times the design fatigue factor around the tower base, over a full turn."""
     angle = np.degrees([*study.angles, study.angles[0] + 2 * np.pi])
     damage = study.tower.total * study.settings.design_factor
     curve = Curve(x=angle, y=np.append(damage, damage[0]))

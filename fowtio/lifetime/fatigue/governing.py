@@ -55,7 +55,7 @@ def lifetime_alerts(study: LifetimeLoads) -> tuple[Alert, ...]:
 
     governing = governing_cases(study)
     is_load = np.isin(study.design.units, LOAD_UNITS)
-    fractions = study.design.damage_fraction[:, is_load].max(axis=1)
+    fractions = study.design.damage_fraction[:, is_load].max(axis=1)  # (load cases,)
     # A warning is minor if all its load cases are fatigue cases that govern no result, and their
     # largest fractions of the damage of any load sum to less than a tenth.
     minor_damage_shares = {
@@ -66,6 +66,7 @@ def lifetime_alerts(study: LifetimeLoads) -> tuple[Alert, ...]:
 
     alerts = list(study.site_alerts)
     for alert in merged_alerts(case_alerts, governing):
+        # `states` are the names of the alert's load cases. Any that is not minor counts as 1.
         share = sum(minor_damage_shares.get(name, 1.0) for name in alert.states)
         is_minor = alert.severity == WARNING and alert.states and share < 0.1
         of_openfast = alert.code == "minimum_pitch"  # a rounding in ROSCO when OpenFAST runs it
@@ -86,12 +87,14 @@ def merged_notes(alerts: Iterable[Alert]) -> tuple[str, ...]:
 
 def assumption_alerts(study: LifetimeLoads) -> Iterator[Alert]:
     """Yield warnings about settings that make a design load too small or a life too long."""
-    cases, settings = study.loads.cases, study.settings
+    cases = study.loads.cases
+    settings = study.settings
     unsafe_factors = [name for name in _FACTORS if np.min(getattr(settings, name) or 1) < 1]
     if settings.capacity_factor > 1:
         unsafe_factors.append("capacity_factor")
     causes = [f"--{name.replace('_', '-')} is {getattr(settings, name)}" for name in unsafe_factors]
-    if reduced := [case for case in cases if 0 < case.safety < 1]:
+    reduced = [case for case in cases if 0 < case.safety < 1]
+    if reduced:
         causes.append(f"Safety is below 1 in {listed_cases(reduced)}")
     for cause in causes:
         text = f"{cause}, which reduces design loads or utilisations."

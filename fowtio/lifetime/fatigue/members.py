@@ -65,6 +65,7 @@ def member_fatigue(
     if stresses is None or hull is None:
         return None
     safety = np.array([[case.safety] for case in loads.cases])
+    # If no load case has a safety factor, all of them count without one.
     design_stress = stresses.largest * (safety if safety.any() else 1.0)
 
     checks, damages = [], []
@@ -86,6 +87,7 @@ def member_fatigue(
         damages.append(damage)
 
     weakest = int(np.argmax([damage.total.max() for damage in damages]))
+    # A tower that is part of the frame gets a criterion of its own.
     in_tower = {beam.name for beam in hull.tower}
     of_tower = [k for k, check in enumerate(checks) if check.end.beam.name in in_tower]
     tower = None

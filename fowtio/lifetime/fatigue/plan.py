@@ -63,7 +63,7 @@ def coverage(
     cases, failed : collection of LoadCase
         The load cases with a result and without one.
     without_line : collection of LoadCase
-        Those that were repeated with a broken line, which is a part of DLC 9.2 and 10.2.
+        The load cases that were repeated with a broken line, which is a part of DLC 9.2 and 10.2.
     extrapolated : bool
         Whether DLC 1.1 has a result; it needs the loads of a blade.
     """
@@ -192,10 +192,14 @@ def estimated_time(cases: Sequence[LoadCase], model: Model) -> float:
 def write_plan(
     cases: Sequence[LoadCase], model: Model, site: Site, folder: Path, command: str, jobs: int
 ) -> Document:
-    """Write load cases as a table for `command --cases`. An edited table is never replaced."""
+    """Write the planned load cases as a table, and return their DLCs and the estimated run time.
+
+    The user edits the table and passes it to `command --cases`, so an edited one is never replaced.
+    """
     text = load_cases_text(cases)
     # Take the first of load_cases.csv, load_cases_2.csv, ... that is free or has the same text.
-    paths = (path_inside(folder, f"load_cases{f'_{k}' if k > 1 else ''}.csv") for k in count(1))
+    names = (f"load_cases_{k}.csv" if k > 1 else "load_cases.csv" for k in count(1))
+    paths = (path_inside(folder, name) for name in names)
     path = next(p for p in paths if not p.exists() or p.read_text("utf-8", "replace") == text)
     write_file(path, text)
 

@@ -79,13 +79,14 @@ _MEMBERS = (
 
 
 def fatigue_document(study: FatigueStudy, files: Sequence[Path] = ()) -> Document:
-    """Return fatigue and ultimate loads with the design verdict.
+    """Return the report of `fowtio loads`: design verdict, fatigue and ultimate loads.
 
     The `files` of load cases and strengths are listed beside those of the model and the site.
     """
     source = study.source
     assumed = _assumptions(study)
-    sheets = _tables(study, [*assumed, *study.notes])
+    sheets = _tables(study, [*assumed, *study.notes])  # by name
+    # The tables of contemporaneous loads share one sheet, which follows the design loads.
     extremes = list(tables.section_tables(study.extreme_table, study.design))
     workbook = [(name, [table]) for name, table in sheets.items()]
     workbook.insert(list(sheets).index("Design loads") + 1, ("Contemporaneous loads", extremes))
@@ -178,6 +179,7 @@ def _sections(
         a.message for a in study.site_alerts if a.severity == INFO and a.code not in file_codes
     )
     notes = [*filter(None, map(without_options, dict.fromkeys(site_notes))), _METHOD]
+    # Assumptions about the method go into a folded table instead of the list.
     details = method_assumptions(study.loads.model.options, study.loads.cases)
     notes += [text for text in assumed if text not in details]
     model_details = replace(
@@ -234,7 +236,8 @@ def _json_data(study: FatigueStudy, notes: Sequence[str]) -> dict:
         optional["moorings"] = _moorings(study)
     if study.hindcast is not None:
         optional["hindcast"] = hindcast_data(study.hindcast)
-    if (interpolation := study.interpolation) is not None:
+    interpolation = study.interpolation
+    if interpolation is not None:
         counts = {"rows": interpolation.rows, "solved": interpolation.solved}
         optional["interpolation"] = counts | {"error_bounds": dict(interpolation.errors)}
     if study.ultimate is not None:
@@ -377,14 +380,15 @@ def _tower(study: FatigueStudy) -> dict:
 
 
 def _design(design: DesignLoads, k: int) -> dict:
-    """Return the design loads of one channel as JSON data."""
+    """Return the lifetime DEL of channel k and, if it has one, its design extreme as JSON data."""
     out = {
         "unit": design.units[k],
         "equivalent_range": design.equivalent_range[k],
         "equivalent_range_standard_error": design.equivalent_error[k],
         "wohler_exponent": design.exponent[k],
     }
-    if extreme := design.governing_extremes.get(design.channels[k]):
+    extreme = design.governing_extremes.get(design.channels[k])
+    if extreme:
         out |= {
             "extreme": extreme.value,
             "extreme_standard_error": design.extreme_error[k],
@@ -402,7 +406,7 @@ def _design(design: DesignLoads, k: int) -> dict:
 
 
 def _tables(study: FatigueStudy, assumed: Sequence[str]) -> dict[str, Table]:
-    """All tables by the name of their sheet."""
+    """Return the tables of a study by the name of their sheet; `assumed` goes into "Notes"."""
     sheets = {
         "Verdict": verdict_table(study.criteria.values(), load_case_label),
         "Natural periods": tables.period_table(study.operating_point),

@@ -111,6 +111,7 @@ class FatigueSettings(MooringSettings):
     simulations: int = 0
 
     def __post_init__(self) -> None:
+        """Raise ModelError for a number out of range, or an unknown S-N curve or method."""
         super().__post_init__()
         for label, value in (("tolerance", self.tolerance), ("margin", self.frequency_margin)):
             if not 0 <= value < 1:
@@ -130,7 +131,8 @@ class FatigueSettings(MooringSettings):
             sn_curve(self.detail, self.environment)  # raises for an unknown curve
         except ValueError as error:
             raise ModelError(str(error)) from None
-        if self.method not in (known := (RAINFLOW, *RANGE_METHODS)):
+        known = (RAINFLOW, *RANGE_METHODS)
+        if self.method not in known:
             raise ModelError(f"unknown method {self.method!r}; use one of {', '.join(known)}")
 
 
@@ -173,15 +175,15 @@ class LifetimeLoads:
     tower : Damage
         Damage there in the given load cases. It is that of a lifetime only if `has_verdict`.
     strengths : tuple of LineStrength
-        Of the mooring lines, without power cables.
+        Strength of each mooring line; power cables are left out.
     lines : tuple of LineFatigue
-        Of those that have a fatigue curve; empty if no load case has hours.
+        Damage along each line that has a fatigue curve; empty if no load case has hours.
     moorings : MooringChecks, or None
         None without moorings, or if no load case has a safety factor.
     ultimate : UltimateLoads, or None
-        By other definitions; None without a site.
+        Extremes by the long-term and the contour method; None without a site.
     hindcast : HindcastLoads, or None
-        Of a record.
+        Further results if the load cases are those of a hindcast record.
     interpolation : Interpolation, or None
         None if all rows were solved. Otherwise the hours in `loads` stand for all rows.
     simulated : dict of str to SimulatedExtreme
@@ -236,8 +238,7 @@ class LifetimeLoads:
     def members(self) -> MemberFatigue | None:
         """Strength and fatigue of the tubes of an elastic hull; None without any."""
         settings = self.settings
-        # The probabilities are set to zero unless the load cases describe a lifetime
-        # (`has_verdict`).
+        # Unless the load cases describe a lifetime, zero probabilities omit the fatigue.
         return member_fatigue(
             self.loads,
             self.loads.probability * self.has_verdict,
@@ -286,14 +287,17 @@ class LifetimeLoads:
     @property
     def missing_resonance(self) -> str:
         """Why the resonance of the tower does no damage in this model; empty if it does."""
-        modes, settings = self.operating_point.modes, self.loads.settings
-        if (hull := self.loads.model.hull) and hull.tower:  # it bends in the modes of the hull
+        modes = self.operating_point.modes
+        settings = self.loads.settings
+        hull = self.loads.model.hull
+        if hull and hull.tower:  # the tower bends in the modes of the hull
             return ""
         if "tower_fa1" not in self.loads.model.tower_modes:
             return "The tower is rigid"
         hertz = dict(zip(modes.names, modes.frequency / (2 * np.pi), strict=True))
         tower = hertz.get("tower_fa1", 0.0)
-        if tower > max(settings.frequencies, default=settings.frequency_high or np.inf):
+        grid_top = max(settings.frequencies, default=settings.frequency_high or np.inf)
+        if tower > grid_top:
             return f"The tower mode at {tower:.2f} Hz lies above the frequency grid"
         return ""
 

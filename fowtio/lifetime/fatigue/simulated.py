@@ -31,7 +31,8 @@ def with_simulations(
     """Simulate each load case that governs an extreme in `count` nonlinear records.
 
     The first result is the table, in which each extreme is the larger of the linear and the
-    simulated one. The second holds both values by channel. For `ropes`, see `load_table`.
+    simulated one. The second holds both values by channel. `ropes` are the indices of the fibre
+    ropes among the mooring lines.
 
     Raises
     ------
@@ -40,6 +41,7 @@ def with_simulations(
     """
     if not design.design_cases:
         raise ModelError("--simulate needs a load case with Safety above 0")
+    # Leave out shutdowns, which are simulated already, and the extrapolated loads of DLC 1.1.
     governing = {
         name: extreme.case
         for name, extreme in design.governing_extremes.items()
@@ -53,6 +55,7 @@ def with_simulations(
     moorings = list(loads.moorings)
     alerts = loads.alerts
     extremes = {}
+    # These are the distances (load cases, channels) of maximum and minimum from the mean.
     above, below = linear.extreme.copy(), linear.extreme_below.copy()
     contemporaneous = dict(loads.contemporaneous)
     for case, row in zip(cases, rows, strict=True):

@@ -210,6 +210,7 @@ def fatigue_study(
     section, curve, factor, angles, tower = tower_fatigue(loads, settings)
     if settings.section is None and not model.tower_in_subdyn:
         alerts += (Alert(severity=INFO, code="assumption", message=_section_note(section)),)
+    # The long-term method takes the fatigue load cases, and the contour method the severe seas.
     life = loads.take(lambda case: case.design_cases[-1] in (FATIGUE, FATIGUE_PARKED))
     severe = loads.take(lambda case: case.design_case == "1.6")
     ultimate = None
@@ -302,7 +303,8 @@ def _analyse(
             return *table_loads(replace(sampler, settings=settings), cases), alerts
         table = load_table(model, cases, settings, sampler.ropes, sampler.work)
     except ModelError as error:
-        if causes := basis_alerts(cases):  # nearly steady wind can prevent convergence
+        causes = basis_alerts(cases)  # nearly steady wind can prevent convergence
+        if causes:
             raise ModelError("\n".join(map(str, (error, *causes)))) from error
         raise
     return table, None, alerts
@@ -372,7 +374,7 @@ def equal_tube(tower: Tower) -> TubeSection:
 
 
 def tower_section(diameter: float | None, wall: float | None) -> TubeSection | None:
-    """Section of the tower base from a diameter and a wall thickness [m], None without both.
+    """Return the tower base of a diameter and a wall thickness [m]; None if neither is given.
 
     Raises
     ------
@@ -429,7 +431,10 @@ def _damage(
 def _line_fatigue(
     loads: LoadTable, strengths: Sequence[LineStrength], settings: FatigueSettings
 ) -> Iterator[LineFatigue]:
-    """Yield the damage along every line that has a fatigue curve."""
+    """Yield the lifetime damage at points along every mooring line that has a fatigue curve.
+
+    The `cycles` of each load case have the spectral moments of the tension at these points.
+    """
     known_cycles = [mooring.cycles for mooring in loads.moorings if mooring.cycles]
     if not known_cycles or loads.model.mooring is None:
         return

@@ -50,7 +50,8 @@ def _display_units(units: Sequence[str]) -> tuple[tuple[str, ...], np.ndarray]:
 
 def basis_table(study: LifetimeLoads) -> Table:
     """Return the settings and data that the fatigue is based on."""
-    curve, section, cases = study.curve, study.section, study.loads.all_cases
+    curve, section = study.curve, study.section
+    cases = study.loads.all_cases
     slopes = f"{curve.slope:g}"
     if curve.knee:
         slopes += f", {curve.second_slope:g} below {curve.knee * MEGA:.1f} MPa"
@@ -69,7 +70,8 @@ def basis_table(study: LifetimeLoads) -> Table:
     )
     if study.site or study.hindcast or EXTRAPOLATED in study.design.design_cases:
         rows = (("Return period", f"{study.return_period:g} years"), *rows)
-    if hours := total_hours(cases):
+    hours = total_hours(cases)
+    if hours:
         rows += (
             ("Total hours", f"{hours:g} h, {100 * hours / HOURS_PER_YEAR:.4g} % of a year"),
             ("Turbulence", turbulence_summary(cases)),
@@ -109,7 +111,7 @@ def site_table(site: Site, return_period: float) -> Table:
 def period_table(point: OperatingPoint) -> Table:
     """Return the natural periods of the platform and of the tower in one row."""
     omega = dict(zip(point.modes.names, point.modes.frequency.tolist(), strict=True))
-    periods = {
+    periods = {  # a motion without stiffness has no period
         f"{dof_label(name)} [s]": 2 * np.pi / omega[name] if omega[name] > 1e-6 else None
         for name in (*PLATFORM_DOFS, "tower_fa1", "tower_ss1")
         if name in omega
@@ -221,14 +223,17 @@ def design_table(design: DesignLoads) -> Table:
             " return period."
         )
     table = table_of("design", "Design loads", cells, note)
+    if design.design_cases:
+        return table
     # Without extremes only the DELs remain, which motions do not have.
-    return (
-        table if design.design_cases else replace(table, rows=tuple(compress(table.rows, is_load)))
-    )
+    return replace(table, rows=tuple(compress(table.rows, is_load)))
 
 
 def section_tables(extremes: Sequence[SectionExtreme], design: DesignLoads) -> Iterator[Table]:
-    """Yield the table of extremes of each section, with the extremes on its diagonal."""
+    """Yield a table of extreme and contemporaneous loads for each section, such as the tower base.
+
+    A row has the maximum or minimum of one load (`Leading`), and the other loads at that instant.
+    """
     units = dict(zip(design.channels, map(display_unit, design.units), strict=True))
     for section, group in groupby(extremes, key=lambda row: row.section):
         rows = list(group)
@@ -267,7 +272,7 @@ def production_table(table: WindStatistics) -> Table:
 def wind_table(table: WindStatistics) -> Table:
     """Return the statistics of all channels over the wind speed, for the workbook."""
     units, factors = _display_units(table.units)
-    count = len(table.wind_speed)
+    count = len(table.wind_speed)  # rows of each channel
     cells: dict[str, Iterable] = {
         "Channel": np.repeat(table.names, count).tolist(),
         "Unit": np.repeat(units, count).tolist(),

@@ -71,6 +71,7 @@ def ultimate_loads(life: LoadTable, severe: LoadTable, return_period: float) -> 
     sign = np.where(largest_mean < 0, -1.0, 1.0)
 
     def expected(table: LoadTable) -> np.ndarray:
+        """Return the expected extremes (load cases, channels), multiplied by `sign`."""
         return np.where(sign > 0, table.statistics.maximum, -table.statistics.minimum)
 
     def fractile(table: LoadTable) -> np.ndarray:

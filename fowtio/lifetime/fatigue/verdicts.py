@@ -109,7 +109,11 @@ def _for_extremes(loads: LoadTable) -> LoadTable:
 
 
 def design_verdict(criteria: Collection[Criterion]) -> Verdict:
-    """Return whether the design passes, and why."""
+    """Return the overall verdict of the criteria, with a sentence that gives the reason.
+
+    The design fails if any criterion fails. Otherwise it is inconclusive if a criterion has a
+    `doubt`, which is a reason why it cannot be judged.
+    """
     failed = [row for row in criteria if row.result == FAILED]
     if failed:
         reasons = "; ".join(map(_failure, failed))
@@ -295,7 +299,9 @@ def _moorings(checks: MooringChecks, doubt: str) -> Iterator[Criterion]:
     `doubt` is the reason why no criterion of extremes can pass; it is empty if there is none.
     """
     yield _strength("Line tension", checks.intact, doubt)
-    if ropes := [load for load in checks.ropes if load.condition == INTACT]:
+    ropes = [load for load in checks.ropes if load.condition == INTACT]
+    if ropes:
+        # The worst rope has most length on the seabed, or else comes closest to it.
         worst = min(ropes, key=lambda load: (-load.grounded_length, load.clearance))
         yield Criterion(
             name="Rope length on the seabed",
@@ -308,6 +314,7 @@ def _moorings(checks: MooringChecks, doubt: str) -> Iterator[Criterion]:
             doubt=doubt,
         )
 
+    # `checks.broken` has the results without each line in turn, if they were requested.
     limit = checks.settings.broken_offset_limit
     offset_row = Criterion(name="Offset with a broken line", unit="m", limit=limit)
     if not checks.broken:
@@ -355,6 +362,7 @@ def _motion(
         return Criterion(name=name, doubt=doubt or "not modelled")
     k = severe.statistics.index(channel)
     largest = np.abs(severe.statistics.largest[:, k])
+    # A pass is in doubt if a load case without a safety factor exceeds the limit.
     if limit and largest.max() <= limit < np.abs(table.statistics.largest[:, k]).max():
         doubt = "exceeded in a fatigue load case"
     row = Criterion(name=name, unit=severe.statistics.units[k], limit=limit, doubt=doubt)
@@ -388,7 +396,7 @@ def _air_gap(limit: float | None, loads: LoadTable, doubt: str) -> Criterion:
 
 
 def _frequency_margin(loads: LoadTable, required: float) -> Criterion:
-    """Compare the margin of the tower modes to 1P and blade passing with any required one.
+    """Compare the margin of the tower modes to 1P and blade passing with the fraction `required`.
 
     A resonance at the highest speed fails, because the rotor stays there. At a lower speed a
     controller can avoid it, which is not modelled.

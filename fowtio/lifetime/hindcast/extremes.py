@@ -110,7 +110,7 @@ class LongTermExtreme:
     case : LoadCase
         The solved row that contributes most to the exceedance of `long_term`.
     solved_fraction : float
-        Of this exceedance that is due to solved rows; the rest is interpolated.
+        The fraction of this exceedance that is due to solved rows; the rest is interpolated.
     contour, contour_fractile : float
         Largest expected maximum and 90 % fractile on the contour; NaN without one.
     """
@@ -129,10 +129,12 @@ class LongTermExtreme:
 def contour_cases(
     hindcast: Hindcast, return_period: float, duration: float
 ) -> tuple[list[LoadCase], list[Alert]]:
-    """Return the highest seas of the contour of a fitted distribution at several wind speeds.
+    """Return load cases on the environmental contour of a hindcast, and alerts on its fit.
 
-    They have one sea, and the directions and the current of the row with the largest Hs. The
-    alerts say where the fit contradicts the record.
+    A joint distribution of wind speed, Hs and Tp is fitted to the record. The load cases are the
+    highest seas on its contour of the `return_period` [years], at several wind speeds, for sea
+    states of a `duration` [s]. Each has one sea, with the directions and the current of the row
+    with the largest Hs. The alerts say where the fit contradicts the record.
 
     Raises
     ------

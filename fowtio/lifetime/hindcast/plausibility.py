@@ -33,7 +33,8 @@ def doubtful_values(record: Metocean) -> Iterator[Alert]:
     """Warn of other units, fill values within the plausible range, and reversed directions."""
     for quantity, name, unit, _ in record.report.columns:
         valid = np.isfinite(record.values[quantity])
-        if not len(values := record.values[quantity][valid]):
+        values = record.values[quantity][valid]
+        if not len(values):
             continue
         if quantity in HEADINGS and not unit.startswith("rad"):
             # Radians that were read as degrees span at most 2π degrees.
@@ -72,6 +73,7 @@ def _against_wind(record: Metocean, name: str, heading: np.ndarray) -> Iterator[
     if {"wind_speed", "wind_heading"} <= record.values.keys():
         cosine = np.cos(heading - record["wind_heading"])
         cosine = cosine[np.isfinite(cosine) & (record["wind_speed"] > STRONG_WIND)]
+        # `against` is the fraction of these rows with more than 90° between waves and wind.
         if len(cosine) >= _MIN_ROWS and (against := np.mean(cosine < 0)) > 2 / 3:
             yield _warning(
                 f"The waves of {name!r} run against the wind in {100 * against:.0f} % of the rows"
@@ -96,6 +98,8 @@ def storms_in_gaps(
     has_height = complete | (hs > 0)
     rate = np.interp(hours, hours[has_height], hs[has_height]) ** 4
 
+    # Estimate the damage of the whole time, with the mean rate of its two ends in each gap. The
+    # analysis assumes instead that the mean rate of the complete rows holds throughout.
     gap_hours = np.maximum(np.diff(hours) - np.maximum(steps[:-1], steps[1:]), 0.0)
     damage = steps @ rate + gap_hours @ (rate[:-1] + rate[1:]) / 2
     rate_of_complete_rows = np.average(rate, weights=steps * complete)

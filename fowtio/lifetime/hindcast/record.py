@@ -115,11 +115,14 @@ class Hindcast:
 
     def case(self, row: int) -> LoadCase:
         """Return a row as a load case for fatigue, named by its time."""
+        recorded = zip(self.height[row], self.period[row], self.heading[row], strict=True)
         seas = [
-            SeaState(significant_height=float(h), peak_period=float(p), heading=float(d))
-            for h, p, d in zip(self.height[row], self.period[row], self.heading[row], strict=True)
-            if h > 0
-        ] or [SeaState(kind="still")]
+            SeaState(significant_height=float(hs), peak_period=float(tp), heading=float(heading))
+            for hs, tp, heading in recorded
+            if hs > 0
+        ]
+        if not seas:
+            seas = [SeaState(kind="still")]
         speed = float(self.wind_speed[row]) if self.wind_speed[row] >= CALM else 0.0
         turbulence = self.turbulence
         if isinstance(turbulence, np.ndarray):
@@ -131,7 +134,7 @@ class Hindcast:
         return LoadCase(
             name=str(np.datetime_as_string(self.time[row], "m")).replace(":", ""),
             wind_speed=speed,
-            turbulence=(turbulence or None) if speed else None,
+            turbulence=turbulence if speed and turbulence else None,
             sea=seas[0],
             more_seas=tuple(seas[1:]),
             parked=Parked(idling=True) if speed and self.conditions.idles(speed) else None,
@@ -149,7 +152,7 @@ class Hindcast:
         at_rest = self.conditions.idles(speed) | (speed == 0)
         wind = speed, sigma, self.wind_heading, at_rest
         seas = self.height, self.period, self.heading
-        current = self.current * np.exp(1j * self.current_heading)
+        current = self.current * np.exp(1j * self.current_heading)  # the vector as x + i y
         return population(self.case, self.hours, seas, wind, current)
 
     def cases(self) -> list[LoadCase]:
@@ -290,6 +293,7 @@ def _wind_sea_and_swell(
         other_is_alone = np.array(heights[::-1]) >= (1 - MAX_MISMATCH) * total_height
         heights = list(np.where(np.isnan(heights) & other_is_alone, 0.0, heights))
 
+        # The two seas should add up to the total: Hs² = Hs_wind² + Hs_swell².
         has_both = np.isfinite(sum(heights))
         expected = np.nansum(total_height * has_both)
         ratio = np.nansum(np.hypot(*heights)) / expected if expected else 1.0
@@ -431,9 +435,10 @@ def _completeness_alerts(
 
 
 def _season_alerts(record: Metocean, hours: np.ndarray) -> Iterator[Alert]:
-    """Warn if a record that allows a verdict is sparse or weights the seasons unevenly.
+    """Warn if a record has too long time steps, or covers the seasons unevenly.
 
-    `hours` is the time that each row covers.
+    `hours` is the time that each row covers [h]. A record that is too short for a design verdict is
+    not checked.
     """
     if hours.sum() < MIN_COVERAGE * HOURS_PER_YEAR:
         return
@@ -447,7 +452,8 @@ def _season_alerts(record: Metocean, hours: np.ndarray) -> Iterator[Alert]:
         )
         return
     months = record.time.astype("datetime64[M]").astype(int) % 12
-    ratio = 12 * np.bincount(months, hours, 12) / hours.sum()
+    # The time in each calendar month over the mean of the twelve.
+    ratio = 12 * np.bincount(months, weights=hours, minlength=12) / hours.sum()
     if abs(ratio - 1).max() > MAX_SEASONAL:
         rare, frequent = (calendar.month_name[k + 1] for k in (ratio.argmin(), ratio.argmax()))
         yield hindcast_alert(

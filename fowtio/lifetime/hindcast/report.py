@@ -55,7 +55,7 @@ def breakdowns(loads: HindcastLoads) -> dict[str, Breakdown]:
         bearing = record.conditions.x_bearing - np.degrees(propagation) + 180
         return heading, 30.0, 30.0 * (np.round(bearing / 30) % 12)
 
-    months = record.time.astype("datetime64[M]").astype(int)
+    months = record.time.astype("datetime64[M]").astype(int)  # since January 1970
     dates = [("Year [:.0f]", 1.0, 1970.0 + months // 12), ("Month [:.0f]", 1.0, months % 12 + 1.0)]
     date_classes = dates if np.ptp(months) < _MAX_MONTHS else dates[:1]  # a long record by year
     height = binned("Hs [m:.1f]", 1.0, record.total_height)
@@ -187,6 +187,7 @@ def _damage_steps(x: ArrayLike, edges: np.ndarray, damage: dict[str, np.ndarray]
     curves = []
     for k, (part, fractions) in enumerate(damage.items()):
         percent, _ = np.histogram(x, edges, weights=100 * fractions)
+        # Each bin has a point at both edges, and the curve begins and ends at zero.
         steps = np.pad(np.repeat(percent, 2), 1)
         curves.append(Curve(x=np.repeat(edges, 2), y=steps, label=part, **line_style(k)))
     return curves

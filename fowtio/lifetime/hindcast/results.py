@@ -53,7 +53,7 @@ class HindcastLoads:
     damage : mapping of str to (n,) array
         Fraction of each row in the damage at the worst point of the tower base and of each line.
     return_period : float
-        Of the `extremes` [years].
+        Return period of the `extremes` [years].
     """
 
     record: Hindcast
@@ -69,11 +69,18 @@ class HindcastLoads:
 def hindcast_loads(
     sampler: Sampler, record: Hindcast, limits: DesignLimits, return_period: float
 ) -> tuple[LoadTable, Interpolation | None, HindcastLoads]:
-    """Analyse a hindcast by solving a sample of its sea states (rows).
+    """Analyse a hindcast by solving a sample of its sea states (rows) and interpolating the rest.
 
-    Returns the load table of the sample, whose hours stand for the whole record, followed by the
-    record's `design_cases`; a summary of the interpolation; and the damage shares, long-term
-    extremes and times above the limits. Exceptions are as in `load_table`.
+    Exceptions are as in `load_table`.
+
+    Returns
+    -------
+    table : LoadTable
+        The solved rows, whose hours stand for the whole record, and then its `design_cases`.
+    interpolation : Interpolation or None
+        A summary of the interpolation.
+    loads : HindcastLoads
+        Each row's share of the damage, the long-term extremes, and the times above the `limits`.
     """
     model, settings = sampler.model, sampler.settings
     require_plausible(table_alerts(model, record.design_cases))
@@ -113,6 +120,7 @@ def hindcast_loads(
     except (ModelError, ValueError) as error:
         alerts.append(hindcast_alert(f"The contour method is left out: {error}."))
 
+    # These are the structural parts, such as the tower base and the lines, that have any damage.
     parts = [name for name in sampler.damage(table) if sample.damage[name].any()]
     return (
         table,
@@ -157,9 +165,13 @@ def _solve_governing(sample: SolvedRows, return_period: float, duration: float) 
     choice is repeated.
     """
     names = [name.removesuffix(" tail") for name in sample.values if name.endswith(" tail")]
-    for _ in range(_PASSES if len(sample.untried) else 0):
-        untried, rows = sample.untried, []
-        for tails in (_tails(sample, name, duration) for name in names):
+    if not len(sample.untried):
+        return
+    for _ in range(_PASSES):
+        untried = sample.untried
+        rows = []
+        for name in names:
+            tails = _tails(sample, name, duration)
             contributions = tails.contributions(tails.level(return_period))[untried]
             rows += list(untried[np.argsort(contributions)[-_GOVERNING:]])
         sample.add(rows)

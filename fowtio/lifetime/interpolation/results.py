@@ -95,10 +95,11 @@ class Sampler:
         return sample
 
     def _dels(self, table: LoadTable) -> Iterator[tuple[str, Measure]]:
-        """Yield the DELs of every channel, and the damage of every part in the form of a DEL.
+        """Yield by name the fatigue quantities that are interpolated between load cases.
 
-        Parts are the structural parts whose fatigue is assessed. The interpolation must meet the
-        tolerance (`checked`) for these, and for the loads that are not negligible.
+        They are the DELs of every channel, and the damage of the tower base and of each line in the
+        form of a DEL. The tolerance applies (`checked`) to these damages, and to the loads that
+        are not negligible.
         """
         statistics = table.statistics
         largest_del = statistics.equivalent_range.max(axis=0)
@@ -111,7 +112,7 @@ class Sampler:
             # A resultant has a DEL for each direction, of which every tenth is used.
             yield name, Measure(table.dels(name, step=10), statistics.exponent[k], bool(checked))
         for name, damage in self.damage(table).items():
-            rate = damage / table.probability[:, None]  # a measure does not depend on the hours
+            rate = damage / table.probability[:, None]  # remove the hours of each load case
             yield name, Measure(rate ** (1 / _SLOPE), _SLOPE, checked=True)
 
     def weighted(
@@ -190,7 +191,8 @@ def table_loads(
     rows = [case for case in cases if _is_interpolated(case)]
     sample = sampler.converged(table_population(rows, sampler.model.options), _extremes)
     notes = []
-    if rows_with_safety := [k for k, case in enumerate(rows) if case.safety]:
+    rows_with_safety = [k for k, case in enumerate(rows) if case.safety]
+    if rows_with_safety:
         with prefixed("extremes"):
             _solve_extremes(
                 sample, np.array(rows_with_safety), np.array([c.design_case for c in rows])

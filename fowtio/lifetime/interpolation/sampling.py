@@ -123,8 +123,10 @@ class SolvedRows:
         # `measure` extracts the results to interpolate, such as DELs, from the table of loads.
         table = self.tabulate(self.cases(hours={}), list(self.rows.values()))
         for name, measure in self.measure(table).items():
-            values = np.zeros((len(self.population), measure.values.shape[1]))
-            values = previous[name].values if name in previous else values
+            if name in previous:
+                values = previous[name].values
+            else:
+                values = np.zeros((len(self.population), measure.values.shape[1]))
             values[list(self.rows)] = 0.0  # this remains in the rows that have failed
             values[self.solved] = measure.values
             self.values[name] = measure._replace(values=values)
@@ -205,7 +207,8 @@ class SolvedRows:
         A measure is one such result, for example the DELs (load cases, points) around a section.
         """
         log.info(f"interpolating between {len(self.solved)} rows")
-        solved, measures = self.solved, list(self.values.values())
+        solved = self.solved
+        measures = list(self.values.values())
         results = [self.rows[k] for k in solved]
         # All measures are interpolated side by side, and then split again at their last columns.
         known = np.hstack([measure.values[solved] for measure in measures])
@@ -223,7 +226,7 @@ class SolvedRows:
         self._estimate(before, rest[chosen], probability)
 
     def _sizes(self, rest: np.ndarray) -> np.ndarray:
-        """Return the relative probabilities of drawing each unsolved load case (indices `untried`).
+        """Return the relative probabilities of drawing each unsolved load case (indices `rest`).
 
         The error that a load case can cause in a DEL is its share of the damage at the most damaged
         point of the section, times the relative interpolation error (`scatter`) there. Only DELs to
@@ -320,15 +323,15 @@ class SolvedRows:
         return self.cases(dict(zip(solved.tolist(), weights.tolist(), strict=True))), errors
 
     def _wind_fractions(self) -> Iterator[np.ndarray]:
-        """Yield the share of a wind bin's time, then of its energy, in an hour of each solved row.
+        """Yield constraints (solved load cases,) that preserve power curve and annual energy.
 
-        A row is a load case. As constraints on the hours in `weighted`, the shares preserve the
-        power curve and the annual energy.
+        Each wind speed bin gives two: the share of its time, and the share of its wind energy (U³),
+        in one hour of each solved load case. `weighted` adjusts the hours so that each sums to 1.
         """
         speed, hours = self.population.operating_wind, self.population.hours
         bins = speed // WIND_BIN
         for index in np.unique(bins[np.isfinite(bins)]):
             inside = bins == index
             if inside[self.solved].sum() >= _ROWS_PER_BIN:
-                for measure in (inside, np.where(inside, speed**3, 0.0)):
-                    yield measure[self.solved] / (hours @ measure)
+                for per_hour in (inside, np.where(inside, speed**3, 0.0)):
+                    yield per_hour[self.solved] / (hours @ per_hour)

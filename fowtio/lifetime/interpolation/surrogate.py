@@ -81,6 +81,7 @@ class WaveResponse:
         position = (self.rows.heading[indices] - HEADINGS[0]) / (HEADINGS[1] - HEADINGS[0])
         sector, fraction = np.divmod(position.astype(np.float32), 1)
         moments = np.zeros((*sector.shape, len(self.levels), len(ORDERS)))
+        # Each pass takes the seas whose heading lies between the tabulated headings k and k + 1.
         for k, basis in enumerate(self.basis):
             row, sea = np.nonzero(sector % len(HEADINGS) == k)
             row_scores = scores[:, row]
@@ -143,6 +144,7 @@ class WindResponse:
         offsets = self._offset(solved)
 
         # The tensions of each line share one interpolation, and all other channels (line "") one.
+        # Each entry of `parts` has the channel indices, the line's direction, and the kriging.
         lines = [n.partition("[")[2] if n.startswith(("T[", "T_a[")) else "" for n in names]
         self.parts = []
         for line in dict.fromkeys(lines):

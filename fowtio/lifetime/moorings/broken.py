@@ -75,7 +75,9 @@ class BrokenLine:
 def broken_lines(
     model: Model, loads: Mapping[LoadCase, MooringLoads], settings: Settings, ropes: Sequence[int]
 ) -> Iterator[BrokenLine]:
-    """Analyse load cases without each line in turn.
+    """Yield the extreme loads and positions after the failure of each mooring line in turn.
+
+    A load case that cannot be analysed gives an alert instead of a result.
 
     Parameters
     ----------
@@ -157,8 +159,10 @@ def analyse_adrift(
             assert mooring is not None
             load = steady_load(result.point.system, mean, mooring_state(mooring, mean).force)
             step = rest_position(mooring, load, intact.dofs)
+            # The step is in the moved axes, so its translation is rotated to the global ones.
             offset = offset + np.append(attitude(offset[3:]) @ step[:3], step[3:])
 
+    # No stable heading was found, so the static one is held.
     yaw_locked = replace(model, dofs=tuple(dof for dof in intact.dofs if dof != "yaw"))
     result, _ = _analyse_at(yaw_locked, case, settings, static_offset)
     return result, static_offset

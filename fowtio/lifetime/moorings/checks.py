@@ -147,15 +147,18 @@ class MooringChecks:
     @property
     def anchors(self) -> list[AnchorLoad]:
         """The loads on every anchor, intact and then after any failure."""
-        ends = self.system.end_a, self.system.end_b
-        return [
-            _anchor_load(str(self.system.point_names[ends[end][line.index]]), line_loads, int(end))
-            for loads in (self.intact, self.damaged)
-            for line in self.strengths
-            if (line_loads := [load for load in loads if load.line is line])
-            # Only the ends at an anchor have an uplift angle.
-            for end in np.flatnonzero(np.isfinite(line_loads[0].uplift_angle))
-        ]
+        end_points = self.system.end_a, self.system.end_b  # the point index of each line
+        anchors = []
+        for loads in (self.intact, self.damaged):
+            for line in self.strengths:
+                line_loads = [load for load in loads if load.line is line]
+                if not line_loads:
+                    continue
+                # Only the ends at an anchor have an uplift angle.
+                for end in np.flatnonzero(np.isfinite(line_loads[0].uplift_angle)):
+                    name = str(self.system.point_names[end_points[end][line.index]])
+                    anchors.append(_anchor_load(name, line_loads, int(end)))
+        return anchors
 
     @property
     def ropes(self) -> list[LineLoad]:
@@ -187,7 +190,8 @@ class MooringChecks:
         by_index = {line.index: line for line in self.strengths}
         for case, case_extremes in extremes.items():
             factors = intact_factors(case.safety, settings.uls_factors)
-            factors = factors if condition == INTACT else settings.als_factors
+            if condition != INTACT:  # the accidental limit state
+                factors = settings.als_factors
             for k, index in enumerate(lines):
                 if index not in by_index:
                     continue

@@ -120,7 +120,11 @@ class MooringLoads:
 
 
 def mooring_loads(result: LoadCaseResult, ropes: Sequence[int]) -> MooringLoads:
-    """Return what the mooring checks need of a result; `ropes` are the indices of fibre ropes."""
+    """Reduce the result of a load case to the mooring loads that the design checks need.
+
+    Only a load case with hours has tension cycles for fatigue, and only one with a safety factor
+    has extremes. `ropes` are the indices of the lines that are fibre ropes.
+    """
     restoring = result.response.restoring
     ends = _end_tensions(result)
     case = result.case
@@ -140,11 +144,12 @@ def _end_tensions(result: LoadCaseResult) -> tuple[Statistics, Statistics]:
     """Return the statistics of the tensions at the ends A and at the ends B."""
     point = result.point
     assert point.mean.mooring is not None
-    solved = result.all_statistics
-    at_b = solved.select([name for name in solved.names if name.startswith("T[")])
+    all_channels = result.all_statistics
+    # The channel T[k] is the tension of line k at end B, and T_a[k] that at end A.
+    at_b = all_channels.select([name for name in all_channels.names if name.startswith("T[")])
 
     if result.model.options.extras.anchor_tensions:
-        at_a = solved
+        at_a = all_channels
     else:  # the ends A are not among the channels of the result
         outputs = anchor_tensions(point.system, point.mean.mooring, point.outputs)
         settings = result.settings
@@ -173,8 +178,9 @@ def _cycles(result: LoadCaseResult, ends: Sequence[Statistics]) -> TensionCycles
         inner_moments = stress_moments(spectra, result.omega)
         along = np.r_[0.0, STATIONS, 1.0]
 
-    end_weights = [1 - along, along]
+    end_weights = [1 - along, along]  # (2 ends, points), for linear interpolation
     nonlinearity = _at_both_ends(ends, "nonlinearity") @ end_weights
+    # The inner points come from linear spectra, so they still need the nonlinear correction.
     inner_moments = inner_moments * nonlinear_variance_factor(nonlinearity[:, 1:-1, None])
     return TensionCycles(
         length_fraction=along,
@@ -202,31 +208,32 @@ def _extremes(
     # The angles (ends, offsets, lines) are those of the static lines at the extreme offsets.
     _, at_end_b = ends
     offsets = _design_offsets(result, at_end_b, state, ropes)
-    extreme = mooring_state(system, offsets, state.point_position)
+    at_extremes = mooring_state(system, offsets, state.point_position)
     angles = (
-        np.arctan2(extreme.anchor_vertical, extreme.anchor_horizontal),
-        np.arctan2(-extreme.fairlead_vertical, extreme.fairlead_horizontal),
+        np.arctan2(at_extremes.anchor_vertical, at_extremes.anchor_horizontal),
+        np.arctan2(-at_extremes.fairlead_vertical, at_extremes.fairlead_horizontal),
     )
-    lifted = np.where(extreme.grounded_length > 0, 0.0, angles)  # a slope alone is no uplift
-    anchored = np.array(system.point_kind)[system.ends] == "fixed"
+    uplift = np.where(at_extremes.grounded_length > 0, 0.0, angles)  # a slope alone is no uplift
+    is_anchor = np.array(system.point_kind)[system.ends] == "fixed"
 
-    clearance, grounded = np.full((2, len(anchored)), np.nan)
+    # Only fibre ropes are checked for contact with the seabed; the other lines keep NaN.
+    clearance, grounded = np.full((2, len(is_anchor)), np.nan)
     if ropes:
-        profiles, _ = line_profiles(system, extreme)
+        profiles, _ = line_profiles(system, at_extremes)
         points = profiles[:, ropes]  # (offsets, ropes, points, 3)
-        heights = points[..., 2] + system.depth_at(points)
-        clearance[ropes] = np.maximum(heights.min(axis=(0, 2)), 0.0)
-        grounded[ropes] = extreme.grounded_length[:, ropes].max(axis=0)
+        above_seabed = points[..., 2] + system.depth_at(points)
+        clearance[ropes] = np.maximum(above_seabed.min(axis=(0, 2)), 0.0)
+        grounded[ropes] = at_extremes.grounded_length[:, ropes].max(axis=0)
     return MooringExtremes(
         mean=_at_both_ends(ends, "mean"),
         maximum=_at_both_ends(ends, "maximum"),
         minimum=_at_both_ends(ends, "minimum"),
-        uplift_angle=np.where(anchored, np.maximum(lifted.max(axis=1).T, 0.0), np.nan),
+        uplift_angle=np.where(is_anchor, np.maximum(uplift.max(axis=1).T, 0.0), np.nan),
         clearance=clearance,
         grounded_length=grounded,
         position=state.offset[[0, 1, 5]],  # surge, sway and yaw
         envelope=_envelope(result),
-        load=-restoring.force[:2],
+        load=-restoring.force[:2],  # the horizontal load that the moorings balance
     )
 
 

@@ -54,8 +54,16 @@ def _failures(checks: MooringChecks) -> Iterator[tuple[str, MooringExtremes, Lin
 def broken_table(checks: MooringChecks) -> Table:
     """Return the position and the most utilised line after every failure."""
     rows = tuple(
-        (name, *extremes.position[:2], np.degrees(extremes.position[2]), extremes.radius)
-        + (load.line.name, load.design.max() / 1e3, load.utilisation, load_case_label(load.case))
+        (
+            name,
+            *extremes.position[:2],  # surge and sway
+            np.degrees(extremes.position[2]),  # yaw
+            extremes.radius,
+            load.line.name,
+            load.design.max() / 1e3,  # at the more loaded end
+            load.utilisation,
+            load_case_label(load.case),
+        )
         for name, extremes, load in _failures(checks)
     )
     return Table(

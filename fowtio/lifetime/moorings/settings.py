@@ -102,7 +102,8 @@ class MooringSettings(DesignLimits):
         for name in (*factor_names, "mooring_diameter", *self.given_limits):
             require_positive(name, getattr(self, name))
         for name in ("uls_factors", "als_factors"):
-            object.__setattr__(self, name, factors := tuple(getattr(self, name)))
+            factors = tuple(getattr(self, name))
+            object.__setattr__(self, name, factors)  # the dataclass is frozen
             if len(factors) != 2 or not min(factors) > 0:
                 raise ModelError(
                     f"the {name[:3].upper()} factors are {factors}; give two positive numbers, on "

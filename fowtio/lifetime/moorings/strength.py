@@ -80,10 +80,12 @@ def line_strengths(system: MooringSystem, settings: MooringSettings) -> tuple[Li
 
     # Guess the component of each line from its properties in the mooring file.
     properties = system.mass_per_length, system.diameter, system.axial_stiffness
-    guessed = {n: likely_component(*(float(p[k]) for p in properties)) for n, k in lines.items()}
-    has_rope_and_steel = (
-        len({guessed[name] in ROPES for name in lines.keys() - specified.keys()}) > 1
-    )
+    guessed = {
+        name: likely_component(*(float(values[k]) for values in properties))
+        for name, k in lines.items()
+    }
+    unspecified = lines.keys() - specified.keys()
+    has_rope_and_steel = {guessed[name] in ROPES for name in unspecified} == {True, False}
     if has_rope_and_steel and (settings.mooring or settings.mooring_diameter):
         raise ModelError(
             "--mooring and --mooring-diameter apply to all lines, but these moorings have both "

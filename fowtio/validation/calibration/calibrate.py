@@ -98,7 +98,7 @@ def calibrate(
     observations = [_observation(before, row) for row in _rows(study)]
     used = _usable(study, observations, chosen)
     free, fixed = _coefficients(study, wanted, used)
-    marked = _marked(study, chosen)
+    marked = _marked(study, chosen)  # the study, with the Use of these rows set to calibration
     trials = count(1)
 
     def model_of(values: Sequence[float | None]) -> Model:
@@ -184,16 +184,21 @@ def _chosen_rows(study: Study, on: Sequence[str]) -> list[int]:
             k for k, row_names in enumerate(names) if any(matches(pattern, n) for n in row_names)
         ]
 
-    if unknown := [pattern for pattern in on if not named(pattern)]:
+    unknown = [pattern for pattern in on if not named(pattern)]
+    if unknown:
         known = ", ".join(dict.fromkeys(name for row_names in names for name in row_names))
         text = f"no reference is named {', '.join(unknown)}; there are {known}"
         raise CaseError([Problem(text, study.path)])
     marked = [k for k, row in enumerate(_rows(study)) if row.use == CALIBRATION]
-    return sorted({k for pattern in on for k in named(pattern)}) or marked or named("decays") or [0]
+    requested = sorted({k for pattern in on for k in named(pattern)})
+    return requested or marked or named("decays") or [0]
 
 
 def _marked(study: Study, chosen: Sequence[int]) -> Study:
-    """The study with the chosen rows, and those that share their data, as calibration cases."""
+    """Return the study with the Use "calibration" in the chosen references and decay tests.
+
+    `chosen` holds indices into `_rows`. Other rows that share their data get the same Use.
+    """
     rows = [replace(r, use=CALIBRATION) if k in chosen else r for k, r in enumerate(_rows(study))]
     references = tuple(row for row in rows if isinstance(row, Reference))
     decays = tuple(row for row in rows if isinstance(row, DecayReference))
@@ -220,9 +225,13 @@ def _observation(operating_points: OperatingPoints, row: Row) -> Observation | N
 def _usable(
     study: Study, observations: Sequence[Observation | None], chosen: Sequence[int]
 ) -> list[Observation]:
-    """The observations of the calibration cases; CaseError lists those that cannot be used."""
+    """Return the observations with the indices `chosen`; raise CaseError if any cannot be fitted.
+
+    There is one observation for each reference and decay test, or None if it has no usable data.
+    """
     problems = []
-    for row, observation in ((_rows(study)[k], observations[k]) for k in chosen):
+    for k in chosen:
+        row, observation = _rows(study)[k], observations[k]
         text = ""
         if observation is None:
             text = (
@@ -304,11 +313,9 @@ def _changes(
     """Yield each statistic of each observed row, as predicted before and after the fit."""
     for row, observation in zip(rows, observations, strict=True):
         title = row.case if isinstance(row, Reference) else row.title
-        pairs = (
-            zip(observation.statistics(before), observation.statistics(after), strict=True)
-            if observation
-            else ()
-        )
+        if not observation:
+            continue
+        pairs = zip(observation.statistics(before), observation.statistics(after), strict=True)
         for old, new in pairs:
             # `old` is channel, quantity, unit, reference value and the prediction before the fit.
             yield Change(title, row.use, *old, new.model)

@@ -150,10 +150,11 @@ def _profile(
     others = np.arange(jacobian.shape[1]) != k
 
     def excess(step: float) -> float:
+        """Return the growth of χ² less `rise`, which is zero at an end of the interval."""
         residuals = misfit + step * jacobian[:, k]
         if others.any():
             residuals = lsq_linear(jacobian[:, others], -residuals, limits[:, others], "bvls").fun
         return residuals @ residuals - misfit @ misfit - rise
 
-    ends = limits[:, k].clip(max=UNBOUNDED)
+    ends = limits[:, k].clip(max=UNBOUNDED)  # the search for the root needs a finite bracket
     return [brentq(excess, 0, e) if excess(e) > 0 else limits[i, k] for i, e in enumerate(ends)]

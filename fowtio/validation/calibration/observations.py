@@ -105,7 +105,11 @@ class RecordObservation:
             small |= negligible(std, std, self.initial.model.structure.hub_height, SECONDARY)
         names = (n for n in PLATFORM if n in self.records.names and (n, "std") not in small)
         allowed = {name: self.reference.tolerance_of(name) for name in names}
-        return [n for n, t in allowed.items() if {t.std, t.same_waves, t.allowed("rao")} != {None}]
+        return [
+            name
+            for name, tolerance in allowed.items()
+            if {tolerance.std, tolerance.same_waves, tolerance.allowed("rao")} != {None}
+        ]
 
     @cached_property
     def _reported(self) -> list[str]:
@@ -155,10 +159,12 @@ class RecordObservation:
             variance = np.mean([y.var() for y in series])
             yield Statistic(name, "σ", unit, np.sqrt(variance), predicted.std[0])
 
+            # `slow` and `model` are the recorded and the predicted variance below the waves.
             slow = self._periodogram(series, taper=0.0)[self._omega < self._first_wave].sum()
             if 0.05 * variance < slow < 0.95 * variance:
-                parts = weights * result.spectra[:, result.channels.index(name)]
-                model = np.interp(self._first_wave, result.omega, np.cumsum(parts) - parts / 2)
+                per_bin = weights * result.spectra[:, result.channels.index(name)]
+                cumulative = np.cumsum(per_bin) - per_bin / 2
+                model = np.interp(self._first_wave, result.omega, cumulative)
                 yield Statistic(name, "low-frequency σ", unit, np.sqrt(slow), np.sqrt(model))
 
             # The datum is the value at rest that was added to zeroed records; otherwise it is zero.
@@ -204,7 +210,7 @@ class RecordObservation:
         squared_rao = np.abs(result.channels.to_wave[0, :, channel]) ** 2 * (waves[0] > 0)
         # A recorded elevation determines the response only if the waves have a single heading.
         follows_record = len(waves) == 1 and WAVE in self.records.origins
-        squared_rao *= follows_record
+        squared_rao *= follows_record  # otherwise all of the spectrum counts as the rest
         rest = np.maximum(result.spectra[:, channel] - squared_rao * waves[0], 0.0)
 
         squared_rao = np.interp(self._omega, result.omega, squared_rao, right=0.0)

@@ -39,7 +39,10 @@ def study_path(study: Path, folder: Path) -> Path:
 
 
 def calibration_document(result: Calibration, path: Path) -> Document:
-    """Return the report, with the calibrated study as an attachment whose final path is given."""
+    """Return the report of a calibration, which extends the validation report of the new model.
+
+    The calibrated study file is an attachment; `path` is where it will be written.
+    """
     validation = validation_document(result.validation)
     study_text = result.study_text(path.parent)
     assert validation.cover is not None

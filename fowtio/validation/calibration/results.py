@@ -178,7 +178,9 @@ class Calibration:
 
     def _doubts(self) -> Iterator[tuple[str, str, str]]:
         """Yield code, message and remedy of each of the `alerts`."""
-        names, correlation = [c.name for c in self.coefficients], self.estimate.correlation
+        names = [c.name for c in self.coefficients]
+        correlation = self.estimate.correlation
+        # A strong correlation is not reported if both coefficients are identified nevertheless.
         pairs = [
             f"{names[i]} from {names[j]} (correlation {correlation[i, j]:.2f})"
             for i, j in np.argwhere(np.abs(np.triu(correlation, 1)) > CORRELATED)
@@ -196,13 +198,17 @@ class Calibration:
             yield "zero_damping", text, remedy
 
         fitted = {r.case for k, r in enumerate(self.study.references) if k in self.fitted_channels}
-        if windy := [c.name for c in self.study.cases if c.name in fitted and c.turbulence]:
+        windy = [c.name for c in self.study.cases if c.name in fitted and c.turbulence]
+        if windy:
             text = f"Errors of the wind loads in {', '.join(windy)} enter the coefficients."
             remedy = "The intervals may be too narrow; prefer tests without wind."
             yield "calibration_in_wind", text, remedy
 
     def study_text(self, folder: Path) -> str:
-        """Return the calibrated study file for a folder; see `write_study`."""
+        """Return the text of the calibrated study file, with paths that are valid from `folder`.
+
+        It is the original file with the new Use of each case and a new table COEFFICIENTS.
+        """
         file = EditedFile(STUDY_FILE, self.study.path, folder)
         for table, rows in (("NRef", self.study.references), ("NDecay", self.study.decays)):
             file.set_column(table, "Use", {row.line: row.use for row in rows if row.line})

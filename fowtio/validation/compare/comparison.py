@@ -105,7 +105,12 @@ def _sources(
     case: str | None,
     discard: float | None,
 ) -> tuple[ComparedSource, ...]:
-    """Read all sources. Models take the conditions of a record, unless its load case is given."""
+    """Read or analyse all compared sources, which `items` holds by label.
+
+    Beside a time series, a deck or study is analysed in the conditions of that record, unless a
+    load case is chosen by `case` or by the study's table REFERENCES. `references` holds the rows of
+    that table by path, and `discard` is the time left out at the start of records [s].
+    """
     models = {label: Path(str(item)) for label, item in items.items() if is_model(item)}
     sources = {
         label: read_source(item, label, discard=discard, reference=references.get(str(item)))
@@ -159,6 +164,7 @@ def _cases(
                 )
         shared = [wanted]
     elif len(with_names) < len(sources) or not shared:
+        # The conditions to match are those of the first source without names, such as a record.
         target = next((s for s in sources if not s.named_cases), sources[0]).sides[0]
 
         def mismatch(side: Side) -> tuple[bool, float]:
@@ -167,6 +173,7 @@ def _cases(
         sides = tuple(min(source.sides, key=mismatch) for source in sources)
         name = ", ".join(dict.fromkeys(s.case for s in sides))
         return [CaseComparison(name=name, sides=sides)]
+    # A source without named load cases enters every comparison with its first side.
     return [
         CaseComparison(
             name=name,
@@ -196,7 +203,7 @@ def _angle_between(side: Side, other: Side) -> float:
 
 
 def _alerts(sources: Sequence[ComparedSource], cases: Sequence[CaseComparison]) -> list[Alert]:
-    """Return the remarks on records, and the load cases whose sources differ in seas or winds."""
+    """Return alerts about the records, and a warning where the sources differ in sea or wind."""
     alerts = finding_alerts(f for source in sources for f in source.findings)
     for case in cases:
         texts = []

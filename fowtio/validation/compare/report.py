@@ -81,7 +81,8 @@ def case_table(
     figures : sequence of str
         Names of the statistics, among `FIGURES`.
     """
-    units, rows = case.units, []
+    units = case.units
+    rows = []
     for figure in figures:
         for name in channels or case.shared:
             unit, factor = display_unit(units[name])
@@ -161,7 +162,7 @@ def drawings(comparison: Comparison) -> Iterator[Drawing]:
 
 
 def comparison_document(comparison: Comparison, options: Sequence[str] = ()) -> Document:
-    """Return a comparison made with some command-line options.
+    """Return the report of a comparison; `options` complete the command that its cover shows.
 
     The terminal shows the natural periods and the main channels of the first load case.
     """

@@ -168,6 +168,7 @@ def read_source(
         table = read_frequency_table(file, recording, units)
         kind = "spectra of RAFT" if table.description == "RAFT" else "spectra"
         return ComparedSource(label=label, path=path, kind=kind, sides=(_of_spectra(table, label),))
+    # A file that a study names as a reference is a time series; others are recognised here.
     if reference is None and (file_format := recognise(file)) not in SERIES_FORMATS:
         if file_format is RESULTS:
             return _of_results(file_format.read(file), label, path, "results of fowtio")

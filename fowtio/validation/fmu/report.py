@@ -51,6 +51,7 @@ def write_simulation(
     units = zip(simulation.names, simulation.units, strict=True)
     headings = ["time [s]", *(f"{name} [{unit}]" for name, unit in units)]
     series = pd.DataFrame(np.column_stack([simulation.time, simulation.values]), columns=headings)
+    # An earlier run may have left these files; they are removed unless they are written again.
     optional = [folder / name for name in ("comparison.csv", "series.png", "series.svg")]
     with atomic_folder(folder, outdated=lambda: optional) as temporary:
         write_csv(series, temporary / "series.csv", digits=9)
@@ -141,13 +142,14 @@ def _match_frame(matches: Sequence[ChannelMatch]) -> pd.DataFrame:
 
 
 def _drawing(simulation: ComparedSimulation) -> Drawing:
-    """The last minutes of the outputs, with the record."""
-
-    names = [m.name for m in simulation.matches] or [
-        name
-        for name, values in zip(simulation.names, simulation.values.T, strict=True)
-        if np.ptp(values) > 0 and not name.endswith(("Velocity", "Acceleration"))
-    ]
+    """Draw the last minutes of the outputs that the record has too, or else of those that vary."""
+    names = [m.name for m in simulation.matches]
+    if not names:
+        names = [
+            name
+            for name, values in zip(simulation.names, simulation.values.T, strict=True)
+            if np.ptp(values) > 0 and not name.endswith(("Velocity", "Acceleration"))
+        ]
     names = names[:PANELS] or list(simulation.names[:1])
     figure = Chart(panels=[_panel(simulation, name) for name in names], columns=1)
     beside = ", with a reference driven by the same waves" if simulation.matches else ""
@@ -158,7 +160,7 @@ def _drawing(simulation: ComparedSimulation) -> Drawing:
 
 
 def _panel(simulation: ComparedSimulation, name: str) -> Panel:
-    """Return one output, with the record if it has the channel."""
+    """Plot the last `SHOWN` seconds of an output, beside the record if that has the channel."""
 
     k = simulation.names.index(name)
     start = simulation.time[-1] - SHOWN

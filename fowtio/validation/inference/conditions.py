@@ -32,7 +32,7 @@ class SeaOfRecord:
     scatter : float
         Relative difference in height by which two seeds can differ.
     band : (float, float) or None
-        Of white noise [Hz].
+        Lowest and highest frequency of white noise [Hz].
     deck : Path or None
         Primary file whose input gives the sea.
     """
@@ -47,7 +47,7 @@ class SeaOfRecord:
     deck: Path | None = None
 
     def is_like(self, other: SeaOfRecord) -> bool:
-        """Whether both can be seeds of one sea state."""
+        """Whether the waves of two records differ by no more than seeds of one sea state do."""
         scatter = max(self.scatter, other.scatter)
         return (
             (self.kind, self.spreading) == (other.kind, other.spreading)
@@ -80,7 +80,7 @@ class WindOfRecord:
     field: Path | None = None
 
     def is_like(self, other: WindOfRecord) -> bool:
-        """Whether both can be seeds of one wind."""
+        """Whether the winds of two records differ by no more than seeds of one condition do."""
         scatter = _MEAN_WIND_SCATTER if self.std else 0.0
         # Less `excess`, these are the means of the whole records, including their transients.
         speeds = self.speed - self.excess, other.speed - other.excess

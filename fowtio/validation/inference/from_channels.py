@@ -85,14 +85,16 @@ def channel_conditions(record: Record, model: Model, discard: float | None) -> R
     wind = _infer_wind(settled, record, origins)
     sea = _infer_sea(settled, record.step, model, origins)
     is_calm = wind is not None and not wind.speed
-    released = _released(record.values, model) if is_calm else ""
+    released = _released(record.values, model) if is_calm else ""  # the channel of a free decay
     remarks = []
     if is_calm and _is_turning(settled):
         remarks.append("The rotor turns in calm air, whereas that of the model stands still.")
     if sea is None and released:
-        sea, origins["waves"] = SeaOfRecord(), ASSUMED
+        sea = SeaOfRecord()  # still water
+        origins["waves"] = ASSUMED
     origins["yaw error"] = CHANNELS if "NacYaw" in settled else ASSUMED
 
+    # Checksums of the inputs and of all channels reveal repeated seeds and duplicate records.
     inputs = [record.values[name] for name in (WAVE, WIND) if name in record.values]
     varying = [values for values in inputs if np.ptp(values)]
     return RecordConditions(
@@ -141,6 +143,7 @@ def _infer_wind(channels: Channels, record: Record, origins: dict[str, str]) -> 
     origins["wind direction"] = CHANNELS if WIND_Y in channels else ASSUMED
     origins["wind shear"] = ASSUMED
     if WIND not in channels:
+        # Without the channel, the air is taken as calm unless the floater heels or the rotor turns.
         is_heeled = np.mean(channels.get("PtfmPitch", 0.0)) > _HEELED
         is_pushed = is_heeled and "AeroDyn" in record.description
         return None if is_pushed or _is_turning(channels) else WindOfRecord()
@@ -186,7 +189,8 @@ def _infer_sea(
     estimate = wave_heading(elevation, motions, step, *body)
     origins["wave heading"] = ASSUMED if estimate is None else CHANNELS
     heading = estimate or 0.0
-    if regular := sinusoid(elevation, step):
+    regular = sinusoid(elevation, step)
+    if regular:
         amplitude, period = regular
         # The height is 4 σ, and a sine of amplitude a has σ = a / √2.
         return SeaOfRecord(kind=REGULAR, height=8**0.5 * amplitude, period=period, heading=heading)
@@ -259,6 +263,7 @@ def _released(channels: Channels, model: Model) -> str:
     name = max(deviations, key=lambda name: deviations[name][0])
     if deviations[name][0] < 0.5 * deviations[name].max():
         name = max(deviations, key=lambda name: deviations[name].max())
+    # The release must be large enough, and lie in the first half of the record.
     after_release = deviations[name][deviations[name].argmax() :]
     if after_release[0] < _SMALLEST_RELEASE or len(after_release) < len(deviations[name]) / 2:
         return ""

@@ -146,7 +146,7 @@ def _with_wind(conditions: RecordConditions, primary: Path, model: Model) -> Rec
         hub_height = model.structure.hub_height
         height = inflow.input.number("WindVziList", hub_height)
         if is_recorded and height > 0 and not isclose(height, hub_height, rel_tol=_AT_HUB):
-            conditions = replace(conditions, wind_height=height)
+            conditions = replace(conditions, wind_height=height)  # it was not recorded at the hub
         height_ratio = hub_height / (conditions.wind_height or hub_height)
         try:
             hub, field = inflow.at_hub(hub_height, main.number("TMax")), inflow.field
@@ -227,7 +227,7 @@ def _with_rotor(conditions: RecordConditions, primary: Path, model: Model) -> Re
 
 
 def _with_switches(conditions: RecordConditions, primary: Path, model: Model) -> RecordConditions:
-    """Remark on modules and degrees of freedom in which the run differs from the model's deck."""
+    """Add the modules and DOFs of the deck `primary`, and a remark if the model's deck differs."""
     try:
         of_run = _switches(primary)
     except FormatError:

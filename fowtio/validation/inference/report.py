@@ -26,11 +26,9 @@ def conditions_table(cases: Sequence[InferredCase]) -> Table | None:
         for case in cases
     ]
     note = "T50 is the period that halves the variance of the waves, about 0.9 Tp."
-    return (
-        table_of("conditions", "Conditions of the records", transposed(rows), note)
-        if rows
-        else None
-    )
+    if not rows:
+        return None
+    return table_of("conditions", "Conditions of the records", transposed(rows), note)
 
 
 def _waves(case: InferredCase) -> str:

@@ -184,11 +184,13 @@ def _conditions(file: Path, study: Study, model: Model, discard: float | None) -
         raise ModelError("a study cannot name a file with a quotation mark. Rename it")
     record = read_record(file, RecordSetup(channels=study.channels), TELLING_CHANNELS)
     conditions = replace(channel_conditions(record, model, discard), file=file)
-    if primary := primary_file(file):
+    primary = primary_file(file)
+    if primary:
         conditions = with_inputs(conditions, primary, model)
 
-    remedy = "Put the input files of the run beside it, or give its load case in a study"
-    remedy = " ".join(conditions.remarks) or remedy
+    # The remarks, if there are any, say why the input files were not used.
+    usual_remedy = "Put the input files of the run beside it, or give its load case in a study"
+    remedy = " ".join(conditions.remarks) or usual_remedy
     if conditions.sea is None:
         raise ModelError(f"its waves are unknown without the channel Wave1Elev. {remedy}")
     if conditions.wind is None:
@@ -202,7 +204,7 @@ def _conditions(file: Path, study: Study, model: Model, discard: float | None) -
 
 
 def _cases(records: Sequence[RecordConditions]) -> list[InferredCase]:
-    """Group the seeds, and order the groups by wind speed and sea state."""
+    """Group the seeds of each condition into a load case; order these by wind speed and sea."""
     # The first record of a group gives its sea, so those with input files come first. Only they
     # have a current.
     groups = [[record] for record in sorted(records, key=lambda record: record.current is None)]
@@ -368,7 +370,7 @@ def _reference_row(case: InferredCase, folder: Path, tolerance: float) -> dict[s
 
 
 def _file_list(files: Sequence[Path], folder: Path) -> tuple[Path, ...]:
-    """Return the paths from a folder, as one pattern if that matches these files and no others."""
+    """Return the files relative to `folder`, as one pattern with * if it matches no other files."""
     names = [file.resolve().as_posix() for file in files]
     start = _common_start(names)
     # The common end is the common start of the reversed remainders.

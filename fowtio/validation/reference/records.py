@@ -211,7 +211,7 @@ def records_of(
     wind_heading: float = 0.0,
     time_scale: float = 1.0,
 ) -> Records:
-    """Bring the records of one condition to one time step, and find the channels that move.
+    """Combine the seeds of a load case on one time step, and separate moving and constant channels.
 
     Parameters
     ----------
@@ -241,6 +241,7 @@ def records_of(
     data = {name: [y + datum.get(name, 0.0) for y in values] for name, values in data.items()}
     std = {n: max(float(np.std(y[start:])) for y in data[n]) for n in units if n in data}
     moving = _moving(std, data, units)
+    # Each record gets one array (samples, moving channels).
     channels = [
         np.stack([data[n][k] for n in moving], axis=1) if moving else np.empty((len(r.time), 0))
         for k, r in enumerate(realisations)

@@ -54,7 +54,8 @@ def recorded_winds(
             _field_and_start(point, records, k, path) for k, path in enumerate(fields)
         )
         return [{"field": field, "start": start} for field, start in fields_and_starts], FIELD
-    if point.controlled and (wind := recorded_rotor_wind(point, records, point.wind, fields)):
+    wind = recorded_rotor_wind(point, records, point.wind, fields) if point.controlled else None
+    if wind:
         pairs, source = wind
         return [{"rotor_wind": series, "disk_wind_std": std} for series, std in pairs], source
     return None
@@ -89,8 +90,10 @@ def recorded_rotor_wind(
     ----------
     point : OperatingPoint
         The operating point, which must have a controller.
+    wind : WindState or None
+        The turbulence model, which is needed to average the wind at the hub.
     fields : sequence of Path
-        TurbSim's wind field of each record, which is taken instead.
+        TurbSim's wind field of each record. If given, the wind is sampled from these.
 
     Returns
     -------
@@ -144,7 +147,9 @@ def _wind_of_field(
     speed = records.rotor["RotSpeed"][k] if "RotSpeed" in records.rotor else point.rotor.rotor_speed
     azimuth = np.cumsum(np.broadcast_to(speed, len(time))) * records.step
 
-    step = field.time[1]  # the samples cover the whole field, and a record that outlasts it
+    # Sample the field at its own time step: all of it, and further if the record outlasts it.
+    # The record begins at the time `start` of the field.
+    step = field.time[1]
     samples = step * np.arange(max(len(field.time), np.ceil((start + time[-1]) / step) + 1))
     wind = wind_over_rotor(field, point.rotor, samples, np.interp(samples - start, time, azimuth))
     effective = np.interp(time + start, samples, wind)
@@ -189,6 +194,7 @@ def _wind_of_load(
         rotor = (speed, pitch, thrust / in_wind.thrust_factor)
 
     def effective(disk_wind_std: float, part: slice) -> np.ndarray:
+        """Return the wind at the samples `part`, from the table for this σ within the disk."""
         performance = turbine.performance(disk_wind_std)
         wind = wind_from_load(performance, *(values[part] for values in rotor), kind=kind)
         return wind / in_wind.wind_factor + velocity[part]

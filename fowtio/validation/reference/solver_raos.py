@@ -29,7 +29,9 @@ def is_solver_file(source: object) -> bool:
 
 
 def solver_columns(path: Path, model: Model, heading: float) -> Columns:
-    """Return the amplitudes at the model's reference point, for a wave heading [rad].
+    """Read the motion RAOs of WAMIT or AQWA for a wave heading [rad], as a table over frequency.
+
+    The table has the magnitudes at the model's reference point, without motions that are zero.
 
     Raises
     ------
@@ -60,7 +62,8 @@ def solver_columns(path: Path, model: Model, heading: float) -> Columns:
 def _motions(path: Path, model: Model) -> PrintedMotions:
     """Read the motion RAOs of a WAMIT or AQWA file; raise FormatError if it has none."""
     if not WAMIT_MOTIONS.recognises(path, read_head(path)):
-        if printed := read_hydro(path).contents.motions:
+        printed = read_hydro(path).contents.motions
+        if printed:
             return printed
         raise FormatError(path, None, "a complete table of RAOs", "none", "Request them in the run")
     # A .4 file states no conventions, so it has those of the study's coefficients.
@@ -70,6 +73,7 @@ def _motions(path: Path, model: Model) -> PrintedMotions:
         name: study_options[name]
         for name in study_options.keys() & {"length", "frequency", "body", "point"}
     }
+    # If the coefficients come from the deck, its first body gives these conventions.
     if source and source.deck and source.deck.hydrodyn and not source.study.hydro:
         for file in source.deck.hydrodyn.files[:1]:
             body = file.bodies[0]

@@ -67,6 +67,7 @@ def start_in_field(
     """
     if hub is None:
         return field.lead, 0.0
+    # Compare the components along the global x axis, at the time step of the field.
     field_wind = hub_wind(field) @ [np.cos(heading), -np.sin(heading), 0.0]
     field_step = float(field.time[1])
     time = np.arange(len(hub)) * step

@@ -73,7 +73,10 @@ def check_records(
 
 
 def _repeated(records: Records) -> list[ChannelFinding]:
-    """Records that repeat an earlier one. Seeds of the wind may share their waves."""
+    """Report each record whose channels equal those of an earlier one.
+
+    The waves are not compared, because seeds of the wind may share them.
+    """
     names = [file_name(f) for f in records.files]
     return [
         ChannelFinding(ERROR, names[i], f"the same waves as {names[j]}: not an independent record")
@@ -100,7 +103,8 @@ def check_constant(
             continue
         text = f"σ is {std:.3g} {unit} in the reference but {expected:.3g} {unit} in the model"
         channel = _Channel(name, unit, predicted.mean[k] - datum, expected)
-        if mistake := channel.mistake(std / expected, mean - datum):
+        mistake = channel.mistake(std / expected, mean - datum)  # a wrong unit, if one fits
+        if mistake:
             findings.append(ChannelFinding(ERROR, name, f"{text}: {mistake}"))
         else:
             hint = f"Its {text}; its sensor or degree of freedom may be inactive."
@@ -125,8 +129,10 @@ class _Channel(NamedTuple):
         # The inertia of a line can reverse its dynamic tension, but never the tension itself.
         if ratio < 0 and self.name.startswith(("T[", "T_a[")) and recorded_mean > -self.std:
             return ""
+        # Try the factor of each usual mistake with this unit; the factor 1 tests the sign alone.
         for size, unit_mistake in {1.0: "", **UNIT_MISTAKES.get(self.unit, {})}.items():
             factor = np.copysign(size, ratio)
+            # The corrected mean must agree, or at least halve its error.
             remaining = abs(recorded_mean / factor - self.mean)
             allowed = max(SAME_SIZE * abs(self.mean), self.std, abs(recorded_mean - self.mean) / 2)
             if abs(ratio / factor - 1) < SAME_SIZE and remaining <= allowed:
@@ -197,7 +203,8 @@ def _agreement(
     if not alignments:
         return findings
 
-    # These arrays have the shape (records, channels).
+    # These arrays (records, channels) hold the correlation with the model, the amplitude over that
+    # of the model, and the share of the variance that is coherent with the waves.
     scores = np.array([alignment.score for alignment in alignments])
     sizes = np.array([alignment.size for alignment in alignments])
     fractions = np.array([alignment.fraction for alignment in alignments])
@@ -238,10 +245,12 @@ def _channel_findings(
         yield ChannelFinding(ERROR, channel.name, text)
     if files_by_mistake:
         return
-    if (score := np.median(scores)) < 0.5:
+    score = np.median(scores)
+    if score < 0.5:
         text = f"Its phase to the waves differs (correlation {score:.2f})."
         yield ChannelFinding(HINT, channel.name, text)
-    if not 0.55 < (size := np.median(sizes)) < 1.8 and np.isfinite(size):
+    size = np.median(sizes)
+    if not 0.55 < size < 1.8 and np.isfinite(size):
         text = f"The recorded response to the waves is {size:.3g} times that of the model."
         yield ChannelFinding(HINT, channel.name, text)
 
@@ -285,6 +294,7 @@ class _Alignment:
         expected = np.maximum((np.abs(rao) ** 2 * waves).sum(axis=0), 1e-300)
         self.size = np.sqrt(recorded) / np.sqrt(expected)
 
+        # Summed over the frequencies, the real part of this is the correlation coefficient.
         correlation = rao.conj() * cross / np.sqrt(np.maximum(recorded * expected, 1e-300))
         self._find_shift(correlation, 2 * np.pi * hertz, model)
 

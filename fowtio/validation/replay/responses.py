@@ -52,7 +52,7 @@ class RecordsResponse:
     rao : (n, c) array
         RAO magnitudes, estimated as those of the reference.
     series : sequence of (t, c) arrays
-        Of a simulation.
+        Time series of the channels in each record, if the response was simulated.
     """
 
     std: np.ndarray
@@ -223,13 +223,15 @@ def replay_simulated(
     statistics = replace(pooled_statistics(by_record, model.names), mean=np.array(means))
     spectra = estimate(records.cut_waves, series, records.step, model.segment)
 
-    # These are the response spectra due to waves and wind. `of_cross_wind` is that due to all wind
-    # inputs other than the rotor-effective speed.
+    # These are the response spectra due to waves and to wind. `model.of_cross_wind` is the part of
+    # the latter that is due to wind inputs other than the rotor-effective speed.
     of_waves, of_wind = model.response_spectra(_recorded_waves(model, reference))
     # The simulation draws at random what the records do not determine: the wind inputs that were
     # not recorded, unless there is a wind field, and the waves if they have several headings.
-    random_wind = (model.of_cross_wind if source else of_wind) * ("field" not in winds[0])
-    random_variance = model.std(random_wind + of_waves * (len(model.waves) > 1)) ** 2
+    lacks_field = "field" not in winds[0]
+    has_several_headings = len(model.waves) > 1
+    random_wind = (model.of_cross_wind if source else of_wind) * lacks_field
+    random_variance = model.std(random_wind + of_waves * has_several_headings) ** 2
     return Replay(
         statistics=statistics,
         from_reference=(
@@ -327,6 +329,7 @@ def wind_of_thrust(model: TransferModel, records: Records) -> tuple[list[dict[st
     winds = []
     for thrust, channels in zip(records.thrust, records.channels, strict=True):
         hub_displacement = channels @ arms
+        # (F - F0) / k is this series without its mean, which is replaced below.
         effective = thrust * np.cos(model.prediction.model.structure.rotor.tilt) / thrust_per_speed
         count = len(effective) - 1  # the last sample of a periodic record repeats the first
         hertz = np.fft.rfftfreq(count, records.step)
@@ -360,7 +363,8 @@ def respond_with_quadratic_drag(
     ModelError
         The iteration does not converge on a record.
     """
-    result, system = model.prediction, model.point.system
+    result = model.prediction
+    system = model.point.system
     variants = {"quadratic_drag": result}
     if radiation_memory is not None:
         system = replace(system, hydro=convolved_radiation(system.hydro, *radiation_memory))
@@ -437,13 +441,16 @@ def _recorded_waves(model: TransferModel, reference: Estimate) -> np.ndarray:
 
 
 def _mean_wind_change(model: TransferModel, records: Records) -> float:
-    """Change of the wind speed [m/s] that gives the mean thrust of the records."""
+    """Return the change of the mean wind speed [m/s] that gives the model the recorded mean thrust.
+
+    It follows from the balance of the mean surge forces, and is zero where that does not apply.
+    """
     point = model.point
     surge = 0
     thrust_per_speed = float(point.system.wind_force[surge])
     if records.thrust is None or thrust_per_speed <= 0 or point.mean.mooring is None:
         return 0.0
-    # the drag of a parked turbine's tower is no thrust
+    # The wind load of a parked turbine includes the drag of its tower, which is no thrust.
     if point.operation.parked is not None or "PtfmPitch" not in records.names:
         return 0.0
     # The balance below holds only if the moorings resist nothing but a wind along x.

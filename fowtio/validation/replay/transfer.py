@@ -129,7 +129,8 @@ class TransferModel:
         It is below one where drag causes an incoherent response, and where the phase of the RAO
         changes within the bandwidth of the window.
         """
-        waves, transfer = self.waves[self.main_heading][:, None], self.to_wave[self.main_heading]
+        waves = self.waves[self.main_heading][:, None]
+        transfer = self.to_wave[self.main_heading]
         power = np.abs(transfer) ** 2 * waves + self.incoherent_in_waves
         cross, power, waves = map(self.through_window, (transfer * waves, power, waves))
         with np.errstate(divide="ignore", invalid="ignore"):
@@ -193,9 +194,10 @@ def slowest_period(modes: Modes, names: Sequence[str]) -> float:
 def transfer_model(
     prediction: LoadCaseResult, names: Sequence[str], segment: float, step: float
 ) -> TransferModel:
-    """Analyse a load case again on a fine grid up to the Nyquist frequency of its records.
+    """Return the transfer functions and spectra of a load case on a uniform grid, for its replay.
 
-    A simulated rotor keeps the grid of the prediction, on which its replay is solved too.
+    The load case is analysed again on a fine grid up to the Nyquist frequency of its records. With
+    a simulated rotor it keeps the grid of the prediction, on which its replay is solved too.
 
     Parameters
     ----------
@@ -278,7 +280,7 @@ def uniform_spectra(result: LoadCaseResult, names: Sequence[str], hertz: np.ndar
 
 
 def interpolated(values: np.ndarray, omega: np.ndarray, frequency: np.ndarray) -> np.ndarray:
-    """Interpolate complex values linearly.
+    """Interpolate complex values linearly, from angular frequencies to frequencies in Hz.
 
     Parameters
     ----------

@@ -83,7 +83,8 @@ def model_arrays(d: Description) -> dict:
         ("line_drag", tables.line_drag, _line_drag),
         ("periodic", tables.periodic, _periodic),
     ):
-        out |= {} if table is None else grouped(group, arrays_of(d, table))  # type: ignore[arg-type]
+        if table is not None:
+            out |= grouped(group, arrays_of(d, table))  # type: ignore[arg-type]
     return out if tables.rotor is None else out | rotor_arrays(tables.rotor, d.columns, d.rows)
 
 
@@ -103,14 +104,19 @@ def _parameters(d: Description) -> dict[str, FmuVariable]:
 
 
 def _variables(d: Description) -> dict:
-    """Return the arrays with which the runtime finds, starts and limits each variable."""
+    """Return the arrays that give the C runtime the index, start value and limits of each variable.
+
+    An "input.column" is an input of the state space. "parameter.named" and "parameter.initial" are
+    the indices of the `NAMED_PARAMETERS` and of the initial conditions among the parameters.
+    """
     inputs = d.of_kind("input")
     names = list(_parameters(d))
     parameters = _parameters(d).values()
     reals = len(d.of_kind("parameter"))  # the integers are stored after them
+    index = [v.index + reals if v.kind == "integer" else v.index for v in d.variables]
     return {
         "variable.kind": [KINDS.index(v.kind) for v in d.variables],
-        "variable.index": [v.index + reals * (v.kind == "integer") for v in d.variables],
+        "variable.index": index,
         "constant": [v.start for v in d.of_kind("constant")],
         "input.start": [v.start for v in inputs],
         "input.column": d.input_column,
@@ -165,6 +171,7 @@ def _sea(d: Description, sea: SeaTable) -> dict:
         # Each load drives one input, or column, of the state space.
         "column": indices(d.columns, (*sea.columns, "sea_elevation")),
         "force": np.dstack([sea.force, np.ones(sea.force.shape[:2], dtype=complex)]),
+        # The first of the loads that hold the linearised drag of the waves, or -1.
         "exciting_drag": _positions(sea.columns, EXCITING_DRAG[:1]),
         "drift": sea.drift + 0j,
         "drift_band": sea.drift_band,

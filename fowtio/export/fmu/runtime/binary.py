@@ -118,7 +118,8 @@ def runtime_binary(platform: str, version: str) -> bytes:
     key = hashlib.sha256(b"".join(parts)).hexdigest()[:16]
     entry = cache_folder() / f"fmi{version[0]}-{platform}-{key}"
     stored = entry.read_bytes() if os.access(entry, os.R_OK) else b""
-    cached_binary, checksum = stored[:-32], stored[-32:]
+    digest_size = 32  # bytes of SHA-256
+    cached_binary, checksum = stored[:-digest_size], stored[-digest_size:]
     if hashlib.sha256(cached_binary).digest() == checksum:
         return cached_binary
 
@@ -143,7 +144,7 @@ def find_compiler(platform: str) -> tuple[str, ...]:
     Raises
     ------
     ModelError
-        With the command that installs one.
+        No compiler for the platform is installed.
     """
     target = PLATFORMS[platform]
     if importlib.util.find_spec("ziglang") is not None:
@@ -165,7 +166,7 @@ def compile_library(
     Raises
     ------
     ModelError
-        With the messages of the compiler.
+        The compiler fails; the error repeats its messages.
     """
     relocatable = () if library.suffix == ".dll" else ("-fPIC",)
     command = [*compiler, *flags, *relocatable, "-shared", "-o", str(library), str(source), "-lm"]

@@ -88,7 +88,11 @@ def _wake(wake: Wake) -> dict:
 
 
 def _numbers(step: RotorStep) -> dict:
-    """Return the scalar parameters of the controller; infinite limits become the largest float."""
+    """Return the scalar parameters of a discrete-time controller by their names in controller.h.
+
+    The parameters of a part that the controller lacks, such as the pitch loop, are zero. Infinite
+    limits become the largest float, because the data file holds only finite numbers.
+    """
     law = step.control
     pitch, torque, estimator, smoother = law.pitch, law.torque, law.estimator, law.smoother
     numbers = {
@@ -142,7 +146,10 @@ def _curves(step: RotorStep) -> dict:
 
 
 def _filters(step: RotorStep) -> dict:
-    """Return the matrix and first state of each filter of the discrete-time controller `step`."""
+    """Return the arrays of all filters of a discrete-time controller, named as in controller.h.
+
+    Each filter has its matrix [[A, B], [C, D]], and the index of its first state.
+    """
     law = step.law
     out: dict = {}
     for name, source in {

@@ -103,10 +103,11 @@ class BladedController:
         At `time` 0 the controller starts anew; `step` is the time step [s]. `signals` holds outputs
         of the FMU by name, and `READS` their positions in avrSWAP, which count from 1.
         """
-        swap, file = self.swap, _native_path(self.parameters)
+        swap = self.swap
+        file = _native_path(self.parameters)
         if time == 0:
             swap[:] = 0
-        for index, value in {
+        header = {
             1: float(time > 0),  # 0: first call
             2: time,
             3: step,
@@ -116,7 +117,8 @@ class BladedController:
             61: 3,  # blades
             62: SIZE,  # most values to log
             64: TEXT,  # most characters of the output name
-        }.items():
+        }
+        for index, value in header.items():
             swap[index - 1] = value
         for name, value in signals.items():
             for index in READS[name]:
@@ -152,7 +154,7 @@ def given_or_rosco(library: str | Path | None) -> NativeLibrary:
     Raises
     ------
     ModelError
-        It does not exist.
+        The file does not exist, or no file was named and ROSCO is not installed.
     """
     if library is not None:
         if not Path(library).is_file():

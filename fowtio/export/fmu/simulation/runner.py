@@ -168,7 +168,10 @@ class Runner:
         outputs: Sequence[str],
         start: Mapping[str, float] | None = None,
     ) -> tuple[np.ndarray, np.ndarray, np.ndarray, np.ndarray]:
-        """Return A, B, C, D from the directional derivatives, with the parameters in `start`."""
+        """Return the FMU's matrices A, B, C, D at its start, from its directional derivatives.
+
+        `inputs` and `outputs` name the variables of u and y. `start` has values of parameters.
+        """
         rates = [v for v in self.description.modelVariables if v.derivative is not None]
         # In FMI, the attribute `derivative` of a rate refers to its state.
         known = [v.derivative for v in rates] + [self.variables[n] for n in inputs]
@@ -263,7 +266,9 @@ class Runner:
         The arguments are as in `run`. At each step, an external controller `control` reads the
         variables `READS` and sets blade pitch and generator torque (`CONTROLLED`).
         """
-        if interpolates := INTERPOLATION in self.variables:  # inputs are those at the end of steps
+        # An FMU that interpolates its inputs needs their values at the end of each step.
+        interpolates = INTERPOLATION in self.variables
+        if interpolates:
             start[INTERPOLATION] = 1
         self._begin_initialisation(instance, start)
 
@@ -323,12 +328,15 @@ class Runner:
     def _access(
         self, instance: _FmpyInstance, names: Collection[str], action: str
     ) -> Callable[[np.ndarray], None]:
-        """Return a fast function that sets or gets named variables from or to a row of an array."""
+        """Return a fast function that exchanges the values of named variables with an array.
+
+        With the `action` "Set", it writes the array into the FMU; with "Get", it fills the array.
+        """
         count = len(names)
         references = (c_uint32 * count)(*(self.variables[n].valueReference for n in names))
         is_fmi2 = self.version == "2.0"
         function = getattr(instance, f"fmi2{action}Real" if is_fmi2 else f"fmi3{action}Float64")
-        size = () if is_fmi2 else (count,)
+        size = () if is_fmi2 else (count,)  # FMI 3 also takes the number of values
 
         # Copying through one buffer is several times faster than taking a pointer to each row.
         buffer = (c_double * count)()

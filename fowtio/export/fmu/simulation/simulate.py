@@ -211,7 +211,8 @@ def _drive(runner: Runner, record: Record, step: float, steps: int) -> _Drive:
         drive.inputs["Wind.Speed"] = np.interp(time, record.time, record.values[WIND])
         drive.driven_by["Wind.Speed"] = f"{record.origins[WIND].name} (coherent)"
     elif (wind := _wind(record, runner.notes)) is not None:
-        drive.driven_by["Wind.Speed"], speed = wind
+        source_channels, speed = wind
+        drive.driven_by["Wind.Speed"] = source_channels
         drive.inputs["Wind.Speed"] = _resampled(record, speed, step, steps)
         if GRADIENTS in runner.variables:
             drive.start[GRADIENTS] = _turbulence_intensity(record)
@@ -244,12 +245,12 @@ def reference_series(record: TimeSeries, channel: str) -> tuple[np.ndarray, np.n
 def _resampled(
     record: Record, values: np.ndarray, step: float, steps: int, shift: float = 0.0
 ) -> np.ndarray:
-    """Values (steps + 1) of a record, `shift` seconds ahead.
+    """Return a channel of a record at the FMU's time steps (steps + 1,), `shift` seconds ahead.
 
-    Between its samples its Fourier series is evaluated: linear interpolation would take energy from
-    the short waves. After its end the record starts again.
+    The `values` are interpolated by their Fourier series, because linear interpolation would take
+    energy from the short waves. After its end, the record starts again.
     """
-    count = len(record.time) - 1
+    count = len(record.time) - 1  # samples in one period
     finer = max(1, round(record.step / step))
     ahead = np.exp(2j * np.pi * np.fft.rfftfreq(count, record.step) * shift)
     period = fourier.series(fourier.amplitudes(values[:count]) * ahead, count * finer)
@@ -277,6 +278,7 @@ def _wind(record: Record, notes: dict) -> tuple[str, np.ndarray] | None:
         )
         torque, speed, pitch = (record.values[n] for n in ROTOR)
         relative_wind = wind_from_load(performance, speed, pitch, torque)
+        # The FMU multiplies the wind by this factor before it enters the table, so undo that.
         relative_wind /= np.interp(relative_wind.mean(), *notes.get("wind_factor", ([0.0], [1.0])))
 
         default_arms = {"PtfmSurge": 1.0, "PtfmPitch": notes["hub_height_m"], "TTDspFA": 1.0}
