@@ -33,11 +33,12 @@ from model.dynamics.periodic_record import PeriodicRecord
 TOLERANCES = (3e-2, 3e-3)  # of the two passes: last correction of each motion over its size
 MAX_ITERATIONS = 250  # in each pass; ten suffice, unless a motion is both large and lightly damped
 PASS_TOLERANCE = 2e-2  # the same for the further passes of `NonlinearForce.repeated`
-MAX_PASSES = 100  # five suffice for operating blades, and about twenty if they vibrate in stall
+MAX_PASSES = 100  # five suffice for operating blades, and up to fifty if they vibrate in stall
 _NEGLIGIBLE = 1e-2  # of the largest motion of the same unit; in head waves, sway is rounding noise
 _DEPTH = 150  # earlier iterations that Anderson's method combines
 _MIXING = 0.5  # share of the remaining correction that is applied
 _PASS_MIXING = 1.0
+_PATIENCE = 6  # passes within which Anderson's method must halve the correction
 PULL_DURATION = 120.0  # s at full scale, at the end of a period that has an `InitialPosition`
 _PULL_RISE = PULL_DURATION / 12  # s; before that duration, the pull is below 0.02 % of its peak
 _TRIAL_DAMPING = 0.05  # of critical; about that of drag in a decay test
@@ -138,7 +139,8 @@ def solve_periodic(
         held_before = held
         held = response(excitation + residual_loads(x, weak=True))
         guess = with_start(motion + held - held_before)
-        motion = _fixed_point(update, guess, dofs, tolerance, _MIXING, MAX_ITERATIONS, report)
+        method = _Anderson(guess.shape, _MIXING)
+        motion = _fixed_point(update, guess, dofs, tolerance, method, MAX_ITERATIONS, report)
         return motion
 
     def report_pass(text: str) -> None:
@@ -153,7 +155,7 @@ def solve_periodic(
             motion,
             dofs,
             PASS_TOLERANCE,
-            _PASS_MIXING,
+            _AndersonUntilStagnant(motion.shape, _PASS_MIXING),
             MAX_PASSES,
             report_pass,
             name="outer harmonic balance",
@@ -275,15 +277,12 @@ def _fixed_point(
     motion: NDArray,
     dofs: Dofs,
     tolerance: float,
-    mixing: float,
+    method: _Anderson,
     limit: int,
     report: Callable[[str], object],
     name: str = "harmonic balance",
 ) -> NDArray:
-    """Return the motion x (harmonics, dofs) with update(x) = x, by Anderson's method.
-
-    A plain step applies the share `mixing` of the correction update(x) - x. From this, the method
-    subtracts the combination of earlier steps that minimises the correction (Walker and Ni 2011).
+    """Return the motion x (harmonics, dofs) with update(x) = x, starting from `motion`.
 
     Raises
     ------
@@ -292,46 +291,96 @@ def _fixed_point(
     """
     units = [dof_unit(dof) for dof in dofs]
     same_unit = np.equal.outer(units, units)
-    # Ring buffers of the last changes of the weighted correction and of the mixed motion, and the
-    # scalar products of the former.
-    correction_changes = np.empty((_DEPTH, 2 * motion.size), np.float32)
-    motion_changes = np.empty((_DEPTH, *motion.shape), np.complex64)
-    products = np.empty((_DEPTH, _DEPTH))
-    weights = before = None
-    for count in range(limit):
+    for count in range(1, limit + 1):
         proposed = update(motion)
         size = np.linalg.norm(proposed, axis=0)
         # A DOF that hardly moves is measured against the largest motion of the same unit.
         size = np.maximum(size, _NEGLIGIBLE * (same_unit * size).max(axis=1) + 1e-12)
         errors = np.linalg.norm(proposed - motion, axis=0) / size
-        report(f"iteration {count + 1}, change {errors.max():.2%} (limit {tolerance:.2%})")
+        report(f"iteration {count}, change {errors.max():.2%} (limit {tolerance:.2%})")
         if trace.enabled():
-            trace.iteration(name, count + 1, errors.max(), tolerance)
-        if not errors.max() > tolerance:  # NaN also ends the iteration
+            trace.iteration(name, count, errors.max(), tolerance)
+        if errors.max() <= tolerance:
+            return proposed
+        if np.isnan(errors.max()):
             break
+        motion = method.step(motion, proposed - motion, size)
 
-        if weights is None:  # they stay fixed, so that all corrections are comparable
-            weights = 1 / size
-        correction = np.float32(as_real(((proposed - motion) * weights).ravel()))
-        motion = mixed = motion + mixing * (proposed - motion)
-        if before is not None:
-            correction_before, mixed_before = before
-            slot = (count - 1) % _DEPTH
-            filled = min(count, _DEPTH)
-            correction_changes[slot] = correction - correction_before
-            motion_changes[slot] = mixed - mixed_before
-            products[slot, :filled] = products[:filled, slot] = (
-                correction_changes[:filled] @ correction_changes[slot]
-            )
-            # Tikhonov regularisation, because successive differences become parallel.
-            matrix = products[:filled, :filled] * (1 + 1e-5 * np.eye(filled))
-            shares = np.linalg.solve(matrix, correction_changes[:filled] @ correction)
-            motion = mixed - np.tensordot(np.float32(shares), motion_changes[:filled], 1)
-        before = correction, mixed
+    raise ValueError(
+        f"the iteration does not converge: {dofs[errors.argmax()]} still changes by "
+        f"{100 * errors.max():.2g} %. A shorter record or another seed may converge."
+    )
 
-    if not errors.max() <= tolerance:  # also for NaN
-        raise ValueError(
-            f"the iteration does not converge: {dofs[errors.argmax()]} still changes by "
-            f"{100 * errors.max():.2g} %. A shorter record or another seed may converge."
-        )
-    return proposed
+
+class _Anderson:
+    """The steps of one fixed-point iteration, by Anderson's method (Walker and Ni 2011).
+
+    A plain step applies the share `mixing` of the correction. From this, the method subtracts the
+    combination of earlier steps that minimises the correction.
+    """
+
+    def __init__(self, shape: tuple[int, int], mixing: float) -> None:
+        """Begin without earlier steps, for motions of the `shape` (harmonics, dofs)."""
+        self.mixing = mixing
+        self.count = 0  # steps so far
+        # Ring buffers of the last changes of the weighted correction and of the plain step's
+        # result, and the scalar products of the former. Single precision halves their memory.
+        self.correction_changes = np.empty((_DEPTH, 2 * shape[0] * shape[1]), np.float32)
+        self.motion_changes = np.empty((_DEPTH, *shape), np.complex64)
+        self.products = np.empty((_DEPTH, _DEPTH))
+
+    def step(self, motion: NDArray, correction: NDArray, size: NDArray) -> NDArray:
+        """Return the next motion (harmonics, dofs), given the correction of the present one.
+
+        The corrections of different DOFs are compared relative to their `size` (dofs,).
+        """
+        if self.count == 0:  # the weights stay fixed, so that all corrections are comparable
+            self.weights = 1 / size
+        weighted = np.float32(as_real((correction * self.weights).ravel()))
+        plain = motion + self.mixing * correction
+        following = plain if self.count == 0 else plain - self._best_combination(weighted, plain)
+        self.weighted_before = weighted
+        self.plain_before = plain
+        self.count += 1
+        return following
+
+    def _best_combination(self, weighted: NDArray, plain: NDArray) -> NDArray:
+        """Store the changes since the last step, and return the motion to subtract from `plain`.
+
+        It combines the stored changes of the motion with the shares for which the stored changes
+        of the correction fit the present, `weighted` correction best, by least squares.
+        """
+        slot = (self.count - 1) % _DEPTH
+        filled = min(self.count, _DEPTH)
+        self.correction_changes[slot] = weighted - self.weighted_before
+        self.motion_changes[slot] = plain - self.plain_before
+        changes = self.correction_changes[:filled]
+        self.products[slot, :filled] = self.products[:filled, slot] = changes @ changes[slot]
+
+        # Tikhonov regularisation, because successive changes become parallel.
+        matrix = self.products[:filled, :filled] * (1 + 1e-5 * np.eye(filled))
+        shares = np.linalg.solve(matrix, changes @ weighted)
+        return np.tensordot(np.float32(shares), self.motion_changes[:filled], 1)
+
+
+class _AndersonUntilStagnant(_Anderson):
+    """Anderson's method as long as it makes progress, and plain steps from then on.
+
+    Where gusts stall a blade, its damping is negative for a while. Each plain step then follows the
+    growing vibration a little further in time, and reaches its end because the motion is causal.
+    The correction first grows on that way, which Anderson's method does not allow: it stagnates.
+    """
+
+    def __init__(self, shape: tuple[int, int], mixing: float) -> None:
+        super().__init__(shape, mixing)
+        self.errors: list[float] = []  # the largest relative correction of each step
+        self.is_stagnant = False
+
+    def step(self, motion: NDArray, correction: NDArray, size: NDArray) -> NDArray:
+        """Return the next motion (harmonics, dofs); see `_Anderson.step`."""
+        self.errors.append(np.max(np.linalg.norm(correction, axis=0) / size))
+        if len(self.errors) > _PATIENCE and self.errors[-1] > self.errors[-1 - _PATIENCE] / 2:
+            self.is_stagnant = True
+        if self.is_stagnant:
+            return motion + _MIXING * correction
+        return super().step(motion, correction, size)

@@ -1,0 +1,75 @@
+"""The passes of the harmonic balance for an oscillator that gusts make unstable for a while."""
+
+import numpy as np
+import pytest
+from scipy.integrate import solve_ivp
+
+from model.dynamics import harmonic_balance
+from model.dynamics.force import ConstantMatrices, Force, LinearTerms, NonlinearForce
+from model.dynamics.periodic_record import PeriodicRecord
+
+DOFS = ("heave",)
+PERIOD = 2000.0  # s
+DAMPING = 0.1  # mass and stiffness are 1
+OMEGA = 2 * np.pi / PERIOD * np.array([290, 311, 320, 337])  # of the load, about the resonance
+PHASE = np.array([0.0, 2.0, 4.5, 1.0])
+
+
+def load(time):
+    return 0.01 * np.cos(np.multiply.outer(time, OMEGA) + PHASE).sum(axis=-1)
+
+
+def stall_force(time, velocity):
+    """In three gusts, a force cancels 2.5 times the damping. It saturates at a velocity of 1."""
+    from_centres = np.subtract.outer(time, [400, 950, 1500]) / [80, 140, 110]
+    gusts = np.exp(-(from_centres**4)).sum(axis=-1)
+    return 2.5 * DAMPING * gusts * np.tanh(velocity)
+
+
+class Stall(Force, NonlinearForce):
+    name = "stall"
+    dofs = DOFS
+    weak = True
+    repeated = True
+
+    def __init__(self, record):
+        self.record = record
+        zero = np.zeros((len(record.grid.omega), 1, 1))
+        self.linear_part = LinearTerms(dynamic_stiffness=zero, excitation=zero)
+
+    def residual(self, motion):
+        time = self.record.time()
+        velocity = self.record.series(self.record.rate(motion))[:, 0]
+        return self.record.amplitudes((load(time) + stall_force(time, velocity))[:, None])
+
+
+def periodic_solution():
+    record = PeriodicRecord(PERIOD, np.zeros(1), np.zeros((2000, 1), complex))
+    oscillator = ConstantMatrices(
+        "mode", DOFS, mass=[[1.0]], damping=[[DAMPING]], stiffness=[[1.0]]
+    )
+    forces = [oscillator, Stall(record)]
+    solved = harmonic_balance.solve_periodic(forces, DOFS, np.zeros(1), record, {})
+    return record.time(), record.series(solved.motion)[:, 0]
+
+
+def test_a_vibration_that_grows_in_gusts_is_that_of_a_time_integration():
+    time, motion = periodic_solution()
+
+    def rates(t, state):
+        position, velocity = state
+        return velocity, load(t) + stall_force(t, velocity) - DAMPING * velocity - position
+
+    # The start from rest has decayed by exp(-12) before the first gust.
+    expected = solve_ivp(rates, (0.0, PERIOD), [0.0, 0.0], t_eval=time, rtol=1e-8, atol=1e-10).y[0]
+    assert np.abs(expected).max() > 5 * np.abs(expected[time < 250]).max()
+    tolerance = harmonic_balance.PASS_TOLERANCE
+    assert motion.std() == pytest.approx(expected.std(), rel=tolerance)
+    assert motion.max() == pytest.approx(expected.max(), rel=tolerance)
+
+
+def test_andersons_method_alone_stagnates_in_these_gusts(monkeypatch):
+    """This shows that the test above needs the plain steps."""
+    monkeypatch.setattr(harmonic_balance, "_PATIENCE", harmonic_balance.MAX_PASSES)
+    with pytest.raises(ValueError, match="does not converge"):
+        periodic_solution()
