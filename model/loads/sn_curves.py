@@ -58,7 +58,7 @@ class SNCurve:
 
 # DNV-RP-C203 (2016 and 2019), tables 2-1 (air), 2-2 (sea water with cathodic protection) and 2-4
 # (free corrosion): slope, intercepts in air, at sea and with free corrosion, second intercept with
-# slope 5, thickness exponent.
+# slope 5, thickness exponent in air and at sea.
 _CLASSES = {
     "B1": (4.0, 15.117, 14.917, 12.436, 17.146, 0.0),
     "B2": (4.0, 14.885, 14.685, 12.262, 16.856, 0.0),
@@ -75,6 +75,8 @@ _CLASSES = {
     "W2": (3.0, 11.107, 10.707, 10.630, 13.845, 0.25),
     "W3": (3.0, 10.970, 10.570, 10.493, 13.617, 0.25),
 }
+# Table 2-4 has other thickness exponents for these classes.
+_CORROSION_EXPONENTS = {"C": 0.15, "C1": 0.15}
 ENVIRONMENTS = ("air", "seawater", "free_corrosion")
 # DNV-OS-E301 (2010), table F1: slope and a of N = a S^-slope.
 _MOORING_STRESS = {
@@ -110,6 +112,7 @@ def sn_curve(detail: str, environment: str = "air") -> SNCurve:
     air_intercept, sea_intercept, corrosion_intercept, second_intercept = intercepts
     name = f"DNV-RP-C203 {detail}, {environment.replace('_', ' ')}"
     if environment == "free_corrosion":
+        exponent = _CORROSION_EXPONENTS.get(detail, exponent)
         return SNCurve(
             name=name, slope=3.0, intercept=corrosion_intercept, thickness_exponent=exponent
         )

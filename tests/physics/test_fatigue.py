@@ -202,6 +202,13 @@ def test_free_corrosion_has_one_slope_and_a_third_of_the_life():
         assert free.knee == 0.0
 
 
+@pytest.mark.parametrize(("detail", "in_air"), [("C", 0.05), ("C1", 0.10), ("C2", 0.15)])
+def test_free_corrosion_has_its_own_thickness_exponents(detail, in_air):
+    # DNV-RP-C203 (2016), tables 2-1 and 2-4
+    assert sn_curve(detail).thickness_exponent == in_air
+    assert sn_curve(detail, "free_corrosion").thickness_exponent == 0.15
+
+
 def test_mooring_curves_have_their_constants():
     # DNV-OS-E301: studless chain 6.0e10 at s^3
     chain = mooring_stress_curve("studless_chain")
