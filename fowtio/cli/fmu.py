@@ -138,7 +138,8 @@ def simulate(
         float | None, option("time step [s]; default: resolves all channels; of an FMU, 0.1")
     ] = None,
     discard: Annotated[
-        float | None, option("uncompared start of an FMU [s]; default: 2000, at most half")
+        float | None,
+        option("start that an FMU's statistics omit [s]; default: 0, or up to 2000 with a record"),
     ] = None,
     start: Annotated[
         list[str] | None, option("parameter of an FMU in SI units, such as Sea.Hs=3; repeatable")

@@ -51,6 +51,17 @@ def test_simulate_writes_series_and_figure(cli, spring, tmp_path):
     assert (tmp_path / "out" / "series.png").stat().st_size > 5000
 
 
+@pytest.mark.parametrize(("options", "start"), [((), 0.0), (("--discard", 12), 12.0)])
+def test_the_statistics_begin_at_the_discarded_time(cli, spring, tmp_path, options, start):
+    decay = ("--duration", 20, "--start", "Initial.Position=1", "--no-figures", "--json")
+    done = cli("simulate", spring["2.0"], "-o", tmp_path, *decay, *options)
+    document = json.loads(done.out)
+    time, position, *_ = np.loadtxt(tmp_path / "series.csv", delimiter=",", skiprows=1).T
+    assert document["discard"] == start
+    expected = position[time >= start].std()
+    assert document["statistics"]["Position"]["std"] == pytest.approx(expected, rel=1e-5)  # digits
+
+
 @pytest.mark.parametrize(
     ("arguments", "words"),
     [
@@ -62,6 +73,7 @@ def test_simulate_writes_series_and_figure(cli, spring, tmp_path):
         (("--duration", "-1"), "duration"),
         (("--duration", "1e20"), "steps"),
         (("--step", "-1"), "step"),
+        (("--duration", "20", "--discard", "20"), "ends at 20 s"),
         (("--elevation", "REFERENCE"), "Wave.Elevation"),
     ],
 )

@@ -23,7 +23,7 @@ from fowtio.validation.results import ChannelErrors
 from model.describe import brief_repr, internal
 from model.timeseries.reconstruct import correlation
 
-DISCARD = 2000.0  # s, by default
+DISCARD = 2000.0  # s, by default, if the FMU is compared with a record
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -58,7 +58,7 @@ class ComparedSimulation(Simulation):
     names, units : tuple of str
         Name and unit of each output.
     discard : float
-        Start of the comparison [s].
+        Start of the statistics and of the comparison [s].
     records : Records or None
         The part of the reference that was simulated.
     matches : tuple of ChannelMatch
@@ -73,6 +73,11 @@ class ComparedSimulation(Simulation):
     alerts: tuple[Alert, ...] = ()
 
     __repr__ = brief_repr
+
+    @property
+    def settled_values(self) -> np.ndarray:
+        """The outputs (times, outputs) from the time `discard` on."""
+        return self.values[self.time >= self.discard]
 
 
 def simulate_fmu(
@@ -113,7 +118,8 @@ def simulate_fmu(
     outputs : sequence of str, optional
         By default all.
     discard : float, optional
-        Start of the comparison with the record, by default 2000 s, or half of a shorter record.
+        Start of the statistics and of the comparison [s]. With a record it is by default 2000 s,
+        or half of a shorter simulation. Without one, nothing is discarded by default.
     allow_deck_libraries : bool
         Let ROSCO load an external controller that its input file names (Ext_Mode).
     note : callable
@@ -129,7 +135,7 @@ def simulate_fmu(
     FormatError
         A file cannot be read, or the FMU has no variable of that name.
     ModelError
-        The FMU refuses a parameter, or the duration or step is out of range.
+        The FMU refuses a parameter, or the duration, step or discarded time is out of range.
 
     Examples
     --------
@@ -152,8 +158,12 @@ def simulate_fmu(
         allow_deck_libraries=allow_deck_libraries,
         note=note,
     )
+    end = float(simulation.time[-1])
     if discard is None:
-        discard = min(DISCARD, float(simulation.time[-1]) / 2)
+        # Without a record, the start may be the subject of the simulation, as in a free decay.
+        discard = 0.0 if elevation is None else min(DISCARD, end / 2)
+    elif discard >= end:
+        raise ModelError(f"the simulation ends at {end:g} s; discard less than {discard:g} s")
     compared = compare_simulation(simulation, discard)
     return replace(compared, alerts=(*_range_alerts(simulation), *compared.alerts))
 

@@ -71,7 +71,7 @@ def simulation_document(simulation: ComparedSimulation, files: Sequence[Path]) -
     driven = [f"{name} by {channel}" for name, channel in simulation.driven_by.items()]
     if driven and simulation.reference is not None:
         title += f"; {', '.join(driven)} of {simulation.reference.source}"
-    values = zip(simulation.names, simulation.values.T, strict=True)
+    values = zip(simulation.names, simulation.settled_values.T, strict=True)
     data = {
         "fmu": simulation.path,
         "duration": simulation.time[-1],
@@ -119,13 +119,15 @@ def _match_table(simulation: ComparedSimulation) -> Table:
 def _statistics_table(simulation: ComparedSimulation) -> Table:
     """Tabulate the mean, σ and extremes of each output of the FMU, in display units."""
     rows = []
-    outputs = zip(simulation.names, simulation.units, simulation.values.T, strict=True)
+    outputs = zip(simulation.names, simulation.units, simulation.settled_values.T, strict=True)
     for name, unit, in_si in outputs:
         shown, factor = _shown_unit(unit, name)
         values = factor * in_si
         rows.append((name, shown, values.mean(), values.std(), values.min(), values.max()))
     heads = columns(f"Output | Unit | Mean [{ROW}] | σ [{ROW}] | Minimum [{ROW}] | Maximum [{ROW}]")
-    title = "Statistics"
+    title = "Statistics, including the start"
+    if simulation.discard:
+        title = f"Statistics after the first {simulation.discard:g} s"
     return Table(name="statistics", title=title, columns=heads, rows=tuple(rows))
 
 
