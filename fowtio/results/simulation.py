@@ -20,7 +20,7 @@ from fowtio.errors import ModelError
 from fowtio.formats.openfast.output import write_outb
 from fowtio.formats.openfast.turbsim import hub_wind
 from fowtio.formats.openfast.wind_files import read_wind_field, require_rotor_inside
-from fowtio.formats.series.channels import WAVE, file_channels
+from fowtio.formats.series.channels import ROTOR_WIND, WAVE, file_channels
 from fowtio.formats.series.read import SeriesSource, read_timeseries
 from fowtio.formats.series.table import write_series_csv
 from fowtio.formats.timeseries import TimeSeries
@@ -40,7 +40,7 @@ _NOISE = 1e-6  # in SI units; a smaller standard deviation is due to rounding
 # These alerts concern the statistics of `run`; a record has the forces that they lack.
 _OF_LINEAR_STATISTICS = ("taut_line", "stiffening")
 HUB_WIND = "Wind1VelX"
-_INPUT_UNITS = {WAVE: "m", "RotorWind": "m/s", HUB_WIND: "m/s"}
+_INPUT_UNITS = {WAVE: "m", ROTOR_WIND: "m/s", HUB_WIND: "m/s"}
 
 
 def analysed_case(model: Model, case: LoadCase | str | None) -> LoadCaseResult:

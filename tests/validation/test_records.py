@@ -255,6 +255,18 @@ def test_a_wind_that_was_not_recorded_is_not_calm_air(inferred_from, oc4_folder,
             inferred_from(write_part(source, tmp_path / "a.outb", Wind1VelX=change))
 
 
+@pytest.mark.extended
+def test_a_simulated_storm_is_not_calm_air(inferred_from, oc4_folder, tmp_path):
+    """The records of `simulate` lack the mean wind speed, and their parked rotor does not turn."""
+    model = fowtio.build(oc4_folder / "input/operating.fst")
+    sea = SeaState(significant_height=3.0, peak_period=9.0)
+    parked = fowtio.Parked(azimuth=0.0)
+    storm = fowtio.LoadCase(name="storm", wind_speed=30.0, turbulence=0.11, sea=sea, parked=parked)
+    write_outb(fowtio.simulate(model, storm, duration=200.0), tmp_path / "storm.outb")
+    with pytest.raises(ModelError, match="wind is unknown"):
+        inferred_from(tmp_path / "storm.outb")
+
+
 def test_short_decays_with_odd_names(inferred_from, oc4_folder, tmp_path):
     for end, name in ((250, "run!1"), (300, "run.HD.2"), (350, 'run"3')):
         write_part(oc4_folder / "reference/decay_surge.outb", tmp_path / f"{name}.outb", end=end)

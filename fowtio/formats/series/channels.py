@@ -14,6 +14,7 @@ from fowtio.formats.units import channel_unit, split_unit
 
 WAVE, WIND, THRUST = "Wave1Elev", "Wind1VelX", "RtAeroFxh"
 WIND_Y = "Wind1VelY"
+ROTOR_WIND = "RotorWind"  # of `fowtio simulate`: the rotor-effective wind speed less its mean
 ERROR, NOTE = "error", "note"
 _ALIASES = {
     "PtfmSurge": r"PtfmTDx[it]?|(?:B1|PRP)Surge|Surge",

@@ -13,7 +13,7 @@ from scipy.stats import circmean
 from fowtio.analysis.model import Model
 from fowtio.errors import ModelError
 from fowtio.formats.deck.turbine.condition import FEATHERED
-from fowtio.formats.series.channels import WAVE, WIND, WIND_Y
+from fowtio.formats.series.channels import ROTOR_WIND, WAVE, WIND, WIND_Y
 from fowtio.formats.series.record import MIN_SAMPLES, PLATFORM, Record
 from fowtio.validation.inference.conditions import (
     ASSUMED,
@@ -34,7 +34,7 @@ from model.turbine.aero.aerodynamics import Parked
 TELLING_CHANNELS = {
     **PLATFORM,
     **dict.fromkeys((WAVE, "TTDspFA", "TTDspSS"), "m"),
-    **dict.fromkeys((WIND, WIND_Y), "m/s"),
+    **dict.fromkeys((WIND, WIND_Y, ROTOR_WIND), "m/s"),
     **dict.fromkeys(("BldPitch1", "Azimuth", "NacYaw"), "rad"),
     "RotSpeed": "rad/s",
     "TwrBsMyt": "N m",
@@ -143,10 +143,13 @@ def _infer_wind(channels: Channels, record: Record, origins: dict[str, str]) -> 
     origins["wind direction"] = CHANNELS if WIND_Y in channels else ASSUMED
     origins["wind shear"] = ASSUMED
     if WIND not in channels:
-        # Without the channel, the air is taken as calm unless the floater heels or the rotor turns.
+        # Without the channel, the air is taken as calm unless something else shows a wind.
         is_heeled = np.mean(channels.get("PtfmPitch", 0.0)) > _HEELED
-        is_pushed = is_heeled and "AeroDyn" in record.description
-        return None if is_pushed or _is_turning(channels) else WindOfRecord()
+        has_wind_loads = "AeroDyn" in record.description or ROTOR_WIND in channels
+        has_gusts = np.std(channels.get(ROTOR_WIND, 0.0)) > _CALM
+        if has_gusts or (is_heeled and has_wind_loads) or _is_turning(channels):
+            return None
+        return WindOfRecord()
 
     # The horizontal velocity is the complex number u + i v.
     velocity = channels[WIND] + 1j * channels.get(WIND_Y, 0.0)
