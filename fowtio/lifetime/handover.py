@@ -68,7 +68,7 @@ class Handover:
         """Return the text of a study with these load cases, with paths valid from `folder`."""
         rows = [
             load_case_row(case)
-            | {"spreading": case.sea.spreading, "hours": case.hours, "safety": case.safety}
+            | {"hours": case.hours, "safety": case.safety}
             | {"design_case": case.design_cases[-1] or None}
             for case in self.cases
         ]

@@ -557,6 +557,8 @@ def _description(run: Run, deck: Deck) -> str:
     options = "".join(f"{name} {free}\n" for name, free in run.switches)
     if run.intensity and run.grid_points != Settings.wind_grid:
         options += f"wind grid {run.grid_points}\n"
+    if run.intensity and run.clearance != CLEARANCE:
+        options += f"clearance {run.clearance:g} m\n"
     if run.event is not None:
         options += f"event at {run.transient:g} s: {run.uniform_wind or run.event}\n"
     return (

@@ -216,7 +216,7 @@ def read_load_cases(path: str | Path, conditions: Conditions | None = None) -> L
 def load_cases_text(cases: Sequence[LoadCase]) -> str:
     """Return the text of a table of load cases (.csv), which `read_load_cases` can read.
 
-    Only the first sea of each load case is written, without its spreading.
+    Only the first sea of each load case is written.
     """
     rows = [
         load_case_row(case)

@@ -314,6 +314,8 @@ def load_case_row(case: LoadCase) -> dict[str, Any]:
         "gamma": sea.gamma,
         "heading": sea.heading,
     }
+    if sea.spreading is not None:
+        row["spreading"] = sea.spreading
     if sea.spreading_range < 2 * np.pi:
         row["spreading_range"] = sea.spreading_range
     row["wind_heading"] = case.wind_heading

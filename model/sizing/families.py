@@ -336,7 +336,8 @@ def tension_leg_platform(
     if pontoon_length:
         depth = pontoon_depth if pontoon_depth else draft - pontoon_diameter / 2
         fairlead_depth = depth + pontoon_diameter / 2  # on the underside of the pontoons
-        starts, ends = (ring(r, -depth, pontoons, first=0.0) for r in (diameter / 2, reach))
+        first = np.pi % (2 * np.pi / pontoons)  # one pontoon points upwind, to the first fairlead
+        starts, ends = (ring(r, -depth, pontoons, first) for r in (diameter / 2, reach))
         tubes = _tubes("pontoon", starts, ends, pontoon_diameter, wall)
         members += [replace(tube, part="Pontoons", plated=(0, 1)) for tube in tubes]
     fairleads = ring(reach, -fairlead_depth, pontoons)

@@ -52,9 +52,9 @@ class StationKeeping:
     sections : tuple of LineSection
         The sections of one leg, from the anchor to the fairlead.
     steady_tension : float
-        Maximum tension under the steady load [N].
+        Maximum tension under the steady load [N]; for tendons, their pretension.
     offset : float
-        Mean surge under it [m].
+        Mean surge under that load [m]; zero for tendons, which are evaluated at rest.
     """
 
     mooring: MooringSystem

@@ -11,6 +11,7 @@ import pytest
 
 import fowtio
 from fowtio.analysis.farm.analyse import farm_points
+from fowtio.analysis.load_case import Shutdown
 from fowtio.errors import CaseError, FormatError
 from fowtio.results.report.farm import anchor_loads
 from model.conventions import PLATFORM_DOFS, turn_about_z
@@ -187,6 +188,12 @@ def test_a_floater_that_drifts_free_is_named(pair, lines, message):
     mooring = replace(mooring, floater_origin=np.zeros((2, 3)), floater_heading=None)
     with pytest.raises(fowtio.ModelError, match=message):
         fowtio.analyse_farm(replace(pair, mooring=mooring), [WAVES], QUICK)
+
+
+def test_a_shutdown_is_not_taken_for_normal_operation(pair):
+    stop = replace(WAVES, wind_speed=12.0, shutdown=Shutdown(pitch_rate=0.1))
+    with pytest.raises(fowtio.ModelError, match="transient"):
+        fowtio.analyse_farm(pair, [stop], QUICK)
 
 
 def test_a_shared_line_that_cannot_reach_is_named(folder):

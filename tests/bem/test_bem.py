@@ -186,6 +186,15 @@ def test_tendons_are_attached_to_the_pontoons(pontoon_depth, underside):
     assert hull.fairleads[0] == pytest.approx([-29.0, 0.0, underside])
 
 
+@pytest.mark.parametrize("count", [3, 4, 5, 6])
+def test_every_pontoon_has_a_tendon_at_its_end(count):
+    hull = tension_leg_platform(
+        10.0, 30.0, pontoon_length=20.0, pontoon_diameter=4.0, pontoons=count
+    )
+    for pontoon in hull.members[1:]:
+        assert np.linalg.norm(hull.fairleads[:, :2] - pontoon.end[:2], axis=1).min() < 1e-9
+
+
 def test_hydrostatics_of_meshes_equal_closed_forms(tmp_path):
     (tmp_path / "spar.toml").write_text(SPAR)
     (tmp_path / "barge.toml").write_text(

@@ -13,9 +13,9 @@ from fowtio.resources import case_folder
 from fowtio.study.study_file import load
 
 
-def write_storm(study, folder):
+def write_storm(study, folder, clearance=60):
     case = load(study)
-    plan = Plan(duration=900, transient=200, clearance=60)
+    plan = Plan(duration=900, transient=200, clearance=clearance)
     return write_runs(replace(case, cases=case.cases[2:]), folder, plan)[1][0]
 
 
@@ -33,6 +33,14 @@ def test_input_of_an_idling_rotor_in_sheared_wind(tmp_path):
     assert structure.flag("YawDOF")
     assert servo.number("YawNeut") == structure.number("NacYaw") == 90
     assert servo.number("PitNeut(2)") == structure.number("BlPitch(2)") == 90
+
+
+def test_a_record_is_not_reused_for_a_wider_wind_field(tmp_path):
+    study = case_folder("scorecard/semi_5mw") / "study.fowt"
+    record(tmp_path, write_storm(study, tmp_path, clearance=20)).touch()
+    write_storm(study, tmp_path, clearance=20)
+    with pytest.raises(ModelError, match="storm_s1"):
+        write_storm(study, tmp_path, clearance=30)
 
 
 def test_a_record_is_not_reused_after_a_change_of_aerodyn(tmp_path):

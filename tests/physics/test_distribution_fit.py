@@ -289,3 +289,17 @@ def test_problems_of_the_whole_fit_are_named(record):
         fit_variable(site_forms()[1], record[HEIGHT][:60], record[WIND][:60])
     with pytest.raises(ValueError, match="two_parameter, three_parameter, exponentiated"):
         site_forms("gumbel")
+
+
+def test_a_calm_hour_does_not_change_the_bootstrap():
+    """Buoys record wind speeds of exactly zero; one among 5000 has little weight."""
+    speeds = stats.weibull_min(2.0, scale=8.0).rvs(5000, random_state=5)
+    scatter = []
+    for lowest in (speeds.min(), 0.0):
+        states = {WIND: np.append(speeds, lowest)}
+        wind = fit_variable(WEIBULL, states[WIND])
+        model = JointDistribution(variables=(wind.variable,))
+        fit = Fit(model=model, variables=(wind,), count=len(states[WIND]))
+        replicates = bootstrap(fit, states, count=100, block=1)
+        scatter.append(np.std([float(r.variables[0].parameters["scale"]()) for r in replicates]))
+    assert scatter[1] == pytest.approx(scatter[0], rel=0.05)

@@ -245,6 +245,19 @@ def test_a_blade_pitch_in_calm_air_is_read_and_written(tmp_path, oc4_folder, cel
     assert fowtio.load(tmp_path / "a.fowt").cases[0].parked == parked
 
 
+def test_a_short_crested_sea_is_written_with_its_spreading(tmp_path, oc4_folder):
+    (case,) = read(tmp_path, "WindSpeed,Hs,Tp,Spreading,SpreadRange\n0,6,11,2,90\n")
+    values = {"deck": oc4_folder / "input" / "oc4.fst", "cases": [load_case_row(case)]}
+    (tmp_path / "a.fowt").write_text(text_by_schema(STUDY_FILE, "Spread", values))
+    sea = fowtio.load(tmp_path / "a.fowt").cases[0].sea
+    assert (sea.spreading, sea.spreading_range) == pytest.approx((2.0, np.pi / 2))
+
+
+def test_a_value_above_its_maximum_is_told_that_maximum(tmp_path):
+    with pytest.raises(CaseError, match="SpreadRange is 400, expected a number above 0, up to 360"):
+        read(tmp_path, "WindSpeed,Hs,Tp,Spreading,SpreadRange\n0,6,11,2,400\n")
+
+
 def test_a_safety_of_one_is_not_taken_for_an_empty_cell(tmp_path):
     table = "Name,WindSpeed,Hs,Tp,Safety\nstorm,0,6,11,1.35\n+storm,0,2,16,"
     assert read(tmp_path, table)[0].safety == 1.35

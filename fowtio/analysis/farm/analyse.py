@@ -112,6 +112,8 @@ def farm_points(farm: Farm, cases: Sequence[LoadCase], settings: Settings) -> li
     for case in cases:
         if case.water_level:
             raise ModelError(f"{case_label(case)}: a farm takes no WaterLevel; remove that column")
+        if case.shutdown:
+            raise ModelError(f"{case_label(case)} is a transient, but a farm must be stationary")
         local_cases = [floater.own_case(case) for floater in farm.floaters]
         for floater, local in zip(farm.floaters, local_cases, strict=True):
             check_headings(floater.model, [replace(local, name=f"{case.name}, {floater.name}")])

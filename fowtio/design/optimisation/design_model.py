@@ -238,5 +238,5 @@ def _rows(cases: Sequence[LoadCase], folder: Path) -> list[dict[str, Any]]:
                 # The file is in Hz and m²/Hz.
                 pairs = zip(sea.omega / (2 * np.pi), 2 * np.pi * sea.spectrum, strict=True)
                 write_file(folder / row["spectrum"], "".join(f"{f} {s}\n" for f, s in pairs))
-            rows.append(row | {"spreading": sea.spreading, "hours": case.hours})
+            rows.append(row | {"hours": case.hours})
     return rows

@@ -93,6 +93,8 @@ def number(
         expected += f" of {minimum:g} or more"
     elif above is not None:
         expected += f" above {above:g}"
+        if maximum is not None:
+            expected += f", up to {maximum:g}"
 
     def read(written: object, folder: Path) -> float:
         try:

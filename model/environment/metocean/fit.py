@@ -339,9 +339,10 @@ def bootstrap(
     replicates = []  # one list for each variable
     for fitted in fit.variables:
         form = fitted.form
-        given = states[form.given] if form.given else None
+        values = checked_values(form.name, states[form.name])
+        given = checked_values(form.given, states[form.given]) if form.given else None
         start = {name: fitted.variable.parameters[name].coefficients for name in form.forms}
-        likelihood = Likelihood(form, states[form.name], given, start)
+        likelihood = Likelihood(form, values, given, start)
         replicates.append(likelihood.replicates(times_drawn, block))
     # Regroup them, so that each joint distribution has one replicate of every variable.
     return tuple(

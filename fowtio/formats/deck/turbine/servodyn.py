@@ -281,6 +281,10 @@ def _liquid_mass(deck: InputFile) -> float:
     for c in "XY":
         names = (f"L_{c}", f"B_{c}", f"area_{c}", f"area_ratio_{c}", f"rho_{c}")
         length, width, area, ratio, density = (deck.number(name) for name in names)
+        if area == 0:  # there is no column in this direction
+            continue
+        if ratio <= 0:
+            raise deck.error(f"area_ratio_{c}", "a positive ratio of the areas")
         # The legs have the length L - B in all. The duct has the length B and the area / ratio.
         total += density * area * (length - width + width / ratio)
     return total
