@@ -13,7 +13,7 @@ SOURCE = Path(__file__).parents[2] / "validation/differential/files/StC.dat"
 
 def liquid_damper(folder, **values):
     path = folder / "StC.dat"
-    text = set_values(SOURCE.read_text("utf-8"), {"StC_DOF_MODE": "4", **values})
+    text = set_values(SOURCE.read_text("utf-8"), {"StC_DOF_MODE": "5", **values})
     path.write_text(text, encoding="utf-8")
     return read_structural_control(path)
 
