@@ -127,10 +127,11 @@ def write_deck_study(
     values |= noise_band
     if linearisations:
         values["linearisations"] = linearisations
-    values["cases"] = _load_case_rows(parsed_deck, speeds, sea, notes, tabulated=tabulated)
+    values["cases"], case_notes = _load_case_rows(parsed_deck, speeds, sea, tabulated=tabulated)
     text = text_by_schema(STUDY_FILE, parsed_deck.title or parsed_deck.path.stem, values)
-    write_file(path, text)
-    return path, file_notes + notes + sea_notes
+    # A later reader of the study must learn where its row "deck" departs from the deck.
+    write_file(path, text + "".join(f"! Load case deck: {note}\n" for note in case_notes))
+    return path, file_notes + notes + case_notes + sea_notes
 
 
 # --- linearisations -------------------------------------------------------------------------------
@@ -359,12 +360,13 @@ def _speeds_about_rated(deck: Deck, power: float | None) -> list[float]:
 
 
 def _load_case_rows(
-    deck: Deck, speeds: Sequence[float], sea: dict[str, Any], notes: list[str], *, tabulated: bool
-) -> list[dict[str, Any]]:
+    deck: Deck, speeds: Sequence[float], sea: dict[str, Any], *, tabulated: bool
+) -> tuple[list[dict[str, Any]], list[str]]:
     """Return the rows of calm air, of the deck's own load case, and of every operating point.
 
     `speeds` [m/s] are those of the operating points, and `sea` holds the wave columns of the added
-    rows. `tabulated` says that linearisations give the turbine. Alerts are appended to `notes`.
+    rows. `tabulated` says that linearisations give the turbine. The second result has a sentence
+    for each way in which the deck's own load case differs from its simulation.
     """
 
     def can_operate(operation: Operation) -> bool:
@@ -373,7 +375,6 @@ def _load_case_rows(
         return bool(speeds) and min(speeds) <= operation.wind_speed <= max(speeds)
 
     case, alerts = deck_load_case(deck, can_operate, waves=_has_wave_force(deck))
-    notes += [alert.message for alert in alerts]
     deck_row = load_case_row(replace(case, sea=SeaState(kind="still")))
     deck_row |= {"spectrum": "still" if case.sea.kind == "still" else FROM_DECK, "heading": None}
     rows = [deck_row]
@@ -382,7 +383,7 @@ def _load_case_rows(
     for speed in speeds:
         name = f"wind_{speed:g}".replace(".", "p")
         rows.append({"name": name, "wind_speed": speed, "turbulence": TURBULENCE, **sea})
-    return rows
+    return rows, [" ".join(alert.message.splitlines()) for alert in alerts]
 
 
 def _sea_columns(deck: Deck) -> tuple[dict[str, Any], dict[str, Any], list[str]]:

@@ -171,3 +171,12 @@ def test_a_large_yaw_error_and_a_one_sided_tower_are_reported(tmp_path):
 
 def test_wind_estimate_with_a_held_pitch_is_reported(tmp_path):
     assert "PCMode" in load_case(write_deck(tmp_path, **VARIANTS["held_pitch"]))[1][0].message
+
+
+def test_a_study_says_that_the_wind_of_its_deck_was_not_read(tmp_path):
+    deck = write_deck(tmp_path, "operating.fst", wind={"WindType": 3, "FileName_BTS": '"no.bts"'})
+    study, _ = write_deck_study(deck, tmp_path)
+    assert next(case for case in load(study).cases if case.name == "deck").wind_speed == 0
+    last_line = study.read_text("utf-8").splitlines()[-1]
+    assert last_line.startswith("! Load case deck:")
+    assert "no.bts" in last_line

@@ -205,6 +205,11 @@ def _judged(
     ranked = sorted(statistics, key=lambda statistic: -statistic.excess)
     failed = [statistic for statistic in ranked if statistic.excess > 1]
     text = f"largest error beyond sampling: {', '.join(map(str, failed or ranked[:1]))}"
+    if failed:
+        text += (
+            f"; the limits are {100 * TOLERANCE:g} % for σ and {100 * FATIGUE_TOLERANCE:g} % for"
+            f" the DEL, plus {STANDARD_ERRORS:g} standard errors, so take these from fowtio run"
+        )
     if left_out:
         text += f"; not compared, because a resonance is almost undamped: {', '.join(left_out)}"
     return Finding(name=name, passed=not failed, text=text)

@@ -60,8 +60,8 @@ _CHANNELS = {
     "LSShftTq": ("Drivetrain.ShaftTorque", "torque in the low-speed shaft"),
     "GenSpeed": ("Generator.Speed", "speed of the generator"),
     "Azimuth": ("Rotor.Azimuth", "azimuth of blade 1"),
-    "relative_wind": ("Wind.RelativeSpeed", "wind speed that a sensor on the hub measures"),
-    "hub_wind": ("Wind.HubSpeed", "wind speed at the hub, turbulence included"),
+    "relative_wind": ("Wind.RelativeSpeed", "wind speed over the rotor, less the hub velocity"),
+    "hub_wind": ("Wind.HubSpeed", "wind speed averaged over the rotor, turbulence included"),
     "sea_elevation": ("Sea.Elevation", "elevation of the internal sea at the origin"),
     "in_range": (
         "Status.InRange",

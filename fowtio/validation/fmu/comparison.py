@@ -163,7 +163,7 @@ def simulate_fmu(
         # Without a record, the start may be the subject of the simulation, as in a free decay.
         discard = 0.0 if elevation is None else min(DISCARD, end / 2)
     elif discard >= end:
-        raise ModelError(f"the simulation ends at {end:g} s; discard less than {discard:g} s")
+        raise ModelError(f"the simulation ends at {end:g} s; simulate longer, or discard less")
     compared = compare_simulation(simulation, discard)
     return replace(compared, alerts=(*_range_alerts(simulation), *compared.alerts))
 
