@@ -39,6 +39,7 @@ _SCATTER_CHANNELS = ("PtfmSurge", "PtfmPitch", "TwrBsMyt", "RotSpeed")
 _NOISE = 1e-6  # in SI units; a smaller standard deviation is due to rounding
 # These alerts concern the statistics of `run`; a record has the forces that they lack.
 _OF_LINEAR_STATISTICS = ("taut_line", "stiffening")
+_INSTABILITIES = ("unstable", "edgewise")
 HUB_WIND = "Wind1VelX"
 _INPUT_UNITS = {WAVE: "m", ROTOR_WIND: "m/s", HUB_WIND: "m/s"}
 
@@ -222,7 +223,11 @@ def write_simulation_of(
     name = result.case.name
     alerts = concerning(all_alerts(model, [result]), [name])
     require_plausible(alerts)
-    series = simulated_series(result, seed=seed, **given)
+    try:
+        series = simulated_series(result, seed=seed, **given)
+    except ModelError as error:  # an instability explains why the iteration diverges
+        instabilities = [alert for alert in alerts if alert.code in _INSTABILITIES]
+        raise ModelError("\n".join(map(str, (error, *instabilities)))) from None
     step = series.time[1] - series.time[0]
     duration = len(series.time) * step
     alerts = tuple(alert for alert in alerts if alert.code not in _OF_LINEAR_STATISTICS)

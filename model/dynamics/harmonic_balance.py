@@ -33,7 +33,7 @@ from model.dynamics.periodic_record import PeriodicRecord
 TOLERANCES = (3e-2, 3e-3)  # of the two passes: last correction of each motion over its size
 MAX_ITERATIONS = 250  # in each pass; ten suffice, unless a motion is both large and lightly damped
 PASS_TOLERANCE = 2e-2  # the same for the further passes of `NonlinearForce.repeated`
-MAX_PASSES = 100  # five suffice for operating blades, and up to sixty if they vibrate in stall
+MAX_PASSES = 100  # operating blades usually need five, and stalled ones up to about sixty
 _NEGLIGIBLE = 1e-2  # of the largest motion of the same unit; in head waves, sway is rounding noise
 _DEPTH = 150  # earlier iterations that Anderson's method combines
 _MIXING = 0.5  # share of the remaining correction that is applied
@@ -119,7 +119,7 @@ def solve_periodic(
         for part, force_dofs in nonlinear.items():
             is_weak = part.weak and (start is None or not part.damps)
             if is_weak == weak:
-                residuals[part] = part.residual(reindex(x, dofs, force_dofs))
+                residuals[part] = _residual(part, reindex(x, dofs, force_dofs))
                 total += reindex(residuals[part][:, : len(force_dofs)], force_dofs, dofs)
         return total
 
@@ -167,6 +167,20 @@ def solve_periodic(
         for name, added in zip(part.names, residual.T[len(nonlinear[part]) :], strict=True):
             channels[name] = channels.get(name, 0.0) + added
     return PeriodicResponse(motion, channels)
+
+
+def _residual(force: NonlinearForce, motion: NDArray) -> NDArray:
+    """Return the residual of a force, and blame the motion if the force has no value there.
+
+    The force's own message would blame its input, such as the length of a mooring line.
+    """
+    try:
+        return force.residual(motion)
+    except ValueError as error:
+        raise ValueError(
+            "the motion grows beyond the range of a force, as it does if a mode of the floater or "
+            f"the blades is unstable. The force reports: {error}"
+        ) from None
 
 
 def _split_forces(

@@ -73,3 +73,12 @@ def test_andersons_method_alone_stagnates_in_these_gusts(monkeypatch):
     monkeypatch.setattr(harmonic_balance, "_PATIENCE", harmonic_balance.MAX_PASSES)
     with pytest.raises(ValueError, match="does not converge"):
         periodic_solution()
+
+
+def test_a_force_without_a_value_is_not_blamed_for_the_motion(monkeypatch):
+    def out_of_range(self, motion):
+        raise ValueError("the line cannot reach")
+
+    monkeypatch.setattr(Stall, "residual", out_of_range)
+    with pytest.raises(ValueError, match=r"motion grows.*unstable.*the line cannot reach"):
+        periodic_solution()
