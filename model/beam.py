@@ -46,6 +46,8 @@ def bending_shapes(
         terms = factors * xi ** np.maximum(_POWERS - order, 0)
         return terms @ _CUBIC.T + shear * (terms @ _SHEARED.T)
 
-    scale = length ** (_POWERS % 2) / (1 + shear)  # the shapes of the rotations have a factor L
+    # The exponents 0, 1, 0, 1 give the two shapes of the end rotations their factor L.
+    scale = length ** (_POWERS % 2) / (1 + shear)
+    # A section rotates by the slope of the deflection less the shear strain.
     rotation = derivative(1) - shear * SHEAR_STRAIN
     return scale * derivative(0), scale * rotation / length, scale * derivative(2) / length**2

@@ -186,7 +186,9 @@ class Equations:
         size = len(self.retained)
         system, amplitude = self.system, self.system_amplitude
         mean = reindex(self.mean_position(terms), self.dofs, self.retained)
-        if terms.residual_psd is not None:  # the incoherent forces must be factorised again
+        # `residual_psd` holds the cross spectra of forces that are incoherent with waves and wind.
+        # They enter F as further columns, so the system must be assembled anew.
+        if terms.residual_psd is not None:
             system, amplitude = self._assemble(self.assembled_terms + terms)
             terms = LinearTerms()  # they are now part of the system
 
@@ -196,6 +198,7 @@ class Equations:
             unit = np.broadcast_to(np.eye(size)[..., None, None], matrix.shape)
             return np.concatenate([matrix, unit], axis=1)
 
+        # The motion per unit input is (dofs, inputs, cases, frequencies); `Motion` has cases first.
         transfer = solve_elementwise(self._add(system.copy(), terms))
         return Motion(
             dofs=self.retained,

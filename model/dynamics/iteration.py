@@ -258,10 +258,12 @@ class _Anderson:
 
     def _record(self, current: np.ndarray, cases: np.ndarray) -> None:
         """Add residual and proposal (cases, 2, coefficients) to the history of some load cases."""
-        # The newest difference comes first and displaces the oldest. A load case takes none in its
-        # first step, or across a change of its equations.
+        # `self.differences` lists the changes between successive steps, the newest first. In the
+        # load cases of the mask `cases`, the change since `self.last` enters and the oldest drops
+        # out. That needs a comparable last step: `self.continued` is False in a load case's first
+        # step, and after a change of its equations.
         earlier = [np.broadcast_to(d, current.shape) for d in self.differences]
-        shifted = zip([current - self.last, *earlier[:-1]], earlier, strict=True)
-        self.differences = [batch.where(cases & self.continued, a, b) for a, b in shifted]
+        pairs = zip([current - self.last, *earlier[:-1]], earlier, strict=True)
+        self.differences = [batch.where(cases & self.continued, new, old) for new, old in pairs]
         self.last = batch.where(cases, current, self.last)
         self.continued |= cases

@@ -282,13 +282,15 @@ def _tracked_modes(
         solutions = _complex_modes(*(matrix[~close] for matrix in current))
         for k, roots, shapes in zip(pending[~close], *solutions, strict=True):
             eigenvalues, vectors = _one_per_mode(roots, shapes, weight)
-            score = _mac(shape, vectors, weight)  # the latest shapes: close modes stay apart
+            # All tracked modes (rows) compete for the solutions (columns) with their latest shapes,
+            # so that two close modes do not take the same one. Only the match of mode k is used.
+            score = _mac(shape, vectors, weight)
             # The frequency decides between equal shapes. It also excludes distant modes, whose
             # shapes are distorted by matrices that are not those of their own frequency.
             distance = np.log(_frequency(eigenvalues) / omega[:, None])
             score -= 0.01 * distance**2 + (distance / 2) ** 4
             nearest = _assignment(score)[k]
-            if nearest >= 0:
+            if nearest >= 0:  # otherwise no solution was assigned to this mode
                 value[k], shape[:, k] = eigenvalues[nearest], vectors[:, nearest]
 
         # The secant method finds the frequency at which the change vanishes.
@@ -359,7 +361,8 @@ def _one_per_mode(
     real = real[np.argsort(np.abs(values[real]))]
     values = values.astype(complex)
 
-    # Pair the real eigenvalues, the most similar shapes first. A zero marks an unavailable pair.
+    # Pair the real eigenvalues, the most similar shapes first, by the modal assurance criterion.
+    # That lies between 0 and 1, so 1 is added to let a zero mark an unavailable pair.
     likeness = np.triu(_mac(shapes[:, real], shapes[:, real], weight) + 1, 1)
     for _ in range(len(real) // 2):
         pair = list(np.unravel_index(likeness.argmax(), likeness.shape))

@@ -196,7 +196,8 @@ class HullModes:
         self.mooring = mooring
         mesh = hull.frame.mesh
 
-        # The virtual displacement that gives a section load jumps there, so no strip may span it.
+        # The wetted members are divided into strips, which end at the joints and at the sections
+        # whose loads are output. Each strip thus loads only one side of such a section.
         # Among the twelve loads of an element, index // 6 is 0 at its start and 1 at its end.
         output_nodes = [
             mesh.ends[element, index // 6] for element, index in self._at_ends(hull.outputs)
@@ -210,7 +211,7 @@ class HullModes:
         self._collect_masses()
         self._mean_axes = self._weights_of_mean_axes()
 
-        # The damping ratios belong to the frame in air.
+        # The damping ratios belong to the frame in air, without the (weightless) added masses.
         dry_mass = self.mass * (self.weight > 0)[:, None, None]
         damping = mesh.damping(mesh.mass_matrix(self.points, self.anchors, dry_mass))
 
@@ -221,7 +222,8 @@ class HullModes:
         )
         self.dofs = tuple(f"hull{k + 1}" for k in range(shapes.shape[1]))
 
-        # Each mode is scaled by its largest displacement, or rotation times a lever.
+        # Each mode is scaled so that its largest displacement at any mass is 1. A rotation counts
+        # as a displacement at the arm `_LEVERS`, because pure torsion displaces no beam axis.
         unscaled = Deformations(
             dofs=(), fields=mesh.influence(shapes, loads=()), rigid=mean_axes_motion @ shapes
         )

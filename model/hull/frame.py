@@ -399,7 +399,9 @@ class FrameMesh:
             # xi (points, elements) is the nearest fraction of the length of each element.
             offset = anchors[:, None] - self.nodes[self.ends[:, 0]]
             xi = (np.vecdot(offset, self.chord) / self.length**2).clip(0.0, 1.0)
-            # A cable carries only what lies on it, and leaves its ends to any beam there.
+            # A cable carries only points within `reach` of its axis; any other is measured from the
+            # nearer end. `reach` is zero for beams. Added to the distance, it lets a beam win where
+            # both end in the same node.
             reach = _AT_NODE * self.length * self.cable
             beside = np.linalg.norm(offset - xi[..., None] * self.chord, axis=2) > reach
             xi = np.where(self.cable & beside, xi.round(), xi)

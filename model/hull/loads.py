@@ -109,8 +109,9 @@ class HullLoads(Force):
         """
         modes, hydro, platform = self.modes, self.modes.hydro, self.platform
 
-        # The point masses give Σ Jᵀ m J, with their motions J. What they lack of the rigid hull's
-        # mass moves with `rigid_fit` (6, dofs), the rigid motion of equal momentum to each DOF.
+        # The point masses give Σ Jᵀ m J, with their motions J. Their total (6, 6) can differ from
+        # the mass and added mass of the rigid hull. That `missing` mass moves with `rigid_fit`
+        # (6, dofs), the rigid motion that has the same momentum as each DOF.
         rigid = rigid_mass(platform.mass, platform.centre, platform.inertia)
         missing = rigid + infinite_added_mass(hydro) - self.momentum[:, _RIGID]
         mass = work(self.at_masses, modes.mass @ self.at_masses)
@@ -119,10 +120,12 @@ class HullLoads(Force):
         # Add the weights, and the hydrostatics of potential-flow bodies and of strips.
         force, stiffness = self._vertical_loads()
         for (anchor, body), motion in zip(modes.hull.bodies, self.at_bodies, strict=True):
-            # `_vertical_loads` has the stiffness of the buoyancy at the body's attachment point,
-            # `anchor`. That of an equal weight removes it from the hydrostatic matrix.
-            lever = weight_stiffness(hydro.density * (body.volume or 0.0), anchor, hydro.gravity)
-            stiffness += motion.T @ (body.hydrostatic_stiffness + lever) @ motion
+            # `_vertical_loads` already has the stiffness of the buoyancy at `anchor`, where the
+            # body is attached to the frame. The hydrostatic matrix has it too, so the stiffness of
+            # an equal weight at that point is added to cancel it.
+            displaced_mass = hydro.density * (body.volume or 0.0)
+            counterweight = weight_stiffness(displaced_mass, anchor, hydro.gravity)
+            stiffness += motion.T @ (body.hydrostatic_stiffness + counterweight) @ motion
         if modes.in_still_water:
             buoyancy, restoring = self._hydrostatics()
             force += buoyancy
@@ -151,8 +154,10 @@ class HullLoads(Force):
         """
         modes, hydro, platform = self.modes, self.modes.hydro, self.platform
 
-        # `rigid_fit` (6, dofs) is the rigid motion with the same momentum as each DOF. The whole
-        # platform's weight works on that motion, and the weights of its parts on the rest.
+        # The two lists pair displacements per DOF (points, 3, dofs) with forces (points, 3).
+        # `rigid_fit` (6, dofs) is the rigid motion with the same momentum as each DOF. The weights
+        # of the hull's masses work only on their motion relative to it. The weight of the whole
+        # platform works on the rigid motion itself, which keeps the resultant of the rigid hull.
         translation = self.at_masses[:, :3]
         displacements = [
             translation - translation[..., _RIGID] @ self.rigid_fit,
@@ -178,7 +183,9 @@ class HullLoads(Force):
         assert strips is not None
         translation, rotation = np.hsplit(self.body.motion(strips.position), 2)  # (strips, 3, dofs)
 
-        # The pressure -ρ g z acts on ends and tapers, and its gradient on the volume of a strip.
+        # The pressure ρ g h, with the head h = -z, pushes on the ends and tapers of a strip. Its
+        # gradient loads the strip's volume as an upward acceleration g of the water would.
+        # `force_per_slope` (strips, 3, 3) is that force per unit of -∇h, which is `_UP` at rest.
         force_per_head = hydro.density * hydro.gravity * strips.pressure_area
         force_per_slope = hydro.gravity * strips.inertia
         z = strips.position[:, 2:]
@@ -186,7 +193,8 @@ class HullLoads(Force):
 
         # Rotations in the modes are neglected, as is the geometric stiffness of the members.
         rotation[..., _ELASTIC] = 0.0
-        # A member that rises and tilts meets the pressure of a lower and sloping water level.
+        # A strip that rises loses as much head. One that rotates by θ sees the vertical turn by
+        # up × θ. `force_loss` (strips, 3, dofs) is the force that it thus loses per unit DOF.
         rise = translation[:, 2:]
         force_loss = force_per_head[..., None] * rise - force_per_slope @ skew(_UP) @ rotation
         stiffness = work(translation, force_loss)
@@ -255,8 +263,10 @@ class HullLoads(Force):
             )
             terms += LinearTerms(excitation=force.transpose(1, 2, 0))
 
-        # Each potential-flow body is projected on the DOFs by its `motion` (6, dofs). Section loads
-        # are outputs, with rows but no columns. The mask removes the rigid hull's own 6 × 6 block.
+        # Each potential-flow body is projected on the DOFs by its `motion` (6, dofs). The DOFs are
+        # the six platform motions, the elastic modes and any section loads. The last do not move,
+        # so they have rows but no columns. The mask `beyond_rigid` removes the 6 × 6 block of the
+        # platform motions, which the rigid hull already has.
         columns = 6 + len(self.modes.dofs)
         beyond_rigid = self.beyond_rigid[:, :columns]
         for coefficients, motion in self.flows:

@@ -54,5 +54,7 @@ def stress_channels(frame: BeamFrame) -> tuple[list[SectionLoad], list[str], NDA
     loads = [end_load(*end, component) for end in ends for component in (axial, about_x, about_y)]
     names = [f"{end.name}Stress{k + 1}" for end in ends for k in range(POINTS)]
     angle = even_angles(POINTS)
+    # Each end has a block (points, 3) of the matrix. `section.stress` is (1 / A, 1 / W, 1 / W),
+    # with the tube's area A and section modulus W.
     around = np.column_stack([np.ones(POINTS), np.sin(angle), -np.cos(angle)])
     return loads, names, block_diag(*(around * end.section.stress for end in ends))

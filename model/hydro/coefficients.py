@@ -358,8 +358,9 @@ def excitation_at(
 def _fading_slope(grid: NDArray, values: NDArray, omega: NDArray) -> NDArray | float:
     """Return the term (..., frequencies, 6) that lets the excitation leave its data without a kink.
 
-    The `values` (..., grid, 6) end at the last frequency ω_n of the `grid` [rad/s]. The term is
-    zero up to ω_n, starts with the slope of the data there, and levels off exponentially.
+    The `values` (..., grid, 6) end with F_n at the last frequency ω_n of the `grid` [rad/s]. Above
+    it, the caller takes the excitation as (F_n + term) (ω_n / ω)². The term is zero up to ω_n, and
+    then s w (1 - exp(-(ω - ω_n) / w)), whose initial slope s continues that of the data.
     """
     excess = np.maximum(omega - grid[-1], 0.0)
     if not np.any(excess) or len(grid) < 3:

@@ -158,6 +158,10 @@ def _submerged_terms(
         force = G (ρ V v - m w) + ρ V ∂G/∂t x,
         momentum = θ × m w - m (θ × w) - m G x.
 
+    The second-order load on the hull is force - d(momentum)/dt, which `member_drift` forms. Both
+    are summed over the elements as forces and moments on the platform. Two pure moments are added
+    to the force: that of the first-order force on its rotated lever, and the Munk moment m w × w.
+
     `motion` (frequencies, 6) holds the RAOs of the platform.
     """
     count = len(omega)
@@ -181,13 +185,13 @@ def _submerged_terms(
         moment = _product_qtf(cross_matrix, right.reshape(count, -1))
         return np.pad(moment, [(0, 0), (0, 0), (3, 0)])  # the three forces are zero
 
-    impulse = displaced_mass * velocity - added_momentum
+    impulse = displaced_mass * velocity - added_momentum  # ρ V v - m w; its rate is a force
     force = product(gradient, impulse)
     force += product(d_dt[..., None] * gradient, displaced_mass * displacement)
 
     # The rotation of the hull changes the lever of the first-order force.
     first_order_force = d_dt * impulse
-    lever_change = displacement - motion[:, None, :3]
+    lever_change = displacement - motion[:, None, :3]  # x less the platform's translation
     munk_moment = cross_moment(added_momentum, relative_velocity)
     force += cross_moment(lever_change, first_order_force) + munk_moment
 

@@ -503,9 +503,11 @@ def _transfer(outputs: LinearOutputs, response: Response, dynamic: DynamicChanne
 
     # D consists of the wave loads on lines and members, the wind loads, and the wave elevation.
     for dofs, channels, part, scale in _dynamic_parts(outputs, response, omega):
+        # `part` is a force's effect on its channels per unit of its DOFs, and then of the waves.
+        # `scale` gives these linearised channels the variance of the nonlinear ones.
         per_wave = part[..., len(dofs) :, :]
         transfer[..., channels, : per_wave.shape[-2], :] += scale[..., None, None] * per_wave
-    headings = len(response.excitation.heading)
+    headings = len(response.excitation.heading)  # the inputs are the waves, and then the wind
     transfer[..., headings:, :] += outputs.to_wind(response.excitation, motion.shape[-2] - headings)
     if np.any(np.isfinite(outputs.wave_point)):
         transfer[..., :headings, :] += channel_elevation(outputs, response.excitation)
@@ -611,8 +613,9 @@ def _motions(system: System, mean: MeanPosition, reference_point: np.ndarray) ->
     identity = np.eye(len(dofs))
     rows = {dof: row for dof, row in zip(dofs, identity, strict=True) if dof in MOTION_CHANNELS}
 
-    # The tower top moves by the sum of two modes in each direction of the turbine's axes.
-    first_modes = TOWER_MODES[::2]  # fore-aft and side-to-side
+    # The `TOWER_MODES` are two fore-aft and then two side-to-side modes. Both of a pair move the
+    # tower top along the same axis of the turbine, which gives its x and y (2, dofs) in `top`.
+    first_modes = TOWER_MODES[::2]  # the two channels are listed under the first mode of each pair
     horizontal_axes = system.turbine.frame.axes[:2, :2]
     top = reindex(np.repeat(horizontal_axes, 2, axis=1), TOWER_MODES, dofs)
     rows |= {dof: row for dof, row in zip(first_modes, top, strict=True) if dof in dofs}

@@ -132,6 +132,9 @@ def _dirlik_parts(
     The amplitude over σ has the density, in Dirlik's symbols,
     p(Z) = D₁/Q exp(-Z/Q) + D₂ Z/R² exp(-Z²/2R²) + D₃ Z exp(-Z²/2).
     Its coefficients are empirical functions of the irregularity γ and the mean frequency x_m.
+
+    The three parts are returned as Weibull distributions, by their weights, scales and shapes. The
+    shape is 1 for an exponential distribution, and 2 for Rayleigh's.
     """
     # They are 0/0 for a narrow band, which gets harmless values here and only the last part below.
     narrow = 1 - irregularity < _NARROW
@@ -161,6 +164,9 @@ def _tovo_parts(
     Rainflow damage lies between two bounds, which the empirical weight b of the bandwidth
     parameters α₁ and α₂ blends. Level-crossing counting gives narrow-band cycles for a fraction α₂
     of the peaks. Range counting gives a cycle for every peak, but smaller by the factor α₂.
+
+    The result is weight, scale and shape of two Weibull distributions of the amplitude over σ, in
+    that order. A Rayleigh distribution of unit σ has the scale √2 and the shape 2.
     """
     a2 = irregularity
     a1 = np.clip(m1 / np.sqrt(m0 * m2), 1e-12, 1.0)
@@ -172,7 +178,8 @@ def _tovo_parts(
     )
     b = np.where(1 - a2 < 1e-7, 1.0, b)  # it is 0/0 for a narrow band, where both bounds agree
     weight = np.stack([b * a2, 1 - b], axis=-1)
-    return weight, np.sqrt(2) * np.stack([np.ones_like(a2), a2], axis=-1), np.array([2.0, 2.0])
+    scale = np.sqrt(2) * np.stack([np.ones_like(a2), a2], axis=-1)
+    return weight, scale, np.array([2.0, 2.0])
 
 
 def _zhao_parts(

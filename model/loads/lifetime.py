@@ -70,11 +70,15 @@ def _moment_weights(omega: np.ndarray) -> np.ndarray:
 
 
 def _incoherent_moments(outputs: LinearOutputs, response: Response) -> np.ndarray:
-    """Return the moments (..., 4, channels) due to motions that no input causes linearly.
+    """Return the spectral moments m0, m1, m2 and m4 (..., 4, channels) due to incoherent motion.
 
-    For a channel Σ (iω)ʲ Rⱼ x with real Rⱼ, the moment of order n is Σ Rⱼ Re{iʲ⁻ᵏ Mₙ₊ⱼ₊ₖ} Rₖᵀ,
-    where M are the moments of the cross spectra of x. R₀, R₁ and R₂ multiply position, velocity
-    and acceleration. `DynamicChannels` lack this form, so their spectra are integrated instead.
+    That is the part of the motion x that waves and wind do not cause linearly. Only its cross
+    spectra S are known. Most channels are R₀ x + R₁ x' + R₂ x'' with constant real matrices, so
+    their moments follow from those of the motion, Mₚ = ∫ ωᵖ S dω, without forming their spectra:
+
+        mₙ = Σⱼ Σₖ Rⱼ Re{iʲ⁻ᵏ Mₙ₊ⱼ₊ₖ} Rₖᵀ / (2π)ⁿ
+
+    The `DynamicChannels` have coefficients that vary with frequency. Their spectra are integrated.
     """
     omega = response.excitation.omega
     spectra = response.incoherent
@@ -82,7 +86,8 @@ def _incoherent_moments(outputs: LinearOutputs, response: Response) -> np.ndarra
     if dynamic.all:
         return _moment_weights(omega) @ dynamic.incoherent()
 
-    # M (..., orders, dofs, dofs). Two accelerations raise the highest order by 4.
+    # Mₚ (..., powers p, dofs, dofs), up to the highest n plus j + k = 4. The complex spectra are
+    # viewed as pairs of real numbers, so that the integration is one real matrix product.
     powers = integration_weights(omega) * omega ** np.arange(ORDERS[-1] + 5)[:, None]
     flat = spectra.reshape(*spectra.shape[:-2], -1)
     motion_moments = (
@@ -90,7 +95,8 @@ def _incoherent_moments(outputs: LinearOutputs, response: Response) -> np.ndarra
     )
     motion_moments = motion_moments.reshape(*flat.shape[:-2], len(powers), *spectra.shape[-2:])
 
-    # The matrices R side by side, for the time derivatives that any channel contains.
+    # `output_matrix` is [R₀ R₁ R₂] (..., 1, channels, size), without any Rⱼ that is entirely zero.
+    # `derivatives` lists the j that remain.
     outputs = about_mean(outputs, response)
     coefficients = (outputs.position, outputs.velocity, outputs.acceleration)
     derivatives = np.array([j for j, matrix in enumerate(coefficients) if np.any(matrix)] or [0])
@@ -98,7 +104,8 @@ def _incoherent_moments(outputs: LinearOutputs, response: Response) -> np.ndarra
     output_matrix = np.concatenate(matrices, axis=-1)[..., None, :, :]
     size = output_matrix.shape[-1]
 
-    # For each n, the matrix with the blocks (j, k), and its quadratic form.
+    # The blocks Re{iʲ⁻ᵏ Mₙ₊ⱼ₊ₖ} get the axes (..., n, j, dofs, k, dofs), and merge into one matrix
+    # (size, size) for each n. The double sum is its quadratic form with the row of a channel c.
     order = np.array(ORDERS)[:, None, None] + derivatives[:, None] + derivatives
     phase = 1j ** (derivatives[:, None] - derivatives)
     blocks = (motion_moments[..., order, :, :] * phase[..., None, None]).real.swapaxes(-3, -2)

@@ -174,15 +174,18 @@ def _legs(
     lines, shapes = lines_and_shapes(
         system, state, response.excitation.heading, response.lines.omega
     )
-    design = 0  # there is one floater
+    design = 0  # the arrays of the legs have a leading axis for designs or offsets; here just one
+    # Legs of the same layout are stacked under one key, and k selects one of them.
     for key, legs in lines.legs.items():
         for k in np.flatnonzero(wanted[legs.lines].any(axis=1)):
             leg, waves = shapes[key][k], legs.waves[design, k]
-            # Of all drives, only the waves move the water, and only the platform the fairleads.
-            wave_columns = slice(leg.shapes.shape[-1], None)  # they follow those of the shapes
+            # The water's displacement (frequencies, 3, nodes, headings) is a sum of a few shapes
+            # with the amplitudes `waves`. In `legs.motion`, these follow the leg's own shapes.
+            wave_columns = slice(leg.shapes.shape[-1], None)
             # `legs.motion` is that of the nodes relative to the water, hence the minus sign.
             water = -legs.motion[design, k, ..., wave_columns] @ waves[:, None]
-            # Zeros fill the columns of the other drives.
+            # Only the waves move the water, and only the platform moves the fairleads. Zeros fill
+            # the columns of the other drives.
             water = np.pad(water, [(0, 0)] * 3 + [(lines.motions, 0)])
             fairleads = np.pad(legs.fairleads[design, k], [(0, 0), (0, waves.shape[-1])])
             drag = response.lines.coefficients[key][k]

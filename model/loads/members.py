@@ -87,7 +87,9 @@ class MemberLoads:
         of_modes, of_influence = base[:, :mode_count], base[:, mode_count:]
         scaled_shares, *_ = np.linalg.lstsq(of_modes * compliance, of_influence, rcond=1e-6)
         shares = compliance[:, None] * scaled_shares
-        # `direct` is for loads that are not in the equations of the modes.
+        # The columns of both matrices are the 6 rigid motions, the modes and the influence fields.
+        # `direct` only combines the work on the influence fields into channels. It is for loads
+        # that are not in the equations of the modes.
         self.direct = np.pad(factors, [(0, 0), (6 + mode_count, 0)])
         self.output_matrix = self.direct - np.pad(factors @ shares.T, [(0, 0), (6, len(loads))])
 
@@ -140,20 +142,30 @@ class MemberLoads:
         return replace(outputs, in_response=(self.of_water, self.of_lines))
 
     def of_water(self, response: Response) -> ForceChannels:
-        """Return the channels' terms due to waves, radiation and a response's linearised drag."""
+        """Return what waves, radiation and linearised drag add to the section loads.
+
+        The loads are transfer functions, per unit of each motion and of the wave amplitude at each
+        heading. The `response` supplies the frequencies, the headings and the drag coefficients.
+        """
         grid = response.excitation
-        waves = calm(grid.omega, grid.heading.tolist()).batched()  # unit loads need no spectra
+        # Transfer functions do not depend on the spectra, so a calm sea on the same grid serves.
+        waves = calm(grid.omega, grid.heading.tolist()).batched()
         is_batch = response.offset.ndim > 1
 
         def dynamic(channels: NDArray, omega: NDArray) -> NDArray:
-            """Return the loads (..., channels, motions + headings, frequencies) of the water."""
+            """Return the loads (..., channels, motions + headings, frequencies) of the water.
+
+            `channels` are the indices of the wanted channels, and omega [rad/s] lies on the grid.
+            """
             at = grid.omega.searchsorted(omega)  # indices of the wanted frequencies
             # `output_matrix` turns the generalised forces of the potential flow into section loads.
             loads = np.tensordot(self.output_matrix[channels], self._potential(waves)[..., at], 1)
+            # `response.forces` holds the result of each force by name. That of a drag force is its
+            # converged coefficients, which give loads (cases, frequencies, channels, inputs).
             for name in self.drags.keys() & response.forces:
                 coefficients = np.atleast_2d(response.forces[name])
                 drag = self._drag(name, coefficients, waves, channels, at)
-                loads = loads + np.moveaxis(drag if is_batch else drag[0], -3, -1)
+                loads = loads + np.moveaxis(drag if is_batch else drag[0], -3, -1)  # frequency last
             return loads
 
         # The water adds only this function of frequency, and neither a mean nor a static slope.
@@ -191,8 +203,9 @@ class MemberLoads:
     def _potential(self, waves: Excitation) -> NDArray:
         """Return the radiation and wave loads (fields, motions + headings, frequencies).
 
-        The fields are the hull's rigid-body motions, modes and influence fields of section loads.
-        The loads are per unit of each motion and wave. The result for the last grid is cached.
+        Each load is the work on a displacement field of the hull: a rigid-body motion, an elastic
+        mode, or an influence field, on which the work equals a section load. The loads are per unit
+        of each motion and wave. The result for the last frequencies and headings is cached.
         """
         key = waves.omega.tobytes() + waves.heading.tobytes()
         if self._in_waves is None or self._in_waves[0] != key:  # the cache is (key, loads)

@@ -165,7 +165,9 @@ def _expected_maximum(
         for t in range(count):
             d = (maxima[c] - value[t - 1]) / std[c]
             if d < _FAR:
-                # The slope of the periodic load, by a central difference about the azimuth t - 1.
+                # `sweep` is the rate of the periodic load over σ, times the duration over 2π, by a
+                # central difference about the azimuth t - 1. N blends the counts of Rice's formula
+                # for the Gaussian slope alone (`cycles`) and for the periodic slope alone.
                 sweep = (value[t] - value[t - 2]) / std[c] * count * revolutions / (4 * math.pi)
                 crossings = math.sqrt(cycles[c] ** 2 + math.pi / 2 * sweep**2)
                 depth[near_count] = d
@@ -182,7 +184,9 @@ def _expected_maximum(
                 total += part
                 moment += part * depth[t]
             mean_depth = moment / total
-            at_crests = revolutions / (z * math.sqrt(2 * math.pi))  # if azimuths do not resolve σ
+            # With a small σ, the sum over the azimuths misses the narrow crest. G is at least that
+            # of one Gaussian sample per revolution, whose tail is exp(-z²/2) / (z √(2π)).
+            at_crests = revolutions / (z * math.sqrt(2 * math.pi))
             z = math.sqrt(2 * math.log(max(total, at_crests, math.e)))
 
         # The mean of a Gumbel distribution with the mode z and the scale 1 / (z + mean depth).

@@ -556,6 +556,9 @@ def _with_rotor(linear: Statistics, rotor: RotorSimulation) -> Statistics:
     linear_del = damage_equivalent_load(range_distribution(moments), rotor.exponent)
     reference_std = np.where(linear_std > 0, linear_std, np.inf)
     reference_del = np.where(linear_del > 0, linear_del, np.inf)
+
+    # `rotor.signals` are the simulated statistics. Their extremes above and below the mean are
+    # scaled by the linear σ of this load case over that of the reference sea.
     above, below = rotor.signals.deviations(linear.duration, signals.std / reference_std)
 
     # The ratios of simulated to linear values; for the thrust, in the band of the simulation.
@@ -588,14 +591,18 @@ def _resultant(
 ) -> Statistics:
     """Return the statistics (..., 1) of the magnitude of a load with x and y components.
 
-    The projection on each searched direction is treated as a channel, and the worst one is taken.
-    The harmonics and the PSDs (..., channels, frequencies) belong to `channels`. Without PSDs, the
-    DEL is Dirlik's.
+    The load is projected on directions 2° apart, x cos θ + y sin θ. Each projection is treated as
+    a channel, and the worst one stands for the magnitude. `channels` already holds five "sampled"
+    projections of the load `name`: x, y, and those at 45°, 120° and 150°. All others follow from
+    these. The harmonics `periodic` and the PSDs (..., channels, frequencies) belong to `channels`.
+    Without PSDs, the DEL is Dirlik's instead of that of a rainflow count.
     """
     sampled = channels.select(projection_names(name))
     index = [channels.index(projection) for projection in sampled.names]
 
-    # The five sampled projections determine moments and cumulants in all directions.
+    # `cross` (..., orders, 2, 2) holds the spectral moments of x and y and of their cross spectrum.
+    # In `by_direction`, the directions take the place of the channels. Cumulants, unlike skewness
+    # and kurtosis, are polynomials in cos θ and sin θ, so these are converted there and back.
     cross = projection_cross_moments(sampled.moments)
     moments = directional_moments(cross)
     std = np.where(moments[..., 0] > 0, np.sqrt(moments[..., 0]), np.inf)
@@ -616,12 +623,13 @@ def _resultant(
 
     # The rotor's periodic loads add to the moments and the extremes in every direction.
     if periodic is not None:
-        projections = periodic.combined(np.eye(len(channels.names))[index])
+        projections = periodic.combined(np.eye(len(channels.names))[index])  # selects the five
         cross = cross + projection_cross_moments(projections.moments)
         periodic = projections.combined(np.eye(2, len(index)))  # the x and y components
         by_direction = with_periodic(by_direction, periodic.combined(searched_directions()))
 
-    # Cycles are counted in a few directions only, and the range factor is interpolated.
+    # The range factor is the rainflow DEL over Dirlik's. Cycles are counted in a few directions
+    # only, and the factor is interpolated between them.
     factors = np.ones((*cross.shape[:-3], COUNTED_DIRECTIONS))
     if spectra is not None:
         directions = rainflow_directions(cross)
@@ -636,7 +644,8 @@ def _resultant(
             by_direction, directional_factors(searched_directions(), cross, factors)
         )
 
-    # σ is that of the principal direction; DEL and extreme each have their own worst direction.
+    # Moments and shape are those of the principal direction, which has the largest σ. The DEL and
+    # the extreme each have their own worst direction. Extremes are deviations from the mean.
     principal = by_direction.std.argmax(axis=-1, keepdims=True)
     mean = np.linalg.norm(sampled.mean[..., :2], axis=-1, keepdims=True)  # of x and y
     return replace(

@@ -141,8 +141,10 @@ def range_factor(
 def _records(wanted: np.ndarray, rotor_speed: float) -> tuple[np.ndarray, ...]:
     """Choose records of whole rotor revolutions, near the wanted durations (channels,) [s].
 
-    The number of revolutions is a power of two. Just before that number doubles, a channel blends a
-    short and a long record, so that its DEL is continuous in the rotor speed [rad/s].
+    A record is a synthesised time series in which the cycles of one channel are counted. Its number
+    of revolutions is `MIN_REVOLUTIONS` times a power of two. Just before that number doubles, a
+    channel blends a short and a long record, so that its DEL is continuous in the rotor speed
+    [rad/s].
 
     Returns
     -------
@@ -152,6 +154,7 @@ def _records(wanted: np.ndarray, rotor_speed: float) -> tuple[np.ndarray, ...]:
     fundamental = abs(rotor_speed) / (2 * np.pi)
     doublings = np.log2(np.maximum(wanted * fundamental / MIN_REVOLUTIONS, 1))
     octave, fraction = np.divmod(doublings, 1)
+    # The share of the long record rises from 0 to 1 in the last part `_BLEND` of each octave.
     share_of_longer = np.maximum(1 - (1 - fraction) / _BLEND, 0.0)
     weight = np.stack([1 - share_of_longer, share_of_longer])
     doubled, channel = np.nonzero(weight)  # `doubled` is 0 for a short record and 1 for a long one
@@ -185,9 +188,12 @@ def _damage_rate(
     samples : int
         Number of time steps in a record.
     """
-    # The Fourier amplitudes of y, at first only those of its periodic part p.
+    # Fourier line k has k cycles per record. `phasors` are fixed random phases of the lines, and
+    # the factors `unfilter` = k^(-1/m) turn y back into the load.
     phasors, unfilter = _lines(samples, exponent)
     top = len(phasors) - 1  # the highest Fourier line in use; faster harmonics are moved there
+
+    # The Fourier amplitudes of y, at first only those of its periodic part p.
     filtered = np.zeros((len(variance), samples // 2 + 1), dtype=np.complex64)
     rows = np.arange(len(variance))[:, None]
     lines = np.minimum(cycles, top).astype(int)

@@ -327,7 +327,9 @@ def _arcsinh_difference(
     v and t are the vertical force and the tension at its ends. Its `weight` is v_top - v_bottom
     without rounding errors.
     """
-    # In a taut line both terms nearly cancel. The half-angle identity avoids the subtraction.
+    # In a taut line both terms nearly cancel. Their difference d is therefore found without a
+    # subtraction, from sinh(d/2) = tanh(d/2) cosh(d/2) with tanh(d/2) = weight / (t_top + t_bottom)
+    # and `factor` = cosh²(d/2). Where the two v differ in sign, nothing cancels.
     product = v_top * v_bottom
     same_sign = product > 0
     denominator = np.where(same_sign, t_top * t_bottom + product, 1.0)
@@ -651,13 +653,13 @@ def _inverse_flexibility(dx_dh: NDArray, dx_dv: NDArray, dz_dh: NDArray, dz_dv: 
     if slack.any() or flat.any():
         # The flexibility of these lines is diagonal, so its entries are inverted one by one.
         # A divisor of 1.0 only keeps finite a quotient that is discarded or overwritten below.
-        stiffness[0, 0] = np.where(
-            slack, 0.0, 1 / np.where(flat | ~slack & (dx_dv == 0), dx_dh, 1.0)
-        )
+        uncoupled = flat | ~slack & (dx_dv == 0)
+        stiffness[0, 0] = np.where(slack, 0.0, 1 / np.where(uncoupled, dx_dh, 1.0))
         stiffness[1, 1] = np.where(flat, 0.0, 1 / np.where(slack, dz_dv, 1.0))
         regular = ~(slack | flat)
         dx_dh, dz_dv = np.where(regular, dx_dh, 1.0), np.where(regular, dz_dv, 1.0)
 
+    # All other (regular) lines get the inverse of the full 2 × 2 matrix.
     determinant = dx_dh * dz_dv - dx_dv * dz_dh
     adjugate = {(0, 0): dz_dv, (0, 1): -dx_dv, (1, 0): -dz_dh, (1, 1): dx_dh}
     for (i, j), entry in adjugate.items():

@@ -178,13 +178,19 @@ def lines_and_shapes(
     heading: Sequence[float] | np.ndarray = (),
     omega: np.ndarray | None = None,
 ) -> tuple[PlatformLines, dict[int, list[LegShapes]]]:
-    """Reduce each leg to a few shapes about a static `state`, and batch legs of the same layout.
+    """Return reduced dynamic models of the mooring lines about a static `state`, and their shapes.
 
-    `heading` are the wave directions [rad], and `omega` [rad/s] replaces the coarse `FREQUENCIES`.
-    The second result has the meshes and shapes of the legs, under the keys of `PlatformLines.legs`.
+    A leg is a group of connected lines. Its motion is reduced to a combination of a few shapes: its
+    modes with fixed ends, and the displacements that fairleads and water impose. `heading` holds
+    the wave directions [rad]. The lines are solved at `omega` [rad/s], or else at a coarse grid.
 
-    A leg is a group of connected lines. Its shapes are its modes with fixed ends, and the
-    displacements that fairleads and water impose.
+    Returns
+    -------
+    lines : PlatformLines
+        The models. Legs with arrays of equal size form one stack, which is solved at once.
+    shapes : dict of list of LegShapes
+        The mesh and shapes of each leg in each stack. As in `lines.legs`, the key of a stack is the
+        index of its first line.
     """
     spans = solve_spans(system, state.point_position)
     assert system.dynamics is not None
@@ -199,7 +205,8 @@ def lines_and_shapes(
         probes = np.zeros(0)
         bands = np.arange(len(omega))
 
-    # Legs whose arrays have equal shapes are stacked, so that they are solved together.
+    # Reduce each leg, and sort it by its layout: the sizes of its arrays and of its `blocks`, the
+    # sets of modes that do not couple with each other.
     jacobian = _point_jacobian(system, state.offset)
     by_layout: dict[tuple, list[tuple[Legs, LegShapes]]] = {}
     for mesh, coordinates in leg_meshes(system, state, spans):
@@ -215,8 +222,9 @@ def lines_and_shapes(
         legs[first_line] = stacked
         shapes_of_legs[first_line] = [shapes for _, shapes in group]
 
-    # The gradient gets the axes (1 offset, 2 ends, lines, 1 frequency, inputs). Waves cause no
-    # quasi-static tension, so their columns are zero.
+    # The gradient of the quasi-static tension at fairleads and anchors gets the axes (1 offset,
+    # 2 ends, lines, 1 frequency, inputs). The inputs are the platform motions, then the waves of
+    # each heading. Waves cause no quasi-static tension, so their columns are zero.
     gradient = np.stack([state.tension_gradient, state.anchor_tension_gradient])[None, :, :, None]
     gradient = np.pad(gradient, [(0, 0)] * 4 + [(0, len(heading))])
     lines = PlatformLines(
@@ -337,8 +345,9 @@ def _water_displacement(
     The shape is (3 × nodes, frequencies × headings), per unit elevation at the first floater.
     """
     depth = system.depth
-    # The displacement grows without bound as ω → 0, and is not defined below the water depth.
+    # The displacement grows without bound as ω → 0, so it is held constant in the longest waves.
     omega = np.maximum(omega, FREQUENCIES[_LONGEST] * system.frequency_scale)
+    # The waves are not defined below the water depth, so deeper nodes are raised to it.
     position = np.maximum(mesh.position - system.floater_origin[0], [-np.inf, -np.inf, -depth])
     k = wavenumber(omega, depth, system.gravity)
     velocity = wave_kinematics(omega, k, depth, position[None], heading[:, None]).velocity

@@ -174,18 +174,21 @@ def interpolation_error(
     spectra, probed : (cases, bands or probes, inputs, inputs) complex array
         Covariance of platform motions and waves, in the bands of `in_bands` and of `in_probes`.
     """
-    at_probes = slice(len(lines.omega), None)
+    # The probes are those halfway frequencies. `error` (cases, 2 ends, lines, probes) is that of
+    # the tensions' variance about each probe, and `variance` the variance in each frequency band.
+    at_probes = slice(len(lines.omega), None)  # they are indexed after `lines.omega`
     _, exact = _end_loads(lines, response.coefficients, at_probes)
     interpolated = (response.tension @ at_frequencies(lines.omega, lines.probes)).mT
     error = np.abs(_variances(lines, interpolated, probed) - _variances(lines, exact, probed))
     variance = _variances(lines, response.tension[..., lines.bands].mT, spectra)
 
-    # The two spectral moments that govern σ and the DEL. The error of a minor tension is related to
-    # a fraction of the largest moment.
+    # σ and the DEL scale as the roots of the two spectral moments of the orders `_MOMENTS`. So that
+    # a tension that hardly varies does not decide, its σ counts as `_MINOR` times the largest one.
     moment_error = error @ lines.probes[:, None] ** _MOMENTS
     moment = variance @ lines.omega[lines.bands, None] ** _MOMENTS
     moment = np.maximum(moment, _MINOR**2 * moment.max(axis=(1, 2), keepdims=True))
-    # Half of the frequencies have this error, and σ is the root of the variance.
+    # One factor 1/2 averages the error halfway with none at the solved frequencies. The other turns
+    # the relative error of a moment into that of its root.
     return (moment_error / np.maximum(moment, 1e-300)).max(axis=(1, 2, 3)) / 4
 
 
@@ -273,8 +276,9 @@ def converged_drag(
     _, rate_covariance = spectra
     converged = {}
     for key, legs in lines.legs.items():
-        # Fairleads and water impose shapes on a leg. With their amplitudes H (`imposed`) per unit
-        # platform motion and wave, the covariance of their rates is H S Hᴴ.
+        # A leg moves in its own modes, which `blocks` counts, and in the shapes that fairleads and
+        # water impose. `per_input` of the identity gives the amplitudes H of the imposed shapes per
+        # unit platform motion and wave. Their rates have the covariance H `rate_covariance` Hᴴ.
         imposed_count = legs.motion.shape[-1] - sum(legs.blocks)
         imposed = legs.per_input(np.tile(np.eye(imposed_count), (len(bands), 1, 1)), bands)
         covariance = (imposed @ rate_covariance[:, None] @ imposed.conj().mT).astype(np.complex64)
@@ -397,6 +401,9 @@ def _solve(equations: np.ndarray, size: int) -> np.ndarray:
 def _linearised_drag(legs: Legs, motion: np.ndarray, rate_covariance: np.ndarray) -> np.ndarray:
     """Return the coefficients c (cases, legs, 3, nodes) [m/s] with which c u replaces |u| u.
 
+    u is the relative velocity of a node in two directions across the line, and along it. It is a
+    sum of shapes: the modes of the leg, and the imposed displacements of fairleads and water.
+
     Parameters
     ----------
     legs : Legs
@@ -433,7 +440,9 @@ def _linearised_drag(legs: Legs, motion: np.ndarray, rate_covariance: np.ndarray
     else:
         coupled = borgman_coefficients(covariance)
 
-    # Each of them gets the one coefficient that removes the same power as that 2 × 2 matrix.
+    # The line model takes one coefficient per direction. With the 2 × 2 matrix C, direction k loses
+    # the power C_kk var(u_k) + C_01 cov(u_0, u_1). Its coefficient is that power over var(u_k), but
+    # at least half of C_kk.
     coefficients = np.empty((*covariance.shape[:2], 3, covariance.shape[2]))
     for k in (0, 1):
         regression = covariance[..., 0, 1] / covariance[..., k, k]

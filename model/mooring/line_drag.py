@@ -100,8 +100,10 @@ class QuadraticLineDrag(NonlinearForce):
     def _tension_of_changing_shape(self, motion: NDArray, drag_tension: NDArray) -> NDArray:
         """Return the tension (harmonics, tensions) that the changing shape of catenaries adds.
 
-        The dynamic tension T(t) scales with the static stiffness k(t) of its leg, which adds
-        T(t) (k(t) / k_mean - 1). T is the linear part plus the `drag_tension` of the residual drag.
+        The linear model keeps the mean shape, but a catenary stiffens as the platform's `motion`
+        (harmonics, dofs) lifts it off the seabed. The dynamic tension T(t) is taken to scale with
+        the static stiffness k(t), which adds T(t) (k(t) / k_mean - 1). T is the linear dynamic
+        tension plus `drag_tension`, the part that the nonlinearity of the line drag causes.
         """
         record = self.record
         dynamic = drag_tension + self.wave_tension
@@ -109,8 +111,9 @@ class QuadraticLineDrag(NonlinearForce):
             transfer = record.at_harmonics(self.tension_per_motion, band)
             dynamic[band] += (transfer @ motion[band, :, None])[..., 0]
 
-        # The line that lies most on the seabed sets the ratio. Suspended legs are not scaled.
-        displacement = record.series(motion) - self.drift
+        # In each leg (a set of connected lines), the line that lies most on the seabed sets the
+        # `ratio` k(t) / k_mean (times, lines). Suspended legs are not scaled.
+        displacement = record.series(motion) - self.drift  # from the mean offset in this sea
         ratio = np.ones((len(displacement), len(self.names) // 2))
         grounded = self.mean_shape.grounded_length
         for group in self.groups:
@@ -165,8 +168,12 @@ class _LegsInRecord:
         # The band omits the mean, and ends below the Nyquist frequency of the time step.
         self.band = slice(1, min(len(record.omega), len(record.time(_STEP)) // 2))
         self.omega = omega = record.omega[self.band]
+
+        # `legs.blocks` has the number of modes in each uncoupled group, such as in and across the
+        # plane of the leg.
         self.mode_count = modes = sum(legs.blocks)
         leg_count = len(legs.drag)
+        # Directions and nodes share one axis: (legs, 3 × nodes, shapes or equations).
         self.node_motion = legs.motion.reshape(leg_count, -1, legs.motion.shape[-1])
         self.virtual = legs.virtual.reshape(leg_count, -1, legs.virtual.shape[-1])
 
@@ -179,7 +186,9 @@ class _LegsInRecord:
         stiffening = interpolate(omega, grid, legs.stiffening[..., : len(grid)], axis=-1)
         for rope, factor in zip(ropes, stiffening.swapaxes(0, 1), strict=True):
             impedance += rope[:, None] * factor[..., None, None]
-        # Blocks of the impedance: its rows are modes, then ends; its columns modes, then imposed.
+
+        # Partition the impedance. Its rows are the equations of the modes, then the end loads. Its
+        # columns are the modes, then the imposed shapes.
         self.receptance = np.linalg.inv(impedance[..., :modes, :modes])
         self.imposed_to_modes = impedance[..., :modes, modes:].copy()
         self.modes_to_ends = impedance[..., modes:, :modes].copy()

@@ -70,14 +70,16 @@ def leg_shapes(
     It consists of modes with fixed ends, and the static shapes that moving fairleads impose. The
     `coordinates` come in threes: first the free ones, then the held ones of anchors and fairleads.
     """
-    motions = coordinates.motions
+    motions = coordinates.motions  # of the mesh, (nodes + joints, 3, coordinates)
     free_count = coordinates.free
+    # Stiffness, damping, mass and rope terms, and then the drag, each (coordinates, coordinates).
     matrices = leg_matrices(system, mesh, motions, motions)
     node_motion = _flat(mesh.node_motion(motions))
     _, _, node_drag = node_properties(system, mesh)
     drag = weighted_product(node_motion, node_drag.ravel(), node_motion)
 
-    # Groups of directions that do not couple are reduced separately.
+    # The motions in the plane of a leg (two axes) and across it (one axis) are reduced separately.
+    # A spatial leg has a single group of three axes.
     directions, mode_counts = _blocks(system, mesh)
     index = np.arange(motions.shape[-1])
     static = np.eye(len(index))[:, free_count:]  # all coordinates per unit of each held one
@@ -86,6 +88,8 @@ def leg_shapes(
         group = index[np.isin(index % 3, axes)]  # the coordinates in these directions
         free, held = group[group < free_count], group[group >= free_count]
         equations = np.concatenate([matrices, drag[None]])[:, free]
+        # The modes are extracted from responses at typical frequencies and drag speeds. The
+        # `factors` combine the matrices into the impedance of each such sample.
         factors = _sample_factors(system, mesh, in_plane=len(axes) == 2)
         group_modes, group_static = _modes_and_static_shapes(
             factors, equations[..., free], equations[..., held], count
@@ -168,10 +172,12 @@ def mesh_response(
         Displacement of the water in the axes of the nodes.
     """
     mesh = leg.mesh
+    # `motions` (nodes + joints, 3, free coordinates + inputs) has the motion of the mesh per unit
+    # of each unknown coordinate, and then the static shape that the fairleads impose per input.
     free_count = leg.coordinates.free
     free = leg.coordinates.motions[..., :free_count]
-    # The static shapes of the fairleads follow the `sum(leg.blocks)` modes with fixed ends.
-    imposed = leg.shapes[..., sum(leg.blocks) :] @ fairleads
+    mode_count = sum(leg.blocks)  # in `leg.shapes`, these modes with fixed ends come first
+    imposed = leg.shapes[..., mode_count:] @ fairleads
     motions = np.concatenate([free, imposed], axis=-1)
     node_motion = _flat(mesh.node_motion(motions))
 
@@ -181,7 +187,7 @@ def mesh_response(
     drag = drag * coefficients
     damping = weighted_product(node_motion, drag.ravel(), node_motion)
     matrices = np.concatenate([leg_matrices(system, mesh, motions, motions), damping[None]])
-    matrices = matrices[:, :free_count]
+    matrices = matrices[:, :free_count]  # only the free coordinates have equations
     factors = np.array([s**0, s, s**2, *rope_stiffening(system, mesh, omega), s]).T
 
     # The free coordinates are loaded by Morison's force and by the motion of the fairleads.
@@ -215,6 +221,8 @@ def rope_stiffening(system: MooringSystem, mesh: Mesh, omega: NDArray) -> NDArra
     static_ea = share @ mesh.axial[:, None]
     tension = share @ mesh.tension[:, None]
 
+    # Under fast loads, a rope has a dynamic EA that grows linearly with its mean tension. Two
+    # spring-dashpot pairs in series give the transition from the static to that dynamic EA.
     stiffening = dynamics.stiffness_per_tension[lines] * tension
     dynamic_ea = dynamics.dynamic_stiffness[lines] + stiffening
     dashpots = dynamics.damping[lines], dynamics.creep_damping[lines]
@@ -225,10 +233,11 @@ def axial_stiffness(system: MooringSystem, mesh: Mesh, omega: NDArray) -> NDArra
     """Return the complex EA (elements, frequencies) [N] of a leg at frequencies [rad/s]."""
     dynamics = system.dynamics
     assert dynamics is not None
-    # The damping of a viscoelastic rope is a part of its stiffening.
+    # An ordinary line has EA + iω × damping. A viscoelastic rope instead adds its complex
+    # `rope_stiffening` (ropes, frequencies), which already includes the damping.
     damping = (dynamics.damping * ~dynamics.viscoelastic)[mesh.element_line]
     elastic = mesh.axial[:, None] + 1j * np.outer(damping, omega)
-    in_rope = mesh.element_line[:, None] == ropes(system, mesh)
+    in_rope = mesh.element_line[:, None] == ropes(system, mesh)  # (elements, ropes)
     return elastic + in_rope @ rope_stiffening(system, mesh, omega)
 
 
@@ -259,7 +268,8 @@ def _blocks(system: MooringSystem, mesh: Mesh) -> tuple[list[list[int]], tuple[i
     if cables or not in_series or system.point_body[points].any() or (len(points) and side_load):
         mode_count = _CABLE_SHAPES * cables + _SPATIAL_SHAPES * (lines - cables)
         return [[along, up, across]], (mode_count,)
-    # In and across the plane, the first line has more shapes than each further one.
+    # `_PLANE_SHAPES` has the modes (in the plane, across it) of the first line, and then those that
+    # each further line adds. The zip therefore runs over the two groups of directions.
     counts = (first + (lines - 1) * further for first, further in zip(*_PLANE_SHAPES, strict=True))
     return [[along, up], [across]], tuple(counts)
 
@@ -267,8 +277,10 @@ def _blocks(system: MooringSystem, mesh: Mesh) -> tuple[list[list[int]], tuple[i
 def _sample_factors(system: MooringSystem, mesh: Mesh, *, in_plane: bool) -> NDArray:
     """Return the factors (samples, 4 + ropes) that combine a leg's matrices into impedances.
 
-    The matrices are stiffness, damping, mass, those of the ropes, and drag. The samples are all
-    pairs of some typical frequencies and drag speeds.
+    The impedance is K + iω B - ω² M + Σ ΔEA K_rope + iω c B_drag, with the `rope_stiffening` ΔEA of
+    each rope and the speed c of the linearised drag. The shapes of the reduced model are found from
+    samples of it, at all pairs of some typical ω and c, which are scaled to the system's size.
+    `in_plane` selects the frequencies for the motion of a plane leg within its plane.
     """
     if mesh.bending.any():
         frequencies = _CABLE_FREQUENCIES
@@ -315,7 +327,8 @@ def _tension_shapes(spans: Spans, mesh: Mesh, inner: NDArray, stiffness: NDArray
     """Return the virtual motions (nodes + joints, 3, 2 lines) whose work is an end tension.
 
     Each pulls one end outwards along its line by one unit: first the ends b, then the ends a.
-    `inner` are the motions of the nodes within the lines, which come first in the `stiffness`.
+    `inner` (nodes + joints, 3, coordinates) is the motion of the mesh per unit of each coordinate
+    of the nodes within the lines. These coordinates come first in the `stiffness` matrix.
     """
     # Both arrays have the axes (lines, ends a and b), and are reordered to all b, then all a.
     end_nodes = mesh.ends.T[::-1].ravel()
@@ -324,7 +337,8 @@ def _tension_shapes(spans: Spans, mesh: Mesh, inner: NDArray, stiffness: NDArray
     pulled = np.zeros((*inner.shape[:2], len(force)))
     pulled[end_nodes, :, np.arange(len(force))] = -force / np.where(tension > 0, tension, 1.0)
 
-    # The inner nodes follow statically.
+    # The inner nodes follow statically, by -K_ii⁻¹ K_ip. `load` is the stiffness K_ip that couples
+    # the inner coordinates to the pulled ends.
     count = inner.shape[-1]
     load = weighted_product(mesh.deformation(inner), mesh.springs, mesh.deformation(pulled))
     one_system = np.ones((1, 1))  # of a single matrix, with the factor 1

@@ -565,7 +565,9 @@ def _with_joints(
     position = state.point_position
     owner = system.owner  # the point whose coordinates move a point
 
-    # Free bodies and points that clamp a cable have rotations.
+    # Free bodies and points that clamp a cable have rotations. `points` begins with the ends a and
+    # b of each line, in the order of the rows of `clamp`, so `clamped` indexes both. A row is the
+    # tangent that an end is held to, or zero for a pinned end.
     points = np.r_[system.ends[mesh.lines].ravel(), mesh.points]
     clamp = system.dynamics.clamp[mesh.lines].reshape(-1, 3)
     clamped = np.flatnonzero(clamp.any(axis=1))
@@ -575,7 +577,8 @@ def _with_joints(
     if not len(joints):
         return mesh, coordinates
 
-    # A mean force F at the arm r gives its joint the geometric stiffness -[F]× [r]×.
+    # A mean force F at the arm r gives its joint the geometric stiffness -skew(F) skew(r). The
+    # force on a point is its own load, such as weight, plus the pull of the lines that end there.
     force = np.array(point_loads(system, position))
     np.add.at(force, system.ends, spans.force)
     stiffness = np.zeros((len(position), 3, 3))
@@ -702,13 +705,13 @@ def _current_drag(
     """Return the drag of the current on the coordinates of a mesh, and its Jacobian matrix.
 
     Per unit of each coordinate, `motions` (nodes + joints, 3, coordinates) is the motion of the
-    mesh, and `sideways` (2 elements, coordinates) the relative transverse motion of the elements'
-    ends.
+    mesh. `sideways` (2 × elements, coordinates) is how far one end of each element moves relative
+    to the other: along the first transverse axis for all elements, and then along the second.
     """
     if system.flow is None:
         return 0.0, 0.0
     assert system.dynamics is not None
-    first, line = mesh.first, mesh.element_line
+    first, line = mesh.first, mesh.element_line  # the first node and the line of each element
     half_rho_area = 0.5 * system.density * system.diameter[line] * mesh.unstretched
     normal = half_rho_area * system.dynamics.drag[line]
     axial = half_rho_area * np.pi * system.dynamics.axial_drag[line]
@@ -722,6 +725,7 @@ def _current_drag(
     angle = 1e-6
     tilted = tangent + angle * transverse_axes
     drag_per_angle = (cylinder_drag(velocity, tilted, normal, axial) - drag) / angle
+    # Virtual work turns these forces (2, elements, 3) into loads (2 × elements, coordinates).
     load_per_angle = (drag_per_angle[:, :, None] @ middle_motion).reshape(len(sideways), -1)
     jacobian = weighted_product(load_per_angle, np.tile(1 / mesh.stretched, 2), sideways)
     return np.tensordot(drag, middle_motion, 2), jacobian

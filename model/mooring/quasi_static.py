@@ -180,6 +180,8 @@ class QuasiStaticMooring(Force):
     def with_unloaded_anchors(self, restoring: MeanRestoring) -> MeanRestoring:
         """Correct the mean and the gradient of anchor tensions that friction zeroes at times.
 
+        Seabed friction can take up the whole tension before it reaches the anchor. The anchor
+        tension is then zero over a range of offsets, and has a kink where it begins to rise.
         The three Gauss-Hermite points of `averaged` do not resolve this kink, and the mean slope
         would give up to 15 % too little standard deviation. Such a tension gets the slope that
         reproduces its variance. `clipped_tensions` tabulates it where the linearised fairlead
@@ -189,8 +191,8 @@ class QuasiStaticMooring(Force):
         fairlead_mean, anchor_mean = np.split(restoring.tension, 2, axis=1)
         cross_covariance = fairlead_gradient @ restoring.covariance  # of tension and motion
         fairlead_std = np.sqrt(np.abs((cross_covariance * fairlead_gradient).sum(axis=-1)))
-        # The anchor tension varies up to 1.5 times as much as that at the fairlead.
-        # The limit is thus four of its standard deviations.
+        # An anchor tension may reach zero if its mean is below four of its standard deviations.
+        # It varies up to 1.5 times as much as that at the fairlead, hence the factor 6.
         near_zero = (self.system.seabed_friction > 0) & (anchor_mean < 6 * fairlead_std)
         lines = np.flatnonzero(near_zero.any(axis=0))
         if not len(lines):
@@ -201,11 +203,14 @@ class QuasiStaticMooring(Force):
         # Each line is solved at the most likely offset for each level of its fairlead tension.
         fairlead_std = np.where(fairlead_std > 0, fairlead_std, np.inf)
         directions = (cross_covariance / fairlead_std[..., None])[:, lines].swapaxes(0, 1)
+        # The offsets are (levels, selected lines, cases, dofs). All lines are solved at each, and
+        # the einsum keeps for line k only the solution at its own offsets.
         offsets = restoring.mean + np.multiply.outer(LEVELS, directions)
         solved = mooring_forces(self.system, offsets).anchor_tension
         tension = np.zeros((len(LEVELS), *fairlead_std.shape))  # (levels, cases, lines)
-        tension[..., lines] = np.einsum("nkbk->nbk", solved[..., lines])  # line k in direction k
-        tension *= tension[np.abs(LEVELS) <= 3].any(axis=0)  # rarer loads are not resolved
+        tension[..., lines] = np.einsum("nkbk->nbk", solved[..., lines])
+        # An anchor that is loaded only beyond three standard deviations counts as never loaded.
+        tension *= tension[np.abs(LEVELS) <= 3].any(axis=0)
 
         # Mean and σ over the Gaussian levels replace those of the tensions that reach zero.
         mean = np.tensordot(_PROBABILITY, tension, 1)
@@ -279,6 +284,7 @@ class _Catenaries(NonlinearForce):
             [[block.fairlead_tension, block.anchor_tension] for block in self.blocks]
         )
         tension -= linear.tension + (position - linear.mean) @ linear.gradient.T
+        # `names` lists the tension channels. It is empty for moorings with channels of their own.
         return self.record.amplitudes(np.hstack([force, tension[:, : len(self.names)]]))
 
 
@@ -339,12 +345,12 @@ class _AveragedMooring(LinearisedForce):
     def update(self, motion: Motion, coefficients: _Coefficients) -> _Coefficients:
         """Return the loads averaged over a covariance that has moved towards that of the motion.
 
-        Stiffer moorings reduce the motion, so the covariance is relaxed by Aitken's method.
-        The variance of an unresolved resonance jumps whenever the stiffness moves it across a
-        frequency of the grid, and the secant is then misleading. A stalled iteration therefore
-        limits its step and, as in bisection, halves the limit when the error changes its sign.
+        The new covariance is C + step (C_motion - C). A full step can overshoot, because stiffer
+        moorings reduce the motion. The step (cases,) is therefore Aitken's relaxation factor,
+        subject to two limits.
         """
         old_covariance = coefficients.restoring.covariance
+        # The two largest principal σ (cases, 2) over the water depth; the larger one is last.
         old_std = self._principal_std(old_covariance)
         new_std = self._principal_std(motion.covariance)
         error = new_std - old_std
@@ -360,7 +366,9 @@ class _AveragedMooring(LinearisedForce):
         max_std = old_std[:, -1] + MAX_TRANSLATION
         step = relaxation * (max_std / np.maximum(new_std[:, -1], max_std)) ** 2
 
-        # The trust radius of a stalled iteration.
+        # The iteration can stall, because the variance of an unresolved resonance jumps whenever
+        # the stiffness moves it across a frequency of the grid. A variance may then change by at
+        # most `radius` times the largest one. As in bisection, an overshoot halves that radius.
         stalled = coefficients.updates >= STALLED_AFTER
         overshot = (last_error * error).sum(axis=1) < 0
         radius = coefficients.radius

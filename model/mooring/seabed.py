@@ -177,16 +177,21 @@ def _resting(
 ) -> tuple[NDArray, NDArray]:
     """Return touchdown tensions and hanging lengths (2, lines) of lines that rest on a slope.
 
-    The unknown, `pull`, is the tension at the touchdown point of the higher end. It is varied from
-    a `guess` until the line spans the `distance`. The line has unit length and weight, `e` is its
-    weight over EA, and `clearance` (2, lines) the height of its ends above the seabed.
+    Such a line lies on the seabed, with a hanging part at either end. The unknown, `pull`, is the
+    tension at the touchdown point of the higher end. It is varied from a `guess` until the reach of
+    the line along the seabed equals the `distance` between its ends.
+
+    Lengths are fractions of the line's length, and forces of its weight. `e` is that weight over
+    EA, `clearance` (2, lines) the height of ends a and b above the seabed, `angle` the rise of the
+    seabed from a to b [rad], and `friction` its friction coefficient.
     """
     # The ends are ordered so that b is the higher above the seabed.
     a, b = 0, 1
     swapped = clearance[a] > clearance[b]
     heights = np.where(swapped, clearance[::-1], clearance)
     angle = np.where(swapped, -angle, angle)
-    # Weight and friction lower the tension by this much per grounded length.
+    # From b towards a, weight and friction lower the tension by this much per grounded length.
+    # Friction is included only if end a lies on the seabed.
     loss = np.sin(angle) + np.where(heights[a] > 0, 0.0, friction) * np.cos(angle)
 
     # The bracket runs from a slack line to one whose stretch alone exceeds the distance.
@@ -196,7 +201,8 @@ def _resting(
     high = np.where(is_slack, low, (distance + 1) / e + np.abs(loss) + 1)
     pull = np.minimum(guess, high)
 
-    # Newton's method with a forward difference. A step out of the bracket becomes a bisection.
+    # Newton's method, with the slope from the reach `further` at a slightly larger pull. A step out
+    # of the bracket is replaced by the geometric mean of its limits.
     for _ in range(_ITERATIONS):
         trials = np.stack([pull, pull * (1 + 1e-6)])
         (reach, further), tension, hanging = _reach(trials, heights[:, None], angle, e, loss)
@@ -292,9 +298,12 @@ def contact_profile(
     # The horizontal and vertical components of the tension, each at ends a and b.
     h, v = contact.pull[..., None]
     e = e[..., None]
+    # A line hangs from end a, lies straight on the seabed of slope `angle`, and rises to end b.
+    # `hanging` has the lengths of both hanging parts, and `tension` is that where they touch down.
     tension, hanging, angle = (array[..., None] for array in contact)
 
-    # What both hanging parts contribute up to each point: from end a, and from touchdown to end b.
+    # `_arc` gives the spans x, z and the final tension of a catenary. Each hanging part counts with
+    # its length before the point: the first from end a, and the second from its touchdown.
     x_a, z_a, tension_a = _arc(h[a], v[a], np.minimum(part, hanging[a]), e)
     touchdown_v = tension[b] * np.sin(angle)
     x_b, z_b, tension_b = _arc(h[b], touchdown_v, np.maximum(part - 1 + hanging[b], 0.0), e)

@@ -384,7 +384,11 @@ def _in_current(system: MooringSystem, spans: Spans) -> Spans:
 
 
 def _drag_per_length(system: MooringSystem, z: NDArray, tangent: NDArray) -> NDArray:
-    """Return the current's drag (..., lines, parts, elements, 3) [N/m] at heights z [m]."""
+    """Return the current's drag (..., lines, parts, elements, 3) [N/m] at heights z [m].
+
+    It is ½ ρ D Cd |u| u for the flow u across the unit `tangent` of a line, plus ½ ρ π D Cd |u| u
+    with the axial coefficient for the flow along it.
+    """
     dynamics, flow = system.dynamics, system.flow
     assert dynamics is not None
     assert flow is not None

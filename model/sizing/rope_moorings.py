@@ -163,6 +163,8 @@ class _Legs:
         mbl = sections[rope].breaking_load
         stretch = sum(s.length * mbl / _line_type(s).axial_stiffness for s in sections)
         longest = np.sqrt((length + stretch) ** 2 - height**2)
+        # The table begins at a fixed fraction of that span. A semi-taut leg stays at or beyond the
+        # span length - height, at which it hangs vertically from the fairlead.
         shortest = max(length - height, 0.85 * longest) if is_semi_taut else 0.88 * longest
         span = np.linspace(shortest, longest, _POINTS)
 

@@ -225,13 +225,15 @@ def wave_loads(equations: LinearEquations, response: Response, raos: NDArray) ->
     loads = totals - (per_motion @ motion)[..., 0]
 
     # Beside the platform forces, keep the loads that exceed the rounding error of this difference.
+    # That error scales with the largest of the `terms` (frequencies, loads, dofs) that were summed.
     terms = np.abs(per_motion) * np.abs(motion).max(axis=0).swapaxes(1, 2)
     significant = np.abs(loads).max(axis=(0, 1)) > _ROUNDING * terms.max(axis=(0, 2))
     names = tuple(equations.loads)
     platform = tuple(force_signals(PLATFORM_DOFS))
     others = tuple(compress(names, significant & np.isin(names, platform, invert=True)))
 
-    # `WaveForce` evaluates the elevation and the potential flow itself, and tabulates the rest.
+    # `WaveForce` evaluates the wave elevation in the channels and the potential-flow force itself,
+    # so both are subtracted. It tabulates all that remains under the name `drag`.
     loads[..., dofs:] -= np.moveaxis(channel_elevation(outputs, response.excitation), 0, -1)
     free = np.isin(platform, names).astype(float)  # 0 for the locked motions
     drag = np.array(reindex(loads, names, platform + others))
@@ -330,17 +332,21 @@ def fit_wave_force(
 
 
 def _importance(force: NDArray, targets: ForceTargets, scale: float) -> NDArray:
-    """Return a weight from 0 to 1 for each load of a force (frequencies, loads).
+    """Return the weight (loads,), from 0 to 1, of each wave load in the fit of the state space.
 
-    It is the largest share that the load has in any response, because a load with little effect
-    needs little accuracy. The platform forces count fully. `scale` is the `froude_factor`.
+    `force` (frequencies, loads) holds the loads per wave amplitude, the six on the platform first.
+    `targets` describes the output channels that the fit must reproduce. A load with little effect
+    on them needs little accuracy, so its weight is its largest share in any channel at any
+    frequency. `scale` is the `froude_factor` of the model.
     """
-    # The weighted relative change (frequencies, responses, loads) of a response per unit load.
+    # `gain` is a channel's response to a unit load, and `inverse_size` one over its whole response.
+    # Their weighted product has the axes (frequencies, channels, loads).
     relative_gain = (targets.weight * targets.inverse_size)[..., None] * targets.gain
     share = np.abs(relative_gain * force[:, None]).max(axis=(0, 1), initial=0.0)
     # A load whose whole effect is below a fifth of the allowed error is not fitted.
     importance = np.minimum(share, 1.0) * (share > _TARGET / 5)
-    platform = slice(6)  # the first loads
+    # The platform loads count fully, unless they are mere rounding errors.
+    platform = slice(6)
     importance[platform][acting_forces(force[:, platform], scale)] = 1.0
     return importance
 

@@ -141,11 +141,14 @@ def hull_drag(
     problems = [drag.problem(response.excitation.batched()) for response in responses]
     members = problems[0].elements
     quadratic = problems[0].quadratic
+    # Both are (elements, 2 directions, 6): the velocity per platform velocity, and the platform
+    # force per |r| r of the relative flow r.
     motion = members.motion.reshape(-1, 2, 6)
     force = members.factors[0, ..., None] * motion
     current = np.zeros((len(motion), 2)) if members.current is None else members.current
 
-    # Each column of the damping matrix is an element with one direction, in water at rest.
+    # The quadratic damping is the force -Tᵀ B (|v| v) of some velocities v = T x'. Each v becomes
+    # an element with one direction, in water at rest. Its platform force is a column of Tᵀ B.
     first_direction = np.array([[1.0], [0.0]])
     columns = quadratic.matrix.T @ quadratic.motion
     motion = np.vstack([motion, first_direction * quadratic.motion[:, None]])
@@ -155,6 +158,7 @@ def hull_drag(
         for problem, response in zip(problems, responses, strict=True)
     ]
     # The padding gives the columns zeros for what only members have, such as waves and current.
+    # `response.forces[drag.name]` is the damping matrix (6, 6) of the linearised drag.
     return HullDrag(
         position=np.pad(drag.members.position, [(0, len(columns)), (0, 0)]),
         direction=np.pad(resisted_directions(drag.members), [(0, len(columns)), (0, 0), (0, 0)]),
@@ -219,11 +223,14 @@ def _mean_drag(drag: MorisonDrag, response: Response) -> NDArray:
 
 
 def exciting_drag(drag: MorisonDrag, response: Response) -> NDArray:
-    """Return the linearised drag (headings, frequencies, 6) per metre of wave [N/m, N m/m]."""
+    """Return the linearised drag (headings, frequencies, 6) per metre of wave [N/m, N m/m].
+
+    It is the part of the drag that the velocity of the water causes, as linearised in `response`.
+    """
     total = np.zeros((*response.excitation.wave_spectrum.shape, 6), dtype=complex)
     for force in (drag, ThirdOrderDrag(drag)):
         excitation = _terms(force, response).excitation
-        if excitation is not None:
+        if excitation is not None:  # its shape is (1 load case, frequencies, 6, headings)
             total += np.moveaxis(excitation[0], -1, 0)
     return total
 
@@ -231,18 +238,23 @@ def exciting_drag(drag: MorisonDrag, response: Response) -> NDArray:
 def _squares(problem: DragProblem, response: Response, element_motion: NDArray) -> NDArray:
     """Return the squared velocities (elements, 3, 2) of the averaged drag in a load case [m²/s²].
 
-    The second axis holds the squared Borgman coefficients b² of both directions, and then L², where
-    L is `COVERED` standard deviations of the element's own velocity. Below L the linearised drag
-    suffices. The last axis separates the parts due to waves and turbulence. `element_motion`
-    (elements, 2, 6) is the velocity of the elements per platform velocity.
+    Averaged over the random relative velocity, the drag in a flow r is K √(b² + |r|²) r, with the
+    Borgman coefficient b. Its nonlinear part applies only where the element's own velocity exceeds
+    L, which is `COVERED` standard deviations of that velocity.
+
+    The second axis holds b² for both directions of drag, and then L². The last axis separates the
+    parts due to waves and turbulence. `element_motion` (elements, 2, 6) is the velocity of the
+    elements per platform velocity.
     """
 
     def squares_of(motion: Motion) -> NDArray:
-        # Members feel the velocity relative to the waves, the damping matrix that of the body.
-        body = element_motion @ motion.velocity_covariance[0] @ element_motion.mT
-        members = relative_covariance(problem, *velocity_products(problem, motion))[0]
-        borgman = borgman_coefficients(np.vstack([members, body[len(members) :]]))
-        squared_limit = COVERED**2 * np.einsum("eaa->e", body)
+        # The first elements belong to members, and feel the velocity relative to the waves. The
+        # others stand for the columns of the quadratic damping matrix, and feel their own velocity.
+        own_covariance = element_motion @ motion.velocity_covariance[0] @ element_motion.mT
+        of_members = relative_covariance(problem, *velocity_products(problem, motion))[0]
+        of_damping_matrix = own_covariance[len(of_members) :]
+        borgman = borgman_coefficients(np.vstack([of_members, of_damping_matrix]))
+        squared_limit = COVERED**2 * np.einsum("eaa->e", own_covariance)
         return np.column_stack([np.einsum("eaa->ea", borgman) ** 2, squared_limit])
 
     motion = _platform_motion(response)
@@ -311,10 +323,12 @@ def _sampled_forces(drag: HullDrag) -> NDArray:
     """Return normalised drag forces (samples, elements) to which `with_fewer_elements` is fitted.
 
     Random platform velocities are applied in still water, in the averaged flow of the load case,
-    and in random waves. Each component of the resulting force is one sample.
+    and in random waves. A row of the result holds what each element contributes to one component
+    of the platform's force in one of these trials.
     """
-    # The `basis` normalises Σ K Tᵀ T, with the drag factor K and the motion T of each element. All
-    # its motions then have a similar drag, even a spar's pitch about its centre of drag.
+    # The columns of `basis` (6, motions) are platform motions that all meet a similar drag, even a
+    # spar's pitch about its centre of drag. They are the scaled eigenvectors of Σ K Tᵀ T, with the
+    # drag factor K and the motion T of each element e along its direction a.
     factor = np.linalg.norm(drag.force, axis=2) / (np.linalg.norm(drag.motion, axis=2) + 1e-300)
     values, vectors = np.linalg.eigh(np.einsum("ea,eai,eaj->ij", factor, drag.motion, drag.motion))
     resisted = values > 1e-12 * values.max()
@@ -323,31 +337,39 @@ def _sampled_forces(drag: HullDrag) -> NDArray:
     # Cubes of normal numbers often let one motion dominate, as it does in a free decay.
     velocity = np.random.default_rng(0).normal(size=(_SAMPLES, basis.shape[1])) ** 3 @ basis.T
     fastest = np.abs(drag.motion @ velocity.T).max(axis=(0, 1))
-    velocity *= (np.geomspace(0.1, 2.0, _SAMPLES) / fastest)[:, None]  # m/s
+    # Each velocity (samples, 6) is scaled so that its fastest element moves at 0.1 to 2 m/s.
+    velocity *= (np.geomspace(0.1, 2.0, _SAMPLES) / fastest)[:, None]
 
-    # The first two `squares` are the squared Borgman coefficients of an element's two directions.
-    borgman_squares = drag.squares[:, :, :2].sum(axis=-1)  # of waves and turbulence together
+    # The random flow of the load case enters the drag K √(b² + |r|²) r by its Borgman coefficient
+    # b. The sum adds the b² of waves and turbulence, for both directions of each element.
+    borgman_squares = drag.squares[:, :, :2].sum(axis=-1)  # (operating points, elements, 2)
     in_load_case = borgman_squares.mean(axis=0)  # over the operating points
     forces = np.vstack(
         [
             drag.element_forces(velocity),
-            drag.element_forces(velocity, in_load_case),
+            drag.element_forces(velocity, borgman_square=in_load_case),
             drag.element_forces(velocity, water=_sampled_waves(drag)),
         ]
     )
     # Slow and fast motions count alike, because the total force of each has unit length.
-    forces = forces @ basis
+    forces = forces @ basis  # (trials, elements, motions)
     forces /= np.linalg.norm(forces.sum(axis=1), axis=1)[:, None, None] + 1e-300
     return forces.mT.reshape(-1, len(drag.motion))
 
 
 def _sampled_waves(drag: HullDrag) -> NDArray:
-    """Return velocities (samples, elements, 2) of random deep-water waves with 1 m/s at z = 0."""
+    """Return water velocities (samples, elements, 2) along each drag element's two directions.
+
+    They are the trial flows in which a reduced set of elements must reproduce the drag of the hull.
+    Each sample is a snapshot of one regular deep-water wave with a velocity amplitude of 1 m/s at
+    z = 0. Heading and phase are random, and the wavelength is 2 to 20 times the radius of the hull.
+    """
     random = np.random.default_rng(1)
     heading, phase = random.uniform(0, 2 * np.pi, (2, _SAMPLES))
     radius = np.linalg.norm(drag.position, axis=1).max() or 1.0
     wavelength = radius * random.permutation(np.geomspace(2.0, 20.0, _SAMPLES))
-    # The velocity is the gradient of the potential exp(k (z - i x)), with x along the waves.
+    # The potential is exp(k (z - i x) + i phase), with the wavenumber k and x along the waves. The
+    # velocity is its gradient over k, which is the potential times `gradient` = ∇(z - i x).
     gradient = np.stack([-1j * np.cos(heading), -1j * np.sin(heading), np.ones(_SAMPLES)])
     potential = np.exp(2 * np.pi / wavelength * (drag.position @ gradient) + 1j * phase)
     # e: element, a: resisted direction, i: global axis, s: sample

@@ -133,11 +133,13 @@ def _least_squares(basis: NDArray, gain: NDArray, force: NDArray) -> NDArray:
     """
     loads = force.shape[1]
     basis, to_states = orthogonal(basis)
-    # With real and imaginary parts side by side, the cost is (f − force)ᵀ square (f − force).
+    # Let the fitted force f = basis x hold its real parts, followed by its imaginary parts. At each
+    # frequency n, the cost is then fᵀ square f − 2 targetᵀ f plus a constant.
     real_gain = real_matrix(gain)
     square = real_gain.mT @ real_gain
     target = np.einsum("nij,nj->ni", square, side_by_side(force))
-    normal, right = normal_equations([parts(basis, axis=1)] * loads, square, target)
+    bases = [parts(basis, axis=1)] * loads  # real and imaginary parts, the same for every load
+    normal, right = normal_equations(bases, square, target)
 
     scale = np.sqrt(np.diag(normal))  # a unit diagonal improves the condition
     scaled, *_ = np.linalg.lstsq(normal / np.outer(scale, scale), right / scale, rcond=1e-12)

@@ -98,16 +98,20 @@ def line_drag(
     """Return the parameters by which quadratic line drag amplifies large cycles of the tensions.
 
     The amplitude of a tension grows as that of the motion to the power `nonlinearity` (tensions,).
-    The `spectra` (frequencies, tensions) include the variance that this adds. A high-pass filter
-    with the `corner` [rad/s] separates the wave-frequency part of a tension from the slow drift.
+    In time, this is approximated by adding growth (A / amplitude - 1) x to the linear tension. x is
+    its wave-frequency part, from a high-pass filter with the `corner` [rad/s], and A the envelope
+    of x. The filter that gives A is tuned to the median frequency of x, its `centre`.
+
+    `outputs` names the tensions. Their `spectra` (frequencies, tensions) at omega [rad/s] include
+    the variance that the nonlinearity adds, which is divided out here.
     """
-    # The variance of the linear, filtered tension in each frequency band is |H|² S Δω.
+    # The variance of x in each frequency band is |H|² S Δω, with the high-pass filter H.
     high_pass = integration_weights(omega) * omega**2 / (omega**2 + corner**2)
     linear_bands = high_pass[:, None] * spectra / nonlinear_variance_factor(nonlinearity)
     cumulative = np.cumsum(linear_bands, axis=0)
     variance = cumulative[-1]
     median_frequency = omega[np.argmax(cumulative >= variance / 2, axis=0)]
-    varies = variance > 0
+    varies = variance > 0  # a constant tension gets no growth, and a dummy amplitude of 1
     return LineDrag(
         outputs=outputs,
         growth=(nonlinearity - 1) * varies,

@@ -98,6 +98,7 @@ def floater_space(
     moving = equations.mechanical_dofs
     channels = equations.outputs
     motions = motion_signals(moving, 0, 1, 2)  # displacements, velocities and accelerations
+    # The plant joins the structure and all fits. `loaded` makes each load a further input.
     plant = reduction.connected(
         WINDS, equations.steady_wind_loads, rotor=None, sensors=motions, loaded=True
     )
@@ -112,7 +113,9 @@ def floater_space(
     # Each port drives a combination of the inputs of the plant.
     per_port = np.array([[port.acts.get(name, 0.0) for port in ports] for name in plant.inputs])
     # All operating points share the states of structure, radiation and wave filters. A simulation
-    # passes from one point to the next through these. The displacements come first.
+    # passes from one point to the next through these. The matrix `shared` of the result picks them
+    # from all states, and `initial` puts them back. Only the displacements, which come first, have
+    # a mean other than zero.
     shared = np.isin(list(plant.states), reduction.common_states)
     structure, *_ = reduction.blocks()
     settable = structure.states  # its displacements and velocities
@@ -241,7 +244,9 @@ def shaft_torque(system: System, mean: MeanPosition, drivetrain: Drivetrain) -> 
     # These two masks serve as unit vectors over the DOFs.
     speed = np.isin(system.dofs, "rotor_speed")
     torque = np.isin(system.dofs, "generator_torque")
-    slip_per_position, slip_per_velocity = system.sensed[:, -1]  # the last of the `SENSED`
+    # `system.sensed` (2, signals, dofs) gives the signals that the rotor senses, per displacement
+    # and per velocity of the DOFs. The slip is the last signal.
+    slip_per_position, slip_per_velocity = system.sensed[:, -1]
     return make_outputs(
         ["LSShftTq"],
         ["N m"],

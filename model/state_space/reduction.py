@@ -151,8 +151,10 @@ class Reduction:
     def _instant_loads(self, inputs: Signals, loads: NDArray) -> Block:
         """Return the block without states from motions, rotor signals and inputs to the loads.
 
-        It has the forces of the rotor signals on the structure, the output matrices of the
-        channels, and the `loads` (loads, inputs) of the inputs.
+        The loads are the generalised forces on the DOFs x, followed by the channels. With the given
+        `loads` (loads, inputs) per unit of the `inputs` u, the block is
+
+            [forces; channels] = [signal_forces; output_matrix] [x; x'; x''] + loads u.
         """
         equations = self.equations
         channels = equations.outputs
@@ -223,7 +225,9 @@ class Reduction:
 def _as_forces(rotor: Block) -> Block:
     """Rename the outputs of a rotor to generalised forces, and append its angular acceleration.
 
-    The first output is the speed c x, whose rate is c A x + c B u.
+    Blocks are connected by the names of their signals, so the prefix "force_" makes each output
+    drive the equation of the DOF of that name. The first output is the rotor speed c x, whose rate
+    is c A x + c B u.
     """
     outputs = {f"force_{name}": unit for name, unit in rotor.outputs.items()}
     return replace(

@@ -130,8 +130,9 @@ class RemainderFitter:
     def rotor(self) -> Block:
         """Fit a state space from wind and nacelle motion (`SENSED`) to the rotor's `SIGNALS`.
 
-        The inertial loads need the rate of the rotor speed, which must therefore be a state. So the
-        speed is fitted with the lead 1 + s / decay, and then passes the inverse first-order lag.
+        The inertial loads need the rate of the rotor speed Ω, so Ω must be a state. The fit is
+        therefore made for the "leading speed" Ω + Ω' / decay, which is Ω times the `lead`
+        1 + iω / decay. A first-order lag, whose state is Ω, then undoes that factor.
         """
         equations = self.equations
         assert equations.rotor is not None
@@ -139,14 +140,15 @@ class RemainderFitter:
         drive = equations.sensed(self.omega) @ self.motion
         drive[:, 0, self.first_wind] += 1.0  # the wind itself is part of the relative wind
 
-        speed, *others = SIGNALS
+        speed, *others = SIGNALS  # the names; `SIGNALS` maps each to its unit
         _, band_top = equations.band
         decay = _SPEED_DECAY * band_top
         lead = np.ones((len(self.omega), len(SIGNALS), 1), dtype=complex)
         lead[:, 0, 0] += 1j * self.omega / decay  # only the speed, which is the first signal
         values = equations.rotor(self.omega) * lead
         signals = [equations.dofs.index(name) for name in SIGNALS]
-        # An error of a signal is weighted by its effect on the responses, after the lag.
+        # An error of a signal acts as a load on its DOF, and is weighted by the effect of that load
+        # on the responses. The lag divides an error of the leading speed by the lead.
         per_load = self.per_load[:, signals] / np.abs(lead)
         leading_speed = {"leading_speed": SIGNALS[speed]}
         outputs = leading_speed | {name: SIGNALS[name] for name in others}

@@ -210,6 +210,11 @@ def response_sensitivity(
 ) -> ResponseSensitivity:
     """Return the responses that a radiation fit must reproduce, and their sensitivity to it.
 
+    An error δK (6, 6) of the radiation kernel changes a response by -iω gain δK motion. Here motion
+    is the platform motion that goes with the response, and gain is the response per unit force on
+    the platform. These two and 1 / response are collected for the channels in waves, the channels
+    in wind, and each platform motion under a force in its own direction.
+
     The `wave_loads` (frequencies, loads) are per metre of amplitude at one heading and at omega.
     `data` and `natural` are the frequencies of the coefficients and of the modes [rad/s].
     """
@@ -223,8 +228,8 @@ def response_sensitivity(
     damped_motion, _ = equations.responses(omega, _PLATFORM_LOSS)
 
     # The channels in waves, and under the wind speed, which is the first wind input.
-    # An error δK of the radiation changes a response by -iω gain δK motion. `inverses` holds the
-    # reciprocal responses, which make that change relative.
+    # A response counts only where it is large enough and `smooth`, without a sharp resonance.
+    # `used` marks the responses that count anywhere, and `inverse` is 1 / response where they do.
     gains, motions, inverses = [], [], []
     for loads in (wave_loads[..., None], equations.wind_loads(omega)[..., :1]):
         exact = (gain @ loads)[..., 0]
@@ -272,6 +277,7 @@ def force_targets(
     """
 
     def gain_of(equations: LinearEquations, loss_factor: float = 0.0) -> NDArray:
+        """Return the channels per unit of the named loads, (frequencies, channels, loads)."""
         _, channels = equations.responses(omega, loss_factor)
         return reindex(channels, tuple(exact.loads), names)
 
@@ -279,14 +285,18 @@ def force_targets(
     response = np.einsum("ncl,nl->nc", gain, force)
     damped = np.einsum("ncl,nl->nc", gain_of(exact, _CHANNEL_LOSS), force)
 
-    # Responses that the radiation fit changes much do not count: at a resonance without damping,
-    # the wave force would have to make up for it.
+    # A response does not count where the error of the radiation fit changes it by more than a
+    # tolerance, since the fitted wave force would have to make up for that. The tolerance is lower
+    # in a narrow peak, which is recognised by its change with a little added damping.
     change = gain_of(replace(exact, radiation=fitted.radiation)) - gain
     in_narrow_peak = np.abs(damped - response) > _NARROW * np.abs(response)
-    followed = np.where(in_narrow_peak, _FOLLOWED_IN_PEAK, _FOLLOWED)
-    unaffected = np.linalg.norm(change, axis=2) < followed * np.linalg.norm(gain, axis=2)
+    tolerance = np.where(in_narrow_peak, _FOLLOWED_IN_PEAK, _FOLLOWED)
+    unaffected = np.linalg.norm(change, axis=2) < tolerance * np.linalg.norm(gain, axis=2)
     # Nor do sharp resonances count, which a little added damping changes much.
     valid = unaffected & _smooth(response, damped)
+
+    # Keep the channels that are valid and large enough at some frequency. `reciprocal_response` is
+    # zero at the frequencies where they are not.
     at_nodes = np.isin(omega, data)
     used, reciprocal_response = _relevant(response, valid, exact.outputs.units, at_nodes)
     response = response[:, used]
@@ -315,11 +325,12 @@ def _relevant(
 ) -> tuple[NDArray, NDArray]:
     """Select the responses (frequencies, channels) whose relative errors count in a fit.
 
-    Returns a mask of the channels that count anywhere, and their reciprocal responses, which are
-    zero elsewhere. The peaks are taken at the frequencies of the data, `at_nodes`, since the peak
-    of an undamped resonance depends on the distance between frequencies.
+    A response counts where it is not negligible beside its channel's peak (see `excited`), and
+    where the mask `smooth` shows no sharp resonance. The peaks are taken at the frequencies of the
+    data, `at_nodes`, since the peak of an undamped resonance depends on the frequency step.
 
-    A response counts where it is large enough and the mask `smooth` shows no sharp resonance.
+    Returns a mask of the channels that count anywhere, and 1 / response (frequencies, those
+    channels), which is zero where a response does not count.
     """
     size = np.abs(response)
     # The margin is for comparisons at other frequencies, where the peaks may be lower.

@@ -192,7 +192,9 @@ def _tensions_at(system: System, mean: MeanPosition, offset: NDArray) -> NDArray
     state = mooring_state(system.mooring, at_mean.offset + shift)
 
     if "heave" in system.dofs:
-        # Newton's method balances the vertical force that the linear model lacks.
+        # The linear model already responds to `linear_force`, the vertical mooring force that is
+        # linear in the offset. Newton's method finds the further heave at which the stiffness of
+        # the hull without moorings balances the rest of the mooring force.
         heave = system.dofs.index("heave")
         hull_stiffness = mean.stiffness[heave, heave] - at_mean.stiffness[z, z]
         linear_force = at_mean.force[z] - offset @ at_mean.stiffness[z, :z]

@@ -474,7 +474,9 @@ class FreeFloater:
         size = len(self.dofs)
         velocities = slice(size, 2 * size)
 
-        # Real matrices (dofs, dofs + signals). The real part of the lags counts as stiffness.
+        # The impedance K + iω B - ω² M is split into real matrices (dofs, dofs + signals), where
+        # the signals are the outputs of the rotor, such as its thrust. M follows from the floater
+        # alone and its static K, so the real part of the lags counts as stiffness.
         of_floater, of_lags = self.impedances(np.array([omega]))
         impedance = (of_floater + of_lags)[0, :size]
         _, _, static_stiffness = self.constant[:, :size]

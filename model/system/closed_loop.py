@@ -289,12 +289,16 @@ def simulate_pass(
     (harmonics, records). `to_feedback` is the rotor's response to the nacelle motion that the
     controller feeds back. It hardly changes, so that of an earlier pass can be given.
     """
-    # The velocities of nacelle and blades, with and without the effect of the residual thrust.
+    # The three sensors are the nacelle's velocity, its pitch rate and the blades' velocity. Their
+    # amplitudes (harmonics, 3, records) include the effect of the residual thrust in `velocity`,
+    # and leave it out in `linear_velocity`.
     sensors = rotor.nacelle.sensors(records.omega, response.dofs)
     velocity, linear_velocity = _outputs_in_records(response, rotor, records, thrust, sensors)
     blades = 2  # the sensor of the downwind velocity of the blades
     relative_wind = records.wind - linear_velocity[:, blades]
-    return simulate_sample(wind, records, velocity, relative_wind, to_feedback)
+    return simulate_sample(
+        wind, records, motion=velocity, instrument=relative_wind, to_feedback=to_feedback
+    )
 
 
 def equivalent_winds(
@@ -302,9 +306,10 @@ def equivalent_winds(
 ) -> tuple[NDArray, NDArray]:
     """Return the wind and a residual thrust as two equivalent inputs to `Response.to_wind`.
 
-    All are Fourier amplitudes (harmonics, records). The thrust gain in that transfer function is
-    enlarged to include the spectrum of the residual. The wind is therefore scaled down to the
-    linear gain, and the residual thrust [N] is divided by the enlarged gain.
+    The simulated thrust is G u + r, with the linear gain G on the wind u. The residual r [N] is the
+    argument `thrust`. `Response.to_wind` was solved with a larger gain G', which lets the wind
+    alone give the spectrum of both parts. The winds that give each part through G' are therefore
+    G u / G' and r / G'. All are Fourier amplitudes (harmonics, records).
     """
     linear_gain, enlarged_gain = (
         np.interp(records.omega, rotor.omega, gain[THRUST])[:, None].astype(np.complex64)

@@ -204,8 +204,9 @@ def free_decay(time: ArrayLike, motion: ArrayLike, period: float) -> Decay:
 def _free_runs(peak_times: np.ndarray, peaks: np.ndarray) -> list[slice]:
     """Return the slices of alternating extremes that are free decays, the largest first.
 
-    A free half cycle lasts as long as the others and is not much larger than the last two. The
-    release is the largest half cycle in or just before a run of free ones.
+    In a decay test the floater is pulled aside and released, perhaps several times. Half cycle k
+    runs from extreme k to k + 1. It is free if it has the usual duration and is not much larger
+    than the two before it. The release is the largest half cycle in or just before a free run.
     """
     size = np.abs(np.diff(peaks))  # of each half cycle
     duration = np.diff(peak_times)
@@ -227,6 +228,7 @@ def _free_runs(peak_times: np.ndarray, peaks: np.ndarray) -> list[slice]:
         largest = first + np.argmax(size[first:last])
         released_before = first > 0 and size[first - 1] > size[largest]
         start = first if released_before else largest + 1
+        # Extreme `last` ends the run. It is left out if a much larger half cycle follows.
         pulled_again = size[last : last + 2].max(initial=0) > 2 * size[last - 1]
         runs.append(slice(start, last if pulled_again else last + 1))
     runs = [run for run in runs if run.stop - run.start >= 3]  # a fit needs three extremes
@@ -296,13 +298,16 @@ def _cycles(peaks: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
 def _history(parameters: np.ndarray, time: np.ndarray) -> np.ndarray:
     """Return the motion (times,) that is fitted to a decay: a decaying cosine on a linear trend.
 
-    The relative frequency rises by `hardening` a / a₀ with the amplitude a.
+    It is offset + drift t + a(t) cos(ω t + phase + hardening shift(t)). The amplitude a decays from
+    a₀ = `start` with the damping ratio `linear` + `quadratic` a. The frequency depends on the
+    amplitude: it is higher by the fraction `hardening` a / a₀ than in small motions.
     """
     omega, linear, quadratic, start, phase, offset, drift, hardening = parameters
     angle = omega * (time - time[0])
     amplitude = _envelope(time, omega, linear, quadratic, start)
 
-    # The phase that the hardening adds. Without its trend, omega is the energy-weighted mean.
+    # The phase per unit of hardening is shift = ∫ (a / a₀) ω dt. Its linear trend is removed, so
+    # that omega remains the mean frequency of the record, weighted with the energy.
     angle_step = angle[1]
     shift = np.cumsum(amplitude / start) * angle_step
     trend = np.polyfit(angle, shift, deg=1, w=np.clip(amplitude / start, 1e-3, 1))

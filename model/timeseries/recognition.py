@@ -67,8 +67,12 @@ def flat_band(elevation: NDArray, step: float) -> tuple[float, float] | None:
     the cumulative periodogram, with the 99 % limit of Kolmogorov and Smirnov.
     """
     hertz, density = periodogram(elevation, 1 / step, ("tukey", 0.3))
-    level = (density**2).sum() / density.sum()  # typical of the band, however wide the rest is
+    # The mean of the density, weighted by itself, is typical of the band however wide the rest is.
+    # The band reaches from the first to the last frequency with more than 2 % of that level.
+    level = (density**2).sum() / density.sum()
     first, last = np.flatnonzero(density > 0.02 * level)[[0, -1]]
+
+    # The test measures how far the cumulative share of the variance is from a straight line.
     share = np.cumsum(density[first : last + 1]) / density.sum()
     distance = np.abs(share - np.linspace(0, 1, len(share))).max()
     # A JONSWAP spectrum has a distance of more than 0.2, which a short record does not resolve.

@@ -116,9 +116,10 @@ def constant_fit(form: VariableForm, x: NDArray, method: str) -> dict[str, float
         fitted = {name: float(moments[name]) for name in form.forms}
     elif method == "least_squares":
         fitted = _weibull_least_squares(form, x)
-    else:
+    else:  # by maximum likelihood
         fitted = _weibull_start(form, x)
-    # A constant parameter that the caller has fixed overrides the fitted value.
+    # A constant parameter that the caller has fixed overrides the fitted value. `form.forms` says
+    # how each parameter depends on another variable; `form.fixed` has the keys (name, coefficient).
     fixed = {
         name: value for (name, _), value in form.fixed.items() if form.forms[name] == "constant"
     }

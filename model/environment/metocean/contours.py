@@ -351,7 +351,9 @@ def _isoline_radius(
             f"the contour does not reach a {name} of {value:g}: it goes from {low:.4g} to "
             f"{high:.4g} (at the height of the fit)"
         )
-    if distribution.unknown_dependence:  # the surface is a cylinder
+    # If it is unknown how the waves depend on the wind, every wind speed gets the whole contour of
+    # the waves. The surface is then a cylinder of radius β instead of a sphere.
+    if distribution.unknown_dependence:
         return u1, beta
     return u1, float(np.sqrt(beta**2 - u1**2))
 

@@ -316,14 +316,16 @@ def drag_in_groups(
 ) -> DriftDrag:
     """Return the QTF that drag adds because it damps the slow drift most in groups of high waves.
 
-    The relative velocity of a group of drag elements has the standard deviation σ. Its part at the
-    wave frequencies has the transfer function W, and its slow-drift part has the QTF V. Then
+    Below, a "group" is always a set of drag elements that move alike. Its relative velocity has the
+    standard deviation σ, and is the sum of a wave-frequency part w with the transfer function W and
+    a slow drift v with the QTF V. The drag 2 |w| v on the slow drift has the QTF
+    (W(ω) g(ω') + W*(ω') g*(ω)) / (√(2π) σ), as the module's docstring explains, with
 
         g₀(ω') = 2 ∫ S(ω) W*(ω) V(ω, ω') dω,
         g(ω') = g₀(ω') - W*(ω') / (4 σ²) · Re ∫ S W g₀ dω.
 
-    g defines the QTF of the drag (`DriftDrag.transfer`). That QTF changes V in turn, so the two
-    are iterated.
+    The result stores W as `waves` and g as `slow`. Its QTF changes V in turn, so g and V are
+    iterated, starting from g = 0.
 
     Parameters
     ----------
@@ -351,9 +353,10 @@ def drag_in_groups(
         mean_force=np.zeros((cases, len(dofs))),
     )
 
-    # These parts of the QTF do not depend on the slow motion.
+    # The forces that drive the slow drift do not depend on it, and are summed before the iteration.
     driving_qtf = drift.transfer
     if asymmetric:
+        # With g = W* / 4, `DriftDrag.transfer` is the QTF of a force proportional to w².
         force_per_square = groups.quadratic / std[..., None] ** 2
         viscous = replace(drag, force=force_per_square, slow=wave_velocity.conj() / 4).transfer
         driving_qtf = driving_qtf + viscous
@@ -364,6 +367,7 @@ def drag_in_groups(
     driving_qtf = driving_qtf[..., dofs]
 
     motion = groups.motion[:, :, None, dofs]
+    # The mobility is the platform velocity per unit force, at each difference frequency ω - ω'.
     mobility = _difference_mobility(drift, rates.omega, receptance[:, dofs[:, None], dofs])
     weight = 2 * drift.variance[:, None].astype(np.float32) * wave_velocity.conj()  # 2 S W* dω
     for _ in range(_ROUNDS):
@@ -372,12 +376,13 @@ def drag_in_groups(
         integral = weight @ platform_velocity.reshape(cases, waves, waves * len(dofs))
         # The water has no slow velocity, so V is minus the velocity of the elements.
         g = -(integral.reshape(*wave_velocity.shape, len(dofs)) * motion).sum(axis=-1)
-        moment = (wave_velocity * g).real @ drift.variance[..., None]  # Re ∫ S W g₀ dω
-        g -= moment / (4 * std[..., None] ** 2) * wave_velocity.conj()
+        # So far g is g₀ (cases, groups, waves). Re ∫ S W g₀ dω is the mean of w² v.
+        mean_w2_v = (wave_velocity * g).real @ drift.variance[..., None]
+        g -= mean_w2_v / (4 * std[..., None] ** 2) * wave_velocity.conj()
         drag = replace(drag, slow=g)
 
     # Return from the DOFs of the iteration to all six, and append the drag above still water.
-    mean_force = 2 * (moment.mT @ drag.force)[:, 0]
+    mean_force = 2 * (mean_w2_v.mT @ drag.force)[:, 0]
     drag = replace(drag, mean_force=mean_force).among(dofs, groups.force.shape[-1])
     return drag if drift.surface is None else _joined_groups(drag, at_surface)
 
@@ -424,7 +429,9 @@ def _difference_mobility(drift: SlowDrift, omega: np.ndarray, receptance: np.nda
     dofs = receptance.shape[1]
     step = drift.step[:, None, None]
 
-    # A triangular mean around each multiple of the step counts narrow resonances with their area.
+    # The waves are equally spaced, so their difference frequencies are multiples of `step`. The
+    # mobility iω × receptance is averaged around each multiple, so that a narrow resonance counts
+    # with its area. The triangular `window` has the shape (cases, frequencies, multiples).
     window = np.maximum(1 - np.abs(omega[:, None] / step - np.arange(waves)), 0.0)
     window *= integration_weights(omega)[:, None] / step
     mobility = (1j * omega * receptance).reshape(cases, dofs * dofs, len(omega)).astype(_Complex)

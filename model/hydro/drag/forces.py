@@ -378,7 +378,11 @@ class _CubicDrag(LinearisedForce):
         return high_pass(self.omega, self.drag.cutoff).astype(np.complex64)
 
     def terms(self, coefficients: _CubicCoefficients) -> LinearTerms:
-        """Return the high-pass filtered third-order terms, with frequency as the second axis."""
+        """Return the cubic drag as a dynamic stiffness i ω B, a wave force and a force spectrum.
+
+        The first two are multiplied by `transfer`, the drag's high-pass filter. The frequency axis
+        moves from the last place to the second, after the load cases.
+        """
         terms = coefficients.terms
         stiffness = 1j * self.omega.astype(np.float32) * self.transfer * terms.damping
         return LinearTerms(
@@ -580,8 +584,11 @@ class _SplashZone(LinearisedForce):
     def __init__(self, surface: SurfaceDrag, sea: Excitation) -> None:
         self.surface = surface
         self.omega = sea.omega
-        self.has_mean = not _has_qtf(sea)  # otherwise `DriftDamping` has the mean force
-        self.scale = HARMONIC**0.5 if sea.regular else 1.0  # to an equivalent Gaussian velocity
+        # In a sea with a QTF, `DriftDamping` supplies the mean force of this drag.
+        self.has_mean = not _has_qtf(sea)
+        # The linearisation assumes a Gaussian velocity. That of a regular wave is harmonic, and has
+        # the same drag coefficient as a Gaussian one with `HARMONIC` times its variance.
+        self.scale = HARMONIC**0.5 if sea.regular else 1.0
         # Velocities, then elevations, in unit waves: (3 × elements, headings, frequencies).
         waves = [np.vstack(surface.in_waves(sea.omega, heading)) for heading in sea.heading]
         self.waves = np.stack(waves, axis=1)
@@ -619,6 +626,8 @@ class _SplashZone(LinearisedForce):
             return values.reshape(*values.shape[:2], -1)[..., : unit_waves.shape[1]]
 
         water = due_to_waves(motion.amplitude[:, None]) * unit_waves
+        # Per platform motion, `surface.motion` is the motion of the elements along their two drag
+        # directions, and `surface.rise` is their upward motion.
         member_velocity = surface.motion @ due_to_waves(motion.velocity)
         member_rise = surface.rise @ due_to_waves(motion.displacement)
         relative = water - np.hstack([member_velocity, member_rise])

@@ -301,8 +301,13 @@ def third_order_terms(
 ) -> ThirdOrderTerms:
     """Return the memory force and the incoherent force that drag adds to its linearisation.
 
-    Two groups have the drag f |u| u and f' |u'| u', the standard deviations σ and σ', and the
-    correlation function ρ. y is the velocity of one after an impulse f' on the platform. Then
+    The part of the drag that linearisation omits is a random force, incoherent with the waves. It
+    moves the floater, and so changes the drag at later times. The part of that change which is
+    linear in the relative velocity is the memory force.
+
+    Two groups of elements have the drag f |u| u and f' |u'| u'. Their relative velocities u and u'
+    have the standard deviations σ and σ', and the correlation ρ(t) at the time lag t. y(t) is the
+    velocity of the first group after an impulse f' on the platform. Each such pair contributes:
 
         kernel of the memory force:          -18 c3² f σ σ' y ρ²,
         covariance of the incoherent force:  6 c3² f σ² f' σ'² ρ³ + 2 q q' ρ².
@@ -318,7 +323,7 @@ def third_order_terms(
     receptance : (cases, dofs, dofs, frequencies) complex array
         Platform motions per unit of force on the platform.
     """
-    cases, count, dofs = groups.motion.shape
+    cases, count, dofs = groups.motion.shape  # `count` is the number of groups
     lags = LagGrid(rates.omega, groups.step)
 
     # Powers of ρ are convolutions in frequency, so they are formed over time lags.
@@ -326,17 +331,21 @@ def third_order_terms(
     mobility = (1j * rates.omega * receptance).reshape(cases, dofs * dofs, -1)
     platform_impulse = lags.impulse(mobility).reshape(cases, dofs, -1)
     group_impulse = (groups.motion @ platform_impulse).reshape(cases, count, dofs, -1)
+    # y ρ² and ρ³ are (cases, groups, groups, lags), and y ρ³ is already summed over the lags.
     std, y_rho2, rho3, sum_y_rho3 = _kernels(covariance, group_impulse, groups.force)
 
-    # The first-order excess kurtosis κ = -24 c3 Σ σ'² ∫ y ρ³ dt / σ overshoots. Each term is
-    # divided by 1 + β |κ|, of which each of its two groups takes the root.
+    # These formulas overestimate the effect where drag is the only damping. The excess kurtosis of
+    # a group's velocity, κ = -24 c3 Σ σ'² ∫ y ρ³ dt / σ, is therefore divided by 1 + β |κ|, with
+    # β = `_LIMIT`. The cubic terms of a pair are divided by √(1 + β |κ|) for each of its groups.
     kurtosis = (sum_y_rho3 @ std[..., None] ** 2)[..., 0] / np.maximum(std, _AT_REST)
     kurtosis *= -24 * C3 * lags.step[:, None]
     limiter = 1 / np.sqrt(1 + _LIMIT * np.abs(kurtosis))
     limited_std = (std * limiter)[..., None]
 
     # The memory force acts on the relative velocity of the second group: the platform's part of
-    # that velocity gives damping, and the water's part gives a wave force.
+    # that velocity gives damping, and the water's part gives a wave force. `memory` (cases, dofs,
+    # second group, frequencies) is the Fourier transform of Σ f σ y ρ² over the first group, and
+    # `gain` is the rest of the kernel. The views as (Re, Im) pairs make the product a real one.
     kernel = (limited_std * groups.force).mT @ y_rho2.reshape(cases, count, -1)
     memory = lags.transform(kernel.reshape(cases, dofs * count, -1)).reshape(cases, dofs, count, -1)
     gain = _Real(-18 * C3**2) * limited_std

@@ -230,12 +230,14 @@ def _noise(hydro: HydroCoefficients, omega: NDArray) -> NDArray:
 def _significant(peak: NDArray, inertia: NDArray) -> NDArray:
     """Return which pairs (6, 6) of motions have a radiation damping that is worth fitting.
 
-    `peak` (6, 6) is the largest damping, and `inertia` (6,) is ω A_inf, beside which it may be
-    rounding. Added mass that varies without damping is not causal; it is numerical noise.
+    `peak` (6, 6) is the largest damping of each pair. `inertia` (6,) is the highest frequency times
+    the added mass A_inf, and has the unit of a damping. Only the damping decides, because an added
+    mass that varies without damping is not causal, but numerical noise.
     """
     diagonal = np.diag(peak)
     largest = largest_of_kind(diagonal)
-    # a hull of strips alone has no radiation
+    # A motion radiates unless its damping is a rounding error beside that of the other translations
+    # or rotations, or beside its own inertia, as for a hull of Morison strips alone.
     radiates = (diagonal > _ROUNDING * largest) & (diagonal > 1e-12 * inertia)
     coupled = peak > _SIGNIFICANT * np.sqrt(np.outer(diagonal, diagonal))
     return coupled & (peak > 0) & radiates & radiates[:, None]
@@ -318,19 +320,22 @@ def _block_problem(known: KnownRadiation, per_error: NDArray, block: list[int]) 
     K = B + iω (A - A∞) is the radiation kernel, and `block` lists coupled platform DOFs.
     `per_error` (frequencies, 6, 6) is the largest relative change of a response per error of K.
     """
+    # K is symmetric, so only its upper triangle is fitted, as `k` (frequencies, entries). The mask
+    # `known.nodes` marks the frequencies of the data.
     rows, columns = np.take(block, np.triu_indices(len(block)))
     omega = known.omega[:, None]
     k = known.k[:, rows, columns]
-    # `nodes` marks the frequencies of the data. The minimum weight `floor` is lower at all others,
-    # and the factor `trust` is below 1 where the data are noisy.
     peak = np.maximum(np.abs(k[known.nodes]).max(axis=0), 1e-300)
 
-    # An error of K counts by its effect on the responses, and at least relative to its peak.
+    # An error of K over its peak is weighted by its effect on the responses. The minimum weight is
+    # `floor`, which is 1 at the data and lower elsewhere, times `trust`, below 1 for noisy data.
     factor = _RESPONSE_WEIGHT * np.where(known.nodes, 1.0, _RESPONSE_BETWEEN)[:, None]
     effect = factor * per_error[:, rows, columns] * peak
     minimum = known.floor[:, None] * known.trust[:, rows, columns]
     k_weight = np.clip(effect, minimum, _MAX_WEIGHT) / peak
 
+    # An error of G is one of K over ω, so its weight is ω times that of K. At low frequency, this
+    # factor is held at four times the lowest frequency of the data.
     # Re G is an added mass, and Im G is −B / ω. A small damping B has more weight: it occurs at low
     # frequency, where it decides the height of resonances.
     lowest_omega = known.omega[known.nodes][0]

@@ -99,8 +99,9 @@ def symmetric(upper: NDArray) -> NDArray:
 def realise(fit: RationalFit) -> tuple[NDArray, NDArray, NDArray]:
     """Return A, B, C of the radiation kernel K = s G of a group of coupled DOFs.
 
-    The fit holds the upper triangle of G = c (s − a)⁻¹ b. As G falls with s⁻², c b is zero, and so
-    s G = c a (s − a)⁻¹ b.
+    K vanishes at s = 0, so the symmetric matrix G = K / s is what has been fitted. The fit holds
+    the coefficients c of each entry G = c (s − a)⁻¹ b in its upper triangle, where a and b follow
+    from the poles. As G falls with s⁻², c b is zero, and so s G = c a (s − a)⁻¹ b.
     """
     a, b = realisation(fit.poles)
     upper_triangle = (fit.coefficients.T @ a).T
@@ -182,10 +183,13 @@ def nearest_passive(
     planes: NDArray | None = None,
     limit: int = 40,
 ) -> tuple[NDArray, NDArray, float]:
-    """Return the nearest coefficients for which no damping matrix is negative.
+    """Change the coefficients of a fitted radiation kernel K as little as makes it passive.
 
-    Planes u^T Re K(i omega) u >= 0, with u the eigenvector of a negative minimum, are added until
-    no negative minimum is left. The set of passive coefficients is convex.
+    K is passive if its damping matrix Re K(iω) has no negative eigenvalue at any frequency. The
+    method is that of cutting planes. Where an eigenvalue has a negative minimum over frequency, its
+    eigenvector u gives the constraint uᵀ Re K(iω) u ≥ 0. This is linear in the coefficients c, and
+    is stored as a "plane", the row p in p · c ≥ 0. Each iteration adds such planes, and finds the
+    coefficients nearest to `free` that satisfy them all.
 
     Parameters
     ----------
@@ -204,9 +208,9 @@ def nearest_passive(
     -------
     coefficients : (unknowns,) array
     planes : (planes, unknowns) array
-        Active constraints.
+        The constraints that limit the solution, with which a similar problem can start.
     before : float
-        Minimum eigenvalue of the scaled damping matrices with the first coefficients.
+        Minimum eigenvalue of the scaled damping matrices with the coefficients `free`.
 
     References
     ----------
@@ -218,6 +222,7 @@ def nearest_passive(
     lowest: list[float] = []
     for _ in range(limit):
         damping = [check.damping(coefficients) for check in checks]
+        # For each check, the eigenvalues (frequencies, dofs) in ascending order
         values = [_eigenvalues(matrices) for matrices in damping]
         lowest.append(min(float(v[:, 0].min()) for v in values))
         if lowest[-1] > -_LARGEST_NEGATIVE:

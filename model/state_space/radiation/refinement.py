@@ -174,7 +174,10 @@ class _Solution:
         return replace(self, problem=problem, errors=problem.errors(self.z))
 
     def with_pole(self) -> _Refinement:
-        """Return the fitting problem with two more poles, at the frequency of the largest error."""
+        """Return the fitting problem with two more poles, at the frequency of the largest error.
+
+        The new problem starts from the coefficients `z` of this solution.
+        """
         problem = self.problem
         errors = self.errors
         # `errors.pair` (data frequencies, entries) is that of the radiation kernel itself. Each
@@ -186,6 +189,8 @@ class _Solution:
 
         # A response is worst. The pole goes to the block that contributes most to its error.
         frequency, column = np.unravel_index(errors.response.argmax(), errors.response.shape)
+        # Each entry of the kernel contributes its own error, `change`, times the response's `slope`
+        # with respect to that entry.
         slope, change = problem.response_change(self.z)
         response = column % slope.shape[1]  # the columns are magnitudes, then phases
         contribution = np.abs(slope[frequency, response] * change[frequency])
@@ -231,6 +236,7 @@ class _Refinement:
         # The basis of K = s G of each block is made orthonormal over all frequencies of the fit.
         s = 1j * np.concatenate([target.omega, responses.omega])
         self.bases = [RationalBasis(fit.poles) for fit in fits]
+        # `to_rational` converts coefficients in that basis to those of the rational functions.
         orthogonalised = (orthogonal(s[:, None] * basis(s)) for basis in self.bases)
         self.to_rational = [matrix for _, matrix in orthogonalised]
         self.at_data = [self._basis(target.omega, b) for b in range(len(fits))]
@@ -238,12 +244,13 @@ class _Refinement:
 
         # At these frequencies, the fitted damping must not be negative.
         self.grids = [check_grid(fit.poles, target.omega) for fit in fits]
+        # `start` is the vector of all coefficients, and `spans` has the slice of each pair in it.
         self.start, self.spans, self.checks = self._unknowns(fits)
         if limit is None:
             start_error = self._pair_errors(self.start).max(axis=0)
             limit = np.maximum(_PAIR_LIMIT, _START_FRACTION * start_error / self.peak)
         self.limit = limit
-        self.background = self._background()
+        self.background = self._background()  # normal equations that tie the fit weakly to all of K
 
     def _unknowns(
         self, fits: Sequence[RationalFit]
@@ -401,7 +408,8 @@ class _Refinement:
         damps lie at those frequencies.
         """
         damping = np.abs(self.k.real) / self.peak
-        # `floor` is below 1 away from the frequencies of the data, and `trust` for noisy data.
+        # The weight (frequencies, entries of K) makes each error relative to the entry's peak. Two
+        # factors reduce it: `floor` at frequencies without data, and `trust` where data are noisy.
         weight = (
             _BACKGROUND_WEIGHT / _PAIR_LIMIT * self.target.floor[:, None] * self.trust / self.peak
         )

@@ -345,6 +345,8 @@ def _flow(rotor: BladeElementRotor, wind: NDArray, speed: NDArray, pitch: NDArra
     axial = wind * np.cos(rotor.tilt) * np.cos(local_cone)
     # The wind in the tilted disk varies as sin ψ. The two values ±√½ have the same mean square.
     in_plane_wind = wind * np.sin(rotor.tilt) * np.sqrt(0.5)
+    # The attitude is the angle of the chord to the plane of rotation. A curved section is inclined
+    # to the pitch axis, so the pitch turns it by an angle whose tangent is tan(pitch) / cos(curve).
     return _Flow(
         from_shaft=from_shaft,
         local_cone=local_cone,

@@ -603,7 +603,9 @@ def follower_stiffness(shapes: TowerModes, frame: RotorFrame, rotor: RotorDeriva
     stiffness[translations, modes] = -d_thrust
     stiffness[rotations, modes] = skew(thrust) @ shift - skew(frame.hub) @ d_thrust - d_torque
 
-    # The thrust also works on the hub's second-order motion: its arc about the sinking tower top.
+    # The thrust T also works on the hub's second-order motion. A tilt θ swings the hub on its arm r
+    # from the tower top by θ × (θ × r) / 2, with the work ((θ · r) (θ · T) - (T · r) θ · θ) / 2.
+    # `arc` is the matrix of twice this work in the modes. The top also sinks as the tower bends.
     arc = np.outer(tilt.T @ frame.arm, tilt.T @ thrust)
     arc -= thrust @ frame.arm * tilt.T @ tilt
     second_order = (arc + arc.T) / 2 - thrust[2] * shapes.top_shortening

@@ -71,15 +71,19 @@ def _hgm(
 ) -> NDArray:
     """Return Cl and Cd - Cd0 (2, instants, sections) of the Hansen-Gaunaa-Madsen or the Øye model.
 
-    The angle of attack [rad] passes the lags of shed wake and pressure, except in Øye's model. It
-    then sets a separation point, which lags too. `travel` is the time step in semichords.
+    The shed wake delays the angle of `attack` [rad] to the effective angle, and the pressure lags
+    further; Øye's model has neither lag. The angle of the pressure sets a steady separation point
+    (1 in attached flow, 0 in full stall), which the actual one follows with a third lag.
+
+    `attack` and the time step `travel` [semichords] have the shape (instants, sections).
     """
+    # The static relations take their arrays as (sections, instants), hence the transposes.
     static = StaticRelations(blade, unsteady, unsteady.slope[:, None])
     effective = pressure_angle = attack
     if unsteady.model != OYE:
         effective = _behind_shed_wake(unsteady, *_in_substeps(attack, travel))[::_SUBSTEPS]
         pressure_angle = _lagged(effective.copy(), travel / unsteady.pressure_lag)
-    steady_point, _ = static.separation(pressure_angle.T)
+    steady_point, _ = static.separation(pressure_angle.T)  # that of the chordwise force is unused
     point = _lagged(steady_point.T, travel / unsteady.separation_lag)
     point = point.clip(0, 1)  # the trapezoidal rule overshoots after a jump
     return static.coefficients(attack.T, effective.T, point.T[None]).mT
@@ -144,8 +148,11 @@ def _behind_shed_wake(unsteady: UnsteadyAerofoils, angle: NDArray, travel: NDArr
 def _lagged(values: NDArray, steps: NDArray) -> NDArray:
     """Return the response y (instants, sections) of the first-order lag T y' + y = values.
 
-    `steps` holds Δt / T for each value. The trapezoidal rule keeps the gain of lags in a row, even
-    if they are shorter than a step.
+    `steps` holds h = Δt / T for each value u. From y[0] = u[0], the trapezoidal rule gives
+
+        y[k] = y[k-1] + (u[k] + u[k-1] - 2 y[k-1]) h / (2 + h).
+
+    This rule preserves the gain of several lags in series, even if T is shorter than Δt.
     """
     lagged = values.copy()
     for k in range(1, len(values)):

@@ -158,7 +158,10 @@ def _cone_and_attitude(slope: NDArray, pose: Pose, curve: NDArray) -> tuple[NDAr
     pitch = pose.coordinates[:, PITCH, None, None]
     cos, sin = np.cos(pitch), np.sin(pitch)
 
-    # Its components in the axes of the element, whose tangent is (flap, edge, 1) / length
+    # Bending turns the element's z axis by the angle θ to the tangent (flap, edge, 1) / length, so
+    # cos θ = 1 / length. Rodrigues' formula gives the root's x axis as (x, y, z) in the turned
+    # axes. Its part along the slope s = (flap, edge) shrinks by the fraction 1 - cos θ, and
+    # (1 - cos θ) / |s|² = 1 / (length (length + 1)), which stays finite for a straight blade.
     flap, edge = np.moveaxis(slope, -1, 0)
     out_of_plane = cos * flap + sin * edge
     length = np.sqrt(1 + flap**2 + edge**2)
@@ -221,11 +224,14 @@ class AerodynamicLoads:
 
         The flow is the axial and tangential velocity, the chord angle (attitude) and the wake skew.
         """
+        # The first three components (azimuths, elements, 3) of the flow in the mean pose.
         flow = self.elements.flow(self.elements.relative, skew=np.zeros(2))[0, ..., :SKEW]
         if not self.air.operating:
             return np.zeros((*flow.shape[:2], 2)), np.zeros((*flow.shape[:2], 2, 4))
 
-        # Axial steps of √3 σ are also the nodes of the Gauss-Hermite rule of three points.
+        # Choose the steps of the central differences. The axial one is √3 σ of the turbulence, so
+        # that the same flows serve as the three Gauss-Hermite nodes of the expected value. It is
+        # limited to half of the axial flow.
         axial_std = self._variation[..., AXIAL, AXIAL]
         axial_step = np.minimum(np.sqrt(3) * axial_std, 0.5 * np.abs(flow[..., AXIAL]))
         tangential_step = 0.02 * np.abs(flow[..., TANGENTIAL])
@@ -249,18 +255,26 @@ class AerodynamicLoads:
 
     @property
     def lull_induction(self) -> float:
-        """The axial induction in a lull of two standard deviations, averaged over the disk [-]."""
-        # Axial and tangential velocity and chord angle (elements, 3), averaged over the azimuth
+        """The axial induction [-] of the disk in a wind two standard deviations below its mean.
+
+        Rotor speed and blade pitch keep their mean values in this lull. The result serves to warn
+        that the rotor enters the turbulent wake state.
+        """
+        # The flow components before the wake's `SKEW` are axial velocity, tangential velocity and
+        # chord angle. Their mean over the azimuth is (elements, 3).
         flow = self.flow[..., :SKEW].mean(axis=0)
         # The floor prevents reversed flow, to which momentum theory does not apply.
         flow[:, AXIAL] = np.maximum(
             flow[:, AXIAL] - 2 * self.air.disk_wind_std, 0.1 * flow[:, AXIAL]
         )
+        # The distance (azimuths, elements) of each element from the shaft, in the mean pose
         from_shaft = np.linalg.norm(self.elements.radial[0], axis=-1)
         radius = np.maximum(from_shaft.mean(axis=0), 1e-6)
         induction = -induced_velocity(self.blades, flow, radius)[:, AXIAL] / flow[:, AXIAL]
-        # Root and tip are left out, because their losses can stop the wind altogether.
-        area = radius * self.blades.blade.length
+        # Each element counts by the area of its annulus. Root and tip are left out, because their
+        # losses can stop the wind altogether.
+        element_length = self.blades.blade.length
+        area = radius * element_length
         return float(np.average(induction[1:-1], weights=area[1:-1]))
 
     @cached_property
@@ -297,23 +311,26 @@ class AerodynamicLoads:
         blade = air.aerodynamics.blade
         flow = self.flow
 
-        # A delayed wake cannot follow the azimuth. The skew changes only the axial induction.
+        # With dynamic inflow, the wake is too slow to follow the azimuth, so `_delayed` elements
+        # get its mean. The skew of the wake changes only the axial induction.
         induced, _ = self._wake
         induced = np.where(self._delayed, induced.mean(axis=0), induced)
         skew_factor = 1 + flow[..., SKEW:] * [1.0, 0.0]
         inflow = flow[..., VELOCITY] + induced * skew_factor
 
-        # The gusts are L z with standard normal z, so the slope of least squares is E[F zᵀ] L⁻¹.
-        # L is `_variation`; `_SAMPLES` and `_PROBABILITY` are a Gauss-Hermite rule for z.
+        # The axial and tangential gusts are L z, where z is standard normal and L (`_variation`) is
+        # the Cholesky factor of their covariance. The least-squares slope of the force F is then
+        # E[F zᵀ] L⁻¹. `_SAMPLES` and `_PROBABILITY` are a Gauss-Hermite rule for z.
         samples = inflow[..., None] + self._variation @ _SAMPLES.T
-        axial, tangential = np.moveaxis(samples, (2, 3), (0, 1))
+        axial, tangential = np.moveaxis(samples, (2, 3), (0, 1))  # (samples, azimuths, elements)
         forces = section_forces(blade, axial, tangential, flow[..., ATTITUDE], air.density)
         forces *= blade.length[:, None]
         mean = np.tensordot(_PROBABILITY, forces, 1)
         d_wind = np.tensordot(forces, _PROBABILITY[:, None] * _SAMPLES, (0, 0))
         d_wind = d_wind @ np.linalg.inv(self._variation)
 
-        # Rotating section and flow together rotates the force.
+        # Rotating section and flow together merely rotates the force. The effect of rotating the
+        # section alone is therefore that rotation of the force, less the effect of the flow's.
         d_attitude = _quarter_turn(mean) - (d_wind @ _quarter_turn(inflow)[..., None])[..., 0]
         d_skew = d_wind[..., AXIAL] * induced[..., :1]
         slopes = np.concatenate([d_wind, np.stack([d_attitude, d_skew], axis=-1)], axis=-1)

@@ -56,14 +56,17 @@ class Lag:
         self.speed = state.rotor_speed
         element_lag = loads.element_lag(self.speed * _RATIOS)
 
-        # For speed, the wind acts through a few weighted sums w of the flow components c, over
-        # azimuths a and elements e. `patterns` are these sums for each wind input k.
+        # To keep the table small, the wind on the rotor is described by a few shapes. The amplitude
+        # w of a shape is a weighted sum of the flow components c over azimuths a and elements e.
+        # `patterns` holds these amplitudes per unit of each wind input k.
         self.weights, flow_per_sum = _wind_shapes(loads, element_lag)
         wind = loads.flow_change(loads.wind_patterns(loads.elements.points.position[0]))
         azimuths = len(self.weights)
         self.patterns = np.einsum("aewc,kaec->wk", self.weights, wind[..., VELOCITY]) / azimuths
 
-        # The flow (azimuths, elements, 4, inputs) of displacements, velocities and wind sums
+        # The flow at an element is its axial and tangential velocity, chord angle and wake skew.
+        # `flow` (azimuths, elements, 4, inputs) is its change per unit of each input of the table:
+        # the displacements of the DOFs, their velocities, and the amplitudes of the wind shapes.
         d_position, d_velocity = (state.padded_with_locked(flow) for flow in loads.flow_by_motion)
         d_position[..., [DRIVETRAIN, GENERATOR]] = 0.0  # the azimuth does not change mean loads
         coordinates_per_dof, rates_per_dof = columns
@@ -71,14 +74,19 @@ class Lag:
         flow = np.concatenate([per_displacement, d_velocity @ rates, flow_per_sum], axis=-1)
 
         def lag_loads(order: int) -> NDArray:
-            """Return the loads (frequencies, rows, inputs) of an azimuthal harmonic of the flow."""
+            """Return the generalised loads (frequencies, rows, inputs) of a harmonic of the flow.
+
+            The part of the flow that varies as exp(i order ψ) with the azimuth ψ causes two forces
+            on each element. They vary alike, and their loads are averaged over the azimuth.
+            """
             phase = np.exp(1j * order * state.kinematics.azimuth) / len(flow)
             forces = element_lag @ np.tensordot(phase.conj(), flow, 1)
             forces = forces.reshape(len(forces), -1, flow.shape[-1])
             unit_loads = np.tensordot(phase, loads.unit_loads, 1).transpose(1, 0, 2)
             return unit_loads.reshape(len(unit_loads), -1) @ forces
 
-        # The conjugate of the cyclic part at Ω - ω is the part of order -1 at ω - Ω.
+        # An input at ω reaches a blade at ω (order 0), ω + Ω (order 1) and ω - Ω (order -1). The
+        # last part is the conjugate of order 1 at Ω - ω, which is where `_at` reads it.
         collective, cyclic = lag_loads(0), lag_loads(1)
         table = np.concatenate([collective, cyclic, cyclic.conj()], dtype=np.complex64)
         motions = 2 * rates.shape[1]  # a displacement and a velocity for each DOF
@@ -86,20 +94,24 @@ class Lag:
         self._wind_table = table[..., motions:].copy()
 
     def _at(self, omega: NDArray, table: NDArray) -> NDArray:
-        """Return the loads (frequencies, rows, inputs) at omega [rad/s] in the fixed frame.
+        """Interpolate a table of lag loads to the frequencies omega [rad/s] of the fixed frame.
 
-        The `table` (3 × ratios, rows, inputs) stacks the collective and the two cyclic parts of the
-        generalised loads, each over the `_RATIOS` of frequency to rotor speed Ω. The parts are
-        interpolated linearly at ω, Ω + ω and Ω - ω, and added.
+        A blade that turns at the speed Ω feels an input of the frequency ω at ω (collective part),
+        and at Ω + ω and Ω - ω (cyclic parts). The `table` (3 × ratios, rows, inputs) stacks these
+        three parts, each over the `_RATIOS` of the blade's frequency to Ω. Each is interpolated
+        linearly at its own frequency. Their sum (frequencies, rows, inputs) holds the generalised
+        loads (rows) per unit of each input, which is a motion or a shape of the wind.
         """
         ratio = omega / self.speed
         ratios = np.stack([ratio, 1 + ratio, 1 - ratio])
         # The fractional index stays below the last entry, so that it has a right neighbour.
         position = np.interp(ratios, _RATIOS, np.arange(len(_RATIOS))).clip(0, len(_RATIOS) - 1.001)
-        left = position.astype(int) + len(_RATIOS) * np.arange(3)[:, None]
+        part_start = len(_RATIOS) * np.arange(3)[:, None]  # where each part begins in the table
+        left = position.astype(int) + part_start  # (3 parts, frequencies)
         fraction = position % 1
 
-        # One sparse product does it all, with six entries per frequency: two in each part.
+        # A sparse matrix (frequencies, table entries) interpolates and adds the parts. Each of its
+        # rows has six weights: those of the three left neighbours, then of the three right ones.
         values = np.vstack([1 - fraction, fraction]).T.astype(np.float32).ravel()
         columns = np.vstack([left, left + 1]).T.ravel()
         row_starts = 6 * np.arange(len(omega) + 1)

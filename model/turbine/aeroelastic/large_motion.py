@@ -57,8 +57,10 @@ class LargeRotations(Force, NonlinearForce):
     ) -> None:
         """Replace the platform by point masses, and linearise the loads of all masses.
 
-        `weak` tells that the rotations are so small that their nonlinearity hardly changes the
-        motion.
+        The loads are the generalised forces and output channels due to weight and inertia. For the
+        turbine's coordinates q, their linear form is steady + d_position δq + d_acceleration q''.
+        It is later subtracted from the exact loads. `weak` tells that the rotations are so small
+        that this difference hardly changes the motion.
         """
         self.turbine = turbine
         self.record = record
@@ -67,15 +69,18 @@ class LargeRotations(Force, NonlinearForce):
         self.names = (*turbine.channels.names, "PtfmRoll", "PtfmPitch", "PtfmYaw")
 
         # Seven point masses have the inertia of the platform: one at its centre, and two at
-        # ±1 m on each principal axis. The eigenvalues are the moments ∫ x² dm along these axes.
+        # ±1 m on each principal axis. With the inertia tensor I, ∫ r rᵀ dm = tr(I) / 2 - I, and its
+        # eigenvalues are the moments ∫ x² dm along these axes. At 1 m, each mass of a pair equals
+        # half of that moment. The centre gets the rest of the mass, which may be negative.
         moments, axes = np.linalg.eigh(
             np.trace(platform.inertia) / 2 * np.eye(3) - platform.inertia
         )
         self.platform_points = platform.centre + np.vstack([np.zeros(3), axes.T, -axes.T])
         self.platform_masses = np.r_[platform.mass - moments.sum(), moments / 2, moments / 2]
 
-        # The linearisation has the loads at rest and their derivatives by position and
-        # acceleration.
+        # The derivatives are central differences over the `perturbed_poses`, in which one free
+        # coordinate at a time is moved by a small step. `positions` has an array (poses, ..., 3)
+        # for each part of the turbine. The mean pose is a single one, hence `zeros[:1]`.
         self.state = state = with_each_blade(turbine)
         positions = self._points(state.perturbed_poses)
         no_acceleration = [0 * points for points in positions]

@@ -41,7 +41,8 @@ class NonlinearBlades(Force, NonlinearForce):
         self.wind = wind
         self.turbine = wind.turbine
         self.record = wind.record
-        # One more unknown is the wind that gives the controller's rigid rotor the blades' torque.
+        # The controller is simulated with a rotor table instead of the blade elements. One more
+        # unknown corrects the wind of that simulation [m/s], until both give the same torque.
         self.dofs = (*wind.dofs, WIND_CORRECTION)
         self.names = wind.names
         self.air = AirInTime(wind.turbine, wind.at)
@@ -50,8 +51,10 @@ class NonlinearBlades(Force, NonlinearForce):
     def residual(self, motion: NDArray) -> NDArray:
         """Return the load amplitudes (frequencies, dofs + 1 + channels) for the next iteration.
 
-        The column after the turbine's DOFs, here and in `motion`, is the correction of the wind in
-        the controller's simulation [m/s].
+        The harmonic balance calls this once in each pass. The controller is simulated with a rigid
+        rotor, whose wind is corrected until it has the torque of the blade elements. That
+        correction [m/s] is an unknown too: the column after the turbine's DOFs, here and in
+        `motion`.
         """
         motion, correction = motion[:, :-1], motion[:, -1]
         self.passes += 1
@@ -61,6 +64,8 @@ class NonlinearBlades(Force, NonlinearForce):
         # The azimuth is updated in pass 2 and then frozen, or else the blades would meet other
         # gusts in each pass. Linear loads give an idling speed poorly, hence one more update.
         if self.passes == 2 or (self.passes == 3 and self.turbine.idling):
+            # The update changes the effective wind speed. The correction takes up that change, so
+            # that their sum, the wind of the controller's simulation, stays the same.
             simulated_wind = self.wind.effective + correction
             self.wind.residual(motion)  # it renews the azimuth and the effective wind speed
             correction = simulated_wind - self.wind.effective

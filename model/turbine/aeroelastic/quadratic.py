@@ -57,10 +57,12 @@ def quadratic_forces(loads: AerodynamicLoads) -> NDArray:
     v_and_w = slice(1, 3)
     std = air.disk_wind_std * COMPONENT_RATIOS[v_and_w]
     gusts = (air.wind.axes[:, v_and_w] * std) @ levels
+    # The axial and tangential flow (azimuths, elements, 2, gusts) at each point of that grid
     flow = loads.flow[..., VELOCITY, None] + loads.elements.axes[0] @ gusts
     axial, tangential = flow.transpose(2, 3, 0, 1)  # (gusts, azimuths, elements)
     forces = section_forces(blade, axial, tangential, loads.flow[..., ATTITUDE], air.density)
 
+    # E[F H] is a sum over the gusts. Dividing it by their σ makes it a force per (m/s)².
     v, w = levels
     hermite = np.stack([(v**2 - 1) / np.sqrt(2), v * w, (w**2 - 1) / np.sqrt(2)])
     projected = np.tensordot(forces * blade.length[:, None], hermite * probability, (0, 1))
@@ -72,9 +74,14 @@ def product_spectra(
 ) -> tuple[NDArray, NDArray]:
     """Return the one-sided spectra of v²/√2, v w and w²/√2, as the parts of a convolution.
 
-    v and w are the lateral and the vertical turbulence. A part is due to two eddies whose
-    frequencies add up to omega ≥ 0 [rad/s]. Its coherence is the product of theirs, so their
-    coherence rates add up too.
+    v and w are the lateral and the vertical turbulence. Thanks to the √2, each of these products of
+    two factors a and b has the same formula for its spectrum at omega ≥ 0 [rad/s]:
+
+        S(ω) = ½ ∫ S_a(|ν|) S_b(|ω - ν|) dν, over positive and negative ν.
+
+    A "part" is one cell of this integral, due to two eddies of the frequencies ν and ω - ν. The
+    parts are not summed, because each has its own coherence exp(-rate distance). That is the
+    product of the coherences of the two eddies, so their rates add up.
 
     Returns
     -------
@@ -83,22 +90,24 @@ def product_spectra(
     rate : (parts, frequencies) array
         Decay rate of its coherence with distance [1/m].
     """
-    # The slower eddy has any frequency below omega / 2. The cells are finest at its peak, about 0.
+    # The integral is folded at ν = ω / 2, so that ν is the frequency of the slower eddy. Equal
+    # steps in arcsinh(ν / peak_width) make the cells finest at the peak of its spectrum, ν = 0.
     peak_width = coherence_rate(wind, 0.0) * wind.mean_speed
     lowest = -_REACH * (omega + _REACH * peak_width)
     first, last = np.arcsinh(np.array([lowest, omega / 2]) / peak_width)
     edges = peak_width * np.sinh(np.linspace(first, last, _CELLS + 1))
     slower = (edges[1:] + edges[:-1]) / 2
-    eddies = np.stack([slower, omega - slower])
+    eddies = np.stack([slower, omega - slower])  # ν and ω - ν, (2, parts, frequencies)
 
     # The spectra of v and w relative to the flapping blade. Either can be the slower factor.
     relative = side_spectra(wind, eddies) * grid.attenuation(eddies) * gust_relief(loads, eddies)
-    slow, fast = relative.swapaxes(0, 1)
+    slow, fast = relative.swapaxes(0, 1)  # each (v and w, parts, frequencies)
     # `_FIRST` and `_SECOND` select the factors (v, v), (v, w) and (w, w).
     pairs = (slow[_FIRST] * fast[_SECOND] + slow[_SECOND] * fast[_FIRST]) / 2
     rates = coherence_rate(wind, eddies)
     rate = rates.sum(axis=0)
-    # Interpolation on the wind grid loses variance. The loads will interpolate the product, but the
-    # blades meet interpolated factors, so the loss of the factors replaces that of the product.
+    # Interpolation between the nodes of the wind grid retains only a fraction of the variance. The
+    # blades meet interpolated v and w, so the fractions of both eddies apply. The loads are later
+    # computed as if the product were interpolated, so its fraction is divided out here.
     retained = grid.retained(wind, rates).prod(axis=0) / grid.retained(wind, rate)
     return pairs * retained * np.diff(edges, axis=0), rate

@@ -68,7 +68,9 @@ class WindOfField(RecordedWind):
         to_coordinates, _, _ = turbine.coordinate_matrices
         displacement = (self.offset + record.series(motion, self.step)) @ to_coordinates.T
 
-        # The blades are interpolated between the azimuths of the kinematics.
+        # The model knows a blade only at a few evenly spaced azimuths. The weights `shares`
+        # (instants, blades, azimuths) interpolate between them to where each blade is. The
+        # `elements` (instants, blades, elements, 3) are these positions, shifted with the hub.
         shares = turbine.kinematics.shares(self.azimuth)
         hub_shift = displacement @ state.jacobian(state.perturbed_poses.apex).T
         elements = (
@@ -76,7 +78,8 @@ class WindOfField(RecordedWind):
         )
         wind = self.at(self.time, elements)
 
-        # The same shares give their wind back to those azimuths, at which the weights are known.
+        # Each linear load is a weighted sum of the wind at all elements. Its `_weights` are known
+        # at the model's azimuths too, so the same shares distribute each blade's wind to these.
         at_azimuths = shares.swapaxes(1, 2).astype(np.float32) @ wind.reshape(*wind.shape[:2], -1)
         blade_count = wind.shape[1]
         sums = at_azimuths.reshape(len(wind), -1) @ self._weights / blade_count
@@ -93,7 +96,8 @@ class WindOfField(RecordedWind):
         self.effective = sums[:, 0]
         on_blades, lag_sums = np.split(sums[:, WIND_INPUTS:], [on_tower.shape[1]], axis=1)
 
-        # By Parseval's theorem, the effective wind speed has the variance Σ |amplitude|² / 2.
+        # The variance about the effective wind speed is that at the elements, averaged by swept
+        # area, less that of the effective wind speed, which is Σ |amplitude|² / 2 (Parseval).
         blade = aero.air.aerodynamics.blade
         variance = np.average(wind[..., 0].var(axis=(0, 1)), weights=blade.radius * blade.length)
         effective_variance = (np.abs(self.effective[1:]) ** 2).sum() / 2

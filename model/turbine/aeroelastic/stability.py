@@ -49,15 +49,17 @@ class SingleBlade:
         blade = state.kinematics.structure.blade
         rotor = state.kinematics.structure.rotor
         assert blade is not None
-        free = _free_modes(loads)
+        free = _free_modes(loads)  # indices of the blade modes that are not locked
 
-        # The last node is the tip mass, which ElastoDyn's damping leaves out.
+        # M = Σ m φᵀ φ over the nodes n, with the direction i and the modes j and k.
         shape = blade.modes_at(rotor.node_radius).shape[..., free]
         self.mass = np.einsum("n,nij,nik->jk", rotor.node_mass, shape, shape)
+        # The last node is the tip mass, which ElastoDyn's damping leaves out.
         elastic = blade.elastic_matrices(rotor.node_radius[:-1], rotor.node_mass[:-1])
         self.elastic = np.array(elastic)[:, free[:, None], free]
 
-        # A collective coordinate moves one blade by its mode, and its row counts all blades.
+        # The aerodynamics are taken from the rotor's collective coordinates, in which all blades
+        # bend alike. Their generalised loads are sums over the blades, hence the division.
         modes = _COLLECTIVE[free]
         self._unit_loads = loads.unit_loads[:, :, modes] / rotor.blades
         self._flows = np.array(

@@ -220,20 +220,22 @@ class AeroelasticTurbine(LinearTurbine):
         In closed loop, `rotor_speed` is the angular momentum of rotor and generator over their
         inertia. The generator then turns against the nacelle and the vibration of the rotor.
         """
-        # The empty name matches no coordinate, so the columns of the signals start as zeros.
-        moving = tuple(dof if dof not in ROTOR_SIGNALS else "" for dof in self.dofs)
-        rates = reindex(np.eye(len(COORDINATES)), COORDINATES, moving)
-        position = rates.copy()  # P; `rates` is W
-        velocity = 0 * rates  # V
+        # A structural DOF is the coordinate of the same name. The `ROTOR_SIGNALS` get an empty
+        # name, which matches no coordinate, so their columns start as zeros.
+        structural_dofs = tuple(dof if dof not in ROTOR_SIGNALS else "" for dof in self.dofs)
+        rate_per_dof_rate = reindex(np.eye(len(COORDINATES)), COORDINATES, structural_dofs)  # W
+        position = rate_per_dof_rate.copy()  # P
+        rate_per_dof = 0 * rate_per_dof_rate  # V
         position[PITCH] = self._unit(_PITCH)
-        velocity[GENERATOR] = self._unit(_SPEED)
+        rate_per_dof[GENERATOR] = self._unit(_SPEED)
         if self.signals is not None:  # closed loop
-            # The momentum is M x' + B x in the generator's row, which is solved for its rate.
+            # With the generator's rows M and B of mass and damping, and its diagonal entry J of M,
+            # the angular momentum is J rotor_speed = M x' + B x. Solve it for the generator's rate.
             mass = self._structural.mass[GENERATOR]
             damping = self._structural.damping[GENERATOR]
-            velocity[GENERATOR] -= damping @ rates / mass[GENERATOR]
-            rates[GENERATOR] = -mass @ rates / mass[GENERATOR]
-        return np.stack([position, velocity, rates])
+            rate_per_dof[GENERATOR] -= damping @ rate_per_dof_rate / mass[GENERATOR]
+            rate_per_dof_rate[GENERATOR] = -mass @ rate_per_dof_rate / mass[GENERATOR]
+        return np.stack([position, rate_per_dof, rate_per_dof_rate])
 
     @cached_property
     def _open_loop(self) -> LinearLoads:
@@ -313,8 +315,9 @@ class AeroelasticTurbine(LinearTurbine):
         selection = reindex(np.eye(len(names)), names, equations, 0)
         selection = np.vstack([selection, self.channels.selection])
         if self.signals is not None:
-            # In closed loop, the rotor simulation balances the shaft torque. Any torque left in the
-            # generator's row is therefore cancelled by an opposite one, spread over the blades.
+            # In closed loop, the rotor simulation balances the shaft torque. Any torque Q left in
+            # the generator's row is therefore cancelled by -Q, spread over the blades. Each result
+            # thus loses Q times its value under a unit torque, and Q is what this column weights.
             selection[:, GENERATOR] -= selection @ self._unit_hub_loads[:, _HUB_TORQUE]
         return selection
 
@@ -332,8 +335,9 @@ class AeroelasticTurbine(LinearTurbine):
     def _with_simulated_thrust(self) -> LinearLoads:
         """The linear loads, in which the simulated closed-loop thrust replaces the linear thrust.
 
-        Loads have the form force - stiffness y - damping y' for the DOFs y. The difference between
-        the two thrusts is distributed along the blades, and added to every generalised load.
+        Loads have the form force - stiffness y - damping y' for the DOFs y. The linear less the
+        simulated thrust is written in this form too. That excess is distributed along the blades,
+        and subtracted from every generalised load.
         """
         loads = self._open_loop
         thrust_row = self._hub_rows[_HUB_THRUST]
@@ -343,7 +347,7 @@ class AeroelasticTurbine(LinearTurbine):
         speed_and_pitch_mask = self._unit(_SPEED) + self._unit(_PITCH)
         thrust_stiffness = thrust_stiffness + loads.stiffness[thrust_row] * speed_and_pitch_mask
 
-        # The simulated thrust is a degree of freedom, and takes its place.
+        # The simulated thrust is its mean plus a DOF. Subtracting that DOF is a stiffness of +1.
         thrust_stiffness = thrust_stiffness + self._unit(_THRUST)
         excess = loads.force[thrust_row] - self._mean(_THRUST)
         distribution = self._unit_hub_loads[:, _HUB_THRUST]
@@ -481,43 +485,54 @@ class AeroelasticTurbine(LinearTurbine):
                 speed_std=self.speed_std,
             )
 
-        # `forces` (points, 3, 3) is the force vector per unit wind vector at each point. Of the
-        # azimuths, one is taken for each blade. The first three generalised loads are that force.
+        # The aerodynamics are known at evenly spaced azimuths. Take those at which a blade stands.
         at_blades = slice(None, None, len(aero.flow) // rotor.blades)
-        per_flow = aero.sensitivity[at_blades, :, :3, VELOCITY]
-        blades = per_flow @ aero.elements.axes[0, at_blades] / rotor.blades
-        forces = np.vstack([blades.reshape(-1, 3, 3), aero.tower_sensitivity[:, :3]])
+        # The first three generalised loads are the force vector, here per unit of the axial and the
+        # tangential flow. They count all blades, so they are divided by their number.
+        force_per_flow = aero.sensitivity[at_blades, :, :3, VELOCITY]
+        force_per_wind = force_per_flow @ aero.elements.axes[0, at_blades] / rotor.blades
+        # `forces` (points, 3, 3) is the force vector per unit wind vector on blades and tower.
+        forces = np.vstack([force_per_wind.reshape(-1, 3, 3), aero.tower_sensitivity[:, :3]])
         points = (
             aero.elements.points.position[0, at_blades].reshape(-1, 3),
             aero.tower_points(self.state.pose)[0],
         )
-        # The longitudinal and the lateral wind each count with the force in their own direction.
+        # The columns k of `axes` are the longitudinal, lateral and vertical wind direction. At each
+        # point n, the first two winds count with the force in their own direction.
         weight = np.einsum("ik,nij,jk->kn", axes, forces, axes)[:2]
         across_wind = axes[:, 1:]
         return ParkedSensitivity(position=np.vstack(points) @ across_wind, weight=weight)
 
     @property  # if it were cached, `plant` would keep the turbine's arrays in a reference cycle
     def nacelle(self) -> NacelleMotion:
-        """The motions per DOF that the closed-loop simulation of the rotor takes as inputs."""
+        """The motions per DOF that the closed-loop simulation of the rotor takes as inputs.
+
+        They are the translation of the hub along the shaft, the pitch of the nacelle, the change of
+        the rotor-effective wind speed by the motion, and the slip of the generator.
+        """
         state = self.state
         pose = self.state.pose
-        # The rates of ElastoDyn's coordinates are velocity @ y + rates @ y' for the DOFs y.
-        _, velocity, rates = self.coordinate_matrices
+        # For the DOFs y, ElastoDyn's coordinates have the rates x' = V y + W y'.
+        _, rate_per_displacement, rate_per_velocity = self.coordinate_matrices  # V and W
         wind_per_displacement, wind_per_velocity = self._relative_wind
 
-        # The hub moves along the shaft, and the nacelle pitches as its z axis tips towards x.
+        # `along` and `pitch` are derivatives with respect to each free coordinate x. The hub (apex)
+        # moves along the shaft, and the nacelle pitches as its z axis tips towards its x axis.
         shaft_axis = pose.shaft[0, :, 0]
         nacelle_x = pose.nacelle[0, :, 0]
         along = state.central_difference(state.perturbed_poses.apex) @ shaft_axis
         pitch = state.central_difference(state.perturbed_poses.nacelle[..., 2]) @ nacelle_x
+
+        # The slip is the speed of the generator less the DOF `rotor_speed`.
+        slip_per_displacement = rate_per_displacement[GENERATOR] - self._unit(_SPEED)
+        slip_per_velocity = rate_per_velocity[GENERATOR]
         return NacelleMotion(
             dofs=self.dofs,
-            hub_along_shaft=state.padded_with_locked(along) @ rates,
-            pitch=state.padded_with_locked(pitch) @ rates,
-            blades=-wind_per_velocity,
+            hub_along_shaft=state.padded_with_locked(along) @ rate_per_velocity,
+            pitch=state.padded_with_locked(pitch) @ rate_per_velocity,
+            blades=-wind_per_velocity,  # blades that move downwind lose that much wind
             wind_gain=wind_per_displacement,
-            # The generator speed less the rotor speed, per unit displacement and velocity
-            slip=np.stack([velocity[GENERATOR] - self._unit(_SPEED), rates[GENERATOR]]),
+            slip=np.stack([slip_per_displacement, slip_per_velocity]),
             plant=self._plant,
         )
 
@@ -529,6 +544,8 @@ class AeroelasticTurbine(LinearTurbine):
         rotor-effective wind speed and the `ROTOR_SIGNALS`: rotor speed, blade pitch, generator
         torque, power and thrust.
         """
+        # Thrust and torque per unit of each DOF, -(K + iω B), and per unit wind speed. The
+        # `ROTOR_SIGNALS` are among the DOFs, and only their columns are kept.
         loads = self._open_loop
         rows = [self._hub_rows[_HUB_THRUST], GENERATOR]
         d_dofs = -loads.stiffness[rows] - 1j * omega[:, None, None] * loads.damping[rows]
@@ -538,7 +555,8 @@ class AeroelasticTurbine(LinearTurbine):
             d_wind = d_wind + self._hub_lag(omega)
         hub = np.concatenate([d_wind[..., None], d_dofs[..., self._is_signal]], axis=-1)
 
-        # The power is proportional to rotor speed and generator torque.
+        # The power P is proportional to the rotor speed Ω and the generator torque Q, so its
+        # derivatives are P / Ω and P / Q.
         assert self.signals is not None
         speed, _, torque, power, _ = self.signals  # mean values
         d_torque = power / torque if torque else 0.0
@@ -558,7 +576,11 @@ class AeroelasticTurbine(LinearTurbine):
 
     @cached_by_grid
     def _lagged(self, omega: NDArray) -> NDArray:
-        """Return the lag loads (frequencies, rows, dofs) per unit motion, in open loop."""
+        """Return the loads that dynamic inflow and unsteady aerofoils add to the quasi-steady ones.
+
+        The result (frequencies, rows, dofs) holds each generalised load (row) per unit motion at
+        omega [rad/s]. It is that of the open loop; `lag` adapts it to a rotor with a controller.
+        """
         assert self._lag is not None
         return self._lag.motion_loads(omega)
 
@@ -588,13 +610,15 @@ class AeroelasticTurbine(LinearTurbine):
         """
         loads = self._lagged(omega)
         if self.signals is not None:
-            # The closed-loop simulation already has the lags of thrust and torque due to the rotor
-            # signals and to the relative wind. These are spread over the blades and subtracted. Any
-            # remaining torque accelerates the rotor, which adds inertia loads.
+            # In closed loop, the rotor is simulated in time, and its signals (speed, blade pitch,
+            # ...) are DOFs. That simulation already has the lags of thrust and torque due to these
+            # signals and to the relative wind: `simulated_lag` (frequencies, 2, dofs).
             per_displacement, per_velocity = self._relative_wind
             relative_wind = per_displacement + 1j * omega[:, None] * per_velocity
             simulated_lag = loads[:, self._hub_rows] * self._is_signal
             simulated_lag += self._hub_lag(omega)[..., None] * relative_wind[:, None]
+            # To count them only once, they are spread over the blades and subtracted. None of the
+            # remaining torque is simulated, so all of it accelerates the rotor against its inertia.
             loads = self._with_rotor_inertia(
                 loads - self._unit_hub_loads @ simulated_lag, simulated=0.0
             )
@@ -648,16 +672,18 @@ class AeroelasticTurbine(LinearTurbine):
         wind, the inputs are the longitudinal and lateral speed and two gradients, with zero
         spectra.
         """
+        # In steady wind, the loads (frequencies, rows, inputs) on blades and tower are the same at
+        # all frequencies.
         spectra = np.zeros((WIND_INPUTS, len(omega)))
         blades, tower = [
             np.tile(loads + 0j, (len(omega), 1, 1)) for loads in self.aerodynamic.wind_loads
         ]
-        # Weighted sums of the wind over the disk drive the lags of wake and aerofoils.
+        # Dynamic inflow and unsteady aerofoils (the lags) respond to weighted sums of the wind over
+        # the disk. `sums` (..., sums, inputs) holds their values per unit of each input.
         sums = None if self._lag is None else self._lag.patterns
         if self.turbulence is not None:
-            spectra, blades, tower = self._turbulent.inputs(omega)
-            # In turbulence, these sums are appended to the loads on the blades.
-            blades, sums = np.split(blades, [tower.shape[1]], axis=1)
+            spectra, blades_and_sums, tower = self._turbulent.inputs(omega)
+            blades, sums = np.split(blades_and_sums, [tower.shape[1]], axis=1)
         effective = np.eye(len(spectra))[0]  # the first input is the rotor-effective wind speed
         return spectra, self.lagged_wind_loads(omega, blades, sums, tower, effective)
 
@@ -693,12 +719,15 @@ class AeroelasticTurbine(LinearTurbine):
         if self._lag is not None and sums is not None:
             blades = blades + self._lag.wind_loads(omega, sums)
             if self.signals is not None:  # closed loop
+                # The simulation supplies the thrust and torque of the effective wind speed, so the
+                # generalised loads (frequencies, rows, 1) per m/s of their lags are removed here.
                 simulated_lag = self._unit_hub_loads @ self._hub_lag(omega)[..., None]
                 blades -= simulated_lag * effective[..., None, :]
                 # Torque beyond the simulated one accelerates the rotor, which adds inertia loads.
                 blades = self._with_rotor_inertia(
                     blades, self._hub_per_wind[_HUB_TORQUE] * effective
                 )
+        # Combine the rows into DOFs and channels; in closed loop, less the simulation's thrust.
         return self._less_thrust(blades + tower, self._hub_per_wind[_HUB_THRUST] * effective)
 
     def excitation(

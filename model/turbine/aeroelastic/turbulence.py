@@ -94,8 +94,11 @@ class TurbulentLoads:
     ) -> None:
         """Reduce the loads to principal ones, tabulate their coherence, and choose the inputs.
 
-        `on_blades` are the `wind_weights`, and `needed` is a mask of the generalised loads to
-        reproduce. The principal loads are a few combinations from which all of these follow.
+        `on_blades` (azimuths, elements, quantities, 3) holds the weight of each wind component in
+        three groups of quantities: the four wind inputs, the generalised loads, and the sums of the
+        flow that drive dynamic inflow and unsteady aerofoils (the lags). `needed` is a mask of the
+        generalised loads to reproduce. The principal loads are a few combinations from which all
+        quantities follow.
         """
         self.loads = loads
         self.wind = wind
@@ -116,14 +119,19 @@ class TurbulentLoads:
             d_products = np.pad(d_products * needed[:, None], no_inputs)
             on_blades = np.concatenate([on_blades, d_products], axis=-1)
 
-        # From here on, `on_blades` and `on_tower` are the weights in the principal loads.
-        self.blades, on_blades = _principal(on_blades)
-        self.tower, on_tower = _principal(on_tower)
-        self.rates, self.table = _coherent_sums(wind, grid, self._node_weights(on_blades, on_tower))
+        # `self.blades` and `self.tower` give the quantities per unit of the principal loads.
+        self.blades, blade_weights = _principal(on_blades)
+        self.tower, tower_weights = _principal(on_tower)
+        self.rates, self.table = _coherent_sums(
+            wind, grid, self._node_weights(blade_weights, tower_weights)
+        )
 
         # The tower contributes neither to the wind inputs nor to the sums of the lags.
         lag_sums = len(self.blades) - len(self.tower) - WIND_INPUTS
         self.basis = np.hstack([self.blades, np.pad(self.tower, [(WIND_INPUTS, lag_sums), (0, 0)])])
+
+        # The pivots are the quantities that define the uncorrelated inputs. A sum of the lags
+        # counts less in their choice, because it causes only a small share of any load.
         importance = np.ones(WIND_INPUTS + len(needed))
         self.pivots = self._pivots(np.pad(importance, (0, lag_sums), constant_values=_LAG_SHARE))
 
@@ -189,18 +197,17 @@ class TurbulentLoads:
     def _shifted_spectra(self, omega: NDArray) -> NDArray:
         """Return the band means of S_wind(ω ∓ k Ω) that multiply the entries of the `table`.
 
-        The shape is (frequencies, 2, orders, components, rates), with the positive and the negative
-        orders k along the second axis.
-
-        The rates are the tabulated decay rates of the coherence with distance.
+        Blades that turn at the speed Ω feel the wind spectrum shifted by each harmonic k Ω. The
+        shape is (frequencies, 2, orders, components, rates), with the positive and the negative
+        orders k along the second axis. The rates are the tabulated decay rates of the coherence.
         """
         spectra = np.zeros((len(omega), 2, *self.table.shape[1:4]))
         spectra[:, 0, 0] = np.moveaxis(band_means(self._densities, omega), -1, 0)
         if len(self.orders) == 1:  # a locked rotor
             return spectra
 
-        # The variance of the wind is divided into cells. Each harmonic shifts them, and the varying
-        # rotor speed spreads them over the bands as a normal distribution.
+        # The variance of the wind is divided into cells of frequency. Each harmonic shifts them,
+        # and the varying rotor speed spreads them over the bands of omega as a normal distribution.
         centre = midpoints(self._cells)
         width = np.diff(self._cells)
         edges = band_edges(omega)
@@ -209,7 +216,8 @@ class TurbulentLoads:
         for multiple in range(1, _ORDERS + 1):
             order = multiple * blades
             spread = np.hypot(order * self.speed_std, 0.6 * width)  # the width smooths the cells
-            # The table falls about as order⁻⁴, so its product with order⁴ is interpolated.
+            # The table has only the `_TABULATED` multiples, and `shares` are their weights in this
+            # one. The table falls about as order⁻⁴, so its product with order⁴ is interpolated.
             shares = interpolate([multiple], _TABULATED, np.diag((_TABULATED / multiple) ** 4))[0]
             used = np.flatnonzero(shares)
             # Only the lowest harmonics reach positive frequencies from their mirror image at -k Ω.
@@ -223,12 +231,14 @@ class TurbulentLoads:
     def at_rotor_speeds(self, omega: NDArray) -> NDArray:
         """Return factors (speeds, frequencies) on the wind spectra at equally probable speeds.
 
-        A factor is the spectrum at one rotor speed over the mean of the spectra at all speeds.
-        The spectrum of the first wind input represents all inputs. Both the frequencies of its
-        harmonics and the force per unit of the wind are proportional to the rotor speed.
+        Slow changes of the rotor speed shift the harmonics of the loads, and so modulate the
+        response. A factor is the spectrum at one speed over the mean of the spectra at all speeds.
+        Frequencies and loads both grow in proportion to the speed, so at r times the mean speed
+        the spectrum is r S(ω / r). The spectrum S of the first wind input represents all inputs.
         """
-        # A share `_SWEPT` of σ of the rotor speed passes before a resonance builds up, and only
-        # widens the harmonics. The slow rest is lognormal, sampled at normal quantiles `_LEVELS`.
+        # The fraction `_SWEPT` of the speed's standard deviation varies too fast for a resonance to
+        # build up, and only widens the harmonics of S. The remaining variance is slow, and gives
+        # the lognormal `ratio` r (speeds, 1) at the standard normal quantiles `_LEVELS`.
         steady = copy(self)
         steady.speed_std = _SWEPT * self.speed_std
         # The first row of the `basis` combines the principal loads into the first wind input.
@@ -241,9 +251,10 @@ class TurbulentLoads:
     def _densities(self, offset: NDArray) -> NDArray:
         """Return the wind spectra (components, rates, frequencies) at offsets from a harmonic.
 
-        `offset` is the frequency less that of the harmonic [rad/s]. The coherence exp(-κ distance)
-        is tabulated at fixed rates κ, so each value is divided between the two rates next to its
-        own.
+        A rotating blade feels a gust of the frequency `offset` [rad/s] at that distance from each
+        harmonic of the rotor speed. The gust has the coherence exp(-κ distance), whose decay rate κ
+        depends on its frequency. The loads are tabulated for a few fixed `rates` only, so the
+        spectrum at each frequency is shared between the two rates on either side of its κ.
         """
         spectra = np.vstack([wind_spectrum(self.wind, offset), side_spectra(self.wind, offset)])
         # Interpolation between the time steps of the wind field attenuates high frequencies.
@@ -276,15 +287,20 @@ class TurbulentLoads:
         return shares * np.divide.outer(self.rates, np.clip(rate, *self.rates[[0, -1]]))
 
     def _pivots(self, importance: NDArray) -> list[int]:
-        """Choose the rows of the `basis` that define the uncorrelated inputs.
+        """Choose a few wind inputs and loads from which all others follow, and return their rows.
 
-        This is a pivoted Cholesky factorisation of the cross spectra at nine frequencies. After the
-        four wind inputs, each pivot is the row with the largest unexplained share of its spectrum,
-        weighted by its `importance`, until that share is below `_NEGLECTED`.
+        Each row of the `basis` (rows, rank) gives one wind input or load as a combination of the
+        principal loads, the few loads whose cross spectra are tabulated. Each chosen row (pivot)
+        will define one uncorrelated random input of the turbine.
 
-        A row of the `basis` expresses one wind input or load in the principal loads.
+        The method is a pivoted Cholesky factorisation of the rows' cross spectra at nine sample
+        frequencies. The first pivots are the four wind inputs. Each further one is the row with the
+        largest share of its spectrum that the earlier pivots leave unexplained, weighted by its
+        `importance` (rows,). The search ends when that share is below `_NEGLECTED`.
         """
         omega = coherence_rate(self.wind, 0.0) * self.wind.mean_speed * np.geomspace(0.1, 300, 9)
+        # The cross spectra (frequencies, rows, rank) between the rows and the principal loads. At
+        # first, the whole auto-spectrum of each row is unexplained.
         spectra = real_product(self.basis, self.cross_spectra(omega))
         unexplained = np.einsum("nid,id->ni", spectra.real, self.basis)  # (frequencies, rows)
         total = np.maximum(unexplained, 1e-300)
@@ -300,7 +316,8 @@ class TurbulentLoads:
             pivot = k if k < WIND_INPUTS else int(share.round(6).argmax())
             pivots.append(pivot)
 
-            # One step of the factorisation, at all frequencies together
+            # Column k of the Cholesky factor is the cross spectrum of each row with the pivot, less
+            # what earlier pivots explain, over the root of the pivot's own remaining spectrum.
             explained = factor[..., :k] @ factor[:, pivot, :k, None].conj()
             column = spectra[:, pivot].conj() @ self.basis.T - explained[..., 0]
             diagonal = np.maximum(column[:, [pivot]].real, 1e-9 * total[:, [pivot]])
@@ -348,8 +365,9 @@ def wind_weights(
 ) -> NDArray:
     """Return the weights (azimuths, elements, 4 + rows + sums, 3) of the wind at the blades.
 
-    The wind is in wind axes. Weighted, summed over the elements and averaged over the blades, it
-    gives the four wind inputs, the generalised loads, and the sums of the flow that drive the lags.
+    The last axis is the wind vector, in wind axes. Weighted, summed over the elements and averaged
+    over the blades, the wind gives three groups of quantities: the four wind inputs (longitudinal
+    and lateral speed, vertical and lateral gradient), the generalised loads (rows), and the `sums`.
 
     Parameters
     ----------
@@ -367,13 +385,16 @@ def wind_weights(
     elements = loads.elements
     axes = loads.air.wind.axes
 
-    # A gust loads its own element. As a part of the mean over the disk, it also skews the wake.
+    # `d_wind` (azimuths, elements, rows, 3) is the loads per unit gust at one element. The gust
+    # loads that element. It also skews the wake, by its share 1 / elements of a uniform wind.
     uniform = np.broadcast_to(np.eye(3)[:, None, None], (3, *elements.relative.shape[1:]))
-    only_skew = [0.0, 0.0, 0.0, 1.0]
+    only_skew = [0.0, 0.0, 0.0, 1.0]  # of axial and tangential velocity, chord angle and skew
     through_skew = loads.loads_of(loads.flow_change(uniform) * only_skew).T / loads.flow.shape[1]
     d_wind = (loads.sensitivity[..., VELOCITY] @ elements.axes[0] + through_skew) @ axes
 
-    # A wind input is the least-squares fit of its pattern, weighted with the swept area.
+    # Each wind input scales a pattern p of wind over the disk. Its least-squares fit to a wind u is
+    # Σ A p·u / Σ A p·p, with the area A that each element sweeps. `fits` holds the factors of u,
+    # with the shape (4, azimuths, elements, 3).
     blade = loads.air.aerodynamics.blade
     patterns = loads.wind_patterns(elements.points.position[0]) @ axes
     fits = patterns * (blade.radius * blade.length)[:, None]
@@ -444,9 +465,11 @@ def _coherent_sums(wind: WindState, grid: WindGrid, weights: NDArray) -> tuple[N
 
     orders, _, rank, components = weights.shape
     table = np.zeros((2, orders, components, _RATES, rank, rank), dtype=np.float32)
+    # `harmonic` is W of one azimuthal order k, with the axes (wind components, rank, nodes).
     for k, harmonic in enumerate(weights[:, loaded_nodes].transpose(0, 3, 2, 1)):
         # The loads of the tower come last, and vanish except at the order 0.
         active = np.flatnonzero(harmonic.any(axis=(0, 2))).max(initial=0) + 1
+        # `real` and `imag` (rates, active, active) are views, so the sums below fill the table.
         entries = table[:, k, ..., :active, :active]
         for real, imag, component in zip(*entries, harmonic[:, :active], strict=True):
             # (a + i b) C (a - i b)ᵀ = a C aᵀ + b C bᵀ + i (b C aᵀ - a C bᵀ)

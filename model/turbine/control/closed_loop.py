@@ -90,13 +90,15 @@ class RotorInWind:
     def inputs(self, records: RandomRecords, motion: NDArray) -> NDArray:
         """Return the time series (times, 3, records) that drive `RotorStep.integrate`.
 
+        The three series are the wind speed, the nacelle velocity and the nacelle's pitch rate.
         `motion` (harmonics, 3, records) holds the Fourier amplitudes of the nacelle velocity along
         the shaft [m/s], of its pitch rate [rad/s], and of the blades' velocity along the shaft.
         """
         velocity = motion[:, NACELLE_VELOCITY]
         # `wind_factor` adapts the upright, rigid rotor to the mean state of the turbine.
         relative_wind = self.wind_factor * (records.wind - motion[:, BLADE_VELOCITY])
-        # The time step subtracts the nacelle velocity from the wind again.
+        # `RotorStep` takes the relative wind as its wind input less the nacelle velocity. That
+        # velocity is added here, so that the difference is the wind relative to the blades.
         amplitudes = np.stack([relative_wind + velocity, velocity, motion[:, PITCH_RATE]], axis=1)
         amplitudes[0, 0] += 2 * self.speed  # harmonic 0 of the wind is twice its mean
         return fourier.series(amplitudes, records.count).astype(float)
@@ -256,13 +258,20 @@ def _feedback_response(
 ) -> NDArray:
     """Measure how the rotor signals respond to the nacelle motion that the controller feeds back.
 
-    Some of the records, whose `inputs` gave the `signals`, are simulated again with a small probe
-    added to that motion. The result (groups, harmonics, signals, 2) is the mean change of the
-    signals divided by the probe, for nacelle velocity and pitch rate.
+    The `inputs` (times, 3, records) have already been simulated, and gave the `signals` (times,
+    signals, records). Some records are simulated again with a small test signal, the probe, added
+    to the nacelle velocity or the pitch rate. The transfer function is the mean change of the
+    signals divided by the probe, at each harmonic of the records.
+
+    The result (groups, harmonics, signals, 2) has one estimate for each independent group of
+    records. Its last axis is `NACELLE_VELOCITY` and `PITCH_RATE`; a motion that is not fed back
+    has zeros.
     """
-    # The probe has all harmonics. Its quadratic phase spreads every band evenly over the record.
+    # The probe has the same amplitude at all harmonics. Its phase is quadratic in the harmonic,
+    # which spreads every frequency band evenly over the duration of the record.
     harmonic = np.arange(len(records.omega))
     probe = _PROBE * np.exp(1j * np.pi * (np.sqrt(5) - 1) / 2 * harmonic**2)
+    # The indices (groups, probed records) of every third record, and their weights in their group
     probed = records.by_group(np.arange(inputs.shape[-1]))[:, ::_PROBED]
     weights = records.probability[probed]
     weights /= weights.sum(axis=1, keepdims=True)
@@ -348,8 +357,9 @@ def _smoothed(omega: NDArray, values: NDArray) -> NDArray:
 
 def residual_thrust(sample: Sample, rotor: RotorResponse) -> NDArray:
     """Return amplitudes (harmonics, records) of the thrust less its linear approximation [N]."""
-    # The velocity of the blades acts as a wind of the opposite sign.
-    # The columns match `sample.motion`: nacelle velocity, nacelle pitch rate and blade velocity.
+    # `gains` (frequencies, 3) is the linear thrust per unit of the three motions of the sample:
+    # nacelle velocity, nacelle pitch rate and blade velocity. The relative wind is the wind less
+    # the blade velocity, so the gains of these two differ only in their sign.
     gains = np.stack([*rotor.to_feedback[THRUST], -rotor.to_relative_wind[THRUST]], axis=1)
     gains = fourier.interpolated(sample.records.omega, rotor.omega, gains).astype(np.complex64)
     from_motion = (gains[:, None] @ sample.motion)[:, 0]
@@ -416,7 +426,8 @@ def rotor_statistics(sample: Sample, weights: NDArray | None = None) -> RotorSta
     weights = sample.equal_weights if weights is None else weights
     records = sample.records
     mean = weights @ sample.means
-    # The mean squares refer to the unweighted mean, so its squared offset is subtracted.
+    # `mean_squares` are taken about the unweighted mean c of all groups. The variance about the
+    # weighted mean is E[(x - c)²] - (mean - c)².
     variance = weights @ sample.mean_squares - (mean - sample.means.mean(axis=0)) ** 2
 
     # Rounding must neither move a constant signal nor give it a standard deviation.
@@ -427,6 +438,7 @@ def rotor_statistics(sample: Sample, weights: NDArray | None = None) -> RotorSta
         std=np.sqrt(np.maximum(variance, 0.0)) * (highest > lowest),
         minima=sample.minima,
         maxima=sample.maxima,
+        # A record has the probability of its group times its probability within that group.
         probability=(weights[:, None] * records.by_group(records.within_group)).ravel(),
         length=records.count * records.step,
     )

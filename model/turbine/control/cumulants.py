@@ -77,11 +77,15 @@ def thrust_cumulants(
     to_wind: NDArray,
     groups: Iterable[tuple[NDArray, NDArray, NDArray]],
 ) -> ThrustCumulants:
-    """Estimate the joint cumulants of the basis responses from simulated records.
+    """Estimate from simulated records how far a nonlinear thrust makes responses non-Gaussian.
 
-    The response of any channel to a nonlinear thrust is a combination of a few basis responses,
-    whose third and fourth cumulants give its skewness and kurtosis. The linear part of the input is
-    Gaussian, so its sampled cumulants are mere scatter, and are subtracted (control variate).
+    The input is the thrust expressed as an equivalent wind speed: a linear part, the wind itself,
+    plus a residual for the nonlinear thrust. The slow response of any output channel to this input
+    is a combination of a few basis responses. Their joint third and fourth cumulants, which are
+    estimated here, therefore give the skewness and kurtosis of every channel.
+
+    The linear part is Gaussian, so the cumulants of its records are mere sampling error. They are
+    subtracted from those of the whole input, which share that error (a control variate).
 
     Parameters
     ----------
@@ -90,10 +94,10 @@ def thrust_cumulants(
     omega : (frequencies,) array
         Frequencies of `to_wind` [rad/s].
     to_wind : (basis, frequencies) complex array
-        Transfer functions that span the basis.
+        Transfer functions from the wind to the responses that are orthonormalised into the basis.
     groups : iterable of (linear, residual, probability)
-        Fourier amplitudes (harmonics or more, records) of both parts of the input, and the
-        probabilities (records,).
+        For each independent group of records, the Fourier amplitudes (harmonics or more, records)
+        of both parts of the input, and the probabilities (records,). Each group gets its estimate.
     """
     count = len(harmonics)
     slow = [(linear[:count], residual[:count], weight) for linear, residual, weight in groups]
@@ -108,6 +112,7 @@ def thrust_cumulants(
         total = _joint_cumulants(transfer * (linear + residual).T, probability)
         gaussian = _joint_cumulants(transfer * linear.T, probability)
         cumulants.append(total - gaussian)
+    # `_joint_cumulants` puts the third cumulants in the first columns, one for each basis response.
     third, fourth = np.split(np.array(cumulants), [len(basis)], axis=-1)
     return ThrustCumulants(omega=harmonics, amplitude=rms, basis=basis, third=third, fourth=fourth)
 
@@ -145,6 +150,8 @@ def _joint_cumulants(amplitudes: NDArray, probability: NDArray) -> NDArray:
     weighted_pairs = pairs * weights
     covariance = pairs @ weights
     third = weighted_pairs @ x.T
-    # The three Gaussian terms are equal once all four indices belong to one channel.
+    # A cumulant subtracts E[x_i x_j] E[x_k x_l] for each of the three ways to pair the indices.
+    # κ is used only in Σ a_i a_j a_k a_l κ_ijkl, with the coefficients a of an output channel.
+    # All three pairings have the same sum there, so one of them is taken three times.
     fourth = weighted_pairs @ pairs.T - 3 * np.outer(covariance, covariance)
     return np.hstack([third, fourth])

@@ -120,7 +120,11 @@ class WindOfInputs(RecordedWind):
         self.inputs = inputs
 
     def turbulent(self, motion: NDArray) -> NDArray:
-        """Return the loads (harmonics, dofs + channels), summed over the wind inputs."""
+        """Return the loads (harmonics, dofs + channels), summed over the wind inputs.
+
+        This wind does not depend on the `motion`. The call also sets `self.effective`, the wind
+        speed for the simulation of the controller.
+        """
         self.effective = self.inputs[:, 0]  # the first input is the rotor-effective wind speed
         if self.spectra.wind_loads is None:  # the loads do not depend on the frequency
             return self.inputs @ self.turbine.wind_loads.T

@@ -93,8 +93,11 @@ def random_records(
 ) -> RandomRecords:
     """Return `GROUPS` independent groups of records with the spectra of one load case.
 
-    The number of realisations is rounded up to equal groups of pairs. Turbulence that is slower
-    than a record changes its mean wind speed. `refinement` divides the time step.
+    The records come in pairs, of which the second is the negative of the first. The number of
+    `realisations` is rounded up so that all groups have equally many pairs. Turbulence that is
+    slower than a record changes its mean wind speed.
+
+    `time_scale` multiplies the time step and the duration; `refinement` divides only the step.
     """
     count = STEPS * refinement
     step = STEP * time_scale / refinement
@@ -105,10 +108,11 @@ def random_records(
     wind = wind[:, None].astype(np.float32)
 
     pairs = math.ceil(realisations / GROUPS / 2)
-    # Each group has its own random phases. The records of all groups are put side by side.
+    # Each group has its own random phasors (harmonics, records), and `weights`, the probabilities
+    # of its records. The records of all groups are put side by side.
     groups = (_phasors(len(harmonics), pairs, seed, group) for group in range(GROUPS))
     wind_phasors, wave_phasors, weights = map(np.hstack, zip(*groups, strict=True))
-    # A shift over the harmonics gives each heading other phases.
+    # Each heading takes the same phasors, rolled on by 23 harmonics, so that its phases differ.
     shifted = (np.arange(len(harmonics)) + 23 * np.arange(len(waves))[:, None]) % len(harmonics)
     return RandomRecords(
         step=step,
@@ -172,12 +176,14 @@ def _selected_turbulence(rng: np.random.Generator, count: int) -> tuple[NDArray,
     quantiles = (np.arange(count)[:, None] + rng.random((count, _PROPOSALS))) / count
     proposed = order[np.searchsorted(np.cumsum(probability[order])[:-1], quantiles)]
 
-    # Keep one per stratum, such that the weighted features come close to their mean of 1.
+    # Each feature has the mean 1 over all candidates. One proposal per stratum is kept, such that
+    # the sample, weighted by 1 / probability, reproduces these means as closely as possible.
     errors = (features[proposed] - 1) / probability[proposed, None]
     chosen = proposed[np.arange(count), _balanced(errors)]
     weights = 1 / probability[chosen]
 
-    # Tilt the weights until the means of the records have unit variance.
+    # The means m of the records should have unit variance: Σ weight (m² - 1) = 0. The weights are
+    # multiplied by exp(-λ (m² - 1)), and Newton's method finds the λ that achieves this.
     excess = candidates[chosen, 0].real ** 2 - 1
     for _ in range(4):
         newton_step = weights @ excess / (weights @ excess**2)
@@ -216,7 +222,9 @@ def _features(phasors: NDArray) -> NDArray:
     amplitude = _wind_amplitudes(harmonics, omega, spectrum)
 
     measures = []
-    for lag in _LAGS:
+    for lag in _LAGS:  # the time constant [s] of a first-order low-pass filter
+        # The amplitudes are relative to that of the lowest harmonic above the mean. The time series
+        # `wind` has the shape (instants, records).
         filtered = (amplitude / amplitude[1] / np.hypot(1, lag * harmonics)).astype(np.float32)
         wind = fourier.series(filtered[:, None] * phasors.T, 2 * _SLOW_HARMONICS)
         fourth_power = (wind**2) ** 2

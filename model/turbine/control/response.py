@@ -205,9 +205,14 @@ class RotorResponse:
 def _linear_loop(plant: NDArray, controller: NDArray) -> NDArray:
     """Return the closed-loop response (frequencies, signals, inputs) of a rotor and its controller.
 
-    The `ROTOR_SIGNALS` y obey E y = A y + B u, where the inputs u are relative wind, nacelle
-    velocity, pitch rate, wind and generator slip. E is the identity, except that the equation of
-    the rotor speed sets the unbalanced torque to zero. The result is (E − A)⁻¹ B.
+    The `ROTOR_SIGNALS` y are rotor speed, blade pitch, generator torque, power and thrust. The
+    inputs u are the wind relative to the hub, nacelle velocity, nacelle pitch rate, the wind with
+    the hub at rest, and the slip (generator speed less rotor speed).
+
+    Each signal has one equation, a row of E y = A y + B u, so the result is (E − A)⁻¹ B. The plant
+    gives the rows of thrust and power, and the controller those of blade pitch and generator
+    torque; there E is the identity. The rotor speed follows from the balance of all torques on the
+    rotor, 0 = A y + B u, so its row of E is zero.
 
     `plant` (frequencies, 3, 6) gives thrust, unbalanced torque and power per unit of relative wind
     and of the `ROTOR_SIGNALS`. `controller` (frequencies, 2, 4) gives blade pitch and generator
@@ -228,7 +233,8 @@ def _linear_loop(plant: NDArray, controller: NDArray) -> NDArray:
     b[:, _CONTROLS, TO_SLIP] = per_generator_speed
     b[:, _CONTROLS, [TO_RELATIVE_WIND, TO_VELOCITY, TO_PITCH_RATE]] = controller[..., 1:]
 
-    b[..., TO_WIND] = b[..., TO_RELATIVE_WIND]  # they differ only for a nonlinear rotor
+    # A linear rotor responds to the wind exactly as to the relative wind.
+    b[..., TO_WIND] = b[..., TO_RELATIVE_WIND]
     return np.linalg.solve(e - a, b)
 
 

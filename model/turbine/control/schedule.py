@@ -127,12 +127,14 @@ class RotorSchedule:
         region_2_torque = np.minimum(gain * region_2_speed**2, rated)
         cut_in_speed = (1 - _SLIP) * region_2_speed[0]
 
-        # The optimal law is part of the curve. The other laws take over when the blades pitch.
-        # In region 3, the torque is proportional to this power of the rotor speed.
-        exponent = TORQUE_LAWS[self.torque_law]
-        switch_pitch = np.pi if self.torque_law == "optimal" else _SWITCH_PITCH  # π: never
+        # In region 3, the curve rises as Ω² for the "optimal" law, and is flat for the other two.
+        curve_exponent = max(TORQUE_LAWS[self.torque_law], 0)
         speed_over_rated = np.linspace(0.99, 1.5, 52)
-        region_3_torque = rated * speed_over_rated ** max(exponent, 0)
+        region_3_torque = rated * speed_over_rated**curve_exponent
+
+        # Once the blades have pitched by `switch_pitch`, the controller leaves the curve and holds
+        # the torque or the power constant. The optimal law stays on it, as π is never reached.
+        switch_pitch = np.pi if self.torque_law == "optimal" else _SWITCH_PITCH
         return TorqueControl(
             mode="curve",
             rated_speed=self.rated_speed,

@@ -446,7 +446,7 @@ class RotorStep:
         state[time_step.SPEED] = speed
         state[time_step.ACCELERATION] = 0.0
         held = self.drivetrain._replace(inertia=np.inf)  # no torque changes its speed
-        no_wake = self.wake._replace(row=0)
+        no_wake = self.wake._replace(row=0)  # row 0 switches the dynamic inflow off
         state, outputs = self._integrate(held, no_wake, state, np.array([inputs]))
         return state, outputs[0, OUTPUTS.index("wind_estimate")]
 

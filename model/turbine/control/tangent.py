@@ -194,7 +194,8 @@ def _sizes(step: RotorStep, steady: NDArray) -> NDArray:
     # Torque and estimated turbulence can be zero in the steady state, so they need other scales.
     size[ts.TORQUE] = max(size[ts.TORQUE], 1e-3 * step.rotor.inertia)
     size[ts.ESTIMATED_TURBULENCE] = size[ts.ESTIMATED_MEAN]
-    # A saturated integrator must return to its limit within one step.
+    # The integrators are perturbed less, so that a saturated one is back at its limit after one
+    # time step.
     size[[ts.PITCH_INTEGRAL, ts.TORQUE_INTEGRAL, ts.LOW_INTEGRAL]] *= 1e-3
     # A filter has its first state at `row`, and its matrix has one more row than it has states.
     for row, matrix in step.filters:  # some states of a filter are zero at rest

@@ -90,19 +90,25 @@ class LoadInputs:
     def inverse_mass(self) -> NDArray:
         """The inverse mass matrix M⁻¹ (dofs, dofs), from the accelerations due to unit load inputs.
 
-        A load on one DOF alone gives one column of M⁻¹. The platform has such inputs. A moment on
-        the tower with its reaction on the platform (a couple) acts on the tower modes alone, in
-        proportion to their slopes. These slopes follow from the symmetry of M⁻¹.
+        The accelerations under a unit load on one DOF alone are a column of M⁻¹. ElastoDyn has such
+        inputs for the platform, but not for the tower modes. A moment on the tower with its
+        reaction on the platform (a couple) loads only these modes, by their unknown slopes there:
 
-        The columns of the DOFs above the tower are scaled to 1 on the diagonal.
+            accelerations by the couples = M⁻¹[:, tower] slopes.
+
+        The six platform rows of this equation give the slopes, because M⁻¹[:6, tower] is known from
+        the symmetry of M⁻¹. All rows together then give M⁻¹[:, tower].
+
+        Only the columns of platform and tower are true ones. Those of nacelle yaw and generator are
+        scaled to 1 on the diagonal, and those of the other rotor DOFs remain unit vectors.
         """
-        tower = slice(6, len(self.point))
+        tower = slice(6, len(self.point))  # `point` has the platform motions and the tower modes
         inverse = np.eye(len(self.dofs))
         inverse[:, :6] = self.accelerations("ED Platform [XYZ] (force|moment)")
         if self.modes:
             loaded_body = "Tower" if self.columns("ED Tower") else "Nacelle"
             couples = self._couples(loaded_body, reaction="Platform")
-            # couples = M⁻¹[:, tower] slopes. The weights make the six platform rows comparable.
+            # The weights make translations and rotations comparable in the least squares.
             weights = np.abs(np.diag(inverse))[:6, None] ** -0.5
             slopes = np.linalg.pinv(weights * inverse[tower, :6].T) @ (weights * couples[:6])
             inverse[:, tower] = couples @ np.linalg.pinv(slopes)
@@ -118,9 +124,10 @@ class LoadInputs:
     def mass_rows(self) -> NDArray:
         """The rows (6 + tower modes, dofs) of the mass matrix M for platform and tower.
 
-        They are solved from M a = f for loads whose accelerations a are known. For the first
-        columns of M⁻¹, f is the identity. For loads within rotor and nacelle, which do no work on
-        platform and tower, f is zero.
+        Each column of `responses` is the acceleration a under a known load f, so that M a = f. The
+        first loads are unit loads on each platform motion and tower mode. The others act within
+        rotor and nacelle, and do no work on platform and tower. The wanted rows thus satisfy
+        rows @ responses = [I, 0], which the first rows of the pseudo-inverse solve.
         """
         rigid = len(self.point)  # the number of platform motions and tower modes
         responses = self.inverse_mass[:, :rigid]
@@ -176,12 +183,15 @@ class LoadInputs:
                 outputs[k] = KILO * self.record.D[index, loads]
         outputs[[roll, pitch]] += base_height * np.array([-outputs[sway], outputs[surge]])
 
-        # These are -M a. Without the inertia of the elastic DOFs, that gives the rigid-body mass.
+        # These outputs are the inertia loads -(M_rigid a_platform + M_elastic a_elastic), where the
+        # accelerations a (dofs, 6) are those due to the six unit loads. Solve for M_rigid.
         accelerations = self.inverse_mass[:, :6]
         heel = np.kron(np.eye(2), self.axes)  # rotates six components from platform to fixed axes
-        flexible = heel.T @ self.mass_rows[:6, 6:] @ accelerations[6:]
-        measured = -(outputs + flexible) @ np.linalg.inv(accelerations[:6]) @ heel
+        elastic_inertia = heel.T @ self.mass_rows[:6, 6:] @ accelerations[6:]
+        measured = -(outputs + elastic_inertia) @ np.linalg.inv(accelerations[:6]) @ heel
 
+        # `measured` is M_rigid, with NaN in the rows of missing outputs. The result takes the
+        # moments of inertia from it, and rebuilds the rest from the mass and its centre.
         # Heave hardly couples with the tower modes, so its column has the least rounding error.
         first_moment = [-measured[pitch, heave], measured[roll, heave], measured[surge, pitch]]
         surge_mass, heave_mass = measured[surge, surge], measured[heave, heave]
@@ -267,8 +277,9 @@ class LoadInputs:
         if not (known := [index for index in indices if index is not None]):
             return {}
 
-        # The outputs per load, over the accelerations per load, are the sensor's gains. Those for
-        # the six rigid-body accelerations are turned to platform axes, and moved to the tower top.
+        # A load input changes the outputs only through the accelerations: D = gains B. This is
+        # solved for the gains (sensor axes, dofs). Those of the six rigid-body accelerations are
+        # turned to platform axes and referred to the tower top; they transform like a force.
         loads = "ED (Platform|Tower) [XYZ] (force|moment)"
         nacelle_nodes, _ = self._nodes("Nacelle")
         top = nacelle_nodes[0]
@@ -277,6 +288,7 @@ class LoadInputs:
         gains = move_force(gains[:, :6] @ np.kron(np.eye(2), self.axes), top)
 
         # A sensor along d at the arm r has the gain d in translation, and r × d in rotation.
+        # The equations -skew(d) r = r × d of all sensor axes are solved together for r.
         direction, angular = gains[:, :3], gains[:, 3:]
         arm = np.linalg.lstsq(-skew(direction).reshape(-1, 3), angular.ravel(), rcond=1e-3)[0]
         return {"accelerometer": self._on_nacelle(top + arm)}

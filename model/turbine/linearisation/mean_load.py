@@ -56,8 +56,11 @@ class MeanLoads:
         """
         hub = self.separation.hub
         wind_speed = self.separation.files.wind_speed
-        # Gravity acts as an acceleration in heave, and a wind as the opposite platform velocity.
+        # The weight equals the inertia load -M a of an upward acceleration g.
         weight = -self.separation.structure.gravity * self.separation.mass[:, _HEAVE]
+
+        # A wind u across the shaft loads the turbine as a platform velocity -u does in still air.
+        # That load is B u, where B has the columns of the damping matrix for surge, sway and heave.
         downwind = np.array([1.0, 0.0, 0.0])
         cross_wind = wind_speed * (downwind - hub.axis[0] * hub.axis)  # normal to the shaft
         constant = weight + self.damping[:, :3] @ cross_wind
@@ -75,11 +78,14 @@ class MeanLoads:
         if files.mean_acceleration is not None:
             return np.outer(files.mean_acceleration, [1.0, 0.0, 0.0])  # only the constant term
 
-        # The bent tower adds its elastic force to the modelled loads.
+        # The bent tower adds its elastic force to the modelled loads, `self.model` (dofs, terms).
+        # With a rigid rotor, the DOFs are the six platform motions and then the tower modes.
         rigid = len(files.rigid_dofs)
         tower = slice(6, rigid)
         elastic = separation.stiffness[tower, tower]
-        if files.is_supported:  # in free fall, the weight does not soften the tower
+        # The stiffness of a supported turbine includes the softening by its weight, which is taken
+        # out here. A turbine linearised without any support falls freely, and has no softening.
+        if files.is_supported:
             elastic = elastic - separation.weight_stiffness[6:]
         force = self.model[:rigid].copy()
         force[tower, _CONSTANT] -= elastic @ files.point[tower]
@@ -91,8 +97,9 @@ class MeanLoads:
             support_force = np.zeros(6)
 
         # The support is the platform with water and moorings, of mass M_s and under the load F_s.
-        # The tower exerts Y = M_s a - F_s on it. `with_outputs` substitutes OpenFAST's tower-base
-        # outputs for the fore-aft components; the lateral outputs are left to measure the torque.
+        # The tower exerts Y = M_s a - F_s on it, so the turbine obeys (M + M_s) a = F + F_s.
+        # Where OpenFAST gives a fore-aft component of Y as a tower-base output, `with_outputs` puts
+        # that in place of M_s a - F_s. The lateral outputs are left to measure the torque.
         measured = separation.measured & _FORE_AFT
         base_loads, _ = separation.base_outputs
         force[:6, _CONSTANT] -= separation.with_outputs(-support_force, base_loads, measured)
@@ -124,7 +131,9 @@ class MeanLoads:
         inertia = self._rotor_mass * separation.hub.thrust_row
         inertia += separation.hub.axis @ separation.mass[:3] * is_blade_dof
         weight = separation.structure.gravity * inertia[_HEAVE]  # gravity acts as an acceleration
-        # The three terms of the shaft force are the constant, per thrust and per torque.
+        # The shaft force is thrust - weight - inertia · accelerations. As the accelerations may
+        # depend on thrust and torque, it is held as three terms: constant, per thrust and per
+        # torque. The first two are equated with the output, which is solved for the thrust.
         predicted = np.array([-weight, 1.0, 0.0]) - inertia @ self.accelerations
         shaft_output, _ = files.output(SHAFT_THRUST)
         shaft_force = KILO * shaft_output
@@ -134,7 +143,10 @@ class MeanLoads:
     def _rotor_mass(self) -> float:
         """The mass [kg] of hub and blades.
 
-        If the structure has no rotor masses, it follows from Newton's law for the rotor in a gust.
+        If the structure has no rotor masses, it follows from Newton's law along the shaft, with the
+        derivatives of the linearisation for a gust of 1 m/s:
+
+            mass × hub acceleration = wind force − inertia of the flexing rotor − shaft force.
         """
         files = self.separation.files
         hub = self.separation.hub
@@ -143,18 +155,18 @@ class MeanLoads:
         if mass:
             return mass
 
-        # The shaft carries the force of a gust less the rotor's inertia. Moving upwind is a gust.
+        # `column` selects the derivatives with respect to the wind speed. If the files lack that
+        # input, an upwind velocity of the platform takes its place.
         column, sign = WIND, 1.0
         if files.input_point(WIND) is None:
             column, sign = files.velocities.start, -1.0  # the surge velocity
-        # `column` selects the derivatives with respect to that gust in the linearisation.
         acceleration = sign * files.accelerations[:, column]
         _, shaft_slopes = files.output(SHAFT_THRUST)
         shaft_force = sign * KILO * shaft_slopes[column]
-        rigid = len(files.rigid_dofs)
+        rigid = len(files.rigid_dofs)  # platform and tower modes; the rotor's own DOFs follow
         force = self.wind_force[:3] - self.separation.mass[:3, rigid:] @ acceleration[rigid:]
-        # m = (force of the gust less the inertia of flexing - shaft force) / hub acceleration
-        return (hub.axis @ force - shaft_force) / (hub.thrust_row @ acceleration)
+        hub_acceleration = hub.thrust_row @ acceleration
+        return (hub.axis @ force - shaft_force) / hub_acceleration
 
     @property
     def thrust_from_slopes(self) -> float:
@@ -248,14 +260,19 @@ class MeanLoads:
         set, and else from the modelled weight and rotor loads.
         """
         separation = self.separation
-        terms = np.array([1.0, thrust, torque])  # loads and accelerations are linear in these
+        # `model` (the modelled loads) and `accelerations` have three columns: a constant part, and
+        # the parts per unit thrust and torque.
+        terms = np.array([1.0, thrust, torque])
         modelled = (self.model @ terms)[:6]
         force = separation.mass @ self.accelerations @ terms
         if separation.files.mean_acceleration is None:
-            # The platform gets the modelled loads, and the rotor is taken to be in equilibrium.
+            # The linearisation files give no accelerations. The platform gets the modelled loads,
+            # and the rotor's DOFs, which follow those of platform and tower, are in equilibrium.
             force[:6] = modelled
             force[len(separation.files.rigid_dofs) :] = 0.0
             return force
+
+        # Estimate Y = F - M a, and then replace those components that OpenFAST has measured.
         base_load = np.where(balanced, self.balance, modelled) - force[:6]
         outputs, _ = separation.base_outputs
         force[:6] += separation.with_outputs(base_load, outputs, separation.measured)

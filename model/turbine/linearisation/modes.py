@@ -152,10 +152,12 @@ def _names(
     """
     families, factors = _participation(dofs, shape, left, speed)
 
-    # A DOF scores the share of its whole family, such as all flapwise nodes of a beam.
+    # A family is the mode name that a DOF suggests, such as "edge#_collective" for all edgewise
+    # nodes of a beam. `score` (dofs, modes) is the participation of a DOF's whole family in a mode.
+    # It is normalised so that the families, each counted once, add up to 1 in every mode.
     same_family = np.equal.outer(np.array(families), np.array(families))
     score = np.abs(same_family @ factors)
-    score /= (score / same_family.sum(axis=1)[:, None]).sum(axis=0)  # each family counts once
+    score /= (score / same_family.sum(axis=1)[:, None]).sum(axis=0)
 
     # The generator turns with the rotor below 1P. Above, it turns against it in a torsional mode,
     # so its score goes to the drivetrain, or without that DOF to the collective edgewise mode.
@@ -165,9 +167,11 @@ def _names(
         edge = np.isin(families, ["edge1_collective", "edge#_collective"])
         torsion = dofs.index("drivetrain") if "drivetrain" in dofs else edge
         score[torsion] += score[generator] * above_1p
+        # Below 1P, the generator keeps its score and gains that of the edgewise motion.
         score[generator] = ~above_1p * (score[generator] + score[edge].max(axis=0, initial=0.0))
 
-    # Modes of the same family are numbered in their order, in place of the #.
+    # Each mode is assigned its own DOF, and takes the name of that DOF's family. Modes of the same
+    # family are numbered in their order, in place of the #.
     names = []
     order = Counter[str]()
     _, dof_of_mode = linear_sum_assignment(score.T, maximize=True)

@@ -138,12 +138,14 @@ class FreeRotor:
         `ROTOR_SIGNALS` become DOFs that load blades and drivetrain. `torque_ratio` is the torque of
         the low-speed shaft over that of the generator.
         """
+        # Each `d_x` is a generalised force (dofs,) per unit of x; `d_torque` is the generator's.
         rotor = self.derivatives(torque_ratio)
         turbine, (d_pitch, d_torque) = self._without_generator()
         hub = rotor_frame(self.structure, turbine.dofs, turbine.point)
 
-        # The generalised force of a unit thrust. It is spread over the blades as that of a gust is.
-        # What their static deflection passes on to the tower is already in the simulated thrust.
+        # A unit thrust acts on the hub, and also loads the flexible DOFs, such as the blade modes,
+        # as a gust of the same thrust does. The static share that these pass on to tower and
+        # platform is already in the thrust on the hub, so it is subtracted.
         flexible = ~np.isin(turbine.dofs, PLATFORM_DOFS + TOWER_MODES)
         on_blades = turbine.wind_force * flexible / rotor.thrust_wind
         condensed = condense(replace(turbine, wind_force=on_blades), PLATFORM_DOFS + TOWER_MODES)
@@ -154,7 +156,7 @@ class FreeRotor:
         d_wind = rotor.thrust_wind * d_thrust
         d_axial_wind = d_wind / hub.axis[0]
         wind_per_tilt = rotor.wind_speed * hub.axis @ skew([1.0, 0.0, 0.0]) @ hub.rotation
-        reaction = torque_ratio * hub.torque_row
+        reaction = torque_ratio * hub.torque_row  # shaft torque on the hub per generator torque
         turbine = replace(
             turbine,
             damping=turbine.damping - np.outer(d_axial_wind, hub.thrust_row),
@@ -173,7 +175,8 @@ class FreeRotor:
         means = [signals.get(name, 0.0) for name in ROTOR_SIGNALS]
         loaded = with_idle_dofs(turbine, ROTOR_SIGNALS, means)
 
-        # A signal's column of the stiffness is minus its force beyond what the simulation applies.
+        # The force is -K x, so a signal's column of K is the force that the simulation applies per
+        # unit of that signal, less the force of the linearised turbine.
         stiffness = np.array(loaded.stiffness)
         equations = slice(len(turbine.dofs))
         column = loaded.dofs.index

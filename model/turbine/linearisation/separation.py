@@ -100,16 +100,19 @@ class Separation:
         """The derivatives (dofs, columns) of the turbine's forces F = M a + (Y, 0).
 
         The columns are the displacements, velocities and inputs of the linearisation files. M is
-        the turbine's mass, a the accelerations, and Y the load of the tower on the platform. Where
-        Y is no output, it is taken as the support's mass times a. The result then still holds the
-        derivatives of the forces on the support.
+        the turbine's mass, a the accelerations, and Y (6,) the load of the tower on the platform.
+
+        The components of Y that the files output as tower-base loads are taken from there. The
+        others follow from the equation Y = M_s a - F_s of the support (platform, water, moorings).
+        Its force F_s is left out here, so these components of the result are those of F + F_s.
         """
         accelerations = self.files.accelerations
         base_load = self.support_mass @ accelerations[:6]
         forces = self.mass @ accelerations
 
-        # A lock takes up whatever load it gets, so the support's equation does not give Y there.
-        # F is then that of the structure. Y matters even so, by its lever about the tower base.
+        # The support's equation does not hold for a locked platform motion, which takes any load.
+        # There, Y = F - M a, where F is taken as zero except for the `_bending_loads`. This Y is
+        # needed because its forces add to the moments about the tower base.
         locked = ~self.files.free[:6]
         base_load[locked] = -forces[:6][locked]
         tower_modes = slice(6, len(self._scale))
@@ -132,10 +135,13 @@ class Separation:
     def _bending_loads(self) -> NDArray:
         """The expected platform loads (6, tower modes) per tower deflection, without aerodynamics.
 
-        Elastic forces are internal, so only the displaced mass loads the platform.
+        Elastic forces are internal, so the load changes only because the deflection moves mass.
+        That mass has its weight, and the inertia force of the acceleration at the operating point.
         """
         acceleration = self.files.mean_acceleration
-        if acceleration is None:  # only a free fall makes a difference
+        if acceleration is None:
+            # The files lack this acceleration. A supported turbine is taken to be at rest. One that
+            # was linearised without any support falls freely, so that inertia cancels its weight.
             falling = 0.0 if self.files.is_supported else self.structure.gravity
             acceleration = -falling * np.eye(len(self.mass))[_HEAVE]
         return -(self.weight_stiffness + self.inertial_stiffness(acceleration))[:6]
@@ -167,16 +173,20 @@ class Separation:
     def with_fitted_mass(self) -> Separation:
         """Return the separation with a turbine mass matrix that is fitted to the linearisation.
 
-        A translation of the platform changes no force on the turbine, and the platform loads of
-        tower bending are known. The mass matrix is changed as little as these conditions allow, by
-        weighted least squares, unless it meets them within three standard errors.
+        Some derivatives of the `forces` F = M a + (Y, 0) are known beforehand: a translation of the
+        platform changes no force, and tower bending causes the `_bending_loads`. If the mass matrix
+        M meets these conditions within three standard errors, it is kept. Otherwise it is changed
+        as little as they allow, by weighted least squares.
         """
         # `_scale` has the square root of the mass of each platform motion and tower mode.
         rigid = len(self._scale)
+        # The unknowns c are the amounts of the admissible changes of the mass: δM = Σ c_k basis_k.
         basis = self._mass_basis()
 
-        # A change δM changes the forces by δM a. Each equation is divided by its standard error.
-        # A condition requires that selection @ forces[:rigid, column] equals selection @ expected.
+        # Each condition concerns one displacement (`column`), and some combinations (`selection`)
+        # of the forces that it causes. It gives the equations
+        #     selection δM a = selection (expected - F),
+        # each of which is divided by its standard error, `error` times `size`.
         sensitivities, residuals = [], []
         for column, selection, expected, error in self._conditions():
             acceleration = self.files.accelerations[:rigid, column]
@@ -188,7 +198,7 @@ class Separation:
         if not residuals or np.abs(np.concatenate(residuals)).max(initial=0.0) < 3:
             return self
 
-        # The prior holds what the conditions leave open near the given matrix.
+        # Further equations c / uncertainty = 0 keep M unchanged where the conditions leave it open.
         prior = np.eye(len(basis)) / _MASS_UNCERTAINTY
         target = np.concatenate([*residuals, np.zeros(len(basis))])
         change = np.linalg.lstsq(np.vstack([*sensitivities, prior]), target)[0]
@@ -226,6 +236,8 @@ class Separation:
         # A translation changes no force, except that heave moves the rotor in the wind shear.
         first_modes = np.eye(rigid)[np.isin(files.rigid_dofs, ("tower_fa1", "tower_ss1"))]
         unchanged = np.vstack([base_loads[self.measured & not_yaw], first_modes])
+        # Two sources of error, both divided by √mass: the rounding of the turbine's weight m g, and
+        # the change of thrust with heave, which is about (shear exponent) ½ ρ A U² / hub height.
         noise = _NOISE * structure.gravity * scale[_SURGE]
         swept_area = np.pi * structure.rotor.diameter**2 / 4
         shear = _SHEAR * swept_area * files.wind_speed**2 / structure.hub_height / scale[_SURGE]
@@ -295,13 +307,15 @@ class Separation:
 def rigid_body_stiffness(turbine: TurbineMatrices, gravity: float) -> NDArray:
     """Return the stiffness (dofs, 6) of a turbine in uniform wind along x to platform motions.
 
-    A translation changes no force. A rotation is equivalent to the opposite rotation of gravity
-    and wind, whose effects are in the mass and damping matrices; the mean load rotates with it.
-    The weight moment of the heel is not rotated by yaw, because the model omits the opposite terms
-    of the platform and its buoyancy.
+    A translation changes no force. To a turbine that is rotated by θ, gravity and the wind U appear
+    rotated by -θ. A change of gravity acts like an acceleration of the platform, through the mass
+    matrix M, and a change of wind like a velocity, through the damping matrix B. The mean force and
+    moment F on the platform also rotate with the turbine. With g pointing up,
 
-    These columns are more accurate than those of the files, which hold the error of ElastoDyn's
-    finite rotation step and of any acceleration.
+        K θ = M[:, translations] (g × θ) - B[:, translations] (U × θ) + F × θ.
+
+    These columns are more accurate than those of OpenFAST's linearisation files, which hold the
+    error of ElastoDyn's finite rotation step and of any acceleration at the operating point.
     """
     stiffness = np.zeros((len(turbine.dofs), 6))
     translations, rotations = slice(3), slice(3, 6)
@@ -311,8 +325,9 @@ def rigid_body_stiffness(turbine: TurbineMatrices, gravity: float) -> NDArray:
     stiffness[:, rotations] -= turbine.damping[:, translations] @ skew(wind)
     stiffness[:6, rotations] += skew(force_and_moment).reshape(6, 3)
 
-    # Take the weight moment of the heel out of the column of yaw.
-    weight_moment = gravity * turbine.mass[_SURGE, _PITCH]
+    # The weight of a heeled turbine has a moment, which yaw rotates as a part of F. That term is
+    # taken out again, because the model omits the opposite terms of the platform and its buoyancy.
+    weight_moment = gravity * turbine.mass[_SURGE, _PITCH]  # m g z, per radian of heel
     stiffness[_ROLL, _YAW] -= weight_moment * turbine.point[_PITCH]
     stiffness[_PITCH, _YAW] += weight_moment * turbine.point[_ROLL]
     return stiffness

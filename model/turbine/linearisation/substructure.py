@@ -108,15 +108,21 @@ def hull_modes(
     if not d_load.size:
         return None
 
-    # The modes' block of A is -M*⁻¹ K, with their stiffness K and their mass M* on a free floater.
+    # The block of A from SubDyn's modal amplitudes η to η'' is -M*⁻¹ K, with the modal stiffness K
+    # and the modal mass M* on a free floater. `flexibility` thus turns the modal acceleration that
+    # a load causes into the static deformation under that load.
     flexibility = -np.linalg.inv(record.A[np.ix_(rates, amplitudes)])  # K⁻¹ M*
-    # A mode leaves the momentum of the floater unchanged, so turbine and hull recoil.
+    # A mode leaves the momentum of the floater unchanged, so turbine and hull recoil. `recoil`
+    # (dofs, modes) is the motion of ElastoDyn's DOFs per unit of η; its first six rows are those
+    # of the platform. The hull as a whole moves so as to balance the turbine's `momentum`.
     recoil = -record.A[np.ix_(velocities, amplitudes)] @ flexibility
     momentum = turbine_mass[:6] @ recoil
     mean_axes = -np.linalg.solve(hull_mass, momentum)  # the rigid-body recoil of the hull
-    base_motion = recoil[:6] - mean_axes
+    base_motion = recoil[:6] - mean_axes  # of the tower base, relative to the hull as a whole
 
     # Each shape Ψ is found together with its elastic force K Ψ, which is all that is needed of K.
+    # The first shapes are the static deformations. Their forces follow from the acceleration
+    # (6, loads) that the platform would have with a rigid hull, that is, with η'' = 0.
     rigid_acceleration = (d_load[velocities] - recoil @ d_load[rates])[:6]
     shapes = [flexibility @ d_load[rates]]
     forces = [base_motion.T @ hull_mass @ rigid_acceleration]
@@ -147,10 +153,13 @@ def _of_unit_stiffness(shape: NDArray, force: NDArray) -> tuple[NDArray, NDArray
 
 
 def _uncoupled(motion: NDArray, mass: NDArray, damping: NDArray, modal_mass: float) -> BaseModes:
-    """Return the natural modes of shapes with unit stiffness, scaled to a modal mass [kg].
+    """Combine deflection shapes of the hull into natural modes with a given modal mass [kg].
 
-    `motion` (6, shapes) is that of the tower base. With K = I, the eigenvalues of the mass matrix
-    are 1 / ω², and a mode with the damping b has the ratio b ω / 2.
+    The shapes have the matrices `mass` and `damping` (shapes, shapes), and the stiffness K = I.
+    `motion` (6, shapes) is what each gives the tower base.
+
+    The eigenvectors of the mass matrix are then modes with unit stiffness and the mass 1 / ω². One
+    with the damping b has the damping ratio b ω / 2. Scaling it by ω √modal_mass sets its mass.
     """
     masses, modes = np.linalg.eigh((mass + mass.T) / 2)
     # The order is reversed, so that the frequencies ascend.

@@ -94,11 +94,14 @@ def turbine_channels(
 ) -> TurbineChannels:
     """Return the output channels of a turbine in its mean state.
 
-    In this order they are nacelle accelerations, tower-base loads, the loads above the base if
-    `tower` is true, `signals`, and blade channels. The signals select no row; the caller fills them
-    in. The yaw bearing has its moments, and with `all_components` its forces too.
+    Each channel is a weighted sum of the generalised loads that `Kinematics.load_names` names. In
+    this order, the channels are:
 
-    A channel is a combination of the generalised loads that `Kinematics.load_names` names.
+    - The nacelle accelerations and the tower-base loads.
+    - If `tower` is true, the loads at the yaw bearing and at further tower sections. The yaw
+      bearing has its moments, and with `all_components` its forces too.
+    - The `signals`, such as the rotor speed. Their weights are zero; the caller supplies them.
+    - The blade channels, if the rotor has three blades.
     """
     kinematics = state.kinematics
     rotor = state.kinematics.structure.rotor
@@ -110,9 +113,12 @@ def turbine_channels(
 
     blade_channels = kinematics.blade_channels
     if blade_channels and rotor.blades == 3:
-        # The rows are collective, cosine and sine parts. A locked rotor combines them into blades
-        # 1, 2 and 3. The first part or blade of all channels precedes the other two.
+        # Each blade quantity has three generalised loads: its collective, cosine and sine part.
+        # `parts` (3, 3) makes three channels of them. For a locked rotor, these are the values on
+        # blades 1, 2 and 3. For any other rotor, they are the three parts themselves.
         parts = state.pose.mbc[0] if kinematics.locked else np.eye(3)
+        # The Kronecker products repeat this for every quantity. The first channels of all
+        # quantities are listed first, followed by the other two of each, as in `names` below.
         identity = np.eye(len(blade_channels))
         blades = np.vstack([np.kron(identity, parts[:1]), np.kron(identity, parts[1:])])
         blades = reindex(blades, multi_blade_rows(blade_channels), kinematics.load_names)
@@ -125,14 +131,14 @@ def turbine_channels(
     heights = dict(
         zip(section_names(kinematics.sections), kinematics.heights.repeat(6), strict=True)
     )
-    # `twists` gives all generalised loads per force and moment on the nacelle. Inverting its six
-    # platform rows expresses the channels by the load that reaches the platform.
-    twists = state.pose.nacelle_rows[0]
+    # A force and moment f (6,) on the nacelle cause the generalised loads N f. The first six of
+    # these, p = N[:6] f, act on the platform. The channels are therefore selection N N[:6]⁻¹ p.
+    per_nacelle_load = state.pose.nacelle_rows[0]  # N
     return TurbineChannels(
         names=names,
         selection=selection,
         heights=np.array([heights.get(name, np.inf) for name in names]),
-        transfer=selection @ twists @ np.linalg.inv(twists[:6]),
+        transfer=selection @ per_nacelle_load @ np.linalg.inv(per_nacelle_load[:6]),
     )
 
 

@@ -114,7 +114,11 @@ def _contribution(
 
 
 def _attachment_motion(damper: Damper, structure: TurbineStructure, frame: Frame) -> np.ndarray:
-    """Return translation and rotation (6, 10) of a damper support, in the axes of its part."""
+    """Return translation and rotation (6, 10) of a damper support, in the axes of its part.
+
+    The columns are the `RIGID_ROTOR_DOFS`: six platform motions and four tower modes. The part that
+    carries the damper is the nacelle, the platform or the tower.
+    """
     if damper.part == "nacelle":
         return nacelle_motion(structure, frame, RIGID_ROTOR_DOFS, damper.position)
     if damper.part == "platform":

@@ -51,19 +51,26 @@ class TowerBase:
     def equations(self, part: ConstantMatrices | TurbineMatrices) -> dict[str, Any]:
         """Return the matrices, force and operating point of a `part`, extended to the hull modes.
 
-        If T gives the motions of the part from the new DOFs, a matrix M becomes Tᵀ M T. The mean
-        load adds a geometric stiffness, because the modes move its point of application.
+        The `part` is the turbine or a damper. In its own equations, surge to yaw are the motions of
+        the tower base. The new DOFs are those of the part, followed by the hull modes. If T gives
+        the motions of the part from the new DOFs, a matrix M becomes Tᵀ M T.
+
+        The mean load on the base adds a geometric stiffness K, because the modes move its point of
+        application. The force is that at the operating point x, so it gains -K x.
         """
         dofs = (*part.dofs, *self.modes)
         transform = self.transformation(part.dofs)
 
-        # Translation and force have the index 0, rotation and moment the index 1.
+        # `base_motion` (2, 3, 6 + modes) holds the translation and the rotation of the base per
+        # unit of the platform motions and modes. `load` (2, 3) holds the mean force and moment.
         base_motion = np.hstack([np.eye(6), self.motion]).reshape(2, 3, -1)
         load = reindex(part.force, part.dofs, PLATFORM_DOFS).reshape(2, 3)
         geometric = geometric_stiffness(base_motion, load)
         of_force_alone = geometric_stiffness(base_motion[:1], load[:1])
+        # A mode changes the moment on the platform only through the lever of the force. The mean
+        # moment enters the rows of the modes alone, whose shapes turn with the platform.
         rotations = slice(3, 6)
-        geometric[rotations] = of_force_alone[rotations]  # a moment has no lever
+        geometric[rotations] = of_force_alone[rotations]
         geometric = reindex(geometric, (*PLATFORM_DOFS, *self.modes), dofs, 0, 1)
 
         point = reindex(part.point, part.dofs, dofs)

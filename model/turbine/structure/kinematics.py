@@ -180,7 +180,11 @@ class Kinematics:
 
     @cached_property
     def tower_points(self) -> tuple[NDArray, NDArray, NDArray, NDArray]:
-        """The mode shapes at the tower nodes, followed by those at the `heights` of the sections.
+        """How points on the tower's axis move with the four tower coordinates q.
+
+        The points are the structural nodes, followed by the `heights` at which section loads are
+        computed: the base, the top and any further sections. Two of the coordinates bend the tower
+        along the wind, and two across it.
 
         Returns
         -------
@@ -193,24 +197,25 @@ class Kinematics:
         """
         tower = self.structure.tower
         modes = self.modes
-        # The coordinates lie along and across the wind; `mixing` converts them to modal amplitudes.
+        # Each mode bends the tower in its `direction` (modes, 3). `mixing` (modes, coordinates)
+        # holds the amplitudes of the modes per unit of each coordinate.
         direction, mixing = self.tower_axes
         height = np.append(modes.height, self.heights)
         x = (height - tower.base_height) / tower.length
-        shape = polynomial(tower.modes, x)
+        shape = polynomial(tower.modes, x)  # (points, modes)
         slope = polynomial(tower.modes, x, derivative=1) / tower.length
         shape[x == 1] = 1.0  # the coefficients of a file sum to 1 only within their rounding
 
+        # The shortening is known at base (zero), nodes and top, and is interpolated between them.
         nodes = np.r_[tower.base_height, modes.height, tower.top_height]
         shortening = np.concatenate(
             [np.zeros((1, 4, 4)), modes.shortening, modes.top_shortening[None]]
         )
-        return (
-            height,
-            (shape[:, None] * direction.T) @ mixing,
-            (slope[:, None] * np.cross(_UP, direction).T) @ mixing,
-            mixing.T @ interpolate(height, nodes, shortening) @ mixing,
-        )
+        translation = (shape[:, None] * direction.T) @ mixing
+        bending_axis = np.cross(_UP, direction)  # about which each mode rotates the sections
+        angle = (slope[:, None] * bending_axis.T) @ mixing
+        sinking = mixing.T @ interpolate(height, nodes, shortening) @ mixing
+        return height, translation, angle, sinking
 
     @cached_property
     def tower_shares(self) -> NDArray:
@@ -307,11 +312,13 @@ class Pose:
         self.azimuth = kinematics.azimuth + coordinates[:, [GENERATOR, DRIVETRAIN]].sum(1)[:, None]
         self.coned = self.shaft[:, None] @ about_axis(self.azimuth, _X) @ about_axis(rotor.cone, _Y)
         self.pitched = self.coned @ about_axis(-coordinates[:, PITCH, None], _Z)
+        # The weights 1, cos ψ and sin ψ (poses, azimuths, 3) of the multi-blade coordinates (MBC).
         self.mbc = np.stack(
             [np.ones_like(self.azimuth), np.cos(self.azimuth), np.sin(self.azimuth)], axis=-1
         )
         # Each of the three blade modes deflects by collective + cosine cos ψ + sine sin ψ.
-        self.deflection = self.mbc @ coordinates[:, BLADES].reshape(-1, 3, 3).swapaxes(1, 2)
+        by_mode = coordinates[:, BLADES].reshape(-1, 3, 3)  # (poses, modes, MBC)
+        self.deflection = self.mbc @ by_mode.swapaxes(1, 2)  # (poses, azimuths, modes)
 
     @property  # if it were cached, pose and points would keep their arrays in a reference cycle
     def blade(self) -> BladePoints:
@@ -391,13 +398,15 @@ class Pose:
     def tower_rows(self) -> NDArray:
         """Virtual displacements (poses, points, rows, 3) of the tower nodes.
 
-        Each row belongs to one generalised load. A node follows the rigid virtual motion of the
-        nacelle (translation at the origin, then rotation) by its share in `tower_shares`.
+        A row is one generalised load, which is the work of the forces on its virtual displacement.
+        For a platform load the whole tower moves rigidly with the nacelle, and for a section load
+        only the part above the section. `tower_shares` is the fraction of each element that moves.
         """
+        # A point at r moves by t + θ × r, with the translation t at the origin and the rotation θ.
         twists = self.nacelle_rows[:, None]
         motion = twists[..., :3] + np.cross(twists[..., 3:], self.tower[:, :, None])
         motion *= self.kinematics.tower_shares[..., None]
-        # The modes bend the tower instead of moving it rigidly.
+        # The rows of the tower modes hold the mode shapes, turned from platform to global axes.
         nodes = slice(self.tower.shape[1])
         motion[:, :, TOWER] = (self.platform[:, None] @ self._bending(nodes)).mT
         return motion
@@ -442,7 +451,9 @@ class Pose:
         part. All other rows are zero, so that the result can be added to the loads.
         """
         kinematics = self.kinematics
-        tip = kinematics.blade_modes(kinematics.structure.rotor.node_radius).shape[-1]
+        modes = kinematics.blade_modes(kinematics.structure.rotor.node_radius)
+        tip = modes.shape[-1]  # the mode shapes (2 directions, 3 modes) at the last node
+        # The blade coordinates are (poses, 3 modes, 3 parts), so this is (poses, 2, 3 parts).
         pitched = tip @ self.coordinates[:, BLADES].reshape(-1, 3, 3)
         # The modes turn with the blade pitch, but the channels have the axes of the unpitched root.
         coned = about_axis(-self.coordinates[:, PITCH], _Z)[:, :2, :2] @ pitched
@@ -487,18 +498,21 @@ class BladePoints:
         """Locate points of the bent blade, given their distance from the apex and prebend [m]."""
         self.pose = pose
         self.modes = pose.kinematics.blade_modes(radius)
-        # Sums over the modes give deflection and slope (poses, azimuths, points, 2) across the
-        # pitch axis.
-        shape = np.tensordot(pose.deflection, self.modes.shape, (2, 2))
+        # `pose.deflection` (poses, azimuths, modes) holds the modal amplitudes q. Each `tensordot`
+        # sums over the modes. Deflection and slope (poses, azimuths, points, 2) are along x and y
+        # of the axes that pitch with the blade, whose z is the pitch axis.
+        across = np.tensordot(pose.deflection, self.modes.shape, (2, 2))
         self.slope = np.tensordot(pose.deflection, self.modes.slope, (2, 2))
 
         # The blade keeps its length, so modal deflections q pull a point inwards by qᵀ S q / 2.
-        self._sinking = np.tensordot(pose.deflection, self.modes.shortening, (2, 2))
+        self._sinking = np.tensordot(pose.deflection, self.modes.shortening, (2, 2))  # qᵀ S
         along = radius[:, None] - self._sinking @ pose.deflection[..., None] / 2
-        local = np.concatenate([shape, along], axis=-1)
+        local = np.concatenate([across, along], axis=-1)
 
         self._prebend = np.reshape(prebend, (-1, 1))
-        if self._prebend.any():  # the offset rotates with the section, to second order
+        if self._prebend.any():
+            # The prebend is an offset along the section's x axis. The slopes (s_x, s_y) tilt that
+            # axis to (1 - s_x² / 2, -s_x s_y / 2, -s_x), to second order.
             flap_slope = self.slope[..., :1]
             section_x = np.concatenate([[1.0, 0.0] - flap_slope * self.slope / 2, -flap_slope], -1)
             local += self._prebend * section_x
@@ -516,9 +530,14 @@ class BladePoints:
         twists = (velocities @ pose.rotor_rows[0])[:, None]
         rigid = twists[..., None, :3] - self.position @ skew(twists[..., 3:])
 
-        # Bending adds to the motion with the hub, across the pitch axis and by shortening along it.
-        modal = pose.mbc @ velocities[:, BLADES].reshape(-1, 3, 3).swapaxes(1, 2)
-        across = np.tensordot(modal, self.modes.shape, (2, 2))
+        # Each of the three blade modes has a collective, a cosine and a sine coordinate. `pose.mbc`
+        # holds their factors 1, cos ψ and sin ψ at each azimuth ψ.
+        multi_blade = velocities[:, BLADES].reshape(-1, 3, 3)  # (motions, modes, coordinates)
+        modal = pose.mbc @ multi_blade.swapaxes(1, 2)  # (motions, azimuths, modes)
+
+        # The modes move a point across the pitch axis (x, y). A blade that is already bent also
+        # shortens along that axis (z). `pose.pitched` turns these components into global ones.
+        across = np.tensordot(modal, self.modes.shape, axes=(2, 2))  # sums over the modes
         along = -self._sinking @ modal[..., None]
         return rigid + np.concatenate([across, along], axis=-1) @ pose.pitched.swapaxes(2, 3)
 
@@ -540,8 +559,9 @@ class BladePoints:
             blades * np.concatenate([total_force, moment], axis=2) @ pose.rotor_rows.swapaxes(1, 2)
         )
 
-        # Work in the blade modes: by deflection, by shortening, and by rotation of the prebend
-        local_force = force @ pose.pitched
+        # The work in the blade modes, `modal` (poses, azimuths, modes), has three parts: that of
+        # the deflection, that of the shortening, and that of the rotation of the prebend.
+        local_force = force @ pose.pitched  # x and y are across the blade, and z is along it
         modal = np.tensordot(local_force[..., :2], self.modes.shape, 2)
         modal -= (local_force[..., None, :, 2] @ self._sinking)[..., 0, :]
         if self._prebend.any():
@@ -551,6 +571,7 @@ class BladePoints:
             couple = lever[..., :2] * self.slope[..., :1] / 2
             couple[..., 0] += (lever[..., :2] * self.slope).sum(axis=-1) / 2 + lever[..., 2]
             modal -= np.tensordot(couple, self.modes.slope, 2)
+        # Each mode has a collective, a cosine and a sine row, with the weights 1, cos ψ and sin ψ.
         loads[..., BLADES] = blades * _outer(modal, pose.mbc)
 
         # Root loads in the pitched axes. Their multi-blade parts are Fourier coefficients: the

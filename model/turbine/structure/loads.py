@@ -76,11 +76,14 @@ class MeanState:
         velocities[3:6, 3:6] = attitude_rate(position[3:6]).T  # angular velocity per angle rate
 
         # Multi-blade coordinates stay fixed in space, so a blade that turns changes its deflection.
+        # This is d/dψ of collective + cosine cos ψ + sine sin ψ, for each of the three blade modes.
         bending = np.kron(np.eye(3), _BY_AZIMUTH) @ position[BLADES]
         velocities[[DRIVETRAIN, GENERATOR], BLADES] = bending
 
-        # The rotations of the tower top do not commute, which the rows of the modes neglect.
-        # The difference is added as a rotation in the three moment rows of the yaw bearing.
+        # The virtual displacement of a tower mode rotates the top by the mode's `slope`. If the top
+        # is already tilted, the true angular velocity is J slope, with J of `rotation_rate`. The
+        # rest, (J - I) slope, is turned into the tilted axes and put in the three moment rows of
+        # the yaw bearing, whose virtual displacements rotate everything above the tower.
         _, _, slopes, _ = kinematics.tower_points
         top = kinematics.structure.tower.nodes + 1  # it follows the nodes and the base
         slope = slopes[top]
@@ -195,20 +198,23 @@ def _steady_loads(state: MeanState, pose: Pose) -> NDArray:
 
 
 def _mass(state: MeanState) -> NDArray:
-    """Return the mass matrix (rows, coordinates), with the rows of the nacelle accelerometer.
+    """Return the matrix M (rows, coordinates) with which accelerations x'' give the rows -M x''.
 
-    The rows are the generalised forces and the output channels of `Kinematics.load_names`.
+    The rows are the generalised forces and the output channels of `Kinematics.load_names`. For the
+    loads among them, M is a mass matrix. Three channels are the readings of the accelerometer on
+    the nacelle, which are also linear in x''. The columns of locked coordinates are zero.
     """
     kinematics = state.kinematics
     pose = state.pose
-    mass = mass_matrix(pose, state.velocities)
+    mass = mass_matrix(pose, state.velocities)  # (rows, free coordinates)
 
-    # The sensor has the axes of the shaft. The sign is negative because a row stands for -M x''.
+    # The position of the accelerometer. The index 0 selects the only pose, the mean one.
     sensor = pose.on_nacelle(kinematics.structure.accelerometer)[0]
     # Translation and rotation (6, free coordinates) of the nacelle per unit of each coordinate
     nacelle_motion = (state.velocities @ pose.nacelle_rows[0]).T
-    motion = point_motion(sensor) @ nacelle_motion
-    mass[np.isin(kinematics.load_names, ACCELERATIONS)] = -pose.shaft[0].T @ motion
+    sensor_motion = point_motion(sensor) @ nacelle_motion
+    # The sensor has the axes of the shaft. The sign is negative because a row stands for -M x''.
+    mass[np.isin(kinematics.load_names, ACCELERATIONS)] = -pose.shaft[0].T @ sensor_motion
     return state.padded_with_locked(mass.T)
 
 
@@ -231,11 +237,13 @@ def _gyroscopic(state: MeanState) -> NDArray:
 
     # A rotation rate ω of the nacelle changes the angular momentum H of the shafts by ω × H.
     inertia = rotor.hub_inertia + drivetrain.gear_ratio * drivetrain.generator_inertia
-    nacelle_rotation = pose.nacelle_rows[0, :, 3:]
+    nacelle_rotation = pose.nacelle_rows[0, :, 3:]  # (rows, 3), in each row's virtual displacement
     shaft_axis = pose.shaft[0, :, 0]
-    spinning = (
-        np.cross(state.velocities @ nacelle_rotation, inertia * shaft_axis) @ nacelle_rotation.T
-    )
+    angular_velocity = state.velocities @ nacelle_rotation  # (free coordinates, 3)
+    spinning = np.cross(angular_velocity, inertia * shaft_axis) @ nacelle_rotation.T
+
+    # Both terms (free coordinates, rows) are per unit Ω, and the blade loads are averaged over the
+    # azimuth. The padding transposes their sum, and adds zero columns for the locked coordinates.
     return state.rotor_speed * state.padded_with_locked(
         blade.loads(coriolis).mean(axis=1) + spinning
     )
@@ -262,8 +270,11 @@ def _springs(kinematics: Kinematics, rotor_speed: float) -> tuple[NDArray, NDArr
         elastic, viscous = structure.blade.elastic_matrices(
             rotor.node_radius[:-1], rotor.node_mass[:-1]
         )
+        # Each blade mode has three coordinates: q = collective + cosine cos ψ + sine sin ψ at the
+        # azimuth ψ. `np.kron` expands a matrix of the modes to them, mode by mode.
         weights = rotor.blades * np.diag([1.0, 0.5, 0.5])  # Σ 1, Σ cos² ψ, Σ sin² ψ over the blades
-        # A steady cyclic deflection is a vibration of the blade, which its damping resists.
+        # Constant cosine and sine coordinates are a vibration of the blade at the rate Ω ∂q/∂ψ.
+        # Its damping resists that, and so appears in the stiffness.
         rate = rotor_speed * _BY_AZIMUTH
         stiffness[BLADES, BLADES] = np.kron(elastic, weights) + np.kron(viscous, weights @ rate)
         damping[BLADES, BLADES] = np.kron(viscous, weights)

@@ -150,18 +150,21 @@ def elastodyn_mass(
 def rotor_nacelle(structure: TurbineStructure) -> RigidBody:
     """Return nacelle, hub and rigid blades as one body, with its origin at the tower top.
 
-    It does not depend on the azimuth for three and more blades.
+    The inertia of the generator about its own shaft is left out. With three or more blades, the
+    result does not depend on the azimuth.
     """
-    pose = upright_pose(_without_generator(structure), position={})
-    # The six loads in the yaw bearing per platform acceleration hold the inertia of all above it.
-    # The second factor refers the accelerations to the tower top too, which gives a mass matrix.
+    pose = upright_pose(_without_generator(structure), position={})  # all coordinates are zero
+    # The yaw bearing carries this body. Its six loads per unit acceleration of the platform (6, 6)
+    # are thus the body's inertia loads about the tower top.
     per_platform_motion = _mass_of(pose, count=len(PLATFORM_DOFS))[YAW_BEARING]
-    about_top = per_platform_motion @ pose.nacelle_rows[0, YAW_BEARING].T
+    # Each column is the platform motion that equals a unit translation of, or rotation about, the
+    # tower top. The product is the body's mass matrix (6, 6) about that point.
+    platform_per_top_motion = pose.nacelle_rows[0, YAW_BEARING].T
+    about_top = per_platform_motion @ platform_per_top_motion
     mass = about_top[0, 0]
     centre = _first_moment(about_top) / mass if mass > 0 else np.zeros(3)
-    return RigidBody(
-        mass=mass, centre=centre, inertia=(about_top - rigid_mass(mass, centre))[3:, 3:]
-    )
+    inertia_about_centre = (about_top - rigid_mass(mass, centre))[3:, 3:]
+    return RigidBody(mass=mass, centre=centre, inertia=inertia_about_centre)
 
 
 def _first_moment(mass: NDArray) -> NDArray:
@@ -233,6 +236,8 @@ def _weight_stiffness(pose: Pose, mass: NDArray) -> NDArray:
     stiffness[TOWER, tilts] = stiffness[tilts, TOWER].T
 
     # Bending lowers all masses, and tips the head (nacelle and rotor) about the tower top.
+    # `head_moment` is the mass of the head times the height of its centre above the tower top, and
+    # `top_rotation` (modes, 3) is the rotation of the tower top per unit of each mode.
     head_mass = mass[0, 0] - tower.mass.sum()
     top_height = pose.kinematics.structure.tower.top_height
     head_moment = first_moment[2] - tower.mass @ pose.tower[0, :, 2] - head_mass * top_height
@@ -313,11 +318,13 @@ def gradient_forces(structure: TurbineStructure, turbine: TurbineMatrices, arm: 
     tilt = structure.rotor.tilt
     shaft = np.array([np.cos(tilt), 0.0, np.sin(tilt)])
     gradient_directions = [[-np.sin(tilt), 0.0, np.cos(tilt)], [0.0, 1.0, 0.0]]  # in the disk
+    # The force and the moment of each gradient point along the other direction in the disk.
     across = np.cross(shaft, gradient_directions)
 
+    # Thrust and torque of a unit uniform wind follow from its load (6,) on the platform.
     load = reindex(turbine.wind_force, turbine.dofs, PLATFORM_DOFS)
     hub = structure.rotor.apex + [0.0, 0.0, structure.tower.top_height]
     thrust = load[0] / shaft[0]  # from its component in surge
     torque = shaft @ move_force(load, hub)[3:] if "roll" in turbine.dofs else 0.0
-    on_hub = np.hstack([torque / 2 * across, -thrust * arm * across])
+    on_hub = np.hstack([torque / 2 * across, -thrust * arm * across])  # force and moment (2, 6)
     return on_hub @ tower_top_motion(structure, turbine.dofs, structure.rotor.apex)

@@ -451,18 +451,22 @@ def _shapes(
     vectors: NDArray,
     clamped: bool,
 ) -> TowerShapes:
-    """Scale eigenvectors (dofs, modes) to 1 at the tower top, and add their modal quantities.
+    """Return the tower's mode shapes, scaled to 1 at the top, with modal masses and stiffnesses.
 
-    The first half of the modes is fore-aft, and the second half side-side.
+    `parts` holds the finite-element matrices, whose DOFs are the six platform motions and then the
+    nodal deflections and slopes relative to the base. `vectors` (dofs, modes) are the eigenvectors,
+    with their `names` and natural `frequency` [rad/s]. The first half of them is fore-aft, and the
+    second half side-side. `clamped` records that they were computed with the platform held fixed.
     """
     count = len(names)
     shape, slope = np.zeros((2, len(parts.height), count))  # both stay zero at the base
-    platform = np.zeros((6, count))
-    # The basis holds the six platform motions, then each mode with the platform at rest.
+    platform = np.zeros((6, count))  # its motion in each mode
+    # The columns of `basis` are the six platform motions, then each mode with the platform at rest.
+    # The matrices are projected on them below, which gives the modal terms and their coupling.
     basis = np.zeros((len(parts.mass), 6 + count))
     basis[:6, :6] = np.eye(6)
     for k, vector in enumerate(vectors.T):
-        plane = PLANES[k // (count // 2)]
+        plane = PLANES[k // (count // 2)]  # fore-aft for the first half, then side-side
         nodal_dofs = parts.plane(plane)  # deflection and slope alternate
         deflection = vector[nodal_dofs[::2]]
         top = deflection[-1]
