@@ -28,7 +28,8 @@ def wave_drift(model: Model, point: OperatingPoint, case: LoadCase) -> QTF | Non
     if model.drift or model.surface_drag is None or model.options.drag_model != "third_order":
         return model.drift
 
-    # A QTF of zeros for all headings, over the wave frequencies (0.1 to 3 rad/s for OC4).
+    # Only the third-order drag model with surface drag gets here. Its QTF of zeros is given at the
+    # ends of the ranges: two headings, and two wave frequencies (0.1 and 3 rad/s for OC4).
     step = RELATIVE_STEP * model.hydro.frequency_scale
     return QTF(
         omega=step * np.array([10, 300]),

@@ -92,6 +92,8 @@ def _largest_change(model: Model, operation: Operation, state: Equilibrium) -> _
     radius = model.rotor.diameter / 2
     turbine = state.turbine.matrices
     position = state.position
+    # `turbine.point` has the value of each DOF about which the turbine was linearised. Besides the
+    # motions, these DOFs may include the ROTOR_SIGNALS: speed, pitch, torque, power and thrust.
     change = {
         dof: abs(position.get(dof, linearised_at) - linearised_at)
         for dof, linearised_at in zip(turbine.dofs, turbine.point, strict=True)
@@ -101,7 +103,8 @@ def _largest_change(model: Model, operation: Operation, state: Equilibrium) -> _
         for dof in turbine.dofs[2:]  # surge and sway do not change the turbine
         if dof not in ROTOR_SIGNALS[1:]  # of the signals, only the rotor speed is tested
     }
-    # This is a tolerance on the tip-speed ratio; 1e-9 keeps it positive in calm air.
+    # The tip-speed ratio Ω R / U may change by _DEFLECTION_TOLERANCE, which is converted to a rotor
+    # speed Ω here. The term 1e-9 keeps the tolerance positive in calm air.
     tolerances["rotor_speed"] = _DEFLECTION_TOLERANCE * operation.wind_speed / radius + 1e-9
     return max(
         _Change(change.get(dof, 0.0) / tolerance, dof, change.get(dof, 0.0))

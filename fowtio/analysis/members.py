@@ -29,7 +29,8 @@ def member_stresses(result: LoadCaseResult) -> Statistics | None:
     if outputs is None:
         return None
     settings = replace(result.settings, del_method="dirlik")
-    # The statistics of a controlled turbine need the signals of its rotor.
+    # The statistics of a controlled turbine need the signals of its rotor. Only their constant
+    # matrices are kept, without the terms that depend on the frequency or on the response.
     signals = point.outputs.select(ROTOR_CHANNELS if result.rotor else [])
     signals = replace(signals, lag=None, in_response=())
 
@@ -38,7 +39,8 @@ def member_stresses(result: LoadCaseResult) -> Statistics | None:
     for chunk in np.array_split(outputs.names, math.ceil(len(outputs.names) / _CHUNK)):
         names = chunk.tolist()
         channels = join_outputs([signals, outputs.select(names)])
-        with_stresses = replace(point, outputs=channels, cyclic=outputs.select([]))
+        no_blade_channels = outputs.select([])
+        with_stresses = replace(point, outputs=channels, cyclic=no_blade_channels)
         statistics = point_statistics(with_stresses, result.response, settings, result.rotor)
         parts.append(statistics.select(names))
     return join(parts)

@@ -96,6 +96,7 @@ class RotorSimulator:
         level = int(actual.std / width)
         target_std = width * np.sqrt(level**2 + level + 1 / 3)
 
+        # The candidates have a few peak periods around the hull's typical one (10 s for OC4).
         period = 2 * np.pi / hydro.frequency_scale
         heading = most_parallel_heading(hydro, self.point.operation.wind_heading)
         candidates = [
@@ -107,7 +108,9 @@ class RotorSimulator:
         if level > 1:  # in large motions, prefer the sea that moves the hub at a similar frequency
             candidates.sort(key=lambda sea: abs(self._hub_velocity([sea]).omega - actual.omega))
 
-        # The velocity is proportional to the wave height, which is 1 m in the candidates.
+        # The velocity is proportional to the wave height, which is 1 m in the candidates. The first
+        # that reaches the target at an acceptable height is taken. At the lowest level, the first
+        # is always taken, with its height limited to that of a mild sea.
         for sea in candidates:
             height = target_std / max(self._hub_velocity([sea]).std, 1e-9)
             if level == 0:
@@ -205,8 +208,9 @@ class RotorSimulator:
         point = self.point
         outputs = replace(point.outputs, lag=None)
 
-        # Only the response to the inputs of the simulation varies between replicates. The rest
-        # of the spectra is constant, and enters the statistics in the place of the rotating loads.
+        # Only the response to the inputs of the simulation, the waves and the wind speed over the
+        # rotor, varies between replicates. The rest of the spectra is constant. `statistics` adds
+        # the spectra of `RotatingLoads` to those of the response, so the rest is passed as such.
         simulated = full_response.to_rotor_inputs()
         constant_spectra = response_spectra(point_channels(point, full_response), full_response)
         constant_spectra -= response_spectra(channel_response(point.outputs, simulated), simulated)
@@ -214,7 +218,8 @@ class RotorSimulator:
             spectra=np.maximum(constant_spectra, 0.0), periodic=None, lines=0 * constant_spectra
         )
 
-        # Each replicate also has an error in the mean rotor signals, which shifts the equilibrium.
+        # Each replicate also has an error in the mean rotor signals, such as speed and thrust. This
+        # shifts the equilibrium, and the means by `mean_per_signal` (channels, signals) per unit.
         mean_per_signal = outputs.position @ _static_response(point)
         replicated = replicates(simulation, sample, full_response)
         replicate_estimates = []

@@ -123,14 +123,18 @@ def simulate_channels(result: LoadCaseResult, given: Realisation) -> dict[str, n
             _unknowns(result),
             reindex(point.mean.offset, point.system.dofs, _unknowns(result)),
             record,
-            result.response.forces,
-            None if given.release is None else _initial_position(result, given.release),
-            lambda text: log.info(f"simulating {result.case.name}, seed {given.seed}: {text}"),
+            # The results of each force in the frequency-domain solution of this load case
+            results=result.response.forces,
+            start=None if given.release is None else _initial_position(result, given.release),
+            report=lambda text: log.info(
+                f"simulating {result.case.name}, seed {given.seed}: {text}"
+            ),
         )
     except ValueError as error:
         raise ModelError(f"{case_label(result.case)} cannot be simulated: {error}") from None
 
-    # Drop the extra unknown of the controller, and collect the Fourier amplitudes of all series.
+    # A controlled rotor adds a correction of its wind as the last unknown, which is no motion and
+    # is dropped. Then the Fourier amplitudes of elevation, wind and channels are collected.
     solved = replace(solved, motion=solved.motion[:, : len(point.system.dofs)])
     outputs = join_outputs([point.outputs, point.cyclic])
     amplitudes = [
@@ -172,8 +176,11 @@ def _initial_position(result: LoadCaseResult, offsets: Mapping[str, float]) -> I
     system = result.point.system
     outputs = result.point.outputs
     free = [dof for dof in PLATFORM_DOFS if dof in system.dofs and dof not in system.constrained]
+    # Each row of this matrix holds the change of one channel per unit displacement of each DOF.
     position = reindex(outputs.position, system.dofs, _unknowns(result))
     per_dof = dict(zip(outputs.names, position, strict=True))
+    # `start` has the initial deviation from the equilibrium by channel. The tower-top deflections
+    # are prescribed only if a DOF changes them, that is, if the tower is flexible.
     start = {MOTION_CHANNELS[dof][0]: offsets.get(dof, 0.0) for dof in free}
     start |= {
         name: 0.0 for name in ("TTDspFA", "TTDspSS") if name in per_dof and per_dof[name].any()
@@ -190,15 +197,18 @@ def _samples_per_period(result: LoadCaseResult, given: Realisation) -> int:
     """
     time_scale = result.model.time_scale
     shortest = round(SHORTEST_PERIOD * time_scale / given.step)
+    # A free decay needs no transition: its last steps pull the platform back to the release.
     if given.release is not None:
         return max(given.count, shortest)
     if given.field is None and given.rotor_wind is None:
-        if given.elevation is None:
+        if given.elevation is None:  # waves and wind are random, so they can have any period
             return max(given.count, shortest)
-        if result.point.wind is not None:  # random turbulence must not repeat with the waves
+        # Random turbulence must not repeat within the record, even if the given waves do.
+        if result.point.wind is not None:
             shortest = max(given.count - 1, shortest)
 
-    # Keep the periods that fit the wind field and every given series.
+    # The candidates are periods in time steps. Keep those that equal the duration of a periodic
+    # wind field, and after which every given series repeats.
     known = [series for series in (given.elevation, given.rotor_wind) if series is not None]
     candidates = np.arange(shortest, given.count + 1)
     if given.field is not None:
@@ -248,18 +258,20 @@ def _wave_record(
     """
     sea = result.response.excitation
     period = samples * given.step
-    # The highest harmonic [rad/s] is limited by the Nyquist frequency π / Δt of a time step.
+    # The highest harmonic [rad/s] sets the time step Δt of the simulation, as its Nyquist frequency
+    # π / Δt. The shortest step is WIND_STEP, which `time_scale` converts from full scale.
     highest = min(sea.omega[-1], np.pi / WIND_STEP / result.model.time_scale)
-    if not result.case.wind_speed:  # the waves have no frequency that the series does not resolve
+    if not result.case.wind_speed:  # in calm air, the step of the output can set a lower limit
         highest = min(highest, np.pi / min(given.step, _LONGEST_STEP * result.model.time_scale))
     # Two cases need the shortest time step. Before a free decay, the force that displaces the
     # platform must end within a fraction of the tower's period. Turning blades pass tower and
     # eddies so quickly that a longer step would alias their loads onto low frequencies.
-    in_field = result.point.system.linear_turbine.turbulence and given.rotor_wind is None
-    if given.release or (in_field and result.point.operation.parked is None):
+    in_wind_field = result.point.system.linear_turbine.turbulence and given.rotor_wind is None
+    if given.release or (in_wind_field and result.point.operation.parked is None):
         highest = np.pi / WIND_STEP / result.model.time_scale
     omega = np.arange(0.0, highest, 2 * np.pi / period)
 
+    # `variance` has the shape (harmonics, headings), and `elevation` (harmonics,).
     variance = fourier.spectral_amplitudes(omega, sea.omega, sea.wave_spectrum.T) ** 2
     if sea.regular:  # all energy goes into the strongest harmonic, because several would beat
         is_strongest = omega == omega[variance.sum(axis=1).argmax()]
@@ -294,14 +306,15 @@ def _wind(
     turbine = point.system.linear_turbine
     azimuth: np.ndarray | float = rng.uniform(0, 2 * np.pi)
     if given.azimuth is not None:
-        # The last period is taken, because the rotor has left its initial state by then.
+        # The last period of the given azimuth is taken, because the rotor has left its initial
+        # state by then. Sample i belongs at step i % samples of the period, so sort them by that.
         last = np.arange(max(given.count - samples, 0), given.count)
         last = last[np.argsort(last % samples)]
         azimuth = np.interp(
             record.time(WIND_STEP), last % samples * given.step, np.unwrap(given.azimuth)[last]
         )
 
-    # This is the static equilibrium in the turbine's own degrees of freedom.
+    # `of_turbine` converts the static equilibrium to the turbine's own degrees of freedom.
     base = point.system.of_turbine @ point.mean.offset
     position = reindex(base, point.system.dofs, turbine.dofs)
     if given.rotor_wind is None:
@@ -313,11 +326,11 @@ def _wind(
     # whose slow harmonics and mean may be given.
     spectra = result.response.excitation
     density = spectra.stacked()[len(spectra.heading) :]  # the wind inputs follow the wave headings
-    sizes = fourier.spectral_amplitudes(record.omega, spectra.omega, density.T)
-    inputs = sizes * fourier.random_phasors(rng, sizes.shape)
+    magnitudes = fourier.spectral_amplitudes(record.omega, spectra.omega, density.T)
+    inputs = magnitudes * fourier.random_phasors(rng, magnitudes.shape)  # (harmonics, inputs)
     if given.rotor_wind is not None:
-        known = int(record.omega.searchsorted(2 * np.pi * given.known_below))
-        inputs[:known, 0] = _amplitudes(given.rotor_wind, samples, known)
+        known_count = int(record.omega.searchsorted(2 * np.pi * given.known_below))
+        inputs[:known_count, 0] = _amplitudes(given.rotor_wind, samples, known_count)
         # Harmonic 0 is twice the mean.
         inputs[0, 0] = 2 * (given.rotor_wind.mean() - point.wind_speed)
     return WindOfInputs(turbine, record, azimuth, given.disk_wind_std, spectra, inputs)
@@ -342,12 +355,15 @@ def _forces(result: LoadCaseResult, wind: RecordedWind) -> list[Force]:
         rotor = point.rotor_in_wind
         means = point.controlled.means
         forces.append(SimulatedController(rotor, system.rotor, means, wind, _unknowns(result)))
-    if (additional := model.additional) is not None:  # such as HydroDyn's AddCLin in yaw
+    if (additional := model.additional) is not None:
+        # A yaw spring of HydroDyn's AddCLin acts on OpenFAST's Euler angle, which exceeds the
+        # model's yaw by roll × pitch / 2. This force adds the moment of that difference.
         stiffness = reindex(additional.stiffness, additional.dofs, ("yaw",), 0, 1).item()
         heel = reindex(point.mean.offset, system.dofs, ("roll", "pitch"))
         forces.append(EulerYawSpring(stiffness, heel, record))
 
-    # The variances of roll, pitch and yaw tell whether large rotations must be iterated.
+    # Finally, add the turbine's nonlinear forces. The variances of roll, pitch and yaw tell whether
+    # the effects of large rotations are strong enough to change the motion.
     rotations = wind.dofs[3:6]
     angle_variances = reindex(result.response.covariance.diagonal(), system.dofs, rotations)
     turbine = system.linear_turbine
@@ -368,7 +384,9 @@ def _channels(
     # The direct effect of the waves is that on a floater at rest.
     at_rest = np.zeros((len(response.dofs), len(grid.heading), len(grid.omega)), complex)
     forces = dict(response.forces)
-    if (lines := response.lines) is not None:  # the record has their nonlinear drag itself
+    if (lines := response.lines) is not None:
+        # The record already has the nonlinear drag of the lines. An exponent `nonlinearity` of 1
+        # marks their response as linear, so that this drag does not count twice.
         forces[DynamicMooring.name] = replace(lines, nonlinearity=np.ones_like(lines.nonlinearity))
     on_grid = replace(response, excitation=grid, motion=at_rest, forces=forces)
     amplitudes = record.in_waves(
@@ -381,7 +399,8 @@ def _channels(
         motion = solved.motion[band, :, None]
         amplitudes[band] += (record.at_harmonics(output_matrix, band) @ motion)[..., 0]
 
-    # Harmonic 0 is twice the mean, which is linear about that of the frequency-domain result.
+    # Harmonic 0 holds twice the mean. A channel's mean is that of the frequency-domain result, plus
+    # its slope (`position`) times the shift of the mean motion from that result.
     linearised = about_mean(outputs, response)
     shift = solved.motion[0] - 2 * response.offset
     amplitudes[0] = 2 * linearised.mean + linearised.position @ shift

@@ -283,8 +283,10 @@ def _convert_results(source: Path, target: Path, to: str, options: dict[str, Any
     with atomic_folder(target) as folder:
         for name in data.data_vars:
             values = data[name] if data[name].ndim else data[name].expand_dims("value")
-            frame = values.to_dataframe()  # `frequency` is a column if the grids differ
-            # The table has one column for each dimension, followed by the values.
+            frame = values.to_dataframe()
+            # The table has one column for each dimension, followed by the values. The dimensions
+            # come from the index of the frame, unless it has a column of that name. This is so for
+            # `frequency` if the load cases have different frequency grids.
             table = frame.index.to_frame().assign(**frame)[[*values.dims, name]]
             write_csv(table, folder / f"{safe_name(str(name))}.csv")
         names = sorted(p.name for p in folder.iterdir())

@@ -340,14 +340,17 @@ def fixed_width_table(lines: Sequence[str], shape: tuple[int, int]) -> np.ndarra
     ):
         return None
     cells = np.frombuffer(text.encode(), dtype=f"S{width}")
-    if not np.all(cells.view("S1")[::width] == b" "):  # a number may go on in the next cell
+    # Each cell must begin with a blank; otherwise it may continue the number of the previous one.
+    if not np.all(cells.view("S1")[::width] == b" "):
         return None
 
     # The first cell shows how a zero is written: " -1.25E-03" gives "  0.00E+00".
     table = np.zeros(len(cells))
     zero_cell = _ZERO_OF.sub(b"0", cells[0]).replace(b"-0.", b" 0.").replace(b"-", b"+")
     filled = cells != zero_cell
-    filled[0] = True  # it may be NaN or asterisks, which equal the "zero" that is made of them
+    # If the first cell is NaN or asterisks, it equals `zero_cell`. It is always converted, so that
+    # such a table is rejected.
+    filled[0] = True
     try:
         table[filled] = cells[filled].astype(float)
     except ValueError:

@@ -267,7 +267,8 @@ def _fatigue(site: Site, bins: BinWidths) -> Iterator[LoadCase]:
             hours=probability * HOURS_PER_YEAR,
             turbulence=site.turbulence,
             parked=None if operates else Parked(idling=True),
-            # The standard has no current in fatigue, where it would add damping.
+            # The standard has no current in fatigue, where it would add damping. `Current()` is
+            # water at rest, whereas None keeps any current that the model itself has.
             current=None if site.normal_current is None else Current(),
             safety=0.0,
         )

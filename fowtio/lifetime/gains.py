@@ -62,6 +62,8 @@ def gains(item: LoadCaseResult) -> Gains:
     omega = item.omega
 
     # The response of a horizontal vector in any direction follows from those at 0°, 90° and 45°.
+    # The first two are channels already. `projection` (names, channels) keeps all channels and
+    # appends the third of each vector, such as the tower-base moment.
     diagonals = [projection_names(vector)[2] for vector in resultant_names(outputs)]
     names = [*outputs.names, *diagonals]
     all_names = with_projections(outputs).names
@@ -87,7 +89,8 @@ def gains(item: LoadCaseResult) -> Gains:
     squared_raos = np.zeros((len(omega), len(names), len(HEADINGS)))
     squared_raos[in_waves] = np.abs(raos) ** 2
 
-    # Averaging by differences of the integral keeps the area of peaks narrower than a band.
+    # Each solved frequency stands for an interval between `edges`. The average over a band between
+    # `EDGES` is a difference of the running integral, which keeps the area of narrow peaks.
     areas = squared_raos * np.diff(edges)[:, None, None]
     integral = np.cumsum(np.insert(areas, 0, 0.0, axis=0), axis=0)
     averages = np.diff(interpolate(EDGES, edges, integral), axis=0) / np.diff(EDGES)[:, None, None]

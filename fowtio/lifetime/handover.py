@@ -192,7 +192,9 @@ def _shares_per_hour(table: LoadTable, whole: LoadTable) -> np.ndarray:
     columns = [np.full((len(table.cases), 1), 1 / hours.sum())]
     for name in _fatigue_channels(whole):
         exponent = whole.statistics.exponent[whole.statistics.index(name)]
-        # The damage is proportional to hours × DELᵐ. A resultant takes every tenth direction.
+        # The damage is proportional to hours × DELᵐ. `dels` has the shape (load cases, directions):
+        # a moment with two components is projected on every tenth of its stored directions, and any
+        # other channel has one column. Directions with over 30 % of the largest damage are kept.
         total = hours @ whole.dels(name, step=10) ** exponent
         strong = total > 0.3 * total.max()
         columns.append(table.dels(name, step=10)[:, strong] ** exponent / total[strong])

@@ -65,6 +65,8 @@ def contemporaneous_loads(result: LoadCaseResult) -> Contemporaneous:
     outputs = join_outputs([point.outputs.select(channels), point.cyclic])
     count = len(channels)
     # A blade has the load y₀ + y_c cos ψ + y_s sin ψ, so its covariances depend on the azimuth ψ.
+    # `outputs` has the channels y₀, followed by the cyclic parts y_c and y_s. `at_azimuth`
+    # (azimuths, channels, outputs) holds their factors: 1, and for a blade also cos ψ and sin ψ.
     at_azimuth = np.tile(np.eye(count, len(outputs.names)), (len(AZIMUTHS), 1, 1))
     for name in turning_channels(point.cyclic.names):
         parts = [outputs.names.index(f"{name} {part}") for part in ("cosine", "sine")]

@@ -136,9 +136,11 @@ def with_excursion(moorings: MooringLoads, sampled: Contemporaneous) -> MooringL
 
     # Surge and sway at the maximum and minimum of each channel, (2, channels, 2).
     positions = reindex(sampled.values, sampled.names, COMPONENTS[OFFSET])
+    # Channel k is the offset, the horizontal distance from the origin. Its maximum is `radius`.
     k = sampled.names.index(OFFSET)
     direction = positions[MAXIMUM, k] / np.linalg.norm(positions[MAXIMUM, k])
-    # The positions at the extremes of surge and sway must not lie beyond the largest offset.
+    # Take the four positions at the extremes of surge and sway. Any that lies beyond the largest
+    # offset is scaled back to it.
     at_ends = positions[:, np.isin(sampled.names, COMPONENTS[OFFSET])].reshape(-1, 2)
     radius = sampled.values[MAXIMUM, k, k]
     at_ends /= np.maximum(np.linalg.norm(at_ends, axis=1, keepdims=True) / radius, 1.0)

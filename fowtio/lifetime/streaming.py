@@ -115,7 +115,8 @@ def solve_rows(
     cases, _ = within_turbine_data(model, cases)
     extras = _Extras(ropes, with_gains, simulations)
 
-    # A worker solves groups of load cases, each of which shares one operating point.
+    # A task of a worker is a list of groups, and a group has load cases at one operating point.
+    # `indices[task][group]` lists their indices in `cases`. The tasks ascend in wind speed.
     indices = list(_tasks(cases))
     tasks = []
     for task in indices:
@@ -143,6 +144,7 @@ def solve_rows(
         for k, row in zip(case_indices, _unpack(arrays), strict=True):
             alerts = tuple(distinct_alerts.setdefault(alert, alert) for alert in row.alerts)
             rows[k] = replace(row, alerts=alerts)
+    # An alert that names no load cases (`states`) concerns the whole model.
     require_plausible(alert for alert in distinct_alerts if not alert.states)
     return [rows[k] for k in range(len(cases))]
 
@@ -154,7 +156,8 @@ def _tasks(cases: Sequence[LoadCase]) -> Iterator[list[list[int]]]:
     """
     by_operation = defaultdict(list)
     for k, case in sorted(enumerate(cases), key=lambda item: item[1].wind_speed):
-        # Shutdowns share their FMUs if they also have the same sea.
+        # Shutdowns are simulated with an FMU, which they can share only if they have the same sea.
+        # So the sea is part of the key for a shutdown, and for no other load case.
         by_operation[case.operation, case.shutdown and input_key(case.seas)].append(k)
     groups = [
         group[start : start + MAX_CASES]

@@ -131,14 +131,16 @@ def _cells(lines: list[str]) -> Iterator[tuple[str, list[str]]]:
             # A separator ends a table, whereas its line of units does not.
             columns = [] if line.startswith(("--", "==")) else columns
         elif below.startswith("("):  # units follow, so this line has the column names
-            rectangles = cells[:1] == ["SimplCdA"]  # shares names with the table of cylinders
+            # HydroDyn's simple coefficients of rectangular members share some column names with
+            # those of cylinders. To keep them apart, the whole table gets one name of its own.
+            rectangles = cells[:1] == ["SimplCdA"]
             columns = ["SimplRectangular"] * len(cells) if rectangles else cells
         elif columns:
             yield from ((c, [cell]) for c, cell in zip(columns, cells, strict=False))
         elif values_and_name:
             values, name = values_and_name
             yield name, values
-        else:
+        else:  # more values of the previous input, up to the dash that begins a description
             yield name, list(takewhile(lambda cell: cell != "-", cells))
 
 

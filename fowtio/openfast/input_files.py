@@ -211,7 +211,9 @@ def write_input(
         modules[name] = modules.get(name, {}) | _waves(run, deck.sea)
         channels[name] = ("Wave1Elev",)
 
-    # A module is on if its file is written. A deck with CompAero 0 gets AeroDyn (2).
+    # `values` has the values to change in the main file. Its switches CompInflow, CompAero and
+    # CompServo are 0 unless the module's file is written. CompAero then keeps the deck's value,
+    # except that 0 (off) becomes 2 (AeroDyn).
     values = _duration_and_output(run, primary.positive("DT")) | {"ServoFile": '"unused"'}
     for module, on in (("Inflow", "1"), ("Aero", primary.text("CompAero")), ("Servo", "1")):
         values[f"Comp{module}"] = on.replace("0", "2") if f"{module}File" in modules else "0"
@@ -240,6 +242,7 @@ def _turbine(
         control = _no_control(pitch) if point.controlled is None else {}
         # A deck that parks its turbine needs the generator and the pitch control switched on.
         if point.controlled is not None and deck.condition.state in ("parked", "idling"):
+            # PCMode 5 lets the controller library command the blade pitch.
             control = _RELEASED | ({"PCMode": "5"} if deck.has_controller else {})
         modules["ServoFile"] = control | {"YawNeut": _yaw(run.case)}
         if isinstance(run.event, Shutdown):
@@ -504,11 +507,12 @@ def _square_grid(source: InputFile, period: float) -> dict[str, str]:
     if not source.has("NY") or source.integer("NY") >= source.integer("NX"):
         return {}
     count, step = source.integer("NX"), source.positive("WaveDT")
+    # The grid has (2 NX - 1) (2 NY - 1) NZ points, at period / WaveDT instants. The limit thus
+    # allows `points_per_step` times WaveDT points in a horizontal plane. `count` is NX = NY.
     points_per_step = _MAX_GRID_SAMPLES / (source.integer("NZ") * period)
-    # The grid has (2 NX - 1) (2 NY - 1) NZ points, at period / WaveDT instants.
     if (2 * count - 1) ** 2 > points_per_step * step:
         step = max(step, STEP)
-        affordable = int(np.sqrt(points_per_step * step) + 1) // 2
+        affordable = int(np.sqrt(points_per_step * step) + 1) // 2  # the largest NX that fits
         count = min(count, max(affordable, source.integer("NY"), _MIN_GRID_COUNT))
     width = max(source.number("X_HalfWidth"), source.number("Y_HalfWidth"))
     return {"Y_HalfWidth": f"{width:g}", "NX": str(count), "NY": str(count), "WaveDT": str(step)}

@@ -204,6 +204,7 @@ def _planned_run(
         if case.wind_speed
         else 0.0,
         keeps_waves=has_deck_waves,
+        # The deck has wind but its load case has none, so the model could not represent that wind.
         keeps_turbine=is_deck_case and has_wind and not case.wind_speed,
     )
     return (
@@ -308,6 +309,7 @@ def _libraries(
     fields = [file for file in run_folder.glob(WIND_FIELD) if not is_library(file)]
     others = named_libraries(run_folder / MAIN, [*fields, *(c.path for c in chosen)])
     if controller is not None and controller.parameters is not None:
+        # The parameter file of ROSCO can name a further library, which ROSCO itself loads.
         known = {library.path.name for library in others}
         others += [
             e for e in external_controllers(controller.parameters) if e.path.name not in known

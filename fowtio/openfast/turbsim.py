@@ -32,10 +32,12 @@ def turbsim_input(
     hub_height, diameter = structure.hub_height, structure.rotor.diameter
     grid = WindGrid.around(diameter, hub_height, structure.tower.base_height, grid_points)
     tower_offset = abs(structure.frame(case.wind_heading).inverse.position[1])  # across the wind
-    if diameter < CLEARANCE:  # a basin model
+    if diameter < CLEARANCE:  # a rotor smaller than the default clearance is a basin model
         clearance = min(clearance, diameter)
     width = diameter + 2 * (clearance + tower_offset)
     more_columns = 2 * round((width - grid.width) / 2 / grid.spacing[0])  # as many on each side
+    # At a distance r, the coherence is exp(-12 √((f r / U)² + (0.12 r / L)²)), with the scale L.
+    # TurbSim takes 12 and 0.12 / L as the parameters of its decay.
     coherence_scale = 8.1 * 0.7 * min(hub_height, 60.0)  # m, IEC 61400-1, equation 5 and annex B
     return _FORM.format(
         title=f"{case.name}: {case.wind_speed:g} m/s, turbulence {intensity:.2%}",

@@ -59,8 +59,9 @@ _MAP_COLUMNS = 18  # of a heat map, which fill a printed page; more continue bel
 def to_html(document: Document, pictures: Mapping[str, Picture], files: Mapping[str, str]) -> str:
     """Return the report; `files` are the relative paths and SHA-256 of the files beside it.
 
-    Figures and tables are numbered. The section "Notes" holds all notes, and the advice on
-    command-line options that the first page omits.
+    Figures and tables are numbered. The first page shows verdicts, alerts and tables without their
+    advice on command-line options. A later section holds that advice and all other notes. In a
+    report for a client, the remedies of the alerts move there too.
     """
     environment = jinja2.Environment(
         loader=jinja2.FileSystemLoader(template_folder("report")),
@@ -84,6 +85,7 @@ def to_html(document: Document, pictures: Mapping[str, Picture], files: Mapping[
     if cover.for_client:
         remedies = [str(alert) for alert in causes if alert.remedy]
         causes = [replace(alert, remedy="") for alert in causes]
+    # `str` joins the message and any remaining remedy, so the remedy is then cleared.
     alerts = [
         replace(a, message=first_page.without_advice(str(a), a.severity.capitalize()), remedy="")
         for a in causes

@@ -143,6 +143,7 @@ def _checked_field(result: LoadCaseResult, path: Path) -> WindField:
         raise ModelError(
             f"{path}: a wind field needs a load case with turbulence, and AeroDyn's blade data"
         )
+    # The tower may stand off the platform's origin. This is its distance from it across the wind.
     lateral = -point.turbine.frame.inverse.position[1]
     require_rotor_inside(field, point.structure.rotor.diameter, lateral)
     mean_u, mean_v = hub_wind(field)[:, :2].mean(axis=0, dtype=float)  # horizontal components

@@ -180,7 +180,8 @@ def tower_report(path: str | Path) -> TowerReport:
     # Ignored inputs are reported if they concern the structure.
     inputs = deck.not_modelled if deck else input_coverage("elastodyn", path)
     structural = [entry for entry in inputs if entry.module != "seastate"]
-    alerts = tuple(entry_alerts(structural, dict.fromkeys(_PARTS, ())))
+    cases_by_part = dict.fromkeys(_PARTS, ())  # the alerts of these parts name no load cases
+    alerts = tuple(entry_alerts(structural, cases=cases_by_part))
     return TowerReport(
         path=path,
         files=(path, *(deck.files if deck else ())),

@@ -159,6 +159,7 @@ def _by_harmonic_balance(
     step = EVENT_STEP * result.model.time_scale  # a coarse output must not blunt the event
     if isinstance(event, Release):
         solved_time = np.arange(0.0, time[-1] + PULL_DURATION * result.model.time_scale, step)
+        # The set-down is the heave by which the moorings pull the displaced platform down.
         offsets = event.with_set_down(result.point)
         realisation = Realisation(count=len(solved_time), step=step, seed=seed, release=offsets)
     else:
@@ -169,8 +170,8 @@ def _by_harmonic_balance(
             step=step,
             seed=seed,
             rotor_wind=np.interp(solved_time, wind.time, wind.hub_speed),
-            # Still water hardly damps what remains of the gust of the period before. An empty
-            # release therefore brings the floater to rest before the start.
+            # Still water hardly damps what remains of the gust of the period before. A release
+            # without offsets, {}, therefore makes the floater start at rest in its equilibrium.
             release=None if has_waves(result.case) else {},
         )
 
@@ -248,7 +249,9 @@ class EventRunner(ExitStack):
         Only an FMU without a controller accepts these commands. Their values before the shutdown
         therefore come from a first run with the controller, in the same waves and `wind` [m/s].
         """
-        before = time <= max(event.delay, GUST_DURATION)  # one run serves all instants of a gust
+        # The shutdown begins at `event.delay`. The first run lasts at least to the end of the gust,
+        # so that it can be stored and reused for shutdowns at other instants of the same gust.
+        before = time <= max(event.delay, GUST_DURATION)
         key = seed, event.gust, before.sum()
         if key not in self._until_shutdown:
             self._until_shutdown[key], _ = self._run(
@@ -257,7 +260,7 @@ class EventRunner(ExitStack):
         controlled = self._until_shutdown[key]
 
         # From their values at the shutdown, the pitch ramps to feather and the torque to zero.
-        control_time = np.minimum(time, event.delay)
+        control_time = np.minimum(time, event.delay)  # stands still from the shutdown on
         pitch = np.interp(control_time, time[before], controlled["BldPitch1"])
         torque = np.interp(control_time, time[before], controlled["GenTq"])
         elapsed = time - control_time

@@ -95,7 +95,7 @@ def read_layout(contents: Contents) -> FarmLayout | None:
         floaters = layout.floaters
         mooring = mooring or layout.mooring
         farm_deck = layout.deck
-        path = None
+        path = None  # the first floater's deck takes its place below
 
     if not floaters:
         for key, name in (("shared_mooring", "SharedMooring"), ("winds", "table WINDS")):

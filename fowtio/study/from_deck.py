@@ -102,7 +102,10 @@ def write_deck_study(
     linearisations = linearisation_rows(entries, folder)
     tabulated = bool(entries and speeds)  # linearisations give the turbine in wind
 
-    # The source of the turbine in wind also gives the wind speeds of the load cases.
+    # Choose what describes the turbine in wind; unless linearisations give the wind speeds of the
+    # load cases, it gives these too. The choices are, in turn: a generic controller; linearisations
+    # with a rotor table for their thrust; the rotor table that ROSCO's input names
+    # (`rotor_values`); the deck's own controller; and nothing. `values` are the study's inputs.
     rotor_values, notes = _rotor_values(parsed_deck)
     values: dict[str, Any] = {"deck": relative_path(parsed_deck.path, folder)}
     if generic_controller:
@@ -269,7 +272,8 @@ def _operation(settings: Mapping[str, str]) -> dict[str, Any]:
     gear_ratio = float(settings.get("WE_GearboxRatio", 1.0))
     generator_speed = float(settings["PC_RefSpd"])
     mode = settings.get("VS_ConstPower", settings.get("VS_ControlMode", "1")).split()[0]
-    holds_power = int(mode) % 2 == 1  # before ROSCO 2.9, the odd values of VS_ControlMode did
+    # Constant power is selected by VS_ConstPower 1, or before ROSCO 2.9 by an odd VS_ControlMode.
+    holds_power = int(mode) % 2 == 1
     return {
         "rated_power": float(f"{float(settings['VS_RtTq']) * generator_speed:.5g}"),
         "rated_speed": _rounded(generator_speed / gear_ratio, _RPM),
@@ -375,11 +379,14 @@ def _load_case_rows(
         return bool(speeds) and min(speeds) <= operation.wind_speed <= max(speeds)
 
     case, alerts = deck_load_case(deck, can_operate, waves=_has_wave_force(deck))
+    # The row does not copy the deck's waves. Its spectrum FROM_DECK refers to them instead.
     deck_row = load_case_row(replace(case, sea=SeaState(kind="still")))
     deck_row |= {"spectrum": "still" if case.sea.kind == "still" else FROM_DECK, "heading": None}
     rows = [deck_row]
+    # Published natural periods are those in calm air. Such a row is added if the deck's own case
+    # has wind, or if it has no waves although the added rows have.
     if case.wind_speed or (case.sea.kind == "still" and sea["spectrum"] != "still"):
-        rows.insert(0, {"name": "no_wind", "wind_speed": 0.0, **sea})  # as for published periods
+        rows.insert(0, {"name": "no_wind", "wind_speed": 0.0, **sea})
     for speed in speeds:
         name = f"wind_{speed:g}".replace(".", "p")
         rows.append({"name": name, "wind_speed": speed, "turbulence": TURBULENCE, **sea})

@@ -156,8 +156,10 @@ def _study_text(
     """
     keys = {item.name: item.key for item in STUDY_FILE.items().values()}
     names = [name for name in (*needed, *optional) if name in keys]
+    # These inputs get the value None, which is written as "DEFAULT", unless a file was found.
     values: dict[str, Any] = {**dict.fromkeys(keys[name] for name in names), **part_files}
     values |= {"members": [], "linearisations": linearisation_rows(entries, folder)}
+    # Without linearisations, there is one load case in calm air.
     winds = [(_name(entry), entry.wind_speed) for entry in entries] or [("0", 0.0)]
     values["cases"] = [
         {"name": f"wind_{name}", "wind_speed": speed, **_SEA}

@@ -420,7 +420,8 @@ def table_rows(path: Path) -> list[tuple[int, list[str]]]:
         rows = rows[start:]  # the rows above are titles, and not a table of a single column
     match rows:
         case [(_, above), (line, [corner, *classes]), *entries] if sum(map(bool, above)) == 1:
-            # The quantity of a scatter matrix's columns may stand above them.
+            # A scatter matrix may name the quantity of its columns alone in a row above them, such
+            # as "Tp". Drop that row, and join the name to the top left cell, as in "Hs / Tp".
             rows = [(line, [" / ".join([corner, *filter(None, above)]), *classes]), *entries]
 
     for at, cells in rows[1:]:

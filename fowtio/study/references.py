@@ -243,12 +243,15 @@ def read_references(
 ) -> tuple[tuple[Reference, ...], tuple[DecayReference, ...]]:
     """Return the reference time series and decay tests of a study; note problems in `contents`.
 
-    Load cases with the spectrum "reference" receive that of their first reference.
+    This also changes table LOAD CASES in `contents`: a load case whose spectrum is "reference"
+    receives the wave spectrum that is estimated from the first of its rows in table REFERENCES.
 
     Parameters
     ----------
     contents : Contents
         The parsed study file, which includes the `REFERENCE_TABLES`.
+    channels : tuple of ChannelName
+        The rows of table CHANNELS, which give the names and units of the channels in the files.
 
     Returns
     -------
@@ -256,13 +259,17 @@ def read_references(
         Time series and decay tests.
     """
 
+    # `contents.rows` calls one of the next three functions for each row of a table, with the cells
+    # and the `line` number as keywords. It notes a ValueError as a problem of that row.
     def tolerance(case: str, line: int, **values: Any) -> tuple[str, Tolerance]:
+        """Return a row of table TOLERANCES: a pattern of load case names, and its tolerance."""
         if not any(matches(case, row["case"]) for row in contents["references"]):
             raise ValueError("no reference time series of this load case")
         return case, Tolerance(**values)
 
     def reference(case: str, **values: Any) -> Reference:
         """Return a row of table REFERENCES with the tolerances of its load case."""
+        # `tolerances` is read below, before this function is first called.
         case_tolerances = tuple(t for pattern, t in tolerances if matches(pattern, case))
         entry = Reference(case=case, tolerances=case_tolerances, channels=channels, **values)
         if entry.wind_fields and len(entry.wind_fields) != len(entry.files):
@@ -275,8 +282,8 @@ def read_references(
         return DecayReference(channels=channels, **values)
 
     # Tolerances are read only if table REFERENCES has rows and no problem was noted in it.
-    compared = contents["references"] and contents.is_valid("references")
-    tolerances = contents.rows("tolerances", tolerance) if compared else ()
+    has_references = contents["references"] and contents.is_valid("references")
+    tolerances = contents.rows("tolerances", tolerance) if has_references else ()
     return contents.rows("references", reference), contents.rows("decays", decay)
 
 

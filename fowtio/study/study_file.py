@@ -730,7 +730,9 @@ def _check_wind_speeds(
     speeds = [row["wind_speed"] for row in contents["linearisations"] if row["wind_speed"] > 0]
     table = contents["turbine"].table if contents["turbine"] else None
 
-    # A rotor model with a controller covers every wind speed.
+    # Without a TurbineFile, the rotor runs under a controller if there are no linearisations in
+    # wind, or if their generator turns freely. That covers every wind speed, unless there are
+    # `obstacles`: a sentence on why the deck cannot operate the turbine.
     needs_rotor_model = (not speeds or _free_generator(linearisations)) and table is None
     obstacles = ""
     if (

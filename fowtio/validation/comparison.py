@@ -329,7 +329,7 @@ def _compare_spectra(
     spectra = estimate(stationary.cut_waves, stationary.cut_channels, records.step, segment)
 
     linear = model.in_long_crested_waves and not winds
-    if not winds:
+    if not winds:  # a simulation then uses the wind that the recorded thrust implies, if any
         winds = wind_of_thrust(model, stationary)
     if linear:
         replay = replay_waves(model, stationary, spectra)
@@ -337,7 +337,10 @@ def _compare_spectra(
             memory = _radiation_memory(deck) if deck else None
             nonlinear = respond_with_quadratic_drag(model, stationary, radiation_memory=memory)
             replay = replace(replay, responses=replay.responses | nonlinear)
-        if prediction.drift is not None:  # the few wave groups of a record determine its slow drift
+        # The slow drift depends on the few wave groups of a record, which linear transfer functions
+        # miss. With drift forces, statistics and spectra therefore come from a simulation, and only
+        # the RAOs stay those of the linear replay.
+        if prediction.drift is not None:
             simulated = replay_simulated(model, stationary, spectra, records.start, *winds)
             replay = replace(
                 replay,
@@ -454,8 +457,9 @@ def _compare(
         "correlation_same_waves": correlations,
     }
     if replay.random_fraction is not None:
-        # A fraction r of the variance is independent between replay and records. The sampling
-        # interval of their difference in σ is then √(2 r (2 - r)) times that of a record.
+        # A fraction r of the variance is independent between replay and records, so they have the
+        # correlation ρ = 1 - r. The sampling interval of their difference in σ is then
+        # √(2 (1 - ρ²)) = √(2 r (2 - r)) times that of a record.
         fraction = replay.random_fraction
         figures["interval_in_records"] = figures["interval"] * np.sqrt(
             2 * fraction * (2 - fraction)
@@ -464,6 +468,7 @@ def _compare(
             channel_errors(a, b, datum)
             for a, b in zip(replay.statistics_by_record, by_record, strict=True)
         ]
+        # Regroup the errors from (records, channels) to (channels, records).
         figures["in_each_record"] = list(zip(*errors_by_record, strict=True))
 
     # A finite record lacks the slowest part of the wind's variance, which goes into its mean.
@@ -535,10 +540,12 @@ def _validation_fields(
     MEAN or SPECTRA, says what the records allow to be compared.
     """
     predicted = prediction.statistics
+    # `fields` holds the arguments of the `ChannelComparison` of each channel, by channel name.
     fields = {
         name: asdict(errors[k]) | {key: _plain(values[k]) for key, values in figures.items()}
         for k, name in enumerate(records.names)
     }
+    # The means of channels at rest count from the `datum`, the zero of the records.
     for name, mean, std, datum in records.at_rest:
         source = prediction.point.outputs if kind == MEAN else predicted
         model_std = NAN if kind == MEAN else predicted.std[predicted.index(name)]
@@ -547,6 +554,8 @@ def _validation_fields(
         )
         fields[name] = asdict(constant_errors) | {"prediction": constant_errors}
 
+    # `small` has the negligible pairs of channel and quantity, such as ("PtfmSway", "std").
+    # `small_differences` has the difference of the means that is negligible in each channel.
     small, small_differences = negligible_quantities(
         prediction, reference, {n: f["prediction"] for n, f in fields.items()}
     )
@@ -569,7 +578,7 @@ def _validation_fields(
         )
         return with_checks(comparison, kind, reference, small, small_differences[name])
 
-    shared = (
+    copied_from_records = (
         "files",
         "description",
         "origins",
@@ -579,7 +588,7 @@ def _validation_fields(
         "unmatched",
         "missing",
     )
-    return {key: getattr(records, key) for key in shared} | {
+    return {key: getattr(records, key) for key in copied_from_records} | {
         "case": reference.case,
         "kind": kind,
         "reference": reference,
@@ -626,8 +635,12 @@ def _amplitude_errors(
     """
     frequency = spectra.frequency
     whole_band = _band(model)
-    # Variants of the model, such as quadratic drag; "same_waves" is the linear model itself.
+    # Each variant of the model, such as that with quadratic drag, gets an error of its own. The
+    # response "same_waves" is no variant, but the linear model itself.
     other_raos = {name: r.rao for name, r in replay.responses.items() if name != "same_waves"}
+    # The amplitudes have the shape (frequencies, channels). `replayed` is estimated like `recorded`
+    # and so is smoothed by the same spectral window. `unsmoothed` is the model without that window,
+    # if it is known. `confidence` weights the logarithmic error.
     if replay.rao is not None:
         recorded = np.nan_to_num(spectra.energy_rao)
         replayed = np.nan_to_num(replay.rao.magnitude)
@@ -662,7 +675,8 @@ def _amplitude_errors(
         **_peaks(model, frequency, recorded, replayed, unsmoothed),
     }
     if model.in_long_crested_waves:
-        # The waves before the start of a record are unknown, which adds to its random error.
+        # The waves before the start of a record are unknown. `other_starts` repeats the replay
+        # after other such waves, and the 95 % interval of the changes adds to the random error.
         changes = [error(replayed, start.rao) for start in replay.other_starts]
         of_start = _interval(changes) if changes else 0.0
         figures["rao_uncertainty"] = np.hypot(_scatter(model, records, spectra, replay), of_start)
@@ -754,7 +768,9 @@ def _record_figures(
     The keys are fields of `ChannelComparison`. The means are measured from `records.datum`, the
     values at rest that were added to zeroed records.
     """
-    in_band = spectra.frequency == spectra.frequency.clip(*_band(model))
+    low, high = _band(model)
+    in_band = spectra.frequency == spectra.frequency.clip(low, high)
+    # For the kurtosis, each record is scaled to zero mean and unit σ before all are joined.
     deviations = [y - y.mean(axis=0) for y in records.cut_channels]
     model_mean = model.mean - records.datum
     recorded_mean = spectra.mean - records.datum

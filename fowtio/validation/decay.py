@@ -96,7 +96,8 @@ class DecayComparison:
 
         worse = np.argmax(np.abs(self.level_errors))
         allowed = self.reference.damping_tolerance
-        # This is the relative standard error of the damping; 1.96 times it covers 95 %.
+        # This is the relative standard error of the recorded damping; 1.96 times it covers 95 %.
+        # The error is model / record - 1, so its uncertainty has the further factor 1 + error.
         scatter = np.sqrt(np.diag(self.fit.level_covariance)) / self.fit.damping(self.fit.levels)
         damping = replace(
             period,

@@ -84,6 +84,10 @@ def sampling_figures(prediction: LoadCaseResult, records: Records) -> dict[str, 
     All are fractions of the shape (channels,), and intervals are half widths at the 95 % level.
     The DEL is nearly proportional to σ of the spectrum weighted by f^(2/m) (Larsen and Lutes 1991,
     single-moment method), and has the same relative interval.
+
+    The three intervals are those of σ, the DEL and the mean. `record_bias` is the excess of the
+    true σ over that in a record of finite length, and `step_bias` the excess of the true peaks over
+    the sampled ones.
     """
     statistics = prediction.statistics.select(records.names)
     series = records.cut_channels
@@ -104,7 +108,9 @@ def sampling_figures(prediction: LoadCaseResult, records: Records) -> dict[str, 
         recorded = np.nan_to_num(deviation_interval(spectrum, spacing, total_duration))
         return np.hypot(recorded, ratio(model_intervals[name], getattr(statistics, name)))
 
-    # Batches of a short record are not independent. Its mean then varies with the slow response.
+    # The interval of the mean follows from the scatter of the means of consecutive parts (batches)
+    # of the records. In a short record these are not independent, so the interval is at least that
+    # of the predicted response that is too slow for the record.
     batch_means = np.array([[b.mean(axis=0) for b in np.array_split(y, BATCHES)] for y in series])
     slow_variance = (predicted - resolved).sum(axis=0) * spacing / len(series)
     mean_interval = np.maximum(half_width(batch_means), 1.96 * np.sqrt(slow_variance))
@@ -222,7 +228,9 @@ def _predicted(c: ChannelComparison) -> Iterator[tuple[str, float, float]]:
 def _replayed(c: ChannelComparison) -> Iterator[tuple[str, float, float]]:
     """Yield quantity, error and uncertainty of the replayed mean, σ and DEL of a channel.
 
-    The replay has the same waves and wind as the records, so the sampling error of these cancels.
+    The replay is the response of the model to the recorded waves and wind, so their sampling error
+    cancels. The quantity "equivalent" is the DEL. "same_waves" is the σ of a replay in time with
+    quadratic drag, which is judged only if the channel has a tolerance for it.
 
     Intervals are half widths at the 95 % level. `interval` (σ) and `equivalent_interval` (DEL) are
     due to the record length, `start_interval` to the unknown initial state, and
@@ -232,10 +240,10 @@ def _replayed(c: ChannelComparison) -> Iterator[tuple[str, float, float]]:
         std_uncertainty = c.interval_in_records
         # The replay narrows the interval of the DEL by the same factor as that of σ.
         del_uncertainty = c.equivalent_interval * std_uncertainty / (c.interval or 1.0)
-    else:  # a spectral replay; its gap to the replay in time shows the error of the input spectra
-        std_uncertainty = (
-            np.fmin(abs(c.std_error - c.std_error_same_waves), c.interval) + c.start_interval
-        )
+    else:  # the replay is calculated from the spectra of the records
+        # Its gap to the linear model driven by the time series shows the error of these spectra.
+        spectral_error = abs(c.std_error - c.std_error_same_waves)
+        std_uncertainty = np.fmin(spectral_error, c.interval) + c.start_interval
         del_uncertainty = max(c.equivalent_interval, c.start_interval)
         # Samples miss peaks and so lower the reference's DEL, which can explain a positive error.
         del_uncertainty += c.step_bias * (c.equivalent_error > 0)

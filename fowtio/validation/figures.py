@@ -282,6 +282,8 @@ def _phase_and_coherence(
 def _spectra_figure(comparison: SpectralValidation, names: Sequence[str], label: str) -> Drawing:
     """Draw the spectra of the named channels; `label` names their group, such as "motions"."""
     estimate = comparison.estimate
+    # The plots end at 0.3 Hz for a comparison in waves and at 1 Hz otherwise, both at full scale,
+    # or at the Nyquist frequency of the record if that is lower.
     highest_hertz = min(
         0.5 / comparison.step, (0.3 if comparison.kind == WAVES else 1) / comparison.time_scale
     )
@@ -400,9 +402,15 @@ def _decay(decay: DecayComparison) -> Panel:
     unit, factor = display_unit(decay.unit)
     # The model has its own period and damping. Its initial amplitude, phase and drift are those
     # that were fitted to the record.
-    shape = (decay.damping_linear, decay.damping_quadratic, decay.fit.start, decay.fit.phase)
-    model = amplitude_history(decay.fit.time, 2 * np.pi / decay.period, *shape)
-    model = (model + decay.fit.drift * (decay.fit.time - decay.fit.time[0])) * factor
+    oscillation = amplitude_history(
+        decay.fit.time,
+        w=2 * np.pi / decay.period,
+        z1=decay.damping_linear,
+        z2=decay.damping_quadratic,
+        start=decay.fit.start,
+        phase=decay.fit.phase,
+    )
+    model = (oscillation + decay.fit.drift * (decay.fit.time - decay.fit.time[0])) * factor
     curves = [
         Curve(
             x=decay.time,

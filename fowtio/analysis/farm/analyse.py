@@ -375,7 +375,8 @@ def _tensions(
     for group, state, response in zip(position.groups, position.states, responses, strict=True):
         stiffness = position.stiffness_of(group.dofs)
         line_numbers = group.lines + 1
-        # Each line has two channels: the tensions at its fairlead and at its anchor.
+        # Each line has two channels: the tensions at its fairlead and at its anchor. `curvature`
+        # holds the second derivatives (lines, dofs, dofs) of the former, which serve the latter.
         tensions = fairlead_channels(group.system, state, stiffness, line_numbers)
         curvature = np.array([tension.curvature for tension in tensions])
         tensions += anchor_channels(state, curvature, line_numbers)

@@ -217,6 +217,8 @@ def _at_fixed_hub(
     def simulate() -> tuple[RotorResponse, np.ndarray, np.ndarray, np.ndarray, np.ndarray]:
         sample = sample_at_rest(in_wind, in_wind.records(spectra, record_count, seed))
         signals = rotor_statistics(sample)
+        # The deviations of the group means are scaled so that their root mean square is the
+        # standard error of the overall mean.
         mean_errors = (sample.means - signals.mean) / np.sqrt(len(sample.means) - 1)
         return identify(sample), signals.mean, signals.std, mean_errors, relative_std_error(sample)
 
@@ -391,8 +393,9 @@ class _ClosedLoop:
     def _on_structure(self, means: np.ndarray) -> TurbinePoint:
         """Return the structure with the rigid rotor of the table, less its thrust and torque.
 
-        `means` are those of the `ROTOR_SIGNALS`, through which `turbine_with_signals` adds these
-        loads again.
+        The `ROTOR_SIGNALS`, such as rotor speed and thrust, are appended as DOFs that stay at their
+        `means` and act on nothing yet. `turbine_with_signals` later couples them to the structure,
+        which applies thrust and torque again. These are subtracted here so as not to count twice.
         """
         structure = self.model.structure
         mean = dict(zip(ROTOR_SIGNALS, means, strict=True))
@@ -412,9 +415,13 @@ class _ClosedLoop:
         """Return the rotor with the hub at rest: linearised in steady wind, or else simulated.
 
         The factors on wind speed and thrust adapt the rigid, upright rotor to the actual one.
+
+        `means` and `std` have one value for each of the `ROTOR_SIGNALS`. A simulation in turbulence
+        gives them sampling errors, `mean_errors` and `std_error`, which are zero in steady wind.
         """
         in_wind = RotorInWind(
-            # Without blade data, the blade-passing thrust needs half the time step.
+            # `refinement` divides the time step. Without blade data, this simulation supplies the
+            # blade-passing thrust, which the full step overestimates.
             refinement=1 if self.model.aerodynamics else 2,
             rotor=self.rotor,
             speed=wind_factor * self.speed,

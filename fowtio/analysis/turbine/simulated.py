@@ -45,6 +45,8 @@ def sampled_wind(
     if turbine.locked:
         azimuth = turbine.kinematics.azimuth[0]
 
+    # A random field is drawn about the hub. That lies at the rotor apex of the linearised state
+    # (`turbine.point`), shifted by the platform's translation from there to the equilibrium.
     offset = position - turbine.point
     translation = offset[:3]
     apex = turbine.state.pose.apex[0]  # the same at every azimuth
@@ -61,8 +63,9 @@ def turbine_residuals(
     These are the loads of the `wind` and the effects of large platform rotations. `variance` is the
     largest variance among roll, pitch and yaw [rad²].
 
-    The blade elements stay linear without a wind field, and where their nonlinear loads would
-    replace the thrust and torque that the study gives.
+    `wind` is itself a force, that of the recorded wind on the linearised turbine. In a wind field,
+    `NonlinearBlades` takes its place, unless thrust and torque come from a rotor table or from
+    linearisations, which the loads of the blade elements must not override.
     """
     forces: list[Force] = [wind]
     if isinstance(wind, WindOfField) and not has_given_hub_loads(model, operation):

@@ -119,7 +119,9 @@ class TabulatedTurbine:
         turbine = point.matrices
         notes = point.notes
 
-        # Only the changes that leave the aerodynamic terms as they are can be applied.
+        # Find the names of the changed data. Only those that leave the aerodynamic terms as they
+        # are (`_ADJUSTABLE`) can be applied. An `equivalent_structure` was identified from .lin
+        # files and lacks the true mass distribution, so only its points of reference may change.
         changed_names = differences(
             replace(self.structure, platform=model.platform), model.structure
         )
@@ -136,7 +138,9 @@ class TabulatedTurbine:
         if changed_names:
             turbine = with_structure(turbine, self.structure, model.structure)
 
-        # Unwanted DOFs are condensed, and missing ones are taken from the structure.
+        # With `ALL_DOFS`, the matrices keep all that they have, and need only the platform motions.
+        # Otherwise, unwanted elastic DOFs other than tower modes are condensed statically. Missing
+        # platform motions and tower modes are taken from the structure.
         wanted_dofs = PLATFORM_DOFS if model.dofs == ALL_DOFS else model.dofs
         if model.dofs != ALL_DOFS:
             turbine = condense(

@@ -262,13 +262,17 @@ def solve_size(
         plate_height=plan.plate_thickness,
         central_diameter=plan.central_diameter,
     )
-    mesh = partial(
+    make_mesh = partial(
         semi_mesh, hull, size=plan.panels, around=plan.around, power=plan.waterline_power
     )
-    meshes = [mesh(refine=refine) for refine in (1, 2)]
+    meshes = [make_mesh(refine=refine) for refine in (1, 2)]
     bodies = [capytaine_body(mesh) for mesh in meshes]
 
     def solution(omega: float) -> dict[str, np.ndarray]:
+        """Return the coefficients at one frequency, extrapolated from the two meshes.
+
+        "circle" is the excitation at evenly spaced headings, from which the damping follows.
+        """
         coarse, fine = [solve_frequency(body, omega, settings) for body in bodies]
         return {
             name: extrapolated(coarse[name], fine[name])
@@ -320,7 +324,8 @@ def assemble_database(
     Parameters
     ----------
     solved : sequence of dict
-        Every hull of the plan in deep water, from `solve_size`.
+        Every hull of the plan in deep water, from `solve_size`. Each has its "values" (frequencies,
+        quantities), and the five distinct added masses at "zero" and at "infinite" frequency.
     shallow : sequence of (hull, row, quantity) array
         Values of the lowest frequencies in each of the plan's other depths, on its coarser grid of
         hulls.
@@ -336,7 +341,8 @@ def assemble_database(
 
     # `values` is (depths, hulls, frequencies, quantities). Every depth starts from deep water; its
     # effect on the lowest frequencies is interpolated from the coarser grid of hulls.
-    values = np.repeat(np.insert(deep, 0, zero_frequency, axis=1)[None], 1 + len(shallow), axis=0)
+    deep_from_zero = np.insert(deep, 0, zero_frequency, axis=1)
+    values = np.repeat(deep_from_zero[None], 1 + len(shallow), axis=0)
     coarse = plan_axes(plan, plan.depth_points)
     for k, in_depth in enumerate(shallow, start=1):
         rows = in_depth.shape[1]
@@ -344,6 +350,7 @@ def assemble_database(
         # Row 0 is the zero frequency, which keeps its deep-water values.
         values[k, :, 1 : 1 + rows] += _between_grids(change, coarse, axes)
 
+    # The axis of the hulls is unfolded into their grid of diameters, radii and drafts.
     shape = tuple(len(a) for a in axes)
     return HydroDatabase(
         **dict(zip(DIMENSIONS, axes, strict=True)),

@@ -45,8 +45,9 @@ def quick_coefficients(
     columns = hull.waterline_circles
     water = {"depth": depth, "density": density, "gravity": gravity}
 
-    # Solve the coarse and the fine mesh, and extrapolate. At infinite frequency, a deck that closes
-    # a moonpool at still water must be lowered; see `panel_mesh`.
+    # The flow is solved on a coarse and a fine mesh, from which the results are extrapolated. The
+    # hull is `capped` if a deck closes a moonpool at still water. The flow at infinite frequency
+    # then needs `sunk` meshes, in which that deck lies below the surface; see `panel_mesh`.
     capped = any(m.hole and m.end[2] == 0 for m in hull.members)
     sunk = _meshes(hull, omega=np.inf) if capped else (None, None)
     flows = [
@@ -79,10 +80,12 @@ def quick_coefficients(
         gravity=gravity,
     )
 
-    # The damping gives the change of the added mass with frequency (Kramers-Kronig). Heave keeps
-    # its computed value at infinite frequency, and the other motions that at zero.
-    heave = np.arange(6) == 2  # its force has the flow of infinite frequency
-    of_heave = heave | heave[:, None]  # its row and column of a matrix
+    # So far, the added mass A in `hydro` is constant. The damping gives A(ω) - A∞ (Kramers-Kronig),
+    # so only one of the two computed limits can be kept. Heave keeps A∞, because its wave force is
+    # also based on the flow at infinite frequency. The other terms keep A(0), from which their A∞
+    # follows.
+    heave = np.arange(6) == 2
+    of_heave = heave | heave[:, None]  # the row and the column of heave in a matrix
     infinite = np.where(of_heave, infinite, zero - zero_added_mass_of_damping(hydro))
     added_mass = infinite + added_mass_of_damping(hydro, OMEGA)
     return replace(hydro, added_mass=added_mass, added_mass_infinite=infinite)

@@ -128,6 +128,11 @@ def _assembled(hull: HullFile, omega: np.ndarray, rows: Sequence[dict]) -> BemSo
     """Return the coefficients of a hull from its solutions `rows`, one for each frequency.
 
     `omega` [rad/s] begins with zero and ends with infinity, where only the added mass is used.
+
+    The hull was solved on one mesh, or on a coarse and a fine one. The keys of a row end with the
+    index of the mesh, as in "added_mass_0". "excitation" holds the wave forces at the requested
+    headings, and "circle" those at evenly spaced headings, from which Haskind's relation gives the
+    damping. "pressure_damping", from the pressure on the hull, serves only as a check.
     """
     meshes = hull_meshes(hull)
     settings = _settings(hull.bem)
@@ -136,7 +141,7 @@ def _assembled(hull: HullFile, omega: np.ndarray, rows: Sequence[dict]) -> BemSo
     wave_rows = rows[1:-1]
 
     def on_meshes(name: str, chosen: Sequence[dict]) -> list[np.ndarray]:
-        """Return a result (frequencies, ...) of each mesh; last, the extrapolation of two."""
+        """Return a result (frequencies, ...) of each mesh, then their extrapolation if two."""
         values = [np.array([r[f"{name}_{k}"] for r in chosen]) for k in range(len(meshes))]
         return values if len(values) == 1 else [*values, extrapolated(*values)]
 
@@ -182,7 +187,9 @@ def _assembled(hull: HullFile, omega: np.ndarray, rows: Sequence[dict]) -> BemSo
             added_mass[-1, 2, 2] / settings.density, volume, settings.depth
         ),
     }
-    if len(meshes) == 2:  # the added mass at infinite frequency and the peak damping, by mesh
+    if len(meshes) == 2:
+        # "A11" to "A66" are the added masses at infinite frequency, and "B11" to "B66" the peaks
+        # of the damping. Each lists the coarse, the fine and the extrapolated value.
         quality["mesh_change"] = {
             f"{letter}{k + 1}{k + 1}": [float(v[:, k, k].max()) for v in values]
             for letter, values in (("A", [a[-1:] for a in added]), ("B", radiation))

@@ -343,7 +343,7 @@ def _potential(single: Any, double: Any, condition: np.ndarray, method: str) -> 
     # There is one block for each copy of the symmetric part of the mesh.
     blocks = [np.asarray(m.blocks) for m in (single, double)]
     copy_count = len(blocks[0])
-    if copy_count == 6:
+    if copy_count == 6:  # three turns of 120°, each with its mirror image
         return _three_fold(blocks[0], blocks[1], condition, method)
 
     # Each plane of symmetry is one axis of the transform, with two copies.
@@ -352,10 +352,11 @@ def _potential(single: Any, double: Any, condition: np.ndarray, method: str) -> 
     problems = condition.shape[1]
     by_copy = condition.reshape(*copies, -1, problems)
     transformed = np.fft.fftn(by_copy, axes=axes).reshape(copy_count, -1, problems)
-    diagonal = [
+    # The transformed blocks (copies, panels of a copy, panels of a copy) are independent systems.
+    single_diagonal, double_diagonal = [
         np.fft.fftn(b.reshape(*copies, *b.shape[1:]), axes=axes).reshape(b.shape) for b in blocks
     ]
-    potential = _solved(diagonal[0], diagonal[1], transformed, method)
+    potential = _solved(single_diagonal, double_diagonal, transformed, method)
     return np.fft.ifftn(potential.reshape(*copies, -1, problems), axes=axes).reshape(
         condition.shape
     )
@@ -375,14 +376,17 @@ def _three_fold(
 
     `single` and `double` (6, n, n) are the first block columns of the influence matrices, where a
     sixth of the hull has n panels. The normal velocities `condition` are (6 n, problems).
+    `single` belongs to the sources and `double` to the dipoles; see `_solved` for `method`.
 
-    The transform over the three turns leaves a symmetric part, which the mirror splits in two, and
-    two parts that are each other's mirror image, so that one factorisation serves both.
+    A discrete Fourier transform over the three 120° sectors decouples the equations into the
+    harmonics 0, 1 and 2. Each has 2 n unknowns: those of a sixth and of its mirror image. Harmonic
+    0 splits further into an even and an odd part. Harmonics 1 and 2 are each other's mirror image,
+    so that one factorisation serves both.
     """
     n = single.shape[1]
     problems = condition.shape[1]
     harmonics = np.fft.fft(condition.reshape(3, 2 * n, problems), axis=0)
-    w = np.exp(2j * np.pi / 3)
+    w = np.exp(2j * np.pi / 3)  # the phase factor of harmonic 1 from one sector to the next
 
     def split(blocks: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
         """Return the even and odd matrices of harmonic 0, and the matrix of harmonic 1."""

@@ -98,7 +98,9 @@ def _copy_example(name: str, folder: Path) -> Path:
             relative = path.relative_to(study.parent).as_posix()
             copy_path(path, folder / _OTHER_EXAMPLE.sub("", relative))
 
-    # The files of other examples are now the study's own, so the paths to them change.
+    # An example may borrow files from another by a path that begins like "../oc4_deepcwind/"
+    # (`_OTHER_EXAMPLE`). These files are now in `folder`, so that beginning is dropped in the study
+    # files, and becomes "../" in the decks, which lie one level deeper.
     for path in list(folder.glob("input/*.fst")):
         write_file(path, _OTHER_EXAMPLE.sub("../", path.read_text(encoding="utf-8")))
     for path in list(folder.glob("*.fowt")):

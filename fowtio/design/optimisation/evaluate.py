@@ -101,7 +101,8 @@ def _evaluate_chunk(
             with outcome.recording_errors():
                 design.analyse(cases)
                 outcome.values |= {name: design.value(name) for name in quantities}
-                # A design that fails at an earlier level gets a larger violation.
+                # The levels are integers that rise with the effort, up to LIFE (lifetime loads).
+                # A design that fails one level earlier gets a violation ten times as large.
                 outcome.check(constraints, weight=10.0 ** (LIFE - level))
         feasible = {outcome: design for outcome, design in feasible.items() if not outcome.reason}
     return outcomes

@@ -162,7 +162,9 @@ def _outlines(member: Member) -> tuple[np.ndarray, np.ndarray]:
         half_widths = np.full(2, member.sides[0] / 2)
         section = _SQUARE * member.sides / 2
 
-    # The side view is a trapezium, with two corners at each end.
-    end = (_SQUARE[:, 1] > 0).astype(int)  # to which each corner belongs
-    side = np.column_stack([ends[end, 0] + _SQUARE[:, 0] * half_widths[end], ends[end, 2]])
+    # The side view is a trapezium, made from the closed outline of the square with the corners
+    # (±1, ±1). Its lower corners go to the member's start (0), and its upper ones to its end (1).
+    end_of_corner = (_SQUARE[:, 1] > 0).astype(int)
+    x = ends[end_of_corner, 0] + _SQUARE[:, 0] * half_widths[end_of_corner]
+    side = np.column_stack([x, ends[end_of_corner, 2]])
     return ends[0, :2] + section, side

@@ -151,7 +151,11 @@ class ParametricDesigns(DesignModel):
 
     @cached_property
     def _reference(self) -> tuple[np.ndarray, Foundation]:
-        """The dimensions and the floater of OC4's semisubmersible, scaled from 5 to 10 MW."""
+        """The dimensions and the floater of OC4's semisubmersible, scaled from 5 to 10 MW.
+
+        The dimensions [m] are column diameter, platform radius, draft, anchor radius and line
+        length. If the study gives no length, it is that which gives OC4's surge stiffness.
+        """
         study, cost = self.study, self.study.cost
         hull = oc4(power_ratio=2.0, central_diameter=DATABASE_LAYOUT["central_diameter"])
         radius, length = study.reference  # of the anchors, and of a line

@@ -169,7 +169,7 @@ def optimise_study(
             space = base.space.reduced(base.archive.designs[base.selected])
         # The archive evaluates designs and stores their objectives, constraints and the quantities
         # that every report shows. It is saved after `part` designs, and refuses a history file with
-        # another digest of the inputs.
+        # another digest (checksum) of the inputs.
         shown = [n.format(study.cost_case) for n in SHOWN]
         names = tuple(
             dict.fromkeys([*stage.objectives, *(c.quantity for c in constraints), *shown])
@@ -187,6 +187,7 @@ def optimise_study(
 
         start_indices = None
         if model.effort.starts_at_reference:
+            # The search starts at the point of the design grid that stands for the reference.
             start_indices = space.indices(list(reference.dimensions.values()))[0]
         with prefixed(f"stage {stage.name}"):
             _search(stage, archive, start_indices)
@@ -197,8 +198,8 @@ def optimise_study(
                 study,
                 done,
                 reference_values,
-                start,
-                model.effort.changed,
+                start=start,
+                changed=model.effort.changed,  # variables that a step of the local search changes
             )
     return OptimisationResult(
         study=study,

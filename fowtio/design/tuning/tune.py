@@ -126,8 +126,9 @@ class Trial:
         for point, drag in zip(points, self.drag_damping, strict=True):
             modes = natural_modes(point.system, point.mean, drag)
             values = zip(modes.frequency.tolist(), modes.damping_ratio.tolist(), strict=True)
-            of_speed = speed_mode(FreeFloater(point.system, point.mean, drag), modes)
-            poles.append(dict(zip(modes.names, values, strict=True), rotor_speed=of_speed))
+            # The speed controller adds a mode that is not among the natural ones.
+            speed_pole = speed_mode(FreeFloater(point.system, point.mean, drag), modes)
+            poles.append(dict(zip(modes.names, values, strict=True), rotor_speed=speed_pole))
         return poles
 
 

@@ -265,21 +265,26 @@ def _uncorrelated_inputs(
     omega = solved.result.omega
     heading_count = solved.channels.headings
 
+    # The rows of `psd` are the spectra of the wave headings, followed by those of the wind inputs.
+    # The transfer functions have the axes (channels, these rows, frequencies).
     psd = response.excitation.stacked(solved.channels.transfer.shape[1]).copy()
     if "turbulence" not in linearised.groups:
         psd[heading_count:] = 0.0
     if not psd.any():
         _, top = solved.equations.band
         psd[:heading_count] = (omega > _LONGEST_WAVES * top) & (omega < top)
-    amplitude = np.sqrt(psd).T[:, None]
+    amplitude = np.sqrt(psd).T[:, None]  # (frequencies, 1, headings + wind inputs)
+    # Incoherent forces are those that no input causes linearly. Their cross spectra are factored as
+    # L Lᴴ, and each column of L (frequencies, 6 forces, 6 sources) is an uncorrelated source.
     forces = spectral_factor(incoherent_forces(response))
 
     # The response to waves and wind is the transfer function times the root of the input spectrum.
     coherent = np.moveaxis(solved.channels.transfer, -1, 0) * amplitude
     _, per_load = solved.equations.responses(omega)
-    per_force = per_load[..., : len(response.dofs)]
+    per_force = per_load[..., : len(response.dofs)]  # the channels per unit force on each DOF
     incoherent = per_force @ unit_platform_forces(response.dofs) @ forces
 
+    # Express the wind and the incoherent forces as inputs of the state space.
     winds = (
         _wind_columns(linearised, k)[..., : len(psd) - heading_count]
         * amplitude[..., heading_count:]
@@ -294,6 +299,11 @@ def _errors_at_point(
     """Yield the FMU's errors against `analyse` in all excited channels at operating point k.
 
     The comparison is repeated for each of the `wave_inputs`: "sea", "elevation" or "wave_force".
+
+    Responses are spectral amplitudes (frequencies, channels, sources). The sources are mutually
+    uncorrelated: first the wave headings, then the wind inputs and the incoherent platform forces.
+    The errors leave out undamped resonances and, for an elevation input, the waves above the fitted
+    frequency band. `undamped` and `above_band` report how large these omitted parts are.
     """
     solved = linearised.solved[k]
     space = linearised.linear[k]
@@ -322,6 +332,8 @@ def _errors_at_point(
         reference = exact.copy()
         if wave_input == "elevation":
             reference[..., headings] *= fading(omega, solved.equations.band[1])[:, None, None]
+        # `per_wave` holds the FMU's inputs per metre of wave amplitude, and `enters` marks the
+        # headings that the FMU can represent.
         per_wave, enters = _wave_columns(linearised, k, wave_input)
         fmu = gain @ np.dstack([per_wave * sea, others])
         fmu[..., headings][..., ~enters] = reference[..., headings][..., ~enters]
@@ -359,8 +371,9 @@ def _closed_loop(space: StateSpace, solved: SolvedCase) -> np.ndarray:
     if rotor is None or (controlled := solved.result.point.controlled) is None:
         return gain
 
-    # What the rotor writes into the state space, per sensed motion and then per wind: its signals,
-    # the aerodynamic torque that accelerates it and drives the generator, and the sensed wind.
+    # The rotor has five inputs, which are the last axis below: four sensed motions, then the wind.
+    # It passes to the state space its signals (frequencies, signals, 5), the aerodynamic torque
+    # that accelerates it and drives the generator, and the relative wind that it senses.
     signals = rotor.at(omega)[..., [TO_RELATIVE_WIND, TO_VELOCITY, TO_PITCH_RATE, TO_SLIP, TO_WIND]]
     speed = signals[:, ROTOR_SIGNALS.index("rotor_speed")]
     torque = controlled.rotor.inertia * 1j * omega[:, None] * speed
@@ -368,13 +381,16 @@ def _closed_loop(space: StateSpace, solved: SolvedCase) -> np.ndarray:
     relative_wind_only = np.array([[1.0, 0.0, 0.0, 0.0, 0.0]])  # over the five columns above
     sensed_wind = np.tile(relative_wind_only, (len(omega), 1, 1))
     rotor_outputs = np.hstack([signals, torque[:, None], sensed_wind])
+
+    # The outputs of the state space per input of the rotor are (frequencies, outputs, 5).
     via_rotor = (
         reindex(gain, space.inputs, (*ROTOR_SIGNALS, "RtAeroMxh", SENSED_BLEND)) @ rotor_outputs
     )
     per_sensed, per_wind = via_rotor[..., :-1], via_rotor[..., -1]
     gain[..., space.inputs.index("wind")] += per_wind
 
-    # The sensed motions s are outputs themselves: y = G u + P s, so s = (I - P_s)⁻¹ G_s u.
+    # The outputs are y = G u + P s, with G = `gain` and P = `per_sensed`. The sensed motions s are
+    # outputs themselves, so s = (I - P_s)⁻¹ G_s u, where G_s and P_s are their rows.
     sensed = [space.outputs.index(name) for name in SENSED_ROWS]
     loop_matrix = np.eye(len(sensed)) - per_sensed[:, sensed]
     return gain + per_sensed @ np.linalg.solve(loop_matrix, gain[:, sensed])
@@ -383,13 +399,17 @@ def _closed_loop(space: StateSpace, solved: SolvedCase) -> np.ndarray:
 def _wind_columns(linearised: Linearised, k: int) -> np.ndarray:
     """Return the inputs of the FMU's state space at operating point k per unit of turbulence.
 
-    The shape is (frequencies, inputs, wind inputs of `analyse`).
+    The shape is (frequencies, inputs, wind inputs of `analyse`). Turbulence reaches the state space
+    in two ways: the rotor-effective wind speed through the input "wind", and all other turbulent
+    loads through the inputs for loads.
     """
     reduction = linearised.reductions[k]
     inputs = linearised.linear[k].inputs
     result = linearised.solved[k].result
     loads = turbulent_loads(reduction, result.response.excitation)
-    columns = np.array(reindex(loads, tuple(map(load_port, reduction.equations.loads)), inputs, 1))
+    # Each load goes into the row of the input that applies it; the other rows are zero.
+    load_inputs = tuple(map(load_port, reduction.equations.loads))
+    columns = np.array(reindex(loads, load_inputs, inputs, 1))
     columns[:, np.equal(inputs, "wind"), 0] = 1.0  # the first is the rotor-effective wind speed
 
     omega = result.omega
@@ -413,12 +433,17 @@ def _wave_columns(linearised: Linearised, k: int, wave_input: str) -> tuple[np.n
     omega = solved.result.omega
     headings = solved.result.response.excitation.heading
     if wave_input == "elevation":  # each such input takes the waves of one heading, ahead in time
+        # This mask is (elevation inputs, headings of the load case).
         same_heading = separation(linearised.headings, headings) < 1e-9
         advance = np.exp(1j * omega * space.time_shift)[:, None, None]
-        entering = np.ravel(same_heading.any(axis=0))
-        return reindex(advance * same_heading, tuple(linearised.columns), space.inputs, 1), entering
+        has_input = np.ravel(same_heading.any(axis=0))
+        elevations = reindex(advance * same_heading, tuple(linearised.columns), space.inputs, 1)
+        return elevations, has_input
 
-    if wave_input == "sea" and sea is not None:  # the FMU interpolates its table
+    # Otherwise the waves enter as loads (headings, frequencies, loads), at the inputs `names`.
+    if wave_input == "sea" and sea is not None:
+        # The FMU interpolates its table over heading and then frequency, up to SEA_TOP [Hz]. The
+        # headings are wrapped into the full turn that begins at the table's first heading.
         wrapped = sea.heading[0] + (headings - sea.heading[0] + 1e-9) % (2 * np.pi)
         force = interpolate(omega, sea.omega, interpolate(wrapped, sea.heading, sea.force), 1)
         force = force * (omega <= 2 * np.pi * SEA_TOP)[:, None]

@@ -89,7 +89,7 @@ def _pack(files: Mapping[str, bytes], path: Path) -> None:
 def _text_files(d: Description, version: str) -> dict[str, bytes]:
     """Return the FMU's XML files, sources, documentation and icon, by their path in the archive.
 
-    `version` is that of FMI, "2.0" or "3.0".
+    `d` describes the FMU's variables and model, and `version` is that of FMI, "2.0" or "3.0".
     """
     templates = template_folder("fmu")
     connections = _connections(d)
@@ -99,6 +99,8 @@ def _text_files(d: Description, version: str) -> dict[str, bytes]:
         undefined=jinja2.StrictUndefined,
     )
     sources = [source.name for source in runtime_sources(version)]
+    # These are the variables of the Jinja templates. The "edition" identifies this very model by
+    # the first eight digits of its GUID, which follow an opening brace.
     values = {
         "d": d,
         "version": fowtio.__version__,
@@ -161,6 +163,7 @@ def _model_structure(d: Description) -> dict:
     index = {v.name: k for k, v in enumerate(d.variables)}
     states = [index[v.name] for v in d.of_kind("state")]
     used_units = {v.unit for v in d.variables}
+    # A nonlinear FMU for model exchange lists no dependencies, which in FMI means all variables.
     dependencies_known = d.linear or not d.model_exchange
 
     def unknowns(kind: str, state_dependencies: Callable[[FmuVariable], list[int]]) -> list:
@@ -175,6 +178,8 @@ def _model_structure(d: Description) -> dict:
             for v in d.of_kind(kind)
         ]
 
+    # An output depends on all states, a constant on nothing, and a derivative on the states of its
+    # own mode. Each entry is (index of the variable, indices of its dependencies).
     outputs = unknowns("output", lambda v: states)
     constants: list[tuple[int, list[int]]] = [(index[v.name], []) for v in d.of_kind("constant")]
     derivatives = unknowns("derivative", lambda v: _coupled_states(d, v.index, states))

@@ -122,6 +122,8 @@ def build_tables(
 ) -> FmuTables:
     """Return the tables of the FMU's own sea, turbulence, rotor, drag and line tensions.
 
+    They are the data of the parts that the FMU computes beside its linear state spaces. `solved`
+    and `reductions` have the load case and its reduced model at each operating point, and
     `case_index` is the exported load case among the operating points. The table of tensions covers
     the platform motions `reach` (6,); None omits it. `dynamic_lines` says whether the study has
     such lines, even if still water leaves them out. `groups` are the groups of inputs, and
@@ -182,8 +184,9 @@ def load_columns(tables: FmuTables, equations: LinearEquations) -> dict[str, str
 def with_sea_headings(solved: SolvedCase, headings: Sequence[float], *, sea: bool) -> SolvedCase:
     """Return the solved case with the wave loads of further headings [rad].
 
-    With `sea`, the headings that the internal sea needs are added too. The new loads lack the
-    third-order part of the drag, which belongs to the waves of the load case.
+    `sea` says that the FMU generates waves itself; the headings that it needs for them are then
+    added too. The new loads lack the third-order part of the drag, which belongs to the waves of
+    the load case.
     """
     result = solved.result
     old_headings = solved.waves.heading
@@ -195,6 +198,8 @@ def with_sea_headings(solved: SolvedCase, headings: Sequence[float], *, sea: boo
     if not len(new_headings):
         return solved
 
+    # Solve the load case again with the new headings after the old ones, and append only the loads
+    # of the new ones to those that are known.
     spectra = with_headings(_first_order(result.response.excitation), new_headings)
     response = _with_linear_drag(
         result, with_rotor(result.model, result.point, result.rotor), spectra
@@ -256,22 +261,24 @@ def _sea_table(solved: SolvedCase) -> SeaTable:
     no_swell = SeaState(significant_height=0.0, peak_period=15.0, heading=first.heading)
     second = others[0] if others else no_swell
 
-    # The table subdivides the frequencies of the hydrodynamic data, within the solved range.
+    # The `nodes` are the frequencies of the hydrodynamic data up to SEA_TOP [Hz]. The table
+    # subdivides them into steps of at most SEA_STEP [rad/s], and stays within the solved range.
     hydro_omega = result.model.hydro.omega
     nodes = np.union1d(hydro_omega[hydro_omega < 2 * np.pi * SEA_TOP], [0.0, 2 * np.pi * SEA_TOP])
-    if result.response.lines is not None:  # the grid of the load case resolves their resonances
+    if result.response.lines is not None:
+        # Dynamic mooring lines have resonances, which the grid of the load case resolves.
         nodes = np.union1d(nodes, waves.omega[waves.omega < nodes[-1]])
     omega = np.unique(np.clip(_subdivided(nodes, SEA_STEP), *waves.omega[[0, -1]]))
 
-    # Take the slow-drift QTF including drag, and the loads of the nearest solved headings.
-    drift = _damped_drift(result)
+    drift = _damped_drift(result)  # the slow-drift QTF, including the contribution of drag
+    # Each heading of the table takes the loads of the nearest heading that has been solved.
     heading = _sea_headings(result.model.hydro, result.case)
-    columns = separation(heading, waves.heading).argmin(axis=1)
+    nearest_solved = separation(heading, waves.heading).argmin(axis=1)
     return SeaTable(
         omega=omega,
         heading=heading,
         columns=tuple(map(load_port, waves.names)),
-        force=np.stack([waves.at(omega, column) for column in columns]),
+        force=np.stack([waves.at(omega, index) for index in nearest_solved]),
         start=(jonswap_sea(first), jonswap_sea(second)),
         drift=drift_table(drift, first.heading),
         drift_band=(0.0, 0.0) if drift is None else (drift.band[0], min(drift.band[1], DRIFT_TOP)),
@@ -305,9 +312,11 @@ def _morison_table(solved: SolvedCase, sea: SeaTable, drag: HullDrag) -> Morison
         return None
     # This is the linearised drag (headings, frequencies, 6) that the wave loads already contain.
     exciting = hull_exciting_drag(solved)
+    # For each heading of the FMU's sea, this is the index of the nearest solved heading.
     columns = separation(sea.heading, solved.waves.heading).argmin(axis=1)
     k = wavenumber(sea.omega, hydro.depth, hydro.gravity)
-    # The FMU then computes the drag itself, so only the sum-frequency forces remain as noise.
+    # The FMU generates some wave forces as random noise with their spectra. With this table it
+    # computes the drag itself, so only the sum-frequency forces remain in that noise.
     sum_forces = batch_excitation(result.point, [result.case], result.omega, [model.sum_forces])
     sum_spectra = sum_forces.added_force
     return MorisonTable(
@@ -380,7 +389,9 @@ def drag_of(results: Sequence[LoadCaseResult]) -> HullDrag | None:
     if drag.model == "none" or not (drag.members.factor.any() or system.quadratic_damping.any()):
         return None
 
-    # Third-order drag depends on the frequency, so it is taken at the modes of the platform.
+    # The damping of the third-order drag model depends on the frequency, but the FMU needs a
+    # constant matrix (6, 6). At each operating point, it gets the one that damps the platform modes
+    # equally at their natural frequencies. `shape` (6, modes) holds their platform motions.
     third_order = []
     for result in results:
         modes = result.point.modes
@@ -424,10 +435,12 @@ def turbulent_loads(reduction: Reduction, spectra: Excitation) -> np.ndarray:
         forces = reindex(
             spectra.wind_loads[:, : len(turbine.dofs)], turbine.dofs, equations.dofs, 1
         )
+        # The direct terms come as (channels, wind inputs, frequencies).
         loads = np.hstack([forces, np.moveaxis(equations.outputs.to_wind(spectra), -1, 0)])
 
-    # With dynamic lines (`line_loads` is a mask of their loads), add the error that their rational
-    # fit, the `remainder`, makes in the motion due to the wind.
+    # The state space has only a rational fit (`remainder`) of the loads of dynamic mooring lines.
+    # Add the line loads that this fit misses in the motion due to the wind. That motion follows
+    # from the total loads, which include the reaction of the rotor to the first wind input.
     if reduction.remainder is not None and line_loads(equations).any():
         total_loads = loads.copy()
         total_loads[..., 0] += equations.rotor_loads(omega)[..., 0] if equations.rotor else 0.0
@@ -457,12 +470,16 @@ def _turbulence_table(
     sharp = modes.frequency[modes.damping_ratio < _SHARP] / (2 * np.pi) * REPEAT_PERIOD
     harmonics = np.r_[np.geomspace(1, top, WIND_BANDS), np.outer(sharp, _AROUND_SHARP).ravel()]
     harmonics = np.unique(np.round(np.clip(harmonics, 1, top)))
+    # The spectra are evaluated on `grid` [rad/s]: at the centres, except that the first band takes
+    # the lowest solved frequency. An edge lies halfway between two whole harmonics.
     grid = np.r_[omega[0], 2 * np.pi * harmonics[1:] / REPEAT_PERIOD]
     edges = np.r_[0.0, np.floor(midpoints(harmonics)), harmonics[-1]] + 0.5
     # From a PSD per rad/s to one per Hz, such that each band keeps its variance in the analysis.
-    density = np.diff(band_edges(grid)) / np.diff(edges / REPEAT_PERIOD)
+    to_per_hertz = np.diff(band_edges(grid)) / np.diff(edges / REPEAT_PERIOD)
 
-    # The factors are (bands, wind inputs, 1 + loads); only the first input has a wind speed.
+    # The factors are (bands, sources, columns). The sources are the uncorrelated wind inputs of the
+    # analysis. The first column is the rotor-effective wind speed, which is the first source
+    # itself, and the others are loads. `scales` holds σ [m/s] of the wind to which they belong.
     factors = []
     scales = []
     for case, reduction in zip(solved, reductions, strict=True):
@@ -471,8 +488,8 @@ def _turbulence_table(
         loads = turbulent_loads(reduction, spectra).swapaxes(1, 2)
         first_input_only = np.eye(loads.shape[1], 1)
         wind = np.tile(first_input_only, (len(grid), 1, 1))
-        wind_spectra = spectra.stacked()[len(spectra.heading) :]
-        amplitude = np.sqrt(wind_spectra * density).T
+        wind_spectra = spectra.stacked()[len(spectra.heading) :]  # without the rows of the waves
+        amplitude = np.sqrt(wind_spectra * to_per_hertz).T  # (bands, wind inputs)
         # Compensate for the attenuation by the FMU's interpolation in time.
         amplitude *= emphasis(grid, point)[:, None]
         factors.append(np.dstack([wind, loads]) * amplitude[..., None])
@@ -518,7 +535,9 @@ def _in_turbulence(result: LoadCaseResult) -> tuple[OperatingPoint, float]:
 def _periodic_table(solved: Sequence[SolvedCase]) -> PeriodicTable | None:
     """Return the rotor's nP loads up to `NOISE_TOP` [Hz]; None unless it turns in all load cases.
 
-    The loads are the forces on the DOFs, followed by the direct terms of the output channels.
+    The loads are the forces on the DOFs, followed by the parts of the output channels that do not
+    arise through the motion. Each is a complex amplitude of exp(i n ψ), with the order n and the
+    azimuth ψ of blade 1. `solved` has a load case for each operating point.
     """
     turbines = [case.equations.system.linear_turbine for case in solved]
     speed = np.array([turbine.matrices.rotor_speed for turbine in turbines])
@@ -535,7 +554,8 @@ def _periodic_table(solved: Sequence[SolvedCase]) -> PeriodicTable | None:
         loads = np.vstack([forces, equations.outputs.of_turbine(turbine_loads)]).T
         if "rotor_speed" not in equations.mechanical_dofs and "rotor_speed" in equations.dofs:
             # The rotor speed has no equation of motion here, so its entry in `loads` is the speed
-            # ripple itself. The acceleration of this ripple causes inertial loads.
+            # ripple itself. The acceleration of this ripple causes inertial loads. Because the DOF
+            # is a speed, its columns of `damping` and `velocity` are per angular acceleration.
             k = equations.dofs.index("rotor_speed")
             acceleration = 1j * orders * rotor_speed * loads[:, k]
             per_acceleration = np.append(-equations.damping[:, k], equations.outputs.velocity[:, k])
@@ -545,6 +565,7 @@ def _periodic_table(solved: Sequence[SolvedCase]) -> PeriodicTable | None:
         amplitudes.append(loads / hold_gain(frequency, case.result.point)[:, None])
 
     amplitude = np.stack(amplitudes)  # (operating points, orders, loads)
+    # The table keeps the orders below NOISE_TOP, and the loads that are not zero throughout.
     resolved = orders * np.abs(speed).max() < 2 * np.pi * NOISE_TOP
     used = np.ravel(amplitude.any(axis=(0, 1)))
     cyclic = solved[0].result.point.cyclic.names  # the cosine and the sine part of each in turn

@@ -163,7 +163,8 @@ def _simulation_findings(exported: Exported, path: Path) -> Iterator[Finding]:
     linearised = exported.linearised
     groups = linearised.groups
     if linearised.tables.rotor is None:
-        # Waves can enter as forces, or through each elevation input (the keys of `columns`).
+        # Without a nonlinear rotor, the RAOs can be compared with those of the state space. Waves
+        # can enter as forces, or through each elevation input (the keys of `columns`).
         drives = ["wave_force"] if "wave_force" in groups else []
         for drive in (*drives, *(linearised.columns if "elevation" in groups else ())):
             name = f"{path.name}: responses to {drive.replace('_', ' ')}"
@@ -179,7 +180,8 @@ def _simulation_findings(exported: Exported, path: Path) -> Iterator[Finding]:
     if statistics:
         # An `excess` above 1 is an error beyond both the sampling error and the tolerance.
         if any(statistic.excess > 1 for statistic in statistics):
-            # Rare events make the scatter of few hours an uncertain measure of their error.
+            # A few hours with rare events give a poor estimate of the sampling error, so the
+            # simulation is repeated with more seeds before it is judged.
             statistics = simulate_load_case(exported, path, MORE_SEEDS)
         yield _judged(name, statistics, _resonant_channels(exported))
 
@@ -266,14 +268,16 @@ def _transient(exported: Exported) -> float:
 def _decay_of_excited_modes(exported: Exported) -> np.ndarray:
     """Return the decay rates [1/s] of the oscillating modes that show in the compared channels.
 
-    No mode can move a channel much more than its σ. A channel at rest, such as sway in head seas,
-    therefore limits the amplitude of its modes, and with it their share in all other channels.
+    No mode can move a channel much more than its σ. The amplitude of a mode is therefore limited
+    by the channel with the largest |shape| / σ, such as sway in head seas for a lateral mode. A
+    mode counts if, at that amplitude, it moves a compared channel by over `_LEAST_SHARE` of its σ.
     """
     linearised = exported.linearised
     modes = exported.description.points[linearised.case_index]
     outputs = linearised.spaces[linearised.case_index].outputs
     statistics = linearised.result.statistics
     statistics = statistics.select([name for name in statistics.names if name in outputs])
+    # Each σ is raised to at least a small fraction of the largest σ with the same unit.
     same_unit = np.equal.outer(statistics.units, statistics.units)
     std = np.maximum(statistics.std, _AT_REST * (same_unit * statistics.std).max(axis=1))
 
@@ -310,21 +314,24 @@ def simulate_load_case(
     # Each record gives a variance and a rate of damage, both relative to those of `analyse`.
     count = round(REPEAT_PERIOD / step)
     means = []
-    moments = []
+    relative_powers = []
     with Runner(path) as runner:
         for seed, start_time in enumerate(_record_starts(exported, seeds), start=1):
             start = {name: seed for name in ("Sea.Seed", "Wind.Seed") if name in runner.variables}
             steps = round(start_time / step) + count
             names = [outputs[n] for n in reference.names]
+            # The FMU runs without inputs, {}. Only the last period (times, channels) is kept.
             values = runner.run(steps, step, {}, names, start)[-count:]
+            # In units of the DEL of `analyse`, a record with that DEL has a damage rate of 1.
             records = np.ascontiguousarray(values.T / reference.equivalent_range[:, None])
             refine_peaks(records)  # the true peaks lie between the samples
             channels = zip(records[:, None], reference.exponent.astype(float), strict=True)
             damage = np.concatenate([record_damage(*pair) for pair in channels]) / REPEAT_PERIOD
             means.append(values.mean(axis=0))
-            moments.append([values.var(axis=0) / reference.std**2, damage])
-    powers = np.array(moments)  # (seeds, variance and damage, channels)
-    powers[:, 0] += ((means - np.mean(means, axis=0)) / reference.std) ** 2  # scatter of the means
+            relative_powers.append([values.var(axis=0) / reference.std**2, damage])
+    powers = np.array(relative_powers)  # (seeds, variance and damage, channels)
+    # Each variance is about the mean of its own record. Refer it to the mean of all records.
+    powers[:, 0] += ((means - np.mean(means, axis=0)) / reference.std) ** 2
 
     # σ is the square root of the mean variance, and the DEL the m-th root of the mean damage.
     exponent = np.stack([np.full_like(reference.exponent, 2), reference.exponent])
@@ -375,7 +382,8 @@ def compare_responses(
     space = linearised.spaces[linearised.case_index]
     harmonics = np.arange(int(np.ceil(low * REPEAT)), int(high * REPEAT) + 1)
     omega = 2 * np.pi * harmonics / REPEAT
-    # The complex amplitude of each driven input, per metre of wave.
+    # The complex amplitude of each driven input, per metre of wave. `columns` has them by their
+    # names in the state space, and `inputs` by those in the FMU.
     columns = {drive: np.exp(1j * omega * space.time_shift)}
     if drive == "wave_force":
         force = linearised.solved[linearised.case_index].waves.at(
@@ -397,8 +405,9 @@ def compare_responses(
 
     # The RAOs of the state space are the sum of the responses to these inputs.
     rows = [space.outputs.index(name) for name in channels]
-    modes = exported.description.points[linearised.case_index]
-    gain = (modes.d + modes.state_response(omega))[:, rows]
+    modal_form = exported.description.points[linearised.case_index]
+    # D + C (iω - A)⁻¹ B, with the shape (frequencies, channels, inputs)
+    gain = (modal_form.d + modal_form.state_response(omega))[:, rows]
     model = np.sum([gain[..., space.inputs.index(n)] * v[:, None] for n, v in columns.items()], 0)
     # Only responses that are large enough count in the comparison.
     counted = excited(np.abs(model), [space.output_units[k] for k in rows])

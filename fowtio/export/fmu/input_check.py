@@ -110,16 +110,20 @@ def _oscillation_errors(
     gain = per_load[:, rows]
     per_unit = _input_loads(linearised, equations, omega)
     loads = np.stack([per_unit[c] * amplitudes[n] for c, n in zip(columns, names, strict=True)])
-    if linearised.tables.controlled:  # the controls that the FMU had are further loads
+    # The equations have no controller. If the FMU has one, the blade pitch and generator torque
+    # that it commanded in the simulation are applied to them as further loads.
+    if linearised.tables.controlled:
         for control in CONTROLS:
             loads += per_unit[control] * simulated[..., [outputs.index(input_name(control)[0])]]
     expected = np.einsum("ncl,inl->inc", gain, loads)  # (inputs, frequencies, channels)
 
-    # Channels of different units become comparable through their largest response to any input.
+    # `size` (inputs, channels) is the norm of each response over the frequencies. Divided by the
+    # `largest` (channels,) of its unit, it becomes comparable between channels of different units.
     size = np.linalg.norm(expected, axis=1)
     largest = largest_of_unit(size.max(axis=0), [equations.outputs.units[k] for k in rows])
     largest = np.where(largest > 0, largest, np.inf)
-    # The error of a weak response refers to a part of the strongest response to the same input.
+    # Each error is relative to the size of its response, but at least to the fraction _MINOR of the
+    # `strongest` (inputs, 1) response to the same input, converted to the channel's unit.
     strongest = (size / largest).max(axis=1, keepdims=True, initial=1e-6)
     reference = np.maximum(size, _MINOR * strongest * largest)
     errors = np.linalg.norm(simulated - expected, axis=1) / reference
@@ -172,7 +176,8 @@ def _simulated_responses(
     Each input in turn oscillates about its steady value with its entry of `amplitudes`. The
     response is the difference from a simulation in which all inputs are steady.
     """
-    # Take the harmonics that are furthest from all natural frequencies.
+    # The candidates fit a whole number of periods into the `_RECORD` time steps that are evaluated.
+    # Take those that are furthest from all natural frequencies.
     step = _STEP / froude_factor(linearised.result.model.hydro)
     candidates = 2 * np.pi * _HARMONICS / (_RECORD * step)
     clearance = np.abs(candidates[:, None] - linearised.point.modes.frequency).min(axis=1)
@@ -184,7 +189,8 @@ def _simulated_responses(
     phasors = np.exp(1j * np.outer(omega, step * samples))
     ramp = np.sin(np.pi / 2 * np.minimum(samples / _RAMP, 1.0)) ** 2
     signal = ramp * phasors.real.sum(axis=0)
-    # Hann's window keeps the remaining free vibrations out of the Fourier coefficients.
+    # `transform` (frequencies, samples) turns a time series into its complex amplitudes at omega.
+    # Hann's window keeps the remaining free vibrations out of them.
     window = np.hanning(_RECORD + 1)[1:]
     transform = 2 * phasors[:, -_RECORD:].conj() * window / window.sum()
 
@@ -197,6 +203,7 @@ def _simulated_responses(
     undisturbed = runner.run(steps, step, steady, outputs, start)
     responses = []
     for name, amplitude in amplitudes.items():
+        # A Wind.PointSpeed of 0 means that it is unused, so it oscillates about the mean wind.
         mean = linearised.case.wind_speed if name == "Wind.PointSpeed" else steady[name]
         series = runner.run(steps, step, steady | {name: mean + amplitude * signal}, outputs, start)
         responses.append(transform @ (series - undisturbed)[-_RECORD:])
@@ -215,10 +222,12 @@ def _open_loop(linearised: Linearised, rotor: TangentRotor | None) -> LinearEqua
 
     mooring, static_state = point.system.mooring, point.mean.mooring
     averaged = linearised.result.response.restoring
-    # An FMU with moorings has a table of line tensions.
+    # `averaged.stiffness` is the mooring stiffness that the equations contain. It stays if the FMU
+    # has moorings too, which shows in its table of line tensions.
     if linearised.tables.tension or mooring is None or static_state is None or averaged is None:
         return equations
-    # The mean line forces still act at the fairleads, so the stiffness of their levers remains.
+    # Otherwise it is subtracted, except for one part: the mean line forces still act at the
+    # fairleads, and their moment changes as the hull rotates (`lever_stiffness`).
     line_stiffness = averaged.stiffness - ports.lever_stiffness(mooring, static_state)
     stiffness = equations.stiffness - platform_matrix(equations.dofs, line_stiffness)
     return replace(equations, stiffness=stiffness)
@@ -233,7 +242,8 @@ def _input_loads(
     """
     point, names = linearised.point, tuple(equations.loads)
     constant = np.ones((len(omega), 1), dtype=complex)
-    # Forces act equally at all frequencies.
+    # A force input (a port) acts equally at all frequencies. A wave force is a unit load on one
+    # platform motion; any other port lists in `acts` what it contributes to each load.
     load_ports = [ports.load_port(name) for name in names]
     loads = {force: constant * np.isin(load_ports, force) for force in ports.WAVE_FORCES}
     for port in ports.force_ports(
@@ -241,8 +251,9 @@ def _input_loads(
     ):
         loads[port.name] = constant * [port.acts[name] for name in names]
 
-    # A wave elevation gives the exact wave loads with the FMU's delay. If the user has chosen the
-    # lead time, the fitted filter gives the loads instead.
+    # In the FMU, a fitted filter turns each wave elevation into loads, which are late by its
+    # `shift`. Here the exact wave loads get the same delay. If the user has chosen the lead time,
+    # by which the elevation is known in advance, the loads of the filter are taken instead.
     waves = linearised.exact_waves
     for name, fit in linearised.reduction.excitation.items():
         if linearised.lead_time is None:
@@ -258,6 +269,7 @@ def _input_loads(
         averaging = filter_response(linearised.tables.wind_filter[linearised.case_index], omega)
         loads[MEASURED_WIND] = averaging[:, None] * loads["wind"]
     if point.controlled is not None:
+        # The inputs of the rotor are the `SENSED` wind and motions, followed by the controls.
         by_control = equations.rotor_loads(omega)[..., len(SENSED) :]
         loads.update(zip(CONTROLS, np.moveaxis(by_control, -1, 0), strict=True))
     return loads

@@ -371,6 +371,8 @@ def _reductions(
     exported_fits = solved[case_index].reduced(
         columns, elevations=elevations, lead_time=lead_time, jointly=False
     )
+    # The other wind speeds reuse these fits (`like`), with the drag in each wave filter scaled by
+    # its growth. Their remaining forces are fitted anew, for the heading with most wave energy.
     reductions = []
     for k, case in enumerate(solved):
         main_heading = int(case.result.response.excitation.wave_spectrum.sum(axis=1).argmax())
@@ -420,7 +422,8 @@ def _state_space(
     if not moorings:
         system = replace(system, mooring=None)
 
-    # The first inputs are the wave elevations. A port `acts` on inputs of the fits with a factor.
+    # A `Port` is an input of the FMU, and `acts` gives the inputs of `reduction` per unit of it.
+    # The first ports are the wave elevations, which are passed on unchanged.
     inputs = [Port(name=name, unit="m", acts={name: 1.0}) for name in reduction.excitation]
     inputs += loads
     inputs += ports.wind_ports(point.wind_speed) if point.wind_speed else []
@@ -431,6 +434,7 @@ def _state_space(
     )
 
     outputs = ports.kinematic_outputs(system, mean, point.structure, attached, equations.outputs)
+    # All operating points share their states, which count from the mean position of `reference`.
     offset = mean.offset - reindex(reference.mean.offset, reference.system.dofs, system.dofs)
     space = ports.floater_space(reduction, inputs, outputs, offset)
     if point.controlled is None:
@@ -473,10 +477,14 @@ def _with_moorings(
 
     # The nonlinear drag of dynamic lines needs the high-pass filtered tensions as further outputs.
     space = tables.line_drag[k].filtered(space) if tables.line_drag else space
-    position, origin = (to_platform(p.system, p.mean.offset) for p in (point, reference))
-    # `restoring` has the mean and the covariance of the platform position in the load case.
+
+    # Subtract the table's mean tensions and their slope, averaged over the motion in the load case.
+    # `restoring` has the mean and the covariance of the platform position in that load case.
+    position, table_origin = (to_platform(p.system, p.mean.offset) for p in (point, reference))
     drift = restoring.mean - position
-    return tables.tension.complement(space, position - origin, drift, restoring.covariance)
+    return tables.tension.complement(
+        space, offset=position - table_origin, drift=drift, covariance=restoring.covariance
+    )
 
 
 def _connection(name: str, position: Sequence[float]) -> ConnectionPoint:

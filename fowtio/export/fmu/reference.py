@@ -116,10 +116,14 @@ class _Instance:
             uri = resources.absolute().as_uri().encode()
             self.callbacks = (c_void_p * 5)()  # must live as long as the instance
             co_simulation = 1
+            # The last two arguments are the flags visible and loggingOn.
             arguments = (name, co_simulation, key, uri, self.callbacks, 0, 0)
         else:
             make = "fmi3InstantiateCoSimulation"
             folder = os.fsencode(resources.absolute())
+            # The flags are visible, loggingOn, eventModeUsed and earlyReturnAllowed. An empty list
+            # of intermediate variables with its length follows, then the instance environment, and
+            # the callbacks logMessage and intermediateUpdate.
             arguments = (name, key, folder, *[off] * 4, None, c_size_t(0), None, None, None)
         function = getattr(self.library, make)
         function.restype = c_void_p

@@ -90,14 +90,16 @@ class _Releases:
         rows = [space.outputs.index(name) for name in velocity_names]
         decay = self._run(_STEPS, rows, release, inputs={})
 
-        # The outputs belong to the reference point of the platform, and the drag to the origin.
+        # The outputs are velocities of the platform's reference point, but the drag needs those of
+        # the origin. Both are linear in the states, y = C x and v = C₀ x, so v = C₀ C⁺ y.
         at_origin = space.c[[space.outputs.index(name) for name in DRAG_VELOCITIES]]
         velocity = decay @ (at_origin @ np.linalg.pinv(space.c[rows])).T
         # The first term is the quadratic drag; the second cancels the FMU's linear drag, -B v.
         force = self.drag.element_forces(velocity).sum(axis=1) + velocity @ self.drag.damping[0].T
         inputs = {input_name(name)[0]: force[:, k] for k, name in enumerate(WAVE_FORCES)}
         repeated = self._run(_STEPS, rows, release | {"Settings.LinearDrag": 1}, inputs)
-        # A blade hardly moves the platform; its error refers to a hundredth of a usual release.
+        # Both sizes are relative to a usual release. The floor of 0.01 is for the release of a
+        # blade, which hardly moves the platform.
         return self._largest(repeated - decay, rows) / max(self._largest(decay, rows), 0.01)
 
     def _run(self, steps: int, rows: list[int], start: dict, inputs: dict) -> np.ndarray:

@@ -234,12 +234,15 @@ class FmuTables:
 def drift_table(drift: QTF | None, heading: float) -> np.ndarray:
     """Return the QTF of one heading at multiples of `DRIFT_STEP`, rotated to waves along x.
 
-    Its shape is (frequencies, frequencies, 6). It is empty if there is no slow drift.
+    Its shape is (frequencies, frequencies, 6). It is empty if there is no slow drift, that is, if
+    the `band` of difference frequencies ends at zero and leaves only the mean force.
     """
     if drift is None or drift.band[1] <= 0:
         return np.zeros((0, 0, 6), dtype=complex)
     top = min(drift.omega[-1], 2 * np.pi * SEA_TOP)
     frequencies = np.arange(1, int(top / DRIFT_STEP) + 2) * DRIFT_STEP
+    # Take each value from the nearest frequency of the QTF's uniform `grid`. Outside the range of
+    # its original data, `drift.omega`, the force is zero.
     nearest = [int(np.argmin(np.abs(drift.grid - w))) for w in frequencies]
     has_data = (frequencies >= drift.omega[0] - 1e-9) & (frequencies <= drift.omega[-1] + 1e-9)
     table = (
@@ -265,7 +268,7 @@ def rotor_table(
     """
     rotor = winds[0].rotor
     states, _ = steady_state(rotor, [wind.speed for wind in winds], step)
-    known = rotor.estimator_performance or performance
+    estimator = rotor.estimator_performance or performance
     control = RotorStep(rotor, step)
     # Factors on wind and thrust, and an offset of the wind speed [m/s], adapt the coefficients of
     # the upright, rigid rotor to the mean state of the turbine at each operating point.
@@ -278,11 +281,13 @@ def rotor_table(
     ratio, pitch = grid
     thrust = coefficient_table(grid, performance.thrust_spline(ratio, pitch))
     torque = coefficient_table(grid, performance.torque_spline(ratio, pitch))
-    # The wind estimator of the controller may have its own table, `known`, with a smaller range.
-    known_torque = known.torque_spline(
-        np.clip(ratio, *known.tip_speed_ratio[[0, -1]]), np.clip(pitch, *known.pitch[[0, -1]])
+    # The wind estimator of the controller may have its own table, with a smaller range.
+    known_torque = estimator.torque_spline(
+        np.clip(ratio, *estimator.tip_speed_ratio[[0, -1]]),
+        np.clip(pitch, *estimator.pitch[[0, -1]]),
     )
-    wake = control.wake if control.wake.row else None  # a wake in equilibrium has no state
+    # `row` is the index of the first state of the dynamic inflow, or 0 for a wake in equilibrium.
+    wake = control.wake if control.wake.row else None
     if stopping is not None:
         thrust = continued(thrust, stopping.thrust)
         torque = continued(torque, stopping.torque)

@@ -127,12 +127,14 @@ def _std_changes(model: LinearModel, result: LoadCaseResult) -> dict[str, float]
     wave_inputs = len(model.headings)
     wind_inputs = sum(name not in CONTROLS for name in model.inputs[wave_inputs:])
     nearest = separation(model.headings, spectra.heading).argmin(axis=0)
-    wave_psd = np.eye(wave_inputs)[:, nearest] @ spectra.wave_spectrum
+    assignment = np.eye(wave_inputs)[:, nearest]  # (wave inputs, headings of the sea), 1 or 0
+    wave_psd = assignment @ spectra.wave_spectrum
     # The spectra of the four wind inputs (two speeds, two gradients) follow those of the waves.
     all_wind_psd = spectra.stacked(len(spectra.heading) + 4)[-4:]
     wind_psd = all_wind_psd[:wind_inputs]
     psd = np.vstack([wave_psd, wind_psd])
 
+    # The spectrum of a channel c is Σ |H|² S over the inputs m, at each frequency n.
     gain = np.abs(model.frequency_response(result.omega)[..., : len(psd)]) ** 2
     std = np.sqrt(moments(np.einsum("ncm,mn->cn", gain, psd), result.omega, 0))
 

@@ -67,9 +67,11 @@ class ResponseCheck:
         """
         magnitude, difference = np.abs(self.reference), np.abs(self.exported - self.reference)
         units = list(self.channels.values())
-        by_input = np.moveaxis(magnitude, 2, 0)
+        by_input = np.moveaxis(magnitude, 2, 0)  # (inputs, frequencies, channels)
+        # This mask (channels, inputs) says whether an input excites a channel at any frequency.
         responds = np.transpose([excited(of_input, units).any(axis=0) for of_input in by_input])
         peak = np.where(responds, magnitude.max(axis=0), np.nan)
+        # Where the response is nearly zero, the error refers to a fraction of its peak instead.
         relative = difference / np.maximum(magnitude, SMALL * peak)
         worst_hertz = self.omega[relative.argmax(axis=0)] / (2 * np.pi)
         return {

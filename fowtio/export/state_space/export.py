@@ -152,6 +152,7 @@ def _fitted_model(
 ) -> LinearModel:
     """Fit the state space of a solved load case, and check it against the frequency domain.
 
+    Each of the `headings` [rad] gets a wave elevation input; None selects those of the load case.
     `closed` keeps the controller in the loop. `long_shift` fits the wave loads with a longer time
     advance, which needs more states.
     """
@@ -161,11 +162,15 @@ def _fitted_model(
     if not (headings or point.wind_speed):
         raise ModelError(f"load case {result.case.name!r} has no wind, so it needs a wave input")
 
-    # `columns` maps the name of each wave input to the index of its heading in the response.
+    # `columns` maps the name of each wave input to the index of its heading in the response. A
+    # model without wave inputs still needs the waves of the load case, which weight the fits.
     response, columns = response_to(result, headings or sea_headings)
     indices = list(columns.values())
     solved = solved_case(result, _outputs(result), response)
     equations, waves, channels = solved.equations, solved.waves, solved.channels
+
+    # The reduction approximates the frequency-dependent forces by rational functions. With an
+    # elastic hull, fitting the wave loads on all modes and members jointly would take minutes.
     fit_rotor = result.rotor is not None
     _, band_top = equations.band
     reduction = solved.reduced(
@@ -173,13 +178,14 @@ def _fitted_model(
         elevations=bool(headings),
         fit_rotor=fit_rotor,
         long_shift=long_shift,
-        jointly=result.model.hull is None,  # the loads on all modes and members would take minutes
+        jointly=result.model.hull is None,
         sea=1.0 * (waves.omega < band_top),  # a flat spectrum, because the fit must suit any sea
     )
     loads = waves.loads(equations, result.omega, indices)
     loop = rotor_loop(result, reduction, closed=closed)
     model = replace(_assembled(result, reduction, loop), headings=headings)
 
+    # The reference is the frequency response of the unfitted equations to the model's inputs.
     reference = _reference(result, loop, loads[..., : len(headings)], channels, indices)
     check = _compared(model, equations, result.omega, reference)
     alerts = (
@@ -233,7 +239,9 @@ def _assembled(result: LoadCaseResult, reduction: Reduction, loop: Loop) -> Line
     """
     equations = loop.equations
     point = result.point
-    # Beside the waves, the inputs are wind and controls. `loads` has a column per unit of each.
+    # Beside the waves, the inputs are wind and controls, such as the blade pitch. Each column of
+    # `loads` holds the loads per unit of one input. It is zero for a control that acts only through
+    # the rotor model, `loop.rotor`.
     winds = _wind_inputs(result)
     inputs = winds | {name: CONTROLS[name] for name in loop.controls}
     control_loads = [loop.loads.get(name, np.zeros(len(equations.loads))) for name in loop.controls]
@@ -270,8 +278,12 @@ def _reference(
 ) -> np.ndarray:
     """Return the transfer functions (frequencies, channels, inputs) that the model should have.
 
-    They are solved from the unfitted equations. Where `analyse` has the same loop and input, its
-    `channels` take their place; `columns` are the indices of the wave inputs among its headings.
+    They are the reference for the error of the fitted state space, and are solved from the unfitted
+    equations of `loop`, which has the rotor in open or closed loop. Where `analyse` has solved the
+    same loop for the same input, its transfer functions (`channels`) replace them.
+
+    `wave_loads` is (frequencies, loads, wave inputs). `columns` holds, for each wave input, the
+    index of its heading in `channels`.
     """
     equations = loop.equations
     omega = result.omega
@@ -281,12 +293,13 @@ def _reference(
     loads = [wave_loads, equations.wind_loads(omega)[..., :wind_count]]
     loads += [np.tile(load[:, None], (len(omega), 1, 1)) for load in loop.loads.values()]
     if loop.rotor is not None:
-        # The rotor's controls follow the `SENSED` motions among its inputs.
+        # The rotor's inputs are the motions that it senses (`SENSED`), and then its controls.
         loads.append(equations.rotor_loads(omega)[..., len(SENSED) :])
     _, per_load = equations.responses(omega)
     reference = per_load @ np.concatenate(loads, axis=2)
 
     if loop.controller is None:  # no controller was taken out, so the loop is that of `analyse`
+        # `solved` is (frequencies, channels, wave headings and then wind inputs).
         solved = np.moveaxis(channels.transfer, -1, 0)
         reference[..., :wave_count] = solved[..., columns[:wave_count]]
         # Skip the first wind input of a simulated rotor, whose `to_wind` is not linear.

@@ -210,7 +210,8 @@ def _linear_rows(source: InputFile, angle: np.ndarray, normal: np.ndarray, start
     """Return the rows of a polar to which the lift slope is fitted: attached flow, less its ends.
 
     `normal` is the normal force coefficient at each `angle` [rad]. Unless the file gives alphaLower
-    and alphaUpper, the range extends both ways from `start`, the row of minimum drag.
+    and alphaUpper, the range extends both ways from `start`, the row of minimum drag, until the
+    slope flattens towards stall.
     """
     # The slope between adjacent rows is smoothed with a triweight kernel.
     centre = midpoints(angle)
@@ -224,9 +225,10 @@ def _linear_rows(source: InputFile, angle: np.ndarray, normal: np.ndarray, start
     def end(direction: int, limit: int) -> float:
         """Return the last angle before the slope falls clearly below the steepest one so far."""
         rows = np.arange(start, limit + direction, direction)
+        # The steepest slope so far is at least that at the starting angle.
         steepest = np.maximum.accumulate(slope[rows]).clip(np.interp(angle[start], centre, slope))
         too_flat = rows[slope[rows] < _SLOPE_FRACTION * steepest]
-        stop = next(iter(too_flat), limit)
+        stop = next(iter(too_flat), limit)  # the first flat interval, or else the end of the search
         return angle[start] if stop == start else centre[stop - direction]
 
     lower = _angle(source, "alphaLower", end(direction=-1, limit=first))

@@ -96,8 +96,10 @@ def deck_bodies(deck: Deck, **options: Any) -> tuple[PotentialBody, ...]:
     for file, k in files_and_indices:
         body = file.bodies[k]
         alone = _of_file(replace(file, bodies=(body,)), hydrodyn.yaw, options, body_number=k + 1)
-        # Refer the wave phases to the origin, and the headings to the global axes.
-        hydro = _headings_turned(superposed([alone], file.waves.position[None]), hydrodyn.yaw)
+        # The wave phases of the file refer to a crest at `waves.position`. A superposition of this
+        # single body refers them to the origin. The headings are then turned into the global axes.
+        about_origin = superposed([alone], crests=file.waves.position[None])
+        hydro = _headings_turned(about_origin, hydrodyn.yaw)
         hydro = replace(hydro, centre_of_buoyancy=body.centre_of_buoyancy)
         bodies.append(PotentialBody(body.position, _switched(deck, hydrodyn, hydro)))
     return tuple(bodies)

@@ -252,7 +252,8 @@ def _additional_loads(deck: InputFile, files: Sequence[PotentialFile]) -> dict[s
     # This matrix (6 × bodies, 6) gives the motions of the bodies from those of the platform.
     motion = body_motions([HydroBody(position=point) for point in points])
     preload = active * arrays.pop("AddF0").T.ravel()
-    # AddCLin, AddBLin and AddBQuad have the blocks of uncoupled bodies side by side.
+    # The remaining arrays are AddCLin, AddBLin and AddBQuad. Each has one square block for each of
+    # the `files`, side by side; these become a block-diagonal matrix over all bodies.
     linear, damping, quadratic = (
         active * block_diag(*np.hsplit(v, max(len(files), 1))) for v in arrays.values()
     )
@@ -265,6 +266,7 @@ def _additional_loads(deck: InputFile, files: Sequence[PotentialFile]) -> dict[s
         "preload": preload @ motion,
         "stiffness": stiffness,
         "damping": motion.T @ damping @ motion,
+        # Quadratic damping cannot be moved to the origin, so it is kept with the bodies' motions.
         "quadratic_damping": quadratic if quadratic.any() else np.zeros((6, 6)),
         "quadratic_motion": motion if quadratic.any() else np.eye(6),
     }

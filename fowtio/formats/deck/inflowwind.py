@@ -135,7 +135,10 @@ def _uniform(source: InputFile, height: float, duration: float) -> HubWind:
 
 
 def _of_field(source: InputFile, height: float, duration: float) -> HubWind:
-    """Return the statistics of a whole TurbSim or Bladed wind field at the hub height [m]."""
+    """Return the statistics of a whole TurbSim or Bladed wind field at the hub height [m].
+
+    `duration` is not used; the readers of all wind types have the same parameters.
+    """
     field = wind_files.read_wind_field(_field_path(source), height)
     u, v, w = hub_wind(field).T.astype(float)
     # The direction of the mean wind is rounded to 0.1 degrees.

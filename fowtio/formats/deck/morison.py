@@ -130,9 +130,10 @@ def read_members(deck: InputFile, potential_flow: bool) -> tuple[Members, tuple[
     tables = _Tables(deck)
     segments: list[StripMember] = []
     ends: dict[str, list[tuple[StripMember, int]]] = {key: [] for key in tables.joints}
-    insides = {}
+    insides = {}  # the inner shape of each member, which ballast may fill
 
     # Divide each member into segments, and collect at each joint the segments that end there.
+    # `order` has the numbers (1 and 2) that the file gives to the lower and the upper end.
     for name, row in _keyed(deck.table("NMembers", columns=MEMBERS), "MemberID", "PropPot").items():
         shape, insides[name], order = _shape(tables, row)
         parts = list(_segments(tables, row, shape, order, potential_flow))
@@ -226,8 +227,10 @@ def _segments(
     """Divide a member at the elevations of the tables of coefficients and marine growth.
 
     `row` is the member's row, and `order` has the numbers (1, 2) of its lower and upper end.
+    `potential_flow` says whether the deck has a potential-flow body.
     """
     coefficients = _MemberCoefficients(tables, row, shape, order)
+    # PropPot is a Fortran logical, such as True, T or .true., or the number 1.
     in_potential_flow = row.text("PropPot").lower().strip(".")[:1] in ("t", "1") and potential_flow
     growth_levels = _elevations(tables.growth, "MGDpth")
     cuts = sorted({0.0, 1.0, *map(shape.fraction_below, [*growth_levels, *coefficients.levels])})
@@ -246,6 +249,7 @@ def _segments(
         values = coefficients.at(along, grown=bool(thickness.any()))
         has_hydrostatics = row.switch("MHstLMod", (0, 1, 2), default=1) > 0
         values["buoyancy"] *= has_hydrostatics
+        # The size of the section (ends, 2) is interpolated, and has the growth on either side.
         size = between(shape.size, along) + 2 * thickness[:, None]
         yield StripMember.of(
             replace(shape.resized(size), start=start, end=end),

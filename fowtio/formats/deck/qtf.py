@@ -310,6 +310,7 @@ def _aqwa(
     bodies, mass_unit = read_aqwa_bodies(listing, body)
     grid = {"omega": data.omega, "heading": np.radians(data.heading), "step": step}
     phase_origins = np.array([structure.position for structure in bodies])
+    # Each kind of force is scaled to SI units, split by body, and summed about the origin.
     drift, sums = (
         _joined(
             _per_body(path, mass_unit * force, sums=force is data.sum, **grid),

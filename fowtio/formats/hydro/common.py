@@ -310,7 +310,8 @@ def hydro_problems(hydro: HydroCoefficients) -> list[str]:
             " matrices that were not read"
         )
 
-    # The lowest damping of each mode is compared with its largest, so that noise is not reported.
+    # The lowest damping of each motion is compared with its largest, so that noise is not reported.
+    # `diagonal` is (frequencies, 6). `magnitude` sets a floor for a motion that radiates no waves.
     diagonal = np.diagonal(hydro.radiation_damping, axis1=1, axis2=2)
     fraction = diagonal.min(axis=0) / np.maximum(diagonal.max(axis=0), repairs.magnitude(diagonal))
     for mode in np.flatnonzero(fraction < -1e-3):
@@ -422,7 +423,7 @@ def _drop_unusable(bodies: Sequence[HydroBody], fields: dict) -> list[Note]:
         if gaps.any():
             del fields[f"added_mass_{limit}"]
             text = f"the {limit}-frequency added mass has missing values and is left out"
-            notes.append(Note(text, 0.0))
+            notes.append(Note(text, omega=0.0))  # a repair, with the lowest frequency it affects
     lacks_volume = any(body.volume is None and np.any(body.position) for body in bodies)
     if lacks_volume and fields.pop("hydrostatic_stiffness", None) is not None:
         text = "the hydrostatic stiffness is left out: moving it to the origin needs the displaced"

@@ -292,6 +292,8 @@ def _radiation(
     order = np.argsort(omega)
     chosen_motions = _chosen_indices(case, chosen, "modes")
     chosen_forces = _chosen_indices(case, chosen, "forces")
+    # The last axis holds added mass and damping. Keep the chosen bodies, sort the frequencies, and
+    # reorder the axes to (2, frequencies, forces, motions).
     pairs = values.reshape(motions, len(omega), forces, 2)
     pairs = pairs[chosen_motions][:, :, chosen_forces][:, order]
     added, damping = pairs.transpose(3, 1, 2, 0)

@@ -100,7 +100,7 @@ def read_wamit_radiation(path: str | Path, *, body: BodyChoice = None) -> WamitR
 def radiation_of(
     path: str | Path, table: np.ndarray, lines: np.ndarray, body: BodyChoice
 ) -> WamitRadiation:
-    """Return the matrices of rows with period, i, j, A and B.
+    """Return added mass A and damping B from a `table` whose rows are (period, i, j, A_ij, B_ij).
 
     `lines` are the line numbers of the rows. An entry that is absent at all periods equals its
     transpose, or is zero. An entry that is absent at some periods is NaN there, unless it is
@@ -130,8 +130,8 @@ def radiation_of(
     is_large = mass > 1e-3 * np.outer(root_diagonal, root_diagonal)
     matters = is_large.any(axis=0) & (is_large.sum(axis=0) >= 0.5 * is_given.sum(axis=0))
     matrices[:, ~is_given & matters] = np.nan
-    added, damping = _fill_symmetric(matrices, is_given.sum(axis=0))
-    return WamitRadiation(period=period, added_mass=added, damping=damping)
+    added_mass, radiation_damping = _fill_symmetric(matrices, seen=is_given.sum(axis=0))
+    return WamitRadiation(period=period, added_mass=added_mass, damping=radiation_damping)
 
 
 def _given(path: str | Path, shape: tuple[int, ...], index: tuple, lines: np.ndarray) -> np.ndarray:

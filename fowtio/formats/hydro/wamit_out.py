@@ -81,8 +81,11 @@ def read_wamit_out(
     if forces := _excitation(path, lines, blocks, excitation, body):
         fields |= dimensional_excitation(path, forces, fields["omega"], length, density * gravity)
 
-    # WAMIT's stiffness includes the weight; removing it takes volume and centre of gravity.
+    # WAMIT's stiffness includes the weight. To remove it, the header of each body must give the
+    # volumes and the centre of gravity (key "gravity"). The mass is that of the user's `weight`,
+    # or that of the WAMIT run, or else it is assumed to equal the displaced mass.
     if all({"volumes", "stiffness", "gravity"} <= body_head.keys() for body_head in body_heads):
+        # For each body, these are the mass, external damping and stiffness that the run was given.
         run_matrices = [_run_matrices(Path(path), head, part, density) for part in body_heads]
         weights = weights_per_body(path, weight, len(body_heads))
         stiffnesses = [
@@ -196,6 +199,7 @@ def _run_matrices(path: Path, head: dict, body: dict, density: float) -> dict[st
         mass[3:, 3:] = displaced * body["radii"] * np.abs(body["radii"])
         return {"mass": mass}
 
+    # The matrices are divided by the density of their run. Those of the .out file take precedence.
     per_density = {}
     if head.get("density"):
         per_density = {name: m / head["density"] for name, m in body.get("external", {}).items()}
@@ -249,6 +253,7 @@ def _stiffness(
     centre = head["gravity"]
     if weight:
         mass, global_centre = weight
+        # Move the centre to the body's origin and turn it into the body's axes.
         centre = (global_centre - head["origin"]) @ turn_about_z(head["angle"])[:3, :3]
     return without_weight(total, mass, centre, np.zeros(3), gravity)
 

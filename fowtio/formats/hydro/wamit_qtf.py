@@ -161,6 +161,8 @@ def write_wamit_drift(
     `force` (headings, frequencies, 2) is divided by ρ g and the squared wave amplitude. `heading`
     [rad] and `omega` [rad/s] belong to its first two axes.
     """
+    # The columns are the period, the headings β of both waves, the mode (1 surge, 2 sway), and the
+    # force as modulus, phase [deg], real part and imaginary part. A mean force is real.
     rows = [
         f" {2 * np.pi / w:13.6E} {beta:13.6E} {beta:13.6E} {mode + 1:5d} {abs(value):13.6E} "
         f"{0.0 if value >= 0 else 180.0:13.6E} {value:13.6E} {0.0:13.6E}"

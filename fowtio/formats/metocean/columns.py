@@ -287,7 +287,7 @@ def split_heading(heading: str) -> tuple[str, str]:
 
 
 def quantities_of(heading: str) -> list[str]:
-    """Return the quantities that a heading may mean.
+    """Return the quantities that the heading of a column may mean.
 
     Returns
     -------
@@ -298,9 +298,10 @@ def quantities_of(heading: str) -> list[str]:
     quantities = [
         key for key, q in QUANTITIES.items() if any(re.fullmatch(p, name) for p in q.patterns)
     ]
-    # A column such as "wave direction spread" is not a direction.
+    # `HEADINGS` are the quantities that are directions. "Wave direction spread" is none of them.
     quantities = [key for key in quantities if not (key in HEADINGS and _NO_BEARING.search(name))]
-    # A column of wind sea or swell must not be taken for the total sea.
+    # Wind sea and swell are partitions of the total sea. A column that names one must not be taken
+    # for the total sea. For other columns, a matching partition is only preferred.
     if _PARTITION.search(name) and "combined" not in name:
         return [key for key in quantities if key.startswith(tuple(_PARTITIONS))]
     return [key for key in quantities if key.startswith(tuple(_PARTITIONS))] or quantities

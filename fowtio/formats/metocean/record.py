@@ -458,7 +458,9 @@ def _believable(
     values = raw * factor
     outside = (values < limits.low) | (values > limits.high)
     is_sentinel = np.isclose(raw[:, None], np.array(sentinels), rtol=1e-6, atol=0).any(axis=1)
-    # -99 is a plausible angle, except among bearings that run from 0 to 360 degrees.
+    # A sentinel within the plausible range is kept: -99, for example, can be a real angle. But if
+    # the other values exceed 180 and are never negative, they are bearings from 0 to 360 degrees,
+    # among which a negative sentinel does mark a missing value.
     if (raw[~is_sentinel] > 180).any() and not (raw[~is_sentinel] < 0).any():
         outside |= is_sentinel & (raw < 0)
     faults.sentinel[quantity] = outside & is_sentinel
@@ -570,7 +572,8 @@ def _ordered(
 def _merge_equal_times(time: np.ndarray, values: dict) -> tuple:
     """Return unique times, their values, and the numbers of duplicate and conflicting rows.
 
-    A quantity is NaN at a time whose rows disagree on it.
+    A quantity is NaN at a time whose rows disagree on it. Each row after the first of its time
+    counts as conflicting if any quantity disagrees at that time, and otherwise as a duplicate.
     """
     unique, first, inverse, row_counts = np.unique(
         time, return_index=True, return_inverse=True, return_counts=True
@@ -580,6 +583,7 @@ def _merge_equal_times(time: np.ndarray, values: dict) -> tuple:
     table = np.stack([*values.values()], axis=1)
     reference = table[first][inverse]  # for each row, the first row of the same time
     differs = ~((table == reference) | (np.isnan(table) & np.isnan(reference)))
+    # `clash` (unique times, quantities) is true where any row of that time differs.
     clash = np.zeros((len(unique), table.shape[1]), dtype=bool)
     np.logical_or.at(clash, inverse, differs)
     merged = np.where(clash, np.nan, table[first])

@@ -310,6 +310,8 @@ def _recognises(path: Path, head: bytes) -> bool:
 
 
 def _describe(file: MooringFile) -> list[tuple[str, str]]:
+    """Return a summary of a MAP++ file, as pairs of label and text."""
+    # A row is a line number with its cells. The second cell of a node is its type.
     kinds = Counter(row[1].lower() for _, row in file.rows["nodes"])
     repeat = ", ".join(f"{a:g}" for a in _repeat(file)) or "no"
     return [

@@ -529,10 +529,12 @@ def _axial_dynamics(
     """Return the axial fields of `LineDynamics` from the row of a line type in line `i`.
 
     The cells EA (index 3) and BA (index 4) begin with the static value. For a viscoelastic rope,
-    dynamic values follow after bars.
+    dynamic values follow after bars. Such a rope is two spring-dashpot pairs in series: the dynamic
+    BA is the `damping` of the first, and the static BA the `creep_damping` of the second, slow one.
     """
     dynamic_terms = [number_at(file.path, i, text) for text in row[3].split("|")[1:]]
     static_ba, *dynamic_ba = row[4].split("|") if len(row) > 4 else ["0"]
+    # BA may name the file of a damping curve, for which no damping is taken.
     is_curve = not is_number(static_ba) and find_file(file.path.parent, static_ba)
     damping = 0.0 if is_curve else number_at(file.path, i, static_ba)
     _, mass, static, curve = _line_type(file, i, row)

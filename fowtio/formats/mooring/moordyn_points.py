@@ -195,7 +195,10 @@ class _Reader:
     def rod(self, i: int, row: list[str]) -> None:
         """Add the points of the rod in line `i`, and register its ends A and B as attachments.
 
-        The row has ID, rod type, attachment, the coordinates of A and of B, and NumSegs.
+        The row has ID, rod type, attachment, the coordinates of A and of B, and NumSegs. These
+        coordinates are in the frame of the `carrier`, to which the rod is attached; its kind is
+        "connect" if it moves freely. Each end is registered with the index of its point and the
+        direction in which a line leaves it; a zero vector leaves that direction open.
         """
         self.file.require_columns(i, row, 10, "attachment, both ends and NumSegs of a rod")
         carrier = self.carrier(i, row[2])
@@ -208,7 +211,9 @@ class _Reader:
         name = f"R{row[0]}"
 
         first = len(self.points.rows)
-        if not segments:  # it turns freely, so it only aligns the cables at its two ends
+        if not segments:
+            # Such a rod is a single point. If it is free, it only aligns the cables at its two
+            # ends, and the z axis stands for their common direction. Otherwise the axis is zero.
             is_free = carrier.kind == "connect" and not carrier.body
             axis = np.eye(3)[2] * is_free
             self.points.add(f"{name}A", carrier, a)

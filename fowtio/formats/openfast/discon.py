@@ -352,7 +352,11 @@ def _speed_filter(file: InputFile) -> Filter:
 
 
 def _notches(file: InputFile, signal: str) -> list[Filter]:
-    """Return the notch filters of the generator speed ('GenSpd') or the tower top ('TwrTop')."""
+    """Return the notch filters of the generator speed ('GenSpd') or the tower top ('TwrTop').
+
+    ROSCO defines all notch filters in one table. Each signal lists the rows that it uses, counted
+    from 1.
+    """
     count = file.integer(f"F_{signal}Notch_N", 0)
     index = _numbers(file, f"F_{signal}Notch_Ind")[:count].astype(int) - 1
     rows = np.array(
@@ -454,7 +458,7 @@ def _estimator(file: InputFile) -> WindEstimator:
 
 
 def _floating_feedback(file: InputFile) -> MotionFeedback:
-    """Return ROSCO's floating feedback.
+    """Return ROSCO's floating feedback, a blade pitch in proportion to the nacelle's velocity.
 
     It has its filters even if Fl_Mode is 0, so that a gain can be given later.
     """
@@ -463,12 +467,14 @@ def _floating_feedback(file: InputFile) -> MotionFeedback:
     corner = _numbers(file, "F_FlCornerFreq")
     feedback = MotionFeedback(
         rotational=mode != 1,  # Fl_Mode 1 feeds back the translation, and 2 the pitch rate
-        # Frequency and damping ratio of the low-pass filter, by default 0 and 1.
+        # Frequency and damping ratio of the low-pass filter. Those that the file omits are taken
+        # from the defaults 0 (no filter) and 1.
         corner=np.append(corner, [0.0, 1.0][len(corner) :])[:2],
         filter=_in_series([high, *_notches(file, "TwrTop")]),
     )
     if not mode:
         return feedback
+    # The gains Fl_Kp apply at the wind speeds Fl_U, and Fl_n is their number.
     gain, wind = (_table(file, "Fl_n", name)[0] for name in ("Fl_Kp", "Fl_U"))
     if len(wind) != len(gain):  # without a schedule, the first gain applies at all wind speeds
         wind = np.zeros(1)

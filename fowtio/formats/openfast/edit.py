@@ -115,6 +115,7 @@ def set_channels(text: str, names: Sequence[str]) -> str:
     The list lies between the line with OutList and the next END. A file without it is unchanged.
     """
     lines = text.split("\n")
+    # Counting from 1 makes `first` the index of the line after OutList. `last` is the index of END.
     first = next((k for k, line in enumerate(lines, 1) if _CHANNELS.search(line)), len(lines))
     ends = (k for k, line in enumerate(lines[first:], first) if line[:3].upper() == "END")
     last = next(ends, None)

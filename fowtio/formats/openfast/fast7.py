@@ -164,7 +164,11 @@ def _record(
     title = _AZIMUTH.search(lines[start])
     assert title is not None
 
-    # Widths of the groups of columns; `_first_order` and `_second_order` name the groups.
+    # Bars divide each block into groups of columns, whose widths are listed here. The groups of the
+    # state block are, with x, q and their derivatives at the operating point:
+    #     first order:   x' | x | A | B | Bd
+    #     second order:  q'' | q' | q | M | C | K | F | Fd
+    # The output block begins with the outputs y, and has empty groups where the width is 0.
     if counts["order"] == 1:
         rows = 2 * dofs
         widths = [1, 1, 2 * dofs, controls, winds]
@@ -241,7 +245,9 @@ def _second_order(
 ) -> dict:
     """Return the fields of a Linearisation from the column groups of a second-order model.
 
-    M q'' + C q' + K q = F u + Fd ud becomes a first-order model with the states (q, q').
+    M q'' + C q' + K q = F u + Fd ud becomes a first-order model with the states (q, q'). Here u are
+    the controls and ud the wind disturbances. `state` and `output` are the two blocks of the file,
+    split at their vertical bars. Three groups of `output` are empty.
     """
     acceleration, velocity, position, mass, damping, stiffness, control_force, wind_force = state
     output_point, _, _, _, velocity_output, position_output, *feedthrough = output
@@ -253,9 +259,9 @@ def _second_order(
             path, line, expected="a mass matrix that can be inverted", found="a singular one"
         ) from None
     # `solved` is M⁻¹ [K, C, F]. So A = [[0, I], [-M⁻¹ K, -M⁻¹ C]] and B = [[0], [M⁻¹ F]].
-    rates = np.eye(dofs, 2 * dofs, k=dofs)
+    velocity_rows = np.eye(dofs, 2 * dofs, k=dofs)  # [0, I]
     return {
-        "A": np.vstack([rates, -solved[:, : 2 * dofs]]),
+        "A": np.vstack([velocity_rows, -solved[:, : 2 * dofs]]),
         "B": np.vstack([np.zeros_like(force), solved[:, 2 * dofs :]]),
         "C": np.hstack([position_output, velocity_output]),
         "D": np.hstack(feedthrough),

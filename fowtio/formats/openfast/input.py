@@ -414,8 +414,9 @@ def by_position(names: Sequence[str], layout: str, count: int | None = None) -> 
         As `names`; a name is replaced where it stands between known ones in the place of as many
         expected ones.
     """
-    known, alias = _layout(layout)
+    known, alias = _layout(layout)  # the expected names, and the name that each alias stands for
     corrected = [alias.get(name.lower(), name) for name in names]
+    # A heading with too few names is filled with blanks, up to the length of the layout.
     if count is not None and len(corrected) < count:
         corrected += [""] * (len(known) - len(corrected))
     in_file, expected = [n.lower() for n in corrected], [n.strip("?").lower() for n in known]
@@ -431,10 +432,11 @@ def by_position(names: Sequence[str], layout: str, count: int | None = None) -> 
             if in_file[k] not in expected or in_file.count(in_file[k]) > 1
         ]
         missing = [known[k] for k in range(j, j_end) if expected[k] not in in_file]
-        # If the numbers differ, assume a version without the optional names.
+        # The missing names replace the misnamed (unknown or repeated) ones if there are as many of
+        # each. Otherwise, try a version of the file without the optional names.
         if len(misnamed) != len(missing):
             missing = [name for name in missing if not name.endswith("?")]
-        # At the end of a table's heading, the numbers need not agree.
+        # At the end of a table's heading, names are replaced even if the two counts differ.
         if len(misnamed) == len(missing) or (count is not None and i_end == len(corrected)):
             for k, name in zip(misnamed, missing, strict=False):
                 corrected[k] = name.strip("?")

@@ -76,10 +76,12 @@ def require_permission(libraries: Sequence[NativeLibrary], allowed: bool) -> Non
 def _named_files(file: Path, folders: frozenset[Path]) -> Iterator[Path]:
     """Yield the existing files that any word or quoted text names, relative to any folder."""
     text = os.fsdecode(file.read_bytes()) if os.name == "posix" else file.read_text("latin-1")
+    # A match of `_WORDS` has the text between double quotes (a) or between single quotes (b).
     words = {*_SEPARATORS.split(text), *((a or b).strip() for a, b in _WORDS.findall(text))}
     # An include line has @ before its path.
     words |= {word.lstrip("@").replace("\\", "/") for word in words}
     for folder in folders:
+        # A word is tried as a path only if it has a slash or is the name of an entry of the folder.
         entries = {name.lower() for name in os.listdir(folder)}
         paths = (folder / word for word in words if "/" in word or word.lower() in entries)
         yield from filter(os.path.isfile, paths)

@@ -258,6 +258,7 @@ def _layout(path: Path, lines: Sequence[str]) -> _Layout:
         raise FormatError(path, expected="rows below the headings, of two or more numbers each")
 
     # The table is as wide as most rows. A column is numeric if at least half of its entries are.
+    # The rows are counted from the end, so that the lower ones decide a tie.
     width = Counter(map(len, rows[separator][::-1])).most_common(1)[0][0]
     columns = list(zip(*(row for row in rows[separator] if len(row) == width), strict=True))
     is_value = [[_is_value(c) for c in cells if c.lower() not in _MISSING] for cells in columns]

@@ -86,7 +86,8 @@ def read_frequency_table(
             else table.units[k]
         )
         try:
-            # The unit is base_unit^power / denominator, such as m²/Hz or deg/m.
+            # The unit is base_unit^power / denominator, such as m²/Hz or deg/m. The denominator is
+            # a number in rad/s or m, such as 2π for Hz. `factor` converts the column to SI units.
             base_unit, power, denominator = _unit_parts(column.name, file_unit)
             factor = (
                 abs(si_factor(column._replace(unit=base_unit), base_unit, unit)) ** power

@@ -180,8 +180,10 @@ def _extreme_errors(loads: LoadTable, design: DesignLoads) -> np.ndarray:
     It is NaN for the extrapolated blade loads of DLC 1.1.
     """
     errors = np.full(len(design.channels), np.nan)
+    # `dlc` is the index of the design load case that gives channel k its largest extreme.
     for k, dlc in enumerate(design.governing):
         if design.design_cases[dlc] != EXTRAPOLATED or design.channels[k] not in BLADE_CHANNELS:
+            # The standard errors have the axes (load cases, channels, `ESTIMATES`).
             side = ESTIMATES.index("maximum" if design.extreme[dlc, k] > 0 else "minimum")
             case = loads.cases.index(design.cases[dlc][k])
             errors[k] = design.safety[dlc, k] * loads.statistics.standard_error[case, k, side]

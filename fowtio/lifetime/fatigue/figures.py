@@ -76,6 +76,7 @@ def _damage_along(lines: Sequence[LineFatigue]) -> Drawing:
     x = Axis(low=0.0, high=100.0, label="Length from end A [%]")
     curves.append(horizontal_line(x, 1.0, INK, label="Limit"))
     values = np.concatenate([curve.y for curve in curves])
+    # The axis reaches down to half the smallest value (0.3 decades), and spans 1 to 8 decades.
     decades = np.clip(np.log10(values.max() / max(values.min(), 1e-300)) + 0.3, 1.0, 8.0)
     y = log_axis(values, decades)
     title = "Damage times design fatigue factor"

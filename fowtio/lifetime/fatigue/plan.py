@@ -75,6 +75,8 @@ def coverage(
     rows = []
     for name in dict.fromkeys([*STANDARD, *named_dlcs]):
         solved = [case for case in cases if name in _design_cases(case)]
+        # Load cases that bear the name of a DLC do not count if the turbine is in the wrong state
+        # in all of them, such as parked in a DLC of power production.
         if solved and not any(_fits(case, name) for case in solved):
             rows.append(DesignCaseStatus(name, solved, NOT_ANALYSED))
         elif solved and (extrapolated or name != EXTRAPOLATED):

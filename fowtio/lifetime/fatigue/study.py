@@ -345,8 +345,12 @@ def tower_fatigue(loads: LoadTable, settings: FatigueSettings) -> TowerFatigue:
         curve,
         factor,
         settings,
-        statistics.nonlinearity[:, [statistics.index(BASE_MOMENT)]],
-        directional_factors(stress_per_moment, loads.tower, statistics.vector_factors[BASE_MOMENT]),
+        nonlinearity=statistics.nonlinearity[:, [statistics.index(BASE_MOMENT)]],
+        # The ratio of the rainflow-counted DEL to Dirlik's is known in four directions of the
+        # moment (`vector_factors`), and is interpolated to the points.
+        range_factor=directional_factors(
+            stress_per_moment, loads.tower, statistics.vector_factors[BASE_MOMENT]
+        ),
     )
     return TowerFatigue(section, curve, factor, angles, damage)
 

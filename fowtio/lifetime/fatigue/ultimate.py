@@ -75,7 +75,11 @@ def ultimate_loads(life: LoadTable, severe: LoadTable, return_period: float) -> 
         return np.where(sign > 0, table.statistics.maximum, -table.statistics.minimum)
 
     def fractile(table: LoadTable) -> np.ndarray:
-        """Scale the expected excursion to the 90 % fractile, as in a Gaussian process."""
+        """Return the 90 % fractile of the extreme (channels,) in the worst load case.
+
+        The expected excursion from the mean is multiplied by the ratio of that fractile to the
+        expected maximum in a standard Gaussian process with the same rate of upcrossings.
+        """
         mean = sign * table.statistics.mean
         standard = 0.0, 1.0, table.statistics.rate, table.settings.duration  # mean 0 and σ = 1
         ratio = short_term_fractile(*standard, 0.9) / expected_largest(*standard)
@@ -95,6 +99,7 @@ def ultimate_loads(life: LoadTable, severe: LoadTable, return_period: float) -> 
         channels=statistics.names,
         units=statistics.units,
         return_period=return_period,
+        # This is the simple measure |mean| + σ, in the worst load case.
         objective=sign * mean_plus_deviation(statistics.mean, statistics.std).max(axis=0),
         expected=sign * largest.max(axis=0),
         fractile=fractile(life),

@@ -209,13 +209,15 @@ def _life(name: str, study: LifetimeLoads, damage: Damage, factor: float) -> Cri
 def _tower_fatigue(study: LifetimeLoads) -> Criterion:
     """Return the criterion of the tower's life: at its base, or at its weakest tube in SubDyn.
 
-    `has_verdict` says that the load cases represent a lifetime. A `doubt` prevents a pass.
+    `study.has_verdict` says that the load cases represent a lifetime. The `doubt` of a criterion
+    is a reason why the computed life is not reliable, and prevents the criterion from passing.
     """
     name = "Tower fatigue life"
     if study.loads.model.tower_in_subdyn and study.has_verdict:
         if study.members and study.members.tower:
-            return _tube_life(name, study, *study.members.tower)
-        return Criterion(name=name, doubt=IN_SUBDYN)
+            weakest_tube, tube_damage = study.members.tower
+            return _tube_life(name, study, weakest_tube, tube_damage)
+        return Criterion(name=name, doubt=IN_SUBDYN)  # no tube was checked, so there is no life
     row = _life(name, study, study.tower, study.settings.design_factor)
     if not row.doubt and study.missing_resonance:
         return replace(row, doubt="no tower resonance")
@@ -409,7 +411,8 @@ def _frequency_margin(loads: LoadTable, required: float) -> Criterion:
 
     # Solve the operating points at the lowest and at the highest wind speed.
     operating.sort(key=lambda case: case.wind_speed)
-    # Steady wind saves the simulation of the rotor. Parked modes would be up to a tenth lower.
+    # The wind is made steady, which saves the simulation of the rotor. The modes of a parked
+    # turbine cannot be used instead, because their frequencies are up to a tenth lower.
     end_cases = [replace(case, turbulence=None) for case in (operating[0], operating[-1])]
     if model.wind_speeds and not model.closed_loop:  # linearisations give the range of speeds
         end_cases = [replace(end_cases[k], wind_speed=model.wind_speeds[k]) for k in (0, -1)]

@@ -280,7 +280,11 @@ def _seas(record: Metocean, alerts: list[Alert]) -> tuple[np.ndarray, np.ndarray
 def _wind_sea_and_swell(
     values: Mapping[str, np.ndarray], alerts: list[Alert]
 ) -> tuple[np.ndarray, np.ndarray, list]:
-    """Return Hs, Tp and headings of both seas, and warn if they do not add up to the total Hs."""
+    """Return Hs, Tp and headings of both seas, and warn if they do not add up to the total Hs.
+
+    `values` has the time series of a hindcast by name. Hs and Tp are arrays (times, 2), for wind
+    sea and swell. The headings are a list of two series, each None if the hindcast lacks it.
+    """
     alerts.append(hindcast_alert("Wind sea and swell are two long-crested JONSWAP seas."))
     height_key, period_key = _PARTS
     heights = [values[f"{sea}_{height_key}"] for sea in _PARTITIONS]
@@ -289,7 +293,8 @@ def _wind_sea_and_swell(
 
     if "significant_height" in values:
         total_height = values["significant_height"]
-        # A wave model gives no Hs for a sea that is absent. The other one then has the total Hs.
+        # A wave model gives no Hs for a sea that is absent. A missing Hs is therefore set to zero
+        # where the other sea (`heights` in reverse order) has nearly the total Hs.
         other_is_alone = np.array(heights[::-1]) >= (1 - MAX_MISMATCH) * total_height
         heights = list(np.where(np.isnan(heights) & other_is_alone, 0.0, heights))
 

@@ -245,9 +245,11 @@ def _time_above(sample: SolvedRows, table: LoadTable, name: str, limit: float) -
     `time` is the fraction of the time above it, and `periods` the fraction of the sea states in
     which it is exceeded at least once.
     """
-    rows = np.concatenate([sample.solved, sample.untried])
+    rows = np.concatenate([sample.solved, sample.untried])  # the untried ones are interpolated
     average = partial(np.average, weights=sample.population.hours[rows])
-    time = average(time_above(limit, sample.values[f"{name} vector"].values[rows]))
+    # The channel is the magnitude of a Gaussian vector, which four parameters per row describe.
+    vector_statistics = sample.values[f"{name} vector"].values[rows]
+    time = average(time_above(limit, vector_statistics))
     periods = average(_tails(sample, name, table.settings.duration).exceedance(limit)[rows])
     unit = table.statistics.units[table.statistics.index(name)]
     return TimeAbove(name, unit, limit, float(time), float(periods))

@@ -88,6 +88,8 @@ def population(
     period = np.where(height > 0, period, typical_period)
 
     # The coordinates are lists of columns (rows,). Angles enter by cosine and sine to be periodic.
+    # `operation` holds all of them but the wave directions. The last root height is that of the
+    # total Hs of all seas.
     root_heights = [*np.sqrt(height.T), np.sqrt(np.linalg.norm(height, axis=1))]
     magnitudes = [speed, sigma, np.abs(current), *others, *root_heights, *np.log(period.T)]
     directions = [np.cos(wind_heading), np.sin(wind_heading), current.real, current.imag]
@@ -109,8 +111,9 @@ def population(
         heading=heading,
         wind_heading=wind_heading,
         operating_wind=np.where(at_rest, np.nan, speed),
-        # `_coordinates` standardises the columns that vary. The first coordinate keeps turbines at
-        # rest far from operating ones, and the `axes` count leading coordinates.
+        # `_coordinates` standardises the columns that vary, and drops the others. The first
+        # coordinate keeps turbines at rest far from operating ones. The first `wind_axes` describe
+        # the strength of the wind, and the first `operation_axes` all but the wave directions.
         points=np.column_stack([_APART * at_rest, *_coordinates(operation + wave_directions)]),
         wind_axes=1 + len(_coordinates([speed, sigma])),
         operation_axes=1 + len(_coordinates(operation)),

@@ -111,6 +111,7 @@ class Sampler:
             )
             # A resultant has a DEL for each direction, of which every tenth is used.
             yield name, Measure(table.dels(name, step=10), statistics.exponent[k], bool(checked))
+        # Damage goes with the m-th power of a DEL, where m is a typical slope of an S-N curve.
         for name, damage in self.damage(table).items():
             rate = damage / table.probability[:, None]  # remove the hours of each load case
             yield name, Measure(rate ** (1 / _SLOPE), _SLOPE, checked=True)
@@ -219,7 +220,8 @@ def _solve_extremes(sample: SolvedRows, indices: np.ndarray, design_case: np.nda
     `indices` are the rows that count for extremes, and `design_case` is the DLC of every row.
     """
     by_dlc = [indices[design_case[indices] == dlc] for dlc in np.unique(design_case[indices])]
-    # Interpolated extremes are raised by twice their relative RMS error before they are compared.
+    # An extreme is the sum of a mean and a dynamic part. If it is interpolated, each part is raised
+    # by twice its relative RMS error (`scatter`), so each channel has two factors in `margins`.
     margins = {
         name: 1 + 2 * scatter
         for name, scatter in sample.scatter.items()

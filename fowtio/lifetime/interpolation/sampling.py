@@ -157,7 +157,8 @@ class SolvedRows:
         rows = self.population
         count = FIRST_ROWS
         if tolerance != 0:
-            # The first interpolation needs both the unusual conditions and the frequent ones.
+            # The first interpolation needs both the unusual conditions and the frequent ones. The
+            # `limiting` rows are those in which a condition is largest or smallest.
             with prefixed("first rows"):
                 unusual = {*rows.limiting, *most_dissimilar(rows.operation, count // 3)}
                 frequent, _ = proportional_sample(rows.hours, count // 2, rng)
@@ -165,8 +166,9 @@ class SolvedRows:
 
         label = "first check"
         estimates: list[_Estimate] = []
-        while self.rows and len(self.untried) > count:
-            # The variance of the residuals falls at least with the square of the solved rows.
+        while self.rows and len(self.untried) > count:  # `self.rows` are those tried so far
+            # The estimates of all passes are averaged, with weights like 1 / variance. The variance
+            # falls with the sample size `count`, and at least with the square of the solved rows.
             weight = count * len(self.solved) ** 2
             with prefixed(label):
                 self.interpolate()
@@ -174,6 +176,7 @@ class SolvedRows:
             estimates.append(_Estimate(weight, self.damage, self.error))
             self._average(estimates)
 
+            # The tolerance applies only to the DELs that are marked as `checked`.
             checked = [bound for name, bound in self.bounds().items() if self.values[name].checked]
             largest_bound = max(checked, default=0)
             if largest_bound <= _MARGIN * tolerance or len(self.rows) >= MAX_ROWS:
@@ -256,7 +259,10 @@ class SolvedRows:
 
         `sample` holds the indices of its load cases (rows), `probability` the chance with which
         each was drawn, and `before` the values (sample, points of a section) that had been
-        interpolated for them. A residual is the exact less the interpolated damage.
+        interpolated for them; it is empty if nothing had been. A residual is the exact less the
+        interpolated damage. The damage of a row is its hours times DEL ** exponent.
+
+        The `scatter` of the interpolation and the `unsolvable` fraction of the hours are set too.
         """
         hours = self.population.hours
         solved = self.solved
@@ -277,9 +283,11 @@ class SolvedRows:
                 continue
 
             residual = hours[sample][has_result, None] * (exact**exponent - guess**exponent)
+            # The `bias` is the sum of the residuals of all rows, as estimated from the sample.
             bias, self.error[name] = estimated_sum(residual, probability[has_result])
             # The values are already exact in the sample, so its residuals must not count twice.
             total = hours @ values**exponent + bias - residual.sum(axis=0)
+            # The estimate cannot be less than the damage that is known exactly.
             of_solved_rows = hours[solved] @ values[solved] ** exponent
             self.damage[name] = np.maximum(total, of_solved_rows)
 
@@ -301,7 +309,9 @@ class SolvedRows:
         initial_hours = np.bincount(neighbour, hours[untried], len(solved)) + hours[solved]
         total_hours = initial_hours.sum()
 
-        # The share of the lifetime damage in one hour of each solved row, (solved rows, points).
+        # For each part, such as the tower base, find the share of its lifetime damage that one hour
+        # of each solved row does, (solved rows, points). The points lie around or along the part.
+        # They are sorted by damage, and those with less than `_WEAK` of the largest are left out.
         damage_shares = {}
         for name in bounds:
             values, exponent, _ = self.values[name]
@@ -310,12 +320,14 @@ class SolvedRows:
             worst_first = np.argsort(-damage)[:relevant_count]
             damage_shares[name] = values[solved][:, worst_first] ** exponent / damage[worst_first]
 
-        # Adjust the hours so that each share of time and of damage adds up to 1.
+        # The `weights` are the adjusted hours, for which weights @ shares is 1 in every column.
+        # They thus reproduce the total time, the time and energy of each wind bin, and the damages.
         time_shares = [np.full(len(solved), 1 / total_hours), *self._wind_fractions()]
         shares = np.hstack([np.column_stack(time_shares), *damage_shares.values()])
         weights = calibrated_weights(initial_hours, shares, _SLACK)
         weights *= total_hours / weights.sum()
 
+        # The remaining misfit of the DEL at the worst point (column 0) adds to the error bound.
         errors = {}
         for name, share in damage_shares.items():
             del_ratio = (weights @ share[:, 0]) ** (1 / self.values[name].exponent)

@@ -72,6 +72,7 @@ class WaveResponse:
         logarithms, relative to a typical value of each channel (`levels`).
         """
         # The scores (channels, rows, 1 + RANK) weight the principal components; the mean has a 1.
+        # `self.scores` interpolates them from the conditions of a row other than its wave headings.
         scores = self.scores(self.rows.operation[indices]).reshape(len(indices), -1, RANK)
         scores = np.insert(scores.swapaxes(0, 1), 0, 1.0, axis=-1).astype(np.float32)
         # S ωⁿ Δω has the shape (rows, seas, bands, orders).
@@ -86,8 +87,11 @@ class WaveResponse:
             row, sea = np.nonzero(sector % len(HEADINGS) == k)
             row_scores = scores[:, row]
             weight = fraction[row, sea, None]
+            # One product gives (1 - weight) × scores @ basis k + weight × scores @ basis k + 1.
             both_scores = np.concatenate([(1 - weight) * row_scores, weight * row_scores], axis=-1)
             both_bases = np.concatenate([basis, self.basis[(k + 1) % len(HEADINGS)]], axis=1)
+            # The result is (selected seas, channels, bands), without the floor that was added
+            # before the logarithm was taken.
             squared_raos = np.exp(both_scores @ both_bases).swapaxes(0, 1) - _FLOOR_OF_GAIN
             moments[row, sea] = squared_raos @ energy[row, sea]
 
@@ -135,7 +139,9 @@ class WindResponse:
         self.floor = _FLOOR_OF_WIND * roots.mean(axis=0) + 1e-150
         logarithms = np.log(roots + self.floor)
 
-        # The mean offset is unknown in the other rows, so it needs an interpolation of its own.
+        # Line tensions are interpolated over the mean offset too. It is unknown in unsolved rows,
+        # so it is itself kriged over `rows.operation`, the conditions other than wave headings.
+        # As a complex number surge + i sway, it is scaled and rotated into the axes of the wind.
         surge, sway = (mean.get(name, np.zeros(len(solved))) for name in COMPONENTS[OFFSET])
         typical_offset = max(np.hypot(surge, sway).mean(), 1e-9)
         offset = (surge + 1j * sway) * np.exp(-1j * wind_heading) / typical_offset
@@ -143,7 +149,8 @@ class WindResponse:
         self.offset = fit_kriging(rows.operation[solved], along_and_across, rows.wind_axes)
         offsets = self._offset(solved)
 
-        # The tensions of each line share one interpolation, and all other channels (line "") one.
+        # The tensions at both ends of a line, T[k] and T_a[k], share one interpolation. All other
+        # channels have the line "", and share another with several families of kernels.
         # Each entry of `parts` has the channel indices, the line's direction, and the kriging.
         lines = [n.partition("[")[2] if n.startswith(("T[", "T_a[")) else "" for n in names]
         self.parts = []
@@ -152,7 +159,8 @@ class WindResponse:
             direction = _gradient_direction(surge, sway, mean[names[columns[0]]]) if line else None
             points = self._points(solved, offsets, direction)
             values = logarithms[..., columns].reshape(len(solved), -1)
-            kriging = fit_kriging(points, values, rows.wind_axes, 1 if line else _WIND_FAMILIES)
+            families = 1 if line else _WIND_FAMILIES
+            kriging = fit_kriging(points, values, leading=rows.wind_axes, families=families)
             self.parts.append((columns, direction, kriging))
 
     def _offset(self, indices: np.ndarray) -> np.ndarray:
@@ -192,8 +200,11 @@ class WindResponse:
     def __call__(self, indices: np.ndarray) -> np.ndarray:
         """Interpolate the spectral moments (load cases, orders, channels) of the response to wind.
 
-        `indices` selects the load cases. Each group of channels has its own kriging of log(√moment
-        + floor) in the axes of the wind, which is inverted and rotated back here.
+        `indices` selects the load cases. Kriging predicts y = log(√moment + floor) in the axes of
+        the wind, so the moment is (exp(y) - floor)², which is then rotated to the global axes.
+
+        Each of the `parts` is a group of channels (`columns`) with its own kriging. The tensions of
+        a mooring line form one, which also depends on the mean offset along the line's `direction`.
         """
         offset = self._offset(indices)
         logarithms = np.zeros((len(indices), *self.floor.shape))
@@ -220,6 +231,7 @@ def _linear_response(
     These predictors cover every channel, and every resultant in all `_ANGLES` and in its worst and
     its mildest direction. The function is fitted to the `results` of the rows `solved`.
     """
+    # The gains of a solved row are its squared RAOs, and the moments that waves do not cause.
     gains = [row.gains for row in results if row.gains]
     names = [name for name in gains[0].names if all(name in gain.names for gain in gains)]
     squared_raos = (np.array([g.waves[g.names.index(name)] for g in gains]) for name in names)
@@ -235,6 +247,8 @@ def _linear_response(
     def predictors(indices: np.ndarray) -> np.ndarray:
         moments = of_waves(indices) + of_wind(indices)  # (rows, orders, channels)
         parts = [moments]
+        # A resultant is a load with two components. Its three `columns` hold the moments at 0°, 90°
+        # and 45°, which give those in any direction; `around` is (rows, orders, angles).
         for columns in of_wind.vectors.values():
             around = moments[..., columns] @ _projections(_ANGLES).T
             parts += [around, around.max(axis=-1)[..., None], around.min(axis=-1)[..., None]]

@@ -129,7 +129,10 @@ def mooring_loads(result: LoadCaseResult, ropes: Sequence[int]) -> MooringLoads:
     ends = _end_tensions(result)
     case = result.case
     assert restoring is not None
-    # Keep the free DOFs of platform and turbine; a name with a dot belongs to another body.
+    # `restoring` has the mean position and the mean force of the moorings. The `load` is what
+    # balances that force: weight, buoyancy and the steady loads of the environment.
+    # The `dofs` are the free ones of platform and turbine. Rotor signals, locked motions, dampers
+    # and other bodies, whose DOFs have a dot in their names, are left out.
     not_free = (*ROTOR_SIGNALS, *result.point.system.constrained)
     floater_dofs = (d for d in result.response.dofs if not ("." in d or d.startswith("damper")))
     return MooringLoads(
@@ -213,8 +216,9 @@ def _extremes(
         np.arctan2(at_extremes.anchor_vertical, at_extremes.anchor_horizontal),
         np.arctan2(-at_extremes.fairlead_vertical, at_extremes.fairlead_horizontal),
     )
-    uplift = np.where(at_extremes.grounded_length > 0, 0.0, angles)  # a slope alone is no uplift
-    is_anchor = np.array(system.point_kind)[system.ends] == "fixed"
+    # A line that rests on the seabed does not lift its anchor, even if the seabed slopes.
+    uplift = np.where(at_extremes.grounded_length > 0, 0.0, angles)
+    is_anchor = np.array(system.point_kind)[system.ends] == "fixed"  # (lines, ends)
 
     # Only fibre ropes are checked for contact with the seabed; the other lines keep NaN.
     clearance, grounded = np.full((2, len(is_anchor)), np.nan)
@@ -248,14 +252,15 @@ def _design_offsets(
     assert result.response.restoring is not None
     # A tension g·x of a motion x with the covariance C has σ² = gᵀ C g. When the tension is n σ
     # from its mean, the most probable motion is n C g / σ.
-    direction = state.tension_gradient @ result.response.restoring.covariance
-    std = np.sqrt(np.maximum((direction * state.tension_gradient).sum(axis=1), 0.0))
+    covariance = state.tension_gradient @ result.response.restoring.covariance  # C g (lines, 6)
+    std = np.sqrt(np.maximum((covariance * state.tension_gradient).sum(axis=1), 0.0))
     std[std <= 1e-9 * state.fairlead_tension.max()] = np.inf  # a constant tension gives no motion
     sigmas_above = peak_factor(tension.rate, tension.duration)
-    sigmas_below = np.maximum(sigmas_above, np.minimum(tension.extreme_below, tension.mean) / std)
-    direction = direction / std[:, None]
-    at_maximum = sigmas_above[:, None] * direction
-    at_minimum = -(sigmas_below[:, None] * direction)
+    tension_drop = np.minimum(tension.extreme_below, tension.mean)  # at most to a slack line
+    sigmas_below = np.maximum(sigmas_above, tension_drop / std)
+    motion_per_sigma = covariance / std[:, None]
+    at_maximum = sigmas_above[:, None] * motion_per_sigma
+    at_minimum = -(sigmas_below[:, None] * motion_per_sigma)
     return state.offset + np.vstack([at_maximum, at_minimum[ropes]])
 
 

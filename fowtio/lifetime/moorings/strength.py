@@ -114,11 +114,12 @@ def _strength(
             f"{1e3 * diameter:.0f} mm; give it in a table of line strengths (--strength)"
         )
 
-    # The fatigue of steel rests on its diameter. That of a rope or a T-N curve rests on the MBL.
-    # `fatigue_basis` is that value if the user has given it; otherwise the fatigue is assumed.
+    # The fatigue curve is one of stress, which is the tension over `area`.
     curve, area = fatigue_curve(name, diameter, breaking_load) or (None, 0.0)
+    # The fatigue strength is reported as assumed, unless the user has given the component and the
+    # value on which it rests: the diameter of steel, or the minimum breaking load (MBL) of a rope.
     fatigue_basis = given.component and (given.breaking_load if is_rope else given.diameter)
-    if given.slope and given.constant:
+    if given.slope and given.constant:  # the user's own T-N curve, which needs only the MBL
         text = f"N R^{given.slope:g} = {given.constant:g} ({given.source})"
         # With this area, a stress range in MPa equals R, the tension range over the MBL.
         curve, area = tension_curve(text, given.slope, given.constant), breaking_load / MEGAPASCAL

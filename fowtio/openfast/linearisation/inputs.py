@@ -115,6 +115,7 @@ def linearisable(folder: Path, deck: Deck, overrides: Mapping[str, str]) -> RunI
                 texts[file] = moved(texts[file], path.parent, folder)
                 texts[MAIN] = set_values(texts[MAIN], {f"{module}File": f'"{file}"'})
 
+    # `run` keeps this very dictionary, so that later changes of `texts` apply to it too.
     run = RunInput(folder, texts, overrides)
     for file, values in _REQUIRED.items():
         run.set(file, values)
@@ -176,7 +177,8 @@ def set_hydrodynamics(run: RunInput, deck: Deck) -> None:
         if "MDivSize" in row:
             length = max(number(row["MDivSize"]), element_size)
             new["MDivSize"] = overrides.get("mdivsize", f"{length:.3g}")
-        if row.get("MHstLMod") == "1":  # its heave stiffness is 10 to 20 % too large when heeled
+        # The hydrostatic model 1 of a member gives 10 to 20 % too much heave stiffness when heeled.
+        if row.get("MHstLMod") == "1":
             new["MHstLMod"] = "2"
         return new
 
@@ -194,7 +196,7 @@ def set_hydrodynamics(run: RunInput, deck: Deck) -> None:
     potential_flags = members.column("PropPot") if members.rows else []
     only_drag = (
         potential_flags
-        and all("t" in f.lower() for f in potential_flags)
+        and all("t" in f.lower() for f in potential_flags)  # such as T or True
         and not source.integer("NMGDepths")
     )
     run.texts[HYDRO] = _without_members(text) if only_drag else text

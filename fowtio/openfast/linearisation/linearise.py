@@ -273,16 +273,23 @@ def _prepare_job(model: Model, study: Study, deck: Deck, request: _Request, fold
     """Write the OpenFAST input of one wind speed, and return the job that linearises it.
 
     The input goes into a hidden folder, so that earlier results survive a failure.
+
+    OpenFAST must first reach a steady state, which is called the trim. Its first guess, `start`,
+    has the rotor speed, blade pitch, generator torque and offsets of fowtio's operating `point`.
     """
     point, start = _start(model, study, deck, request)
     work = work_folder(folder, f".{request.name}")
-    for file in work.glob("main.*"):
+    for file in work.glob("main.*"):  # left by an earlier attempt
         remove_file(work, file.name)
 
-    # Start from the input of a time-domain run, whose duration the trim sets later.
+    # Write the input of a time-domain run, whose duration the trim sets later. Then switch off
+    # the models that OpenFAST cannot linearise.
     steady = Run(case=steady_case(request.wind_speed), seed=1, duration=1.0, shear=deck.shear)
     write_input(steady, deck, point, start.blade_pitch, work, controller=None)
     run = inputs.linearisable(work, deck, request.overrides)
+
+    # The tower stands on the moored floater ("whole"), on a body with springs and dampers that
+    # replaces the floater ("turbine"), or on a fixed base ("clamped").
     if request.system == "whole":
         inputs.set_moorings(run, deck)
         inputs.set_hydrodynamics(run, deck)
@@ -290,7 +297,10 @@ def _prepare_job(model: Model, study: Study, deck: Deck, request: _Request, fold
         inputs.set_springs(run, springs(model, point))
     else:
         inputs.set_clamped(run)
-    require_permission(named_libraries(run.save(), []), allowed=False)
+
+    # OpenFAST would execute any native library that the input names, so such an input is refused.
+    main_file = run.save()
+    require_permission(named_libraries(main_file, skip=[]), allowed=False)
 
     has_generator_dof = deck.servodyn is not None and read_input(deck.elastodyn.path).flag("GenDOF")
     return Job(

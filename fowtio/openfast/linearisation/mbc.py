@@ -188,13 +188,14 @@ def _averaged(records: Sequence[Linearisation]) -> AveragedPoint:
     except ValueError as error:
         raise ModelError(f"{first.source}: {error}") from None
 
-    # For the modes, the azimuth's column of A is set to zero if it holds a spurious stiffness.
+    # `periodic` (azimuths, states, states) has the transformed A of each record. The `variation` of
+    # a mode is the largest relative change of its eigenvalue among these. A turning rotor has no
+    # stiffness against its azimuth, so that column of A is set to zero if it shows one.
     valid_columns = ~_spurious_azimuth(mean)
     modes, variation = state_space_modes(
         replace(mean, A=mean.A * valid_columns), periodic * valid_columns
     )
-    # The periodicity is the relative variation of A with azimuth. It is found before and after the
-    # transformation; `periodic` has the transformed A of each azimuth.
+    # The periodicity is the relative variation of A with azimuth, before and after transformation.
     before, after = map(transformation.periodicity, (np.array([r.A for r in records]), periodic))
     equations, mass_source = _second_order(records, mean, blades)
     several_azimuths = len(records) > 1

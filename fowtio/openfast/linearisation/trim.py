@@ -105,7 +105,9 @@ def springs(model: Model, point: OperatingPoint) -> ConstantMatrices:
     surge, _, heave, _, pitch, yaw = range(6)
     # The thrust of an upwind rotor destabilises yaw, which therefore needs a stiffer spring.
     inertia[yaw] = max(inertia[yaw], inertia[pitch] / 10)
-    weight = np.eye(6)[heave] * inertia[surge] * model.gravity  # of the support itself
+    # The preload cancels the turbine's force f - K (x - x0) at x = 0, where x0 is `turbine.point`.
+    # It also carries the weight of the support itself, whose mass is the inertia in surge.
+    weight = np.eye(6)[heave] * inertia[surge] * model.gravity
     return ConstantMatrices(
         "springs",
         PLATFORM_DOFS,
@@ -166,10 +168,12 @@ def _set_time_step(job: Job) -> float:
     if AERO in run.texts and run[AERO].integer("UA_Mod"):
         step = min(step, scale / _UNSTEADY_STEPS)
 
-    period = _revolution(job.start) or scale
+    period = _revolution(job.start) or scale  # a rotor at rest has no period of revolution
     interval = period / job.azimuths
     step = interval / np.ceil(interval / step)
-    # OpenFAST takes the first step after each azimuth, which a slightly slow rotor must reach.
+    # OpenFAST linearises at the first step after the rotor has passed each azimuth. The steps are
+    # lengthened by 0.2 or 0.01 of a step per revolution, so that a slightly slow rotor still passes
+    # it in the intended step.
     step *= 1 + (0.2 if job.free_generator else 0.01) * step / period
 
     solver = {"ModCoupling": 3, "RhoInf": 0, "NumCrctn": 0}
@@ -229,6 +233,8 @@ def _newton_step(job: Job, trim: Trim, record: dict[str, np.ndarray]) -> Trim:
     The mean deflections, and the preload of the springs, are set directly in the job's input.
     """
     run = job.run
+    # The three rows of `window` (3, times) are weights that give the mean of a recorded signal, of
+    # its rate and of its second derivative.
     window = _window(record["Time"])
     mean_weights, _, _ = window
     mean = {name: float(mean_weights @ values) for name, values in record.items()}
@@ -252,17 +258,20 @@ def _newton_step(job: Job, trim: Trim, record: dict[str, np.ndarray]) -> Trim:
     torque = 1e3 * mean["RotTorq"] if trim.rotor_speed else 0.0
     pitch, torque, thrust_change = _rotor_step(job, trim, torque, gearing, hub_surge @ velocity)
 
-    # The unbalanced load is K q + B q' + M q''. The free DOFs move until K balances it.
+    # The unbalanced load is K q + B q' + M q'', where `matrices` (3, 6, 6) holds K, B and M.
     matrices = _platform_matrices(job, offset)
     stiffness, _, _ = matrices
     load = np.einsum("kij,kj->i", matrices, motion) + hub_surge * thrust_change
     free = np.array([structure.flag(name) for name in PLATFORM_FLAGS])
+    # The free DOFs move until K balances that load. Each column of `basis` is the motion of the
+    # origin per unit of a free DOF, so `step` is a motion of ElastoDyn's reference point.
     step = np.zeros(6)
     basis = np.linalg.inv(to_reference)[:, free]
     step[free] = np.linalg.lstsq(basis.T @ stiffness @ basis, basis.T @ load)[0]
     size = _size(job, step)
 
-    # Only the whole floater moves, by at most _MAX_STEP. Springs take the load as preload.
+    # If the system is "whole", the turbine is on its floater and moves by at most _MAX_STEP. A
+    # "turbine" alone stands on springs and stays in place; their preload takes the unbalanced load.
     if job.system == "turbine":
         _set_preload(run, run[HYDRO].array("AddF0", 6, 1)[:, 0] - load)
     share = 1.0 if job.system == "whole" else 0.0
@@ -286,10 +295,10 @@ def _platform_matrices(job: Job, offset: np.ndarray) -> np.ndarray:
     model, point = job.model, job.point
     parts = [turbine_contribution(point.turbine), springs(model, point)]
     if job.system == "whole":
-        # The moorings are linearised again at the offset.
+        # The moorings at the mean position are left out, and linearised again at the offset.
         parts = all_parts(point.system, replace(point.mean, mooring=None))
-        parts += [mooring_contribution(model.mooring, offset, "")] if model.mooring else []
-    rigid = [widen(part, PLATFORM_DOFS) for part in parts]
+        parts += [mooring_contribution(model.mooring, offset, source="")] if model.mooring else []
+    rigid = [widen(part, PLATFORM_DOFS) for part in parts]  # keeps only the platform motions
     return np.sum([(part.stiffness, part.damping, part.mass) for part in rigid], axis=0)
 
 
@@ -301,6 +310,9 @@ def _rotor_step(
     `torque` is the recorded rotor torque [N m], `gearing` the generator torque per rotor torque,
     and `hub_velocity` the mean downwind velocity [m/s]. The loads are corrected to a hub at rest.
     Above rated wind, the pitch is corrected to give the rated torque.
+
+    `trim` is the present iterate, and `job.start` is the first one, at which the slopes of torque
+    and thrust are taken: `slopes.torque_pitch`, for example, is ∂torque/∂pitch.
     """
     if job.point.controlled is None:
         return trim.blade_pitch, torque, 0.0
@@ -317,6 +329,7 @@ def _rotor_step(
         start.generator_torque * rotor.gear_ratio > 0.99 * rotor.controller.torque.rated_torque
     )
     if is_rated and rotor.controller.pitch is not None and slopes.torque_pitch < 0:
+        # A Newton step towards the rotor torque that balances the rated generator torque.
         pitch_for_rated = (
             trim.blade_pitch + (start.generator_torque / gearing - torque) / slopes.torque_pitch
         )
@@ -357,11 +370,13 @@ def _set_linearisation(job: Job, duration: float) -> None:
     values = {
         "Linearize": True,
         "CalcSteady": True,
+        # The point is trimmed already, so OpenFAST's own trim of the torque (2) gets no real gain.
         "TrimCase": 2,
         "TrimGain": NEGLIGIBLE,
         "TrimTol": 1e30 if turning else NEGLIGIBLE,
         "TMax": 4 * _revolution(job.start) or duration,
         "NLinTimes": job.azimuths if turning else 1,
+        # 1 gives the standard inputs. 2 adds the load inputs, from which the mass matrix follows.
         "LinInputs": 1 if turning else 2,
         # The tower gets twice as much, because the top mass adds to its modal mass.
         "Twr_Kdmp": f"{2 * damping_per_mass * tower_node_mass:.3g}",

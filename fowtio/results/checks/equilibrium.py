@@ -35,9 +35,11 @@ _LARGE_IMBALANCE = 0.04  # the whole turbine may be missing
 def _balance(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """Report if weight and moorings differ from the buoyancy at rest by more than 1 %.
 
-    Ballast can adjust that much. A small imbalance is yielded with the relative change of the
-    draft, which sets its severity, because the hydrodynamic coefficients hold for the original
-    draft.
+    Ballast can adjust that much. With tendons the limit is 3 %, a tenth of a usual pretension.
+
+    A finding pairs its text with a severity, or with a relative effect from which the severity
+    follows. The effect of a small imbalance is the relative change of the draft, because the
+    hydrodynamic coefficients hold for the original draft.
     """
     system, hydro = point.system, point.system.hydro
     if "heave" not in system.dofs or "heave" in system.constrained or not hydro.volume:
@@ -65,7 +67,7 @@ def _balance(model: Model, point: OperatingPoint) -> Iterator[Finding]:
         f"Weight and moorings differ from the buoyancy at rest by {100 * abs(fraction):.0f} %,"
         f" so the floater {'rises' if fraction > 0 else 'sinks'}"
     )
-    if has_tendons or abs(fraction) > _LARGE_IMBALANCE:  # 3 % is a tenth of a usual pretension
+    if has_tendons or abs(fraction) > _LARGE_IMBALANCE:
         yield ERROR if abs(fraction) > GROSS_IMBALANCE * allowance else WARNING, f"{text}."
     else:
         rise = abs(net_force / stiffness[heave, heave])
@@ -186,12 +188,15 @@ def _damping(model: Model, point: OperatingPoint) -> Iterator[Finding]:
         if ratio < -0.001 and not is_rotor_mode(name):
             severity = ERROR if ratio < -0.1 else WARNING if ratio < -0.01 else INFO
             cause = f"{dof_label(name)} is unstable"
+            # If the wind explains the instability, the message says how.
             if name == "roll" and point.wind_speed > 0:
                 cause = "The thrust, which rotates with the platform, destabilises roll"
             elif _thrust_drives(point, omega):
+                # At this frequency, the controlled thrust grows as the hub moves downwind.
                 cause = f"The controller destabilises {dof_label(name).lower()}"
                 severity = WARNING if ratio < -0.01 and name not in ("surge", "sway") else INFO
             text = f"{cause}: its damping is {100 * ratio:.1f} % without drag ({where})."
+            # Stalled blades of a parked or idling rotor call for a remedy of their own.
             yield (severity, text, STALL_REMEDY) if stall_drives(point, name) else (severity, text)
         elif ratio > 0.6 and name in PLATFORM_DOFS and (name != "yaw" or point.wind_speed == 0):
             # a large rotor in wind damps the yaw of a slender hull as much

@@ -85,7 +85,8 @@ def _mooring_input_alerts(farm: Farm) -> Iterator[Alert]:
     for alert in run_checks("input", (stand_in,), cases=(), codes=_OF_MOORINGS):
         yield replace(alert, message=f"Shared moorings: {alert.message}")
 
-    # Inputs that are not modelled; () means that their alerts concern all load cases.
+    # Report the inputs that are not modelled, if they belong to a part of the model that is in use
+    # (see `PARTS` of the coverage rules). Each part maps to its load cases, where () means all.
     parts = ["always", "mooring"]
     if farm.mooring.dynamics:
         parts.append("line dynamics")

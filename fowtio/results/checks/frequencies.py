@@ -64,7 +64,8 @@ def _response_in_range(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """
     omega, outputs = item.omega, item.point.outputs
     low, high = default_range(item.point)
-    # The variance of each tail is the PSD at that end of the grid times this width.
+    # The variance of each tail is the PSD at that end of the grid times this width. Above the last
+    # frequency ω₁, the width is ∫ (ω₁ / ω)⁵ dω up to `high`.
     tail_widths = np.array([omega[0] - low, omega[-1] / 4 * (1 - (omega[-1] / high) ** 4)])
     if np.all(tail_widths < 1e-6 * low):  # the grid covers the default range
         return
@@ -73,7 +74,8 @@ def _response_in_range(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     fraction = np.nan_to_num(omitted / (omitted + moments(spectra, omega, 0)))
     if fraction.max() > ALERT_TOLERANCE:
         yield (
-            fraction.max(),  # the DEL changes by more than σ, which changes by half of this
+            # This estimated effect sets the severity. σ changes by half of it, and the DEL by more.
+            fraction.max(),
             f"An estimated {100 * fraction.max():.0f} % of the variance of "
             f"{outputs.names[fraction.argmax()]} in {item.case.name!r} lies outside the frequency "
             f"range of {omega[0] / 2 / np.pi:.3g} to {omega[-1] / 2 / np.pi:.3g} Hz.",
@@ -231,7 +233,8 @@ def _variance(model: Model, sea: SeaState, low: float = 0.0, high: float = np.in
 def _covered(model: Model, case: LoadCase, settings: Settings) -> Iterator[Finding]:
     """Report seas with much of their energy outside the frequency grid or the hydrodynamic data.
 
-    A tenth of the energy above the data matters little; the excitation is small there.
+    More energy may lie outside the data than outside the grid, because the excitation is small at
+    high frequencies. The data count as reaching down to at least 0.2 rad/s at full scale.
     """
     omega = model.hydro.omega
     grid_low, grid_high = 2 * np.pi * np.array(_frequency_range(settings))

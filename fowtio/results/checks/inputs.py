@@ -39,6 +39,7 @@ def applied_coverage(model: Model, cases: Sequence[LoadCase]) -> list[Entry]:
             entries.append(entry)
         elif (entry.path, entry.line, entry.name) not in applied:
             if entry.state != NO_EFFECT:
+                # PARTS words when a part is used, such as "if the blades are elastic".
                 entry = entry._replace(state=NO_EFFECT, effect=f"It applies {PARTS[entry.part]}.")
             entries.append(entry)
     return entries
@@ -71,8 +72,9 @@ def entry_alerts(inputs: Sequence[Entry], cases: Mapping[str, tuple[str, ...]]) 
     """Yield alerts on ignored inputs: a warning per effect, and a note per module for minor ones.
 
     `cases` maps each part of the model that is in use to the names of its load cases; no names mean
-    all. An entry with `of` is a parameter of another input, and one with `alert` is reported
-    elsewhere.
+    all. Each `Entry` is one input of the deck. Its `state` says whether fowtio uses it, and its
+    `effect` is a sentence on the consequence if not. An entry with `of` is a parameter of another
+    input, and one with `alert` is reported elsewhere.
     """
     warnings: dict[tuple[str, str, str, tuple[str, ...]], list[Entry]] = {}
     notes: dict[str, list[Entry]] = {}
@@ -85,8 +87,9 @@ def entry_alerts(inputs: Sequence[Entry], cases: Mapping[str, tuple[str, ...]]) 
         elif not entry.of:
             notes.setdefault(entry.module, []).append(entry)
 
-    # An entry has a code of its own if all loads of a part of the turbine are missing.
-    for (own_code, state, effect, states), entries in warnings.items():
+    # An entry has a code of its own if all loads of a part of the turbine are missing. The alert
+    # then has an estimated effect of 100 %.
+    for (own_code, state, effect, case_names), entries in warnings.items():
         code, start, remedy = _WARNINGS[state]
         message = f"{start}: {_listed([e for e in entries if not e.of])}. {effect}"
         if parameters := dict.fromkeys(entry.name for entry in entries if entry.of):
@@ -96,7 +99,7 @@ def entry_alerts(inputs: Sequence[Entry], cases: Mapping[str, tuple[str, ...]]) 
             code=own_code or code,
             message=message,
             remedy=remedy,
-            states=states,
+            states=case_names,
             effect=1.0 if own_code else None,
         )
 
@@ -130,9 +133,11 @@ def _parts(model: Model, source: Source, case: LoadCase) -> set[str]:
     """Return the parts of the model (keys of `PARTS`) that a load case uses.
 
     Each OpenFAST input belongs to such a part, and causes an alert only if that part is in use.
+    `PARTS` says in words when each part applies; `used` below has the same conditions as code.
     """
     study = source.study
     turbine = turbine_model(model, case.operation)
+    # The load case that repeats the deck's own simulation is named "deck".
     is_deck_case = case.name == "deck" and any(
         case.name == known.name for known in source.load_cases
     )
@@ -143,6 +148,7 @@ def _parts(model: Model, source: Source, case: LoadCase) -> set[str]:
     closed_loop = has_rotor_model and source.original.closed_loop
     second_order = has_waves and study.drift_file is None and study.options.wave_drift == "full"
     aeroelastic = is_aeroelastic(model, case.operation)
+    # A rotor mode is free if the model has one of its DOFs, whose names begin with the mode's.
     dofs = [d for d in model.structure.rotor_dofs if model.dofs == ALL_DOFS or d in model.dofs]
     is_free = {m: aeroelastic and any(dof.startswith(m) for dof in dofs) for m in ROTOR_MODES}
     operating = case.wind_speed > 0 and case.parked is None

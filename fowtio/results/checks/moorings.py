@@ -112,13 +112,15 @@ def _fairleads(model: Model, mooring: MooringSystem) -> Iterator[Finding]:
 def _asymmetric(model: Model, mooring: MooringSystem) -> Iterator[Finding]:
     """Report a net horizontal force of the moorings at zero offset, and lines that differ.
 
-    Spread moorings of floating turbines balance; a missing one of eight lines leaves 12 %.
+    The horizontal forces of a spread mooring should cancel. If one of eight lines is missing, the
+    net force is 12 % of their sum; it is reported above 3 %.
     """
     try:
         state = mooring_state(mooring, np.zeros(6))
     except ValueError:  # the mean position reports it
         return
-    # The lower limit serves vertical tendons, which have no horizontal tension.
+    # The net force is compared with the sum of the horizontal tensions. Vertical tendons have none,
+    # so at least 1 % of the whole tensions is taken.
     total = max(float(state.fairlead_horizontal.sum()), 0.01 * float(state.fairlead_tension.sum()))
     pull = float(np.hypot(*state.force[:2]))  # the resultant of surge and sway
     if pull > 0.03 * total:

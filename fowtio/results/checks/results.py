@@ -254,12 +254,13 @@ def _air_gap(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     # The expected largest relative crest; the deepest trough has the same size.
     crest = float(np.sqrt(m0) * peak_factor(upcrossing_rate(m0, m2), item.settings.duration))
 
-    mean_rise = -float(at_tower.mean[0])
+    mean_rise = -float(at_tower.mean[0])  # the relative elevation falls as the hull rises
     height = model.tower.base_height + mean_rise
     keel = draft(model) - mean_rise
     case_name = item.case.name
-    # `basin_scale` is used as a height of 1 m at full scale.
-    if crest > height > basin_scale(model):  # a lower base stands for the whole platform
+    # A tower base less than 1 m above the water stands for the whole platform, and is not checked.
+    # `basin_scale` is this height [m]: 1 at full scale, and less for a basin model.
+    if crest > height > basin_scale(model):
         text = f"A crest of {crest:.1f} m reaches the tower base"
         yield f"{text}, {height:.1f} m above still water, in {case_name!r}."
     if 0 < keel < crest:
@@ -318,7 +319,9 @@ def _taut_lines(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     gradient = restoring.gradient[lines]
     covariance = gradient @ restoring.covariance  # of each tension with the motions
     std = np.sqrt((covariance * gradient).sum(axis=1))
-    # A regular wave has one amplitude, and drag on the lines does not enlarge the offset.
+    # `nonlinearity` is the power with which an amplitude grows with a Gaussian one. A power below 1
+    # is kept, because a regular wave has only one amplitude. A power above 1 comes from the drag on
+    # the lines, which does not enlarge the offset, and so is replaced by 1.
     peak_over_std = nonlinear_amplitude(
         peak_factor(tensions.rate, tensions.duration),
         std=1.0,
@@ -364,11 +367,13 @@ def _stiffening_moorings(model: Model, item: LoadCaseResult) -> Iterator[Finding
     variances, principal_axes = np.linalg.eigh(restoring.covariance[:2, :2])
     stds = np.sqrt(np.abs(variances))
     axes = principal_axes.T @ np.eye(2, len(restoring.mean))  # zero-padded to (2 axes, dofs)
-    offsets = (stds[:, None] * axes)[:, None] * [[-1], [1]]  # (2 axes, 2 sides, dofs)
+    one_std = stds[:, None] * axes
+    offsets = one_std[:, None] * [[-1], [1]]  # (2 axes, 2 sides, dofs)
     stiffness = mooring_state(mooring, restoring.mean + offsets).stiffness
 
     for std, axis, on_both_sides in zip(stds, axes, stiffness, strict=True):
-        low, high = sorted(on_both_sides @ axis @ axis)  # stiffness along the axis
+        # The stiffness along the unit vector a is aᵀ K a, with the matrix K of each side.
+        low, high = sorted(on_both_sides @ axis @ axis)
         if high > _STIFFENING * low:
             # The number is the estimated relative error, from which the severity follows.
             yield (

@@ -19,6 +19,7 @@ def _gyration(model: Model) -> Iterator[Finding]:
     No rigid body has an inertia above the sum of the other two.
 
     Reference floaters have radii of 0.3 to 1.9 (yaw from 0.2) times the cube root of the volume.
+    The limits below leave a margin around that range.
     """
     platform, volume = model.platform, model.hydro.volume
     smallest, middle, largest = np.linalg.eigvalsh(platform.inertia)
@@ -146,6 +147,8 @@ def _tower(model: Model) -> Iterator[Finding]:
     tower = model.tower
     for name, stiffness in (("fore-aft", tower.stiffness_fa), ("side-side", tower.stiffness_ss)):
         radius = np.sqrt(2 * stiffness / np.maximum(tower.mass_density, 1e-9) * 7850 / 2.1e11)
+        # Radii of 0.3 to 15 m are plausible. In a basin model of the length scale λ, Froude scaling
+        # multiplies EI / m by λ³, and thus the lower limit by λ^1.5.
         if not (radius.max() < 15 and radius.min() > 0.3 * basin_scale(model) ** 1.5):
             yield (
                 f"The tower's {name} stiffness over its mass is that of a steel tube of "

@@ -94,14 +94,15 @@ def _page_data(points_of_designs: Sequence[OperatingPoints], brief: bool) -> dic
         for points in points_of_designs
         for case in points.cases
     }
-    # These are the conditions that the sliders of the page can select.
+    # Each group holds one load case, followed by the variations of it that the sliders can select.
     groups = slider_stops(points_of_designs[0].model, list(cases.values()), brief=brief)
     designs = [design_data(operating_points, groups) for operating_points in points_of_designs]
     if len({design["title"] for design in designs}) < len(designs):
         for number, design in enumerate(designs, start=1):
             design["title"] = f"{number}: {design['title']}"
 
-    # The units are moved from the operating points to one list of channels.
+    # A design lists its solved operating points under "operating", and its results for each group
+    # under "points". The units are moved from the operating points to one list of channels.
     units: dict[str, str] = {}
     for point in (point for design in designs for point in design["operating"]):
         units.update(zip(point["channels"], point.pop("units"), strict=True))

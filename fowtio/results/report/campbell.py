@@ -211,6 +211,8 @@ def campbell_chart(
     """Return one or several diagrams as a chart; see `Campbell.plot`."""
     wind = np.hstack([diagram.wind_speed for diagram in diagrams])
     rotor = np.hstack([diagram.rotor_speed for diagram in diagrams])
+    # The default axis is the speed with the larger range of numbers, in m/s or rad/s. It is the
+    # rotor speed if a wind speed is unknown (NaN).
     axis = axis or ("wind" if np.ptp(wind) >= np.ptp(rotor) else "rotor")
     if axis == "wind" and not np.isnan(wind).any():
         label = "Wind speed [m/s]"
@@ -351,7 +353,9 @@ def _labelled(curves: list[Curve], marks: list[Curve], x: Axis, y: Axis) -> Plot
     ends.sort(key=lambda end: end[0])  # from bottom to top
     height = max(200.0, 1.8 * chart.LINE_HEIGHT * len(ends))
 
-    # The least displacement that keeps the labels a line apart is an isotonic regression.
+    # Heights are fractions of the axis here. Label k lies at spacing[k] + shift[k], where `spacing`
+    # stacks the labels from the bottom. They stay a line apart if `shift` never decreases, and the
+    # isotonic regression finds such a shift that puts them nearest to the ends of their lines.
     spacing = chart.LINE_HEIGHT / height * (np.arange(len(ends)) + 0.5)
     wanted = y.position([end_y for end_y, _, _ in ends])
     shift = isotonic_regression(wanted - spacing).x

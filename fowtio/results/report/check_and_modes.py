@@ -155,7 +155,9 @@ def _input_lists(entries: Sequence[Entry]) -> Iterator[Bullets]:
     """Yield the inputs of each file with their line numbers, grouped by state and effect."""
     files: dict[Path, dict[tuple[str, str], list[str]]] = {}
     for entry in entries:
-        # An ignored input is shown with its value, unless it is a parameter `of` another switch.
+        # The `state` says whether the model uses an input, and the `effect` why or with what
+        # result. An ignored input is shown as "name = value" (`setting`), unless it is merely a
+        # parameter of the switches that `entry.of` names.
         name = entry.name if entry.of or entry.state in (USED, NO_EFFECT) else entry.setting
         groups = files.setdefault(entry.path, {})
         groups.setdefault((entry.state, entry.effect), []).append(f"{name} [{entry.line}]")

@@ -168,6 +168,8 @@ def _lines(points: np.ndarray, **style: Any) -> Curve:
 
 def _panel(title: str, frame: BeamFrame, curves: list[Curve], width: float) -> Panel:
     """Return an oblique view with the same scale on both axes."""
+    # The joints are projected to (joints, 2), across and up. The axes span a square about their
+    # middle, which is 20 % larger than their extent.
     seen = frame.joints @ _VIEW.T
     middle = (seen.max(axis=0) + seen.min(axis=0)) / 2
     half = 0.6 * np.ptp(seen, axis=0).max()

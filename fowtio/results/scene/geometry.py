@@ -157,9 +157,13 @@ class Scene:
         # The section changes from a thick root to a thin aerofoil. These lengths are in chords.
         thickness = np.interp(span, (0.03, 0.22, 1.0), (1.0, 0.35, 0.18))
         leading_edge = np.interp(span, (0.03, 0.22), (0.5, 0.35))  # ahead of the pitch axis
+        # `_SECTION` is the outline: x in thicknesses, and y from -1 to 1 along the chord. Below,
+        # x and y are (stations, outline points).
         x = np.outer(thickness, _SECTION[:, 0])
         y = (_SECTION[:, 1] + 1) / 2 - leading_edge[:, None]
 
+        # Scale each section (outline points, 3) to metres, turn it about z by minus the twist, and
+        # move it to its station. The surface joins these sections.
         sections = chord[:, None, None] * np.stack([x, y, np.zeros_like(x)], axis=2)
         centre_line = np.stack([prebend, np.zeros_like(span), radius], axis=1)
         return lofted(sections @ about_axis(twist, 2) + centre_line[:, None])

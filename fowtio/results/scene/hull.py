@@ -113,15 +113,15 @@ def outline_hull(
     [m²]. It contains the `points` (points, 3) [m], such as the fairleads, and reaches up to the
     `freeboard` [m].
     """
-    # The last term keeps the radius above zero for a hull without waterplane area or points off
-    # axis.
-    radius = max(
-        np.sqrt(max(waterplane, 0.0) / np.pi), *np.hypot(*points.T[:2]), volume ** (1 / 3) / 5
-    )
+    waterplane_radius = np.sqrt(max(waterplane, 0.0) / np.pi)
+    point_radii = np.hypot(*points.T[:2])
+    smallest_radius = volume ** (1 / 3) / 5  # for a hull without waterplane or points off its axis
+    radius = max(waterplane_radius, *point_radii, smallest_radius)
     draft = max(volume / (np.pi * radius**2), *-points[:, 2])
     circle = surface.level_circle(radius, count=49)
     rings = np.array([circle + np.array([0, 0, z]) for z in (-draft, 0.0, freeboard)])
-    # Eight vertical lines join the lowest ring to the highest.
+    # Eight vertical lines (lines, 2 ends, 3) join every sixth point of the lowest ring to the
+    # highest ring. The last point of a ring repeats its first.
     verticals = rings[::2, :-1:6].swapaxes(0, 1)
     return HullShape(
         outline=(*rings, *verticals),

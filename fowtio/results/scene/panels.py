@@ -116,8 +116,10 @@ def _deck(edges: np.ndarray) -> Iterable[np.ndarray]:
     x = edges[..., 0].round(2)
     for left, right in pairwise(np.unique(x)):
         in_strip = (x.min(axis=1) <= left) & (x.max(axis=1) >= right)
+        # Clip each edge that spans the strip, so that its two ends lie at x = left and x = right.
         fraction = ([left, right] - x[in_strip, :1]) / np.diff(x[in_strip])
         clipped = edges[in_strip, :1] + fraction[..., None] * np.diff(edges[in_strip], axis=1)
         along_y = clipped[np.argsort(clipped[..., 1].sum(axis=1))]
         if len(along_y) % 2 == 0:  # otherwise a curve is not closed
+            # The four corners are the ends of one edge, and those of the next in reverse order.
             yield np.hstack([along_y[::2], along_y[1::2, ::-1]])

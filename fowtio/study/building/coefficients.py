@@ -70,12 +70,14 @@ def coefficient_problems(
 def present_value(row: Coefficient, model: Model, members: Members) -> float:
     """Return the current value of the damping or drag coefficient in a row of table COEFFICIENTS.
 
-    If the row gives none, a factor is 1, and any other coefficient is the model's mean over the
-    motions or members that the row names.
+    This is the value in the row, if it has one. Otherwise a factor is 1, and any other coefficient
+    is the model's mean over the motions or members that the row names.
     """
     if row.value is not None or row.kind.endswith("Factor"):
         return 1.0 if row.value is None else row.value
     quadratic, _ = _quadratic(model)
+    # `_terms` names the entries of these arrays that the row sets. The damping is (6, 6), Cd is
+    # (segments, 2 sides), and AxCd is (joints, 1).
     arrays = {
         "AddBLin": additional_terms(model).damping,
         "AddBQuad": quadratic[-6:, -6:],  # the motions of the origin
@@ -94,7 +96,8 @@ def with_drag(members: Members, rows: Sequence[Coefficient]) -> Members:
     if not drag_rows:
         return members
 
-    # `_terms` indexes these arrays: (segments, sides, ends) and (joints, 1).
+    # The coefficients are changed in two arrays: Cd (segments, sides, ends) and AxCd (joints, 1).
+    # `_terms` yields those that a row sets, as ("Cd", segment, side) or ("AxCd", joint, 0).
     normal = np.array([member.drag.T for member in members.segments], dtype=float)
     axial = np.array([[joint.drag] for joint in members.joints], dtype=float)
     for row, value in drag_rows:

@@ -58,12 +58,14 @@ def build_farm(study: Study | str | Path) -> Farm:
     if layout is None:
         raise ModelError(f"{study.path} has no table FLOATERS; use fowtio.build")
 
-    # Floaters with the same deck share one model.
+    # A floater has its own OpenFAST deck (.fst), or else that of the study. Floaters with the same
+    # deck share one model. `layout.deck` is the FAST.Farm deck, if the farm comes from one.
     decks = dict.fromkeys(entry.deck or study.deck for entry in layout.floaters)
     models = {deck: build(replace(study, deck=deck, farm=None)) for deck in decks}
     notes = list[str | Alert](_deck_alerts(layout.deck, models) if layout.deck else ())
 
-    # A study without load cases takes those of the first deck, but each floater keeps its wind.
+    # A study without load cases takes the one load case that its first deck describes. The waves
+    # of that deck then act on all floaters.
     deck_cases = {deck: _own_cases(model, layout, notes) for deck, model in models.items()}
     cases = study.cases or next(iter(deck_cases.values()))
     if any(differences(cases[0].seas, other[0].seas) for other in deck_cases.values()):
@@ -78,7 +80,9 @@ def build_farm(study: Study | str | Path) -> Farm:
     floaters = []
     for entry in layout.floaters:
         deck = entry.deck or study.deck
-        # The wind of this floater by load case, where it may differ from that of the farm
+        # `winds` maps the name of a load case to this floater's own wind and turbine state in it.
+        # If the load case comes from the decks, each floater keeps those of its own deck. Rows of
+        # table WINDS take precedence.
         winds = {} if study.cases else {cases[0].name: _operation(deck_cases[deck][0])}
         winds |= dict(_winds(entry, layout.winds, cases))
         floaters.append(
@@ -91,9 +95,10 @@ def build_farm(study: Study | str | Path) -> Farm:
             )
         )
 
-    mooring, inputs = _shared_mooring(layout.mooring, floaters)
+    # `coverage` tells for each input of the shared MoorDyn file whether fowtio models it.
+    mooring, coverage = _shared_mooring(layout.mooring, floaters)
     mooring, line_notes = with_line_dynamics(mooring, study.options.line_dynamics)
-    source = FarmSource(study=study, load_cases=cases, notes=(*notes, *line_notes), inputs=inputs)
+    source = FarmSource(study=study, load_cases=cases, notes=(*notes, *line_notes), inputs=coverage)
     return Farm(floaters=tuple(floaters), mooring=mooring, source=source)
 
 

@@ -60,12 +60,14 @@ def study_hull(
         return None, [Alert(severity=WARNING, code="rigid_hull", message=text, remedy=remedy)]
 
     if deck and deck.hull and not study.hydro:
-        # OpenFAST attaches a potential-flow body to the node nearest to its reference point.
+        # OpenFAST attaches a potential-flow body to the node nearest to its reference point, which
+        # is its `anchor`.
         bodies = tuple(
             body._replace(anchor=nodes[np.linalg.norm(nodes - body.anchor, axis=1).argmin()])
             for body in deck_bodies(deck, **study.hydro_options)
         )
-        # A single body is not attached if the members give the distribution of its loads.
+        # A single body is not attached if the distribution of its loads over the hull can be
+        # estimated from the members instead (`is_estimated`).
         if len(bodies) > 1 or not hull.is_estimated:
             hull = replace(hull, bodies=bodies)
 

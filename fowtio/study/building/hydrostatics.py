@@ -54,9 +54,15 @@ def counted_once(model: Model, study: Study, members: Members) -> tuple[Model, l
 def _with_centre_of_buoyancy(model: Model, study: Study) -> tuple[Model, list[Alert]]:
     """Return the model with a horizontal centre of buoyancy if no file states one, with alerts.
 
-    WAMIT's tables, for example, lack it. It is HydroCOB, or else follows from the yaw column of the
-    hydrostatic stiffness, (C46, C56) = -ρ g V (xB, yB). A weight in the file cancels these terms;
-    the centre is then that of the deck, or else assumed below the origin.
+    WAMIT's tables, for example, lack the centre (xB, yB). The first of these sources is used:
+
+    1. The study's input HydroCOB.
+    2. The yaw column of the hydrostatic stiffness, (C46, C56) = -ρ g V (xB, yB). It is of no use if
+       the file's stiffness included a weight, which cancels these terms.
+    3. The deck whose own coefficients the file replaces (`has_deck_centre`).
+    4. The assumption that the centre lies below the origin.
+
+    The yaw column is then set to agree with the chosen centre.
     """
     hydro = model.hydro
     buoyancy = buoyancy_force(hydro)
@@ -69,7 +75,7 @@ def _with_centre_of_buoyancy(model: Model, study: Study) -> tuple[Model, list[Al
 
     stiffness = np.array(hydro.hydrostatic_stiffness)
     centre = np.zeros(3) if hydro.centre_of_buoyancy is None else hydro.centre_of_buoyancy.copy()
-    implied = -stiffness[3:5, 5] / buoyancy  # `_without_weight` has made it equal to `centre`
+    implied = -stiffness[3:5, 5] / buoyancy  # (xB, yB) according to the yaw column
     had_weight = study.hydro_stiffness in ("with_platform", "with_floater")
     if study.centre_of_buoyancy is not None:
         centre[:2] = study.centre_of_buoyancy
@@ -142,8 +148,11 @@ def ballast_counted_once(
 def _buoyancy_alone(model: Model, study: Study, members: Members) -> tuple[Model, list[Alert]]:
     """Return the model without weight or springs in its hydrostatic stiffness, with alerts.
 
-    Unless the study states what the file includes, the stiffness is compared with independent
-    estimates of that of buoyancy.
+    The stiffness in a coefficient file may include the weight of the body, or springs that the
+    user of the diffraction program added, for example for moorings. The model has its own terms
+    for both, so they would count twice. `contents.may_include` names the one that the file leaves
+    in doubt. Unless the study states what the file includes, the stiffness is compared with
+    estimates of that of buoyancy, from the members or from the excitation in long waves (`WAVES`).
     """
     hydro, contents = model.hydro, model.hydro.contents
     if study.hydro_stiffness == "buoyancy":
@@ -152,7 +161,7 @@ def _buoyancy_alone(model: Model, study: Study, members: Members) -> tuple[Model
         name = f"the weight of the {study.hydro_stiffness.removeprefix('with_')}"
         return _without(model, _weights(model)[name], f"{name} (HydroStiffness)"), []
     if "weight" in study.hydro_options or not (study.hydro or contents.may_include):
-        return model, []  # the study has told, or the hull consists of members
+        return model, []  # the study gives the weight, or the stiffness is not in doubt
 
     estimates = _estimates(model, members)
     has_springs = contents.may_include == SPRINGS and "stiffness" in contents.additional
@@ -169,9 +178,11 @@ def _buoyancy_alone(model: Model, study: Study, members: Members) -> tuple[Model
     # Springs show as an excess in heave, or as a roll or pitch stiffness that no estimate confirms.
     heave, *roll_pitch = np.diag(np.asarray(hydro.hydrostatic_stiffness))[2:5]
     if contents.may_include == SPRINGS and any(e.source == WAVES for e in estimates):
+        # Both are fractions of the best estimate of the heave stiffness of buoyancy.
         excess = heave / estimates[0].heave - 1
         study_springs = _springs(model)[2, 2] / estimates[0].heave
-        # A smaller excess is believed if the study's own springs explain it.
+        # An excess above `_SAME_HEAVE` shows springs. A quarter of that suffices if the study's own
+        # moorings and AddCLin amount to more than half of `_SAME_HEAVE`.
         has_springs |= excess > _SAME_HEAVE or min(2 * excess, study_springs) > _SAME_HEAVE / 2
         has_springs |= not any(_agree(roll_pitch, estimate) for estimate in estimates)
     if has_springs:
@@ -235,9 +246,11 @@ def _weights(model: Model) -> dict[str, np.ndarray]:
 def _without_weight(
     model: Model, estimates: list[BuoyancyEstimate], *, of_deck: bool
 ) -> tuple[Model, list[Alert]]:
-    """Subtract the weight that explains why the stiffness differs from all estimates.
+    """Remove the restoring moment of a weight from the hydrostatic stiffness of the model.
 
-    If no weight explains it, the stiffness is kept, with a warning. `of_deck` says that the
+    The stiffness should be that of buoyancy alone, but its roll and pitch terms differ from the
+    `estimates`, which come from the members or from the excitation in long waves, the best first.
+    If no weight explains this, the stiffness is kept, with a warning. `of_deck` says that the
     coefficients are those of the deck, and not of a HydroFile.
     """
     hydro, best = model.hydro, estimates[0]
@@ -253,9 +266,10 @@ def _without_weight(
     # roll and pitch (`best.tilt`). It is expected if the file's format may include one.
     is_known = _agree(roll_pitch - weight[4, 4], best)
     is_expected = hydro.contents.may_include == WEIGHT and not of_deck
-    # The excitation is from the same run as the stiffness, whereas members may be a sketch.
+    # Any other weight can be measured by the excess, if that is the same in roll and pitch. This
+    # needs the excitation, which is from the same run as the stiffness; members may be a sketch.
     is_measured = _agree(roll_pitch - excess, best) and any(e.source == WAVES for e in estimates)
-    # With two estimates, the members come first only if the excitation agrees with them.
+    # The excess is confirmed if both estimates agree; only then are the members the best of two.
     is_confirmed = len(estimates) > 1 and best.source == MEMBERS
 
     if not (is_known or (is_expected and is_measured)):
@@ -271,7 +285,8 @@ def _without_weight(
         name = "a weight that is not the study's"
     amount = weight[4, 4] if is_known and not is_confirmed else excess
     term = np.diag([0.0, 0.0, 0.0, amount, amount, 0.0])
-    # Buoyancy alone has the yaw column -ρ g V (xB, yB), wherever the run had its mass.
+    # A weight also couples roll and pitch to yaw. There, all but the term of buoyancy,
+    # -ρ g V (xB, yB), is subtracted.
     centre = np.zeros(3) if hydro.centre_of_buoyancy is None else hydro.centre_of_buoyancy
     term[3:5, 5] = stiffness[3:5, 5] + buoyancy_force(hydro) * centre[:2]
     text = (

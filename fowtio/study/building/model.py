@@ -77,7 +77,9 @@ def build(study: Study) -> Model:
 
 
 def with_coefficients(model: Model, study: Study) -> Model:
-    """Return the model of a study from that of the same study without table COEFFICIENTS.
+    """Apply the damping and drag of the study's table COEFFICIENTS to a model.
+
+    `model` must have been built from the same study without that table. No file is read again.
 
     Raises
     ------
@@ -90,9 +92,12 @@ def with_coefficients(model: Model, study: Study) -> Model:
         raise CaseError(problems)
     members = with_drag(source.members, rows)
     model = replace(model, source=None, **damping_fields(model, rows))
-    if members is not source.members:
+    if members is not source.members:  # the table sets drag coefficients
         surface = _surface_drag(model, study, source.deck, members)
         model = replace(model, drag=drag_members(members, model.density), surface_drag=surface)
+
+    # The source records how the model was read. Its `original` is the model itself, without a
+    # source, and includes the coefficients because they are part of the study.
     values = ", ".join(f"{c.name} = {c.value:.4g}" for c in rows if c.value is not None)
     notes = (*source.notes, f"table COEFFICIENTS sets {values}") if values else source.notes
     source = replace(source, study=study, members=members, original=model, notes=notes)
@@ -184,7 +189,9 @@ def _read(study: Study) -> Model:
     model, hydro_notes = counted_once(model, study, members)
     mooring, mooring_notes = with_line_dynamics(mooring, study.options.line_dynamics)
     model = replace(model, mooring=mooring)
-    _ = model.hull_loads  # all load cases and copies of the model share the reduced frame
+    # Compute the cached modal equations of an elastic hull now, so that all load cases and copies
+    # of the model share them.
+    _ = model.hull_loads
     model, turbine_notes = with_turbine(model, study, original_deck, turbine, files)
     model, qtf_notes = _with_second_order(model, study, deck)
     cases, case_notes = _load_cases(study, deck, model, waves=hydro.excitation is not None)
@@ -375,6 +382,9 @@ def _with_second_order(
     wanted = study.options.wave_drift
     if wanted == "none":
         return model, ["second-order wave forces are omitted (WaveDrift none)"]
+    # With WaveDrift "members", files are read as for "full". Below, `drift` has the forces at
+    # difference frequencies, `sum_forces` those at sum frequencies, and `members` the members of
+    # the hull from which the former are estimated.
     file_level = "full" if wanted == "members" else wanted
     notes: list[str | Alert] = []
     drift = sum_forces = members = None

@@ -410,6 +410,7 @@ def _wrong_tables(path: Path, data: Mapping[str, Any], text: str) -> dict[str, P
             known = ", ".join(f"[{table}]" for table in TABLES)
             words = f"unknown table [{name}]; {nearest(name, TABLES) or f'known are {known}'}"
             is_table_array = isinstance(value, list) and any(isinstance(v, dict) for v in value)
+            # Any other name is a plain value outside all tables, which is not judged here.
             is_valid = not is_table and not is_table_array
         if not is_valid:
             problems[name] = Problem(words, path, _line_of(name, text))

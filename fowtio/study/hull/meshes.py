@@ -104,7 +104,7 @@ def _profile(hull: Hull, centre: tuple[float, float]) -> list[tuple[float, float
 
 
 def _file_mesh(path: Path, scale: float = 1.0) -> HullMesh:
-    """Return the wetted part of a mesh file with a lid.
+    """Return the wetted panels of a mesh file, and a lid of panels on its inner waterplane.
 
     Parameters
     ----------
@@ -121,7 +121,7 @@ def _file_mesh(path: Path, scale: float = 1.0) -> HullMesh:
     cpt = load_capytaine()
     if not path.is_file():
         raise FormatError(path, expected="a mesh file", found="nothing there")
-    if is_mesh(path):
+    if is_mesh(path):  # a format that fowtio reads itself
         # A triangle is stored with a repeated corner, which is removed.
         faces = [list(dict.fromkeys(map(tuple, panel))) for panel in read_mesh(path).tolist()]
         mesh = cpt.Mesh.from_list_of_faces([face for face in faces if len(face) > 2])
@@ -312,6 +312,8 @@ def _semi_braces(
     """Return the wetted braces in a sixth of a hull, each as the first six arguments of `_brace`.
 
     These are start, end, radius, the sector of the circumference, and the surfaces at both ends.
+    A surface is ("wall", axis, radius) for a vertical cylinder, ("surface",) for still water, or
+    None for a square cut. Only the braces number 1 are taken; symmetry gives the others.
     Braces end at the wall of a column or plate, or at still water; no holes are cut in the walls.
     """
     walls = {m.name: ("wall", m.start[:2], m.diameter / 2) for m in hull.members}
@@ -323,6 +325,7 @@ def _semi_braces(
             start, end, radius = member.start, member.end, float(member.diameter) / 2
             if "delta" in member.name:
                 # It joins two offset columns, and a plane of symmetry cuts it in the middle.
+                # Its mirror image in the xz plane is the one that is meshed.
                 start, end = start * [1, -1, 1], end * [1, -1, 1]
                 braces.append((start, (start + end) / 2, radius, whole, outer, None))
             else:
@@ -402,14 +405,26 @@ def _radial_pontoons(hull: Hull, refine: int, size: float, around: int) -> list[
     if len(pontoons) not in (0, 4):
         raise ValueError(f"the hull has {len(pontoons)} pontoons; the symmetric mesh takes 4")
 
-    # The quarter holds one half of the circumference of each of the first two pontoons.
+    # The quarter holds one half of the circumference of each of the first two pontoons. A `side`
+    # is the range of angles [rad] of that half around the pontoon's axis.
     sides = ((np.pi / 2, 3 * np.pi / 2), (-np.pi / 2, np.pi / 2))
     parts = []
     for pontoon, side in zip(pontoons, sides, strict=False):
-        wall = ("wall", np.zeros(2), np.hypot(*pontoon.start[:2]))  # axis and radius of the column
+        # The tube is cut at a vertical cylinder, given by the (x, y) of its axis and its radius.
+        column_wall = ("wall", np.zeros(2), np.hypot(*pontoon.start[:2]))
         radius = pontoon.diameter / 2
         parts.append(
-            _brace(pontoon.start, pontoon.end, radius, side, wall, None, refine, size, around)
+            _brace(
+                pontoon.start,
+                pontoon.end,
+                radius,
+                side,
+                start_surface=column_wall,
+                end_surface=None,
+                refine=refine,
+                size=size,
+                around=around,
+            )
         )
         parts.append(
             end_cap(

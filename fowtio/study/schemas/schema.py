@@ -427,7 +427,8 @@ def _headed_table(schema: Schema, cells: Sequence[str]) -> TableSchema | None:
 
     tables = [item for item in schema.items().values() if isinstance(item, TableSchema)]
     table = max(tables, key=matches, default=None)
-    # Columns that the user names do not count against a table that takes them.
+    # `size` is the number of cells of which more than half must match. A table with a
+    # `user_column_kind` accepts further columns of any name, so cells beyond its own do not count.
     size = min(len(names), len(table.columns)) if table and table.user_column_kind else len(names)
     return table if table and 2 * matches(table) > size else None
 
@@ -458,9 +459,11 @@ def _table_lines(lines: Sequence[str], start: int, names: Mapping) -> Iterator[_
         if named and (item := names.get(named[1].lower())):
             value_words, _ = named
             after_name = cells[len(value_words) + 1 :]
-            described = after_name[:1] in _DASHES
-            in_table = len(cells) >= width > 0 or (not width and cells[0].isidentifier())
-            if described or isinstance(item, TableSchema) or not in_table:
+            has_description = after_name[:1] in _DASHES
+            could_be_row = len(cells) >= width > 0
+            could_be_headings = not width and cells[0].isidentifier()
+            fits_table = could_be_row or could_be_headings
+            if has_description or isinstance(item, TableSchema) or not fits_table:
                 return
         width = width or len(cells)
         yield i + 1, cells

@@ -126,12 +126,17 @@ def deck_second_order(records: Sequence[Linearisation], path: Path) -> SecondOrd
     # The mass matrix is the sum of those of the platform, its added mass and the turbine.
     structure = deck.elastodyn.structure
     dofs = files.inputs.dofs
+    # The parts below the tower are the platform, and then the terms of water and moorings.
     platform, *others = subtracted_parts(deck, offset=np.zeros(6).tolist())
     added_mass = sum((part.mass for part in others), np.zeros((6, 6)))
     reference = structure.reference_point
     below = Below(
-        "system", move_matrix(platform.mass, reference), move_matrix(added_mass, reference)
+        contents="system",  # the files contain the whole floating system
+        platform=move_matrix(platform.mass, reference),
+        added=move_matrix(added_mass, reference),
     )
+    # Both masses are taken at the operating point. Their rows and columns (axes 0 and 1) are
+    # rearranged to the degrees of freedom of the files.
     support_mass = reindex(below.mass(files.inputs.point[:6]), PLATFORM_DOFS, dofs, 0, 1)
     turbine_mass = KnownTurbine(structure=structure, elastodyn=deck.elastodyn).mean_mass(files)
     mass = reindex(turbine_mass, with_platform(dofs), dofs, 0, 1) + support_mass
@@ -187,7 +192,8 @@ def _drag_of_finite_steps(
 ) -> ConstantMatrices:
     """Return the linear damping that HydroDyn's linearisation makes of drag in still water.
 
-    The central difference of a drag c |v| v with the step Δv gives the linear damping c Δv.
+    A quadratic drag c |v| v has no slope at rest. HydroDyn, however, takes a central difference
+    with the finite step Δv, which gives the linear damping c Δv.
     """
     # HydroDyn's step of the translational velocities [m/s] is proportional to the depth.
     step = np.radians(0.02) * max(depth, 1.0) if np.isfinite(depth) else 0.0
@@ -196,7 +202,8 @@ def _drag_of_finite_steps(
     damping = quadratic.linear(np.resize(steps_of_body, len(quadratic.matrix)))  # for each body
     if len(members):
         motion = element_motion(members, resisted_directions(members))
-        member_damping, _ = linear_drag(members, motion, step * np.eye(2))
+        # |v| v becomes Δv v in both directions in which an element resists the flow.
+        member_damping, _ = linear_drag(members, motion, coefficients=step * np.eye(2))
         damping = damping + member_damping
     return ConstantMatrices(
         "drag at HydroDyn's velocity step", PLATFORM_DOFS, source=source, damping=damping

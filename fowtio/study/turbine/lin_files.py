@@ -89,7 +89,8 @@ class LinFiles:
             return 0.0
         record = self.elastic_records[0]
         dofs, positions, rates = mechanical_dofs(record)
-        # The conversion to the model's axes leaves these entries as they were written.
+        # The digits are counted in the accelerations per unit displacement. The platform rotations
+        # are left out, because the conversion to the model's axes has changed their entries.
         rotations = PLATFORM_DOFS[3:]
         unconverted = [k for k, dof in enumerate(dofs) if dof not in rotations]
         values = record.A[
@@ -99,8 +100,10 @@ class LinFiles:
         sufficient_decimals = (
             n for n in range(2, 16) if all(float(f"{v:.{n}e}") == v for v in values)
         )
-        # Half a unit of the last digit, uniformly distributed, on a typical leading digit of 2
-        return 0.15 * 10.0 ** -next(sufficient_decimals, 16)
+        decimals = next(sufficient_decimals, 16)
+        # An error that is uniform within ± half a unit of the last digit has σ = 1 / √12 ≈ 0.3
+        # units. Relative to a typical leading digit of 2, this gives the factor 0.15.
+        return 0.15 * 10.0**-decimals
 
     def blade_pitch(self, default: float) -> float:
         """Return the blade pitch [rad] at the operating point, of an input or an output."""

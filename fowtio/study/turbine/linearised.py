@@ -96,13 +96,18 @@ class LinearisedTurbine:
 
     @cached_property
     def point(self) -> TurbinePoint:
-        """The turbine with rotor speed and blade pitch held, about its base at still water."""
+        """The turbine with rotor speed and blade pitch held, about its base at still water.
+
+        It is what remains of the .lin files when the floater or springs below the tower are
+        subtracted. If the files contain an elastic hull of SubDyn, its modes are the `base_modes`.
+        """
         turbine = self._matrices
         if GENERATOR in turbine.dofs:
             turbine = turbine.with_dofs(tuple(dof for dof in turbine.dofs if dof != GENERATOR))
         removed = self._removed_parts()
         base_modes = self._hull_modes
-        if base_modes is not None:  # they are about ElastoDyn's platform reference point
+        if base_modes is not None:
+            # Transfer their motion from ElastoDyn's platform reference point to the origin.
             to_origin = Frame(tuple(-self._known.structure.reference_point)).motion(PLATFORM_DOFS)
             base_modes = replace(base_modes, motion=to_origin @ base_modes.motion)
 
@@ -238,19 +243,21 @@ class LinearisedTurbine:
 
     @cached_property
     def _masses(self) -> tuple[Separation, Below]:
-        """A first split of the mass between turbine and support, and the masses below the tower.
+        """A first split of the mass between turbine and support, and the parts of the latter.
 
+        The support is all that lies below the tower; its parts are the platform and the added mass.
         The turbine has the mass that is expected from the study's data (`_known`). The support has
         the rest of the files' mass matrix or, without one, the candidate that fits best.
         """
         derivatives = self._derivatives
-        dofs = derivatives.rigid_dofs
+        dofs = derivatives.rigid_dofs  # the six platform motions, then the tower modes
         rigid_count = len(derivatives.rigid_dofs)
         point = derivatives.point[:rigid_count]
         azimuth = self.files.records[0].azimuth
         expected_turbine = self._known.mass(dofs, point, azimuth)
         if self._file_masses:
             blades = self._known.structure.rotor.blades
+            # Average over the azimuths, and add zero rows and columns (axes 0, 1) for locked DOFs.
             mass = derivatives.padded_with_locked(
                 mean_mass(self.files.records, self._file_masses, blades), 0, 1
             )
@@ -287,11 +294,11 @@ class LinearisedTurbine:
 
     @cached_property
     def _possible_masses(self) -> list[Below]:
-        """The mass matrices that the .lin files may contain below the tower.
+        """The candidates for the mass of platform and water that the .lin files contain.
 
-        The first is none ("turbine"), and the second a platform without added mass ("dry"). They
-        come from the study's floater, from files at lower wind speeds, and from ElastoDyn's
-        platform.
+        A turbine may have been linearised alone, on a dry platform, or with added mass too. The
+        list begins with these cases for the study's floater, in this order. It continues with the
+        masses found in the files of lower wind speeds, and the same cases for ElastoDyn's platform.
         """
         platform_part, *others = self._parts
         added = sum((part.mass for part in others), np.zeros((6, 6)))
@@ -306,23 +313,27 @@ class LinearisedTurbine:
     def _split_support_mass(self, support: np.ndarray, turbine_mass: float) -> Below:
         """Split the measured mass (6, 6) of the support into platform mass and added mass.
 
-        If it contains a platform, the result also becomes a candidate for further wind speeds.
+        The support is all that the .lin files have below the tower. They give only its total mass,
+        so the added mass is taken from one of the candidates in `_possible_masses`. If there is a
+        platform, the result also becomes a candidate for further wind speeds.
+
+        `turbine_mass` [kg] is the scale against which the support can be negligible.
         """
         # The candidates are no mass, a platform alone ("dry"), and one with added mass ("system").
         turbine_alone, dry, *_ = self._possible_masses
         surge_mass = support[0, 0]
         if surge_mass < MAX_MISFIT * turbine_mass:  # rounding errors, or a yaw inertia alone
             return turbine_alone._replace(added=support)
-        point = self._derivatives.point[:6]
-        free = self._derivatives.free[:6]
+        point = self._derivatives.point[:6]  # the platform's displacement in the files
+        free = self._derivatives.free[:6]  # a mask of its motions that are not locked
         # Added mass differs between the directions, whereas the mass of a platform does not.
         translational_masses = np.diag(support)[:3][free[:3]]
         isotropic = np.ptp(translational_masses) < NEGLIGIBLE * surge_mass
         wet = [below for below in self._possible_masses if below.contents == "system"]
         below = dry if isotropic or not wet else wet[0]
 
-        # The candidate fills in locked motions. Less its added mass, the rest is the platform,
-        # which is rotated back to upright.
+        # The files say nothing about locked motions, so those rows and columns come from the chosen
+        # candidate. The platform is the support less the added mass, rotated back to upright.
         support = np.where(np.outer(free, free), support, below.mass(point))
         turn = platform_rotation(PLATFORM_DOFS, self.files.inputs.axes)
         below = below._replace(platform=turn.T @ (support - below.added) @ turn)
@@ -332,8 +343,12 @@ class LinearisedTurbine:
     def _best_mass(self, without_support: Separation) -> Below:
         """Return the masses below the tower that best balance the inertia as the tower bends.
 
-        `without_support` is the linearisation with no mass below the tower. Unless the fore-aft
-        tower-base loads are outputs (`measured`), a poor fit gives a warning or a ValueError.
+        The .lin files may contain the turbine alone, or also a platform and its added mass. Each
+        candidate is inserted in `without_support`, the linearisation with no mass below the tower.
+        Its misfit is the relative load that a deflection of the tower then leaves unbalanced.
+
+        A poor fit gives a warning or a ValueError. It is accepted if the fore-aft tower-base loads
+        are outputs (`measured`), because these separate the turbine from what lies below it.
         """
         files = self.files
         point = self._derivatives.point[:6]
@@ -346,7 +361,8 @@ class LinearisedTurbine:
         # Very small misfits count as equal, so that the first such candidate is taken.
         below = min(self._possible_masses, key=lambda b: max(misfit(b), SAME_MASS / 4))
         if below.contents == "turbine" and misfit(below) < MAX_ADJUSTMENT:
-            return below  # the misfit is that of the turbine's mass, which is adjusted
+            # The files hold the turbine alone, so the misfit lies in its mass. That is adjusted.
+            return below
         if misfit(below) < SAME_MASS or without_support.measured[_SURGE_AND_PITCH].all():
             return below
         remedy = (
@@ -423,7 +439,8 @@ class LinearisedTurbine:
     def _unseparated(self) -> TurbineMatrices:
         """The turbine's matrices without mean loads, before the support's damping is removed.
 
-        That damping remains in the platform rows whose tower-base load is not an output.
+        The support is all that lies below the tower. `_separation` has already removed its mass.
+        Its damping remains in the platform rows whose tower-base load is not an output.
         """
         separated = self._separation
         derivatives = self._derivatives
@@ -431,7 +448,7 @@ class LinearisedTurbine:
         # and inputs (columns). The rows of locked motions are set to zero.
         forces = separated.forces * derivatives.free[:, None]
         controls = None
-        if derivatives.input_point(PITCH) is not None:
+        if derivatives.input_point(PITCH) is not None:  # the blade pitch is an input of the files
             pitch_derivative = (
                 forces[:, PITCH] + self._inertia_pitch_derivative() * derivatives.free
             )
@@ -473,8 +490,12 @@ class LinearisedTurbine:
     def _damping(self) -> np.ndarray:
         """The damping (dofs, dofs) of the turbine, without that of the support below the tower.
 
-        The support's share is all symmetric platform damping in calm air, and otherwise a candidate
-        or an estimate. A turbine that falls freely (not `is_supported`) has no such share.
+        The support is whatever carried the tower in the linearised deck: a floater or springs. In
+        calm air, all symmetric damping of the platform motions is the support's. In wind, the rotor
+        damps them too, so the support's share comes from `_support_damping`, or the rotor's share
+        is estimated. If nothing held the platform (not `is_supported`), nothing is removed.
+
+        The rows and columns of locked motions are zero.
         """
         derivatives = self._derivatives
         separated = self._separation
@@ -490,7 +511,7 @@ class LinearisedTurbine:
             self._notes.append(self.files.warning(text, f"Linearise with {advice}."))
 
         if derivatives.wind_speed == 0:
-            # This damping is the support's, and so a candidate for the files in wind.
+            # This damping is the support's. It is saved to be tried on the files in wind.
             self.candidates.damping.append(_symmetric(self._total_damping))
             # In calm air, only gyroscopic terms involve the platform motions.
             tower = damping[modes, modes].copy()
@@ -532,8 +553,11 @@ class LinearisedTurbine:
     def _support_damping(self) -> np.ndarray:
         """Return the damping (6, 6) of the support in the files.
 
-        It is the first candidate whose subtraction leaves the damping of a rotor, or else an
-        estimate. If the study gives LinDamping, that is the only candidate and must fit.
+        The support is all below the tower. The files hold only the sum of its damping and the
+        rotor's, so candidates are tried: those found at lower wind speeds, and then sums of the
+        damping terms of the study's floater. The result is the first whose subtraction leaves a
+        damping that a rotor can have, or else an estimate. If the study gives LinDamping, that is
+        the only candidate and must fit.
         """
         files = self.files
         separated = self._separation
@@ -554,10 +578,13 @@ class LinearisedTurbine:
         for damping in [*self.candidates.damping, *sums] if declared is None else [declared]:
             # Rows whose tower-base load is an output are already free of the support's damping.
             rest = total - separated.unmeasured(damping)
+            # The thrust per wind speed [N s/m]; if it is unknown, the surge damping stands in.
             thrust_slope = self._gust_force[0] or rest[0, 0]
             if separation.is_rotor_damping(rest, thrust_slope, self._known.local.hub_height, free):
                 return damping
 
+        # No candidate fits, so an estimate of the rotor's damping is subtracted. The message uses
+        # the damping of all rows, whereas `total` lacks the support's in the measured ones.
         estimate = self._total_damping - self._estimated_damping()
         values = " ".join(f"{value:.3g}" for value in np.diag(estimate) * free)
         if declared is not None:
@@ -605,34 +632,41 @@ class LinearisedTurbine:
         )
 
     def _support_force(self) -> np.ndarray | None:
-        """Return the mean load (6,) of all but the tower on the platform, or None if it is unknown.
+        """Return the mean external load (6,) on the platform, or None if it is unknown.
 
         It is the platform's weight plus the loads of buoyancy, springs and moorings, at the
-        operating point of the .lin files.
+        operating point of the .lin files. The load from the tower is not included.
         """
         _, below = self._masses
         point = self._derivatives.point[:6]
         gravity = self._known.structure.gravity
         # A weight is -g times the heave column of a mass matrix.
         heave = 2
-        if not self._derivatives.is_supported:  # the platform falls freely
+        # A platform that was linearised without water, moorings or springs has only its weight.
+        if not self._derivatives.is_supported:
             return -gravity * self._separation.support_mass[:, heave]
-        # The study's floater applies only if the files contain a whole floater or are of its deck.
+        # The loads are taken from the study's floater. That requires files that contain a whole
+        # floater ("system"), or that are `certain` to have been made with the study's floater.
         if below.contents != "system" and not self.candidates.certain:
             return None
         platform, *others = self._parts
-        heeled_mass = Below("dry", platform.mass, np.zeros((6, 6))).mass(point)
+        heeled_mass = Below("dry", platform=platform.mass, added=np.zeros((6, 6))).mass(point)
         weight = -gravity * heeled_mass[:, heave]
         return weight + sum(part.force - part.stiffness @ (point - part.point) for part in others)
 
     @cached_property
     def _mean_load(self) -> tuple[np.ndarray, float, float]:
-        """The generalised mean forces (dofs,), and the rotor's thrust [N] and torque [N m]."""
+        """The generalised mean forces (dofs,), and the rotor's thrust [N] and torque [N m].
+
+        Thrust and torque are taken from the study or the outputs of the .lin files if possible.
+        Otherwise they are solved from the platform's equation of motion at the operating point,
+        which requires that constant + thrust × per_thrust + torque × per_torque = `loads.balance`.
+        The constant is the load of weight and cross wind. The mask `balanced` (6,) marks the
+        components in which that equation is reliable.
+        """
         loads = self._mean_loads
         derivatives = self._derivatives
         surge, roll = 0, 3
-        # The modelled loads are linear in thrust and torque. `loads.balance` holds the loads that
-        # the equation of motion of the platform requires, and `balanced` marks the reliable ones.
         constant, per_thrust, per_torque = loads.model.T
         balanced = np.zeros(6, bool)
         if derivatives.wind_speed == 0:
@@ -651,6 +685,7 @@ class LinearisedTurbine:
             derivatives.mean_acceleration is None
             or not (balanced | loads.separation.measured)[surge]
         ):
+            # Neither the platform's equation nor the tower-base shear gives the whole surge force.
             self._notes.append(
                 f"the mean loads are those of a thrust of {thrust / 1e3:.4g} kN, without the drag"
                 " of the tower and the moment of wind shear"
@@ -666,10 +701,12 @@ class LinearisedTurbine:
         return loads.force(thrust, torque, balanced), thrust, torque
 
     def _balanced_components(self) -> np.ndarray:
-        """Return a mask (6,) of the mean turbine loads that the platform's force balance gives.
+        """Return a mask (6,) of the mean turbine loads that can be taken from a force balance.
 
-        These loads are `loads.balance`. They are trusted if the floater is that of the linearised
-        deck (`certain`) or falls freely; otherwise only in surge and pitch, after a check.
+        Newton's law gives these loads (`loads.balance`) as the inertia forces minus the load of
+        weight, water and moorings on the platform. That load is known if the floater is that of the
+        linearised deck (`certain`), or if the deck has nothing that holds the platform, so that
+        only its weight acts. Otherwise only surge and pitch are trusted, after a check.
         """
         loads = self._mean_loads
         derivatives = self._derivatives
@@ -680,8 +717,10 @@ class LinearisedTurbine:
         components = derivatives.free[:6] & (np.arange(6) != heave)
         if self.candidates.certain or not derivatives.is_supported:
             return components
+
         # The study's floater may differ from the linearised one. If it does not, the force that it
-        # resists acts at the hub, or a little lower with the drag of the tower.
+        # resists acts at the hub, or a little lower with the drag of the tower. The loads are
+        # modelled as a constant (weight, and wind across the shaft), a thrust and a torque term.
         constant, per_thrust, _ = loads.model[:6].T
         aerodynamic = loads.balance - constant
         # The lever arm My / Fx of the aerodynamic load, over that of a thrust at the hub
@@ -722,7 +761,9 @@ class LinearisedTurbine:
         separated = self._separation
         derivatives = self._derivatives
         force, thrust, torque = self._mean_load
-        weights = [1.0, thrust, torque]  # of the terms: constant, per thrust and per torque
+        # `loads.model` and `loads.accelerations` have three columns: a constant part, and the parts
+        # per unit thrust and per unit torque. These weights add them up.
+        weights = [1.0, thrust, torque]
         turbine = replace(
             self._unseparated,
             damping=self._damping,
@@ -732,8 +773,9 @@ class LinearisedTurbine:
             tower_drag=force[0] - loads.model[0] @ weights if derivatives.wind_speed else 0.0,
         )
 
-        # Correct the columns of the tower modes for the mean acceleration, and replace those of the
-        # platform motions by the stiffness of a rigid-body displacement.
+        # If the operating point has an acceleration a, the inertia force M a changes as the tower
+        # bends. That slope is removed from the columns of the tower modes. The columns of the
+        # platform motions are replaced by the stiffness of a rigid-body displacement.
         stiffness = np.array(turbine.stiffness)
         rigid_count = len(derivatives.rigid_dofs)
         acceleration = loads.accelerations @ weights
@@ -774,12 +816,14 @@ class LinearisedTurbine:
         """
         derivatives = self._derivatives
         separated = self._separation
-        # The inputs give accelerations; the mass of turbine and support turns them into forces.
+        # The files give accelerations per input; the total mass turns them into forces. The support
+        # (platform and water) has mass only in the six platform DOFs, so its matrix is padded.
         mass = separated.mass + np.pad(separated.support_mass, (0, len(derivatives.dofs) - 6))
-        whole = second_order(
-            derivatives.record, reindex(mass, derivatives.dofs, derivatives.free_dofs, 0, 1)
+        free_mass = reindex(mass, derivatives.dofs, derivatives.free_dofs, 0, 1)  # rows and columns
+        equations = second_order(derivatives.record, free_mass)
+        wind = wind_from_blade_inputs(
+            self.files.records, equations, separated.structure.rotor.blades
         )
-        wind = wind_from_blade_inputs(self.files.records, whole, separated.structure.rotor.blades)
         self._notes.append(
             f"wind gradients and rotational sampling from the inputs of {len(wind.radius)} nodes"
             " per blade"
@@ -848,7 +892,9 @@ class LinearisedTurbine:
             dofs += hull.base.modes
             record = self._elastic_record
 
-        # The slow modes of a falling turbine are noise, and those with SubDyn are unreliable.
+        # Only modes above the frequency `slowest` are compared. The slow platform modes are left
+        # out if nothing held the platform in the linearisation, because they are then numerical
+        # noise. They are also left out with SubDyn, where they are unreliable.
         slowest = SLOWEST_MOORED if derivatives.is_supported and hull is None else SLOWEST_TOWER
         if (worst_mode := eigenvalue_error(record, parts, dofs, slowest)) is None:
             return
@@ -900,7 +946,9 @@ class LinearisedTurbine:
             )
         if turbine.rotor_speed < IDLING or self._derivatives.input_point(WIND) is None:
             return
-        if files.links(FAST7):  # its files do not state the wind speed
+        # Files of FAST v7 do not state the wind speed U, so the study's value is checked with
+        # 2 T = U ∂T/∂U + Ω ∂T/∂Ω, for the thrust T and the rotor speed Ω.
+        if files.links(FAST7):
             thrust = loads.rotor_thrust
             expected = loads.thrust_from_slopes
             if abs(thrust - expected) > WIND_RTOL * abs(thrust):
@@ -909,6 +957,8 @@ class LinearisedTurbine:
                     f" derivatives give {expected / 1e3:.3g} kN",
                     "Check WindSpeed in table LINEARISATIONS.",
                 )
+        # More wind acts like a motion upwind, so ∂T/∂U should equal the surge damping. In shear,
+        # it is larger if the wind input refers to a height below the hub.
         elif files.shear and turbine.wind_force[0] > (1 + WIND_RTOL) * self._damping[0, 0]:
             yield files.warning(
                 "a change of the wind input acts more strongly than a surge velocity, so the wind"
@@ -927,6 +977,8 @@ class LinearisedTurbine:
         if below.contents == "system":
             restoring = "hydrostatics, weight and mooring"
         damping = (self._total_damping - self._damping[:6, :6]) * np.outer(free, free)
+        # Each part has a name, a field of `ConstantMatrices` and a matrix. The stiffness is set to
+        # zero if the platform was linearised without water, moorings or springs to support it.
         parts = (
             ("platform mass", "mass", below.platform),
             ("infinite-frequency added mass", "mass", below.added),

@@ -59,13 +59,16 @@ def with_turbine(
     model, notes = with_blade_data(model, study, deck, known, files)
     controller, rotor_table = _controller(study, deck)
     closed_loop = isinstance(controller, RotorController) or study.parts.generic_controller
+    # `points` has the turbine's matrices at each wind speed of the files, and `rotors` the
+    # linearised rotors that a closed loop needs. Base modes are those of an elastic substructure.
     points, rotors = _linearised(model, study, deck, known, files, closed_loop)
     if model.hull is None and study.options.hull_modes != 0:
         modes = next((point.base_modes for point in points if point.base_modes), None)
         model = replace(model, base_modes=modes)
         notes += substructure_notes(files, modes)
 
-    # The points are sorted by wind speed. A controller or blade data take over those in wind.
+    # The points are sorted by wind speed, so those in calm air come first. With a controller or
+    # blade data, the points `in_wind` are not tabulated, because a rotor model replaces them.
     calm_count = sum(row.entry.wind_speed == 0 for row in files)
     in_wind = points[calm_count:] if closed_loop or study.parts.aerodyn else []
     tables = [points[: len(points) - len(in_wind)]]  # the other points stay as matrices
@@ -73,7 +76,8 @@ def with_turbine(
         tables.append([TurbinePoint(matrices=t) for t in study.turbine.table.turbines])
     tabulated = tuple(TabulatedTurbine.of(model, points) for points in tables if points)
 
-    # Unless the study lists the DOFs, the rotor has those of deck, linearisations or EDFile.
+    # Unless the study lists the DOFs, the elastic DOFs of the rotor are taken from the deck.
+    # Without a deck, they are those of the linearisations, or else of the study's ElastoDyn file.
     if deck is not None and study.dofs in (None, ALL_DOFS) and not tabulated:
         elastic = (dof for dof in deck.elastodyn.rotor_dofs if dof in model.structure.rotor_dofs)
         model = replace(model, dofs=(*deck.elastodyn.dofs, *elastic))

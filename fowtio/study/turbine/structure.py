@@ -157,10 +157,12 @@ def tower_alerts(files: LinFiles, turbine: TurbineMatrices, known: KnownTurbine)
     name = TOWER_MODES[0]
     if known.elastodyn is None or name not in turbine.dofs:
         return
-    rigid = condense(turbine, PLATFORM_DOFS + TOWER_MODES)
+    # Compare the stiffness of the first fore-aft mode. In the linearisation, all degrees of freedom
+    # but those of platform and tower are first eliminated by static condensation.
+    condensed = condense(turbine, keep=PLATFORM_DOFS + TOWER_MODES)
     parked = structural_matrices(known.elastodyn.structure, (name,))
-    mode = 6  # it follows the platform motions
-    ratio = np.diag(rigid.stiffness)[rigid.dofs.index(name)] / parked.stiffness[mode, mode]
+    mode = 6  # its index in `parked`, after the six platform motions
+    ratio = np.diag(condensed.stiffness)[condensed.dofs.index(name)] / parked.stiffness[mode, mode]
     if abs(ratio - 1) > TOWER_RTOL:
         yield files.warning(
             f"the tower's fore-aft stiffness is {ratio:.1f} times that of"
@@ -197,7 +199,9 @@ def missing_turbine_inputs(study: Study, files: Sequence[LinFiles]) -> Iterator[
         )
         return
 
-    # One set of files must give the mass of all degrees of freedom that the others need.
+    # Without ElastoDyn's file, the mass matrix comes from the most complete set of files, the
+    # `reference`. It must cover all DOFs of a set without a mass matrix, and the tower modes of
+    # a set that has one.
     reference = _reference(files)
     dofs_with_mass = PLATFORM_DOFS + reference.inputs.modes if reference else ()
     for row in files:
@@ -209,8 +213,8 @@ def missing_turbine_inputs(study: Study, files: Sequence[LinFiles]) -> Iterator[
             yield Problem(text, study.path, row.entry.line)
             return
 
-    # Files or study must give the dimensions without a default, and the tower's mode shapes,
-    # which have the names of their DOFs.
+    # The files or the study must give each field of `TurbineGeometry` that has no default, and the
+    # shape of each tower mode. The key of a shape is the name of its DOF, such as "tower_fa1".
     assert reference is not None
     required = [
         f.name for f in fields(TurbineGeometry) if f.default is f.default_factory is MISSING
@@ -233,8 +237,9 @@ def _missing_columns(study: Study, files: Sequence[LinFiles]) -> Iterator[Proble
         if entry.contents == "auto" and row.mass is None and not row.has_mooring_module:
             text = f"Contents is missing: what {row.name} contains ({', '.join(CONTENTS)})"
             yield Problem(text, study.path, entry.line)
-        # Files in calm air, a wind input or the tower-base shear tell the platform's damping from
-        # the rotor's.
+        # Files of HydroDyn or FAST v7 may hold the sum of the platform's and the rotor's damping.
+        # Without LinDamping, the two can be separated only with files in calm air, a wind input, or
+        # the tower-base shear as an output.
         measured = row.inputs.columns(WIND_INPUT) or output_index(record, "TwrBsFxt") is not None
         if (
             entry.damping is None
@@ -276,7 +281,9 @@ def identified_structure(
     # Fit equivalent masses, and keep the part of the matrix that they do not reproduce.
     structure = with_equivalent_masses(massless, mass, inputs.modes, inputs.point[6:])
     residual = mass - structural_matrices(structure, inputs.modes, inputs.point[6:]).mass
-    residual[2, 2] = residual[0, 0]  # what remains of the added mass in heave has no weight
+    # A solid has the same mass in heave (2) as in surge (0). Any difference is left over from the
+    # added mass, and is removed so that it does not count as weight.
+    residual[2, 2] = residual[0, 0]
     structure = replace(
         _raised(structure, reference_point[2]), platform=platform, reference_point=reference_point
     )
@@ -341,8 +348,9 @@ def _turbine_mass(
 ) -> np.ndarray:
     """Return the mass matrix of the upright turbine alone, in platform motions and tower modes.
 
-    The `candidates` for the masses below the tower are subtracted in turn, until the rest is a
-    turbine; CaseError is raised if none fits. `bare` is the structure without masses.
+    The mass matrix of the .lin files may include a platform and added mass. The `candidates` for
+    these are subtracted in turn, until the rest has the mass distribution of a turbine; CaseError
+    is raised if none fits. `bare` is the structure without masses.
     """
     assert files.mass is not None
     inputs = files.inputs
@@ -359,8 +367,10 @@ def _turbine_mass(
     for below in (candidate.mass(inputs.point) for candidate in candidates):
         # Rotate the rest upright, and complete the rows of locked motions by symmetry.
         mass = by_symmetry(turn.T @ (files.mass - below) @ turn, free, bare)
+        # Compare the surge and pitch entries of both estimates; without tower-base loads, the error
+        # is zero. If it is moderate, the estimate from these loads is preferred. If it is large,
+        # the files contain another platform than this candidate.
         error = np.nan_to_num(np.abs(mass[_FORE_AFT] / from_base_loads[_FORE_AFT] - 1).max())
-        # After a moderate error the tower-base loads are used; a large one means another platform.
         if TOWER_BASE_RTOL < error < ANOTHER_PLATFORM:
             mass[:6, :6] = by_symmetry(
                 np.nan_to_num(from_base_loads), np.isfinite(np.diag(from_base_loads)), bare
@@ -368,7 +378,8 @@ def _turbine_mass(
         if not is_turbine_mass(mass, tower.top_height):
             continue
         if error < ANOTHER_PLATFORM:
-            # The heave entry has the least added mass, and so the least error from four digits.
+            # Surge, sway and heave must have the same mass. If they differ only by the rounding of
+            # the files, all take that of heave, from which the least added mass was subtracted.
             if np.ptp(np.diag(mass)[:3]) < ROUNDING * files.mass[0, 0]:
                 mass[range(3), range(3)] = mass[2, 2]
             return (mass + mass.T) / 2

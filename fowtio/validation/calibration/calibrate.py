@@ -95,6 +95,7 @@ def calibrate(
     assert base.source is not None
     before = as_operating_points(with_coefficients(base, study))
     require_plausible(operating_point_alerts(before))
+    # An observation is the recorded data of a decay test or reference, or None if it is unusable.
     observations = [_observation(before, row) for row in _rows(study)]
     used = _usable(study, observations, chosen)
     free, fixed = _coefficients(study, wanted, used)
@@ -102,7 +103,8 @@ def calibrate(
     trials = count(1)
 
     def model_of(values: Sequence[float | None]) -> Model:
-        """Return the model with these values of the free coefficients."""
+        """Return the model with these values of the free coefficients; None leaves one unset."""
+        # A coefficient refuses a value above its maximum, so the maximum is raised if necessary.
         rows = [
             replace(c, value=v, maximum=max(c.maximum, v or 0))
             for c, v in zip(free, values, strict=True)
@@ -110,6 +112,7 @@ def calibrate(
         return with_coefficients(base, _with_table(marked, [*rows, *fixed]))
 
     def residuals(values: np.ndarray) -> np.ndarray:
+        """Return the weighted misfits of all used observations for these free coefficients."""
         log.info(f"calibration: trial {next(trials)}")
         minima, _ = bounds
         model = model_of(values.clip(minima).tolist())
@@ -118,9 +121,9 @@ def calibrate(
 
     model_of([c.value for c in free])  # checks the names of the members
     start = np.array([present_value(c, base, base.source.members) for c in free])
-    bounds = np.transpose([(c.minimum, c.maximum) for c in free])
-    size = np.maximum(start, [_typical_size(c, before) for c in free])
-    solution = estimate(residuals, start, bounds, size)
+    bounds = np.transpose([(c.minimum, c.maximum) for c in free])  # (2, coefficients)
+    scales = np.maximum(start, [_typical_size(c, before) for c in free])  # the fit divides by them
+    solution = estimate(residuals, start, bounds, size=scales)
 
     # A coefficient without effect on the residuals keeps the value that it had before the fit.
     fitted = [FittedCoefficient.of(c, start[k], solution, k) for k, c in enumerate(free)]

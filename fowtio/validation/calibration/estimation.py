@@ -82,6 +82,7 @@ def estimate(
         return residuals(np.multiply(u, size))
 
     def jacobian_at(u: np.ndarray) -> np.ndarray:
+        # Forward differences. Each row changes one parameter only, so its sum is the step size.
         steps = np.diag(STEP * (u + SMALL))
         slopes = [(residuals_at(*(u + step)) - residuals_at(*u)) / step.sum() for step in steps]
         return np.column_stack(slopes)
@@ -91,7 +92,8 @@ def estimate(
         # _OFFSET turns the solver's relative tolerance on χ² into an absolute one.
         return np.concatenate([residuals_at(*u), (u - prior) / PRIOR, [_OFFSET]])
 
-    # The solver gets v = u + 1, because its first trust radius is the norm of the start.
+    # The solver gets v = u + 1, because its first trust radius is the norm of the start. Its
+    # Jacobian has the rows of `with_prior`: the residuals, I / PRIOR, and zeros for _OFFSET.
     margin = np.minimum(SMALL, np.ptp(limits, axis=0) / 4)
     solution = least_squares(
         lambda v: with_prior(v - 1),
@@ -106,7 +108,9 @@ def estimate(
     jacobian = jacobian_at(u)
 
     # The iteration stays strictly inside the bounds; one Gauss-Newton step can reach them.
-    stepped = lsq_linear(solution.jac, solution.jac @ u - solution.fun, limits, "bvls").x
+    # With the Jacobian J and the residuals r, it minimises |J x - (J u - r)| within the bounds.
+    target = solution.jac @ u - solution.fun
+    stepped = lsq_linear(solution.jac, target, bounds=limits, method="bvls").x
     stepped = stepped.round(9).clip(lower, upper)
     if np.sum(with_prior(u) ** 2) > np.sum(with_prior(stepped) ** 2):
         u = stepped
@@ -153,7 +157,10 @@ def _profile(
         """Return the growth of χ² less `rise`, which is zero at an end of the interval."""
         residuals = misfit + step * jacobian[:, k]
         if others.any():
-            residuals = lsq_linear(jacobian[:, others], -residuals, limits[:, others], "bvls").fun
+            refit = lsq_linear(
+                jacobian[:, others], -residuals, bounds=limits[:, others], method="bvls"
+            )
+            residuals = refit.fun  # those that remain after the refit
         return residuals @ residuals - misfit @ misfit - rise
 
     ends = limits[:, k].clip(max=UNBOUNDED)  # the search for the root needs a finite bracket

@@ -102,7 +102,9 @@ class RecordObservation:
             name: np.concatenate(self._recorded_series(name)).std() for name in self.records.names
         }
         for std in (recorded, dict(zip(predicted.names, predicted.std, strict=True))):
-            small |= negligible(std, std, self.initial.model.structure.hub_height, SECONDARY)
+            # This returns (channel, "mean" or "std") pairs. Means are not fitted, so σ stands in.
+            hub_height = self.initial.model.structure.hub_height
+            small |= negligible(mean=std, std=std, hub_height=hub_height, secondary=SECONDARY)
         names = (n for n in PLATFORM if n in self.records.names and (n, "std") not in small)
         allowed = {name: self.reference.tolerance_of(name) for name in names}
         return [
@@ -238,12 +240,16 @@ class RecordObservation:
         for name in self.channels:
             recorded = self._periodogram(self._recorded_series(name))
             bands = self._bands(name)
+            # `recorded` is the variance in each frequency bin, so `bands @` sums it over each band.
             bands = bands[bands @ recorded > MIN_VARIANCE * recorded.sum()]
             variance = bands @ recorded
 
             coherent, incoherent = self._model(self.initial, name) @ bands.T
             coherence = coherent / (coherent + incoherent + 1e-6 * variance)  # γ²
-            integral = PADDING * bands @ recorded**2 / (len(self.records.files) + 1)  # ∫ S² df / T
+            # This is ∫ S² df / T. The bins are 1 / PADDING of the resolution of a record wide. With
+            # n records, T is n times as long, and the squared periodogram is 1 + 1/n times S².
+            integral = PADDING * bands @ recorded**2 / (len(self.records.files) + 1)
+            # The relative error of σ is half that of the variance, hence the 2.
             sampling_variance = integral * (1 - coherence**2) / (2 * variance) ** 2
 
             std = np.sqrt(variance) * (1 + sampling_variance)  # removes the bias of its logarithm

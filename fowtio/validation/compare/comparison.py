@@ -119,8 +119,8 @@ def _sources(
     }
     records = [source.path for source in sources.values() if source.kind == TIME_SERIES]
     for label, path in models.items():
-        names_record = references and path.suffix.lower() == ".fowt"
-        if records and case is None and not names_record:
+        case_from_references = references and path.suffix.lower() == ".fowt"  # a study file
+        if records and case is None and not case_from_references:
             sources[label] = model_in_conditions(path, label, records[0], discard)
         else:
             sources[label] = read_source(path, label)

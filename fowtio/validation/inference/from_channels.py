@@ -154,11 +154,12 @@ def _infer_wind(channels: Channels, record: Record, origins: dict[str, str]) -> 
     # The horizontal velocity is the complex number u + i v.
     velocity = channels[WIND] + 1j * channels.get(WIND_Y, 0.0)
     if velocity.std() > max(abs(velocity.mean()), _CALM):
-        return None  # this is the lateral turbulence of a wind across the x axis
+        # A σ above the mean is only the lateral turbulence of a wind across the x axis.
+        return None
     if abs(velocity.mean()) < _CALM:
         return WindOfRecord()
     heading = _whole_degrees(np.angle(velocity.mean()))
-    # The mean of lateral turbulence over a part of a wind field is not quite zero.
+    # A mean of v that is small beside its σ is taken as turbulence, and the wind as along x.
     if abs(velocity.imag.mean()) < velocity.imag.std() / 4 and velocity.real.mean() > 0:
         heading = 0.0
 
@@ -166,7 +167,8 @@ def _infer_wind(channels: Channels, record: Record, origins: dict[str, str]) -> 
     is_steady = along.std() < _STEADY * along.mean()
     if is_steady:
         return WindOfRecord(speed=along.mean(), heading=heading)
-    # The mean of the whole record is closer to the wind speed for which the field was generated.
+    # The mean of the whole record is closer to the wind speed for which the field was generated,
+    # so the result also keeps the `excess` of the mean after the transient over it.
     whole = record.values[WIND] + 1j * record.values.get(WIND_Y, 0.0)
     excess = along.mean() - abs(whole.mean())
     return WindOfRecord(speed=along.mean(), excess=excess, std=along.std(), heading=heading)
@@ -253,7 +255,8 @@ def _infer_parked(
 
 def _released(channels: Channels, model: Model) -> str:
     """Return the channel that was released in a free decay; empty if the record is no decay."""
-    # Deviations from the mean are relative to a usual release, with Froude-scaled lengths.
+    # The deviation from the mean is divided by the usual size of a release in that channel, so that
+    # channels can be compared. By Froude scaling, lengths go with the square of the time scale.
     deviations = {}
     for name, usual in _USUAL_RELEASE.items():
         if name in channels:
@@ -262,7 +265,8 @@ def _released(channels: Channels, model: Model) -> str:
     if not deviations:
         return ""
 
-    # A simulation starts at its largest deviation. In a basin, the floater is pulled there first.
+    # A simulated decay starts displaced, so take the channel that deviates most in the first
+    # sample. In a basin the floater is pulled there first, so take the largest deviation overall.
     name = max(deviations, key=lambda name: deviations[name][0])
     if deviations[name][0] < 0.5 * deviations[name].max():
         name = max(deviations, key=lambda name: deviations[name].max())

@@ -84,6 +84,8 @@ def _with_sea(conditions: RecordConditions, primary: Path, model: Model) -> Reco
         return conditions
 
     sea = replace(_described([water.sea, *water.more_seas], model.time_scale), deck=primary)
+    # `origins` says where each condition comes from. Only one that was inferred from the recorded
+    # CHANNELS, and not assumed, can contradict the deck.
     if recorded is not None and conditions.origins["waves"] == CHANNELS:
         # `scatter` is the relative difference in wave height that two seeds can have.
         allowed = max(_SEA_MISMATCH, 1.5 * recorded.scatter)
@@ -94,6 +96,7 @@ def _with_sea(conditions: RecordConditions, primary: Path, model: Model) -> Reco
                 f" {sea.period:.3g} s, but the record has {recorded.height:.3g} m and"
                 f" {recorded.period:.3g} s"
             )
+        # The heading is checked only in one long-crested sea with the wave probe at the origin.
         has_one_heading = not (sea.spreading or water.more_seas)
         is_evident = conditions.origins.get("wave heading") == CHANNELS and not any(probe)
         heading_difference = abs(remainder(sea.heading - recorded.heading, tau))
@@ -111,10 +114,12 @@ def _with_sea(conditions: RecordConditions, primary: Path, model: Model) -> Reco
 def _described(seas: list[SeaState], time_scale: float) -> SeaOfRecord:
     """Return the height 4 σ and the median period of simultaneous seas, as a record would show."""
     main = seas[0]
-    # Regular waves are bands that are narrower than the spacing of any grid.
+    # A regular wave is a spectrum in a band [Hz] that is narrower than the spacing of any grid.
+    # Each band therefore gets frequencies of its own, and one just outside each of its edges.
     bands = [2 * np.pi * np.linspace(*sea.band, 50) for sea in seas if sea.band]
     edges = [band[[0, -1]] * (1 - 1e-9, 1 + 1e-9) for band in bands]
     omega = np.unique(np.concatenate([np.linspace(0.005, 10.0, 4000) / time_scale, *bands, *edges]))
+    # This is the variance below each frequency, which reaches half its total at the median.
     variance = np.cumsum(sum(wave_spectrum(sea, omega) for sea in seas) * np.gradient(omega))
     if not variance[-1]:
         return SeaOfRecord()
@@ -139,12 +144,12 @@ def _with_wind(conditions: RecordConditions, primary: Path, model: Model) -> Rec
     """
     main = read_input(primary, PRIMARY)
     recorded = conditions.wind
-    is_recorded = conditions.origins["wind"] == CHANNELS
+    is_recorded = conditions.origins["wind"] == CHANNELS  # and not merely assumed
     hub, field = HubWind(), None
     if main.integer("CompInflow") and main.integer("CompAero"):
         inflow = read_inflowwind(main.file("InflowFile"))
         hub_height = model.structure.hub_height
-        height = inflow.input.number("WindVziList", hub_height)
+        height = inflow.input.number("WindVziList", hub_height)  # of InflowWind's wind output
         if is_recorded and height > 0 and not isclose(height, hub_height, rel_tol=_AT_HUB):
             conditions = replace(conditions, wind_height=height)  # it was not recorded at the hub
         height_ratio = hub_height / (conditions.wind_height or hub_height)

@@ -205,11 +205,13 @@ def _conditions(file: Path, study: Study, model: Model, discard: float | None) -
 
 def _cases(records: Sequence[RecordConditions]) -> list[InferredCase]:
     """Group the seeds of each condition into a load case; order these by wind speed and sea."""
-    # The first record of a group gives its sea, so those with input files come first. Only they
-    # have a current.
+    # The first record of a group gives its sea, so those whose input files were found come first.
+    # They are recognised by their current, which is None for the others.
     groups = [[record] for record in sorted(records, key=lambda record: record.current is None)]
+    # Two groups merge if the fraction `share` of their pairs of records is alike. All pairs must be
+    # at first. The second pass is more lenient, because among many short seeds the two most extreme
+    # ones often differ by more than the usual scatter.
     groups = _merged(groups, share=1.0)
-    # Among many short seeds, the two most extreme ones often differ by more than the usual scatter.
     groups = _merged(groups, share=0.6)
     cases = sorted(map(_case, groups), key=lambda c: (c.wind.speed, c.sea.period, c.sea.height))
 

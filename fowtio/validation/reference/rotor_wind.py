@@ -111,6 +111,7 @@ def recorded_rotor_wind(
     if load is None:
         if records.wind is None or wind is None or not isinstance(point.rotor, RotorSensitivity):
             return None
+        # The wind within the disk has the part of the hub wind's variance that the average loses.
         series = [_over_rotor(w, records.step, wind, point.rotor) for w in records.wind]
         return [(s, _within(w, s)) for w, s in zip(records.wind, series, strict=True)], HUB
 
@@ -119,14 +120,14 @@ def recorded_rotor_wind(
     winds = [
         _wind_of_load(
             point,
-            (
+            rotor=(
                 records.rotor["RotSpeed"][k],
                 records.rotor["BldPitch1"][k],
                 _without_harmonics(point, records, k, values),
             ),
-            kind,
-            _blade_velocity(point, records, k),
-            None if records.wind is None else records.wind[k],
+            kind=kind,
+            velocity=_blade_velocity(point, records, k),
+            hub=None if records.wind is None else records.wind[k],
         )
         for k, values in enumerate(loads)
     ]
@@ -143,7 +144,9 @@ def _wind_of_field(
     assert isinstance(point.rotor, RotorSensitivity)
     field, start = _field_and_start(point, records, k, path)
     time = np.arange(len(records.waves[k])) * records.step
-    field = replace(field, y=field.y + point.turbine.frame.inverse.position[1])  # from the tower
+    # Shift the lateral coordinates of the field so that they are measured from the tower.
+    field = replace(field, y=field.y + point.turbine.frame.inverse.position[1])
+    # The azimuth is the integral of the recorded rotor speed, or else of the model's mean speed.
     speed = records.rotor["RotSpeed"][k] if "RotSpeed" in records.rotor else point.rotor.rotor_speed
     azimuth = np.cumsum(np.broadcast_to(speed, len(time))) * records.step
 
@@ -153,6 +156,9 @@ def _wind_of_field(
     samples = step * np.arange(max(len(field.time), np.ceil((start + time[-1]) / step) + 1))
     wind = wind_over_rotor(field, point.rotor, samples, np.interp(samples - start, time, azimuth))
     effective = np.interp(time + start, samples, wind)
+
+    # The variance that averages out is that at the hub less that of the rotor-effective wind, both
+    # over the length of the field.
     at_hub = hub_wind(field)[:, 0]  # the longitudinal component
     return effective, _within(at_hub, wind[-len(field.time) :])
 
@@ -184,6 +190,10 @@ def _wind_of_load(
     `rotor` holds the series of rotor speed, blade pitch and load, whose `kind` is "thrust" or
     "torque". `velocity` is the wind speed that the blades lose by their own motion, and `hub` is
     the recorded hub wind [m/s].
+
+    The σ within the disk is that of the turbulence which averages out over the rotor. It changes
+    the mean rotor coefficients. With a hub wind, it is iterated from σ² = var(hub wind) −
+    var(rotor-effective wind).
     """
     turbine, in_wind = point.controlled, point.rotor_in_wind
     assert turbine is not None
@@ -201,7 +211,7 @@ def _wind_of_load(
 
     disk_wind_std = turbine.disk_wind_std
     if hub is not None:
-        for _ in range(2):  # the wind within the disk changes the coefficients
+        for _ in range(2):
             disk_wind_std = _within(hub[_SUBSAMPLE], effective(disk_wind_std, _SUBSAMPLE))
     return effective(disk_wind_std, slice(None)), disk_wind_std
 
@@ -231,7 +241,8 @@ def _load(turbine: ControlledPoint, records: Records) -> tuple[str, Sequence[np.
 def _blade_velocity(point: OperatingPoint, records: Records, k: int) -> np.ndarray:
     """Return the loss of rotor-effective wind speed (samples,) by the motion in record k [m/s].
 
-    It is that of the hub, and that of the flapping blades where the record has the thrust.
+    Blades that move downwind meet less wind. They move with the hub, and they flap. The flapping
+    is computed from the recorded thrust, and is left out if the record has none.
     """
     dofs = point.system.dofs
     # Each degree of freedom is recovered as a linear combination (row) of the recorded channels.
@@ -240,6 +251,8 @@ def _blade_velocity(point: OperatingPoint, records: Records, k: int) -> np.ndarr
     if not motions or point.system.rotor is None:
         return np.zeros(len(records.waves[k]))
 
+    # The flap deflection follows from the motions, the rotor's signals (such as speed and blade
+    # pitch) and the thrust, which the model all treats as degrees of freedom.
     if records.thrust is not None and _FLAP in dofs:
         recorded = ((dof, MOTION_CHANNELS[dof][0]) for dof in ROTOR_SIGNALS)
         signals = {dof: records.rotor[name][k] for dof, name in recorded if name in records.rotor}
@@ -247,9 +260,9 @@ def _blade_velocity(point: OperatingPoint, records: Records, k: int) -> np.ndarr
         motions[_FLAP] = _flapping(point, known, records.step)
 
     nacelle = point.system.rotor.nacelle
-    motion = np.stack(list(motions.values()))
-    _, _, blade_displacement = nacelle.output_matrix(list(motions))
-    loss = rate(blade_displacement @ motion, records.step)
+    motion = np.stack(list(motions.values()))  # (dofs, samples)
+    _, _, blade_displacement_per_dof = nacelle.output_matrix(list(motions))
+    loss = rate(blade_displacement_per_dof @ motion, records.step)
     # A rotor that turns into the wind gains effective wind speed.
     if nacelle.wind_gain is not None:
         rotation_gain = reindex(nacelle.wind_gain, nacelle.dofs, tuple(motions)) @ motion

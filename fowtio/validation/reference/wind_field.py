@@ -71,13 +71,14 @@ def start_in_field(
     field_wind = hub_wind(field) @ [np.cos(heading), -np.sin(heading), 0.0]
     field_step = float(field.time[1])
     time = np.arange(len(hub)) * step
-    recorded = np.interp(
-        np.arange(min(int(time[-1] / field_step), len(field_wind))) * field_step, time, hub
-    )
+    count = min(int(time[-1] / field_step), len(field_wind))  # at most the length of the field
+    recorded = np.interp(np.arange(count) * field_step, time, hub)
     recorded = recorded - recorded.mean()
 
     # The record begins at the peak of the circular cross-correlation, which is found by FFT.
     padded = np.pad(recorded, (0, len(field_wind) - len(recorded)))
+    # Correlating is filtering with the conjugate DFT of the record, which is N/2 times its
+    # amplitudes for N samples.
     cross_correlation = fourier.filtered(
         field_wind - field_wind.mean(), fourier.amplitudes(padded).conj() * len(field_wind) / 2
     )

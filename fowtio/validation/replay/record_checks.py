@@ -58,6 +58,8 @@ def check_records(
     """
     findings = _repeated(records)
     if np.any(model.waves):
+        # On the model's uniform frequency grid, the sum of a spectrum is proportional to its
+        # variance. The incoherent part, such as slow drift, does not follow the waves linearly.
         of_waves, of_wind = (s.sum(axis=0) for s in model.response_spectra(model.waves))
         coherent = of_waves - model.incoherent.sum(axis=0)
         # Signs and units can be checked where a sixth of the variance follows the waves linearly.
@@ -98,12 +100,14 @@ def check_constant(
     for name, mean, std, datum in records.at_rest:
         k = predicted.index(name)
         expected, unit = predicted.std[k], predicted.units[k]
-        # A controller may hold pitch or torque for an hour.
+        # Rotor channels are not reported, because a controller may hold pitch or torque for a whole
+        # record of an hour.
         if (name, "std") in small or expected <= 2 * std or name in ROTOR_CHANNELS:
             continue
         text = f"σ is {std:.3g} {unit} in the reference but {expected:.3g} {unit} in the model"
-        channel = _Channel(name, unit, predicted.mean[k] - datum, expected)
-        mistake = channel.mistake(std / expected, mean - datum)  # a wrong unit, if one fits
+        # `mistake` names a wrong unit of the record that explains both its σ and its mean, if any.
+        in_model = _Channel(name, unit, mean=predicted.mean[k] - datum, std=expected)
+        mistake = in_model.mistake(ratio=std / expected, recorded_mean=mean - datum)
         if mistake:
             findings.append(ChannelFinding(ERROR, name, f"{text}: {mistake}"))
         else:
@@ -273,7 +277,11 @@ class _Alignment:
     """
 
     def __init__(self, spectra: Estimate, model: TransferModel) -> None:
-        """Compare size and phase of the recorded response to waves with the model's RAOs."""
+        """Compare size and phase of the recorded response to waves with the model's RAOs.
+
+        For each channel, `fraction` is the part of the recorded variance that the waves explain.
+        `size` is the σ of that part over the model's σ in the same waves, so 1 means agreement.
+        """
         has_waves = spectra.input_spectrum > 1e-2 * spectra.input_spectrum.max()
         in_band = (spectra.frequency >= model.band[0]) & (spectra.frequency <= model.frequency[-1])
         inside = has_waves & in_band
@@ -294,7 +302,8 @@ class _Alignment:
         expected = np.maximum((np.abs(rao) ** 2 * waves).sum(axis=0), 1e-300)
         self.size = np.sqrt(recorded) / np.sqrt(expected)
 
-        # Summed over the frequencies, the real part of this is the correlation coefficient.
+        # Summed over the frequencies, the real part of this is the correlation coefficient of model
+        # and record. `_find_shift` sets the delay and the probe distance at which they agree best.
         correlation = rao.conj() * cross / np.sqrt(np.maximum(recorded * expected, 1e-300))
         self._find_shift(correlation, 2 * np.pi * hertz, model)
 
@@ -303,6 +312,13 @@ class _Alignment:
 
         The real part of `correlation` (frequencies, channels) adds up to the correlation
         coefficient of record and model. A delay τ shifts its phase by ω τ, a distance d by -k d.
+
+        The method stores the best `delay` [s] and `distance` [m], and these conclusions:
+
+        - `is_late` or `is_away`: the delay, or else the distance, explains the phases.
+        - `score` (channels,): the correlation coefficients after that shift is corrected.
+        - `belongs`: the recorded waves are those that drove the response.
+        - `agrees`: after the correction, the wave-driven channels match the model.
         """
         hydro = model.point.system.hydro
         time_scale = model.time_scale
@@ -314,6 +330,7 @@ class _Alignment:
         agreement = np.abs(unshifted).mean()
         self.delay, with_delay = _best(correlation, omega, SHIFTS * time_scale)
         self.distance, with_distance = _best(correlation, -k, DISTANCES * length_scale)
+        # Tiny shifts are ignored. If both fit about equally well, the delay is preferred.
         self.is_late = (
             with_delay - agreement > BETTER
             and abs(self.delay) > 0.3 * time_scale

@@ -133,17 +133,23 @@ def replay_waves(model: TransferModel, records: Records, reference: Estimate) ->
     `reference` holds the spectra that were estimated from the records. The model's `incoherent`
     spectra are not linear in the waves: they stem from quadratic drag, slow drift and the rotor.
     """
+    # The RAOs are (frequencies, channels). "Smoothed" ones have passed through the same window as
+    # the spectral estimate of the records.
     smoothed, unsmoothed, incoherent_rao = _rao(model)
     frequency = reference.frequency
-    # The wave spectrum includes the discarded transient, whose waves still act afterwards.
-    waves = estimate(
+
+    # The response spectrum is RAO² times the recorded wave spectrum (frequencies, 1). The latter
+    # includes the discarded transient, whose waves still act afterwards. `estimate` also requires
+    # outputs, for which the waves themselves stand in.
+    wave_spectrum = estimate(
         records.waves, [w[:, None] for w in records.waves], records.step, model.segment
     ).input_spectrum[:, None]
     usable = (frequency >= model.band[0] / 3) & np.isfinite(smoothed).all(axis=1)
-    spectrum = np.where(usable[:, None], np.nan_to_num(smoothed) ** 2 * waves, 0.0)
+    spectrum = np.where(usable[:, None], np.nan_to_num(smoothed) ** 2 * wave_spectrum, 0.0)
     # The RAOs include the incoherent response only where the waves have energy; this is the rest.
     outside_variance = (model.incoherent - model.incoherent_in_waves).sum(axis=0) * model.spacing
 
+    # The transfer functions turn each wave record into time series (samples, channels).
     to_wave = model.to_wave[model.main_heading]
     series = [_driven(w, to_wave, model, records) for w in records.waves]
 
@@ -162,7 +168,7 @@ def replay_waves(model: TransferModel, records: Records, reference: Estimate) ->
 
     # DELs and extremes follow from the response spectra on the model's finer frequencies.
     fine_spectrum = (
-        np.abs(to_wave) ** 2 * np.interp(model.frequency, frequency, waves[:, 0])[:, None]
+        np.abs(to_wave) ** 2 * np.interp(model.frequency, frequency, wave_spectrum[:, 0])[:, None]
         + model.incoherent
     )
     std = np.sqrt(spectrum.sum(axis=0) * frequency[1] + outside_variance)
@@ -230,6 +236,7 @@ def replay_simulated(
     # not recorded, unless there is a wind field, and the waves if they have several headings.
     lacks_field = "field" not in winds[0]
     has_several_headings = len(model.waves) > 1
+    # As factors, these two flags keep a spectrum or make it zero.
     random_wind = (model.of_cross_wind if source else of_wind) * lacks_field
     random_variance = model.std(random_wind + of_waves * has_several_headings) ** 2
     return Replay(

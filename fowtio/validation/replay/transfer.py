@@ -216,7 +216,8 @@ def transfer_model(
     omega = excitation.omega
     channels = channel_response(point.outputs.select(names), response)
 
-    # The inputs are the wave headings, the wind speed, and then the rest of the turbulence.
+    # The inputs g are the wave headings, the wind speed, and then the rest of the turbulence.
+    # `cross_wind` (frequencies n, channels c) is the response spectrum Σ |H|² S due to that rest.
     turbulence = slice(channels.headings + 1, None)
     input_psd = excitation.stacked(channels.transfer.shape[1])[turbulence]
     cross_wind = np.einsum("cgn,gn->nc", np.abs(channels.transfer[:, turbulence]) ** 2, input_psd)
@@ -232,7 +233,8 @@ def transfer_model(
         if rotating.periodic and rotating.periodic.fundamental:
             periodic = replace(rotating.periodic, amplitude=rotating.periodic.amplitude[index])
 
-    # The replay has a uniform grid in Hz, without response above the last solved frequency.
+    # The replay has a uniform grid in Hz, without response above the last solved frequency. It is
+    # PER_WINDOW times finer than the spectral estimate, and resolves a decay that lasts MEMORY.
     spacing = 1 / max(PER_WINDOW * segment, MEMORY * prediction.model.time_scale)
     frequency = np.arange(1, round(nyquist / spacing) + 1) * spacing
     uniform_omega = 2 * np.pi * frequency

@@ -58,14 +58,17 @@ def model_arrays(d: Description) -> dict:
     out = {
         "wind_speed": d.wind_speed,
         "column_start": d.column_start,
+        # These are the outputs that the nonlinear parts, such as rotor and drag, read in a step.
         "sensor": _positions(d.rows, (*SENSED_ROWS, *DRAG_VELOCITIES)),
+        # Number and positions of the states outside the state spaces, such as the azimuth
         "extras": len(d.extra_states),
         "extra": _positions(d.extra_states, EXTRA_STATES),
         "linear": d.linear,
         # This is the longest substep [s], followed by the period of the internal sea and wind.
         "part": d.substep,
         "period": REPEAT_PERIOD,
-        # With these, the FMU reports when it leaves the range in which the model is valid.
+        # With these, the FMU reports when it leaves the range in which the model is valid, as when
+        # a deviation of the platform from its mean position exceeds its `reach`.
         "range.column": _positions(d.columns, ["in_range"]),
         "range.any_sea": tables.any_sea,
         "range.reach": [] if d.reach is None else np.minimum(d.reach, UNBOUNDED),
@@ -112,8 +115,10 @@ def _variables(d: Description) -> dict:
     inputs = d.of_kind("input")
     names = list(_parameters(d))
     parameters = _parameters(d).values()
-    reals = len(d.of_kind("parameter"))  # the integers are stored after them
-    index = [v.index + reals if v.kind == "integer" else v.index for v in d.variables]
+    # A variable has its index among those of its kind. Integer parameters share the array of the
+    # real ones (kind "parameter"), and are stored after them.
+    real_count = len(d.of_kind("parameter"))
+    index = [v.index + real_count if v.kind == "integer" else v.index for v in d.variables]
     return {
         "variable.kind": [KINDS.index(v.kind) for v in d.variables],
         "variable.index": index,

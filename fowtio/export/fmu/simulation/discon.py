@@ -67,6 +67,11 @@ class BladedController:
         allowed: bool = False,
         announce: Callable[[NativeLibrary], None] = lambda library: None,
     ) -> None:
+        """Load the `library`, by default ROSCO, for the controller input file `parameters`.
+
+        That file may name a further library for ROSCO to load, which must be `allowed`. `announce`
+        is called with each library before it is loaded.
+        """
         self.parameters = Path(parameters).absolute()
         if not self.parameters.is_file():
             raise ModelError(f"{parameters}: no such controller input file")
@@ -83,7 +88,8 @@ class BladedController:
         for loaded in (chosen, *external):
             announce(loaded)
         try:
-            ctypes.CDLL(str(self.path.absolute()))  # brings the libraries beside it
+            # Loading the original also loads the libraries beside it, which the copy needs.
+            ctypes.CDLL(str(self.path.absolute()))
             copy = copy_path(self.path, Path(self._folder.name, self.path.name))
             self.function = ctypes.CDLL(str(copy)).DISCON
         except (OSError, AttributeError) as error:
@@ -94,6 +100,7 @@ class BladedController:
         # A relative name would let the controller write its logs into the working directory. ROSCO
         # cuts the name at its suffix; without one, all its logs would have the same name.
         self._log_root = _native_path(Path(self._folder.name, "fowtio.SrvD")) + b"\0\0"
+        # These are the arguments avrSWAP, aviFAIL and avcMSG of the Bladed interface.
         self.swap = np.zeros(SIZE, dtype=np.float32)
         self.failed, self.message = ctypes.c_int(0), ctypes.create_string_buffer(TEXT)
 

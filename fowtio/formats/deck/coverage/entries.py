@@ -272,10 +272,11 @@ class _File:
                 yield Entry(name, value, self.path, item.line, self.module, *state)
 
     def _state(self, item: Item, rule: Rule | None) -> tuple[Any, ...]:
-        """Return whether an input is used under a rule, the reason, and further `Entry` fields.
+        """Return the fields of an input's `Entry`, from `state` on, as far as they are needed.
 
-        `record.taken` holds the positions of the values that the file readers have read. `part` is
-        the part of the model concerned, and `minor` means a likely effect below 5 %.
+        The state says whether the model uses the input, and is followed by the reason. `rule` is
+        the row of the coverage tables that applies to the input; the module `rules` explains its
+        fields. `record.taken` holds the positions of the values that the file readers have read.
         """
         record = self.deck.record
         if rule is None and self.candidates(item):  # it has rules, but none of them applies

@@ -124,12 +124,13 @@ def _torque_control(constant_power: bool) -> TorqueControl:
     ramp_start, ramp_end = _RAMP  # region 1½
     rated_torque = _POWER / _REFERENCE
 
-    # Region 2½ is a line through the synchronous speed. It begins on the parabola of region 2.
+    # Region 2½ is a line through the synchronous speed. It begins on the parabola of region 2,
+    # at the lower root of _OPTIMAL ω² = slope (ω - synchronous).
     end_torque = _POWER / _RATED if constant_power else rated_torque
     synchronous = _RATED / (1 + _SLIP)
     slope = end_torque / (_RATED - synchronous)
-    transition = (slope - np.sqrt(slope * (slope - 4 * _OPTIMAL * synchronous))) / (2 * _OPTIMAL)
-    region_2_speed = np.linspace(ramp_end, transition, 30)
+    region_2_end = (slope - np.sqrt(slope * (slope - 4 * _OPTIMAL * synchronous))) / (2 * _OPTIMAL)
+    region_2_speed = np.linspace(ramp_end, region_2_end, 30)
     region_2_torque = _OPTIMAL * region_2_speed**2
     region_3_speed = np.linspace(_RATED, 1.5 * _RATED, 30)
     region_3_torque = (
