@@ -350,7 +350,7 @@ class _Anderson:
         """
         if self.count == 0:  # the weights stay fixed, so that all corrections are comparable
             self.weights = 1 / size
-        weighted = np.float32(as_real((correction * self.weights).ravel()))
+        weighted = as_real((correction * self.weights).ravel()).astype(np.float32)
         plain = motion + self.mixing * correction
         following = plain if self.count == 0 else plain - self._best_combination(weighted, plain)
         self.weighted_before = weighted

@@ -1,6 +1,8 @@
 """Statistics and time histories that come from the closed-loop simulation."""
 
 from dataclasses import replace
+from pprint import pformat
+from typing import NamedTuple
 
 import fatpack
 import numpy as np
@@ -113,8 +115,15 @@ def histories(result):
         yield (result.time_series(seed=seed).data[:, 2:] / factors).T
 
 
+class Miss(NamedTuple):
+    """The spectral estimate less the mean over the simulated hours."""
+
+    in_percent: float  # of the simulated value
+    in_std: float  # in spectral standard deviations of the channel
+
+
 def missed_statistics(result, records):
-    """Return the errors that exceed their tolerance, in units of it, by estimate and channel.
+    """Return each `Miss`, a statistic that exceeds its tolerance, by estimate and channel.
 
     The tolerance of the means over hours is 4 standard errors, plus the error of the spectral
     methods. That is 1 % of σ for the reference sea, 5 % of the DEL for Dirlik's method, and 0.2 σ
@@ -135,20 +144,40 @@ def missed_statistics(result, records):
         [0.01 * s.std, 0.01 * s.std, 0.05 * s.equivalent_range, 0.2 * s.std, 0.2 * s.std]
     )
     allowed = 4 * np.std(hours, axis=0, ddof=1) / np.sqrt(len(hours)) + method[:, moving]
-    excess = np.abs(np.mean(hours, axis=0) - estimates(result)[:, moving]) / allowed
-    names = np.array(s.names)[moving]
-    return {(ESTIMATES[i], names[k]): excess[i, k] for i, k in np.argwhere(~(excess < 1))}
+    simulated = np.mean(hours, axis=0)
+    error = estimates(result)[:, moving] - simulated
+    names = np.array(s.names)[moving].tolist()
+    return {
+        (ESTIMATES[i], names[k]): Miss(
+            in_percent=round(float(100 * error[i, k] / simulated[i, k]), 1),
+            in_std=round(float(error[i, k] / s.std[moving][k]), 2),
+        )
+        for i, k in np.argwhere(~(np.abs(error) < allowed))
+    }
+
+
+def fail_beyond_limits(missed, inexact):
+    """Fail in earnest, and not as expected, for a miss that docs/reference/limits.md does not list.
+
+    It allows a tenth of σ in every mean, and misses of the other statistics of `inexact` channels.
+    """
+    for (estimate, name), miss in missed.items():
+        is_listed = abs(miss.in_std) <= 0.1 if estimate == "mean" else name in inexact
+        if not is_listed:
+            pytest.fail(f"the {estimate} of {name} misses: {miss}")
 
 
 @pytest.mark.slow
 @pytest.mark.xfail(
     strict=True,
     raises=AssertionError,
-    reason="with nonlinear blade loads, some statistics miss by up to about two tolerances, such"
-    " as the means of PtfmYaw, TwrBsFzt and TwrBsMzt; see docs/reference/limits.md",
+    reason="some means and four channels miss, above all the extremes of YawBrMxp; see"
+    " docs/reference/limits.md",
 )
 def test_histories_in_operation_have_the_statistics(rated):
-    assert not missed_statistics(rated, histories(rated))
+    missed = missed_statistics(rated, histories(rated))
+    fail_beyond_limits(missed, inexact={"NcIMUTAzs", "TwrBsFyt", "YawBrMxp", "RootMyb1"})
+    assert not missed, pformat(missed)
 
 
 @pytest.fixture(scope="module")
@@ -161,13 +190,18 @@ def run_storm(oc4_folder):
 @pytest.mark.slow
 @pytest.mark.xfail(
     strict=True,
-    raises=fowtio.ModelError,
-    reason="the first hour has a long stall-induced vibration, for which the harmonic balance does"
-    " not converge; see docs/reference/limits.md",
+    raises=AssertionError,
+    reason="the spectra lack the stall-induced vibration of the blades, and the yaw that the"
+    " varying rotor speed causes; see docs/reference/limits.md",
 )
 def test_histories_in_a_storm_have_the_statistics(run_storm):
+    """All hours must converge, and the line tensions and the motions other than yaw must agree."""
     storm = run_storm()
-    assert not missed_statistics(storm, histories(storm))
+    missed = missed_statistics(storm, histories(storm))
+    of_floater = ("PtfmSurge", "PtfmSway", "PtfmHeave", "PtfmRoll", "PtfmPitch", "T[", "T_a[")
+    inexact = {name for name in storm.statistics.names if not name.startswith(of_floater)}
+    fail_beyond_limits(missed, inexact)
+    assert not missed, pformat(missed)
 
 
 @pytest.mark.slow

@@ -539,13 +539,19 @@ class LinearisedTurbine:
 
     @cached_property
     def _gust_force(self) -> np.ndarray:
-        """The platform load (6,) per m/s of wind relative to the rotor."""
+        """The platform load (6,) per m/s of wind relative to the rotor.
+
+        It is the derivative with respect to the wind input, if the files have a reliable one.
+        Otherwise it follows from the damping: a hub that moves downwind at v meets the wind -v, so
+        its damping force -B v is the force of that wind.
+        """
         turbine = self._unseparated
         along = self._separation.hub.translation[0]  # downwind motion of the hub per DOF
         has_input = self._derivatives.input_point(WIND) is not None
-        # FAST v7's derivatives with respect to wind and to velocities differ by up to a half.
+        # In FAST v7, the derivative with respect to the wind differs from this by up to a half.
         if "tower_fa1" in turbine.dofs and (self.files.links(FAST7) or not has_input):
-            # The surge force per velocity of the hub in the tower mode is applied at the hub.
+            # The tower mode moves the hub but not the platform, so its damping is the rotor's. The
+            # surge force per hub velocity is applied at the hub.
             surge, tower_mode = 0, 6
             return along[:6] * turbine.damping[surge, tower_mode] / along[tower_mode]
         return turbine.wind_force[:6]
