@@ -53,7 +53,11 @@ def _small_grid(deck: Deck, wind: HubWind) -> Iterator[Alert]:
 
 
 def _case(deck: Deck, sea: SeaState, wind: HubWind) -> LoadCase:
-    """Return the load case of a sea and a wind, with the turbine as its deck sets it."""
+    """Return the load case of a sea and a wind, with the turbine as its deck sets it.
+
+    `sea` is either the deck's first sea state, `deck.sea.sea`, or still water in its place. Only in
+    the first case are the deck's further seas, such as swell, included.
+    """
     turbine = deck.condition
     heading = remainder(wind.heading, tau) if wind.speed else 0.0  # from -π to π
     # Rounding removes floating-point noise, which would count as a yaw error below.
@@ -67,6 +71,7 @@ def _case(deck: Deck, sea: SeaState, wind: HubWind) -> LoadCase:
     )
     if wind.speed:
         is_parked = turbine.state in ("parked", "idling")
+        # An intensity that rounds to zero gives None, which means steady wind.
         turbulence = round(wind.std / wind.speed, 5) or None
     else:
         # In calm air, a yawed nacelle is represented as a parked turbine.

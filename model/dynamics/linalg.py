@@ -142,9 +142,11 @@ def _subtract_row(work: np.ndarray, i: int, k: int, first: int) -> None:
 
 
 def multiply_elementwise(left: np.ndarray, right: np.ndarray) -> np.ndarray:
-    """Return the products (p, r, ...) of complex matrices (p, k, ...) and (k, r, ...).
+    """Return the matrix products (p, r, ...) of complex matrices (p, k, ...) and (k, r, ...).
 
-    The left matrices may have a first trailing axis of length 1, which is broadcast.
+    The first two axes are rows and columns, and there is one product for each element of the other
+    axes: out[i, j, ...] = Σ_k left[i, k, ...] right[k, j, ...]. Only the third axis of `left` can
+    be broadcast, as in (p, k, 1, n) times (k, r, m, n).
     """
     out = np.zeros((len(left), *right.shape[1:]), dtype=right.dtype)
     if left.size and right.size:

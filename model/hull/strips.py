@@ -101,8 +101,11 @@ def hydrostatic_elements(
     They are Morison elements without added mass, whose pressure coefficients are the buoyancy
     coefficient Cb. `pressure_area` then gives the force of the pressure on ends and tapers, and
     `inertia` the force of its gradient across the axis. The strips end at the `nodes` (nodes, 3)
-    [m]. Members in the potential flow are included only with `estimate`.
+    [m]. Members in the potential flow are included only with `estimate`. The result is None if no
+    included member reaches into the water.
     """
+    # A member's Cb (`member.buoyancy`) becomes its pressure coefficient. The copy's own Cb is zero,
+    # since it would only give the volume and stiffness of the rigid hull, which are not needed.
     closed = [
         StripMember.of(
             member,
@@ -122,13 +125,15 @@ def hydrostatic_elements(
         return None
 
     # The wetted length of an inclined member changes with the water level, and so does the
-    # buoyancy across its axis. One more element at each waterline represents this.
+    # buoyancy across its axis. One more element at each waterline represents this. `wetted` cuts a
+    # member off at still water, so its upper end (`end`, index 1) lies at the waterline.
     piercing = [member.wetted() for member in closed if member.pierces]
     up = np.array([0.0, 0.0, 1.0])
     areas = []
     for member in piercing:
         axis = member.frame[2]
-        section = member.pressure[1] * member.fullness * member.size[1].prod()  # at still water
+        # Cb times the area of the section; `fullness` is π/4 for a circle and 1 for a rectangle.
+        section = member.pressure[1] * member.fullness * member.size[1].prod()
         areas.append(section * (up / axis[2] - axis))  # the waterplane less the cross section
     inertia = np.pad(elements.inertia, [(0, len(piercing)), (0, 0), (0, 0)])
     return replace(

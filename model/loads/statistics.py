@@ -593,18 +593,22 @@ def _resultant(
 
     The load is projected on directions 2° apart, x cos θ + y sin θ. Each projection is treated as
     a channel, and the worst one stands for the magnitude. `channels` already holds five "sampled"
-    projections of the load `name`: x, y, and those at 45°, 120° and 150°. All others follow from
-    these. The harmonics `periodic` and the PSDs (..., channels, frequencies) belong to `channels`.
-    Without PSDs, the DEL is Dirlik's instead of that of a rainflow count.
+    projections of the load `name`: x, y, and those at 45°, 120° and 150°. Five determine all
+    others, because the highest cumulant, the fourth, is a polynomial in cos θ and sin θ with five
+    coefficients.
+
+    The harmonics `periodic` and the PSDs (..., channels, frequencies) belong to `channels`. Without
+    PSDs, the DEL is Dirlik's instead of that of a rainflow count.
     """
     sampled = channels.select(projection_names(name))
     index = [channels.index(projection) for projection in sampled.names]
 
-    # `cross` (..., orders, 2, 2) holds the spectral moments of x and y and of their cross spectrum.
+    # `cross` (..., 4, 2, 2) holds the moments m0, m1, m2, m4 of the cross spectra of x and y.
     # In `by_direction`, the directions take the place of the channels. Cumulants, unlike skewness
     # and kurtosis, are polynomials in cos θ and sin θ, so these are converted there and back.
     cross = projection_cross_moments(sampled.moments)
     moments = directional_moments(cross)
+    # In a direction without variance, dividing by infinity makes skewness and kurtosis 0.
     std = np.where(moments[..., 0] > 0, np.sqrt(moments[..., 0]), np.inf)
     strongest = sampled.std.argmax(axis=-1, keepdims=True)
     nonlinearity = np.take_along_axis(sampled.nonlinearity, strongest, axis=-1)
@@ -622,11 +626,12 @@ def _resultant(
     )
 
     # The rotor's periodic loads add to the moments and the extremes in every direction.
+    periodic_xy = None
     if periodic is not None:
         projections = periodic.combined(np.eye(len(channels.names))[index])  # selects the five
         cross = cross + projection_cross_moments(projections.moments)
-        periodic = projections.combined(np.eye(2, len(index)))  # the x and y components
-        by_direction = with_periodic(by_direction, periodic.combined(searched_directions()))
+        periodic_xy = projections.combined(np.eye(2, len(index)))  # selects x and y
+        by_direction = with_periodic(by_direction, periodic_xy.combined(searched_directions()))
 
     # The range factor is the rainflow DEL over Dirlik's. Cycles are counted in a few directions
     # only, and the factor is interpolated between them.
@@ -637,7 +642,7 @@ def _resultant(
             directional_spectra(directions, spectra[..., index, :]),
             omega,
             by_direction.exponent,
-            periodic.combined(directions) if periodic else None,
+            periodic_xy.combined(directions) if periodic_xy else None,
             nonlinearity,
         )
         by_direction = with_range_factor(
@@ -645,7 +650,8 @@ def _resultant(
         )
 
     # Moments and shape are those of the principal direction, which has the largest σ. The DEL and
-    # the extreme each have their own worst direction. Extremes are deviations from the mean.
+    # the extreme each have their own worst direction. Both extremes are distances from the mean:
+    # maximum = mean + extreme, and minimum = mean - extreme_below.
     principal = by_direction.std.argmax(axis=-1, keepdims=True)
     mean = np.linalg.norm(sampled.mean[..., :2], axis=-1, keepdims=True)  # of x and y
     return replace(

@@ -270,9 +270,12 @@ def _fewest_poles(omega: NDArray, values: NDArray, weight: NDArray) -> RationalF
 
 
 def _resonant_poles(omega: NDArray, values: NDArray, weight: NDArray) -> RationalFit:
-    """Fit values (frequencies, responses) with sharp resonances, with as many poles as they need.
+    """Fit values (frequencies, responses) that have the sharp resonances of mooring lines.
 
-    The error falls only when all resonances have their poles, so the search does not give up.
+    The number of poles rises until the error is within the tolerance. Unlike `_fewest_poles`, the
+    search continues while the error stalls, because it falls only when all resonances have their
+    poles. Even if no fit meets the tolerance, the result is the one with the fewest poles whose
+    error is close to the smallest.
     """
     fits = []
     for order in _LINE_ORDERS:

@@ -137,6 +137,9 @@ def file_channels(
     channels, findings, problems = {}, [], []
     for name, unit in units.items():
         if (column := find_channel(name, present, given)) is None:
+            # A missing channel gets a note only if table CHANNELS names a column for it.
+            # `_instance` gives the column that a row names, with a number in place of any #. It is
+            # None if the row is for another channel, and empty if the row excludes this one.
             names = filter(None, (_instance(r.channel, r.name, name) for r in given))
             text = "the file has no column {!r}, which table CHANNELS names"
             findings += [ChannelFinding(NOTE, name, text.format(wanted)) for wanted in names]

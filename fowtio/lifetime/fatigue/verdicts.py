@@ -189,10 +189,16 @@ def _life(name: str, study: LifetimeLoads, damage: Damage, factor: float) -> Cri
     if any(failure.case.hours for failure in study.loads.failed):
         doubt = FAILED_CASES
     elif study.coverage < utilisation <= 1:
-        # A part must also pass if the hours that are not listed do damage at the mean rate.
+        # The part passes, but fails if the hours that are not listed do damage at the mean rate:
+        # utilisation / coverage > 1.
         doubt = "hours are missing"
     elif study.coverage / (1 + study.damage_error) < utilisation <= 1:
+        # It fails if the damage is also higher by the relative error of interpolated load cases:
+        # utilisation (1 + damage_error) / coverage > 1.
         doubt = "within the interpolation error"
+
+    # With interpolation, only some load cases are solved, and their hours also stand for the
+    # others. The one with the most damage is then not reported as the governing load case.
     worst_point = damage.total.argmax()
     worst_case = study.loads.cases[int(damage.by_case[:, worst_point].argmax())]
     return Criterion(
@@ -201,7 +207,7 @@ def _life(name: str, study: LifetimeLoads, damage: Damage, factor: float) -> Cri
         value=life,
         limit=years,
         utilisation=utilisation,
-        case=None if study.interpolation else worst_case,  # the hours of a sample are only weights
+        case=None if study.interpolation else worst_case,
         doubt=doubt,
     )
 

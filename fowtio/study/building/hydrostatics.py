@@ -262,14 +262,15 @@ def _without_weight(
     weights = _weights(model)
     name = min(weights, key=lambda key: abs(weights[key][4, 4] - excess))
     weight = weights[name]
-    # That weight is known to be included if the rest agrees with the estimate of the buoyancy in
-    # roll and pitch (`best.tilt`). It is expected if the file's format may include one.
+
+    # Known: without that weight, roll and pitch agree with the estimate of buoyancy (`best.tilt`).
     is_known = _agree(roll_pitch - weight[4, 4], best)
+    # Expected: the format of the HydroFile allows a weight in the stiffness.
     is_expected = hydro.contents.may_include == WEIGHT and not of_deck
-    # Any other weight can be measured by the excess, if that is the same in roll and pitch. This
+    # Measured: the excess is the same in roll and pitch, as that of any weight would be. This
     # needs the excitation, which is from the same run as the stiffness; members may be a sketch.
     is_measured = _agree(roll_pitch - excess, best) and any(e.source == WAVES for e in estimates)
-    # The excess is confirmed if both estimates agree; only then are the members the best of two.
+    # Confirmed: members and excitation agree. `_estimates` puts the members first of two only then.
     is_confirmed = len(estimates) > 1 and best.source == MEMBERS
 
     if not (is_known or (is_expected and is_measured)):
@@ -283,6 +284,8 @@ def _without_weight(
 
     if not is_known:
         name = "a weight that is not the study's"
+    # The study's weight matches the file's only within the error of the estimate. If two estimates
+    # confirm the excess, that is subtracted instead, which leaves the stiffness of the members.
     amount = weight[4, 4] if is_known and not is_confirmed else excess
     term = np.diag([0.0, 0.0, 0.0, amount, amount, 0.0])
     # A weight also couples roll and pitch to yaw. There, all but the term of buoyancy,

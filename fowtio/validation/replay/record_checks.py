@@ -93,7 +93,9 @@ def check_constant(
 ) -> tuple[ChannelFinding, ...]:
     """Return a finding for each channel that is constant in the reference but not in the model.
 
-    `small` holds the (channel, quantity) pairs that are not evaluated.
+    These are among `records.at_rest`, the recorded channels that hardly vary. A wrong unit can make
+    a channel seem constant: kN taken for N make its σ 1000 times too small. That is an error, and
+    any other finding is a hint. `small` holds the (channel, quantity) pairs that are not evaluated.
     """
     findings = []
     # `datum` is the model's value at rest, which was added to a record with zeroed sensors.

@@ -283,13 +283,16 @@ class _Refinement:
     def with_pole(self, z: NDArray, block: int, omega: float) -> _Refinement:
         """Return the problem with a further pair of poles at omega [rad/s] in the fit of a block.
 
-        It starts from the same function as the present unknowns z.
+        The new poles get zero coefficients, so the fitted kernel K is still that of the unknowns z.
+        It changes only when the new problem is solved.
         """
         fits = self.fits(z)
         old = fits[block]
+        # Of the candidates -decay + iω, take the one that is farthest from the existing poles.
+        new_pole = pole_at(omega, decays=omega * _DECAYS, poles=old.poles)
         fits[block] = replace(
             old,
-            poles=np.append(old.poles, pole_at(omega, omega * _DECAYS, old.poles)),
+            poles=np.append(old.poles, new_pole),
             coefficients=np.pad(old.coefficients, ((0, 2), (0, 0))),  # zeros for the two new states
         )
         return _Refinement(fits, self.blocks, self.target, self.responses, self.limit)

@@ -372,17 +372,21 @@ class AerodynamicLoads:
         frozen_slopes = frozen_slopes.mean(axis=0)
         inflow = inflow.mean(axis=0)
 
-        # The induced flow per unit of the flow (4, 4); a wake changes neither attitude nor skew.
+        # The induced flow per unit of the flow (elements, 4, 4); a wake changes neither attitude
+        # nor skew. Dynamic inflow delays it, which adds a leading axis of frequencies.
         _, wake_slopes = self._wake
-        wake = np.pad(wake_slopes.mean(0), [(0, 0), (0, 2), (0, 0)])
+        induced_in_equilibrium = np.pad(wake_slopes.mean(0), [(0, 0), (0, 2), (0, 0)])
+        induced = induced_in_equilibrium
         inflow_lag = np.zeros((len(omega), *frozen_slopes.shape))
         if air.inflow is not None:
-            wake = self.wake_response(omega)[..., None] * wake
-            inflow_lag = (frozen_slopes * self._delayed[..., None]) @ wake
+            induced = self.wake_response(omega)[..., None] * induced_in_equilibrium
+            inflow_lag = (frozen_slopes * self._delayed[..., None]) @ induced
         if air.aerodynamics.unsteady is None:
             return inflow_lag
 
-        # The unsteady force per angle of attack α: lift across the inflow, and drag along it
+        # The unsteady force per angle of attack α is lift across the inflow, and drag along it.
+        # The vectors `across` and `inflow` both have the length `speed`, so `scale` has only the
+        # other factor of the speed² in the dynamic pressure.
         speed = np.linalg.norm(inflow, axis=-1, keepdims=True)
         across = _quarter_turn(inflow)
         attack = np.arctan2(*inflow.T) - self.flow[..., ATTITUDE].mean(axis=0)
@@ -391,10 +395,11 @@ class AerodynamicLoads:
         scale = air.density / 2 * (blade.chord * blade.length)[:, None] * speed
         force = scale * (lift * across + drag * inflow)
 
-        # α = atan2(axial, tangential) - attitude follows the flow and what that induces.
+        # α = atan2(axial, tangential) - attitude follows the flow and what that induces. The
+        # gradient of the atan2 is (tangential, -axial) / speed², which is `across` / speed².
         per_attitude_and_skew = np.tile([-1.0, 0.0], (len(speed), 1))
         attack_per_flow = np.hstack([across / speed**2, per_attitude_and_skew])
-        return inflow_lag + force[..., None] * (attack_per_flow[:, None] @ (np.eye(4) + wake))
+        return inflow_lag + force[..., None] * (attack_per_flow[:, None] @ (np.eye(4) + induced))
 
     @cached_property
     def unit_loads(self) -> NDArray:

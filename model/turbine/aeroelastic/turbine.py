@@ -670,7 +670,8 @@ class AeroelasticTurbine(LinearTurbine):
 
         Their shapes are (inputs, frequencies) and (frequencies, dofs + channels, inputs). In steady
         wind, the inputs are the longitudinal and lateral speed and two gradients, with zero
-        spectra.
+        spectra. In turbulence, these four are followed by a few loads that they do not explain.
+        Each input is then only the part that is uncorrelated with the earlier inputs.
         """
         # In steady wind, the loads (frequencies, rows, inputs) on blades and tower are the same at
         # all frequencies.
@@ -678,12 +679,13 @@ class AeroelasticTurbine(LinearTurbine):
         blades, tower = [
             np.tile(loads + 0j, (len(omega), 1, 1)) for loads in self.aerodynamic.wind_loads
         ]
-        # Dynamic inflow and unsteady aerofoils (the lags) respond to weighted sums of the wind over
-        # the disk. `sums` (..., sums, inputs) holds their values per unit of each input.
+        # For dynamic inflow and unsteady aerofoils (the lags), the wind over the disk is expanded
+        # in a few shapes. `sums` (..., shapes, inputs) holds their amplitudes per unit input.
         sums = None if self._lag is None else self._lag.patterns
         if self.turbulence is not None:
             spectra, blades_and_sums, tower = self._turbulent.inputs(omega)
-            blades, sums = np.split(blades_and_sums, [tower.shape[1]], axis=1)
+            load_count = tower.shape[1]  # the number of rows, which is the same for the blades
+            blades, sums = np.split(blades_and_sums, [load_count], axis=1)
         effective = np.eye(len(spectra))[0]  # the first input is the rotor-effective wind speed
         return spectra, self.lagged_wind_loads(omega, blades, sums, tower, effective)
 
@@ -764,10 +766,10 @@ class AeroelasticTurbine(LinearTurbine):
 
     @cached_property
     def periodic_weight(self) -> tuple[NDArray, NDArray]:
-        """The orders nP of all periodic loads, and the harmonics of the blades' weight.
+        """The orders nP that do not cancel between the blades, and the loads of their weight.
 
-        The complex amplitudes (orders, rows) have one entry for each generalised force and section
-        load of `Kinematics.load_names`. Orders that cancel between the blades are left out.
+        The loads of the blades' weight and centrifugal forces are complex amplitudes (orders,
+        rows), with the rows of `Kinematics.load_names`. `periodic` adds the loads of the air.
         """
         rotor = self.structure.rotor
         orders = np.arange(1, _HARMONICS * rotor.blades + 1)
@@ -777,9 +779,12 @@ class AeroelasticTurbine(LinearTurbine):
         phases = np.exp(2j * np.pi / rotor.blades * np.outer(orders, range(rotor.blades)))
         imbalance = phases @ (rotor.imbalance or np.zeros(rotor.blades)) / rotor.blades
 
-        # The harmonics of one blade, without the mean and the Nyquist term; higher ones are zero.
-        weight = fourier.amplitudes(blade_weight(self.state, self.state.pose)[0])[1:-1]
-        weight[:, self._hub_rows] = 0.0  # these rows are aerodynamic loads
+        # The loads (azimuths, rows) over a revolution. `state.pose` holds one pose, the mean one.
+        by_azimuth = blade_weight(self.state, self.state.pose)[0]
+        # Their harmonics, without the mean and the Nyquist term; higher ones are zero.
+        weight = fourier.amplitudes(by_azimuth)[1:-1]
+        # The hub rows stand for the thrust and torque of the air alone, so weight must not count.
+        weight[:, self._hub_rows] = 0.0
         resolved = min(len(weight), len(orders))
         amplitudes = np.zeros((len(orders), weight.shape[1]), complex)
         amplitudes[:resolved] = weight[:resolved] * (passing + imbalance)[:resolved, None]

@@ -99,8 +99,9 @@ class LoadInputs:
         The six platform rows of this equation give the slopes, because M⁻¹[:6, tower] is known from
         the symmetry of M⁻¹. All rows together then give M⁻¹[:, tower].
 
-        Only the columns of platform and tower are true ones. Those of nacelle yaw and generator are
-        scaled to 1 on the diagonal, and those of the other rotor DOFs remain unit vectors.
+        Only the columns of platform and tower are those of the true M⁻¹, so the result is valid for
+        loads on these DOFs alone. The other columns make it invertible. The rows of its inverse are
+        then combinations of the true equations of motion, which have the same solutions.
         """
         tower = slice(6, len(self.point))  # `point` has the platform motions and the tower modes
         inverse = np.eye(len(self.dofs))
@@ -113,7 +114,9 @@ class LoadInputs:
             slopes = np.linalg.pinv(weights * inverse[tower, :6].T) @ (weights * couples[:6])
             inverse[:, tower] = couples @ np.linalg.pinv(slopes)
 
-        # The torque of the yaw drive or the generator acts on its own DOF alone.
+        # The torque of the yaw drive or the generator acts on its own DOF alone. Scaling its column
+        # only scales that DOF's equation. It gets 1 on the diagonal (unit inertia), like the other
+        # rotor DOFs, whose columns remain unit vectors.
         for dof in _DRIVES.keys() & set(self.dofs):
             k = self.dofs.index(dof)
             column = self.accelerations(_DRIVES[dof])[:, 0]

@@ -102,6 +102,10 @@ def turbine_channels(
       bearing has its moments, and with `all_components` its forces too.
     - The `signals`, such as the rotor speed. Their weights are zero; the caller supplies them.
     - The blade channels, if the rotor has three blades.
+
+    The result also serves to add loads that are known only by their effect on the platform, such
+    as that of a damper. `transfer` converts such a load to the channels, and `heights` tells which
+    tower sections lie below it. An infinite height marks a channel that is not a section load.
     """
     kinematics = state.kinematics
     rotor = state.kinematics.structure.rotor
@@ -133,7 +137,7 @@ def turbine_channels(
     )
     # A force and moment f (6,) on the nacelle cause the generalised loads N f. The first six of
     # these, p = N[:6] f, act on the platform. The channels are therefore selection N N[:6]⁻¹ p.
-    per_nacelle_load = state.pose.nacelle_rows[0]  # N
+    per_nacelle_load = state.pose.nacelle_rows[0]  # N (rows, 6) in the only pose, the mean one
     return TurbineChannels(
         names=names,
         selection=selection,

@@ -216,10 +216,11 @@ class Runner:
                 log.warning(f"{self.path.name}: {message}")
 
     def _instantiated(self, logger: Callable[..., None]) -> _FmpyInstance:
-        """Return an instance for co-simulation that has a logger of its own.
+        """Return an instance for co-simulation that passes its messages to `logger`.
 
-        `instantiate_fmu` makes a logger of FMI 2 that of the whole process. The next message of
-        any FMU would then call it after it has been freed.
+        For FMI 2, FMPy's `instantiate_fmu` is avoided, because it installs the logger for all FMUs
+        of the process. Once this instance and its logger were freed, a message of another FMU would
+        call freed memory.
         """
         from fmpy import fmi2
         from fmpy.simulation import instantiate_fmu

@@ -104,7 +104,10 @@ def input_coverage(
     module : str
         Name of the table of rules for the file, such as "main" or "moordyn".
     record : Recording, optional
-        The values that the readers took. Without it, all that the rules call used count as read.
+        The values that the file readers took. An input that the rules call used, but that no reader
+        took, gets the state "not read". Without a record, this is not checked.
+    has_controller : bool
+        Whether fowtio can model the deck's controller. Some rules for ServoDyn depend on this.
     of_study : mapping, optional
         Inputs that a study gives. In the conditions of rules, they replace those of the files.
 
@@ -117,7 +120,8 @@ def input_coverage(
     deck = _Deck(files={}, record=record, has_controller=has_controller, of_study=values)
     deck.open(module, path)
     entries = [entry for file in deck.files.values() for entry in file.entries()]
-    # `entry.of` names the switches of which an input is a parameter; it shares their effect.
+    # Some inputs are only parameters of a feature that is not modelled, and `entry.of` names the
+    # switches of that feature. They share the effect of a switch that is on, or else are inactive.
     switches = omissions(entries)
     return tuple(_parameter(entry, switches) if entry.of else entry for entry in entries)
 
