@@ -33,7 +33,7 @@ from model.dynamics.periodic_record import PeriodicRecord
 TOLERANCES = (3e-2, 3e-3)  # of the two passes: last correction of each motion over its size
 MAX_ITERATIONS = 250  # in each pass; ten suffice, unless a motion is both large and lightly damped
 PASS_TOLERANCE = 2e-2  # the same for the further passes of `NonlinearForce.repeated`
-MAX_PASSES = 100  # operating blades usually need five, and stalled ones up to about sixty
+MAX_PASSES = 200  # operating blades usually need five, and an hour in stall up to about a hundred
 _NEGLIGIBLE = 1e-2  # of the largest motion of the same unit; in head waves, sway is rounding noise
 _DEPTH = 150  # earlier iterations that Anderson's method combines
 _MIXING = 0.5  # share of the remaining correction that is applied

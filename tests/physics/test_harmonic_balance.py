@@ -69,8 +69,10 @@ def test_a_vibration_that_grows_in_gusts_is_that_of_a_time_integration():
 
 
 def test_andersons_method_alone_stagnates_in_these_gusts(monkeypatch):
-    """This shows that the test above needs the plain steps."""
-    monkeypatch.setattr(harmonic_balance, "_PATIENCE", harmonic_balance.MAX_PASSES)
+    """With the plain steps, about 30 passes suffice."""
+    monkeypatch.setattr(harmonic_balance, "MAX_PASSES", 60)
+    periodic_solution()
+    monkeypatch.setattr(harmonic_balance, "_PATIENCE", 60)
     with pytest.raises(ValueError, match="does not converge"):
         periodic_solution()
 
