@@ -762,8 +762,8 @@ def _describe_hydrostatics(data: np.ndarray) -> list[tuple[str, str]]:
         (
             "convention",
             (
-                "non-dimensional (density, gravity, ULEN); with the weight's term unless the run's"
-                " was at the origin"
+                "non-dimensional (density, gravity, ULEN); includes the weight unless the centre"
+                " of gravity of the run was at the origin"
             ),
         ),
     ]
