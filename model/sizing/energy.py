@@ -48,11 +48,16 @@ class PowerCurve:
 
 
 def yearly_energy(
-    curve: PowerCurve, wind_speed: ArrayLike, probability: ArrayLike, pitch: ArrayLike
+    curve: PowerCurve,
+    wind_speed: ArrayLike,
+    probability: ArrayLike,
+    pitch: ArrayLike,
+    shaft_tilt: float = 0.0,
 ) -> NDArray:
     """Return the energy of a year [MWh].
 
-    The wind speed along the shaft is reduced by the cosine of the mean pitch.
+    The power follows from the wind speed along the shaft. The curve already includes the shaft
+    tilt, so only the further inclination by the mean pitch reduces that wind speed.
 
     Parameters
     ----------
@@ -62,8 +67,12 @@ def yearly_energy(
         Mean wind speeds of the operating load cases [m/s], and their fractions of the time.
     pitch : (..., cases) array
         Mean pitch of the floater in these load cases [rad].
+    shaft_tilt : float
+        As in ElastoDyn, it is negative if the upwind end of the shaft is raised [rad]. A positive
+        pitch raises that end further.
     """
-    power = curve.at(np.asarray(wind_speed) * np.cos(pitch))
+    inclination = np.asarray(pitch) - shaft_tilt
+    power = curve.at(np.asarray(wind_speed) * np.cos(inclination) / np.cos(shaft_tilt))
     return HOURS_PER_YEAR * 1e-6 * (power * np.asarray(probability)).sum(axis=-1)
 
 

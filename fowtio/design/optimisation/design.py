@@ -218,6 +218,7 @@ class Design:
             [case.wind_speed for case in loads.cases],
             loads.probability * [case.parked is None for case in loads.cases],
             loads.statistics.mean[:, loads.statistics.index(HEEL)],
+            shaft_tilt=turbine.structure.rotor.tilt,
         )
         cost = total_cost(self.cost_items)
         return float(levelised_cost(cost, energy, self.study.cost.finance, self.study.years))
