@@ -12,6 +12,7 @@ are ignored.
 from __future__ import annotations
 
 import json
+import reprlib
 from pathlib import Path
 
 import numpy as np
@@ -48,14 +49,17 @@ def read_turbine_table(path: str | Path) -> TurbineTable:
         data = json.loads("\n".join(read_lines(path)))
     except json.JSONDecodeError as error:
         raise FormatError(path, error.lineno, expected="JSON", found=error.msg) from None
-    if (
-        not isinstance(data, dict)
-        or not data.get("degrees_of_freedom")
-        or not data.get("operating_points")
+    if not isinstance(data, dict):
+        raise FormatError(path, expected="a JSON object", found=reprlib.repr(data))
+    for key, kind, words in (
+        ("operating_points", dict, "objects"),
+        ("degrees_of_freedom", str, "names"),
     ):
-        raise FormatError(
-            path, expected="degrees_of_freedom and operating_points", found="none of one of them"
-        )
+        items = data.get(key, [])
+        if not (items and isinstance(items, list) and all(isinstance(x, kind) for x in items)):
+            found = reprlib.repr(items) if items else "none"
+            raise FormatError(path, expected=f"a list of {words} as {key}", found=found)
+
     dofs, points = tuple(data["degrees_of_freedom"]), data["operating_points"]
     rows = [_row(path, dofs, k, point) for k, point in enumerate(points, start=1)]
     try:

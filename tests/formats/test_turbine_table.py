@@ -72,6 +72,9 @@ def test_between_parked_and_cut_in_there_is_nothing(tmp_path):
     [
         ("{", "JSON"),
         ('{"degrees_of_freedom": []}', "operating_points"),
+        ("[1]", "JSON object"),
+        ('{"operating_points": [1]}', "list of objects"),
+        ('{"operating_points": [{}], "degrees_of_freedom": 7}', "list of names"),
         (text(mass=[[1.0]]), "mass"),
         (text(force=[1.0]), "force"),
         (text(tower_top=[1.0, 2.0]), "tower_top"),
