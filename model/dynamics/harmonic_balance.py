@@ -139,7 +139,7 @@ def solve_periodic(
         held_before = held
         held = response(excitation + residual_loads(x, weak=True))
         guess = with_start(motion + held - held_before)
-        method = _Anderson(guess.shape, _MIXING)
+        method = _AndersonSteps(guess.shape, _MIXING)
         motion = _fixed_point(update, guess, dofs, tolerance, method, MAX_ITERATIONS, report)
         return motion
 
@@ -161,12 +161,22 @@ def solve_periodic(
             name="outer harmonic balance",
         )
 
-    # The columns of a residual after those of its DOFs belong to its channels.
+    return PeriodicResponse(motion, _channel_residuals(residuals, nonlinear))
+
+
+def _channel_residuals(
+    residuals: Mapping[NonlinearForce, NDArray], force_dofs: Mapping[NonlinearForce, Dofs]
+) -> dict[str, Any]:
+    """Return the amplitudes (frequencies,) that all nonlinear forces add to each output channel.
+
+    The residual of a force has a column for each of its DOFs, then one for each of its channels.
+    """
     channels: dict[str, Any] = {}
-    for part, residual in residuals.items():
-        for name, added in zip(part.names, residual.T[len(nonlinear[part]) :], strict=True):
+    for force, residual in residuals.items():
+        channel_columns = residual.T[len(force_dofs[force]) :]
+        for name, added in zip(force.names, channel_columns, strict=True):
             channels[name] = channels.get(name, 0.0) + added
-    return PeriodicResponse(motion, channels)
+    return channels
 
 
 def _residual(force: NonlinearForce, motion: NDArray) -> NDArray:
@@ -291,7 +301,7 @@ def _fixed_point(
     motion: NDArray,
     dofs: Dofs,
     tolerance: float,
-    method: _Anderson,
+    method: _AndersonSteps,
     limit: int,
     report: Callable[[str], object],
     name: str = "harmonic balance",
@@ -326,7 +336,7 @@ def _fixed_point(
     )
 
 
-class _Anderson:
+class _AndersonSteps:
     """The steps of one fixed-point iteration, by Anderson's method (Walker and Ni 2011).
 
     A plain step applies the share `mixing` of the correction. From this, the method subtracts the
@@ -377,7 +387,7 @@ class _Anderson:
         return np.tensordot(np.float32(shares), self.motion_changes[:filled], 1)
 
 
-class _AndersonUntilStagnant(_Anderson):
+class _AndersonUntilStagnant(_AndersonSteps):
     """Anderson's method as long as it makes progress, and plain steps from then on.
 
     Where gusts stall a blade, its damping is negative for a while. Each plain step then follows the
@@ -391,7 +401,7 @@ class _AndersonUntilStagnant(_Anderson):
         self.is_stagnant = False
 
     def step(self, motion: NDArray, correction: NDArray, size: NDArray) -> NDArray:
-        """Return the next motion (harmonics, dofs); see `_Anderson.step`."""
+        """Return the next motion (harmonics, dofs); see `_AndersonSteps.step`."""
         self.errors.append(np.max(np.linalg.norm(correction, axis=0) / size))
         if len(self.errors) > _PATIENCE and self.errors[-1] > self.errors[-1 - _PATIENCE] / 2:
             self.is_stagnant = True
