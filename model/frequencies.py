@@ -72,16 +72,8 @@ def frequency_grid(
             f"not {low:g}, {high:g}, {count}"
         )
 
-    # The grid is uniform in a variable u(ω). Integrate its density du/dω on fine frequencies that
-    # resolve every peak.
-    centre = np.asarray(natural, dtype=float)[:, None]
-    width = centre * np.maximum(np.abs(damping), _MINIMUM_DAMPING)[:, None]
-    reach = np.arcsinh(centre / width / 4)  # to 25 % on each side of a peak
-    near_peaks = centre + width * np.sinh(reach * np.linspace(-1, 1, 201))
-    fine = np.unique(np.append(np.geomspace(low, high, 1000), near_peaks.clip(low, high)))
-    at_peaks = (1 / ((fine - centre) ** 2 + width**2)).sum(axis=0)
-    density = np.sqrt((_BASE_DENSITY / (fine + uniform_below)) ** 2 + at_peaks)
-    u = np.append(0.0, np.cumsum(midpoints(density) * np.diff(fine)))
+    # The grid is uniform in a variable u(ω), which is tabulated at `fine` frequencies.
+    fine, u = _grid_variable(low, high, natural, damping, uniform_below)
 
     # The edges divide the range into bands. Each has a minimum of points and its share of the rest.
     band_ends = np.interp([low, *sorted({e for e in edges if low < e < high}), high], fine, u)
@@ -96,6 +88,29 @@ def frequency_grid(
     grid[above_edge - 1] *= 1 - 1e-9
     grid[above_edge] *= 1 + 1e-9
     return np.sort(grid)
+
+
+def _grid_variable(
+    low: float, high: float, natural: ArrayLike, damping: ArrayLike, uniform_below: float
+) -> tuple[NDArray, NDArray]:
+    """Return fine frequencies ω [rad/s] and the variable u(ω) in which a grid is uniform.
+
+    u is the integral, from `low` up to `high`, of the density of grid points
+
+        du/dω = √((`_BASE_DENSITY` / (ω + uniform_below))² + Σ 1 / ((ω - ω₀)² + (ζ ω₀)²)).
+
+    The sum is over the peaks, with the `natural` frequencies ω₀ and the `damping` ratios ζ.
+    """
+    centre = np.asarray(natural, dtype=float)[:, None]
+    width = centre * np.maximum(np.abs(damping), _MINIMUM_DAMPING)[:, None]
+    reach = np.arcsinh(centre / width / 4)  # to 25 % on each side of a peak
+    near_peaks = centre + width * np.sinh(reach * np.linspace(-1, 1, 201))
+    fine = np.unique(np.append(np.geomspace(low, high, 1000), near_peaks.clip(low, high)))
+
+    at_peaks = (1 / ((fine - centre) ** 2 + width**2)).sum(axis=0)
+    density = np.sqrt((_BASE_DENSITY / (fine + uniform_below)) ** 2 + at_peaks)
+    u = np.append(0.0, np.cumsum(midpoints(density) * np.diff(fine)))
+    return fine, u
 
 
 class Peak(NamedTuple):
@@ -133,10 +148,8 @@ def unresolved_peaks(omega: NDArray, spectra: NDArray, tolerance: float) -> list
     b = np.sqrt(np.maximum(1 / a - shift**2, (_NARROWEST * spacing) ** 2))
     centre = omega[k + 1] + shift
 
-    # The error of the trapezoidal rule, relative to the variance of the channel or of its rate.
-    area = np.pi / (a * b)
-    aliasing = 2 / np.expm1(np.minimum(2 * np.pi * b / spacing, 100.0))
-    error = top * np.maximum(area * aliasing, spacing - area)  # the latter for a single high value
+    # The error is relative to the variance m0 of the channel, or m2 of its rate if that is worse.
+    error = top * _trapezoidal_error(a, b, spacing)
     m0, m2 = ((spectra @ (integration_weights(omega) * omega**n))[channel] for n in (0, 2))
     error /= np.maximum(np.minimum(m0, m2 / centre**2), 1e-200)
 
@@ -147,6 +160,18 @@ def unresolved_peaks(omega: NDArray, spectra: NDArray, tolerance: float) -> list
         if not peaks.keys() & {k[i] - 1, k[i], k[i] + 1}:
             peaks[k[i]] = Peak(int(channel[i]), centre[i], b[i] / centre[i], error[i])
     return list(peaks.values())
+
+
+def _trapezoidal_error(a: NDArray, b: NDArray, spacing: NDArray) -> NDArray:
+    """Estimate the error of the trapezoidal rule in the area of peaks 1 / (a ((ω - ω₀)² + b²)).
+
+    Each peak is scaled to 1 at its highest grid point. Its half-width b, the `spacing` of the grid
+    and the result are in rad/s. Aliasing gives a relative error of 2 / (exp(2π b / spacing) - 1).
+    """
+    area = np.pi / (a * b)
+    aliasing = 2 / np.expm1(np.minimum(2 * np.pi * b / spacing, 100.0))
+    # However narrow the peak is, its highest point alone contributes 1 × spacing.
+    return np.maximum(area * aliasing, spacing - area)
 
 
 def resampling_weights(omega: NDArray, uniform: NDArray) -> tuple[NDArray, NDArray]:
@@ -271,11 +296,21 @@ def resonance_peak(
     inside |= np.arange(len(omega)) == nearest[..., None]
     top = np.clip(np.argmax(np.where(inside, magnitude, 0.0), axis=-1), 1, len(omega) - 2)
 
-    # A parabola y(x) through the highest point and its neighbours, by divided differences.
+    # Fit the parabola to the highest point and its two neighbours.
     indices = top[..., None] + [-1, 0, 1]
     height = np.take_along_axis(magnitude, indices, axis=-1)
-    x = omega[indices] ** 2
-    y = (height[..., 1:2] / height) ** 2
+    inverse_square = (height[..., 1:2] / height) ** 2
+    peak_omega_squared, minimum = _parabola_minimum(omega[indices] ** 2, inverse_square)
+    # The floor of 0.5 limits the peak to √2 times the highest point.
+    return height[..., 1] / np.sqrt(np.maximum(minimum, 0.5)), np.sqrt(peak_omega_squared)
+
+
+def _parabola_minimum(x: NDArray, y: NDArray) -> tuple[NDArray, NDArray]:
+    """Return x and y at the minimum of parabolas through three points (..., 3).
+
+    The middle point must have y = 1, so that y = 1 + slope Δx + bend Δx² at the distance Δx from
+    it. If it is not the lowest of the three, the middle point itself is returned.
+    """
     left_slope = (y[..., 1] - y[..., 0]) / (x[..., 1] - x[..., 0])
     right_slope = (y[..., 2] - y[..., 1]) / (x[..., 2] - x[..., 1])
     bend = (right_slope - left_slope) / (x[..., 2] - x[..., 0])
@@ -283,6 +318,4 @@ def resonance_peak(
 
     has_vertex = (left_slope <= 0) & (right_slope >= 0) & (bend > 0)
     shift = np.where(has_vertex, -slope / np.where(has_vertex, 2 * bend, 1.0), 0.0)
-    # The floor of 0.5 on the minimum of y limits the peak to √2 times the highest point.
-    minimum = 1 + shift * (slope + bend * shift)
-    return height[..., 1] / np.sqrt(np.maximum(minimum, 0.5)), np.sqrt(x[..., 1] + shift)
+    return x[..., 1] + shift, 1 + shift * (slope + bend * shift)

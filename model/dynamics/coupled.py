@@ -214,12 +214,8 @@ class _Equations:
         pairs = zip(link_blocks, bodies_of_links, strict=True)
         self.links = {block.part.dofs: block for block, names in pairs if len(names) > 1}
 
-        # In the order of their levels, the bodies have block tridiagonal equations. The empty set
-        # gives the incidence matrix (links + 1, bodies) a row even if there is no link.
-        incidence = np.array(
-            [[name in names for name in self.body_by_name] for names in [*bodies_of_links, set()]]
-        )
-        body_level = levels(incidence.T @ incidence)
+        # In the order of their levels, the bodies have block tridiagonal equations.
+        body_level = _body_levels(list(self.body_by_name), bodies_of_links)
         retained_by_body = [self.bodies[k].equations.retained for k in np.argsort(body_level)]
         self.level = np.repeat(np.sort(body_level), list(map(len, retained_by_body)))
 
@@ -263,6 +259,19 @@ class _Equations:
             stiffness[:, index[:, None], index] += np.asarray(part_terms.stiffness)
             force[:, index] += 0.0 if part_terms.mean_force is None else part_terms.mean_force
         return stiffness[:, :locked, :locked], force[:, :locked]
+
+
+def _body_levels(names: list[str], bodies_of_links: list[set[str]]) -> np.ndarray:
+    """Return a level (bodies,) for each named body, so that linked bodies differ by at most one.
+
+    `bodies_of_links` has, for each link, the names of the bodies that it connects.
+    """
+    # The empty set gives the incidence matrix (links + 1, bodies) a row even if there is no link.
+    incidence = np.array(
+        [[name in linked for name in names] for linked in [*bodies_of_links, set()]]
+    )
+    share_a_link = incidence.T @ incidence  # (bodies, bodies)
+    return levels(share_a_link)
 
 
 class _Motion:

@@ -242,13 +242,9 @@ class _Anderson:
         residual = np.hstack([(n - o).reshape(count, -1) for n, o in zip(new, old, strict=True)])
         self._record(np.stack([residual, proposed], axis=1), cases)
 
-        # The weights minimise |residual - Σ weight Δresidual|, by the normal equations.
+        # Subtract the combination of earlier steps that cancels most of the residual.
         residual_changes, proposal_changes = np.stack(self.differences, axis=2).swapaxes(0, 1)
-        residual_changes = residual_changes / scale[:, None]
-        products = residual_changes @ residual_changes.swapaxes(1, 2)
-        # Tikhonov regularisation, because successive differences become parallel.
-        products += (1e-6 * products + 1e-100) * np.eye(ANDERSON_DEPTH)
-        weights = np.linalg.solve(products, residual_changes @ (residual / scale)[..., None])
+        weights = _anderson_weights(residual / scale, residual_changes / scale[:, None])
         mixed = proposed - (weights * proposal_changes).sum(axis=1)
 
         # A damping coefficient must not turn negative; such a one takes half a plain step.
@@ -267,3 +263,15 @@ class _Anderson:
         self.differences = [batch.where(cases & self.continued, new, old) for new, old in pairs]
         self.last = batch.where(cases, current, self.last)
         self.continued |= cases
+
+
+def _anderson_weights(residual: np.ndarray, changes: np.ndarray) -> np.ndarray:
+    """Return the weights (cases, steps, 1) that minimise |residual - Σ weight × change|.
+
+    `residual` is (cases, coefficients), and `changes` (cases, steps, coefficients) has its changes
+    in the last `ANDERSON_DEPTH` steps. The least squares are solved by the normal equations.
+    """
+    normal_matrix = changes @ changes.swapaxes(1, 2)
+    # Tikhonov regularisation is needed because successive changes become parallel.
+    normal_matrix += (1e-6 * normal_matrix + 1e-100) * np.eye(ANDERSON_DEPTH)
+    return np.linalg.solve(normal_matrix, changes @ residual[..., None])

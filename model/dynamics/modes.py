@@ -143,12 +143,7 @@ def damped_modes(
 
     # The modes of the constant matrices are the first estimates.
     weight = np.diag(np.diag(mass)) if gyroscopic else mass  # of the modal assurance criterion
-    if gyroscopic:
-        _require_restoring(dofs, mass, stiffness, *eig(stiffness, mass))
-        first_values, first_shapes = _one_per_mode(*_complex_modes(*constant), weight)
-    else:
-        first_values, first_shapes = _undamped_modes(dofs, mass, stiffness)
-        first_values = 1j * first_values
+    first_values, first_shapes = _first_estimates(dofs, constant, weight, gyroscopic)
     # The highest modes are those of the penalty springs.
     physical = np.argsort(np.abs(first_values))[: len(first_values) - len(constrained)]
     first_values, first_shapes = first_values[physical], first_shapes[:, physical]
@@ -175,6 +170,22 @@ def damped_modes(
     return _sorted_modes(
         dofs, constant, corrected_values, shapes, scale, infinite, constrained, rotor_speed
     )
+
+
+def _first_estimates(
+    dofs: Dofs, constant: Matrices, weight: np.ndarray, gyroscopic: bool
+) -> tuple[np.ndarray, np.ndarray]:
+    """Return eigenvalues (modes,) and shapes (dofs, modes) of constant mass, damping and stiffness.
+
+    Only a `gyroscopic` system is solved with its damping matrix; any other has the undamped
+    eigenvalues iω. `weight` is the mass matrix of the modal assurance criterion.
+    """
+    mass, _, stiffness = constant
+    if gyroscopic:
+        _require_restoring(dofs, mass, stiffness, *eig(stiffness, mass))
+        return _one_per_mode(*_complex_modes(*constant), weight)
+    omega, shapes = _undamped_modes(dofs, mass, stiffness)
+    return 1j * omega, shapes
 
 
 def constant_modes(dofs: Dofs, matrices: Matrices, scale: np.ndarray) -> Modes:
@@ -285,10 +296,7 @@ def _tracked_modes(
             # All tracked modes (rows) compete for the solutions (columns) with their latest shapes,
             # so that two close modes do not take the same one. Only the match of mode k is used.
             score = _mac(shape, vectors, weight)
-            # The frequency decides between equal shapes. It also excludes distant modes, whose
-            # shapes are distorted by matrices that are not those of their own frequency.
-            distance = np.log(_frequency(eigenvalues) / omega[:, None])
-            score -= 0.01 * distance**2 + (distance / 2) ** 4
+            score -= _frequency_penalty(omega, _frequency(eigenvalues))
             nearest = _assignment(score)[k]
             if nearest >= 0:  # otherwise no solution was assigned to this mode
                 value[k], shape[:, k] = eigenvalues[nearest], vectors[:, nearest]
@@ -306,6 +314,17 @@ def _tracked_modes(
         unconverged = (np.abs(change) > tolerance * omega) & (value.imag > 0)
         pending = pending[unconverged[pending]]
     return value, shape
+
+
+def _frequency_penalty(tracked: np.ndarray, candidates: np.ndarray) -> np.ndarray:
+    """Return a penalty (tracked, candidates) for matching modes of different frequencies [rad/s].
+
+    It is subtracted from the modal assurance criterion. The small quadratic term decides between
+    equal shapes. The quartic term excludes distant modes, whose shapes are distorted by matrices
+    that are not those of their own frequency.
+    """
+    distance = np.log(candidates / tracked[:, None])
+    return 0.01 * distance**2 + (distance / 2) ** 4
 
 
 def _inverse_iteration(
@@ -361,20 +380,30 @@ def _one_per_mode(
     real = real[np.argsort(np.abs(values[real]))]
     values = values.astype(complex)
 
-    # Pair the real eigenvalues, the most similar shapes first, by the modal assurance criterion.
-    # That lies between 0 and 1, so 1 is added to let a zero mark an unavailable pair.
-    likeness = np.triu(_mac(shapes[:, real], shapes[:, real], weight) + 1, 1)
-    for _ in range(len(real) // 2):
-        pair = list(np.unravel_index(likeness.argmax(), likeness.shape))
-        likeness[pair] = 0.0  # each eigenvalue belongs to one pair only
-        likeness[:, pair] = 0.0
-        slow, fast = values[real[pair]].real
-        slow_index, _ = real[pair]
+    # The two real eigenvalues of an overdamped mode are recognised by their similar shapes.
+    for pair in _most_similar_pairs(_mac(shapes[:, real], shapes[:, real], weight)):
+        slow_index, fast_index = real[pair]
+        slow, fast = values[slow_index].real, values[fast_index].real
         values[slow_index] = (slow + fast - 1j * abs(slow - fast)) / 2
         chosen.append(slow_index)
 
     chosen = [k for k in chosen if _frequency(values[k]) > DRIFT]
     return values[chosen], shapes[:, chosen]
+
+
+def _most_similar_pairs(likeness: np.ndarray) -> list[list[int]]:
+    """Divide items into pairs of indices [i, j] with i < j, the most similar pair first.
+
+    `likeness` (items, items) is symmetric and lies between 0 and 1.
+    """
+    available = np.triu(likeness + 1, 1)  # adding 1 lets a zero mark an unavailable pair
+    pairs = []
+    for _ in range(len(likeness) // 2):
+        pair = [int(k) for k in np.unravel_index(available.argmax(), available.shape)]
+        available[pair] = 0.0  # each item belongs to one pair only
+        available[:, pair] = 0.0
+        pairs.append(pair)
+    return pairs
 
 
 def _mac(one: np.ndarray, other: np.ndarray, weight: np.ndarray) -> np.ndarray:
@@ -467,15 +496,13 @@ def _names(
     is_turning = abs(rotor_speed) > STANDSTILL
     # The whirls are (cosine ∓ i sine) / √2, one rotor speed below and above the blade's frequency.
     sign = np.array([-1.0, 1.0])  # of the `WHIRLS`; cos(ωt - ψ) travels with the rotor
-    for cosine, dof in enumerate(dofs):
-        sine_dof = dof.replace("cosine", "sine")
-        if is_turning and dof.endswith("_cosine") and sine_dof in dofs:
-            sine = dofs.index(sine_dof)
-            pair = [cosine, sine]
-            quadrature = 1j * np.sign(rotor_speed) * sign[:, None] * weighted[sine]
-            weighted[pair] = (weighted[cosine] + quadrature) / np.sqrt(2)
-            uncoupled[pair] = np.hypot(uncoupled[cosine], rotor_speed) + sign * abs(rotor_speed)
-            names[cosine], names[sine] = (dof.replace("cosine", whirl) for whirl in WHIRLS)
+    whirling_pairs = _cyclic_pairs(dofs) if is_turning else []
+    for cosine, sine in whirling_pairs:
+        pair = [cosine, sine]
+        quadrature = 1j * np.sign(rotor_speed) * sign[:, None] * weighted[sine]
+        weighted[pair] = (weighted[cosine] + quadrature) / np.sqrt(2)
+        uncoupled[pair] = np.hypot(uncoupled[cosine], rotor_speed) + sign * abs(rotor_speed)
+        names[cosine], names[sine] = (dofs[cosine].replace("cosine", whirl) for whirl in WHIRLS)
 
     # A DOF suits a mode if it has much of the energy, and alone would have a similar frequency.
     distance = np.abs(np.log(omega / uncoupled.clip(1e-12)[:, None]))
@@ -483,3 +510,13 @@ def _names(
     score = np.log(energy / energy.sum(axis=0) + 1e-6) - distance
     score[np.isin(dofs, constrained)] = -np.inf
     return tuple(names[k] for k in _assignment(score.T))
+
+
+def _cyclic_pairs(dofs: Dofs) -> list[tuple[int, int]]:
+    """Return the indices of each pair of multi-blade coordinates NAME_cosine and NAME_sine."""
+    pairs = []
+    for index, dof in enumerate(dofs):
+        sine_dof = dof.replace("cosine", "sine")
+        if dof.endswith("_cosine") and sine_dof in dofs:
+            pairs.append((index, dofs.index(sine_dof)))
+    return pairs

@@ -224,7 +224,26 @@ def rotor_spectra(
     if wind.averaging == "point" or wind.spectrum == "none":
         return wind_spectrum(wind, omega), lateral, np.zeros_like(omega)
 
-    # Rotational sampling adds peaks around the positive and negative blade-passing harmonics.
+    thrust, moment = _sampled_load_spectra(wind, rotor, omega)
+
+    # The loads of a unit wind and of a unit gradient convert these load spectra back to wind.
+    weight = rotor.weight * rotor.step
+    thrust_per_wind = weight.sum()
+    moment_per_gradient = weight @ rotor.radius**2
+    # The lateral wind is only averaged over the rotor: the azimuthal mode 0 of its coherence.
+    thrust_modes, _ = rotor.mode_tables
+    admittance = thrust_modes(order=0, rate=coherence_rate(wind, omega)) / thrust_per_wind**2
+    return thrust / thrust_per_wind**2, lateral * admittance, moment / moment_per_gradient**2
+
+
+def _sampled_load_spectra(
+    wind: WindState, rotor: RotorSensitivity, omega: NDArray
+) -> tuple[NDArray, NDArray]:
+    """Return the spectra (frequencies,) of a rotor's thrust and moment at `omega` [rad/s].
+
+    The harmonic of order 0 is centred on zero frequency. If the rotor turns, rotational sampling
+    adds peaks around the positive and negative multiples of the blade-passing frequency.
+    """
     thrust, moment = _harmonic_spectra(wind, rotor, order=0, offset=omega)
     if rotor.rotor_speed > 0:
         for multiple in range(1, _HARMONICS + 1):
@@ -234,15 +253,7 @@ def rotor_spectra(
             distance = np.abs(omega + order * rotor.rotor_speed * both_signs)  # from the harmonic
             thrust += np.interp(distance, offset, thrust_peak, right=0.0).sum(axis=0)
             moment += np.interp(distance, offset, moment_peak, right=0.0).sum(axis=0)
-
-    # The loads of a unit wind and of a unit gradient convert these spectra back to wind.
-    weight = rotor.weight * rotor.step
-    thrust_per_wind = weight.sum()
-    moment_per_gradient = weight @ rotor.radius**2
-    # The lateral wind is only averaged over the rotor: the azimuthal mode 0 of its coherence.
-    thrust_modes, _ = rotor.mode_tables
-    admittance = thrust_modes(order=0, rate=coherence_rate(wind, omega)) / thrust_per_wind**2
-    return thrust / thrust_per_wind**2, lateral * admittance, moment / moment_per_gradient**2
+    return thrust, moment
 
 
 def _harmonic_spectra(

@@ -762,13 +762,8 @@ def seas_of_components(omega: NDArray, amplitude: NDArray, heading: NDArray) -> 
             regular_wave(2 * amplitude[k], 2 * np.pi / omega[k], heading[k]) for k in order[:count]
         ]
 
-    # Each heading is a sector. Too many are binned by their offset from the mean direction.
-    vectors = variance * np.exp(1j * heading)
-    sector = heading
-    if len(np.unique(heading)) > _SECTORS:
-        offset = np.angle(vectors * vectors.sum().conj())
-        span = np.ptp(offset) or 1.0  # avoids a division by zero
-        sector = np.round(offset / span * (_SECTORS - 2))
+    vectors = variance * np.exp(1j * heading)  # the angle of their sum is the mean direction
+    sector = _direction_sectors(heading, vectors)
     groups = [sector == value for value in np.unique(sector[variance > 0])]  # masks of components
     groups.sort(key=lambda group: -variance[group].sum())
 
@@ -779,6 +774,19 @@ def seas_of_components(omega: NDArray, amplitude: NDArray, heading: NDArray) -> 
         _tabulated_sea(omega[group], variance[group], step, float(np.angle(vectors[group].sum())))
         for group in groups
     ]
+
+
+def _direction_sectors(heading: NDArray, vectors: NDArray) -> NDArray:
+    """Return labels (components,) that are equal for the wave components of one sector.
+
+    Each `heading` [rad] is its own sector, unless there are too many. They are then binned by their
+    angle from the mean direction. `vectors` is variance × exp(i heading) of each component.
+    """
+    if len(np.unique(heading)) <= _SECTORS:
+        return heading
+    from_mean = np.angle(vectors * vectors.sum().conj())
+    span = np.ptp(from_mean) or 1.0  # avoids a division by zero
+    return np.round(from_mean / span * (_SECTORS - 2))
 
 
 def _tabulated_sea(omega: NDArray, variance: NDArray, step: float, heading: float) -> SeaState:

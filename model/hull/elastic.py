@@ -196,13 +196,7 @@ class HullModes:
         self.mooring = mooring
         mesh = hull.frame.mesh
 
-        # The wetted members are divided into strips, which end at the joints and at the sections
-        # whose loads are output. Each strip thus loads only one side of such a section.
-        # Among the twelve loads of an element, index // 6 is 0 at its start and 1 at its end.
-        output_nodes = [
-            mesh.ends[element, index // 6] for element, index in self._at_ends(hull.outputs)
-        ]
-        nodes = np.vstack([hull.frame.joints, mesh.nodes[output_nodes]])
+        nodes = self._strip_boundaries()
         self.in_waves = wave_elements(hull.members, hydro, nodes, estimate=hull.is_estimated)
         self.in_still_water = hydrostatic_elements(
             hull.members, hydro, nodes, estimate=hull.is_estimated
@@ -222,18 +216,36 @@ class HullModes:
         )
         self.dofs = tuple(f"hull{k + 1}" for k in range(shapes.shape[1]))
 
-        # Each mode is scaled so that its largest displacement at any mass is 1. A rotation counts
-        # as a displacement at the arm `_LEVERS`, because pure torsion displaces no beam axis.
-        unscaled = Deformations(
-            dofs=(), fields=mesh.influence(shapes, loads=()), rigid=mean_axes_motion @ shapes
-        )
-        motion = unscaled.motion(self.points, self.anchors)[..., 6:]  # without the platform motions
-        displacement = (_LEVERS * motion).reshape(-1, len(self.dofs))
-        largest = displacement[np.abs(displacement).argmax(axis=0)].diagonal()  # with its sign
-        self.shapes = shapes / largest
+        self.shapes = self._normalised(shapes, mean_axes_motion)
         self.stiffness = self.shapes.T @ mesh.stiffness @ self.shapes
         self.damping = self.shapes.T @ damping @ self.shapes
         self.body = self.with_influence(loads=())
+
+    def _normalised(self, shapes: NDArray, mean_axes_motion: NDArray) -> NDArray:
+        """Scale mode shapes (dofs, modes) so that the largest displacement of a mass is +1 in each.
+
+        Displacements are relative to the mean axes, which move by `mean_axes_motion` (6, dofs).
+        """
+        fields = self.hull.frame.mesh.influence(shapes, loads=())
+        unscaled = Deformations(dofs=(), fields=fields, rigid=mean_axes_motion @ shapes)
+        motion = unscaled.motion(self.points, self.anchors)[..., 6:]  # without the platform motions
+        # A rotation counts as a displacement at a lever, because torsion displaces no beam axis.
+        displacement = (_LEVERS * motion).reshape(-1, shapes.shape[1])
+        largest_rows = np.abs(displacement).argmax(axis=0)  # one for each mode
+        return shapes / displacement[largest_rows].diagonal()
+
+    def _strip_boundaries(self) -> NDArray:
+        """Return the points (points, 3) [m] at which the strips of the wetted members must end.
+
+        These are the joints, and the sections whose loads are output. Each strip thus loads only
+        one side of such a section.
+        """
+        frame = self.hull.frame
+        output_nodes = []
+        for element, load_index in self._at_ends(self.hull.outputs):
+            end = load_index // 6  # an element has six loads at its start, then six at its end
+            output_nodes.append(frame.mesh.ends[element, end])
+        return np.vstack([frame.joints, frame.mesh.nodes[output_nodes]])
 
     def _deformation_mass(self, rigid: NDArray) -> NDArray:
         """Return the mass matrix (dofs, dofs) of the frame's motion relative to the mean axes.

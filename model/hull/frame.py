@@ -130,15 +130,22 @@ class Fields:
     inside: NDArray
 
     def at(self, points: ArrayLike, anchors: ArrayLike | None = None) -> NDArray:
-        """Return translation and rotation (points, 6, fields) of points (points, 3).
+        """Interpolate the displacement fields of the beam frame to `points` (points, 3) [m].
 
-        A point is fixed to the section that is nearest to it, or to its anchor (points, 3).
+        A point need not lie on a beam. A rigid arm joins it to the cross section that is nearest to
+        its entry in `anchors` (points, 3), by default to the point itself. The result
+        (points, 6, fields) has three translations and three rotations in global axes.
         """
-        anchors = np.reshape(points if anchors is None else anchors, (-1, 3))
-        element, at_node, shapes = self.mesh.sampling(np.reshape(points, (-1, 3)), anchors)
-        # An influence field jumps at its section, so the end motions just `inside` an element can
-        # differ from the `nodal` ones. A point at a node takes the latter.
-        return shapes @ np.stack([self.inside, self.nodal])[at_node, element]
+        points = np.reshape(points, (-1, 3))
+        anchors = points if anchors is None else np.reshape(anchors, (-1, 3))
+        element, at_node, shape_functions = self.mesh.sampling(points, anchors)
+
+        # A field may have a gap between the end of an element and its node (`FrameMesh.influence`).
+        # A cross section at a node follows the node, and any other follows the element's own ends.
+        end_motion = self.inside[element]  # a copy, (points, 12, fields)
+        follows_node = at_node == 1
+        end_motion[follows_node] = self.nodal[element[follows_node]]
+        return shape_functions @ end_motion
 
     def work_of(self, points: NDArray, anchors: NDArray, loads: NDArray) -> NDArray:
         """Return the work (fields, loads) of loads (points, 6, loads), via their nodal loads."""
@@ -186,20 +193,9 @@ class FrameMesh:
 
     def __init__(self, frame: BeamFrame):
         """Divide the beams into elements, and assemble their stiffness matrix."""
-        # Each beam is divided into equal elements, one for each of its sections.
-        nodes = list(frame.joints)
-        ends: list[tuple[int, int]] = []
-        self.first = {}
-        for beam in frame.beams:
-            start, end = beam.joints
-            inner = np.linspace(nodes[start], nodes[end], len(beam.sections) + 1)[1:-1]
-            self.first[beam.name] = len(ends)
-            ends += pairwise([start, *range(len(nodes), len(nodes) + len(inner)), end])
-            nodes += list(inner)
         self.frame = frame
+        self.nodes, self.ends, self.first = _divide_beams(frame)
         self._samplings: dict[bytes, tuple[NDArray, NDArray, NDArray]] = {}
-        self.nodes = np.array(nodes)
-        self.ends = np.array(ends)
 
         self.sections = [section for beam in frame.beams for section in beam.sections]
         self.rigidity = np.array([section.rigidity for section in self.sections])
@@ -283,18 +279,15 @@ class FrameMesh:
         rotations_at = slice(3, 6), slice(9, 12)  # start and end
         (first, first_end), *others = beams
         for element, end in others:
-            # The columns are the axes of the free rotations, in the axes of the element.
-            axes = self.to_local[element, :3, :3]  # a ball joint frees all three
-            if hinge.kind == "pin":
-                axes = axes @ hinge.axis[:, None] / np.linalg.norm(hinge.axis)
-            elif hinge.kind == "universal":  # it bends freely, and twists as the first beam does
-                axes = np.eye(3, 2)  # x and y
+            axes = _free_axes(hinge, self.to_local[element, :3, :3])
+            if hinge.kind == "universal":  # the beam twists as the first one does
                 end_motion[element, rotations_at[end]] = end_motion[first, rotations_at[first_end]]
             released = np.zeros((*end_motion.shape[:2], axes.shape[1]))
             released[element, rotations_at[end]] = axes
             end_motion = np.dstack([end_motion, released])
 
         # Springs k between all pairs of n members act as springs n k to their mean rotation.
+        # As in SubDyn, cables count among the members, but their free ends follow that mean.
         about_mean = np.kron(np.eye(len(others)) - 1 / len(beams), np.eye(axes.shape[1]))
         return end_motion, meeting.sum() * hinge.stiffness * about_mean
 
@@ -395,27 +388,35 @@ class FrameMesh:
             Global translation and rotation of the points per end motion of their elements.
         """
         key = points.tobytes() + anchors.tobytes()
-        if key not in self._samplings:
-            # xi (points, elements) is the nearest fraction of the length of each element.
-            offset = anchors[:, None] - self.nodes[self.ends[:, 0]]
-            xi = (np.vecdot(offset, self.chord) / self.length**2).clip(0.0, 1.0)
-            # A cable carries only points within `reach` of its axis; any other is measured from the
-            # nearer end. `reach` is zero for beams. Added to the distance, it lets a beam win where
-            # both end in the same node.
-            reach = _AT_NODE * self.length * self.cable
-            beside = np.linalg.norm(offset - xi[..., None] * self.chord, axis=2) > reach
-            xi = np.where(self.cable & beside, xi.round(), xi)
-            distance = np.linalg.norm(offset - xi[..., None] * self.chord, axis=2)
-            element = (distance + reach).argmin(axis=1)
-            xi = xi[np.arange(len(points)), element]
+        if key in self._samplings:
+            return self._samplings[key]
 
-            # A point moves with its section, plus the section's rotation times its offset.
-            from_axis = rigid_motion(points - self.points(element, xi)) @ self.to_local[element].mT
-            section_motion, _ = self.shapes(element, xi)
-            shapes = from_axis @ section_motion
-            at_node = np.abs(xi - 0.5) > 0.5 - _AT_NODE
-            self._samplings[key] = read_only((element, at_node.astype(int), shapes))
+        element, xi = self._nearest_sections(anchors)  # xi is the fraction of the element's length
+        at_node = np.abs(xi - 0.5) > 0.5 - _AT_NODE
+
+        # A point moves with its section, plus the section's rotation times its arm.
+        arm = points - self.points(element, xi)
+        section_to_point = rigid_motion(arm) @ self.to_local[element].mT
+        section_motion, _ = self.shapes(element, xi)
+        shapes = section_to_point @ section_motion
+        self._samplings[key] = read_only((element, at_node.astype(int), shapes))
         return self._samplings[key]
+
+    def _nearest_sections(self, points: NDArray) -> tuple[NDArray, NDArray]:
+        """Return the element nearest to each point (points, 3), and the fraction of its length."""
+        # Project every point on the axis of every element; xi is (points, elements).
+        from_start = points[:, None] - self.nodes[self.ends[:, 0]]
+        xi = (np.vecdot(from_start, self.chord) / self.length**2).clip(0.0, 1.0)
+
+        # A cable carries only points on its axis; any other is measured from the nearer end.
+        cable_tolerance = _AT_NODE * self.length * self.cable  # zero for beams
+        off_axis = np.linalg.norm(from_start - xi[..., None] * self.chord, axis=2) > cable_tolerance
+        xi = np.where(self.cable & off_axis, xi.round(), xi)
+
+        # Adding the tolerance prefers a beam to a cable where both end in the same node.
+        distance = np.linalg.norm(from_start - xi[..., None] * self.chord, axis=2)
+        element = (distance + cable_tolerance).argmin(axis=1)
+        return element, xi[np.arange(len(points)), element]
 
     @cached_property
     def masses(self) -> list[RigidBody]:
@@ -465,3 +466,34 @@ class FrameMesh:
         load_fields = shapes.shape[1] + np.arange(len(sign))
         inside[element, index, load_fields] -= sign
         return Fields(self, nodal, inside)
+
+
+def _free_axes(hinge: Hinge, to_local: NDArray) -> NDArray:
+    """Return the unit axes (3, rotations) about which a hinge lets an element rotate.
+
+    They are in the axes of the element, to which `to_local` (3, 3) converts global vectors.
+    """
+    if hinge.kind == "pin":
+        return to_local @ hinge.axis[:, None] / np.linalg.norm(hinge.axis)
+    if hinge.kind == "universal":
+        return np.eye(3, 2)  # the element's bending axes x and y
+    return to_local  # a ball joint frees all three global axes
+
+
+def _divide_beams(frame: BeamFrame) -> tuple[NDArray, NDArray, dict[str, int]]:
+    """Divide each beam into elements of equal length, one for each of its sections.
+
+    Returns the nodes (nodes, 3) [m] with the joints first, the indices (elements, 2) of the nodes
+    of each element, and the index of the first element of each beam by its name.
+    """
+    nodes = list(frame.joints)
+    ends: list[tuple[int, int]] = []
+    first_element = {}
+    for beam in frame.beams:
+        start, end = beam.joints
+        inner_nodes = np.linspace(nodes[start], nodes[end], len(beam.sections) + 1)[1:-1]
+        inner_indices = range(len(nodes), len(nodes) + len(inner_nodes))
+        first_element[beam.name] = len(ends)
+        ends += pairwise([start, *inner_indices, end])
+        nodes += list(inner_nodes)
+    return np.array(nodes), np.array(ends), first_element

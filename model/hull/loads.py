@@ -107,15 +107,8 @@ class HullLoads(Force):
 
         The mask `beyond_rigid` removes the 6 × 6 platform block, which the rigid model has.
         """
-        modes, hydro, platform = self.modes, self.modes.hydro, self.platform
-
-        # The point masses give Σ Jᵀ m J, with their motions J. Their total (6, 6) can differ from
-        # the mass and added mass of the rigid hull. That `missing` mass moves with `rigid_fit`
-        # (6, dofs), the rigid motion that has the same momentum as each DOF.
-        rigid = rigid_mass(platform.mass, platform.centre, platform.inertia)
-        missing = rigid + infinite_added_mass(hydro) - self.momentum[:, _RIGID]
-        mass = work(self.at_masses, modes.mass @ self.at_masses)
-        mass = mass + self.rigid_fit.T @ missing @ self.rigid_fit
+        modes, hydro = self.modes, self.modes.hydro
+        mass = self._mass_matrix()
 
         # Add the weights, and the hydrostatics of potential-flow bodies and of strips.
         force, stiffness = self._vertical_loads()
@@ -146,6 +139,20 @@ class HullLoads(Force):
             force=force,
             source="beam frame, with the masses and the water at its members",
         )
+
+    def _mass_matrix(self) -> NDArray:
+        """Return the mass and infinite-frequency added mass (dofs, dofs) of the hull.
+
+        The point masses m give Σ Jᵀ m J, with their motions J per DOF. What their total lacks of
+        the rigid hull's mass moves with `rigid_fit` (6, dofs), the rigid motion that has the same
+        momentum as each DOF.
+        """
+        platform = self.platform
+        dry_mass = rigid_mass(platform.mass, platform.centre, platform.inertia)
+        total_of_points = self.momentum[:, _RIGID]  # (6, 6)
+        missing_mass = dry_mass + infinite_added_mass(self.modes.hydro) - total_of_points
+        point_mass = work(self.at_masses, self.modes.mass @ self.at_masses)
+        return point_mass + self.rigid_fit.T @ missing_mass @ self.rigid_fit
 
     def _vertical_loads(self) -> tuple[NDArray, NDArray]:
         """Return force (dofs,) and geometric stiffness (dofs, dofs) of the vertical point loads.

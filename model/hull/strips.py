@@ -124,16 +124,23 @@ def hydrostatic_elements(
     if elements is None:
         return None
 
-    # The wetted length of an inclined member changes with the water level, and so does the
-    # buoyancy across its axis. One more element at each waterline represents this. `wetted` cuts a
-    # member off at still water, so its upper end (`end`, index 1) lies at the waterline.
-    piercing = [member.wetted() for member in closed if member.pierces]
+    return _with_waterlines(elements, [member.wetted() for member in closed if member.pierces])
+
+
+def _with_waterlines(elements: InertiaElements, piercing: list[StripMember]) -> InertiaElements:
+    """Return hydrostatic elements with one more at the waterline of each `piercing` member.
+
+    The wetted length of an inclined member changes with the water level, and so does the buoyancy
+    across its axis. The new element represents this by an area under pressure. The members must be
+    cut off at still water, and have the buoyancy coefficient Cb as their pressure coefficient.
+    """
     up = np.array([0.0, 0.0, 1.0])
+    top = 1  # index of the end at the waterline
     areas = []
     for member in piercing:
         axis = member.frame[2]
         # Cb times the area of the section; `fullness` is π/4 for a circle and 1 for a rectangle.
-        section = member.pressure[1] * member.fullness * member.size[1].prod()
+        section = member.pressure[top] * member.fullness * member.size[top].prod()
         areas.append(section * (up / axis[2] - axis))  # the waterplane less the cross section
     inertia = np.pad(elements.inertia, [(0, len(piercing)), (0, 0), (0, 0)])
     return replace(

@@ -163,7 +163,15 @@ def rao_errors(hydro: HydroCoefficients) -> NDArray | None:
     raos = np.zeros_like(printed.raos)
     raos[..., free] = (np.linalg.pinv(impedance) @ force[..., free, None])[..., 0]
 
-    lever = np.repeat([1.0, hydro.length_scale], 3)  # to compare rotations with translations
-    size = lever * np.nansum(np.abs(printed.raos), axis=(0, 1))
-    difference = lever * np.nansum(np.abs(raos - printed.raos), axis=(0, 1))
+    return _relative_rao_error(raos, printed.raos, hydro.length_scale)
+
+
+def _relative_rao_error(raos: NDArray, reference: NDArray, length: float) -> NDArray:
+    """Return Σ |raos - reference| / Σ |reference| (6,) of RAOs (headings, frequencies, 6).
+
+    A `length` [m] makes the rotations comparable with the translations.
+    """
+    lever = np.repeat([1.0, length], 3)
+    size = lever * np.nansum(np.abs(reference), axis=(0, 1))
+    difference = lever * np.nansum(np.abs(raos - reference), axis=(0, 1))
     return difference / np.maximum(size, 0.02 * size.max())  # smaller motions are rounding noise

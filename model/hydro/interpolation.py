@@ -92,6 +92,24 @@ def _weights(grid: NDArray, heading: NDArray) -> tuple[NDArray, NDArray]:
     count = len(grid)
     periodic = _is_full_turn(grid) or angle.max() > grid[-1] + _SAME
 
+    candidates = _spline_weights(grid, angle, periodic=bool(periodic))
+
+    # A Fourier series needs equally spaced headings around the whole circle.
+    if periodic and np.allclose(np.diff(grid), 2 * np.pi / count, atol=_ROUNDED):
+        orders = np.fft.fftfreq(count, 1 / count)
+        fourier = np.cos(np.multiply.outer(angle[..., None] - grid, orders)).mean(axis=-1)
+        at_most_cubic = candidates[1] if count > 5 else candidates[0]
+        return fourier, at_most_cubic
+    return candidates[0], candidates[1]
+
+
+def _spline_weights(grid: NDArray, angle: NDArray, *, periodic: bool) -> list[NDArray]:
+    """Return the weights (..., grid) of splines at angles (...) [rad], by descending degree.
+
+    Of the degrees 5, 3 and 1, those are left out that have too few nodes or oscillate between them.
+    The last weights select the nearest node.
+    """
+    count = len(grid)
     # The weights interpolate unit vectors. Two more turns on each side make them periodic.
     nodes = grid
     unit_vectors = np.eye(count)
@@ -110,14 +128,7 @@ def _weights(grid: NDArray, heading: NDArray) -> tuple[NDArray, NDArray]:
                 candidates.append(spline(angle))
     nearest = np.abs(angle[..., None] - nodes).argmin(axis=-1)
     candidates.append(unit_vectors[nearest])
-
-    # A Fourier series needs equally spaced headings around the whole circle.
-    if periodic and np.allclose(np.diff(grid), 2 * np.pi / count, atol=_ROUNDED):
-        orders = np.fft.fftfreq(count, 1 / count)
-        fourier = np.cos(np.multiply.outer(angle[..., None] - grid, orders)).mean(axis=-1)
-        at_most_cubic = candidates[1] if count > 5 else candidates[0]
-        return fourier, at_most_cubic
-    return candidates[0], candidates[1]
+    return candidates
 
 
 def _into_turn(angle: NDArray, start: float) -> NDArray:

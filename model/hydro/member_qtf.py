@@ -304,24 +304,14 @@ def long_wave_potential(omega: NDArray, depth: float, gravity: float) -> NDArray
 def _long_wave_force(members: DriftMembers, k: NDArray, heading: float) -> NDArray:
     """Return the force (wavenumbers, 6) of waves per ∂φ/∂t of their potential at the origin.
 
-    For a wavenumber k [rad/m], φ varies as exp(-i k s) cosh k(z + h) / cosh kh with the distance s
-    along the heading, in the depth h. An element gets the inertia force (ρ V + m) ∂∇φ/∂t, and a
-    waterplane area the pressure -ρ ∂φ/∂t.
+    The waves have the wavenumbers k [rad/m]. An element of volume V and added mass m gets the
+    inertia force (ρ V + m) ∂∇φ/∂t, and a waterplane area the pressure -ρ ∂φ/∂t.
     """
-    direction = np.array([np.cos(heading), np.sin(heading), 0.0])
     position = np.concatenate([members.position, members.surface_position])
     elements = slice(len(members.position))
     waterlines = slice(len(members.position), None)
 
-    # The hyperbolic functions are written with decaying exponentials, which cannot overflow.
-    depth = min(members.depth, _DEEP)
-    decay = np.exp(np.outer(k, position[:, _Z]))
-    seabed_image = np.exp(-np.outer(k, position[:, _Z] + 2 * depth))
-    phase = np.exp(-1j * np.outer(k, position @ direction))
-    scale = phase / (1 + np.exp(-2 * k * depth))[:, None]
-    potential = scale * (decay + seabed_image)
-    gradient = potential[..., None] * (-1j * k[:, None, None] * direction)
-    gradient[..., _Z] += scale * (decay - seabed_image) * k[:, None]
+    potential, gradient = _unit_potential(position, k, heading, min(members.depth, _DEEP))
 
     # s: element, a and b: x, y or z, d: platform DOF, k: wavenumber
     mass = members.density * members.volume[:, None, None] * np.eye(3) + members.added_mass
@@ -330,6 +320,26 @@ def _long_wave_force(members: DriftMembers, k: NDArray, heading: float) -> NDArr
     rho_area = members.density * members.surface_area[:, None]
     per_potential = rho_area * point_motion(members.surface_position)[:, _Z]
     return inertia_force - potential[:, waterlines] @ per_potential
+
+
+def _unit_potential(
+    position: NDArray, k: NDArray, heading: float, depth: float
+) -> tuple[NDArray, NDArray]:
+    """Return the wave potential φ (wavenumbers, points) and its gradient (wavenumbers, points, 3).
+
+    φ = exp(-i k s) cosh k(z + h) / cosh kh in the finite depth h, where s is the distance of a
+    `position` (points, 3) along the heading. It is 1 at the origin.
+    """
+    direction = np.array([np.cos(heading), np.sin(heading), 0.0])
+    # The hyperbolic functions are written with decaying exponentials, which cannot overflow.
+    decay = np.exp(np.outer(k, position[:, _Z]))
+    seabed_image = np.exp(-np.outer(k, position[:, _Z] + 2 * depth))
+    phase = np.exp(-1j * np.outer(k, position @ direction))
+    scale = phase / (1 + np.exp(-2 * k * depth))[:, None]
+    potential = scale * (decay + seabed_image)
+    gradient = potential[..., None] * (-1j * k[:, None, None] * direction)
+    gradient[..., _Z] += scale * (decay - seabed_image) * k[:, None]
+    return potential, gradient
 
 
 def scattered_drift(

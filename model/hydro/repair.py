@@ -254,11 +254,10 @@ def _repair_spikes(tables: Tables) -> None:
     threshold = np.full((len(omega), 1, 1), SPIKE_HEIGHT)
     threshold[[0, -1]] = 2.0  # at the ends, the curve is extrapolated
 
-    # Added mass and damping are tested together, as A - i B / ω. `variation` (dofs,) is the largest
-    # departure of the diagonal from its median, plus a floor; `magnitude` ignores single spikes.
+    # Added mass and damping are tested together, as A - i B / ω.
     complex_mass = tables.added_mass - 1j * tables.damping / omega[:, None, None]
     diagonal = _diagonal(complex_mass)
-    variation = magnitude(diagonal - np.median(diagonal.real, axis=0)) + 0.05 * magnitude(diagonal)
+    variation = _variation_over_frequencies(diagonal)
     departure, explained = _departure(omega, complex_mass)
     high = departure > threshold * np.sqrt(np.outer(variation, variation))
     spike = high & (departure > SPIKE_ISOLATION * explained)
@@ -274,12 +273,29 @@ def _repair_spikes(tables: Tables) -> None:
     to_replace = spike & off_resonance
     tables.added_mass[to_replace] = tables.damping[to_replace] = np.nan  # `_fill_nans` fills them
 
-    if force.size:  # the same test, against the largest force and curvature at any heading
-        departure, explained = _departure(omega, force)
-        high = departure > threshold * magnitude(np.abs(force).max(axis=1))
-        isolated = departure > SPIKE_ISOLATION * explained.max(axis=1, keepdims=True)
-        force[high & isolated & off_resonance] = np.nan
+    if force.size:
+        force[_excitation_spikes(omega, force, threshold) & off_resonance] = np.nan
     _fill_nans(tables, f"values form a spike that is not a resonance ({_nan_entries(tables)})")
+
+
+def _variation_over_frequencies(values: NDArray) -> NDArray:
+    """Return how far (dofs,) values (frequencies, dofs) depart from their median real part.
+
+    Single spikes are ignored. A part of the values' size is added as a floor for constant ones.
+    """
+    return magnitude(values - np.median(values.real, axis=0)) + 0.05 * magnitude(values)
+
+
+def _excitation_spikes(omega: NDArray, force: NDArray, threshold: NDArray) -> NDArray:
+    """Return a mask of the spikes in the excitation `force` (frequencies, headings, dofs).
+
+    A spike departs from the line through its neighbours by more than `threshold` times the largest
+    force in its DOF, and by far more than the curvature at any heading explains.
+    """
+    departure, explained = _departure(omega, force)
+    high = departure > threshold * magnitude(np.abs(force).max(axis=1))
+    isolated = departure > SPIKE_ISOLATION * explained.max(axis=1, keepdims=True)
+    return high & isolated
 
 
 def _is_resonance(omega: NDArray, complex_mass: NDArray, force: NDArray, k: int) -> bool:
@@ -291,17 +307,33 @@ def _is_resonance(omega: NDArray, complex_mass: NDArray, force: NDArray, k: int)
     in the added mass, or by a peak of the excitation (frequencies, headings) that satisfies
     Haskind's relation.
     """
-    # By Haskind's relation, B and |X|² exceed their neighbours by the same factor.
-    near = _neighbours(len(omega), side=1)[k]
     damping = -complex_mass.imag
+    return _is_haskind_peak(damping, force, k) or _has_flanks_of_pole(omega, complex_mass, k)
+
+
+def _is_haskind_peak(damping: NDArray, force: NDArray, k: int) -> bool:
+    """Return whether the damping (frequencies,) has a peak at index k that the excitation confirms.
+
+    By Haskind's relation, the damping and the squared excitation `force` (frequencies, headings)
+    exceed their neighbours by the same factor.
+    """
+    near = _neighbours(len(damping), side=1)[k]
     force_squared = (np.abs(force) ** 2).sum(axis=1)
     damping_nearby = damping[near].mean()
+    is_peak = damping[k] > 3 * damping_nearby
+    # The two factors are compared by cross-multiplication.
     implied = force_squared[k] * damping_nearby
     actual = damping[k] * force_squared[near].mean()
-    if damping[k] > 3 * damping_nearby and actual / 1.5 < implied < 1.5 * actual:
-        return True
+    return bool(is_peak and actual / 1.5 < implied < 1.5 * actual)
 
-    # At six neighbours, a pole plus a parabola must fit the added mass better than a cubic does.
+
+def _has_flanks_of_pole(omega: NDArray, complex_mass: NDArray, k: int) -> bool:
+    """Return whether the added mass A varies as r / (ω₀ - ω) with r > 0 around ω₀ = `omega[k]`.
+
+    `complex_mass` (frequencies,) is A - i B / ω. At six neighbours of ω₀, this pole plus a parabola
+    must fit A better than a cubic does, which has as many coefficients.
+    """
+    near = _neighbours(len(omega), side=1)[k]
     flanks = _neighbours(len(omega), side=3)[k]
     x = (omega[flanks] - omega[k]) / np.abs(omega[near] - omega[k]).mean()
     added_mass = complex_mass.real[flanks]

@@ -109,7 +109,7 @@ def _force_spectra(
     mu = drift.frequencies
     if len(mu) < 2:
         return None
-    *batch, _, grid_size = waves.shape
+    batch = waves.shape[:-2]
 
     # The spectra are computed at the uniform μ, and interpolated linearly to `omega`.
     below = np.clip(np.searchsorted(mu, omega) - 1, 0, len(mu) - 2)
@@ -122,8 +122,8 @@ def _force_spectra(
     spectra = np.zeros((*batch, len(omega), 6, 6), dtype=complex)
     for heading, pairs in _heading_pairs(headings, waves).items():
         kernel = drift.kernel(heading)
-        dofs = len(kernel.dofs)
-        if not dofs:
+        dof_count = len(kernel.dofs)
+        if not dof_count:
             continue
         # Sum S(ω') S(ω) (..., μ, grid) over the pairs (a, b) of headings that share this QTF.
         # `drift.pairs` gives the spectrum at the frequency ω' that combines with ω to μ.
@@ -131,16 +131,26 @@ def _force_spectra(
             sum(drift.pairs(waves[..., a, :]) * waves[..., None, b, :] for a, b in pairs)
         )
 
-        # For each μ, the integral is one real matrix product with the (Re, Im) pairs of T Tᴴ.
-        qtf_products = kernel.products.reshape(len(mu), -1, dofs * dofs).view(float)
-        integral = np.moveaxis(wave_products, -2, 0).reshape(len(mu), -1, grid_size) @ qtf_products
-        integral = np.ascontiguousarray(integral.swapaxes(0, 1)).view(complex)
+        qtf_products = kernel.products.reshape(len(mu), -1, dof_count**2)  # the elements of T Tᴴ
+        integral = _sum_over_grid(wave_products, qtf_products)
         integral *= (4 if drift.sums else 8) * drift.step
-        at_mu = integral.reshape(*batch, len(mu), dofs, dofs)
+        at_mu = integral.reshape(*batch, len(mu), dof_count, dof_count)
 
         at_omega = (1 - fraction) * at_mu[..., below, :, :] + fraction * at_mu[..., below + 1, :, :]
         spectra[..., kernel.dofs[:, None], kernel.dofs] += at_omega * in_band[:, None, None]
     return spectra
+
+
+def _sum_over_grid(weights: np.ndarray, values: np.ndarray) -> np.ndarray:
+    """Return the sums (cases, μ, n) of real weights (..., μ, grid) times values (μ, grid, n).
+
+    The leading axes of the weights are merged into one of load cases. The complex values are viewed
+    as pairs (Re, Im), so that each frequency μ needs only one real matrix product.
+    """
+    mu_count, grid_size = weights.shape[-2:]
+    by_mu = np.moveaxis(weights, -2, 0).reshape(mu_count, -1, grid_size)
+    sums = by_mu @ values.view(float)  # (μ, cases, 2 n)
+    return np.ascontiguousarray(sums.swapaxes(0, 1)).view(complex)
 
 
 def _heading_pairs(headings: np.ndarray, waves: np.ndarray) -> dict[float, list[tuple[int, int]]]:

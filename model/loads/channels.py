@@ -551,10 +551,7 @@ def _incoherent_spectra(
     real, imag = upper.real.astype(float), upper.imag.astype(float)
     matrices = about_mean(outputs, response).position, outputs.velocity, outputs.acceleration
     for j, k in combinations_with_replacement(range(3), 2):
-        # The weight of each element of the upper triangle includes that of its mirror image.
-        left, right = matrices[j], matrices[k]
-        mirrored = (-1) ** (k - j) * (row != column) * left[..., column] * right[..., row]
-        weights = left[..., row] * right[..., column] + mirrored
+        weights = _triangle_weights(matrices[j], matrices[k], (row, column), (-1) ** (k - j))
         affected_channels = np.atleast_2d(weights.any(axis=-1)).any(axis=0)
 
         # The terms (j, k) and (k, j) are equal, hence the 2; the minus sign is that of i².
@@ -564,6 +561,19 @@ def _incoherent_spectra(
     if dynamic.index:
         psd[..., dynamic.index] = dynamic.incoherent()
     return psd
+
+
+def _triangle_weights(
+    left: np.ndarray, right: np.ndarray, triangle: tuple[np.ndarray, np.ndarray], symmetry: int
+) -> np.ndarray:
+    """Return the weights (..., elements) of the upper triangle of a matrix S in leftᵀ S right.
+
+    `left` and `right` are vectors (..., dofs), and `triangle` has the row and column of each
+    element. Its weight includes that of its mirror image, as Sᵀ = `symmetry` S with a factor of ±1.
+    """
+    row, column = triangle
+    mirrored = symmetry * (row != column) * left[..., column] * right[..., row]
+    return left[..., row] * right[..., column] + mirrored
 
 
 def channel_elevation(outputs: LinearOutputs, spectra: Excitation) -> np.ndarray:
@@ -613,12 +623,7 @@ def _motions(system: System, mean: MeanPosition, reference_point: np.ndarray) ->
     identity = np.eye(len(dofs))
     rows = {dof: row for dof, row in zip(dofs, identity, strict=True) if dof in MOTION_CHANNELS}
 
-    # The `TOWER_MODES` are two fore-aft and then two side-to-side modes. Both of a pair move the
-    # tower top along the same axis of the turbine, which gives its x and y (2, dofs) in `top`.
-    first_modes = TOWER_MODES[::2]  # the two channels are listed under the first mode of each pair
-    horizontal_axes = system.turbine.frame.axes[:2, :2]
-    top = reindex(np.repeat(horizontal_axes, 2, axis=1), TOWER_MODES, dofs)
-    rows |= {dof: row for dof, row in zip(first_modes, top, strict=True) if dof in dofs}
+    rows |= _tower_top_rows(system)
     means = {dof: row @ mean.offset for dof, row in rows.items()}
 
     # The platform channels are OpenFAST's: the reference point's displacement and Euler angles.
@@ -640,6 +645,20 @@ def _motions(system: System, mean: MeanPosition, reference_point: np.ndarray) ->
         position=np.reshape(list(rows.values()), (-1, len(dofs))),
         mean=list(means.values()),
     )
+
+
+def _tower_top_rows(system: System) -> dict[str, np.ndarray]:
+    """Return the x and y deflection of the tower top in platform axes, per unit motion (dofs,).
+
+    The `TOWER_MODES` are a fore-aft pair and then a side-to-side pair. Both modes of a pair move
+    the top along the same axis of the turbine. The keys are the first modes of the pairs, if free.
+    """
+    dofs = system.dofs
+    horizontal_axes = system.turbine.frame.axes[:2, :2]
+    per_mode = np.repeat(horizontal_axes, 2, axis=1)  # (x and y, 4 modes)
+    per_dof = reindex(per_mode, TOWER_MODES, dofs)
+    first_modes = TOWER_MODES[::2]
+    return {mode: row for mode, row in zip(first_modes, per_dof, strict=True) if mode in dofs}
 
 
 def motion_from_channels(

@@ -132,13 +132,9 @@ def expected_contemporaneous(
     cross = combinations @ covariance  # (azimuths, extremes, channels)
     variance = np.maximum((cross * combinations).sum(axis=-1), _TINY)
 
-    # By Rice's formula, a level is crossed at each azimuth in proportion to exp(-z²/2).
-    random_part = levels[:, None] - by_azimuth @ combinations.T  # (2, azimuths, extremes)
-    probability = softmax(-(random_part**2) / (2 * variance), axis=1)
-    # At each azimuth, E[y | x] = μ_y + cov(x, y) / var(x) (x - μ_x).
-    conditional = by_azimuth[:, None] + cross * (random_part / variance)[..., None]
-    values = np.zeros((2, len(names), len(names)))
-    values[..., :count] = (probability[..., None] * conditional).sum(axis=1)
+    random_part = levels[:, None] - by_azimuth @ combinations.T
+    values = np.zeros((2, len(names), len(names)))  # (maximum and minimum, extremes, channels)
+    values[..., :count] = _conditional_means(by_azimuth, cross, variance, random_part)
 
     # A resultant also grows with the scatter of its components that the extreme does not explain.
     slope = cross.mean(axis=0) / variance.mean(axis=0)[:, None]
@@ -148,6 +144,29 @@ def expected_contemporaneous(
         values[..., k] = _expected_magnitude(values[..., pair], scatter)
     slope = np.pad(slope, [(0, 0), (0, len(component_pairs))])
     return Contemporaneous(names=names, values=_within(values, levels), slope=slope)
+
+
+def _conditional_means(
+    mean: NDArray, cross: NDArray, variance: NDArray, deviation: NDArray
+) -> NDArray:
+    """Return the expected channels y (2, extremes, channels) while loads x are at their extremes.
+
+    At each azimuth of the rotor, E[y | x] = μ_y + cov(x, y) / var(x) (x - μ_x). The azimuths are
+    weighted by the probability that the extreme occurs there.
+
+    Parameters
+    ----------
+    mean : (azimuths, channels) array
+        The means μ_y.
+    cross, variance : (azimuths, extremes, channels) and (azimuths, extremes) array
+        The covariances cov(x, y) and the variances var(x).
+    deviation : (2, azimuths, extremes) array
+        The deviations x - μ_x at the maxima and at the minima.
+    """
+    # By Rice's formula, a level of z standard deviations is crossed in proportion to exp(-z²/2).
+    probability = softmax(-(deviation**2) / (2 * variance), axis=1)
+    conditional = mean[:, None] + cross * (deviation / variance)[..., None]
+    return (probability[..., None] * conditional).sum(axis=1)
 
 
 def _expected_magnitude(mean: NDArray, covariance: NDArray) -> NDArray:

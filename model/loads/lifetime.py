@@ -81,19 +81,12 @@ def _incoherent_moments(outputs: LinearOutputs, response: Response) -> np.ndarra
     The `DynamicChannels` have coefficients that vary with frequency. Their spectra are integrated.
     """
     omega = response.excitation.omega
-    spectra = response.incoherent
     dynamic = DynamicChannels(outputs, response)
     if dynamic.all:
         return _moment_weights(omega) @ dynamic.incoherent()
 
-    # Mₚ (..., powers p, dofs, dofs), up to the highest n plus j + k = 4. The complex spectra are
-    # viewed as pairs of real numbers, so that the integration is one real matrix product.
-    powers = integration_weights(omega) * omega ** np.arange(ORDERS[-1] + 5)[:, None]
-    flat = spectra.reshape(*spectra.shape[:-2], -1)
-    motion_moments = (
-        (powers.astype(flat.real.dtype) @ as_real(flat)).view(flat.dtype).astype(complex)
-    )
-    motion_moments = motion_moments.reshape(*flat.shape[:-2], len(powers), *spectra.shape[-2:])
+    highest_order = ORDERS[-1] + 4  # n + j + k, where j and k are at most 2
+    motion_moments = _cross_spectral_moments(response.incoherent, omega, highest_order)
 
     # `output_matrix` is [R₀ R₁ R₂] (..., 1, channels, size), without any Rⱼ that is entirely zero.
     # `derivatives` lists the j that remain.
@@ -102,19 +95,43 @@ def _incoherent_moments(outputs: LinearOutputs, response: Response) -> np.ndarra
     derivatives = np.array([j for j, matrix in enumerate(coefficients) if np.any(matrix)] or [0])
     matrices = [np.broadcast_to(coefficients[j], outputs.position.shape) for j in derivatives]
     output_matrix = np.concatenate(matrices, axis=-1)[..., None, :, :]
-    size = output_matrix.shape[-1]
 
-    # The blocks Re{iʲ⁻ᵏ Mₙ₊ⱼ₊ₖ} get the axes (..., n, j, dofs, k, dofs), and merge into one matrix
-    # (size, size) for each n. The double sum is its quadratic form with the row of a channel c.
-    order = np.array(ORDERS)[:, None, None] + derivatives[:, None] + derivatives
-    phase = 1j ** (derivatives[:, None] - derivatives)
-    blocks = (motion_moments[..., order, :, :] * phase[..., None, None]).real.swapaxes(-3, -2)
-    blocks = blocks.reshape(*blocks.shape[:-4], size, size)
+    # The double sum is a quadratic form in the row of each channel c.
+    blocks = _derivative_moments(motion_moments, derivatives)
     moments = np.einsum("...ci,...ci->...c", output_matrix @ blocks, output_matrix)
     moments /= (2 * np.pi) ** np.array(ORDERS)[:, None]  # from rad/s to Hz
     if dynamic.index:
         moments[..., dynamic.index] = _moment_weights(omega) @ dynamic.incoherent()
     return moments
+
+
+def _cross_spectral_moments(spectra: np.ndarray, omega: np.ndarray, highest: int) -> np.ndarray:
+    """Return the moments Mₚ = ∫ ωᵖ S dω (..., orders, dofs, dofs) for p = 0 to `highest`.
+
+    The complex cross spectra S (..., frequencies, dofs, dofs) are viewed as pairs of real numbers,
+    so that the integration is one real matrix product in their own precision.
+    """
+    weights = integration_weights(omega) * omega ** np.arange(highest + 1)[:, None]
+    flat = spectra.reshape(*spectra.shape[:-2], -1)
+    real_pairs = weights.astype(flat.real.dtype) @ as_real(flat)
+    moments = real_pairs.view(flat.dtype).astype(complex)
+    return moments.reshape(*flat.shape[:-2], len(weights), *spectra.shape[-2:])
+
+
+def _derivative_moments(motion_moments: np.ndarray, derivatives: np.ndarray) -> np.ndarray:
+    """Return the spectral moments (..., ORDERS, size, size) of stacked derivatives of a motion x.
+
+    For example, the `derivatives` [0, 2] stand for the vector [x, x'']. In its moment of order n,
+    the derivatives j and k have the block Re{iʲ⁻ᵏ Mₙ₊ⱼ₊ₖ}, where Mₚ (..., orders p, dofs, dofs) are
+    the `motion_moments` of x.
+    """
+    n = np.array(ORDERS)[:, None, None]
+    j, k = derivatives[:, None], derivatives
+    phase = 1j ** (j - k)
+    blocks = (motion_moments[..., n + j + k, :, :] * phase[..., None, None]).real
+    blocks = blocks.swapaxes(-3, -2)  # (..., n, j, dofs, k, dofs)
+    size = len(derivatives) * motion_moments.shape[-1]
+    return blocks.reshape(*blocks.shape[:-4], size, size)
 
 
 def combined(

@@ -222,16 +222,23 @@ def _curvature(
     change = _on_grid(change.reshape(len(nodes), 2, *motion.shape[2:]), grid, response)
     moments = _cross_spectra(change, response) @ weights
 
-    # Its projection on each plane of bending is Gaussian. The first plane is that of the mean.
-    angle = np.arctan2(mean[:, 1], mean[:, 0])[:, None] + _DIRECTIONS
-    unit = unit_vector(angle)
-    # Moment m of the projection at node h on direction d, from those of the components i and j.
-    moments = np.maximum(np.einsum("hdi,hijm,hdj->mhd", unit, moments, unit), 0.0)
-    largest = (unit @ mean[..., None])[..., 0] + _extreme(moments, duration)
-
     out = np.zeros((2, len(mesh.line)))
-    out[:, nodes] = np.linalg.norm(mean, axis=1), largest.max(axis=1)
+    out[:, nodes] = np.linalg.norm(mean, axis=1), _largest_projection(mean, moments, duration)
     return out
+
+
+def _largest_projection(mean: np.ndarray, moments: np.ndarray, duration: float) -> np.ndarray:
+    """Return the expected maxima (nodes,) of plane Gaussian vectors in their worst directions.
+
+    The vectors have a `mean` (nodes, 2). `moments` (nodes, 2, 2, 2) are those of the cross spectra
+    of their components, with m0 and m2 along the last axis. The duration is in s.
+    """
+    angle_of_mean = np.arctan2(mean[:, 1], mean[:, 0])
+    unit = unit_vector(angle_of_mean[:, None] + _DIRECTIONS)  # (nodes, directions, 2)
+    # Moment m of the projection at node h on direction d, from those of the components i and j.
+    projected_moments = np.maximum(np.einsum("hdi,hijm,hdj->mhd", unit, moments, unit), 0.0)
+    projected_mean = (unit @ mean[..., None])[..., 0]
+    return (projected_mean + _extreme(projected_moments, duration)).max(axis=1)
 
 
 def _extreme(moments: np.ndarray, duration: float) -> np.ndarray:

@@ -78,15 +78,10 @@ class MemberLoads:
         self.position = reindex(mean.offset, system.dofs, body.dofs)
         self.motion_dofs = system.hull.dofs if self.loads.flows else PLATFORM.dofs
 
-        # The `shares` are amplitudes of the modes that move the tower base as the influence fields
-        # do. Subtracting them in `output_matrix` holds the base still, so the turbine's loads do no
-        # work. With the modes scaled by 1/√k, least squares gives those of least strain energy.
+        # Subtracting these shares of the modes from the influence fields holds the tower base
+        # still, so that the turbine's loads do no work in `output_matrix`.
         mode_count = len(modes.dofs)
-        compliance = np.diag(modes.stiffness) ** -0.5
-        base = body.base * np.repeat([[1.0], [SHAPE_LEVER]], 3, axis=0)  # rotations as lengths
-        of_modes, of_influence = base[:, :mode_count], base[:, mode_count:]
-        scaled_shares, *_ = np.linalg.lstsq(of_modes * compliance, of_influence, rcond=1e-6)
-        shares = compliance[:, None] * scaled_shares
+        shares = _modes_with_same_base_motion(body.base, np.diag(modes.stiffness))
         # The columns of both matrices are the 6 rigid motions, the modes and the influence fields.
         # `direct` only combines the work on the influence fields into channels. It is for loads
         # that are not in the equations of the modes.
@@ -270,3 +265,18 @@ class MemberLoads:
             self.names, dofs, np.zeros(count), np.zeros((count, len(dofs))), np.ones(count)
         )
         return replace(zero, added=True, **terms)
+
+
+def _modes_with_same_base_motion(base: NDArray, stiffness: NDArray) -> NDArray:
+    """Return modal amplitudes (modes, fields) that move the tower base as influence fields do.
+
+    `base` (6, modes + fields) is the motion of the tower base in each elastic mode and each field.
+    With the modes scaled by 1/√k of their `stiffness` k (modes,), the least-squares solution has
+    the least strain energy.
+    """
+    mode_count = len(stiffness)
+    scale = stiffness**-0.5
+    as_lengths = base * np.repeat([[1.0], [SHAPE_LEVER]], 3, axis=0)  # rotations times a lever
+    of_modes, of_fields = as_lengths[:, :mode_count], as_lengths[:, mode_count:]
+    scaled_amplitudes, *_ = np.linalg.lstsq(of_modes * scale, of_fields, rcond=1e-6)
+    return scale[:, None] * scaled_amplitudes

@@ -152,27 +152,31 @@ def _drift_cumulants(
     to_force = _channels_per_force(outputs, response, differences, dofs)
     to_force[..., differences > sea.drift.band[1], :, :] = 0.0
     to_force = to_force.reshape(-1, *to_force.shape[-3:])  # (cases, differences, channels, dofs)
-    waves = to_waves[..., _nearest(response.excitation.omega, grid)]
-    waves = waves.reshape(-1, *waves.shape[-2:])  # (cases, channels, grid)
+    per_wave = to_waves[..., _nearest(response.excitation.omega, grid)]
+    per_wave = per_wave.reshape(-1, *per_wave.shape[-2:])  # (cases, channels, grid)
 
     # Channels that the slow forces do not move keep zero cumulants.
-    count = len(outputs.names)
-    cumulants = np.zeros((2, len(spectra), count))
+    shape = (*spectrum.shape[:-1], len(outputs.names))
     responding = np.flatnonzero(to_force.any(axis=(0, 1, 3)))
     if not len(responding):
-        bands = []  # skips the loop
+        return np.zeros(shape), np.zeros(shape)
+
+    cumulants = np.zeros((2, len(spectra), len(outputs.names)))
     to_force = to_force[:, :, responding]
-    waves = waves[:, responding]
-    for k, band in enumerate(bands):
-        forces = qtf[band[0] : band[-1] + 1, band[0] : band[-1] + 1]
+    per_wave = per_wave[:, responding]
+    for case, band in enumerate(bands):
+        in_band = slice(band[0], band[-1] + 1)
+        case_qtf = qtf[in_band, in_band]
         if drag is not None:
-            case_drag = drag if drag.force.ndim == 2 else batch.take(drag, k)
-            forces = forces + case_drag.at(grid[band]).transfer
+            has_case_axis = drag.force.ndim != 2
+            case_drag = batch.take(drag, case) if has_case_axis else drag
+            case_qtf = case_qtf + case_drag.at(grid[band]).transfer
         # Each wave has the amplitude √(2 S Δω), and the force of a pair grows with their product.
-        amplitude = np.sqrt(2 * step * spectra[k, band]).astype(np.float32)
-        forces = forces * (amplitude[:, None] * amplitude)[..., None]
-        cumulants[:, k, responding] = _cumulants(to_force[k], forces, waves[k][:, band] * amplitude)
-    third, fourth = cumulants.reshape(2, *spectrum.shape[:-1], count)
+        amplitude = np.sqrt(2 * step * spectra[case, band]).astype(np.float32)
+        pair_forces = case_qtf * (amplitude[:, None] * amplitude)[..., None]
+        linear_response = per_wave[case][:, band] * amplitude
+        cumulants[:, case, responding] = _cumulants(to_force[case], pair_forces, linear_response)
+    third, fourth = cumulants.reshape(2, *shape)
     return third, fourth
 
 
@@ -209,14 +213,8 @@ def _cumulants(
     scale = largest_gain * largest_force
     gain = (to_force[:count] / largest_gain[:, None]).transpose(1, 2, 0)
     gain = gain.astype(np.complex64, order="C")
-    forces = np.moveaxis(forces / largest_force, -1, 0).astype(np.complex64, order="C")
-
-    # A Toeplitz view (channels, dofs, waves, waves) has the gain at the difference i - j.
-    both_signs = np.concatenate([gain[..., :0:-1].conj(), gain], axis=-1)
-    pair_gain = np.lib.stride_tricks.sliding_window_view(both_signs, count, axis=-1)[..., ::-1]
-    matrix = np.multiply(pair_gain[:, 0], forces[0], order="C")
-    for dof in range(1, len(forces)):
-        matrix += pair_gain[:, dof] * forces[dof]
+    scaled_forces = np.moveaxis(forces / largest_force, -1, 0).astype(np.complex64, order="C")
+    matrix = _pair_response(gain, scaled_forces)
 
     # The trace of a product of Hermitian matrices is the scalar product of their elements.
     m = as_real(matrix).reshape(channels, -1)
@@ -228,6 +226,23 @@ def _cumulants(
     return third, fourth
 
 
+def _pair_response(gain: np.ndarray, forces: np.ndarray) -> np.ndarray:
+    """Return the response M (channels, waves, waves) to the slow force of each pair of waves.
+
+    M[i, j] is the sum of gain[i - j] forces[i, j] over the DOFs. `forces` is (dofs, waves, waves),
+    and `gain` (channels, dofs, waves) is the response per force at the differences 0, 1, 2, ...
+    """
+    count = forces.shape[-1]
+    at_negative_differences = gain[..., :0:-1].conj()
+    both_signs = np.concatenate([at_negative_differences, gain], axis=-1)
+    # A Toeplitz view (channels, dofs, waves, waves) has the gain at the difference i - j.
+    pair_gain = np.lib.stride_tricks.sliding_window_view(both_signs, count, axis=-1)[..., ::-1]
+    matrix = np.multiply(pair_gain[:, 0], forces[0], order="C")
+    for dof in range(1, len(forces)):
+        matrix += pair_gain[:, dof] * forces[dof]
+    return matrix
+
+
 def _products(one: np.ndarray, other: np.ndarray) -> np.ndarray:
     """Return the real parts of the scalar products (channels,) of vectors (channels, n)."""
     return np.einsum("cn,cn->c", one.conj(), other).real
@@ -236,20 +251,33 @@ def _products(one: np.ndarray, other: np.ndarray) -> np.ndarray:
 def _channels_per_force(
     outputs: LinearOutputs, response: Response, uniform: np.ndarray, dofs: np.ndarray
 ) -> np.ndarray:
-    """Return the channels (..., uniform, channels, dofs) per unit force on some platform DOFs.
+    """Return the transfer functions (..., uniform, channels, dofs) from forces to channels.
 
-    The `uniform` frequencies [rad/s] are too coarse for the slow resonances. The receptance is
-    therefore solved on the grid of the response, and resampled with `resampling_weights`.
+    The forces act on the platform DOFs with the indices `dofs`, at the `uniform` frequencies 0, Δ,
+    2Δ, ... [rad/s]. Channels per force are channels per motion times motion per force.
     """
-    force = unit_platform_forces(response.dofs)
-    omega = response.excitation.omega
-    direct, mirrored = resampling_weights(omega, uniform)  # for the motion, and for its conjugate
-    needed_frequencies = np.arange(direct.shape[1])
-    motion = np.linalg.solve(response.stiffness_at(needed_frequencies), force[:, dofs])
-    flat = motion.reshape(*motion.shape[:-2], -1)
-    resampled = direct @ flat + mirrored @ flat.conj()
-    motion = resampled.reshape(*flat.shape[:-2], len(uniform), *motion.shape[-2:])
-    return channel_output_matrix(outputs, response, _nearest(omega, uniform)) @ motion
+    unit_forces = unit_platform_forces(response.dofs)[:, dofs]
+    motion_per_force = _resampled_motion(response, unit_forces, uniform)
+    nearest_frequencies = _nearest(response.excitation.omega, uniform)
+    channels_per_motion = channel_output_matrix(outputs, response, nearest_frequencies)
+    return channels_per_motion @ motion_per_force
+
+
+def _resampled_motion(response: Response, forces: np.ndarray, uniform: np.ndarray) -> np.ndarray:
+    """Return the motion (..., uniform, dofs, forces) due to harmonic forces (dofs, forces).
+
+    A slow resonance may lie between two of the `uniform` frequencies [rad/s]. The motion x is
+    therefore solved on the grid of the response, and averaged around each uniform frequency. Near
+    zero, that average includes negative frequencies, where x(-ω) is the conjugate of x(ω).
+    """
+    positive_weights, negative_weights = resampling_weights(response.excitation.omega, uniform)
+    _, frequency_count = positive_weights.shape  # the averages need no higher frequencies
+    motion = np.linalg.solve(response.stiffness_at(np.arange(frequency_count)), forces)
+
+    batch_shape = motion.shape[:-3]
+    by_frequency = motion.reshape(*batch_shape, frequency_count, -1)
+    averaged = positive_weights @ by_frequency + negative_weights @ by_frequency.conj()
+    return averaged.reshape(*batch_shape, len(uniform), *forces.shape)
 
 
 def _nearest(omega: np.ndarray, wanted: np.ndarray) -> np.ndarray:

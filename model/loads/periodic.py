@@ -86,14 +86,7 @@ def added_extremes(
     duration : float
         Reference period of the extremes [s].
     """
-    count = max(AZIMUTHS_PER_CYCLE * int(np.max(periodic.orders)), MIN_AZIMUTHS)
-    amplitude = np.broadcast_to(periodic.amplitude, (*rate.shape, len(periodic.orders)))
-    # Loads in the fixed frame repeat with every blade, so a part of the revolution suffices.
-    acting_orders = np.compress(amplitude.reshape(rate.size, -1).any(axis=0), periodic.orders)
-    repeats = math.gcd(AZIMUTHS_PER_CYCLE, *acting_orders)
-    values = replace(periodic, amplitude=amplitude).revolution(count).reshape(-1, count)
-    values = values[:, : count // repeats].copy()
-    refine_peaks(values)
+    values, repeats = _one_period(periodic, rate.shape)
 
     # The expected extremes of the sum by Rice's formula, above and below the mean.
     revolutions = abs(periodic.fundamental) * duration / (2 * np.pi)
@@ -109,8 +102,25 @@ def added_extremes(
     rice = np.stack(maxima, axis=-1)
 
     # The factor 1 - exp(-revolutions) leads from the upper bound at rest to Rice's value.
-    below_bound = np.clip(crest + deviations.reshape(-1, 2) - rice, 0.0, crest)
+    upper_bound = crest + deviations.reshape(-1, 2)
+    below_bound = np.clip(upper_bound - rice, 0.0, crest)
     return (crest + np.expm1(-revolutions) * below_bound).reshape(deviations.shape)
+
+
+def _one_period(periodic: Harmonics, shape: tuple[int, ...]) -> tuple[np.ndarray, int]:
+    """Return one period (loads, azimuths) of periodic loads, and the periods per revolution.
+
+    The loads are broadcast to the `shape` (..., channels), which is flattened. Those in the fixed
+    frame repeat with every blade, so that a part of the revolution suffices.
+    """
+    count = max(AZIMUTHS_PER_CYCLE * int(np.max(periodic.orders)), MIN_AZIMUTHS)
+    amplitude = np.broadcast_to(periodic.amplitude, (*shape, len(periodic.orders)))
+    order_acts = amplitude.reshape(math.prod(shape), -1).any(axis=0)
+    repeats = math.gcd(AZIMUTHS_PER_CYCLE, *np.compress(order_acts, periodic.orders))
+    revolution = replace(periodic, amplitude=amplitude).revolution(count).reshape(-1, count)
+    period = revolution[:, : count // repeats].copy()
+    refine_peaks(period)
+    return period, repeats
 
 
 @compiled

@@ -321,14 +321,13 @@ def statistics(
     else:
         spectra = np.maximum(spectra, 0.0) + cyclic_psd
         moments = stress_moments(spectra, omega)
-    if not rainflow:
-        spectra = None  # from here on, cycles are counted wherever there are spectra
+    rainflow_psd = spectra if rainflow else None  # None keeps Dirlik's DELs
 
     # The random part alone, then with the harmonics, the rainflow count and the seabed friction.
     random = _random_statistics(extended, response, moments, duration, rotor, modulated)
     channels = with_periodic(random.select(outputs.names), periodic)
-    if spectra is not None:
-        channel_psd = spectra[..., : len(outputs.names), :]
+    if rainflow_psd is not None:
+        channel_psd = rainflow_psd[..., : len(outputs.names), :]
         factor = range_factor(
             channel_psd, omega, channels.exponent, periodic, channels.nonlinearity
         )
@@ -338,11 +337,12 @@ def statistics(
     if response.restoring is not None and response.restoring.clipped_tensions is not None:
         tension_names = response.force_channels[0].names  # the moorings come first
         tensions = reindex(response.restoring.clipped_tensions, tension_names, outputs.names, -2)
-        channels = _with_kinks(channels, tensions, spectra, omega)
+        channels = _with_kinks(channels, tensions, rainflow_psd, omega)
 
     projected = periodic.combined(to_extended) if periodic else None
     resultants = [
-        _resultant(name, random, projected, spectra, omega) for name in resultant_names(outputs)
+        _resultant(name, random, projected, rainflow_psd, omega)
+        for name in resultant_names(outputs)
     ]
     linear = join([channels, *resultants])
     return linear if rotor is None else _with_rotor(linear, rotor)
@@ -563,10 +563,7 @@ def _with_rotor(linear: Statistics, rotor: RotorSimulation) -> Statistics:
 
     # The ratios of simulated to linear values; for the thrust, in the band of the simulation.
     std_ratio = rotor.signals.std / reference_std
-    is_resolved = rotor.omega <= (rotor.response.nyquist or np.inf)  # by the simulation's time step
-    resolved_psd = rotor.linear_spectra[THRUST] * is_resolved
-    resolved_std = np.sqrt(resolved_psd @ integration_weights(rotor.omega))
-    std_ratio[THRUST] = rotor.signals.std[THRUST] / (resolved_std or np.inf)
+    std_ratio[THRUST] = _thrust_std_ratio(rotor)
     del_ratio = rotor.signals.equivalent_range(rotor.damage, rotor.exponent) / reference_del
     del_ratio[THRUST] = std_ratio[THRUST]
 
@@ -580,6 +577,17 @@ def _with_rotor(linear: Statistics, rotor: RotorSimulation) -> Statistics:
     )
     others = linear.select([name for name in linear.names if name not in ROTOR_CHANNELS])
     return join([others, simulated]).select(linear.names)
+
+
+def _thrust_std_ratio(rotor: RotorSimulation) -> float:
+    """Return the simulated over the linear σ of the thrust, or 0 if the linear thrust is constant.
+
+    The linear σ includes only the frequencies that the time step of the simulation resolves.
+    """
+    is_resolved = rotor.omega <= (rotor.response.nyquist or np.inf)
+    resolved_psd = rotor.linear_spectra[THRUST] * is_resolved
+    resolved_std = np.sqrt(resolved_psd @ integration_weights(rotor.omega))
+    return rotor.signals.std[THRUST] / (resolved_std or np.inf)
 
 
 def _resultant(
@@ -604,12 +612,9 @@ def _resultant(
     index = [channels.index(projection) for projection in sampled.names]
 
     # `cross` (..., 4, 2, 2) holds the moments m0, m1, m2, m4 of the cross spectra of x and y.
-    # In `by_direction`, the directions take the place of the channels. Cumulants, unlike skewness
-    # and kurtosis, are polynomials in cos θ and sin θ, so these are converted there and back.
+    # In `by_direction`, the directions take the place of the channels.
     cross = projection_cross_moments(sampled.moments)
     moments = directional_moments(cross)
-    # In a direction without variance, dividing by infinity makes skewness and kurtosis 0.
-    std = np.where(moments[..., 0] > 0, np.sqrt(moments[..., 0]), np.inf)
     strongest = sampled.std.argmax(axis=-1, keepdims=True)
     nonlinearity = np.take_along_axis(sampled.nonlinearity, strongest, axis=-1)
     by_direction = moment_statistics(
@@ -619,10 +624,7 @@ def _resultant(
         moments,
         channels.duration,
         nonlinearity=nonlinearity,
-        shape=(
-            directional_cumulants(sampled.skewness * sampled.std**3, order=3) / std**3,
-            directional_cumulants(sampled.kurtosis * sampled.std**4, order=4) / std**4,
-        ),
+        shape=_directional_shape(sampled, variance=moments[..., 0]),
     )
 
     # The rotor's periodic loads add to the moments and the extremes in every direction.
@@ -649,29 +651,54 @@ def _resultant(
             by_direction, directional_factors(searched_directions(), cross, factors)
         )
 
-    # Moments and shape are those of the principal direction, which has the largest σ. The DEL and
-    # the extreme each have their own worst direction. Both extremes are distances from the mean:
-    # maximum = mean + extreme, and minimum = mean - extreme_below.
-    principal = by_direction.std.argmax(axis=-1, keepdims=True)
-    mean = np.linalg.norm(sampled.mean[..., :2], axis=-1, keepdims=True)  # of x and y
     return replace(
-        by_direction,
-        mean=mean,
-        moments=np.take_along_axis(by_direction.moments, principal[..., None], axis=-2),
-        periodic_moments=np.take_along_axis(
-            by_direction.periodic_moments, principal[..., None], -2
-        ),
-        periodic_extremes=np.take_along_axis(
-            by_direction.periodic_extremes, principal[..., None], -2
-        ),
-        range_factor=np.take_along_axis(by_direction.range_factor, principal, axis=-1),
-        equivalent_range=by_direction.equivalent_range.max(axis=-1, keepdims=True),
-        extreme=np.abs(by_direction.largest).max(axis=-1, keepdims=True) - mean,
-        extreme_below=mean,  # the minimum of a magnitude is 0
+        _in_worst_directions(by_direction, mean_xy=sampled.mean[..., :2]),
         nonlinearity=nonlinearity,
-        skewness=np.take_along_axis(by_direction.skewness, principal, axis=-1),
-        kurtosis=np.take_along_axis(by_direction.kurtosis, principal, axis=-1),
         standard_error=sampled.standard_error.max(axis=-2, keepdims=True),
         cross_moments={name: cross},
         vector_factors={name: factors},
+    )
+
+
+def _directional_shape(sampled: Statistics, variance: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
+    """Return the skewness and excess kurtosis (..., directions) of the projections of a vector.
+
+    They follow from five `sampled` projections by way of the cumulants, which are polynomials in
+    the cosine and sine of the direction. Both are 0 where the `variance` (..., directions) is 0.
+    """
+    std = np.where(variance > 0, np.sqrt(variance), np.inf)
+    third = directional_cumulants(sampled.skewness * sampled.std**3, order=3)
+    fourth = directional_cumulants(sampled.kurtosis * sampled.std**4, order=4)
+    return third / std**3, fourth / std**4
+
+
+def _in_worst_directions(by_direction: Statistics, mean_xy: np.ndarray) -> Statistics:
+    """Reduce the statistics (..., directions) of a vector's projections to its magnitude (..., 1).
+
+    Moments and shape are those of the principal direction, which has the largest σ. The DEL and the
+    extreme each have their own worst direction. `mean_xy` (..., 2) is the mean vector. The caller
+    must set the nonlinearity and the standard error.
+    """
+    principal = by_direction.std.argmax(axis=-1, keepdims=True)
+    mean = np.linalg.norm(mean_xy, axis=-1, keepdims=True)
+    maximum = np.abs(by_direction.largest).max(axis=-1, keepdims=True)
+
+    def principal_value(values: np.ndarray) -> np.ndarray:
+        return np.take_along_axis(values, principal, axis=-1)
+
+    def principal_row(rows: np.ndarray) -> np.ndarray:
+        return np.take_along_axis(rows, principal[..., None], axis=-2)
+
+    return replace(
+        by_direction,
+        mean=mean,
+        moments=principal_row(by_direction.moments),
+        periodic_moments=principal_row(by_direction.periodic_moments),
+        periodic_extremes=principal_row(by_direction.periodic_extremes),
+        range_factor=principal_value(by_direction.range_factor),
+        skewness=principal_value(by_direction.skewness),
+        kurtosis=principal_value(by_direction.kurtosis),
+        equivalent_range=by_direction.equivalent_range.max(axis=-1, keepdims=True),
+        extreme=maximum - mean,
+        extreme_below=mean,  # the distance to the minimum of a magnitude, which is 0
     )

@@ -199,25 +199,46 @@ def _damage_rate(
     lines = np.minimum(cycles, top).astype(int)
     np.add.at(filtered, (rows, lines), amplitude)
 
-    # The means of the even powers of p follow exactly from one of its periods.
-    orders = lines // np.gcd.reduce(lines, axis=-1, keepdims=True)
-    azimuths = 2 * exponent * orders.max()  # more than the highest order of the highest power
-    one_period = np.zeros((len(variance), azimuths // 2 + 1), dtype=np.complex64)
-    one_period[rows, orders] = filtered[rows, lines]
-    periodic_means = _even_power_means(fourier.series(one_period, azimuths, axis=-1), exponent)
+    periodic_means = _periodic_power_means(filtered[rows, lines], lines, exponent)
 
-    # Add the Gaussian part g. The binomial theorem gives E (p + g)ᵐ, with E gʲ = σʲ (j - 1)!!.
+    # Add the Gaussian part, and compare the exact mean of yᵐ with that of the record.
     filtered[:, : top + 1] += _line_amplitudes(variance, edges, top) * phasors
-    expected = sum(
-        math.comb(exponent, j) * math.prod(range(1, j, 2)) * variance.sum(axis=-1) ** (j // 2) * p
-        for j, p in zip(range(exponent, -1, -2), periodic_means, strict=True)
-    )
+    expected = _expected_power(periodic_means, variance.sum(axis=-1), exponent)
     sampled = _even_power_means(fourier.series(filtered, samples, axis=-1), exponent)[-1]
 
     # Undoing the filter as if the record lasted 1 s gives the damage per second.
     records = fourier.series(filtered * unfilter, samples, axis=-1).astype(float)
     refine_peaks(records)
     return record_damage(records, exponent) * expected / sampled
+
+
+def _periodic_power_means(
+    amplitude: np.ndarray, cycles: np.ndarray, highest: int
+) -> list[np.ndarray]:
+    """Return the exact means (records,) of the powers 0, 2, ..., highest of periodic signals.
+
+    Their harmonics (records, harmonics) have a complex `amplitude` and a whole number of `cycles`
+    per record. Only one period of each signal is synthesised.
+    """
+    orders = cycles // np.gcd.reduce(cycles, axis=-1, keepdims=True)  # cycles per period
+    azimuths = 2 * highest * orders.max()  # more than the highest order of the highest power
+    one_period = np.zeros((len(amplitude), azimuths // 2 + 1), dtype=np.complex64)
+    rows = np.arange(len(amplitude))[:, None]
+    one_period[rows, orders] = amplitude
+    return _even_power_means(fourier.series(one_period, azimuths, axis=-1), highest)
+
+
+def _expected_power(periodic_means: list[np.ndarray], variance: np.ndarray, m: int) -> np.ndarray:
+    """Return E (p + g)ᵐ (records,) of a periodic signal p plus a Gaussian g, for an even m.
+
+    `periodic_means` are the means of p⁰, p², ..., pᵐ, and g has the `variance` σ². In the binomial
+    theorem, E gʲ is σʲ (j - 1)!! for an even j, and zero for an odd j.
+    """
+    terms = (
+        math.comb(m, j) * math.prod(range(1, j, 2)) * variance ** (j // 2) * periodic_mean
+        for j, periodic_mean in zip(range(m, -1, -2), periodic_means, strict=True)
+    )
+    return np.asarray(sum(terms))
 
 
 @shared_results(128)

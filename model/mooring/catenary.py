@@ -184,15 +184,10 @@ def line_profile(
     # Friction reduces the tension from the touchdown point of a line with one end on the seabed.
     end_rests = (state.vertical == 0) | (state.anchor_vertical == 0)
     loss_per_length = np.where((grounded > 0) & end_rests[..., None], cb * np.abs(w), 0.0)
-    from_touchdown = np.where(z < 0, resting, grounded - resting)
-    local_h = np.maximum(h - loss_per_length * from_touchdown, 0.0)
-    lower_end_h = np.maximum(h - loss_per_length * grounded, 0.0)
-
-    # The horizontal stretch is ∫ H ds / EA. With friction, ∫ H ds = Δ(H²) / (2 cb w).
-    has_friction = loss_per_length > 0
-    change_of_square = np.where(z < 0, h**2 - local_h**2, local_h**2 - lower_end_h**2)
-    integral = 0.5 * change_of_square / np.where(has_friction, loss_per_length, 1.0)
-    stretch = (h * hanging + np.where(has_friction, integral, h * resting)) / ea
+    local_h, resting_integral = _force_along_seabed(
+        h, loss_per_length, resting, grounded, anchor_is_upper=z < 0
+    )
+    stretch = (h * hanging + resting_integral) / ea  # horizontally, ∫ H ds / EA
 
     # The resting part of a slack line is compressed to the horizontal span.
     slack_factor = np.where(
@@ -205,6 +200,29 @@ def line_profile(
     # z = (T - T_anchor) / w + (V² - V_anchor²) / (2 w EA), in a form without cancellation.
     point_z = (v + anchor_v) * hanging * (1 / (t + anchor_t) + 0.5 / ea)
     return point_x, point_z, np.hypot(local_h, v)
+
+
+def _force_along_seabed(
+    h: NDArray,
+    loss_per_length: NDArray,
+    resting: NDArray,
+    grounded: NDArray,
+    anchor_is_upper: NDArray,
+) -> tuple[NDArray, NDArray]:
+    """Return the horizontal force H [N] at points of a line, and ∫ H ds over `resting` [N m].
+
+    The length `grounded` [m] lies on the seabed, of which `resting` is between the anchor and each
+    point. From h at the touchdown point, friction reduces H by `loss_per_length` [N/m].
+    """
+    from_touchdown = np.where(anchor_is_upper, resting, grounded - resting)
+    local_h = np.maximum(h - loss_per_length * from_touchdown, 0.0)
+    lower_end_h = np.maximum(h - loss_per_length * grounded, 0.0)
+
+    # With friction, ∫ H ds = Δ(H²) / (2 loss_per_length).
+    has_friction = loss_per_length > 0
+    change_of_square = np.where(anchor_is_upper, h**2 - local_h**2, local_h**2 - lower_end_h**2)
+    integral = 0.5 * change_of_square / np.where(has_friction, loss_per_length, 1.0)
+    return local_h, np.where(has_friction, integral, h * resting)
 
 
 def solve_lines(

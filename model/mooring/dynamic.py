@@ -276,12 +276,7 @@ def converged_drag(
     _, rate_covariance = spectra
     converged = {}
     for key, legs in lines.legs.items():
-        # A leg moves in its own modes, which `blocks` counts, and in the shapes that fairleads and
-        # water impose. `per_input` of the identity gives the amplitudes H of the imposed shapes per
-        # unit platform motion and wave. Their rates have the covariance H `rate_covariance` Hᴴ.
-        imposed_count = legs.motion.shape[-1] - sum(legs.blocks)
-        imposed = legs.per_input(np.tile(np.eye(imposed_count), (len(bands), 1, 1)), bands)
-        covariance = (imposed @ rate_covariance[:, None] @ imposed.conj().mT).astype(np.complex64)
+        covariance = _imposed_covariance(legs, rate_covariance, bands).astype(np.complex64)
 
         if coefficients is None:
             drag = np.full((len(covariance), *legs.drag.shape[1:]), first_speed)
@@ -304,6 +299,20 @@ def converged_drag(
                 break
         converged[key] = drag
     return converged
+
+
+def _imposed_covariance(legs: Legs, input_covariance: np.ndarray, bands: np.ndarray) -> np.ndarray:
+    """Return the covariance H S Hᴴ of the shapes that fairleads and water impose on legs.
+
+    S (cases, bands, inputs, inputs) is the covariance of the platform motions and waves at the
+    frequencies with the indices `bands`. H holds the amplitudes of the shapes per unit input. The
+    result is (cases, legs, bands, imposed shapes, imposed shapes).
+    """
+    mode_count = sum(legs.blocks)
+    imposed_count = legs.motion.shape[-1] - mode_count
+    unit_shapes = np.tile(np.eye(imposed_count), (len(bands), 1, 1))
+    per_input = legs.per_input(unit_shapes, bands)
+    return per_input @ input_covariance[:, None] @ per_input.conj().mT
 
 
 def _transfer(
@@ -440,22 +449,33 @@ def _linearised_drag(legs: Legs, motion: np.ndarray, rate_covariance: np.ndarray
     else:
         coupled = borgman_coefficients(covariance)
 
-    # The line model takes one coefficient per direction. With the 2 × 2 matrix C, direction k loses
-    # the power C_kk var(u_k) + C_01 cov(u_0, u_1). Its coefficient is that power over var(u_k), but
-    # at least half of C_kk.
     coefficients = np.empty((*covariance.shape[:2], 3, covariance.shape[2]))
     for k in (0, 1):
-        regression = covariance[..., 0, 1] / covariance[..., k, k]
-        same_power = coupled[..., k, k] + coupled[..., 0, 1] * regression
-        coefficients[..., k, :] = np.maximum(same_power, coupled[..., k, k] / 2)
-
-    # Along the line c = 2 E|u|, twice the mean of a folded normal distribution.
-    width = np.sqrt(2 * np.maximum(at_nodes(along, along), _MIN_VARIANCE))
-    ratio = axial_flow / width
-    coefficients[..., 2, :] = (
-        2 * width * (np.exp(-(ratio**2)) / np.sqrt(np.pi) + ratio * scipy.special.erf(ratio))
-    )
+        coefficients[..., k, :] = _uncoupled_coefficient(coupled, covariance, k)
+    coefficients[..., 2, :] = _axial_coefficient(axial_flow, variance=at_nodes(along, along))
     return coefficients
+
+
+def _uncoupled_coefficient(coupled: np.ndarray, covariance: np.ndarray, k: int) -> np.ndarray:
+    """Return the drag coefficient (...) of direction k that dissipates as much as a matrix does.
+
+    With the `coupled` coefficients C and the `covariance` of the velocity u, both (..., 2, 2),
+    direction k loses the power C_kk var(u_k) + C_01 cov(u_0, u_1). The result is that power over
+    var(u_k), but at least half of C_kk.
+    """
+    regression = covariance[..., 0, 1] / covariance[..., k, k]
+    same_power = coupled[..., k, k] + coupled[..., 0, 1] * regression
+    return np.maximum(same_power, coupled[..., k, k] / 2)
+
+
+def _axial_coefficient(mean: np.ndarray, variance: np.ndarray) -> np.ndarray:
+    """Return the mean slope 2 E|u| [m/s] of the drag |u| u, for a Gaussian velocity u.
+
+    E|u| is the mean of a folded normal distribution.
+    """
+    width = np.sqrt(2 * np.maximum(variance, _MIN_VARIANCE))
+    ratio = mean / width
+    return 2 * width * (np.exp(-(ratio**2)) / np.sqrt(np.pi) + ratio * scipy.special.erf(ratio))
 
 
 def _nonlinearity(

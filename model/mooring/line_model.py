@@ -192,16 +192,27 @@ def mesh_response(
 
     # The free coordinates are loaded by Morison's force and by the motion of the fairleads.
     morison = (np.multiply.outer(s**2, inertia) + np.multiply.outer(s, drag))[..., None] * water
-    # Frequencies and inputs become the columns of one matrix, for a single sparse product.
-    morison = _side_by_side(morison.reshape(len(omega), len(node_motion), -1))
-    loads = scipy.sparse.csr_array(node_motion[:, :free_count].T) @ morison
-    loads = loads.reshape(free_count, len(omega), -1).swapaxes(0, 1)
-    loads = loads - np.tensordot(factors, matrices[..., free_count:], 1)
+    water_loads = _generalised_forces(node_motion[:, :free_count], morison)
+    loads = water_loads - np.tensordot(factors, matrices[..., free_count:], 1)
 
     # The mesh moves by the response of the free coordinates plus the imposed shapes.
     amplitudes = _side_by_side(solve_combined(factors, matrices[..., :free_count], loads))
     dynamic = scipy.sparse.csr_array(_flat(free)) @ amplitudes
     return dynamic.reshape(*free.shape[:2], len(omega), -1).mT + imposed[..., None]
+
+
+def _generalised_forces(node_motion: NDArray, forces: NDArray) -> NDArray:
+    """Return the virtual work (frequencies, coordinates, inputs) of forces on the nodes.
+
+    `node_motion` (3 × nodes, coordinates) is the motion of the nodes per unit of each coordinate,
+    and the `forces` are (frequencies, 3, nodes, inputs).
+    """
+    frequency_count = len(forces)
+    row_count, coordinate_count = node_motion.shape
+    # Frequencies and inputs become the columns of one matrix, for a single sparse product.
+    columns = _side_by_side(forces.reshape(frequency_count, row_count, -1))
+    work = scipy.sparse.csr_array(node_motion.T) @ columns
+    return work.reshape(coordinate_count, frequency_count, -1).swapaxes(0, 1)
 
 
 def ropes(system: MooringSystem, mesh: Mesh) -> NDArray:
@@ -268,10 +279,11 @@ def _blocks(system: MooringSystem, mesh: Mesh) -> tuple[list[list[int]], tuple[i
     if cables or not in_series or system.point_body[points].any() or (len(points) and side_load):
         mode_count = _CABLE_SHAPES * cables + _SPATIAL_SHAPES * (lines - cables)
         return [[along, up, across]], (mode_count,)
-    # `_PLANE_SHAPES` has the modes (in the plane, across it) of the first line, and then those that
-    # each further line adds. The zip therefore runs over the two groups of directions.
-    counts = (first + (lines - 1) * further for first, further in zip(*_PLANE_SHAPES, strict=True))
-    return [[along, up], [across]], tuple(counts)
+
+    (first_in_plane, first_across), (further_in_plane, further_across) = _PLANE_SHAPES
+    modes_in_plane = first_in_plane + (lines - 1) * further_in_plane
+    modes_across = first_across + (lines - 1) * further_across
+    return [[along, up], [across]], (modes_in_plane, modes_across)
 
 
 def _sample_factors(system: MooringSystem, mesh: Mesh, *, in_plane: bool) -> NDArray:

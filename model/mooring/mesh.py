@@ -577,12 +577,7 @@ def _with_joints(
     if not len(joints):
         return mesh, coordinates
 
-    # A mean force F at the arm r gives its joint the geometric stiffness -skew(F) skew(r). The
-    # force on a point is its own load, such as weight, plus the pull of the lines that end there.
-    force = np.array(point_loads(system, position))
-    np.add.at(force, system.ends, spans.force)
-    stiffness = np.zeros((len(position), 3, 3))
-    np.add.at(stiffness, owner, -skew(force) @ skew(position - position[owner]))
+    stiffness = _geometric_joint_stiffness(system, spans, position)
 
     clamp_node = mesh.ends.ravel()[clamped]
     tangent = mesh.node_axes[2, clamp_node]
@@ -594,6 +589,21 @@ def _with_joints(
         joint_stiffness=stiffness[joints],
     )
     return mesh, coordinates
+
+
+def _geometric_joint_stiffness(system: MooringSystem, spans: Spans, position: NDArray) -> NDArray:
+    """Return the rotational stiffness (points, 3, 3) [N m] that mean forces give to the points.
+
+    The force F on a point is its own load, such as weight, plus the pull of the lines that end
+    there. It adds -skew(F) skew(r) to the owner: the point that carries it at the arm r.
+    """
+    force = np.array(point_loads(system, position))
+    np.add.at(force, system.ends, spans.force)
+    owner = system.owner
+    arm = position - position[owner]
+    stiffness = np.zeros((len(position), 3, 3))
+    np.add.at(stiffness, owner, -skew(force) @ skew(arm))
+    return stiffness
 
 
 def _clamp_tangents(
@@ -638,20 +648,10 @@ def _equilibrium(
     mesh = start
     total_step = np.zeros(coordinates.free)
     for _ in range(_MAX_STEPS):
-        # The mesh is a set of springs: geometric (two per element, without force), axial, bending,
-        # seabed and joint. `deformation` (springs, coordinates) is the Jacobian of their
-        # deflections.
-        deformation = mesh.deformation(motions)
+        # The mesh is a set of springs. The first are two across and one along each element.
+        deformation = mesh.deformation(motions)  # (springs, coordinates)
         stretch = mesh.stretched - rest_length
-        deflections = [
-            np.zeros(2 * elements),
-            stretch,
-            mesh.curvature.ravel(),
-            mesh.gap[mesh.gap <= 0],
-        ]
-        joint_rows = slice(sum(map(len, deflections)), None)
-        joint_rotation = deformation[joint_rows] @ total_step
-        spring_force = mesh.springs * np.concatenate([*deflections, joint_rotation])
+        spring_force = _spring_forces(mesh, stretch, deformation, total_step)
 
         drag, drag_gradient = _current_drag(
             system, mesh, motions, sideways=deformation[: 2 * elements]
@@ -665,23 +665,47 @@ def _equilibrium(
         change = (deformation[: 3 * elements] @ step).reshape(3, elements)
         transverse, axial = change[:2], change[2]
         share = _MAX_TURN / max(np.abs(transverse / mesh.stretched).max(), _MAX_TURN)
-        tension = mesh.axial / mesh.unstretched * (stretch + axial)
+        full_step_tension = mesh.axial / mesh.unstretched * (stretch + axial)
+        tension = mesh.tension + share * (full_step_tension - mesh.tension)
         displacement = motions @ (share * step)
         total_step = total_step + share * step
 
-        clamp_rotation = rotation(displacement[nodes + mesh.clamp_joint])
         was_resting = mesh.gap <= 0
-        mesh = replace(
-            mesh,
-            position=mesh.position + displacement[:nodes],
-            gap=mesh.gap + (mesh.seabed * displacement[:nodes]).sum(axis=1),
-            tension=np.maximum(mesh.tension + share * (tension - mesh.tension), min_tension),
-            clamp=(clamp_rotation @ mesh.clamp[..., None])[..., 0],
-        )
+        mesh = _displaced_mesh(mesh, displacement, np.maximum(tension, min_tension))
         step_is_small = np.abs(displacement[:nodes]).max() < _SHAPE_RTOL * rest_length.sum()
         if step_is_small and np.array_equal(was_resting, mesh.gap <= 0):
             return mesh
     return replace(start, converged=False)
+
+
+def _spring_forces(
+    mesh: Mesh, stretch: NDArray, deformation: NDArray, total_step: NDArray
+) -> NDArray:
+    """Return the forces (springs,) in the `springs` of a mesh whose elements have a `stretch` [m].
+
+    The mesh does not store the rotations of its joints. They follow from the `total_step` of its
+    coordinates, by the last rows of the Jacobian `deformation` (springs, coordinates).
+    """
+    transverse = np.zeros(2 * len(stretch))  # the geometric stiffness carries no force
+    seabed = mesh.gap[mesh.gap <= 0]
+    deflections = [transverse, stretch, mesh.curvature.ravel(), seabed]
+    joint_rows = slice(sum(map(len, deflections)), None)
+    joint_rotation = deformation[joint_rows] @ total_step
+    return mesh.springs * np.concatenate([*deflections, joint_rotation])
+
+
+def _displaced_mesh(mesh: Mesh, displacement: NDArray, tension: NDArray) -> Mesh:
+    """Return a mesh after a displacement (nodes + joints, 3) [m, rad], with a new tension [N]."""
+    node_count = len(mesh.position)
+    translation, joint_rotation = displacement[:node_count], displacement[node_count:]
+    clamp_rotation = rotation(joint_rotation[mesh.clamp_joint])
+    return replace(
+        mesh,
+        position=mesh.position + translation,
+        gap=mesh.gap + (mesh.seabed * translation).sum(axis=1),
+        tension=tension,
+        clamp=(clamp_rotation @ mesh.clamp[..., None])[..., 0],
+    )
 
 
 def _rest_lengths(system: MooringSystem, mesh: Mesh) -> NDArray:

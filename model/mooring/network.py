@@ -363,12 +363,7 @@ class MooringSystem:
         first_of_body = (np.full(len(body), line_count + body[0]) for body in self.bodies)
         heads = np.concatenate([line_count + self.ends[line, end], *first_of_body])
 
-        # The lowest label spreads along the edges until each connected component has only one.
-        label = np.arange(line_count + len(self.point_names))
-        while np.any(label[tails] != label[heads]):
-            lowest = np.minimum(label[tails], label[heads])
-            np.minimum.at(label, np.r_[tails, heads], np.r_[lowest, lowest])
-
+        label = _component_labels(line_count + len(self.point_names), tails, heads)
         line_label, point_label = label[:line_count], label[line_count + free]
         return [
             (np.flatnonzero(line_label == leg), free[point_label == leg])
@@ -395,6 +390,19 @@ class MooringSystem:
         if self.bathymetry is None:
             return np.full(position.shape[:-1], self.depth)
         return self.bathymetry.at(position)[0]
+
+
+def _component_labels(vertices: int, tails: NDArray, heads: NDArray) -> NDArray:
+    """Return for each vertex of a graph the lowest vertex of its connected component.
+
+    Edge k joins the vertices `tails[k]` and `heads[k]`.
+    """
+    # The lowest label spreads along the edges until each connected component has only one.
+    label = np.arange(vertices)
+    while np.any(label[tails] != label[heads]):
+        lowest = np.minimum(label[tails], label[heads])
+        np.minimum.at(label, np.r_[tails, heads], np.r_[lowest, lowest])
+    return label
 
 
 def at_water_level(system: MooringSystem, level: float) -> MooringSystem:

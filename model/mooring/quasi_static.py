@@ -203,12 +203,9 @@ class QuasiStaticMooring(Force):
         # Each line is solved at the most likely offset for each level of its fairlead tension.
         fairlead_std = np.where(fairlead_std > 0, fairlead_std, np.inf)
         directions = (cross_covariance / fairlead_std[..., None])[:, lines].swapaxes(0, 1)
-        # The offsets are (levels, selected lines, cases, dofs). All lines are solved at each, and
-        # the einsum keeps for line k only the solution at its own offsets.
         offsets = restoring.mean + np.multiply.outer(LEVELS, directions)
-        solved = mooring_forces(self.system, offsets).anchor_tension
         tension = np.zeros((len(LEVELS), *fairlead_std.shape))  # (levels, cases, lines)
-        tension[..., lines] = np.einsum("nkbk->nbk", solved[..., lines])
+        tension[..., lines] = _anchor_tensions(self.system, lines, offsets)
         # An anchor that is loaded only beyond three standard deviations counts as never loaded.
         tension *= tension[np.abs(LEVELS) <= 3].any(axis=0)
 
@@ -225,6 +222,16 @@ class QuasiStaticMooring(Force):
             gradient=np.hstack([fairlead_gradient, anchor_gradient]),
             clipped_tensions=np.moveaxis(clipped, 0, -1),
         )
+
+
+def _anchor_tensions(system: MooringSystem, lines: np.ndarray, offsets: np.ndarray) -> np.ndarray:
+    """Return the anchor tensions (levels, cases, lines) [N] of lines, each at its own offsets.
+
+    `lines` are indices, and the `offsets` of the floater are (levels, lines, cases, dofs).
+    """
+    # Every line is solved at the offsets of every other, so only the diagonal is kept.
+    tension = mooring_forces(system, offsets).anchor_tension[..., lines]
+    return np.einsum("nkbk->nbk", tension)  # n: level, k: line, b: case
 
 
 class _Catenaries(NonlinearForce):
@@ -356,11 +363,7 @@ class _AveragedMooring(LinearisedForce):
         error = new_std - old_std
         last_error = coefficients.error
 
-        # Aitken's factor is the secant through the last two errors, or 2 if that is unusable.
-        change = last_error - error
-        secant = ((last_error * change).sum(axis=1) + 1e-30) / ((change**2).sum(axis=1) + 1e-30)
-        factor = np.where(last_error.any(axis=1) & (secant > 0), secant, 2.0)
-        relaxation = np.clip(coefficients.relaxation * factor, MIN_RELAXATION, 1.0)
+        relaxation = _aitken_relaxation(coefficients.relaxation, last_error, error)
 
         # An undamped resonance must not take the lines out of reach in one step.
         max_std = old_std[:, -1] + MAX_TRANSLATION
@@ -374,8 +377,9 @@ class _AveragedMooring(LinearisedForce):
         radius = coefficients.radius
         radius = np.where(stalled, radius * np.where(overshot, 0.5, 1.2), radius)
         variance = old_std**2
-        distance = np.abs(new_std**2 - variance).max(axis=1) + 1e-30
-        step = np.where(stalled, np.minimum(step, radius * variance[:, -1] / distance), step)
+        variance_change = np.abs(new_std**2 - variance).max(axis=1) + 1e-30
+        trusted_step = radius * variance[:, -1] / variance_change
+        step = np.where(stalled, np.minimum(step, trusted_step), step)
 
         covariance = old_covariance + step[:, None, None] * (motion.covariance - old_covariance)
         restoring = self.force.averaged(motion.mean, covariance)
@@ -406,3 +410,18 @@ class _AveragedMooring(LinearisedForce):
         return np.sqrt(
             np.abs(np.linalg.eigvalsh(covariance * scale[:, None] * scale[..., None])[:, -2:])
         )
+
+
+def _aitken_relaxation(
+    last_relaxation: np.ndarray, last_error: np.ndarray, error: np.ndarray
+) -> np.ndarray:
+    """Return the next relaxation factor (cases,) of a fixed-point iteration, by Aitken's method.
+
+    With the last error e₀ and the present one e₁ (cases, components), the factor is multiplied by
+    e₀ · (e₀ − e₁) / |e₀ − e₁|². It is doubled if that is not positive, or if e₀ is zero, as in the
+    first update.
+    """
+    change = last_error - error
+    secant = ((last_error * change).sum(axis=1) + 1e-30) / ((change**2).sum(axis=1) + 1e-30)
+    growth = np.where(last_error.any(axis=1) & (secant > 0), secant, 2.0)
+    return np.clip(last_relaxation * growth, MIN_RELAXATION, 1.0)

@@ -25,6 +25,7 @@ _CURVE_ITERATIONS = 50
 _DIFFERENCE = 1e-6  # of the length of a line, for central differences
 _LIFT = 1e-14  # of the length of a line
 _DRAG_ELEMENTS = 16  # in each of the two hanging parts and in the grounded part
+_HANGING_A, _GROUNDED, _HANGING_B = range(3)  # these parts of a line, from end a to end b
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -159,9 +160,7 @@ def omitted_tension(system: MooringSystem, spans: Spans) -> NDArray:
     # Each line is divided into straight elements, with the drag [N/m] at their middles.
     fraction = np.linspace(0, 1, _DRAG_ELEMENTS + 1)
     position, tension = spans.profile(fraction)
-    chord = np.diff(position, axis=1)
-    tangent = chord / np.maximum(np.linalg.norm(chord, axis=-1, keepdims=True), 1e-100)
-    middle_z = position[:, 1:, 2] - chord[..., 2] / 2
+    tangent, middle_z = _tangents_and_heights(position)
     drag = _drag_per_length(system, middle_z[:, None], tangent[:, None])[:, 0]
 
     # Only the elements that are clear of the seabed count.
@@ -172,8 +171,18 @@ def omitted_tension(system: MooringSystem, spans: Spans) -> NDArray:
     weight = np.abs(spans.lines.weight) * spans.length * hanging.mean(axis=1)
     x, z = spans.span
     weight *= x / np.maximum(np.hypot(x, z), 1e-100)  # its part normal to the chord
-    tension = np.maximum(tension.mean(axis=1), 1e-30)
-    return side_drag**2 / (2 * weight**2 + 24 * tension**3 / spans.stiffness)
+    mean_tension = np.maximum(tension.mean(axis=1), 1e-30)
+    return side_drag**2 / (2 * weight**2 + 24 * mean_tension**3 / spans.stiffness)
+
+
+def _tangents_and_heights(position: NDArray) -> tuple[NDArray, NDArray]:
+    """Return unit tangents and middle heights z [m] of the elements between nodes (..., nodes, 3).
+
+    An element without length has a zero tangent.
+    """
+    chord = np.diff(position, axis=-2)
+    tangent = chord / np.maximum(np.linalg.norm(chord, axis=-1, keepdims=True), 1e-100)
+    return tangent, position[..., 1:, 2] - chord[..., 2] / 2
 
 
 def _seabed_height(system: MooringSystem, ends: NDArray) -> NDArray:
@@ -335,52 +344,81 @@ def _in_current(system: MooringSystem, spans: Spans) -> Spans:
     gap at its end, which a constant change of the internal force closes. The seabed carries
     vertical loads, so each hanging part has its own vertical change.
     """
-    # The arrays have the axes (..., lines, parts, elements). A line that is clear of the seabed
-    # consists of the last part alone.
-    hanging_a, grounded, hanging_b = range(3)
+    # The arrays have the axes (..., lines, parts, nodes or elements).
     touchdown = spans.touchdown
-    zero = 0 * touchdown[..., :1]
-    edges = np.concatenate([zero, touchdown, zero + 1], axis=-1)
-    within_part = np.linspace(0, 1, _DRAG_ELEMENTS + 1)
-    fraction = edges[..., :-1, None] + np.diff(edges)[..., None] * within_part
-    position, tension = spans.profile(fraction.reshape(*edges.shape[:-1], -1))
+    fraction = _node_fractions(touchdown)
+    position, tension = spans.profile(fraction.reshape(*touchdown.shape[:-1], -1))
     position, tension = position.reshape(*fraction.shape, 3), tension.reshape(fraction.shape)
-    chord = np.diff(position, axis=-2)
     length = np.diff(fraction) * spans.length[..., None, None]
-    tangent = chord / np.maximum(np.linalg.norm(chord, axis=-1, keepdims=True), 1e-100)
+    tangent, middle_z = _tangents_and_heights(position)
 
     # The drag from end a to the middle of each element. Only x and y pass from part to part.
-    middle_z = position[..., 1:, 2] - chord[..., 2] / 2
     drag = length[..., None] * _drag_per_length(system, middle_z, tangent)
-    drag[..., grounded, :, 2] = 0.0
+    drag[..., _GROUNDED, :, 2] = 0.0
     part_drag = drag.sum(axis=-2)
     earlier_drag = (np.cumsum(part_drag, axis=-2) - part_drag) * [1, 1, 0]
     cumulative = earlier_drag[..., None, :] + np.cumsum(drag, axis=-2) - drag / 2
 
-    # An element has the flexibility L / T across its tangent, and L / EA along it.
+    flexibility = _element_flexibility(spans, length, tangent, tension)
+    change_a, change_b = _redundant_forces(spans, flexibility, cumulative)
+
+    # End a takes the redundant force, and end b the rest of the drag.
+    touches_seabed = touchdown[..., 1:] > 0
+    at_a = np.where(touches_seabed, change_a, change_b)
+    at_b = earlier_drag[..., _HANGING_B, :] + part_drag[..., _HANGING_B, :] - change_b
+    return replace(spans, force=spans.force + np.stack([at_a, at_b], axis=-2))
+
+
+def _node_fractions(touchdown: NDArray) -> NDArray:
+    """Return length fractions (..., 3 parts, nodes) that divide each part of a line evenly.
+
+    The grounded part lies between the fractions `touchdown` (..., 2), with a hanging part on either
+    side. A line that is clear of the seabed consists of the last part alone.
+    """
+    zero = 0 * touchdown[..., :1]
+    edges = np.concatenate([zero, touchdown, zero + 1], axis=-1)
+    within_part = np.linspace(0, 1, _DRAG_ELEMENTS + 1)
+    return edges[..., :-1, None] + np.diff(edges)[..., None] * within_part
+
+
+def _element_flexibility(
+    spans: Spans, length: NDArray, tangent: NDArray, node_tension: NDArray
+) -> NDArray:
+    """Return the flexibility (..., lines, parts, elements, 3, 3) [m/N] of straight line elements.
+
+    It is L / EA along the unit `tangent` of an element, and L / T across it. L is its `length`
+    [m], and T is the mean of the `node_tension` [N] at its two ends.
+    """
     min_tension = MIN_TENSION * np.abs(spans.lines.weight) * spans.length
-    tension = np.maximum((tension[..., 1:] + tension[..., :-1]) / 2, min_tension[..., None, None])
+    mean_tension = (node_tension[..., 1:] + node_tension[..., :-1]) / 2
+    tension = np.maximum(mean_tension, min_tension[..., None, None])
     along = tangent[..., :, None] * tangent[..., None, :]
     flexibility = (length / tension)[..., None, None] * (np.eye(3) - along)
     flexibility += (length / spans.stiffness[..., None, None])[..., None, None] * along
+    return flexibility
 
+
+def _redundant_forces(spans: Spans, flexibility: NDArray, drag: NDArray) -> tuple[NDArray, NDArray]:
+    """Return the forces (..., lines, 3) [N] in hanging parts a and b that keep the ends in place.
+
+    The elements (..., lines, parts, elements) each have a `flexibility` (3, 3) [m/N]. The `drag`
+    (3,) [N] that is accumulated up to an element deforms it, which opens a gap at the line's end.
+    """
     # The force method: four redundant forces close the gap. They are the changes of the internal
     # force in x and y along the whole line, and in z along each of the two hanging parts.
     x, y, z_a, z_b = range(4)
     unit_forces = np.zeros((3, 3, 4))  # (parts, directions, redundants)
     unit_forces[:, 0, x] = unit_forces[:, 1, y] = 1.0
-    unit_forces[hanging_a, 2, z_a] = unit_forces[hanging_b, 2, z_b] = 1.0
-    matrix = (unit_forces.mT @ flexibility.sum(axis=-3) @ unit_forces).sum(axis=-3)
-    gap = (unit_forces.mT @ (flexibility @ cumulative[..., None]).sum(axis=-3)).sum(axis=-3)
+    unit_forces[_HANGING_A, 2, z_a] = unit_forces[_HANGING_B, 2, z_b] = 1.0
+
+    # The first two sums run over the elements of a part, and the next two over the parts.
+    part_flexibility = flexibility.sum(axis=-3)
+    part_gap = (flexibility @ drag[..., None]).sum(axis=-3)
+    matrix = (unit_forces.mT @ part_flexibility @ unit_forces).sum(axis=-3)
+    gap = (unit_forces.mT @ part_gap).sum(axis=-3)
     matrix += 1e-9 * (spans.length / spans.stiffness)[..., None, None] * np.eye(4)  # empty parts
     redundant = np.linalg.solve(matrix, gap)[..., 0]
-
-    # End a takes the redundant force, and end b the rest of the drag.
-    change_a, change_b = redundant[..., [x, y, z_a]], redundant[..., [x, y, z_b]]
-    touches_seabed = touchdown[..., 1:] > 0
-    at_a = np.where(touches_seabed, change_a, change_b)
-    at_b = earlier_drag[..., hanging_b, :] + part_drag[..., hanging_b, :] - change_b
-    return replace(spans, force=spans.force + np.stack([at_a, at_b], axis=-2))
+    return redundant[..., [x, y, z_a]], redundant[..., [x, y, z_b]]
 
 
 def _drag_per_length(system: MooringSystem, z: NDArray, tangent: NDArray) -> NDArray:

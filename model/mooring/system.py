@@ -477,13 +477,8 @@ def _point_equilibrium(
         if trial.holds(imbalance):
             return trial
 
-        # Force times step is the downhill slope of the energy. A step may overshoot a little.
         new_force, new_stiffness = trial.force, trial.stiffness()
-        slope_before, slope_after = (force * step).sum(-1), (new_force * step).sum(-1)
-        downhill = slope_after >= -0.3 * slope_before
-        accepted = searching & (downhill | (_max_norm(new_force) < _max_norm(force)))
-        if system.bodies:  # their energy is not convex, and an upturned body must not attract
-            accepted &= slope_before >= 0
+        accepted = searching & _is_improvement(system, step, force, new_force)
         position = np.where(accepted[..., None, None], trial.position, position)
         force = np.where(accepted[..., None], new_force, force)
         stiffness = np.where(accepted[..., None, None], new_stiffness, stiffness)
@@ -496,11 +491,36 @@ def _point_equilibrium(
         if not searching.any():
             break
 
-        # The damping falls tenfold after an accepted step, and grows eightfold after a rejection.
-        typical = _mean_diagonal(new_stiffness)
-        relaxed = np.where(damping > 1e-6 * typical, 0.1 * damping, 0.0)
-        damping = np.where(accepted, relaxed, np.maximum(8 * damping, 1e-3 * typical))
+        damping = _next_damping(damping, accepted, new_stiffness)
     return _Balance(system, position, near=None)
+
+
+def _is_improvement(
+    system: MooringSystem, step: NDArray, force: NDArray, new_force: NDArray
+) -> NDArray:
+    """Return whether a step of the connect points goes downhill in energy or lowers the imbalance.
+
+    `force` and `new_force` (..., coordinates) are the unbalanced forces before and after the step.
+    """
+    # Force times step is the downhill slope of the energy. A step may overshoot a little.
+    slope_before, slope_after = (force * step).sum(-1), (new_force * step).sum(-1)
+    downhill = slope_after >= -0.3 * slope_before
+    improved = downhill | (_max_norm(new_force) < _max_norm(force))
+    if system.bodies:  # their energy is not convex, and an upturned body must not attract
+        improved &= slope_before >= 0
+    return improved
+
+
+def _next_damping(damping: NDArray, accepted: NDArray, stiffness: NDArray) -> NDArray:
+    """Return the damping (...) of the next Newton step: less if the last was accepted, else more.
+
+    A damping that is negligible beside the `stiffness` (..., coordinates, coordinates) falls to
+    zero. After a rejected step, it is at least a thousandth of that stiffness.
+    """
+    typical = _mean_diagonal(stiffness)
+    lowered = np.where(damping > 1e-6 * typical, 0.1 * damping, 0.0)
+    raised = np.maximum(8 * damping, 1e-3 * typical)
+    return np.where(accepted, lowered, raised)
 
 
 def _max_norm(vector: NDArray) -> NDArray:
@@ -764,10 +784,7 @@ def _with_derivatives(
     d_arm = d_fairleads * is_rotation
     moment_stiffness = skew(arm) @ force_stiffness + skew(force[..., vessel, :]) @ d_arm
 
-    # A tension changes by the component of dF along its line.
-    tension = np.linalg.norm(spans.force, axis=-1, keepdims=True)
-    tangent = spans.force / np.where(tension > 0, tension, 1.0)
-    d_tension = (tangent[..., None, :] @ d_end_force)[..., 0, :]
+    d_tension = _tension_gradient(spans.force, d_end_force)
     anchor, fairlead = 0, 1
     return MooringState(
         **vars(loads),
@@ -775,6 +792,16 @@ def _with_derivatives(
         tension_gradient=d_tension[..., fairlead, :],
         anchor_tension_gradient=d_tension[..., anchor, :],
     )
+
+
+def _tension_gradient(force: NDArray, d_force: NDArray) -> NDArray:
+    """Return the gradient (..., dofs) of the tension |F| at the end of a line; zero if it is slack.
+
+    It is the component of `d_force` (..., 3, dofs) along the `force` F (..., 3).
+    """
+    tension = np.linalg.norm(force, axis=-1, keepdims=True)
+    tangent = force / np.where(tension > 0, tension, 1.0)
+    return (tangent[..., None, :] @ d_force)[..., 0, :]
 
 
 def _sum_on_floaters(system: MooringSystem, force: NDArray, moment: NDArray) -> NDArray:

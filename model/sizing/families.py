@@ -202,8 +202,8 @@ def _semisubmersible_problems(size: dict[str, float]) -> Iterator[str]:
 def oc4(power_ratio: float = 1.0, central_diameter: float = 6.5) -> Hull:
     """Return the DeepCwind semisubmersible of OC4, scaled to a multiple of its 5 MW.
 
-    Lengths grow with the square root of the power ([1], equation 6.1). Walls and braces keep
-    their size. The ballast is concrete, as in [1]; OC4 itself has sea water.
+    Lengths grow with the square root of the power ([1], equation 6.1). Walls, braces and the
+    `central_diameter` [m] keep their size. The ballast is concrete, as in [1]; OC4 has sea water.
     """
     scale = float(np.sqrt(power_ratio))
     return semisubmersible(
@@ -236,24 +236,7 @@ def spar(
     fairlead_depth : float, optional
         Depth of the three fairleads; by default 60 % of the draft.
     """
-    # Each frustum is a pair of corners (radius, elevation). Horizontal steps need no member.
-    elevation = 1
-    frusta = [
-        (upper, lower) for upper, lower in pairwise(profile) if upper[elevation] > lower[elevation]
-    ]
-
-    # The top one is extended to the freeboard.
-    (waterline_radius, _), below = frusta[0]
-    radius_below, z_below = below
-    if waterline_radius == radius_below:
-        frusta[0] = ((waterline_radius, freeboard), below)
-    else:  # The cone continues a little, so that no joint lies at still water.
-        slope = (radius_below - waterline_radius) / z_below
-        rise = 0.1 * min(freeboard, waterline_radius / abs(slope))
-        joint_radius = waterline_radius + slope * rise
-        joint = (joint_radius, rise)
-        frusta[:1] = [((joint_radius, freeboard), joint), (joint, below)]
-
+    frusta = _spar_frusta(profile, freeboard)
     members = []
     for k, ((top_radius, top), (bottom_radius, bottom)) in enumerate(frusta, start=1):
         at_deck, at_keel = k == 1, k == len(frusta)
@@ -271,6 +254,33 @@ def spar(
     level = 0.6 * elevations[0] if fairlead_depth is None else -fairlead_depth
     fairleads = ring(float(np.interp(level, elevations, radii)), level, count=3)
     return Hull(members=tuple(members), fairleads=fairleads, family="spar")
+
+
+def _spar_frusta(
+    profile: Sequence[Sequence[float]], freeboard: float
+) -> list[tuple[Sequence[float], Sequence[float]]]:
+    """Return the upper and lower corner of each frustum of a spar, from the freeboard [m] down.
+
+    A corner is a radius and an elevation [m]. `profile` lists those from still water down.
+    """
+    # Horizontal steps need no member.
+    elevation = 1
+    frusta = [
+        (upper, lower) for upper, lower in pairwise(profile) if upper[elevation] > lower[elevation]
+    ]
+
+    # The top one is extended to the freeboard.
+    (waterline_radius, _), below = frusta[0]
+    radius_below, z_below = below
+    if waterline_radius == radius_below:
+        frusta[0] = ((waterline_radius, freeboard), below)
+    else:  # The cone continues a little, so that no joint lies at still water.
+        slope = (radius_below - waterline_radius) / z_below
+        rise = 0.1 * min(freeboard, waterline_radius / abs(slope))
+        joint_radius = waterline_radius + slope * rise
+        joint = (joint_radius, rise)
+        frusta[:1] = [((joint_radius, freeboard), joint), (joint, below)]
+    return frusta
 
 
 def barge(

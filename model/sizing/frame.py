@@ -53,16 +53,7 @@ def hull_with_frame(hull: Hull, mass: float, base_height: float) -> ElasticHull:
     if hull.family == "barge":
         raise ValueError("a barge is no frame of beams")
 
-    # Members are divided at stations, which are fractions of their length. A link may add one.
-    stations = {member: _stations(member) for member in hull.members}
-    links = []
-    for member in hull.members:
-        for end in (member.start, member.end):
-            host = next((other for other in hull.members if _ends_on(other, end, member)), None)
-            if host:  # the column on which this brace ends
-                on_axis = host.points(_station_near(host, end, stations[host]))
-                links.append((end, on_axis))
-
+    stations, links = _stations_and_links(hull)
     joints: dict[tuple[float, ...], int] = {}  # indices by rounded position
 
     def beam(number: int, start: NDArray, end: NDArray, sections: list[BeamSection]) -> Beam:
@@ -96,6 +87,25 @@ def hull_with_frame(hull: Hull, mass: float, base_height: float) -> ElasticHull:
         masses=tuple(_plates_and_ballast(hull, mass - hull.steel_mass)),
         members=_in_potential_flow(hull),
     )
+
+
+def _stations_and_links(
+    hull: Hull,
+) -> tuple[dict[Member, list[float]], list[tuple[NDArray, NDArray]]]:
+    """Return where the members are divided into beams, and the links of braces to columns.
+
+    The stations of a member are unsorted fractions of its length. A link is a pair of points [m]:
+    the end of a brace, and a station on the axis of its column, which is added if none is near.
+    """
+    stations = {member: _stations(member) for member in hull.members}
+    links = []
+    for member in hull.members:
+        for end in (member.start, member.end):
+            host = next((other for other in hull.members if _ends_on(other, end, member)), None)
+            if host:  # the column on which this brace ends
+                on_axis = host.points(_station_near(host, end, stations[host]))
+                links.append((end, on_axis))
+    return stations, links
 
 
 def _stations(member: Member) -> list[float]:

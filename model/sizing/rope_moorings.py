@@ -21,7 +21,7 @@ import numpy as np
 from numpy.typing import ArrayLike
 from scipy.optimize import brentq
 
-from model.mooring.network import MooringSystem, usual_dynamics
+from model.mooring.network import LineDynamics, MooringSystem, usual_dynamics
 from model.mooring.system import line_profiles, mooring_state
 from model.sizing.components import COMPONENTS
 from model.sizing.lines import LineType, Water
@@ -89,26 +89,17 @@ def leg_mooring(
     # The points (legs, sections + 1, 3) start on the chord. All but the fairleads begin a line.
     along = np.append(0.0, np.cumsum(length))[:, None] / length.sum()
     points = anchors[:, None] + along * (fairleads - anchors)[:, None]
-    end_a = np.arange(points[..., 0].size).reshape(count, -1)[:, :-1].ravel()
+    point_index = np.arange(points[..., 0].size).reshape(count, -1)
+    end_a = point_index[:, :-1].ravel()
 
     types = [_line_type(section) for section in sections] * count
     mass, diameter, stiffness = (
         np.array([getattr(line, name) for line in types])
         for name in ("mass_per_length", "diameter", "axial_stiffness")
     )
-    # The viscoelastic constants scale with the MBL of a rope, and are zero for chain.
     rope_mbl = np.tile(
         [section.breaking_load if section.kind == "polyester" else 0.0 for section in sections],
         count,
-    )
-    # Chain has 80 % of the critical damping of one segment.
-    dynamics = replace(
-        usual_dynamics(mass, diameter),
-        damping=np.where(rope_mbl, _DAMPING * rope_mbl, 0.8 * SEGMENT * np.sqrt(stiffness * mass)),
-        dynamic_stiffness=_DYNAMIC * rope_mbl,
-        stiffness_per_tension=_PER_TENSION * (rope_mbl > 0),
-        creep_damping=_CREEP_DAMPING * rope_mbl,
-        in_waves=False,
     )
     return MooringSystem(
         point_names=tuple(str(k + 1) for k in range(len(end_a) + count)),
@@ -122,8 +113,28 @@ def leg_mooring(
         diameter=diameter,
         axial_stiffness=stiffness,
         seabed_friction=np.zeros(len(end_a)),
-        dynamics=dynamics,
+        dynamics=_line_dynamics(mass, diameter, stiffness, rope_mbl),
         **water,
+    )
+
+
+def _line_dynamics(
+    mass: np.ndarray, diameter: np.ndarray, stiffness: np.ndarray, rope_mbl: np.ndarray
+) -> LineDynamics:
+    """Return the dynamic properties of lines (lines,) of chain or polyester rope.
+
+    The lines have a `mass` [kg/m], a `diameter` [m] and a `stiffness` EA [N]. The viscoelastic
+    constants scale with the minimum breaking load `rope_mbl` [N], which is zero for chain.
+    """
+    is_rope = rope_mbl > 0
+    chain_damping = 0.8 * SEGMENT * np.sqrt(stiffness * mass)  # 80 % of critical for one segment
+    return replace(
+        usual_dynamics(mass, diameter),
+        damping=np.where(is_rope, _DAMPING * rope_mbl, chain_damping),
+        dynamic_stiffness=_DYNAMIC * rope_mbl,
+        stiffness_per_tension=_PER_TENSION * is_rope,
+        creep_damping=_CREEP_DAMPING * rope_mbl,
+        in_waves=False,
     )
 
 

@@ -343,15 +343,9 @@ def yaw_stiffness_in_wind(mass: ArrayLike, damping: ArrayLike, stiffness: ArrayL
 
     # The candidates are zero, and six decades around the present yaw stiffness.
     added = np.append(0.0, np.geomspace(1e-3, 1e3, 241) * np.abs(k[:, yaw, yaw]).max())
-    k = np.repeat(k[None], len(added), axis=0)
-    k[..., yaw, yaw] += added[:, None]
-
-    # State matrices [[0, I], [-M⁻¹ K, -M⁻¹ C]] for each candidate and wind speed.
-    state_matrix = np.zeros((len(added), len(m), 6, 6))
-    state_matrix[..., :3, 3:] = np.eye(3)
-    state_matrix[..., 3:, :3] = -np.linalg.solve(m, k)
-    state_matrix[..., 3:, 3:] = -np.linalg.solve(m, c)
-    stable = np.linalg.eigvals(state_matrix).real.max(axis=(1, 2)) <= 0
+    stiffened = np.repeat(k[None], len(added), axis=0)
+    stiffened[..., yaw, yaw] += added[:, None]
+    stable = _stable_in_all_winds(m, c, stiffened)
     if stable[0]:
         return 0.0
 
@@ -363,6 +357,19 @@ def yaw_stiffness_in_wind(mass: ArrayLike, damping: ArrayLike, stiffness: ArrayL
     if not stays_stable.any():
         raise ValueError("sway, roll and yaw are unstable in wind for any yaw stiffness")
     return YAW_MARGIN * float(added[1 + np.argmax(stays_stable)])
+
+
+def _stable_in_all_winds(mass: NDArray, damping: NDArray, stiffness: NDArray) -> NDArray:
+    """Return for which candidates of K no solution of M x'' + C x' + K x = 0 grows in any wind.
+
+    `mass` and `damping` have the shape (winds, 3, 3), and `stiffness` (candidates, winds, 3, 3).
+    """
+    # The state matrix is [[0, I], [-M⁻¹ K, -M⁻¹ C]].
+    state_matrix = np.zeros((len(stiffness), len(mass), 6, 6))
+    state_matrix[..., :3, 3:] = np.eye(3)
+    state_matrix[..., 3:, :3] = -np.linalg.solve(mass, stiffness)
+    state_matrix[..., 3:, 3:] = -np.linalg.solve(mass, damping)
+    return np.linalg.eigvals(state_matrix).real.max(axis=(1, 2)) <= 0
 
 
 def _summary(

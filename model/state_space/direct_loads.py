@@ -73,15 +73,15 @@ def with_direct_loads(
     """
     if not (waves.extra_load_names and len(fit.a)):
         return fit
-    sea = sea * waves.omega ** (2 / 3)  # leads from σ to a DEL with the Wöhler exponent 3
-    amplitude = _amplitudes(waves.omega, sea)[:, None]
+    fatigue_sea = sea * waves.omega ** (2 / 3)  # leads from σ to a DEL with the Wöhler exponent 3
+    amplitude = _amplitudes(waves.omega, fatigue_sea)[:, None]
     inverse_std = _inverse_std(amplitude * raos, fitted.outputs.units)
     if fitted.resonant:  # the mooring lines have weakly damped resonances
         waves = _with_missed_responses(fit, fitted, waves, column, raos, amplitude * inverse_std)
 
     _, high = fitted.band
     omega = np.union1d(np.linspace(0.0, 2 * high, _NODES)[1:], waves.omega[waves.omega < high])
-    case_sea = _amplitudes(omega, interpolate(omega, waves.omega, sea))
+    case_sea = _amplitudes(omega, interpolate(omega, waves.omega, fatigue_sea))
     # The spectrum of the short sea is constant up to its peak, and then falls as ω⁻⁵.
     short_sea = _amplitudes(omega, np.clip(_SHORT_SEA * high / omega, _SHORT_SEA, 1.0) ** 5)
     weight = np.hypot(case_sea, short_sea)[:, None]
@@ -98,21 +98,33 @@ def with_direct_loads(
     orthonormal, _ = orthogonal(basis)
     poles = _added_poles(omega, orthonormal, loads, weight, in_sea, step=2 * high / _NODES)
 
-    # In an orthonormal basis, the least-squares solution is a projection.
-    basis, to_states = orthogonal(np.hstack([basis, partial_fractions(1j * omega, poles) * weight]))
-    coefficients = (basis.conj().T @ loads).real
+    extended_basis = np.hstack([basis, partial_fractions(1j * omega, poles) * weight])
+    added_rows, error = _fit_outputs(extended_basis, loads)
 
     # The added poles become further states, which the six platform loads do not use.
     a, b = realisation(poles)
-    peak = np.maximum(np.abs(loads).max(axis=0), 1e-300)
+    platform_rows = np.pad(fit.c, [(0, 0), (0, len(b))])
     return replace(
         fit,
         a=block_diag(fit.a, a),
         b=np.append(fit.b, b),
-        c=np.vstack([np.pad(fit.c, [(0, 0), (0, len(b))]), (to_states @ coefficients).T]),
-        error=np.append(fit.error, np.abs(basis @ coefficients - loads).max(axis=0) / peak),
+        c=np.vstack([platform_rows, added_rows]),
+        error=np.append(fit.error, error),
         extra_load_names=waves.extra_load_names,
     )
+
+
+def _fit_outputs(states: NDArray, loads: NDArray) -> tuple[NDArray, NDArray]:
+    """Fit `loads` (frequencies, loads) as real combinations of `states` (frequencies, states).
+
+    Return the output matrix (loads, states), and the largest error of each load over its peak.
+    """
+    # In an orthonormal basis, the least-squares solution is a projection.
+    basis, to_states = orthogonal(states)
+    coefficients = (basis.conj().T @ loads).real
+    peak = np.maximum(np.abs(loads).max(axis=0), 1e-300)
+    error = np.abs(basis @ coefficients - loads).max(axis=0) / peak
+    return (to_states @ coefficients).T, error
 
 
 def _amplitudes(omega: NDArray, spectrum: NDArray) -> NDArray:
@@ -185,17 +197,24 @@ def _added_poles(
         candidates = 1j * centre + step * np.outer(_DECAYS, 1j * _DISTANCES - 1).ravel()
         candidates = candidates[candidates.imag > 0]
 
-        # A candidate adds a pair of functions. Take the pair that explains most of the residual.
+        # Each candidate has two partial fractions. Only their part outside the basis is new.
         functions = _residual(basis, partial_fractions(1j * omega, candidates) * weight)
-        pairs = [pair for pair, _ in map(orthogonal, np.hsplit(functions, len(candidates)))]
-        explained = [
-            np.linalg.norm((pair.conj().T @ residual[:, worst_load]).real) for pair in pairs
-        ]
-        best = np.argmax(explained)
+        best, pair = _best_pair(np.hsplit(functions, len(candidates)), residual[:, worst_load])
         poles = np.append(poles, candidates[best])
-        basis = np.hstack([basis, pairs[best]])
-        residual = _residual(pairs[best], residual)
+        basis = np.hstack([basis, pair])
+        residual = _residual(pair, residual)
     return poles
+
+
+def _best_pair(pairs: Sequence[NDArray], residual: NDArray) -> tuple[int, NDArray]:
+    """Return index and orthonormal basis of the pair of functions that best explains a residual.
+
+    Each pair has the shape (frequencies, 2), and the `residual` (frequencies,).
+    """
+    bases = [basis for basis, _ in map(orthogonal, pairs)]
+    explained = [np.linalg.norm((basis.conj().T @ residual).real) for basis in bases]
+    best = int(np.argmax(explained))
+    return best, bases[best]
 
 
 def _residual(basis: NDArray, values: NDArray) -> NDArray:

@@ -225,9 +225,7 @@ def wave_loads(equations: LinearEquations, response: Response, raos: NDArray) ->
     loads = totals - (per_motion @ motion)[..., 0]
 
     # Beside the platform forces, keep the loads that exceed the rounding error of this difference.
-    # That error scales with the largest of the `terms` (frequencies, loads, dofs) that were summed.
-    terms = np.abs(per_motion) * np.abs(motion).max(axis=0).swapaxes(1, 2)
-    significant = np.abs(loads).max(axis=(0, 1)) > _ROUNDING * terms.max(axis=(0, 2))
+    significant = np.abs(loads).max(axis=(0, 1)) > _rounding_error(per_motion, response.to_wave)
     names = tuple(equations.loads)
     platform = tuple(force_signals(PLATFORM_DOFS))
     others = tuple(compress(names, significant & np.isin(names, platform, invert=True)))
@@ -250,6 +248,17 @@ def wave_loads(equations: LinearEquations, response: Response, raos: NDArray) ->
         extra_load_names=others,
         outputs=outputs,
     )
+
+
+def _rounding_error(per_motion: NDArray, motion: NDArray) -> NDArray:
+    """Return the rounding error (loads,) of the loads due to a motion, from their largest term.
+
+    The loads are sums over the DOFs of `per_motion` (frequencies, loads, dofs) times the `motion`
+    (headings, frequencies, dofs).
+    """
+    largest_motion = np.abs(motion).max(axis=0)
+    terms = np.abs(per_motion) * largest_motion[:, None, :]
+    return _ROUNDING * terms.max(axis=(0, 2))
 
 
 def fit_wave_force(
@@ -276,10 +285,7 @@ def fit_wave_force(
         Whether to give up frequencies at which the data are not causal; see `fit_excitation`.
     """
     low, high = targets.omega[[0, -1]]
-    # Outside the band, the force is fitted at enough frequencies to resolve its fading.
-    above = high * np.append(np.linspace(1.0, 1.2, 61)[1:], np.linspace(1.22, _HIGHEST, 30))
-    below = low * np.array([0.01, 0.03, 0.1, 0.2, 0.4, 0.7])
-    omega = np.concatenate([below, targets.omega, above])
+    omega = _extended_grid(targets.omega)
     in_band = (omega >= low) & (omega <= high)
     force = waves.at(omega, column) * fading(omega, high)[:, None]
     peak = np.abs(force[in_band]).max(axis=0)
@@ -298,7 +304,7 @@ def fit_wave_force(
     # The constants of the fit hold at full scale, so the frequencies are scaled there and back.
     long_enough = [(delay, order) for delay, order in _SHIFTS if delay >= min_shift * scale]
     shifts = long_enough if long_enough else [(LONG_SHIFT, _LONG_ORDER)]
-    poles, coefficients, shift, worst_error = fit_excitation(
+    poles, coefficients, full_scale_shift, worst_error = fit_excitation(
         omega / scale,
         force[:, acting],
         in_band,
@@ -311,7 +317,7 @@ def fit_wave_force(
     a, b = realisation(poles * scale)
     c = np.zeros((len(peak), len(a)))
     c[acting] = coefficients.T * scale
-    shift = shift / scale
+    shift = full_scale_shift / scale
 
     # The reported error is that at the frequencies of the data, with the delay removed.
     data_omega = omega[in_band][targets.data]
@@ -329,6 +335,17 @@ def fit_wave_force(
         worst=worst_error,
         extra_load_names=waves.extra_load_names,
     )
+
+
+def _extended_grid(band: NDArray) -> NDArray:
+    """Return the ascending frequencies of a `band` [rad/s], with further ones on both sides.
+
+    Those just above the band are close enough to resolve the fading of the wave force.
+    """
+    low, high = band[[0, -1]]
+    above = high * np.append(np.linspace(1.0, 1.2, 61)[1:], np.linspace(1.22, _HIGHEST, 30))
+    below = low * np.array([0.01, 0.03, 0.1, 0.2, 0.4, 0.7])
+    return np.concatenate([below, band, above])
 
 
 def _importance(force: NDArray, targets: ForceTargets, scale: float) -> NDArray:
@@ -486,10 +503,27 @@ def _impulse_response(omega: NDArray, force: NDArray, shift: float) -> NDArray:
 def _impulse_poles(omega: NDArray, force: NDArray, shift: float, order: int) -> NDArray:
     """Return poles [rad/s], one of each pair, for a force (frequencies, loads) with a delay [s].
 
-    The impulse response is realised with at most `order` states, by the singular values of its
-    Hankel matrix (eigensystem realisation: J.-N. Juang and R. S. Pappa, J. Guidance 8 (1985)).
+    They are those of a realisation of its impulse response with at most `order` states.
     """
     impulse = _impulse_response(omega, force, shift)
+    discrete = np.linalg.eigvals(_transition_matrix(impulse, order)).astype(complex)
+
+    # Negative real eigenvalues alternate from sample to sample and have no continuous pole.
+    is_real = np.abs(discrete.imag) <= 1e-9
+    usable = np.where(is_real, discrete.real > 1e-6, discrete.imag > 0)
+    poles = np.log(discrete[usable]) / _SAMPLE
+    frequency = np.where(np.abs(poles.imag) <= 1e-9, 0.0, poles.imag)
+    stable_poles = np.minimum(poles.real, -_MIN_DECAY) + 1j * frequency
+    # Fixed real poles cover the low frequencies that the impulse response does not resolve.
+    return np.concatenate([-_SLOW_DECAYS + 0j, stable_poles])
+
+
+def _transition_matrix(impulse: NDArray, order: int) -> NDArray:
+    """Return the matrix A of a sampled system with the impulse response h[k] = C Aᵏ b.
+
+    `impulse` is h (times, loads). At most `order` states are chosen by the singular values of its
+    Hankel matrix (eigensystem realisation: J.-N. Juang and R. S. Pappa, J. Guidance 8 (1985)).
+    """
     times, loads = impulse.shape
     padded = np.concatenate([impulse, np.zeros((times, loads))])
     hankel = padded[np.add.outer(np.arange(times), np.arange(times))]  # block (i, j) is h[i + j]
@@ -500,16 +534,7 @@ def _impulse_poles(omega: NDArray, force: NDArray, shift: float, order: int) -> 
     order = min(order, int(np.sum(singular_values > 1e-6 * singular_values[0])))
     observability = u[:, :order] * np.sqrt(singular_values[:order])
     transition, *_ = np.linalg.lstsq(observability[:-loads], observability[loads:], rcond=None)
-    discrete = np.linalg.eigvals(transition).astype(complex)
-
-    # Negative real eigenvalues alternate from sample to sample and have no continuous pole.
-    is_real = np.abs(discrete.imag) <= 1e-9
-    usable = np.where(is_real, discrete.real > 1e-6, discrete.imag > 0)
-    poles = np.log(discrete[usable]) / _SAMPLE
-    frequency = np.where(np.abs(poles.imag) <= 1e-9, 0.0, poles.imag)
-    stable_poles = np.minimum(poles.real, -_MIN_DECAY) + 1j * frequency
-    # Fixed real poles cover the low frequencies that the impulse response does not resolve.
-    return np.concatenate([-_SLOW_DECAYS + 0j, stable_poles])
+    return transition
 
 
 class _ForceFit:

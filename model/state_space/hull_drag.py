@@ -294,16 +294,7 @@ def with_fewer_elements(drag: HullDrag) -> HullDrag:
     samples = _sampled_forces(drag)
     target = samples.sum(axis=1)
     size = np.linalg.norm(samples, axis=0) + 1e-300
-    directions = samples / size
-
-    # Add the element that is most parallel to the remaining error, and fit all weights again.
-    chosen: list[int] = []
-    weights = np.zeros(0)
-    error = target
-    while np.linalg.norm(error) > _TOLERANCE * np.linalg.norm(target) and len(chosen) < len(size):
-        chosen.append(int(np.argmax(error @ directions)))
-        weights, _ = nnls(directions[:, chosen], target)
-        error = target - directions[:, chosen] @ weights
+    chosen, weights = _greedy_cubature(samples / size, target)
 
     # The weights belong to samples of unit length, so they are divided by the `size` again.
     retained = np.array(chosen, dtype=int)[weights > 0]
@@ -319,6 +310,23 @@ def with_fewer_elements(drag: HullDrag) -> HullDrag:
     )
 
 
+def _greedy_cubature(directions: NDArray, target: NDArray) -> tuple[list[int], NDArray]:
+    """Return a few elements, and weights ≥ 0 with which they sum to nearly the `target` (samples,).
+
+    Each element is a column of unit length in `directions` (samples, elements).
+    """
+    elements = directions.shape[1]
+    # Add the element that is most parallel to the remaining error, and fit all weights again.
+    chosen: list[int] = []
+    weights = np.zeros(0)
+    error = target
+    while np.linalg.norm(error) > _TOLERANCE * np.linalg.norm(target) and len(chosen) < elements:
+        chosen.append(int(np.argmax(error @ directions)))
+        weights, _ = nnls(directions[:, chosen], target)
+        error = target - directions[:, chosen] @ weights
+    return chosen, weights
+
+
 def _sampled_forces(drag: HullDrag) -> NDArray:
     """Return normalised drag forces (samples, elements) to which `with_fewer_elements` is fitted.
 
@@ -326,19 +334,8 @@ def _sampled_forces(drag: HullDrag) -> NDArray:
     and in random waves. A row of the result holds what each element contributes to one component
     of the platform's force in one of these trials.
     """
-    # The columns of `basis` (6, motions) are platform motions that all meet a similar drag, even a
-    # spar's pitch about its centre of drag. They are the scaled eigenvectors of Σ K Tᵀ T, with the
-    # drag factor K and the motion T of each element e along its direction a.
-    factor = np.linalg.norm(drag.force, axis=2) / (np.linalg.norm(drag.motion, axis=2) + 1e-300)
-    values, vectors = np.linalg.eigh(np.einsum("ea,eai,eaj->ij", factor, drag.motion, drag.motion))
-    resisted = values > 1e-12 * values.max()
-    basis = vectors[:, resisted] / np.sqrt(values[resisted])
-
-    # Cubes of normal numbers often let one motion dominate, as it does in a free decay.
-    velocity = np.random.default_rng(0).normal(size=(_SAMPLES, basis.shape[1])) ** 3 @ basis.T
-    fastest = np.abs(drag.motion @ velocity.T).max(axis=(0, 1))
-    # Each velocity (samples, 6) is scaled so that its fastest element moves at 0.1 to 2 m/s.
-    velocity *= (np.geomspace(0.1, 2.0, _SAMPLES) / fastest)[:, None]
+    basis = _equal_drag_motions(drag)
+    velocity = _sampled_velocities(drag, basis)
 
     # The random flow of the load case enters the drag K √(b² + |r|²) r by its Borgman coefficient
     # b. The sum adds the b² of waves and turbulence, for both directions of each element.
@@ -355,6 +352,29 @@ def _sampled_forces(drag: HullDrag) -> NDArray:
     forces = forces @ basis  # (trials, elements, motions)
     forces /= np.linalg.norm(forces.sum(axis=1), axis=1)[:, None, None] + 1e-300
     return forces.mT.reshape(-1, len(drag.motion))
+
+
+def _equal_drag_motions(drag: HullDrag) -> NDArray:
+    """Return platform motions (6, motions) that all meet a similar drag.
+
+    This holds even for a spar's pitch about its centre of drag. They are the scaled eigenvectors of
+    Σ K Tᵀ T, with the drag factor K and the motion T of each element e along its direction a.
+    Motions without drag are left out.
+    """
+    factor = np.linalg.norm(drag.force, axis=2) / (np.linalg.norm(drag.motion, axis=2) + 1e-300)
+    values, vectors = np.linalg.eigh(np.einsum("ea,eai,eaj->ij", factor, drag.motion, drag.motion))
+    resisted = values > 1e-12 * values.max()
+    return vectors[:, resisted] / np.sqrt(values[resisted])
+
+
+def _sampled_velocities(drag: HullDrag, basis: NDArray) -> NDArray:
+    """Return platform velocities (samples, 6) as random combinations of a `basis` (6, motions)."""
+    # Cubes of normal numbers often let one motion dominate, as it does in a free decay.
+    velocity = np.random.default_rng(0).normal(size=(_SAMPLES, basis.shape[1])) ** 3 @ basis.T
+    fastest = np.abs(drag.motion @ velocity.T).max(axis=(0, 1))
+    # Each velocity is scaled so that its fastest element moves at 0.1 to 2 m/s.
+    velocity *= (np.geomspace(0.1, 2.0, _SAMPLES) / fastest)[:, None]
+    return velocity
 
 
 def _sampled_waves(drag: HullDrag) -> NDArray:

@@ -95,17 +95,16 @@ def fit_with_lead(
     units = equations.outputs.units
     in_case = _weights(omega, interpolate(omega, waves.omega, sea), raos, units)
     in_others = _weights(omega, broad_spectrum(equations, omega) + _NOISE, raos, units)
-    weighted_gain = np.sqrt(in_case + _BROAD_WEIGHT * in_others)[..., None] * gain[..., acting]
+    channel_rows = np.sqrt(in_case + _BROAD_WEIGHT * in_others)[..., None] * gain[..., acting]
 
     # Unless the force itself counts, the prediction amplifies noise where the floater hardly moves.
     force = loads[:, acting]
     peak = np.abs(force).max(axis=0)
     force_weight = np.sqrt(_FORCE_WEIGHT * integration_weights(omega) / top)
-    weighted_gain = np.hstack([weighted_gain, force_weight[:, None, None] * np.diag(1 / peak)])
+    force_rows = force_weight[:, None, None] * np.diag(1 / peak)
+    weighted_gain = np.hstack([channel_rows, force_rows])
 
-    # Poles at equal distances Δω can represent any impulse response that lasts 2π / Δω.
-    spacing = 2 * np.pi / (lead_time + _MEMORY / scale)
-    poles = np.r_[-scale * _SLOW_DECAYS, 1j * np.arange(spacing, 1.2 * top, spacing) - spacing]
+    poles = _filter_poles(lead_time, top, scale)
     basis = partial_fractions(1j * omega, poles)
     coefficients = _least_squares(basis, weighted_gain, force)
 
@@ -115,6 +114,18 @@ def fit_with_lead(
     error = np.zeros(6)
     error[acting] = np.abs(basis @ coefficients - force).max(axis=0) / peak
     return ExcitationFit(a=a, b=b, c=c, shift=lead_time, error=error)
+
+
+def _filter_poles(lead_time: float, top: float, scale: float) -> NDArray:
+    """Return the fixed poles [rad/s] of the wave filter, one of each conjugate pair.
+
+    They cover a band that ends at `top` [rad/s], for an impulse response that lasts `_MEMORY`
+    beyond the `lead_time` [s]. `scale` is the `froude_factor`.
+    """
+    # Poles at equal distances Δω can represent any impulse response that lasts 2π / Δω.
+    spacing = 2 * np.pi / (lead_time + _MEMORY / scale)
+    oscillating = 1j * np.arange(spacing, 1.2 * top, spacing) - spacing
+    return np.r_[-scale * _SLOW_DECAYS, oscillating]
 
 
 def _weights(omega: NDArray, spectrum: NDArray, raos: NDArray, units: tuple[str, ...]) -> NDArray:

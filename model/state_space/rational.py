@@ -451,18 +451,12 @@ def _relocate(
     """
     numerator = basis(1j * omega)
     denominator = RationalBasis(basis.poles, steep=False)(1j * omega)
-    sigma = slice(numerator.shape[1], None)  # its coefficients follow those of a numerator
 
-    # A QR decomposition eliminates the numerator of each response (Deschrijver et al., 2008).
     equations = []
     energy = 0.0
     for k in range(values.shape[1]):
         response = values[:, k : k + 1]
-        left = weighted_parts(numerator, weight[:, :, k])
-        right = weighted_parts(-response * denominator, weight[:, :, k])
-        system = np.concatenate([left / np.linalg.norm(left, axis=0), right], axis=1)
-        triangle = np.asarray(np.linalg.qr(system, mode="r"))
-        equations.append(triangle[sigma, sigma])
+        equations.append(_eliminate_numerator(numerator, -response * denominator, weight[:, :, k]))
         energy += np.sum(weighted_parts(response, weight[:, :, k]) ** 2)
 
     # One more equation, scaled like the data, excludes σ = 0: the mean of Re σ is 1.
@@ -477,6 +471,21 @@ def _relocate(
     c = solution[:-1]
     d = solution[-1] if abs(solution[-1]) > 1e-8 else 1e-8
     return _stable(np.linalg.eigvals(a - np.outer(b, c) / d), min_damping)
+
+
+def _eliminate_numerator(numerator: NDArray, sigma_terms: NDArray, weight: NDArray) -> NDArray:
+    """Reduce the least squares of N − F σ = 0 for one response F to equations for σ alone.
+
+    `numerator` and `sigma_terms` (frequencies, functions) are N and −F σ per unit coefficient.
+    `weight` (2, frequencies) applies to their real and imaginary parts. The result is the last
+    diagonal block of R in a QR decomposition (Deschrijver et al., 2008).
+    """
+    left = weighted_parts(numerator, weight)
+    right = weighted_parts(sigma_terms, weight)
+    system = np.concatenate([left / np.linalg.norm(left, axis=0), right], axis=1)
+    triangle = np.asarray(np.linalg.qr(system, mode="r"))
+    sigma = slice(numerator.shape[1], None)
+    return triangle[sigma, sigma]
 
 
 def _stable(values: NDArray, min_damping: float) -> NDArray:

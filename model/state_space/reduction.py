@@ -131,13 +131,8 @@ class Reduction:
         structure, *fits = self.blocks()
         blocks = [structure, self._instant_loads(inputs, loads)]
         if rotor is not None:
-            # The rotor senses displacements and velocities; the wind adds to its first input.
-            per_wind = np.eye(len(SENSED), 1)
-            matrix = np.hstack([*equations.system.sensed, per_wind])
-            motions = motion_signals(equations.dofs, 0, 1) | {"wind": "m/s"}
-            blocks.append(Block.of(matrix, states={}, inputs=motions, outputs=SENSED))
-            blocks.append(_as_forces(rotor))
-            blocks.append(generator_speed("force_rotor_speed"))
+            sensing = _rotor_inputs(equations)
+            blocks += [sensing, _as_forces(rotor), generator_speed("force_rotor_speed")]
 
         all_inputs = {**dict.fromkeys(self.excitation, "m"), **inputs}
         if loaded:
@@ -220,6 +215,14 @@ class Reduction:
             inputs=motion_signals(PLATFORM_DOFS, 1),
             outputs=force_signals(PLATFORM_DOFS),
         )
+
+
+def _rotor_inputs(equations: LinearEquations) -> Block:
+    """Return the block from displacements, velocities and wind to what the rotor senses."""
+    per_wind = np.eye(len(SENSED), 1)  # the wind adds to the first signal, the relative wind
+    matrix = np.hstack([*equations.system.sensed, per_wind])
+    inputs = motion_signals(equations.dofs, 0, 1) | {"wind": "m/s"}
+    return Block.of(matrix, states={}, inputs=inputs, outputs=SENSED)
 
 
 def _as_forces(rotor: Block) -> Block:
@@ -329,10 +332,15 @@ def reduce_equations(
     if not jointly:  # so far, the filters have only the loads on the platform
         fitted = replace(fitted, remainder=remainder)
         for name, column in inputs.items():
-            _, gain = equations.responses(exact_waves.omega)
-            raos = (gain @ exact_waves.loads(equations, exact_waves.omega, [column]))[..., 0]
+            raos = _channel_raos(equations, exact_waves, column)
             excitation[name] = with_direct_loads(excitation[name], fitted, waves, column, raos, sea)
     return Reduction(equations, radiation, waves, excitation, remainder, wind_lag, rotor)
+
+
+def _channel_raos(equations: LinearEquations, waves: WaveForce, column: int) -> NDArray:
+    """Return the RAOs (frequencies, channels) at `waves.omega` for the heading index `column`."""
+    _, gain = equations.responses(waves.omega)
+    return (gain @ waves.loads(equations, waves.omega, [column]))[..., 0]
 
 
 def _radiation_fit(

@@ -75,29 +75,25 @@ class RemainderFitter:
             control_loads = equations.rotor_loads(omega)[..., len(SENSED) :]
             loads = np.dstack([loads, control_loads])
         # The DOFs and the output channels per unit load, (frequencies, dofs or channels, loads).
-        motion, gain = equations.responses(omega)
+        receptance, gain = equations.responses(omega)
 
-        # An error is relative to the response of a channel, or to a part of its peak if that is
-        # larger. Channels that are not excited do not count.
         _, band_top = equations.band
         in_band = omega <= band_top
-        weights = []
-        for response in np.moveaxis(np.abs(gain @ loads), 2, 0):
-            peak = response[in_band].max(axis=0)
-            is_excited = excited(response[in_band], equations.outputs.units).any(axis=0)
-            reference = np.where(is_excited, np.maximum(response, SMALL * peak), np.inf)
-            weights.append((np.abs(gain) / reference[..., None]).max(axis=1))
+        weights = [
+            _load_sensitivity(gain, response, in_band, equations.outputs.units)
+            for response in np.moveaxis(np.abs(gain @ loads), 2, 0)  # of each excitation
+        ]
 
         # The receptances count too, so that modes that waves and wind do not excite stay damped.
         moving = [equations.dofs.index(dof) for dof in equations.mechanical_dofs]
-        weights += [np.abs(motion[:, k] / motion[:, k, k, None]) for k in moving]
+        weights += [np.abs(receptance[:, k] / receptance[:, k, k, None]) for k in moving]
 
         # The mask `line_loads` selects the loads of dynamic mooring lines. They count least above
         # the band, where lines have too many resonances to follow.
         above_band = np.where(line_loads(equations), _LINES_ABOVE_BAND, _ABOVE_BAND)
         band_weight = np.where(in_band[:, None], 1, above_band)
         self.per_load = np.stack(weights, axis=2) * band_weight[..., None]
-        self.motion = np.concatenate([motion @ loads, motion[..., moving]], axis=2)
+        self.motion = np.concatenate([receptance @ loads, receptance[..., moving]], axis=2)
 
     def remainder(self) -> Block:
         """Fit a state space to the frequency-dependent loads other than radiation and control.
@@ -212,6 +208,21 @@ class RemainderFitter:
             fitted_outputs = dict(compress(outputs.items(), matters))
             blocks.append(Block.of(matrix, states, {name: unit}, fitted_outputs))
         return connect(blocks, inputs, outputs)
+
+
+def _load_sensitivity(
+    gain: NDArray, response: NDArray, in_band: NDArray, units: tuple[str, ...]
+) -> NDArray:
+    """Return the largest relative change of any channel per unit load (frequencies, loads).
+
+    `gain` (frequencies, channels, loads) is the absolute change. It is divided by the amplitude
+    `response` (frequencies, channels), or by a part of its peak `in_band` if that is larger.
+    Channels that are not excited do not count.
+    """
+    peak = response[in_band].max(axis=0)
+    is_excited = excited(response[in_band], units).any(axis=0)
+    reference = np.where(is_excited, np.maximum(response, SMALL * peak), np.inf)
+    return (np.abs(gain) / reference[..., None]).max(axis=1)
 
 
 def line_loads(equations: LinearEquations) -> NDArray:

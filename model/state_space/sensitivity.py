@@ -285,14 +285,10 @@ def force_targets(
     response = np.einsum("ncl,nl->nc", gain, force)
     damped = np.einsum("ncl,nl->nc", gain_of(exact, _CHANNEL_LOSS), force)
 
-    # A response does not count where the error of the radiation fit changes it by more than a
-    # tolerance, since the fitted wave force would have to make up for that. The tolerance is lower
-    # in a narrow peak, which is recognised by its change with a little added damping.
-    change = gain_of(replace(exact, radiation=fitted.radiation)) - gain
-    in_narrow_peak = np.abs(damped - response) > _NARROW * np.abs(response)
-    tolerance = np.where(in_narrow_peak, _FOLLOWED_IN_PEAK, _FOLLOWED)
-    unaffected = np.linalg.norm(change, axis=2) < tolerance * np.linalg.norm(gain, axis=2)
-    # Nor do sharp resonances count, which a little added damping changes much.
+    # A response counts neither where the radiation fit is poor, nor in a sharp resonance.
+    gain_error = gain_of(replace(exact, radiation=fitted.radiation)) - gain
+    tolerance = _radiation_tolerance(response, damped)
+    unaffected = np.linalg.norm(gain_error, axis=2) < tolerance * np.linalg.norm(gain, axis=2)
     valid = unaffected & _smooth(response, damped)
 
     # Keep the channels that are valid and large enough at some frequency. `reciprocal_response` is
@@ -313,6 +309,15 @@ def force_targets(
         weight=np.maximum(weight, relevant),
         phase_weight=np.maximum(weight, PHASE_WEIGHT * relevant),
     )
+
+
+def _radiation_tolerance(response: NDArray, damped: NDArray) -> NDArray:
+    """Return the relative error due to the radiation fit that a fitted wave force may make up for.
+
+    It is lower in a narrow peak, where a little added damping (`damped`) changes the `response`.
+    """
+    in_narrow_peak = np.abs(damped - response) > _NARROW * np.abs(response)
+    return np.where(in_narrow_peak, _FOLLOWED_IN_PEAK, _FOLLOWED)
 
 
 def _smooth(exact: NDArray, damped: NDArray) -> NDArray:

@@ -293,9 +293,7 @@ def reduce_balanced(system: StateSpace, order: int) -> tuple[StateSpace, NDArray
         )
 
     # Inputs, outputs and states have different units, so all three are scaled.
-    gain = np.abs(transfer_functions(system, np.geomspace(1e-3, 10, 200)) - system.d).max(axis=0)
-    out_scale = np.maximum(gain.max(axis=1), 1e-300)
-    in_scale = np.maximum((gain / out_scale[:, None]).max(axis=0), 1e-300)
+    in_scale, out_scale = _signal_scales(system)
     _, (state_scale, _) = matrix_balance(system.a, permute=False, separate=True)
     a = system.a / state_scale[:, None] * state_scale
     b = system.b / state_scale[:, None] / in_scale
@@ -321,6 +319,18 @@ def reduce_balanced(system: StateSpace, order: int) -> tuple[StateSpace, NDArray
         shared=system.shared @ right,
     )
     return reduced, values, float(bound[keep - 1])
+
+
+def _signal_scales(system: StateSpace) -> tuple[NDArray, NDArray]:
+    """Return the divisors of B (inputs,) and C (outputs,) that make the peak gain of each 1.
+
+    The gains are those from 0.001 to 10 rad/s, without the feedthrough D.
+    """
+    omega = np.geomspace(1e-3, 10, 200)
+    peak = np.abs(transfer_functions(system, omega) - system.d).max(axis=0)  # (outputs, inputs)
+    out_scale = np.maximum(peak.max(axis=1), 1e-300)
+    in_scale = np.maximum((peak / out_scale[:, None]).max(axis=0), 1e-300)
+    return in_scale, out_scale
 
 
 def _root(gramian: NDArray) -> NDArray:

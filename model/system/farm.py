@@ -263,13 +263,7 @@ def farm_modes(position: FarmPosition, systems: Sequence[System], alone: Sequenc
         # Condense the stiffness statically onto the platform motions.
         own_stiffness = position.stiffness_of(of_body(name, system.dofs))
         retained = np.isin(system.dofs, platform)
-        others = ~retained
-        recovery, *_ = np.linalg.lstsq(
-            own_stiffness[others][:, others], own_stiffness[others][:, retained], rcond=None
-        )
-        condensed = (
-            own_stiffness[retained][:, retained] - own_stiffness[retained][:, others] @ recovery
-        )
+        condensed = _condensed_stiffness(own_stiffness, retained)
         stiffness_corrections.append(condensed - own_stiffness[retained][:, retained])
 
         # With this stiffness, the modes determine mass and damping through -M⁻¹ K and -M⁻¹ B.
@@ -287,6 +281,18 @@ def farm_modes(position: FarmPosition, systems: Sequence[System], alone: Sequenc
         shape=reindex(coupled.shape, dofs, position.dofs, 0),
         participation=reindex(coupled.participation, dofs, position.dofs, 0),
     )
+
+
+def _condensed_stiffness(stiffness: np.ndarray, retained: np.ndarray) -> np.ndarray:
+    """Return the stiffness of the DOFs in the mask `retained` if the others follow statically.
+
+    This is Guyan's reduction K_rr - K_ro K_oo⁻¹ K_or, with the retained DOFs r and the others o.
+    """
+    others = ~retained
+    recovery, *_ = np.linalg.lstsq(
+        stiffness[others][:, others], stiffness[others][:, retained], rcond=None
+    )
+    return stiffness[retained][:, retained] - stiffness[retained][:, others] @ recovery
 
 
 def _accelerations(modes: Modes, chosen: np.ndarray, rows: np.ndarray) -> list[np.ndarray]:

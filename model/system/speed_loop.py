@@ -140,13 +140,9 @@ class SpeedLoop:
         omega = np.empty(0)
         determinants = np.empty((3, 0))  # of the closed loop, the broken loop and the plant
         for _ in range(_REFINEMENTS):
-            plant, of_plant = self.plant(new_omega, drag_damping)
-            gains = controller(new_omega)
-            closed = np.linalg.det(np.eye(2) - gains @ plant)
-            gains[:, 0, 0] = 0.0  # removes the PI controller, from generator speed to blade pitch
-            broken = np.linalg.det(np.eye(2) - gains @ plant)
+            new_determinants = self._determinants(controller, new_omega, drag_damping)
             omega, order = np.unique(np.append(omega, new_omega), return_index=True)
-            determinants = np.hstack([determinants, [closed, broken, of_plant]])[:, order]
+            determinants = np.hstack([determinants, new_determinants])[:, order]
 
             # However narrow a resonance is, the phase of a determinant turns there: refine it.
             turns = np.angle(determinants[:, 1:] / determinants[:, :-1])
@@ -162,6 +158,19 @@ class SpeedLoop:
         closed, broken, _ = determinants
         return Margins(omega=omega, gain=closed / broken - 1, stable=bool(stable))
 
+    def _determinants(self, controller: Block, omega: NDArray, drag_damping: NDArray) -> NDArray:
+        """Return the determinants (3, frequencies) of the closed loop, broken loop and plant.
+
+        With the controller C and the plant P, the first is det(I - C P). The second is the same
+        without the PI controller. Of the third, only the phase factor is given.
+        """
+        plant, plant_phase = self.plant(omega, drag_damping)
+        gains = controller(omega)
+        closed = np.linalg.det(np.eye(2) - gains @ plant)
+        gains[:, 0, 0] = 0.0  # removes the PI controller, from generator speed to blade pitch
+        broken = np.linalg.det(np.eye(2) - gains @ plant)
+        return np.array([closed, broken, plant_phase])
+
 
 def speed_mode(floater: FreeFloater, modes: Modes) -> tuple[float, float]:
     """Return the frequency [rad/s] and the damping ratio of the mode of the rotor speed.
@@ -176,20 +185,11 @@ def speed_mode(floater: FreeFloater, modes: Modes) -> tuple[float, float]:
     typical_omega = floater.system.hydro.frequency_scale / 3
     poles, shapes = np.linalg.eig(floater.state_matrix(rotor, typical_omega))
 
-    # Participation factors (states, poles) are the products of right and left eigenvectors.
-    participation = np.abs(shapes * np.linalg.inv(shapes).T)
     of_rotor = slice(-len(rotor.states), None)  # the states of the rotor come last
-    share = (participation / participation.sum(axis=0))[of_rotor]
-
-    # The poles of the natural modes are no candidates.
-    natural_poles = modes.frequency * (
-        np.sqrt(modes.damping_ratio**2 - 1 + 0j) - modes.damping_ratio
-    )
-    is_natural = np.abs(poles[:, None] / natural_poles - 1).min(axis=1) < _SAME_POLE
-    share_by_state = dict(zip(rotor.states, np.where(is_natural, 0.0, share), strict=True))
-    slow, fast = (
-        poles[share_by_state[name].argmax()] for name in ("pitch_integrator", "rotor_speed")
-    )
+    share = np.where(_is_natural(poles, modes), 0.0, _participation_factors(shapes)[of_rotor])
+    share_by_state = dict(zip(rotor.states, share, strict=True))
+    slow = poles[share_by_state["pitch_integrator"].argmax()]
+    fast = poles[share_by_state["rotor_speed"].argmax()]
     if abs(slow) < _RESTING:  # near rated wind speed the integrator can be at its limit
         slow = fast
 
@@ -200,3 +200,17 @@ def speed_mode(floater: FreeFloater, modes: Modes) -> tuple[float, float]:
     # with high gains, the fast pole joins that of the speed filter and becomes complex.
     frequency = float(np.sqrt(abs(slow * fast)))
     return frequency, float((abs(slow) + abs(fast)) / (2 * frequency))
+
+
+def _participation_factors(eigenvectors: NDArray) -> NDArray:
+    """Return the share (states, poles) of each state in each pole, from the right eigenvectors."""
+    left_eigenvectors = np.linalg.inv(eigenvectors).T
+    participation = np.abs(eigenvectors * left_eigenvectors)
+    return participation / participation.sum(axis=0)
+
+
+def _is_natural(poles: NDArray, modes: Modes) -> NDArray:
+    """Return whether each pole is close to the pole ω (√(ζ² - 1) - ζ) of a natural mode."""
+    ratio = modes.damping_ratio
+    natural_poles = modes.frequency * (np.sqrt(ratio**2 - 1 + 0j) - ratio)
+    return np.abs(poles[:, None] / natural_poles - 1).min(axis=1) < _SAME_POLE

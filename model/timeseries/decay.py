@@ -213,12 +213,10 @@ def _free_runs(peak_times: np.ndarray, peaks: np.ndarray) -> list[slice]:
     if len(size) < 2:
         return []
 
-    # The usual duration is the one that most half cycles share, with more weight on large ones.
-    alike = np.abs(duration / duration[:, None] - 1) < 0.3  # for each pair of half cycles
-    usual = alike[np.argmax(alike @ np.sqrt(size))]
-    before = np.pad(size, (2, 0), mode="edge")  # shifted, to give the two previous half cycles
-    free = np.abs(duration / np.median(duration[usual]) - 1) < 0.3
-    free &= size < 1.25 * np.maximum(before[:-2], before[1:-1])
+    free = np.abs(duration / _usual_duration(duration, size) - 1) < 0.3
+    padded = np.pad(size, (2, 0), mode="edge")
+    larger_of_previous_two = np.maximum(padded[:-2], padded[1:-1])
+    free &= size < 1.25 * larger_of_previous_two
 
     # Each run of free half cycles starts after its release, and stops before any new pull.
     runs = []
@@ -233,6 +231,13 @@ def _free_runs(peak_times: np.ndarray, peaks: np.ndarray) -> list[slice]:
         runs.append(slice(start, last if pulled_again else last + 1))
     runs = [run for run in runs if run.stop - run.start >= 3]  # a fit needs three extremes
     return sorted(runs, key=lambda run: -np.sum(np.diff(peaks[run]) ** 2))
+
+
+def _usual_duration(duration: np.ndarray, size: np.ndarray) -> float:
+    """Return the duration that most half cycles share within 30 %; large ones count more."""
+    alike = np.abs(duration / duration[:, None] - 1) < 0.3  # for each pair of half cycles
+    votes = alike @ np.sqrt(size)
+    return float(np.median(duration[alike[np.argmax(votes)]]))
 
 
 def _resumes(peak_times: np.ndarray, peaks: np.ndarray, run: slice) -> bool:
@@ -254,8 +259,6 @@ def _fit(
     """Fit a decaying cosine to a motion; return the parameters (8,) of `_history` and covariance.
 
     The first guess comes from the alternating extremes `peaks` at the `peak_times` [s].
-    Only noise near the natural frequency disturbs the fit, so the covariance uses the PSD of the
-    residual in that band, less the degrees of freedom of the six oscillation parameters.
     """
     # The first guess has the mean period and the logarithmic decrement of the extremes.
     amplitudes = np.abs(np.diff(peaks)) / 2
@@ -273,13 +276,22 @@ def _fit(
         lambda u: (_history(u * scale, time) - motion) / start, guess / scale, max_nfev=40
     )
 
-    # The noise is measured within 50 % of the natural frequency, in at least eight bins.
-    cycles_per_sample, density = periodogram(fit.fun)
-    detuning = np.abs(2 * np.pi * cycles_per_sample / (omega * (time[1] - time[0])) - 1)
-    near = density[np.argsort(detuning)[: max(np.sum(detuning < 0.5), 8)]]
-    noise_variance = near.sum() / max(2 * len(near) - 6, 1)
+    noise_variance = _noise_variance(fit.fun, omega * (time[1] - time[0]))
     sensitivity = scale[:, None] * np.linalg.pinv(fit.jac)  # of the parameters to each sample
     return fit.x * scale, noise_variance * sensitivity @ sensitivity.T
+
+
+def _noise_variance(residual: np.ndarray, radians_per_sample: float) -> float:
+    """Return the variance of white noise with the PSD of a residual near the natural frequency.
+
+    Only noise near that frequency, `radians_per_sample`, disturbs the fit of a decay. It is
+    measured within 50 % of the frequency, in at least eight bins.
+    """
+    cycles_per_sample, density = periodogram(residual)
+    detuning = np.abs(2 * np.pi * cycles_per_sample / radians_per_sample - 1)
+    near = density[np.argsort(detuning)[: max(np.sum(detuning < 0.5), 8)]]
+    # Each bin has two degrees of freedom, and the fitted oscillation has taken six in all.
+    return near.sum() / max(2 * len(near) - 6, 1)
 
 
 def _cycles(peaks: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
@@ -365,27 +377,37 @@ def extremes(time: np.ndarray, motion: np.ndarray, period: float) -> tuple[np.nd
     # Mirroring the record about its first sample lets that sample be a peak.
     mirrored = np.concatenate([smooth[:0:-1], smooth])
     origin = len(smooth) - 1
+    indices = _alternating_peaks(mirrored, origin, height)
+    shift, vertex = _parabola_vertices(mirrored, indices)
+
+    # The smoothing has reduced the oscillation about its centre, which is undone here.
+    gain = np.exp(-((2 * np.pi * SMOOTHING) ** 2) / 2)  # of the Gaussian filter at the period
+    centre = np.median(smooth)
+    return time[indices - origin] + shift * step, centre + (vertex - centre) / gain
+
+
+def _alternating_peaks(series: np.ndarray, first: int, prominence: float) -> np.ndarray:
+    """Return the indices, from `first` on, of alternating maxima and minima of some prominence."""
     peaks: list[tuple[int, int]] = []  # the index, and 1 for a maximum or -1 for a minimum
     for sign in (1, -1):
-        positions, _ = find_peaks(sign * mirrored, prominence=height)
-        peaks += [(k - origin, sign) for k in positions if k >= origin]
+        positions, _ = find_peaks(sign * series, prominence=prominence)
+        peaks += [(k, sign) for k in positions if k >= first]
     peaks.sort()
 
     # Of successive maxima, or successive minima, only the most extreme counts.
     alternating = []
     for sign, group in groupby(peaks, key=lambda peak: peak[1]):
         indices = [k for k, _ in group]
-        alternating.append(indices[np.argmax(sign * smooth[indices])])
-    at = np.array(alternating, dtype=int)
+        alternating.append(indices[np.argmax(sign * series[indices])])
+    return np.array(alternating, dtype=int)
 
-    # Take the vertex of the parabola through three samples, and undo the gain of the smoothing.
-    before, here, after = (mirrored[at + origin + k] for k in (-1, 0, 1))
+
+def _parabola_vertices(series: np.ndarray, indices: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
+    """Refine extremes by parabolas through three samples; return shifts [samples] and values."""
+    before, here, after = (series[indices + k] for k in (-1, 0, 1))
     curvature = before - 2 * here + after
-    shift = (before - after) / (2 * np.where(curvature == 0, np.inf, curvature))
-    vertex = here - (before - after) * shift / 4
-    gain = np.exp(-((2 * np.pi * SMOOTHING) ** 2) / 2)  # of the Gaussian filter at the period
-    centre = np.median(smooth)
-    return time[at] + shift * step, centre + (vertex - centre) / gain
+    shift = (before - after) / (2 * np.where(curvature == 0, np.inf, curvature))  # 0 on a plateau
+    return shift, here - (before - after) * shift / 4
 
 
 def model_decay(

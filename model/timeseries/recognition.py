@@ -144,27 +144,16 @@ def wave_heading(
     surges_and_sways = np.ptp(series[:, 1:3], axis=0).all()
     if not surges_and_sways or hydro.heading is None:
         return None
-    amplitudes = np.fft.rfft(hann(len(series))[:, None] * (series - series.mean(axis=0)), axis=0)
-    # The longest waves can excite resonances, and the shortest hardly move the floater.
-    # The band from 25 % to 80 % of the cumulative wave energy is used.
-    share = np.cumsum(np.abs(amplitudes[:, 0]) ** 2)
-    first, last = np.searchsorted(share / share[-1], [0.25, 0.8])
-    used = slice(first, last + 1)
-    omega = fourier.harmonics(len(series), step)[used]
-    recorded = amplitudes[used, 1:]
+    omega, amplitudes = _amplitudes_in_wave_band(series, step)
+    waves, recorded = amplitudes[:, :1], amplitudes[:, 1:]
 
     headings = _HEADINGS[headings_cover(hydro, _HEADINGS)]
-    if not len(headings) or not omega[0]:
+    if not len(headings) or omega[0] == 0:  # a free body has no impedance at ω = 0
         return None
 
     # The motion (headings, frequencies, 6) of a body without stiffness in the recorded waves.
-    rate = 1j * omega[:, None, None]
-    added_mass, damping = (
-        interpolate(omega, hydro.omega, matrix)
-        for matrix in (hydro.added_mass, hydro.radiation_damping)
-    )
-    impedance = rate**2 * (mass + added_mass) + rate * damping
-    force = excitation_at(hydro, omega, headings) * amplitudes[used, :1]
+    impedance = _free_body_impedance(hydro, mass, omega)
+    force = excitation_at(hydro, omega, headings) * waves
     free_body = np.einsum("nij,hnj->hni", np.linalg.pinv(impedance), force)
 
     horizontal = slice(2)  # surge and sway
@@ -181,6 +170,29 @@ def wave_heading(
             return None
     # A small angle may come from the mean yaw or heel of the floater.
     return 0.0 if abs(heading) < _OBLIQUE and 0.0 in headings else heading
+
+
+def _amplitudes_in_wave_band(series: NDArray, step: float) -> tuple[NDArray, NDArray]:
+    """Return frequencies [rad/s] and the windowed FFT of series (times, channels) in the wave band.
+
+    The first channel is the wave elevation, and the band spans 25 % to 80 % of its cumulative
+    energy. Longer waves can excite resonances, and shorter ones hardly move the floater.
+    """
+    amplitudes = np.fft.rfft(hann(len(series))[:, None] * (series - series.mean(axis=0)), axis=0)
+    energy = np.cumsum(np.abs(amplitudes[:, 0]) ** 2)
+    first, last = np.searchsorted(energy / energy[-1], [0.25, 0.8])
+    band = slice(first, last + 1)
+    return fourier.harmonics(len(series), step)[band], amplitudes[band]
+
+
+def _free_body_impedance(hydro: HydroCoefficients, mass: NDArray, omega: NDArray) -> NDArray:
+    """Return -ω² (M + A) + iω B (frequencies, 6, 6) of a floating body without stiffness."""
+    rate = 1j * omega[:, None, None]
+    added_mass, damping = (
+        interpolate(omega, hydro.omega, matrix)
+        for matrix in (hydro.added_mass, hydro.radiation_damping)
+    )
+    return rate**2 * (mass + added_mass) + rate * damping
 
 
 def _correlation(expected: NDArray, recorded: NDArray) -> float:

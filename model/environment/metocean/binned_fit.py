@@ -313,7 +313,7 @@ def fit_form(form: VariableForm, name: str, classes: Classes) -> tuple[float, ..
     if kind == "constant":
         return (fixed.get(0, float(np.average(y, weights=classes.count))),)
 
-    # A parameter that must be positive is kept above a tenth of its smallest class value.
+    # If c1 and c2 are free, a positive parameter is kept above a tenth of its smallest class value.
     floor = -np.inf if name in ANY_SIGN else 0.1 * y.min()
     free = [index for index in (0, 1) if index not in fixed]
 
@@ -345,10 +345,17 @@ def fit_form(form: VariableForm, name: str, classes: Classes) -> tuple[float, ..
         error, _ = solve(c3)
         return error
 
-    if 2 in fixed:  # c3
-        _, coefficients = solve(fixed[2])
-        return coefficients
+    c3_candidates = [fixed[2]] if 2 in fixed else _search_c3(misfit, kind, x)
+    _, coefficients = min(solve(c3) for c3 in c3_candidates)  # the one with the smallest error
+    return coefficients
 
+
+def _search_c3(misfit: Callable[[float], float], kind: str, x: NDArray) -> list[float]:
+    """Minimise the misfit of a dependence function c1 + c2 g(x; c3) over c3.
+
+    `kind` names the function g. A grid of c3 is scanned, and its best point is refined between its
+    neighbours. Both the refined value and that point are returned, as either may be the better.
+    """
     # Except in a power, c3 has the unit of 1 / x. A hyperbola with c3 < 0 would have a pole.
     scale = 1.0 if kind == "power" else 1 / max(x.mean(), 1e-12)
     grid = np.unique(np.abs(_EXPONENTS)) * scale if kind == "hyperbolic" else _EXPONENTS * scale
@@ -357,5 +364,4 @@ def fit_form(form: VariableForm, name: str, classes: Classes) -> tuple[float, ..
     if low < 0 < high:  # avoid c3 = 0, where every g is constant
         low, high = (low, -1e-3 * scale) if grid[best] < 0 else (1e-3 * scale, high)
     refined = _minimise(misfit, (low, high), tolerance=1e-8)
-    _, coefficients = min(solve(refined), solve(grid[best]))  # the one with the smaller error
-    return coefficients
+    return [refined, grid[best]]

@@ -302,11 +302,12 @@ def _goodness(
 def bootstrap(
     fit: Fit, states: Mapping[str, NDArray], count: int = 200, block: int = 1, seed: int = 0
 ) -> tuple[JointDistribution, ...]:
-    """Return joint distributions fitted to resampled states.
+    """Return `count` joint distributions whose scatter shows the sampling uncertainty of a fit.
 
-    Blocks of consecutive states are drawn with replacement. Each replicate is one Newton step from
-    the fit, with each state weighted by how often it was drawn. That is exact to first order in the
-    deviation. A location keeps its fitted value.
+    This is a block bootstrap. The record of sea states is cut into blocks, which preserve the
+    correlation of consecutive states. Each replicate draws as many blocks, with replacement, and
+    refits the distribution to them. The refit is one Newton step on the likelihood, which is exact
+    to first order. The location parameter of a distribution keeps its fitted value.
 
     Parameters
     ----------
@@ -329,22 +330,32 @@ def bootstrap(
     if any(fitted.method != "likelihood" for fitted in fit.variables):
         raise ValueError("the bootstrap needs a fit by likelihood")
 
-    # `times_drawn` (replicates, blocks) counts the draws of each block; all variables share it.
     rng = np.random.default_rng(seed)
-    blocks = int(np.ceil(fit.count / block))
+    block_count = int(np.ceil(fit.count / block))  # `fit.count` is the number of sea states
+    draws = (rng.integers(block_count, size=block_count) for _ in range(count))
+    # `times_drawn[i, j]` is how often replicate i has drawn block j.
     times_drawn = np.stack(
-        [np.bincount(rng.integers(blocks, size=blocks), minlength=blocks) for _ in range(count)]
-    ).astype(float)
-
-    replicates = []  # one list for each variable
-    for fitted in fit.variables:
-        form = fitted.form
-        values = checked_values(form.name, states[form.name])
-        given = checked_values(form.given, states[form.given]) if form.given else None
-        start = {name: fitted.variable.parameters[name].coefficients for name in form.forms}
-        likelihood = Likelihood(form, values, given, start)
-        replicates.append(likelihood.replicates(times_drawn, block))
-    # Regroup them, so that each joint distribution has one replicate of every variable.
-    return tuple(
-        JointDistribution(variables=variables) for variables in zip(*replicates, strict=True)
+        [np.bincount(drawn, minlength=block_count) for drawn in draws], dtype=float
     )
+
+    # Each variable, such as wind speed or Hs, is refitted separately to the same draws.
+    refits_by_variable = []
+    for fitted in fit.variables:
+        likelihood = _likelihood_at(fitted.variable, fitted.form, states)
+        refits_by_variable.append(likelihood.replicates(times_drawn, block))
+    refits_by_replicate = zip(*refits_by_variable, strict=True)
+    return tuple(JointDistribution(variables=refits) for refits in refits_by_replicate)
+
+
+def _likelihood_at(
+    variable: Variable, form: VariableForm, states: Mapping[str, NDArray]
+) -> Likelihood:
+    """Return the likelihood function of sea states, starting at a fitted variable's coefficients.
+
+    `form` is that of the fit. `form.given` names the variable on which this one depends, if any,
+    and the keys of `form.forms` are the parameters of the distribution, such as scale and shape.
+    """
+    values = checked_values(form.name, states[form.name])
+    given = checked_values(form.given, states[form.given]) if form.given else None
+    coefficients = {name: variable.parameters[name].coefficients for name in form.forms}
+    return Likelihood(form, values, given, start=coefficients)

@@ -172,10 +172,8 @@ def _most_likely_kernel(
         dl_dk = (inverse - weights / (responses * variance) @ weights.T) / 2
         gradient = []
         for term, r, scales in zip(terms, distances, kernel.scales, strict=True):
-            x = points[:, : len(scales)]
             factor = -5 * dl_dk * term * (1 + r) / (3 + r * (3 + r))
-            # Σ factor (x - x')² over all pairs, with the square expanded
-            pair_sum = 2 * (factor.sum(axis=1) @ x**2 - (x * (factor @ x)).sum(axis=0))
+            pair_sum = _sum_of_squared_differences(points[:, : len(scales)], factor)
             gradient += list(scales**2 * pair_sum)
         d_leading_variance = (dl_dk * sum(terms[1:])).sum()
         d_nugget = nugget * np.trace(dl_dk)
@@ -193,3 +191,14 @@ def _most_likely_kernel(
         options={"maxiter": 30, "ftol": 1e-4},
     )
     return kernel_of(optimum.x)
+
+
+def _sum_of_squared_differences(x: np.ndarray, weight: np.ndarray) -> np.ndarray:
+    """Return Σ w_ij (x_i - x_j)² over all pairs of points, for each coordinate.
+
+    `x` is (points, coordinates), and the `weight` w (points, points) is symmetric. The sum is
+    therefore 2 (Σ w_ij x_i² - Σ w_ij x_i x_j), which needs no array of all differences.
+    """
+    squares = weight.sum(axis=1) @ x**2
+    products = (x * (weight @ x)).sum(axis=0)
+    return 2 * (squares - products)

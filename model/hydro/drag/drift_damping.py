@@ -44,7 +44,7 @@ from model.hydro.qtf import QTF
 from model.hydro.scales import largest_of_kind
 
 _COUNT = 32  # frequencies of the waves
-_TAILS = 0.005, 0.98  # of the energy of the waves, that lie outside of these frequencies
+_TAILS = 0.005, 0.98  # fractions of the wave energy below the first and the last frequency
 _ROUNDS = 3  # each leaves a fifth to a third of the error of the one before
 _MIN_FRACTION = 1e-3  # of the relative velocity; motions with less in the waves are left out
 _MIN_STD = 1e-9  # m/s, minimum deviation of a velocity
@@ -121,24 +121,14 @@ def slow_drift(
     """
     grid_size = waves.shape[1]
 
-    # Take `_COUNT` equally spaced frequencies of the grid. They reach from `first` to `last`, where
-    # the cumulative variance of each sea passes the two fractions `_TAILS` of its total.
-    cumulative = np.pad(np.cumsum(waves, axis=1) * drift.step, [(0, 0), (1, 0)])
-    total = np.maximum(cumulative[:, -1:], np.finfo(float).tiny)
-    first, last = ((cumulative < tail * total).sum(axis=1, keepdims=True) - 1 for tail in _TAILS)
-    stride = np.maximum(np.ceil((last - first) / (_COUNT - 1)).astype(int), 1)
-    indices = first + stride * np.arange(_COUNT)
+    indices, variance = _coarse_spectra(waves, drift.step)
     on_grid = np.minimum(indices, grid_size - 1)
 
-    # Each of them gets the variance up to halfway to its neighbours.
-    edges = first + stride * (np.arange(_COUNT + 1) - 0.5) + 0.5
-    variance = np.diff(_interpolated(cumulative, np.clip(edges, 0, grid_size)))
-
-    # Sample the QTF at their pairs. It is zero outside its band of difference frequencies.
+    # Sample the QTF at pairs of these frequencies. It is zero outside its band of differences.
     kernel = drift.kernel(heading)
-    transfer = np.zeros((grid_size, grid_size, 6), dtype=_Complex)
-    transfer[..., kernel.dofs] = kernel.transfer
-    transfer = transfer[on_grid[:, :, None], on_grid[:, None]]
+    full_qtf = np.zeros((grid_size, grid_size, 6), dtype=_Complex)
+    full_qtf[..., kernel.dofs] = kernel.transfer
+    transfer = full_qtf[on_grid[:, :, None], on_grid[:, None]]
     difference = np.abs(indices[:, :, None] - indices[:, None]) * drift.step
     transfer[(difference < drift.band[0]) | (difference > drift.band[1])] = 0.0
 
@@ -156,6 +146,28 @@ def slow_drift(
         )
     omega = drift.grid[0] + indices * drift.step
     return SlowDrift(omega=omega, transfer=transfer, variance=variance, surface=surface)
+
+
+def _coarse_spectra(spectra: np.ndarray, step: float) -> tuple[np.ndarray, np.ndarray]:
+    """Lump wave spectra (cases, grid) with a frequency `step` [rad/s] at `_COUNT` frequencies.
+
+    Returns
+    -------
+    indices : (cases, _COUNT) int array
+        Equally spaced positions in the grid. The last ones can lie beyond its end.
+    variance : (cases, _COUNT) array
+        The variance around each of them, up to halfway to its neighbours [m²].
+    """
+    # At `first` and `last`, the cumulative variance passes the two fractions `_TAILS` of its total.
+    cumulative = np.pad(np.cumsum(spectra, axis=1) * step, [(0, 0), (1, 0)])
+    total = np.maximum(cumulative[:, -1:], np.finfo(float).tiny)
+    first, last = ((cumulative < tail * total).sum(axis=1, keepdims=True) - 1 for tail in _TAILS)
+    stride = np.maximum(np.ceil((last - first) / (_COUNT - 1)).astype(int), 1)
+    indices = first + stride * np.arange(_COUNT)
+
+    # Grid point i has the variance between the entries i and i + 1 of `cumulative`, hence the 0.5.
+    edges = first + stride * (np.arange(_COUNT + 1) - 0.5) + 0.5
+    return indices, np.diff(_interpolated(cumulative, np.clip(edges, 0, spectra.shape[1])))
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -288,10 +300,8 @@ def drag_at_surface(drift: SlowDrift, rates: PlatformRates) -> DriftDrag:
     velocity = cos[..., None] * vector[:, :, 0] + sin[..., None] * vector[:, :, 1]
     direction = np.stack([cos, sin], axis=-1)[..., None]
 
-    # E[f'], its derivative E[f'''] / 2 by a forward difference, and cov(u, η).
-    slope = (surface.drag.slope(covariance) @ direction)[..., 0]
-    stepped_slope = (surface.drag.slope((1 + STEP) * covariance) @ direction)[..., 0]
-    d_slope = (stepped_slope - slope) / (STEP * np.maximum(std, _MIN_STD)[..., None] ** 2)
+    # These are E[f'], E[f'''] / 2 and cov(u, η).
+    slope, d_slope = _mean_drag_slope(surface.drag, covariance, direction, std)
     cross_covariance = (velocity * elevation.conj()).real @ surface.variance[..., None]
 
     # Each member gives two terms, u η and u². `DriftDrag` stores the QTF of a product a b as
@@ -305,6 +315,21 @@ def drag_at_surface(drift: SlowDrift, rates: PlatformRates) -> DriftDrag:
         slow=np.hstack([elevation, velocity]).conj() / 4,
         mean_force=mean_force,
     )
+
+
+def _mean_drag_slope(
+    drag: SurfaceDrag, covariance: np.ndarray, direction: np.ndarray, std: np.ndarray
+) -> tuple[np.ndarray, np.ndarray]:
+    """Return the mean slope E[df/du] of the drag f, and its derivative by the variance of u.
+
+    The relative velocity has the `covariance` (cases, elements, 2, 2). u is its component along a
+    `direction` (cases, elements, 2, 1), with the standard deviation `std` (cases, elements). The
+    derivative is a forward difference. Both results are (cases, elements, dofs).
+    """
+    slope = (drag.slope(covariance) @ direction)[..., 0]
+    stepped_slope = (drag.slope((1 + STEP) * covariance) @ direction)[..., 0]
+    variance_step = STEP * np.maximum(std, _MIN_STD)[..., None] ** 2
+    return slope, (stepped_slope - slope) / variance_step
 
 
 def drag_in_groups(

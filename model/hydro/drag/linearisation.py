@@ -220,18 +220,23 @@ def _distinct_velocities(
     first_nonzero = (cosines != 0).argmax(axis=1)
     sign = np.sign(cosines[np.arange(count), first_nonzero])
     keys = np.concatenate([projections(position), sign[:, None] * cosines], axis=1)
-    keys = np.round(keys, _ALIKE) + 0.0  # turns -0.0 into 0.0, whose bytes differ
 
-    # Number the keys in the order of their first appearance.
-    index_of_key: dict[bytes, int] = {}
-    distinct_index = np.array(
-        [index_of_key.setdefault(keys[k].tobytes(), len(index_of_key)) for k in with_flow], int
-    )
+    distinct_index = _number_distinct_rows(keys, with_flow)
     _, first_occurrence = np.unique(distinct_index, return_index=True)
     indices = with_flow[first_occurrence]
     selection = np.zeros((len(indices), count))
     selection[distinct_index, with_flow] = sign[with_flow] * sign[indices[distinct_index]]
     return indices, selection
+
+
+def _number_distinct_rows(table: np.ndarray, rows: np.ndarray) -> np.ndarray:
+    """Number some `rows` of a table from 0, in the order in which their values first appear.
+
+    Rows that are equal when rounded to `_ALIKE` decimals get the same number.
+    """
+    rounded = np.round(table, _ALIKE) + 0.0  # turns -0.0 into 0.0, whose bytes differ
+    numbers: dict[bytes, int] = {}
+    return np.array([numbers.setdefault(rounded[k].tobytes(), len(numbers)) for k in rows], int)
 
 
 def _write_wave_velocities(

@@ -266,26 +266,14 @@ def _merge_into_groups(
     motion = cos[..., None] * along_first + sin[..., None] * along_second
     factor = elements.factors[..., 0] * cos**2 + elements.factors[..., 1] * sin**2
     if elements.current is not None:
-        # A current U multiplies the third Hermite coefficient of the drag by exp(-U² / 2σ²).
-        variance = np.maximum(np.trace(covariance, axis1=2, axis2=3), 1e-30)
-        reduction = np.exp(-(elements.current**2).sum(axis=1) / (2 * variance))
-        factor *= np.maximum(reduction, _MIN_REDUCTION)
+        factor *= _reduction_by_current(elements.current, covariance)
 
-    # The motion of a group is a weighted mean over its elements.
+    # The motion and the water velocity of a group are weighted means over its elements.
     correlation = _correlations(elements, cos, sin, motion, rates)
     weights, group_factor = _group_weights(factor, std, correlation)
-    groups = weights.shape[1]
     group_motion = weights @ motion
+    water = _mean_water_velocity(elements, weights, cos, sin)
     force = group_factor[..., None] * group_motion
-
-    # The water velocity of a group is the same weighted mean over its elements.
-    # `elements` stores each distinct water velocity once, and `selection` maps the weights to
-    # these.
-    per_direction = np.stack([weights * cos[:, None], weights * sin[:, None]], axis=-1)
-    per_distinct = (per_direction.reshape(cases, groups, -1) @ elements.selection.T).astype(_Real)
-    distinct_water = elements.flat_water.astype(_Complex, copy=False).view(_Real)
-    water = (per_distinct @ distinct_water).view(_Complex)
-    water = water.reshape(cases, groups, *elements.water.shape[2:])
 
     second_order = np.zeros_like(force)
     if elements.asymmetric:  # in a current, or with one-sided plates
@@ -294,6 +282,35 @@ def _merge_into_groups(
         in_group = (weights != 0).repeat(2, axis=2)
         second_order = (in_group * change.reshape(cases, 1, -1)) @ elements.motion / STEP
     return force, second_order, group_motion, water
+
+
+def _mean_water_velocity(
+    elements: DragElements, weights: np.ndarray, cos: np.ndarray, sin: np.ndarray
+) -> np.ndarray:
+    """Return the water velocity (cases, groups, headings, frequencies) of groups in unit waves.
+
+    It is a mean over the drag elements with the `weights` (cases, groups, elements). `cos` and
+    `sin` (cases, elements) project each element's two directions of drag on its main direction.
+    """
+    cases, groups, _ = weights.shape
+    per_direction = np.stack([weights * cos[:, None], weights * sin[:, None]], axis=-1)
+    # Each distinct water velocity is stored once; `selection` sums the weights that share it.
+    per_distinct = (per_direction.reshape(cases, groups, -1) @ elements.selection.T).astype(_Real)
+    # The view as (Re, Im) pairs makes the product a real one.
+    distinct_water = elements.flat_water.astype(_Complex, copy=False).view(_Real)
+    water = (per_distinct @ distinct_water).view(_Complex)
+    return water.reshape(cases, groups, *elements.water.shape[2:])
+
+
+def _reduction_by_current(current: np.ndarray, covariance: np.ndarray) -> np.ndarray:
+    """Return the factor exp(-U² / 2σ²) of a current U on the third Hermite coefficient of drag.
+
+    `current` (elements, 2) [m/s] is along each element's two directions of drag. σ² is the trace of
+    the `covariance` (cases, elements, 2, 2) of the relative velocity.
+    """
+    variance = np.maximum(np.trace(covariance, axis1=2, axis2=3), 1e-30)
+    reduction = np.exp(-(current**2).sum(axis=1) / (2 * variance))
+    return np.maximum(reduction, _MIN_REDUCTION)
 
 
 def third_order_terms(
@@ -323,14 +340,11 @@ def third_order_terms(
     receptance : (cases, dofs, dofs, frequencies) complex array
         Platform motions per unit of force on the platform.
     """
-    cases, count, dofs = groups.motion.shape  # `count` is the number of groups
     lags = LagGrid(rates.omega, groups.step)
 
     # Powers of ρ are convolutions in frequency, so they are formed over time lags.
     covariance = lags.series(_cross_spectra(groups, rates))
-    mobility = (1j * rates.omega * receptance).reshape(cases, dofs * dofs, -1)
-    platform_impulse = lags.impulse(mobility).reshape(cases, dofs, -1)
-    group_impulse = (groups.motion @ platform_impulse).reshape(cases, count, dofs, -1)
+    group_impulse = _impulse_responses(groups, lags, mobility=1j * rates.omega * receptance)
     # y ρ² and ρ³ are (cases, groups, groups, lags), and y ρ³ is already summed over the lags.
     std, y_rho2, rho3, sum_y_rho3 = _kernels(covariance, group_impulse, groups.force)
 
@@ -342,16 +356,7 @@ def third_order_terms(
     limiter = 1 / np.sqrt(1 + _LIMIT * np.abs(kurtosis))
     limited_std = (std * limiter)[..., None]
 
-    # The memory force acts on the relative velocity of the second group: the platform's part of
-    # that velocity gives damping, and the water's part gives a wave force. `memory` (cases, dofs,
-    # second group, frequencies) is the Fourier transform of Σ f σ y ρ² over the first group, and
-    # `gain` is the rest of the kernel. The views as (Re, Im) pairs make the product a real one.
-    kernel = (limited_std * groups.force).mT @ y_rho2.reshape(cases, count, -1)
-    memory = lags.transform(kernel.reshape(cases, dofs * count, -1)).reshape(cases, dofs, count, -1)
-    gain = _Real(-18 * C3**2) * limited_std
-    damping = ((gain * groups.motion).mT[:, None] @ memory.view(_Real)).view(_Complex)
-    water = gain[..., None] * groups.water
-    wave_force = (memory[:, :, :, None] * water[:, None]).sum(axis=2)
+    damping, wave_force = _memory_force(groups, lags, y_rho2, limited_std)
 
     # The incoherent force has a cubic part with the correlation ρ³, and a quadratic one with ρ².
     cubic_force = sqrt(6) * C3 * limited_std * std[..., None] * groups.force
@@ -364,6 +369,46 @@ def third_order_terms(
         force_spectrum=spectrum,
         kurtosis=kurtosis * limiter**2,
     )
+
+
+def _impulse_responses(groups: ElementGroups, lags: LagGrid, mobility: np.ndarray) -> np.ndarray:
+    """Return the velocity (cases, groups, dofs, lags) of drag groups after an impulse on each DOF.
+
+    `mobility` (cases, dofs, dofs, frequencies) is the platform velocity per unit of force.
+    """
+    cases, group_count, dofs = groups.motion.shape
+    platform_velocity = lags.impulse(mobility.reshape(cases, dofs * dofs, -1))
+    group_velocity = groups.motion @ platform_velocity.reshape(cases, dofs, -1)
+    return group_velocity.reshape(cases, group_count, dofs, -1)
+
+
+def _memory_force(
+    groups: ElementGroups, lags: LagGrid, y_rho2: np.ndarray, std: np.ndarray
+) -> tuple[np.ndarray, np.ndarray]:
+    """Return the damping and the wave force of the drag's memory kernel -18 c3² f σ σ' y ρ².
+
+    The kernel gives the force of one group of drag elements per relative velocity of a second.
+    f is `groups.force`, and σ and σ' are the `std` (cases, groups, 1) of their velocities. `y_rho2`
+    (cases, groups, groups, lags) is their impulse response y times their squared correlation ρ².
+
+    Returns
+    -------
+    damping : (cases, dofs, dofs, frequencies) complex array
+        Due to the platform's part of the relative velocity.
+    wave_force : (cases, dofs, headings, frequencies) complex array
+        Due to the water's part, per metre of wave amplitude.
+    """
+    cases, count, dofs = groups.motion.shape
+    # Sum f σ y ρ² over the first group, and transform it from time lags to frequencies.
+    kernel = (std * groups.force).mT @ y_rho2.reshape(cases, count, -1)
+    memory = lags.transform(kernel.reshape(cases, dofs * count, -1)).reshape(cases, dofs, count, -1)
+
+    # Sum over the second group. The view as (Re, Im) pairs makes the product a real one.
+    gain = _Real(-18 * C3**2) * std
+    damping = ((gain * groups.motion).mT[:, None] @ memory.view(_Real)).view(_Complex)
+    water = gain[..., None] * groups.water
+    wave_force = (memory[:, :, :, None] * water[:, None]).sum(axis=2)
+    return damping, wave_force
 
 
 def _force_spectrum(lags: LagGrid, correlation: np.ndarray, force: np.ndarray) -> np.ndarray:

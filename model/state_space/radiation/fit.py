@@ -302,9 +302,7 @@ def _fit_block(known: KnownRadiation, per_error: NDArray, block: list[int]) -> _
         if not fits or len(block) == 1:
             starts.append(starting_poles(order, 4 * low, high))
         if fits:
-            error = np.abs(fits[-1].fit(problem.omega) - problem.g) * problem.error_weight
-            worst_omega = problem.omega[error.max(axis=1).argmax()]
-            starts.append(np.append(fits[-1].fit.poles, (1j - START_DAMPING) * worst_omega))
+            starts.append(_poles_with_added_pair(problem, fits[-1].fit))
         fits.append(min((_fit_from(problem, poles) for poles in starts), key=lambda f: f.error))
         errors = [f.error for f in fits]
         if errors[-1] <= _TARGET or stalled(errors, _PATIENCE):
@@ -312,6 +310,13 @@ def _fit_block(known: KnownRadiation, per_error: NDArray, block: list[int]) -> _
 
     enough = max(_TARGET, 1.02 * min(errors))
     return next(f for f in fits if f.error <= enough)
+
+
+def _poles_with_added_pair(problem: _BlockProblem, fit: RationalFit) -> NDArray:
+    """Return the poles of a fit, and one more pair at the frequency of its largest error."""
+    error = np.abs(fit(problem.omega) - problem.g) * problem.error_weight  # (frequencies, entries)
+    worst_omega = problem.omega[error.max(axis=1).argmax()]
+    return np.append(fit.poles, (1j - START_DAMPING) * worst_omega)
 
 
 def _block_problem(known: KnownRadiation, per_error: NDArray, block: list[int]) -> _BlockProblem:
@@ -363,11 +368,8 @@ def _fit_from(problem: _BlockProblem, poles: NDArray) -> _PassiveFit:
     basis = RationalBasis(vector_fit.poles)
     functions = basis(1j * problem.omega)
 
-    # Passivity requires a non-negative damping Re(iω G), which is checked on a fine grid.
-    grid = check_grid(vector_fit.poles, problem.omega)
-    damping = (1j * grid[:, None] * basis(1j * grid)).real
     unknowns = functions.shape[1] * problem.g.shape[1]
-    checks = [DampingCheck(damping, problem.scale, slice(0, unknowns))]
+    checks = [_passivity_check(problem, basis, unknowns)]
 
     weight = problem.weight
     planes = None  # the active constraints, which each round passes to the next
@@ -382,8 +384,17 @@ def _fit_from(problem: _BlockProblem, poles: NDArray) -> _PassiveFit:
         min_dampings.append(min_damping)
         weight = reweighted(weight, error)
     smallest_error, coefficients = min(fits, key=lambda f: f[0])
-    # The last field is the lowest eigenvalue of the damping before passivity was enforced.
-    return _PassiveFit(basis.combine(coefficients), smallest_error, min_dampings[0])
+    return _PassiveFit(basis.combine(coefficients), smallest_error, min_damping=min_dampings[0])
+
+
+def _passivity_check(problem: _BlockProblem, basis: RationalBasis, unknowns: int) -> DampingCheck:
+    """Return the check, on a fine grid, that the damping Re(iω G) of a fit of G is not negative.
+
+    `unknowns` is the number of coefficients of all entries of G in the `basis`.
+    """
+    grid = check_grid(basis.poles, problem.omega)
+    damping = (1j * grid[:, None] * basis(1j * grid)).real
+    return DampingCheck(damping, problem.scale, slice(0, unknowns))
 
 
 def _least_squares(basis: NDArray, g: NDArray, weight: NDArray) -> tuple[NDArray, NDArray]:

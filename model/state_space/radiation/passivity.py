@@ -71,11 +71,7 @@ class DampingCheck:
         multiplicity = np.where(i == j, 1.0, 2.0)  # of an entry in the symmetric matrix
         planes = []
         for mode in range(len(self.scale)):
-            # The negative local minima of this eigenvalue over frequency, also at both ends.
-            padded = np.pad(values[:, mode], 1, constant_values=np.inf)
-            before, value, after = padded[:-2], padded[1:-1], padded[2:]
-            minima = np.flatnonzero((value < -_ZERO) & (value <= before) & (value < after))
-
+            minima = _negative_minima(values[:, mode])
             u = np.linalg.eigh(damping[minima]).eigenvectors[:, :, mode] / self.scale
             per_entry = multiplicity * u[:, i] * u[:, j]
             # Each entry of B is `self.basis` (frequencies, terms) times its own coefficients.
@@ -85,6 +81,13 @@ class DampingCheck:
             normals[:, self.span] = gradient.reshape(len(minima), len(i) * self.basis.shape[1])
             planes.append(normals)
         return np.concatenate(planes)
+
+
+def _negative_minima(values: NDArray) -> NDArray:
+    """Return the indices of the negative local minima of a sequence, including its two ends."""
+    padded = np.pad(values, 1, constant_values=np.inf)
+    before, after = padded[:-2], padded[2:]
+    return np.flatnonzero((values < -_ZERO) & (values <= before) & (values < after))
 
 
 def symmetric(upper: NDArray) -> NDArray:
@@ -116,8 +119,8 @@ def min_damping(
 ) -> tuple[float, list[float]]:
     """Return the minimum eigenvalue of the scaled damping matrix over all frequencies.
 
-    The frequencies where an eigenvalue changes sign follow exactly from the imaginary eigenvalues
-    of the pencil of K(s) + K(-s)^T, so that no narrow negative range between grid points is missed.
+    The search includes a point between any two frequencies at which an eigenvalue changes sign, so
+    that no narrow negative range between grid points is missed.
 
     Parameters
     ----------
@@ -134,19 +137,7 @@ def min_damping(
     minima : list of float
         Frequencies of the negative local minima [rad/s].
     """
-    states, dofs = b.shape
-    pencil = np.block(
-        [
-            [a, np.zeros((states, states)), b],
-            [np.zeros((states, states)), -a.T, -c.T],
-            [c, b.T, np.zeros((dofs, dofs))],
-        ]
-    )
-    weight = np.concatenate([np.ones(2 * states), 1 / scale])  # balances the pencil
-    pencil = pencil * weight[:, None] * weight
-    values = eigvals(pencil, block_diag(np.eye(2 * states), np.zeros((dofs, dofs))))
-    values = values[np.isfinite(values)]
-    crossings = np.abs(values.imag[np.abs(values.real) < 1e-6 * np.abs(values)])
+    crossings = _zero_crossings(a, b, c, scale)
     crossings = np.unique(crossings[(crossings > 0) & (crossings < 100 * top)])
 
     # Between two crossings no eigenvalue changes its sign, so one point there is enough.
@@ -159,6 +150,28 @@ def min_damping(
     minima = np.flatnonzero((inner < before) & (inner <= after)) + 1
     negative_minima = minima[lowest[minima] < 0]
     return float(lowest.min()), [float(omega) for omega in grid[negative_minima]]
+
+
+def _zero_crossings(a: NDArray, b: NDArray, c: NDArray, scale: NDArray) -> NDArray:
+    """Return the frequencies [rad/s] at which an eigenvalue of the damping matrix is zero.
+
+    They are the imaginary eigenvalues of the pencil of K(s) + K(-s)ᵀ, for the radiation kernel
+    K = c (s − a)⁻¹ b. `scale` (dofs,) divides the rows and columns of K.
+    """
+    states, dofs = b.shape
+    pencil = np.block(
+        [
+            [a, np.zeros((states, states)), b],
+            [np.zeros((states, states)), -a.T, -c.T],
+            [c, b.T, np.zeros((dofs, dofs))],
+        ]
+    )
+    weight = np.concatenate([np.ones(2 * states), 1 / scale])  # balances the pencil
+    pencil = pencil * weight[:, None] * weight
+    values = eigvals(pencil, block_diag(np.eye(2 * states), np.zeros((dofs, dofs))))
+    values = values[np.isfinite(values)]
+    is_imaginary = np.abs(values.real) < 1e-6 * np.abs(values)
+    return np.abs(values.imag[is_imaginary])
 
 
 def check_grid(poles: NDArray, omega: NDArray) -> NDArray:

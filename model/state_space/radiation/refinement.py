@@ -322,27 +322,34 @@ class _Refinement:
         weight (`background`). The weights are (frequencies, 2 × responses), for magnitudes and then
         phases, and (data frequencies, pairs).
         """
-        # The error of a response is slope (K_fit − K). Its imaginary part is that of the phase.
-        slope, _ = self.response_change(z)
-        matrix = real_matrix(slope)
-        matrix[:, slope.shape[1] :] *= PHASE_WEIGHT
-        exact = self.responses.radiation[:, self.i, self.j]
-        target = np.einsum("nij,nj->ni", matrix, side_by_side(exact))
-        weight = response_weight / _RESPONSE_LIMIT
-        matrix = matrix * weight[..., None]
-        # Each entry of K has the basis functions of its block, at the frequencies of the responses.
-        bases = [parts(self.at_responses[block], axis=1) for block in self.block_of]
-        normal, right = normal_equations(
-            bases, matrix.mT @ matrix, np.einsum("nij,ni->nj", matrix, target * weight)
-        )
+        normal, right = self._response_equations(z, response_weight / _RESPONSE_LIMIT)
 
         # The error of each entry of K counts relative to its allowed value, peak × limit.
-        weight = pair_weight * self.trust[self.target.nodes] / (self.peak * self.limit)
-        pair_normal, pair_right = self._pair_equations(
-            self.target.nodes, np.stack([weight, weight])
-        )
+        nodes = self.target.nodes
+        weight = pair_weight * self.trust[nodes] / (self.peak * self.limit)
+        pair_normal, pair_right = self._pair_equations(nodes, np.stack([weight, weight]))
         background_normal, background_right = self.background
         return normal + background_normal + pair_normal, right + background_right + pair_right
+
+    def _response_equations(self, z: NDArray, weight: NDArray) -> tuple[NDArray, NDArray]:
+        """Return matrix and right side of the normal equations for the floater's responses.
+
+        About the unknowns z, the relative error of a response is slope (K_fit − K), with the
+        radiation kernel K. Its real part is the error of the magnitude, and its imaginary part that
+        of the phase. The `weight` (frequencies, 2 × responses) has these parts in that order.
+        """
+        slope, _ = self.response_change(z)
+        real_slope = real_matrix(slope)
+        phases = slice(slope.shape[1], None)
+        real_slope[:, phases] *= PHASE_WEIGHT
+
+        # n: frequency, i: part of a response, j: real or imaginary part of an entry of K
+        exact_kernel = side_by_side(self.responses.radiation[:, self.i, self.j])
+        target = np.einsum("nij,nj->ni", real_slope, exact_kernel) * weight
+        matrix = real_slope * weight[..., None]
+        # Each entry of K has the basis functions of its block, at the frequencies of the responses.
+        bases = [parts(self.at_responses[block], axis=1) for block in self.block_of]
+        return normal_equations(bases, matrix.mT @ matrix, np.einsum("nij,ni->nj", matrix, target))
 
     def fits(self, z: NDArray) -> list[RationalFit]:
         """Return the fits of the blocks with coefficients z."""

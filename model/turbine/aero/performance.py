@@ -440,18 +440,21 @@ def operating_schedule(
         * rotor.torque_spline.ev(ratio[:, None], pitch)
     )
 
-    # The search starts at fine pitch or, at the minimum speed, at the pitch of maximum power. It
-    # ends at the first pitch whose power is at most the rated power; index 0 if there is none.
-    at_minimum_speed = (best_ratio * wind / rotor.radius < minimum_speed) & np.isfinite(rated_power)
-    start = np.where(at_minimum_speed, np.argmax(power, axis=1), 0)
-    beyond = np.arange(len(pitch)) >= start[:, None]
+    # The search starts at fine pitch or, at the minimum speed, at the pitch of maximum power.
+    can_pitch = np.isfinite(rated_power)
+    at_minimum_speed = best_ratio * wind / rotor.radius < minimum_speed
+    start = np.where(at_minimum_speed & can_pitch, np.argmax(power, axis=1), 0)
     above_rated = power[np.arange(len(wind)), start] > rated_power
-    end = np.argmax(beyond & (power <= rated_power), axis=1)
-    if np.any(above_rated & (end == 0)):
-        failing_wind = wind[above_rated & (end == 0)][0]
+
+    # It ends at the first pitch whose power is at most the rated power.
+    from_start = np.arange(len(pitch)) >= start[:, None]
+    holds_power = from_start & (power <= rated_power)
+    end = np.argmax(holds_power, axis=1)
+    failing = above_rated & ~holds_power.any(axis=1)
+    if failing.any():
         raise ValueError(
             f"no pitch up to {np.degrees(rotor.pitch[-1]):g} deg holds {rated_power / 1e6:g} MW at "
-            f"{failing_wind:g} m/s"
+            f"{wind[failing][0]:g} m/s"
         )
     scheduled_pitch = pitch[start]
     scheduled_pitch[above_rated] = _crossing(
@@ -603,14 +606,22 @@ def follower_stiffness(shapes: TowerModes, frame: RotorFrame, rotor: RotorDeriva
     stiffness[translations, modes] = -d_thrust
     stiffness[rotations, modes] = skew(thrust) @ shift - skew(frame.hub) @ d_thrust - d_torque
 
-    # The thrust T also works on the hub's second-order motion. A tilt θ swings the hub on its arm r
-    # from the tower top by θ × (θ × r) / 2, with the work ((θ · r) (θ · T) - (T · r) θ · θ) / 2.
-    # `arc` is the matrix of twice this work in the modes. The top also sinks as the tower bends.
-    arc = np.outer(tilt.T @ frame.arm, tilt.T @ thrust)
-    arc -= thrust @ frame.arm * tilt.T @ tilt
-    second_order = (arc + arc.T) / 2 - thrust[2] * shapes.top_shortening
+    # The thrust also works on the hub's second-order motion: the hub swings about the tower top,
+    # and the top sinks as the tower bends.
+    second_order = _swing_work(thrust, frame.arm, tilt) - thrust[2] * shapes.top_shortening
     stiffness[modes, modes] = -(shift.T @ d_thrust + second_order + tilt.T @ d_torque)
     return stiffness
+
+
+def _swing_work(force: NDArray, arm: NDArray, tilt: NDArray) -> NDArray:
+    """Return W (modes, modes) in the second-order work qᵀ W q / 2 of a force on a rotating arm.
+
+    The modal displacements q rotate the arm r (3,) by θ = tilt q. Its end moves by θ × (θ × r) / 2
+    in second order, so the force F (3,) does the work ((θ · r) (θ · F) - (F · r) θ · θ) / 2.
+    """
+    work = np.outer(tilt.T @ arm, tilt.T @ force)
+    work -= force @ arm * tilt.T @ tilt
+    return (work + work.T) / 2
 
 
 def operating_turbine(

@@ -229,14 +229,8 @@ class AerodynamicLoads:
         if not self.air.operating:
             return np.zeros((*flow.shape[:2], 2)), np.zeros((*flow.shape[:2], 2, 4))
 
-        # Choose the steps of the central differences. The axial one is √3 σ of the turbulence, so
-        # that the same flows serve as the three Gauss-Hermite nodes of the expected value. It is
-        # limited to half of the axial flow.
-        axial_std = self._variation[..., AXIAL, AXIAL]
-        axial_step = np.minimum(np.sqrt(3) * axial_std, 0.5 * np.abs(flow[..., AXIAL]))
-        tangential_step = 0.02 * np.abs(flow[..., TANGENTIAL])
-        attitude_step = np.full_like(axial_step, 0.01)
-        steps = np.stack([axial_step, tangential_step, attitude_step], axis=-1) + 1e-9
+        # The axial steps also serve as the outer Gauss-Hermite nodes of the expected value.
+        steps = self._difference_steps(flow)
 
         # Seven flows are solved: the mean, then each of its three components raised, then lowered.
         changes = np.vstack([np.zeros(3), np.eye(3), -np.eye(3)])[:, None, None] * steps
@@ -246,6 +240,19 @@ class AerodynamicLoads:
         slopes = np.moveaxis(raised - lowered, 0, -1) / (2 * steps[..., None, :])
         mean = (4 * centre + raised[AXIAL] + lowered[AXIAL]) / 6  # the Gauss-Hermite weights
         return mean, np.pad(slopes, [(0, 0)] * 3 + [(0, 1)])
+
+    def _difference_steps(self, flow: NDArray) -> NDArray:
+        """Return the steps of central differences about a flow, both (azimuths, elements, 3).
+
+        The components are the axial and tangential velocity [m/s] and the chord angle [rad]. The
+        axial step is √3 σ of the turbulence, as in the three-point Gauss-Hermite rule, but at most
+        half of the axial flow.
+        """
+        axial_std = self._variation[..., AXIAL, AXIAL]
+        axial_step = np.minimum(np.sqrt(3) * axial_std, 0.5 * np.abs(flow[..., AXIAL]))
+        tangential_step = 0.02 * np.abs(flow[..., TANGENTIAL])
+        attitude_step = np.full_like(axial_step, 0.01)
+        return np.stack([axial_step, tangential_step, attitude_step], axis=-1) + 1e-9
 
     @cached_property
     def _induction(self) -> NDArray:
@@ -307,8 +314,6 @@ class AerodynamicLoads:
         inflow : (azimuths, elements, 2) array
             Mean axial and tangential velocity with the wake [m/s].
         """
-        air = self.air
-        blade = air.aerodynamics.blade
         flow = self.flow
 
         # With dynamic inflow, the wake is too slow to follow the azimuth, so `_delayed` elements
@@ -317,17 +322,7 @@ class AerodynamicLoads:
         induced = np.where(self._delayed, induced.mean(axis=0), induced)
         skew_factor = 1 + flow[..., SKEW:] * [1.0, 0.0]
         inflow = flow[..., VELOCITY] + induced * skew_factor
-
-        # The axial and tangential gusts are L z, where z is standard normal and L (`_variation`) is
-        # the Cholesky factor of their covariance. The least-squares slope of the force F is then
-        # E[F zᵀ] L⁻¹. `_SAMPLES` and `_PROBABILITY` are a Gauss-Hermite rule for z.
-        samples = inflow[..., None] + self._variation @ _SAMPLES.T
-        axial, tangential = np.moveaxis(samples, (2, 3), (0, 1))  # (samples, azimuths, elements)
-        forces = section_forces(blade, axial, tangential, flow[..., ATTITUDE], air.density)
-        forces *= blade.length[:, None]
-        mean = np.tensordot(_PROBABILITY, forces, 1)
-        d_wind = np.tensordot(forces, _PROBABILITY[:, None] * _SAMPLES, (0, 0))
-        d_wind = d_wind @ np.linalg.inv(self._variation)
+        mean, d_wind = self._linearised_in_gusts(inflow)
 
         # Rotating section and flow together merely rotates the force. The effect of rotating the
         # section alone is therefore that rotation of the force, less the effect of the flow's.
@@ -335,6 +330,24 @@ class AerodynamicLoads:
         d_skew = d_wind[..., AXIAL] * induced[..., :1]
         slopes = np.concatenate([d_wind, np.stack([d_attitude, d_skew], axis=-1)], axis=-1)
         return mean, slopes, inflow
+
+    def _linearised_in_gusts(self, inflow: NDArray) -> tuple[NDArray, NDArray]:
+        """Return the expected force (..., 2) [N] in the turbulence, and its slopes (..., 2, 2).
+
+        The axial and tangential gusts about the `inflow` (azimuths, elements, 2) are L z, where z
+        is standard normal and L (`_variation`) is the Cholesky factor of their covariance. The
+        least-squares slope of the force F is then E[F zᵀ] L⁻¹.
+        """
+        blade = self.air.aerodynamics.blade
+        attitude = self.flow[..., ATTITUDE]
+        # `_SAMPLES` (samples, 2) and `_PROBABILITY` (samples,) are a Gauss-Hermite rule for z.
+        samples = inflow[..., None] + self._variation @ _SAMPLES.T
+        axial, tangential = np.moveaxis(samples, (2, 3), (0, 1))  # (samples, azimuths, elements)
+        forces = section_forces(blade, axial, tangential, attitude, self.air.density)
+        forces *= blade.length[:, None]
+        mean = np.tensordot(_PROBABILITY, forces, 1)
+        covariance = np.tensordot(forces, _PROBABILITY[:, None] * _SAMPLES, (0, 0))  # E[F zᵀ]
+        return mean, covariance @ np.linalg.inv(self._variation)
 
     @cached_property
     def slopes(self) -> NDArray:
@@ -367,7 +380,6 @@ class AerodynamicLoads:
         velocity, chord angle (attitude) and wake skew.
         """
         air = self.air
-        blade = air.aerodynamics.blade
         _, frozen_slopes, inflow = self._forces
         frozen_slopes = frozen_slopes.mean(axis=0)
         inflow = inflow.mean(axis=0)
@@ -384,22 +396,38 @@ class AerodynamicLoads:
         if air.aerodynamics.unsteady is None:
             return inflow_lag
 
-        # The unsteady force per angle of attack α is lift across the inflow, and drag along it.
-        # The vectors `across` and `inflow` both have the length `speed`, so `scale` has only the
-        # other factor of the speed² in the dynamic pressure.
-        speed = np.linalg.norm(inflow, axis=-1, keepdims=True)
-        across = _quarter_turn(inflow)
-        attack = np.arctan2(*inflow.T) - self.flow[..., ATTITUDE].mean(axis=0)
-        slopes = unsteady_slopes(blade, air.aerodynamics.unsteady, attack, speed[:, 0], omega)
-        lift, drag = slopes[..., :1], slopes[..., 1:]
-        scale = air.density / 2 * (blade.chord * blade.length)[:, None] * speed
-        force = scale * (lift * across + drag * inflow)
+        # The angle of attack follows the flow and what that induces.
+        force_per_attack, attack_per_flow = self._aerofoil_lag(inflow, omega)
+        attack_with_wake = attack_per_flow[:, None] @ (np.eye(4) + induced)
+        return inflow_lag + force_per_attack[..., None] * attack_with_wake
 
-        # α = atan2(axial, tangential) - attitude follows the flow and what that induces. The
-        # gradient of the atan2 is (tangential, -axial) / speed², which is `across` / speed².
+    def _aerofoil_lag(self, inflow: NDArray, omega: NDArray) -> tuple[NDArray, NDArray]:
+        """Linearise the unsteady aerofoils about an axial and tangential inflow (elements, 2).
+
+        Returns
+        -------
+        force_per_attack : (frequencies, elements, 2) complex array
+            The unsteady less the steady force per angle of attack [N/rad], at omega [rad/s].
+        attack_per_flow : (elements, 4) array
+            Slopes of that angle by axial and tangential velocity, chord angle (attitude) and skew.
+        """
+        blade = self.air.aerodynamics.blade
+        unsteady = self.air.aerodynamics.unsteady
+        assert unsteady is not None
+        speed = np.linalg.norm(inflow, axis=-1, keepdims=True)
+        attack = np.arctan2(*inflow.T) - self.flow[..., ATTITUDE].mean(axis=0)
+        slopes = unsteady_slopes(blade, unsteady, attack, speed[:, 0], omega)
+        lift, drag = slopes[..., :1], slopes[..., 1:]
+
+        # Lift acts across the inflow, and drag along it. Both vectors have the length `speed`, so
+        # `scale` has only the other factor of the speed² in the dynamic pressure.
+        across = _quarter_turn(inflow)
+        scale = self.air.density / 2 * (blade.chord * blade.length)[:, None] * speed
+        force_per_attack = scale * (lift * across + drag * inflow)
+
+        per_velocity = across / speed**2  # the gradient of atan2(axial, tangential)
         per_attitude_and_skew = np.tile([-1.0, 0.0], (len(speed), 1))
-        attack_per_flow = np.hstack([across / speed**2, per_attitude_and_skew])
-        return inflow_lag + force[..., None] * (attack_per_flow[:, None] @ (np.eye(4) + induced))
+        return force_per_attack, np.hstack([per_velocity, per_attitude_and_skew])
 
     @cached_property
     def unit_loads(self) -> NDArray:

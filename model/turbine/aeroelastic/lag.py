@@ -73,21 +73,10 @@ class Lag:
         per_displacement = d_position @ coordinates_per_dof + d_velocity @ rates_per_dof
         flow = np.concatenate([per_displacement, d_velocity @ rates, flow_per_sum], axis=-1)
 
-        def lag_loads(order: int) -> NDArray:
-            """Return the generalised loads (frequencies, rows, inputs) of a harmonic of the flow.
-
-            The part of the flow that varies as exp(i order ψ) with the azimuth ψ causes two forces
-            on each element. They vary alike, and their loads are averaged over the azimuth.
-            """
-            phase = np.exp(1j * order * state.kinematics.azimuth) / len(flow)
-            forces = element_lag @ np.tensordot(phase.conj(), flow, 1)
-            forces = forces.reshape(len(forces), -1, flow.shape[-1])
-            unit_loads = np.tensordot(phase, loads.unit_loads, 1).transpose(1, 0, 2)
-            return unit_loads.reshape(len(unit_loads), -1) @ forces
-
         # An input at ω reaches a blade at ω (order 0), ω + Ω (order 1) and ω - Ω (order -1). The
         # last part is the conjugate of order 1 at Ω - ω, which is where `_at` reads it.
-        collective, cyclic = lag_loads(0), lag_loads(1)
+        collective = _harmonic_loads(loads, element_lag, flow, order=0)
+        cyclic = _harmonic_loads(loads, element_lag, flow, order=1)
         table = np.concatenate([collective, cyclic, cyclic.conj()], dtype=np.complex64)
         motions = 2 * rates.shape[1]  # a displacement and a velocity for each DOF
         self._motion_table = table[..., :motions].copy()
@@ -133,6 +122,23 @@ class Lag:
         return self._at(omega, np.ascontiguousarray(self._wind_table[:, rows])) @ sums
 
 
+def _harmonic_loads(
+    loads: AerodynamicLoads, element_lag: NDArray, flow: NDArray, order: int
+) -> NDArray:
+    """Return the generalised loads (frequencies, rows, inputs) of one harmonic of the flow.
+
+    The harmonic is the part of the `flow` (azimuths, elements, 4, inputs) that varies as
+    exp(i order ψ) with the azimuth ψ. `element_lag` (frequencies, elements, 2, 4) turns it into two
+    forces on each element. These vary alike, and their loads are averaged over the azimuth.
+    """
+    phase = np.exp(1j * order * loads.state.kinematics.azimuth) / len(flow)
+    flow_harmonic = np.tensordot(phase.conj(), flow, 1)
+    forces = element_lag @ flow_harmonic  # (frequencies, elements, 2, inputs)
+    per_force = np.tensordot(phase, loads.unit_loads, 1).transpose(1, 0, 2)  # (rows, elements, 2)
+    # The product sums over the elements and their two forces.
+    return per_force.reshape(len(per_force), -1) @ forces.reshape(len(forces), -1, flow.shape[-1])
+
+
 def _wind_shapes(loads: AerodynamicLoads, element_lag: NDArray) -> tuple[NDArray, NDArray]:
     """Return the distributions of the wind over the rotor that cause most of the lag loads.
 
@@ -155,27 +161,35 @@ def _wind_shapes(loads: AerodynamicLoads, element_lag: NDArray) -> tuple[NDArray
     correlation = np.exp(-np.abs(radius[:, None] - radius) / (_CORRELATION * radius[-1]))
     cholesky = np.kron(np.linalg.cholesky(correlation + 1e-9 * np.eye(len(radius))), np.eye(2))
 
-    # Each generalised load (row) has its own unit, so it is divided by its quasi-steady size.
-    # Indices: azimuth a, row p, element e, force component i, flow component c, frequency f.
-    quarter_turns = slice(None, None, len(azimuth) // 4)
-    unit_loads = loads.unit_loads[quarter_turns].transpose(0, 2, 1, 3)
-    steady = np.einsum("apei,eic->apec", unit_loads, loads.slopes.mean(axis=0)[..., VELOCITY])
-    size = np.linalg.norm(steady, axis=(2, 3))
-    unit_loads = unit_loads / np.maximum(size.max(axis=0), 1e-9 * size.max())[:, None, None]
-
     # The directions of z with the largest sum of squared lag loads are the last eigenvectors.
-    lags = np.einsum("apei,feic->fapec", unit_loads, element_lag[_RANKED, ..., VELOCITY])
-    lags = lags.reshape(-1, len(cholesky))
+    lags = _relative_lag_loads(loads, element_lag[_RANKED]).reshape(-1, len(cholesky))
     gram = cholesky.T @ (lags.conj().T @ lags).real @ cholesky
     directions = np.linalg.eigh(gram).eigenvectors[:, -_WIND_SHAPES:]
-    weights = np.linalg.solve(cholesky.T, directions).reshape(len(radius), 2, -1)
-    shapes = (cholesky @ directions).reshape(len(radius), 2, -1)
+    radial_weights = np.linalg.solve(cholesky.T, directions).reshape(len(radius), 2, -1)
+    radial_shapes = (cholesky @ directions).reshape(len(radius), 2, -1)
 
     # Each shape along the blade has a collective, a cosine and a sine part of unit mean square.
+    # Indices: azimuth a, part m, element e, flow component c, shape w.
     parts = np.stack(
         [np.ones_like(azimuth), 2**0.5 * np.cos(azimuth), 2**0.5 * np.sin(azimuth)], axis=1
     )
     disk = len(azimuth), len(radius)
-    winds = np.einsum("am,ecw->aecmw", parts, shapes).reshape(*disk, 2, -1)
-    weights = np.einsum("am,ecw->aemwc", parts, weights).reshape(*disk, -1, 2)
+    winds = np.einsum("am,ecw->aecmw", parts, radial_shapes).reshape(*disk, 2, -1)
+    weights = np.einsum("am,ecw->aemwc", parts, radial_weights).reshape(*disk, -1, 2)
     return weights, np.pad(winds, [(0, 0), (0, 0), (0, 2), (0, 0)])  # without attitude and skew
+
+
+def _relative_lag_loads(loads: AerodynamicLoads, element_lag: NDArray) -> NDArray:
+    """Return the lag loads per unit axial and tangential flow, over the size of the steady loads.
+
+    `element_lag` (frequencies, elements, 2, 4) holds the unsteady part of the forces per unit flow.
+    The result is (frequencies, azimuths, rows, elements, 2), at about every quarter of a turn. The
+    division makes the generalised loads (rows) comparable, whose units differ.
+    """
+    # Indices: azimuth a, row p, element e, force component i, flow component c, frequency f.
+    quarter_turns = slice(None, None, len(loads.state.kinematics.azimuth) // 4)
+    per_force = loads.unit_loads[quarter_turns].transpose(0, 2, 1, 3)
+    steady = np.einsum("apei,eic->apec", per_force, loads.slopes.mean(axis=0)[..., VELOCITY])
+    size = np.linalg.norm(steady, axis=(2, 3))  # (azimuths, rows)
+    normalised = per_force / np.maximum(size.max(axis=0), 1e-9 * size.max())[:, None, None]
+    return np.einsum("apei,feic->fapec", normalised, element_lag[..., VELOCITY])

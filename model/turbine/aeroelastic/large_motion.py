@@ -67,16 +67,7 @@ class LargeRotations(Force, NonlinearForce):
         self.weak = weak
         self.dofs = turbine.dofs
         self.names = (*turbine.channels.names, "PtfmRoll", "PtfmPitch", "PtfmYaw")
-
-        # Seven point masses have the inertia of the platform: one at its centre, and two at
-        # ±1 m on each principal axis. With the inertia tensor I, ∫ r rᵀ dm = tr(I) / 2 - I, and its
-        # eigenvalues are the moments ∫ x² dm along these axes. At 1 m, each mass of a pair equals
-        # half of that moment. The centre gets the rest of the mass, which may be negative.
-        moments, axes = np.linalg.eigh(
-            np.trace(platform.inertia) / 2 * np.eye(3) - platform.inertia
-        )
-        self.platform_points = platform.centre + np.vstack([np.zeros(3), axes.T, -axes.T])
-        self.platform_masses = np.r_[platform.mass - moments.sum(), moments / 2, moments / 2]
+        self.platform_points, self.platform_masses = _equivalent_point_masses(platform)
 
         # The derivatives are central differences over the `perturbed_poses`, in which one free
         # coordinate at a time is moved by a small step. `positions` has an array (poses, ..., 3)
@@ -182,10 +173,33 @@ class LargeRotations(Force, NonlinearForce):
         loads -= displacement @ self.d_position.T + acceleration @ self.d_acceleration.T
         loads += self._gyroscopic_residual(pose, displacement, motion)
 
-        # OpenFAST reports Euler angles, which are not linear in the rotations of this model.
-        angles = Rotation.from_matrix(pose.platform).as_euler("ZYX")[:, ::-1]
         rotations = slice(3, 6)
-        mean_angles, jacobian = euler_angles(mean[rotations])
-        angles -= mean_angles + displacement[:, rotations] @ jacobian.T
+        angles = _euler_residual(pose.platform, mean[rotations], displacement[:, rotations])
         # `row_selection` combines the generalised loads into forces on the DOFs and channels.
         return self.record.amplitudes(np.hstack([loads @ self.turbine.row_selection.T, angles]))
+
+
+def _equivalent_point_masses(body: RigidBody) -> tuple[NDArray, NDArray]:
+    """Return the positions (7, 3) [m] and masses (7,) [kg] of points with the inertia of a body.
+
+    One is at its centre, and two are at ±1 m on each principal axis. The mass at the centre may be
+    negative.
+    """
+    # With the inertia tensor I, ∫ r rᵀ dm = tr(I) / 2 - I. Its eigenvalues are the moments ∫ x² dm
+    # along the principal axes. At 1 m, each mass of a pair equals half of that moment.
+    moments, axes = np.linalg.eigh(np.trace(body.inertia) / 2 * np.eye(3) - body.inertia)
+    positions = body.centre + np.vstack([np.zeros(3), axes.T, -axes.T])
+    masses = np.r_[body.mass - moments.sum(), moments / 2, moments / 2]
+    return positions, masses
+
+
+def _euler_residual(orientation: NDArray, mean: NDArray, change: NDArray) -> NDArray:
+    """Return OpenFAST's roll, pitch and yaw (instants, 3) less their linearisation [rad].
+
+    These Euler angles are not linear in the rotations of this model, which are `mean` (3,) plus
+    `change` (instants, 3) and give the rotation matrices `orientation` (instants, 3, 3).
+    """
+    angles = Rotation.from_matrix(orientation).as_euler("ZYX")[:, ::-1]
+    mean_angles, jacobian = euler_angles(mean)
+    angles -= mean_angles + change @ jacobian.T
+    return angles

@@ -90,12 +90,8 @@ def product_spectra(
     rate : (parts, frequencies) array
         Decay rate of its coherence with distance [1/m].
     """
-    # The integral is folded at ν = ω / 2, so that ν is the frequency of the slower eddy. Equal
-    # steps in arcsinh(ν / peak_width) make the cells finest at the peak of its spectrum, ν = 0.
-    peak_width = coherence_rate(wind, 0.0) * wind.mean_speed
-    lowest = -_REACH * (omega + _REACH * peak_width)
-    first, last = np.arcsinh(np.array([lowest, omega / 2]) / peak_width)
-    edges = peak_width * np.sinh(np.linspace(first, last, _CELLS + 1))
+    # The integral is folded at ν = ω / 2, so that ν is the frequency of the slower eddy.
+    edges = _convolution_edges(wind, omega)
     slower = (edges[1:] + edges[:-1]) / 2
     eddies = np.stack([slower, omega - slower])  # ν and ω - ν, (2, parts, frequencies)
 
@@ -111,3 +107,15 @@ def product_spectra(
     # computed as if the product were interpolated, so its fraction is divided out here.
     retained = grid.retained(wind, rates).prod(axis=0) / grid.retained(wind, rate)
     return pairs * retained * np.diff(edges, axis=0), rate
+
+
+def _convolution_edges(wind: WindState, omega: NDArray) -> NDArray:
+    """Return the edges (cells + 1, frequencies) [rad/s] for an integral over ν from -∞ to ω / 2.
+
+    Equal steps in arcsinh(ν / peak_width) make the cells finest at the peak of the wind spectrum,
+    ν = 0. The factor `_REACH` sets where the integral is truncated.
+    """
+    peak_width = coherence_rate(wind, 0.0) * wind.mean_speed
+    lowest = -_REACH * (omega + _REACH * peak_width)
+    first, last = np.arcsinh(np.array([lowest, omega / 2]) / peak_width)
+    return peak_width * np.sinh(np.linspace(first, last, _CELLS + 1))

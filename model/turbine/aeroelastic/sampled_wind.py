@@ -61,55 +61,83 @@ class WindOfField(RecordedWind):
         """
         turbine = self.turbine
         record = self.record
-        aero = turbine.aerodynamic
-        state = turbine.state
-        # This matrix maps the DOFs to ElastoDyn's `COORDINATES`. Below, `state.jacobian` is the
-        # derivative of a position with respect to these coordinates.
-        to_coordinates, _, _ = turbine.coordinate_matrices
+        to_coordinates, _, _ = turbine.coordinate_matrices  # from the DOFs to the `COORDINATES`
         displacement = (self.offset + record.series(motion, self.step)) @ to_coordinates.T
+        shares = turbine.kinematics.shares(self.azimuth)  # interpolate to each blade's azimuth
+        wind_at_blades = self.at(self.time, self._element_positions(displacement, shares))
+        rotor_sums = record.amplitudes(self._rotor_sums(wind_at_blades, shares))
+        tower_loads = record.amplitudes(self._tower_loads(displacement))
 
-        # The model knows a blade only at a few evenly spaced azimuths. The weights `shares`
-        # (instants, blades, azimuths) interpolate between them to where each blade is. The
-        # `elements` (instants, blades, elements, 3) are these positions, shifted with the hub.
-        shares = turbine.kinematics.shares(self.azimuth)
-        hub_shift = displacement @ state.jacobian(state.perturbed_poses.apex).T
-        elements = (
-            np.tensordot(shares, aero.elements.points.position[0], 1) + hub_shift[:, None, None]
+        # The sums over the rotor are the wind inputs, the loads of the blades, and the inputs of
+        # dynamic inflow and unsteady aerofoils (the lags).
+        load_count = tower_loads.shape[1]  # the same for the blades
+        wind_inputs, blade_loads, lag_inputs = np.split(
+            rotor_sums, [WIND_INPUTS, WIND_INPUTS + load_count], axis=1
         )
-        wind = self.at(self.time, elements)
+        self.effective = wind_inputs[:, 0]
+        self.disk_wind_std = self._std_about_effective(wind_at_blades[..., 0], self.effective)
 
-        # Each linear load is a weighted sum of the wind at all elements. Its `_weights` are known
-        # at the model's azimuths too, so the same shares distribute each blade's wind to these.
-        at_azimuths = shares.swapaxes(1, 2).astype(np.float32) @ wind.reshape(*wind.shape[:2], -1)
-        blade_count = wind.shape[1]
-        sums = at_azimuths.reshape(len(wind), -1) @ self._weights / blade_count
+        # `lagged_wind_loads` has a last axis for several winds. Here it has the length 1.
+        resolved = slice(len(self.time) // 2)  # below the Nyquist frequency of the sampling
+        loads = np.zeros((len(motion), len(turbine.wind_loads)), complex)
+        loads[resolved] = turbine.lagged_wind_loads(
+            record.omega[resolved],
+            blade_loads[resolved, :, None],
+            lag_inputs[resolved, :, None],
+            tower_loads[resolved, :, None],
+            self.effective[resolved, None],
+        )[..., 0]
+        return loads
 
-        # The tower samples the wind at its displaced drag nodes.
+    def _element_positions(self, displacement: NDArray, shares: NDArray) -> NDArray:
+        """Return the positions (instants, blades, elements, 3) of the blade elements [m].
+
+        The mean positions are tabulated at a few azimuths, and the weights `shares` (instants,
+        blades, azimuths) interpolate them to the azimuth of each blade. The `displacement`
+        (instants, coordinates) of the turbine shifts all elements with the hub.
+        """
+        state = self.turbine.state
+        hub_per_coordinate = state.jacobian(state.perturbed_poses.apex)  # (3, coordinates)
+        hub_shift = displacement @ hub_per_coordinate.T
+        tabulated = self.turbine.aerodynamic.elements.points.position[0]  # (azimuths, elements, 3)
+        return np.tensordot(shares, tabulated, 1) + hub_shift[:, None, None]
+
+    def _rotor_sums(self, wind: NDArray, shares: NDArray) -> NDArray:
+        """Return the weighted sums (instants, sums) of the wind (instants, blades, elements, 3).
+
+        Each sum is a quantity that is linear in the wind, such as a load. Its `_weights` are
+        tabulated at a few azimuths, to which the interpolation weights `shares` (instants, blades,
+        azimuths) distribute the wind of each blade.
+        """
+        instants, blades = wind.shape[:2]
+        wind_by_blade = wind.reshape(instants, blades, -1)
+        wind_by_azimuth = shares.swapaxes(1, 2).astype(np.float32) @ wind_by_blade
+        return wind_by_azimuth.reshape(instants, -1) @ self._weights / blades
+
+    def _tower_loads(self, displacement: NDArray) -> NDArray:
+        """Return the generalised loads (instants, rows) of the turbulence on the tower.
+
+        The drag nodes sample the field where the `displacement` (instants, coordinates) takes them.
+        """
+        aero = self.turbine.aerodynamic
+        state = self.turbine.state
+        # The derivatives of the positions have the shape (nodes, 3, coordinates).
         d_position = state.jacobian(aero.tower_points(state.perturbed_poses))
         nodes = aero.tower_points(state.pose) + np.tensordot(displacement, d_position, (1, 2))
-        sensitivity = aero.tower_sensitivity @ aero.air.wind.axes
-        on_tower = np.tensordot(self.at(self.time, nodes), sensitivity, ((1, 2), (0, 2)))
+        wind = self.at(self.time, nodes)  # (instants, nodes, 3)
+        loads_per_wind = aero.tower_sensitivity @ aero.air.wind.axes  # (nodes, rows, 3)
+        return np.tensordot(wind, loads_per_wind, ((1, 2), (0, 2)))
 
-        # The weighted sums of the wind are the four wind inputs, the loads of the blades, and the
-        # inputs of dynamic inflow and unsteady aerofoils (the lags).
-        sums, on_tower = record.amplitudes(sums), record.amplitudes(on_tower)
-        self.effective = sums[:, 0]
-        on_blades, lag_sums = np.split(sums[:, WIND_INPUTS:], [on_tower.shape[1]], axis=1)
+    def _std_about_effective(self, local: NDArray, effective: NDArray) -> float:
+        """Return the standard deviation [m/s] of the local about the rotor-effective wind speed.
 
-        # The variance about the effective wind speed is that at the elements, averaged by swept
-        # area, less that of the effective wind speed, which is Σ |amplitude|² / 2 (Parseval).
-        blade = aero.air.aerodynamics.blade
-        variance = np.average(wind[..., 0].var(axis=(0, 1)), weights=blade.radius * blade.length)
-        effective_variance = (np.abs(self.effective[1:]) ** 2).sum() / 2
-        self.disk_wind_std = max(variance - effective_variance, 0.0) ** 0.5
-
-        resolved = slice(len(self.time) // 2)  # below the Nyquist frequency of the sampling
-        parts = (
-            part[resolved, ..., None] for part in (on_blades, lag_sums, on_tower, self.effective)
-        )
-        loads = np.zeros((len(motion), len(turbine.wind_loads)), complex)
-        loads[resolved] = turbine.lagged_wind_loads(record.omega[resolved], *parts)[..., 0]
-        return loads
+        `local` (instants, blades, elements) holds time series, and `effective` (frequencies,) holds
+        Fourier amplitudes. Each element counts with the area that it sweeps.
+        """
+        blade = self.turbine.aerodynamic.air.aerodynamics.blade
+        local_variance = np.average(local.var(axis=(0, 1)), weights=blade.radius * blade.length)
+        effective_variance = (np.abs(effective[1:]) ** 2).sum() / 2  # Parseval, without the mean
+        return max(local_variance - effective_variance, 0.0) ** 0.5
 
     @cached_property
     def _weights(self) -> NDArray:

@@ -117,15 +117,7 @@ def undamped_share(loads: AerodynamicLoads) -> NDArray:
         return np.zeros(len(loads.flow))
     sections = air.aerodynamics.blade
     attitude = loads.flow[..., ATTITUDE]
-
-    # Equally probable gusts across the mean flow, which change the angle of attack
-    mean = loads.flow[..., VELOCITY]
-    angle = np.arctan2(mean[..., AXIAL], mean[..., TANGENTIAL])
-    across = np.stack([np.cos(angle), -np.sin(angle)], axis=-1)
-    # The axial and tangential velocity at each element for one σ of each wind component.
-    turbulence = loads.elements.axes[0] @ (air.wind.axes * air.disk_wind_std * COMPONENT_RATIOS)
-    std = np.linalg.norm(across[..., None, :] @ turbulence, axis=-1)
-    in_gusts = mean + np.multiply.outer(_GUSTS, std * across)
+    in_gusts = _flow_in_cross_gusts(loads)  # (gusts, azimuths, elements, 2)
 
     def forces(change: NDArray) -> NDArray:
         axial, tangential = np.moveaxis(in_gusts + change, -1, 0)
@@ -138,6 +130,22 @@ def undamped_share(loads: AerodynamicLoads) -> NDArray:
     blade = SingleBlade(loads)
     ratios = blade.lowest_ratio(blade.air_damping(np.stack(slopes, axis=-1)))
     return (ratios < 0).mean(axis=0)
+
+
+def _flow_in_cross_gusts(loads: AerodynamicLoads) -> NDArray:
+    """Return the axial and tangential flow (gusts, azimuths, elements, 2) in gusts [m/s].
+
+    The gusts are equally probable. They are normal to the mean flow at each element, and so change
+    its angle of attack.
+    """
+    air = loads.air
+    mean = loads.flow[..., VELOCITY]
+    angle = np.arctan2(mean[..., AXIAL], mean[..., TANGENTIAL])
+    across = np.stack([np.cos(angle), -np.sin(angle)], axis=-1)
+    # The axial and tangential velocity at each element for one σ of each wind component.
+    turbulence = loads.elements.axes[0] @ (air.wind.axes * air.disk_wind_std * COMPONENT_RATIOS)
+    std = np.linalg.norm(across[..., None, :] @ turbulence, axis=-1)
+    return mean + np.multiply.outer(_GUSTS, std * across)
 
 
 def gust_relief(loads: AerodynamicLoads, omega: NDArray) -> NDArray:

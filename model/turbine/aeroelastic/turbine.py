@@ -464,26 +464,32 @@ class AeroelasticTurbine(LinearTurbine):
         )
 
     def _sampling(self) -> RotorSensitivity | ParkedSensitivity:
-        """Return how strongly the wind at each place loads the turbine, to filter the hub wind.
+        """Return how strongly the wind at each place loads the turbine, to filter the hub wind."""
+        if self.aerodynamic.air.operating:
+            return self._operating_sensitivity()
+        return self._parked_sensitivity()
 
-        An operating rotor has the slope of the axial force per length at each radius. Any other has
-        the slopes of the longitudinal and the lateral force at each point of blades and tower.
-        """
+    def _operating_sensitivity(self) -> RotorSensitivity:
+        """Return the axial force per length of blade and per unit axial wind, over the radius."""
         aero = self.aerodynamic
         rotor = self.structure.rotor
         blade = aero.air.aerodynamics.blade
+        radius, step = loaded_radii(rotor.diameter / 2)
+        weight = aero.slopes[..., AXIAL, AXIAL].mean(axis=0) / blade.length  # mean over the azimuth
+        return RotorSensitivity(
+            radius=radius,
+            weight=np.interp(radius, blade.radius * np.cos(rotor.cone), weight),
+            step=step,
+            blades=rotor.blades,
+            rotor_speed=self.state.rotor_speed,
+            speed_std=self.speed_std,
+        )
+
+    def _parked_sensitivity(self) -> ParkedSensitivity:
+        """Return the longitudinal and lateral force per unit wind at points of blades and tower."""
+        aero = self.aerodynamic
+        rotor = self.structure.rotor
         axes = aero.air.wind.axes
-        if aero.air.operating:
-            radius, step = loaded_radii(rotor.diameter / 2)
-            weight = aero.slopes[..., AXIAL, AXIAL].mean(axis=0) / blade.length
-            return RotorSensitivity(
-                radius=radius,
-                weight=np.interp(radius, blade.radius * np.cos(rotor.cone), weight),
-                step=step,
-                blades=rotor.blades,
-                rotor_speed=self.state.rotor_speed,
-                speed_std=self.speed_std,
-            )
 
         # The aerodynamics are known at evenly spaced azimuths. Take those at which a blade stands.
         at_blades = slice(None, None, len(aero.flow) // rotor.blades)
@@ -608,21 +614,36 @@ class AeroelasticTurbine(LinearTurbine):
 
         The result (frequencies, dofs + channels, dofs) is the load per unit motion.
         """
-        loads = self._lagged(omega)
-        if self.signals is not None:
-            # In closed loop, the rotor is simulated in time, and its signals (speed, blade pitch,
-            # ...) are DOFs. That simulation already has the lags of thrust and torque due to these
-            # signals and to the relative wind: `simulated_lag` (frequencies, 2, dofs).
-            per_displacement, per_velocity = self._relative_wind
-            relative_wind = per_displacement + 1j * omega[:, None] * per_velocity
-            simulated_lag = loads[:, self._hub_rows] * self._is_signal
-            simulated_lag += self._hub_lag(omega)[..., None] * relative_wind[:, None]
-            # To count them only once, they are spread over the blades and subtracted. None of the
-            # remaining torque is simulated, so all of it accelerates the rotor against its inertia.
-            loads = self._with_rotor_inertia(
-                loads - self._unit_hub_loads @ simulated_lag, simulated=0.0
-            )
-        return real_product(self.row_selection, loads)
+        # `row_selection` combines the generalised loads (rows) into equations and channels.
+        lag_loads = self._lagged(omega)  # (frequencies, rows, dofs)
+        has_controller = self.signals is not None
+        if not has_controller:
+            return real_product(self.row_selection, lag_loads)
+
+        # A rotor with a controller is simulated separately, and its thrust and torque already
+        # contain a part of the lags. That part is subtracted, so that it counts only once.
+        simulated_thrust_and_torque = self._simulated_hub_lag(omega, lag_loads)
+        remainder = lag_loads - self._unit_hub_loads @ simulated_thrust_and_torque
+        # The simulation has none of the remaining torque, so the rotor's inertia balances it.
+        balanced = self._with_rotor_inertia(remainder, simulated=0.0)
+        return real_product(self.row_selection, balanced)
+
+    def _simulated_hub_lag(self, omega: NDArray, lag_loads: NDArray) -> NDArray:
+        """Return the lag of thrust and torque (frequencies, 2, dofs) in the closed-loop simulation.
+
+        `lag_loads` (frequencies, rows, dofs) are all loads that dynamic inflow and unsteady
+        aerofoils add per unit of each DOF, at omega [rad/s]. The simulation of the rotor has two
+        of their causes: the DOFs that are its own signals, such as rotor speed and blade pitch,
+        and the change of the rotor-effective wind speed by the motion.
+        """
+        thrust_and_torque = lag_loads[:, self._hub_rows]
+        hub_lag = thrust_and_torque * self._is_signal  # zero for the DOFs that are no signals
+
+        wind_per_displacement, wind_per_velocity = self._relative_wind
+        wind_per_dof = wind_per_displacement + 1j * omega[:, None] * wind_per_velocity
+        lag_per_wind = self._hub_lag(omega)  # (frequencies, 2)
+        hub_lag += lag_per_wind[..., None] * wind_per_dof[:, None]
+        return hub_lag
 
     def _with_rotor_inertia(self, loads: NDArray, simulated: NDArray | float) -> NDArray:
         """Add the inertia loads of the accelerating rotor to loads (frequencies, rows, inputs).

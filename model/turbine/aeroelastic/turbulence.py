@@ -107,17 +107,13 @@ class TurbulentLoads:
         self.grid = grid
         blades = loads.state.kinematics.structure.rotor.blades
         locked = loads.state.kinematics.locked
-        self.orders = blades * _TABULATED[: 1 if locked else None]  # a locked rotor has order 0
+        self.orders = blades * (_TABULATED[:1] if locked else _TABULATED)  # only order 0 if locked
 
         on_tower = (loads.tower_sensitivity @ loads.air.wind.axes) * needed[:, None]
         self.quadratic = not loads.air.operating and loads.air.disk_wind_std > 0
         if self.quadratic:
             # The products of gusts act as further wind components on parked and idling blades.
-            # They are divided by σ, so that all weights have the same unit.
-            d_products = loads.unit_loads @ quadratic_forces(loads) * standard_deviation(wind)
-            no_inputs = [(0, 0), (0, 0), (WIND_INPUTS, 0), (0, 0)]
-            d_products = np.pad(d_products * needed[:, None], no_inputs)
-            on_blades = np.concatenate([on_blades, d_products], axis=-1)
+            on_blades = np.concatenate([on_blades, _product_weights(loads, wind, needed)], axis=-1)
 
         # `self.blades` and `self.tower` give the quantities per unit of the principal loads.
         self.blades, blade_weights = _principal(on_blades)
@@ -211,18 +207,17 @@ class TurbulentLoads:
         centre = midpoints(self._cells)
         width = np.diff(self._cells)
         edges = band_edges(omega)
-        variance = np.moveaxis(self._densities(centre) * width, -1, 0)
+        variance = np.moveaxis(self._densities(centre) * width, -1, 0)  # (cells, components, rates)
         blades = self.orders[1]  # the lowest order above 0 is the number of blades
         for multiple in range(1, _ORDERS + 1):
             order = multiple * blades
             spread = np.hypot(order * self.speed_std, 0.6 * width)  # the width smooths the cells
-            # The table has only the `_TABULATED` multiples, and `shares` are their weights in this
-            # one. The table falls about as order⁻⁴, so its product with order⁴ is interpolated.
-            shares = interpolate([multiple], _TABULATED, np.diag((_TABULATED / multiple) ** 4))[0]
+            shares = _harmonic_shares(multiple)  # of the tabulated orders in this one
             used = np.flatnonzero(shares)
             # Only the lowest harmonics reach positive frequencies from their mirror image at -k Ω.
-            for side, sign in enumerate((1, -1) if multiple <= _MIRRORED else (1,)):
-                distance = edges[:, None] - centre - sign * order * self.speed
+            signs = (1, -1) if multiple <= _MIRRORED else (1,)
+            for side, sign in enumerate(signs):
+                distance = edges[:, None] - centre - sign * order * self.speed  # (edges, cells)
                 in_bands = np.diff(_normal_distribution(distance / spread), axis=0)
                 density = np.tensordot(in_bands / np.diff(edges)[:, None], variance, 1)
                 spectra[:, side, used] += shares[used, None, None] * density[:, None]
@@ -341,18 +336,7 @@ class TurbulentLoads:
             Loads on the tower.
         """
         pivots = self.basis[self.pivots]
-        # The loop turns these cross spectra (frequencies, inputs, rank) into loads per unit input.
-        loads = self.cross_spectra(omega, pivots).conj()
-        total = np.einsum("kd,nkd->kn", pivots, loads.real)
-        spectra = np.zeros_like(total)
-        for k, pivot in enumerate(pivots):
-            # Remove what the earlier inputs explain, and divide by the variance that remains.
-            covariance = (loads[:, :k] @ pivot).conj() * spectra[:k].T
-            unexplained = loads[:, k] - (covariance[:, None] @ loads[:, :k])[:, 0]
-            variance = unexplained.real @ pivot
-            spectra[k] = variance * (variance > 1e-9 * total[k])  # less than that is rounding
-            inverse_spectrum = 1 / np.where(spectra[k] > 0, spectra[k], np.inf)
-            loads[:, k] = unexplained * inverse_spectrum[:, None]
+        spectra, loads = _decorrelate(pivots, self.cross_spectra(omega, pivots))
 
         # `self.blades` and `self.tower` expand the principal loads to the generalised loads (rows).
         on_blades, on_tower = np.split(loads.swapaxes(1, 2), [self.blades.shape[1]], axis=1)
@@ -384,21 +368,8 @@ def wind_weights(
     """
     elements = loads.elements
     axes = loads.air.wind.axes
-
-    # `d_wind` (azimuths, elements, rows, 3) is the loads per unit gust at one element. The gust
-    # loads that element. It also skews the wake, by its share 1 / elements of a uniform wind.
-    uniform = np.broadcast_to(np.eye(3)[:, None, None], (3, *elements.relative.shape[1:]))
-    only_skew = [0.0, 0.0, 0.0, 1.0]  # of axial and tangential velocity, chord angle and skew
-    through_skew = loads.loads_of(loads.flow_change(uniform) * only_skew).T / loads.flow.shape[1]
-    d_wind = (loads.sensitivity[..., VELOCITY] @ elements.axes[0] + through_skew) @ axes
-
-    # Each wind input scales a pattern p of wind over the disk. Its least-squares fit to a wind u is
-    # Σ A p·u / Σ A p·p, with the area A that each element sweeps. `fits` holds the factors of u,
-    # with the shape (4, azimuths, elements, 3).
-    blade = loads.air.aerodynamics.blade
-    patterns = loads.wind_patterns(elements.points.position[0]) @ axes
-    fits = patterns * (blade.radius * blade.length)[:, None]
-    fits /= (fits * patterns).sum(axis=(1, 2, 3), keepdims=True) / len(d_wind)
+    d_wind = _loads_per_gust(loads)  # (azimuths, elements, rows, 3)
+    fits = _wind_input_weights(loads)  # (4, azimuths, elements, 3)
     if effective is not None:
         fits[0] = effective @ d_wind
 
@@ -406,6 +377,49 @@ def wind_weights(
     if sums is not None:
         parts.append(sums @ elements.axes[0] @ axes)
     return np.concatenate(parts, axis=2)
+
+
+def _loads_per_gust(loads: AerodynamicLoads) -> NDArray:
+    """Return the generalised loads (azimuths, elements, rows, 3) per unit gust at one element.
+
+    The last axis is the gust vector, in wind axes. The gust loads that element directly. It also
+    skews the wake, by its share 1 / elements of the effect of a uniform wind.
+    """
+    elements = loads.elements
+    element_count = loads.flow.shape[1]
+    direct = loads.sensitivity[..., VELOCITY] @ elements.axes[0]
+
+    # Three uniform winds (3, azimuths, elements, 3) blow along the global axes.
+    uniform = np.broadcast_to(np.eye(3)[:, None, None], (3, *elements.relative.shape[1:]))
+    only_skew = [0.0, 0.0, 0.0, 1.0]  # of axial and tangential velocity, chord angle and skew
+    through_skew = loads.loads_of(loads.flow_change(uniform) * only_skew).T / element_count
+    return (direct + through_skew) @ loads.air.wind.axes
+
+
+def _wind_input_weights(loads: AerodynamicLoads) -> NDArray:
+    """Return the weights (4, azimuths, elements, 3) of the wind vector u in the four wind inputs.
+
+    Each input scales a pattern p of wind over the disk, such as a vertical gradient. Its
+    least-squares fit is Σ A p·u / Σ A p·p, with the area A that each element sweeps. Σ is the sum
+    over the elements and the mean over the azimuths.
+    """
+    blade = loads.air.aerodynamics.blade
+    positions = loads.elements.points.position[0]  # (azimuths, elements, 3)
+    patterns = loads.wind_patterns(positions) @ loads.air.wind.axes
+    weights = patterns * (blade.radius * blade.length)[:, None]
+    weights /= (weights * patterns).sum(axis=(1, 2, 3), keepdims=True) / len(positions)
+    return weights
+
+
+def _product_weights(loads: AerodynamicLoads, wind: WindState, needed: NDArray) -> NDArray:
+    """Return the weights (azimuths, elements, 4 + rows, 3) of the three products of gusts.
+
+    The products are v²/√2, v w and w²/√2 of the lateral and vertical turbulence, divided by the σ
+    of the wind to have the unit of a speed. They enter the generalised loads in the mask `needed`
+    (rows,), but not the four wind inputs that precede these.
+    """
+    loads_per_product = loads.unit_loads @ quadratic_forces(loads) * standard_deviation(wind)
+    return np.pad(loads_per_product * needed[:, None], [(0, 0), (0, 0), (WIND_INPUTS, 0), (0, 0)])
 
 
 def _principal(weights: NDArray) -> tuple[NDArray, NDArray]:
@@ -423,6 +437,39 @@ def _principal(weights: NDArray) -> tuple[NDArray, NDArray]:
     values, vectors = np.linalg.eigh(inverse_norm[:, None] * gram * inverse_norm)
     vectors = vectors[:, values > _RANK_TOLERANCE**2]
     return norm[:, None] * vectors, (vectors.T * inverse_norm) @ weights
+
+
+def _decorrelate(pivots: NDArray, cross_spectra: NDArray) -> tuple[NDArray, NDArray]:
+    """Turn combinations of random loads into uncorrelated inputs, by the Gram-Schmidt method.
+
+    `pivots` (inputs, loads) are the combinations, and `cross_spectra` (frequencies, inputs, loads)
+    are those between them and the loads. Input k is the part of pivot k that the earlier inputs do
+    not explain. Returns the spectra (inputs, frequencies) of the inputs, and the loads per unit of
+    each (frequencies, inputs, loads).
+    """
+    # Step k overwrites the cross spectra of pivot k with the loads per unit of input k.
+    loads = cross_spectra.conj()
+    pivot_spectra = np.einsum("kd,nkd->kn", pivots, loads.real)  # input k, load d, frequency n
+    spectra = np.zeros_like(pivot_spectra)
+    for k, pivot in enumerate(pivots):
+        per_earlier_input = loads[:, :k]
+        covariance = (per_earlier_input @ pivot).conj() * spectra[:k].T  # of these with the pivot
+        explained = (covariance[:, None] @ per_earlier_input)[:, 0]
+        unexplained = loads[:, k] - explained
+        variance = unexplained.real @ pivot
+        spectra[k] = variance * (variance > 1e-9 * pivot_spectra[k])  # less than that is rounding
+        inverse_spectrum = 1 / np.where(spectra[k] > 0, spectra[k], np.inf)
+        loads[:, k] = unexplained * inverse_spectrum[:, None]
+    return spectra, loads
+
+
+def _harmonic_shares(multiple: int) -> NDArray:
+    """Return the weights that interpolate load spectra from the `_TABULATED` harmonics to another.
+
+    The harmonics are multiples of the blade-passing frequency. The spectra fall about as
+    multiple⁻⁴, so their product with multiple⁴ is interpolated.
+    """
+    return interpolate([multiple], _TABULATED, np.diag((_TABULATED / multiple) ** 4))[0]
 
 
 def _normal_distribution(z: NDArray) -> NDArray:
@@ -453,15 +500,11 @@ def _coherent_sums(wind: WindState, grid: WindGrid, weights: NDArray) -> tuple[N
         The real and the imaginary part.
     """
     loaded_nodes = np.flatnonzero(weights.any(axis=(0, 2, 3)))
-    distance = scipy.spatial.distance.cdist(grid.nodes[loaded_nodes], grid.nodes[loaded_nodes])
     lowest = float(coherence_rate(wind, 0.0))
     rates = np.geomspace(lowest, max(_INCOHERENT / min(grid.spacing), 2 * lowest), _RATES)
-
-    # A regular grid has few distinct distances. Without rotor averaging, the coherence is 1.
-    distinct_distances, index = np.unique(distance, return_inverse=True)
+    # Without rotor averaging, the coherence is 1.
     decay_rates = rates if wind.averaging == "rotor" else np.zeros_like(rates)
-    decay = np.exp(-np.outer(decay_rates, distinct_distances))
-    coherence = _single(decay).take(index.reshape(distance.shape), axis=1)
+    coherence = _node_coherence(grid.nodes[loaded_nodes], decay_rates)
 
     orders, _, rank, components = weights.shape
     table = np.zeros((2, orders, components, _RATES, rank, rank), dtype=np.float32)
@@ -469,16 +512,33 @@ def _coherent_sums(wind: WindState, grid: WindGrid, weights: NDArray) -> tuple[N
     for k, harmonic in enumerate(weights[:, loaded_nodes].transpose(0, 3, 2, 1)):
         # The loads of the tower come last, and vanish except at the order 0.
         active = np.flatnonzero(harmonic.any(axis=(0, 2))).max(initial=0) + 1
-        # `real` and `imag` (rates, active, active) are views, so the sums below fill the table.
-        entries = table[:, k, ..., :active, :active]
-        for real, imag, component in zip(*entries, harmonic[:, :active], strict=True):
-            # (a + i b) C (a - i b)ᵀ = a C aᵀ + b C bᵀ + i (b C aᵀ - a C bᵀ)
-            a = _single(component.real)
-            b = _single(component.imag)
-            smoothed = a @ coherence
-            real += smoothed @ a.T
-            if b.any():
-                real += b @ coherence @ b.T
-                mixed = smoothed @ b.T
-                imag += mixed.swapaxes(1, 2) - mixed
+        for component in range(components):
+            entry = table[:, k, component, :, :active, :active]  # a view, which is filled in place
+            _add_hermitian_form(entry, harmonic[component, :active], coherence)
     return rates, table
+
+
+def _node_coherence(nodes: NDArray, rates: NDArray) -> NDArray:
+    """Return exp(-rate distance) (rates, nodes, nodes) between positions, in single precision."""
+    distance = scipy.spatial.distance.cdist(nodes, nodes)
+    # A regular grid has few distinct distances.
+    distinct_distances, index = np.unique(distance, return_inverse=True)
+    decay = np.exp(-np.outer(rates, distinct_distances))
+    return _single(decay).take(index.reshape(distance.shape), axis=1)
+
+
+def _add_hermitian_form(total: NDArray, weights: NDArray, coherence: NDArray) -> None:
+    """Add the real and the imaginary part of W C Wᴴ to `total` (2, rates, loads, loads).
+
+    With the weights W = a + i b (loads, nodes) and the real, symmetric coherence C (rates, nodes,
+    nodes), W C Wᴴ = a C aᵀ + b C bᵀ + i (b C aᵀ - a C bᵀ).
+    """
+    real, imag = total
+    a = _single(weights.real)
+    b = _single(weights.imag)
+    smoothed = a @ coherence
+    real += smoothed @ a.T
+    if b.any():
+        real += b @ coherence @ b.T
+        mixed = smoothed @ b.T
+        imag += mixed.swapaxes(1, 2) - mixed

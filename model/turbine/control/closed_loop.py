@@ -222,13 +222,7 @@ def simulate_sample(
     is_constant = maxima.max(axis=1) == minima.min(axis=1)
     varying[:, is_constant] = 0.0  # rather than the rounding error of the mean
 
-    amplitudes = np.empty((len(motion), _QUANTITIES, len(weights)), dtype=np.complex64)
-    amplitudes[:, :_SIGNALS] = fourier.amplitudes(varying)
-    amplitudes[:, _VELOCITY] = motion[:, NACELLE_VELOCITY]
-    amplitudes[:, _RATE] = motion[:, PITCH_RATE]
-    amplitudes[:, _RELATIVE] = records.wind - motion[:, BLADE_VELOCITY]
-    amplitudes[:, _INSTRUMENT] = instrument
-    amplitudes[:, _WIND] = records.wind
+    amplitudes = _quantity_amplitudes(records, varying, motion, instrument)
     thrust = amplitudes[:, THRUST].copy()
 
     # With the root of the weights in X, the product X Xᴴ is the weighted mean over the records.
@@ -245,6 +239,24 @@ def simulate_sample(
         minima=minima,
         maxima=maxima,
     )
+
+
+def _quantity_amplitudes(
+    records: RandomRecords, varying: NDArray, motion: NDArray, instrument: NDArray
+) -> NDArray:
+    """Stack the Fourier amplitudes (harmonics, quantities, records) for the cross spectra.
+
+    `varying` (times, signals, records) has the rotor signals less their means. `motion`
+    (harmonics, 3, records) and `instrument` (harmonics, records) are Fourier amplitudes already.
+    """
+    amplitudes = np.empty((len(motion), _QUANTITIES, varying.shape[-1]), dtype=np.complex64)
+    amplitudes[:, :_SIGNALS] = fourier.amplitudes(varying)
+    amplitudes[:, _VELOCITY] = motion[:, NACELLE_VELOCITY]
+    amplitudes[:, _RATE] = motion[:, PITCH_RATE]
+    amplitudes[:, _RELATIVE] = records.wind - motion[:, BLADE_VELOCITY]
+    amplitudes[:, _INSTRUMENT] = instrument
+    amplitudes[:, _WIND] = records.wind
+    return amplitudes
 
 
 def sample_at_rest(wind: RotorInWind, records: RandomRecords) -> Sample:
@@ -319,19 +331,9 @@ def identify(
     products = products[excited]
     feedback = _smoothed(omega, feedback[excited])
 
-    # This matrix combines the quantities of the products: first to y − F m, and then to e.
-    residual = np.tile(np.eye(_SIGNALS, _QUANTITIES, dtype=complex), (len(omega), 1, 1))
-    residual[..., _FEEDBACK] = -feedback
-    gain = _smoothed(omega, (residual @ products[..., _INSTRUMENT, None])[..., 0])
-    gain /= _smoothed(omega, products[:, _RELATIVE, _INSTRUMENT, None])
-    residual[..., _RELATIVE] = -gain
-
-    # The response H to the wind u also carries the residual: |H|² = |G|² + S(e, e) / S(u, u).
-    residual_power = _smoothed(omega, ((residual @ products) * residual.conj()).sum(axis=-1).real)
+    gain, residual_power = _instrumental_estimate(omega, products, feedback)
     wind_power = _smoothed(omega, products[:, _WIND, _WIND, None].real)
-    has_wind = wind_power > _CALM * wind_power.max()
-    residual_per_wind = np.maximum(residual_power, 0.0) / np.where(has_wind, wind_power, np.inf)
-    to_wind = gain * np.sqrt(1 + residual_per_wind / np.maximum(np.abs(gain), 1e-12) ** 2)
+    to_wind = _gain_with_residual(gain, residual_power, wind_power)
 
     # Far above the simulated frequencies only the thrust follows the wind.
     asymptote = gain[-1:].real * (np.arange(_SIGNALS) == THRUST)
@@ -343,6 +345,39 @@ def identify(
         nacelle=nacelle,
         nyquist=float(sample.records.omega[-1]),
     )
+
+
+def _instrumental_estimate(
+    omega: NDArray, products: NDArray, feedback: NDArray
+) -> tuple[NDArray, NDArray]:
+    """Return the gain G and the power S(e, e) in y = G v + F m + e, both (frequencies, signals).
+
+    `products` (frequencies, quantities, quantities) are the cross spectra S of the signals y, the
+    nacelle motion m, the relative wind v and the instrument z. `feedback` is the known F.
+    """
+    # Each row of this matrix combines the quantities to y − F m of one signal.
+    combination = np.tile(np.eye(_SIGNALS, _QUANTITIES, dtype=complex), (len(omega), 1, 1))
+    combination[..., _FEEDBACK] = -feedback
+
+    # G = S(y − F m, z) / S(v, z)
+    gain = _smoothed(omega, (combination @ products[..., _INSTRUMENT, None])[..., 0])
+    gain /= _smoothed(omega, products[:, _RELATIVE, _INSTRUMENT, None])
+
+    # With − G v added, a row c gives the residual e, whose power is c S cᴴ.
+    combination[..., _RELATIVE] = -gain
+    residual_power = ((combination @ products) * combination.conj()).sum(axis=-1).real
+    return gain, _smoothed(omega, residual_power)
+
+
+def _gain_with_residual(gain: NDArray, residual_power: NDArray, wind_power: NDArray) -> NDArray:
+    """Return the response H (frequencies, signals) to the wind that also carries the residual.
+
+    H has the phase of the linear `gain` G, and |H|² = |G|² + residual power / wind power. At
+    frequencies without wind, H is G.
+    """
+    has_wind = wind_power > _CALM * wind_power.max()
+    residual_per_wind = np.maximum(residual_power, 0.0) / np.where(has_wind, wind_power, np.inf)
+    return gain * np.sqrt(1 + residual_per_wind / np.maximum(np.abs(gain), 1e-12) ** 2)
 
 
 def _smoothed(omega: NDArray, values: NDArray) -> NDArray:

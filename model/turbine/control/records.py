@@ -161,10 +161,7 @@ def _selected_turbulence(rng: np.random.Generator, count: int) -> tuple[NDArray,
 
     Returns their phasors (slow harmonics, count) and their weights (count,), whose sum is 1.
     """
-    # Each harmonic of a candidate gets one of 256 equally spaced phases.
-    unit_circle = np.exp(2j * np.pi * np.arange(256) / 256).astype(np.complex64)
-    candidates = unit_circle[rng.integers(256, size=(_CANDIDATES * count, _SLOW_HARMONICS))]
-    candidates[:, 0] = rng.standard_normal(len(candidates))  # the mean of a record is Gaussian
+    candidates = _candidate_phasors(rng, _CANDIDATES * count)
 
     # Candidates with large excursions have a high score, and are more likely to be drawn.
     features = _features(candidates)
@@ -180,15 +177,31 @@ def _selected_turbulence(rng: np.random.Generator, count: int) -> tuple[NDArray,
     # the sample, weighted by 1 / probability, reproduces these means as closely as possible.
     errors = (features[proposed] - 1) / probability[proposed, None]
     chosen = proposed[np.arange(count), _balanced(errors)]
-    weights = 1 / probability[chosen]
+    record_means = candidates[chosen, 0].real
+    return candidates[chosen].T, _calibrated_weights(probability[chosen], record_means)
 
-    # The means m of the records should have unit variance: Σ weight (m² - 1) = 0. The weights are
-    # multiplied by exp(-λ (m² - 1)), and Newton's method finds the λ that achieves this.
-    excess = candidates[chosen, 0].real ** 2 - 1
+
+def _candidate_phasors(rng: np.random.Generator, count: int) -> NDArray:
+    """Draw the phasors (count, slow harmonics) of candidate records of turbulence."""
+    # Each harmonic of a candidate gets one of 256 equally spaced phases.
+    unit_circle = np.exp(2j * np.pi * np.arange(256) / 256).astype(np.complex64)
+    candidates = unit_circle[rng.integers(256, size=(count, _SLOW_HARMONICS))]
+    candidates[:, 0] = rng.standard_normal(len(candidates))  # the mean of a record is Gaussian
+    return candidates
+
+
+def _calibrated_weights(probability: NDArray, means: NDArray) -> NDArray:
+    """Return weights (records,) of sum 1, with which the records' `means` m have unit variance.
+
+    The importance weights 1 / `probability` are multiplied by exp(-λ (m² - 1)). Four limited Newton
+    steps approach the λ at which Σ weight (m² - 1) = 0.
+    """
+    weights = 1 / probability
+    excess = means**2 - 1
     for _ in range(4):
         newton_step = weights @ excess / (weights @ excess**2)
         weights *= np.exp(-excess * np.clip(newton_step, -0.3, 0.3))
-    return candidates[chosen].T, weights / weights.sum()
+    return weights / weights.sum()
 
 
 def _balanced(errors: NDArray) -> NDArray:

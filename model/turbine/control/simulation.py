@@ -531,23 +531,9 @@ def kalman_gains(rotor: ControlledRotor, step: float) -> tuple[NDArray, NDArray]
     """
     speed, turbulence, mean = range(3)
     wind = np.arange(1.0, 40.0, time_step.KALMAN_SPACING)
-    rotor_speed, pitch, _ = rotor.approximate_state(wind)
-    performance = rotor.estimator_performance or rotor.performance
-    assumed = rotor.assumed
-    length_scale = _LENGTH * assumed.radius
+    length_scale = _LENGTH * rotor.assumed.radius
 
-    # At a constant power coefficient, the aerodynamic acceleration is proportional to U³ / Ω.
-    ratio = rotor_speed * assumed.radius / wind
-    cp = np.maximum(ratio * performance.torque_spline.ev(ratio, pitch), 0.05)
-    acceleration_over_wind = cp * assumed.pressure_area * wind**2 / (assumed.inertia * rotor_speed)
-    jacobian = np.zeros((len(wind), 3, 3))
-    estimator = rotor.controller.estimator
-    if estimator is not None and len(estimator.pole):
-        jacobian[:, speed, speed] = np.interp(wind, estimator.pole_wind, estimator.pole)
-    else:
-        jacobian[:, speed, speed] = -acceleration_over_wind * wind / rotor_speed
-    jacobian[:, speed, turbulence] = jacobian[:, speed, mean] = 3 * acceleration_over_wind
-    jacobian[:, turbulence, turbulence] = -np.pi * wind / (2 * length_scale)
+    jacobian = _estimator_jacobian(rotor, wind, length_scale)
 
     process_noise = np.zeros_like(jacobian)
     process_noise[:, speed, speed] = _MODEL_NOISE
@@ -562,6 +548,32 @@ def kalman_gains(rotor: ControlledRotor, step: float) -> tuple[NDArray, NDArray]
     transition = np.eye(3) + step * jacobian
     covariance = _steady_covariance(transition, step * process_noise, effective_noise)
     return wind, covariance[:, :, speed] / (covariance[:, speed, speed, None] + sensor_noise)
+
+
+def _estimator_jacobian(rotor: ControlledRotor, wind: NDArray, length_scale: float) -> NDArray:
+    """Return the state matrices (winds, 3, 3) of the Kalman filter's model in steady winds [m/s].
+
+    The states are the rotor speed Ω, the turbulence with its `length_scale` [m], and the mean wind
+    speed. The wind speed U is the sum of the last two.
+    """
+    speed, turbulence, mean = range(3)
+    rotor_speed, pitch, _ = rotor.approximate_state(wind)
+    performance = rotor.estimator_performance or rotor.performance
+    assumed = rotor.assumed
+
+    # At a constant power coefficient, the aerodynamic acceleration is proportional to U³ / Ω.
+    ratio = rotor_speed * assumed.radius / wind
+    cp = np.maximum(ratio * performance.torque_spline.ev(ratio, pitch), 0.05)
+    acceleration_over_wind = cp * assumed.pressure_area * wind**2 / (assumed.inertia * rotor_speed)
+    jacobian = np.zeros((len(wind), 3, 3))
+    estimator = rotor.controller.estimator
+    if estimator is not None and len(estimator.pole):  # the controller tabulates this derivative
+        jacobian[:, speed, speed] = np.interp(wind, estimator.pole_wind, estimator.pole)
+    else:
+        jacobian[:, speed, speed] = -acceleration_over_wind * wind / rotor_speed
+    jacobian[:, speed, turbulence] = jacobian[:, speed, mean] = 3 * acceleration_over_wind
+    jacobian[:, turbulence, turbulence] = -np.pi * wind / (2 * length_scale)
+    return jacobian
 
 
 def _steady_covariance(transition: NDArray, process_noise: NDArray, sensor_noise: float) -> NDArray:

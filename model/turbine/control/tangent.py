@@ -230,24 +230,42 @@ def _controller(step: RotorStep, steady: NDArray, wind: float) -> Block:
     # States that only delay a result by one step are condensed statically.
     for k in _STORED:
         if active[k]:
-            matrix = matrix + np.outer(matrix[:, k], matrix[k]) / (1 - matrix[k, k])
+            matrix = _substitute_state(matrix, k)
     dynamic = [k for k in range(n) if active[k] and k not in _STORED]
     # Integrators and states of the wind estimator have names; those of the filters are numbered.
     states = dict(_NAMED[k] for k in dynamic if k in _NAMED)
     states |= numbered("controller_filter", len(dynamic) - len(states))
 
-    # The inverse of the bilinear transform recovers the continuous filters.
-    a = matrix[np.ix_(dynamic, dynamic)]
-    b = matrix[dynamic, n:]
-    c = matrix[n:, dynamic]
-    d = matrix[n:, n:]
+    a, b, c, d = _inverse_bilinear(
+        a=matrix[np.ix_(dynamic, dynamic)],
+        b=matrix[dynamic, n:],
+        c=matrix[n:, dynamic],
+        d=matrix[n:, n:],
+        step=step.step,
+    )
+    return Block(a=a, b=b, c=c, d=d, states=states, inputs=MEASURED, outputs=CONTROLS)
+
+
+def _substitute_state(matrix: NDArray, k: int) -> NDArray:
+    """Return a discrete system M = [[A, B], [C, D]] in which state k settles without delay.
+
+    Its value x_k = Σ M_kj x_j / (1 - M_kk), summed over the other states and the inputs, is
+    substituted in all equations. Row and column k remain, and the caller must leave them out.
+    """
+    return matrix + np.outer(matrix[:, k], matrix[k]) / (1 - matrix[k, k])
+
+
+def _inverse_bilinear(
+    a: NDArray, b: NDArray, c: NDArray, d: NDArray, step: float
+) -> tuple[NDArray, NDArray, NDArray, NDArray]:
+    """Return the continuous A, B, C and D of a discrete state-space model with a time `step` [s].
+
+    This inverts the bilinear (Tustin) transform, by which the filters were discretised.
+    """
     inverse = np.linalg.inv(np.eye(len(a)) + a)
-    return Block(
-        a=2 / step.step * inverse @ (a - np.eye(len(a))),
-        b=2 / step.step * inverse @ b,
-        c=2 * c @ inverse,
-        d=d - c @ inverse @ b,
-        states=states,
-        inputs=MEASURED,
-        outputs=CONTROLS,
+    return (
+        2 / step * inverse @ (a - np.eye(len(a))),
+        2 / step * inverse @ b,
+        2 * c @ inverse,
+        d - c @ inverse @ b,
     )

@@ -146,21 +146,25 @@ def _node_forces(
     azimuth (records, blades) of each blade [rad].
     """
     first = records[0]
+    columns = _node_inputs(first, blades)
+
+    pairs = list(zip(first.state_dof, first.state_rate, strict=True))
+    rates = [pairs.index((dof, 1)) for dof in equations.dofs]  # the velocity states
+    accelerations = (record.B[rates][:, columns] for record in records)  # (dofs, blades, nodes)
+    force = np.stack([-np.einsum("ij,jbn->bni", equations.mass, a) for a in accelerations])
+    azimuth = np.array([r.azimuth for r in records])[:, None] + even_angles(blades)
+    return force, azimuth
+
+
+def _node_inputs(record: Linearisation, blades: int) -> np.ndarray:
+    """Return the indices (blades, nodes) of the inputs that are the velocities of blade nodes."""
     input_index = {}
-    for column, name in enumerate(first.input_names):
+    for column, name in enumerate(record.input_names):
         if match := _NODE.match(name):
             blade, node = map(int, match.groups())
             input_index[blade, node] = column
     nodes = sorted({node for _, node in input_index})
-    columns = np.array([[input_index[b, n] for n in nodes] for b in range(1, blades + 1)])
-
-    pairs = list(zip(first.state_dof, first.state_rate, strict=True))
-    rates = [pairs.index((dof, 1)) for dof in equations.dofs]  # the velocity states
-    force = np.stack(
-        [-np.einsum("ij,jbn->bni", equations.mass, r.B[rates][:, columns]) for r in records]
-    )
-    azimuth = np.array([r.azimuth for r in records])[:, None] + even_angles(blades)
-    return force, azimuth
+    return np.array([[input_index[b, n] for n in nodes] for b in range(1, blades + 1)])
 
 
 def _radii(thrust: np.ndarray, moment: np.ndarray, azimuth: np.ndarray) -> np.ndarray:

@@ -104,18 +104,11 @@ def with_equivalent_masses(
     # The matrix is linear in 12 unknowns: the tower's mass per length at base and top, and the
     # mass, three first moments and six second moments of the head.
     x = (pose.kinematics.modes.height - tower.base_height) / tower.length
+    # p: base or top, n: node, k: direction, i and j: DOFs
     taper = np.einsum("pn,nki,nkj->pij", [1 - x, x], nodes, nodes) * tower.length / tower.nodes
     head = rigid_body_basis()
-
-    # Equations and unknowns are scaled to unit size. The three masses must be positive.
-    scale = np.sqrt(np.outer(np.diag(mass), np.diag(mass)))
-    basis = (np.concatenate([taper, top.T @ head @ top]) / scale).reshape(12, -1).T
-    norm = np.linalg.norm(basis, axis=0)
-    lowest = np.where(np.arange(12) < 3, 1e-6, -np.inf)
-    solution = lsq_linear(
-        basis / norm, (mass / scale).ravel(), bounds=(lowest, np.inf), method="bvls"
-    )
-    fit = solution.x / norm
+    basis = np.concatenate([taper, top.T @ head @ top])
+    fit = _fit_mass_matrix(mass, basis, positive=np.arange(12) < 3)  # the three masses
 
     density, head_mass, first_moment = fit[:2], fit[2], fit[3:6]
     centre = first_moment / head_mass
@@ -123,6 +116,22 @@ def with_equivalent_masses(
     inertia = (about_top - rigid_mass(head_mass, centre))[3:, 3:]
     nacelle = RigidBody(mass=head_mass, centre=centre, inertia=inertia)
     return replace(structure, tower=replace(tower, mass_density=density), nacelle=nacelle)
+
+
+def _fit_mass_matrix(mass: NDArray, basis: NDArray, positive: NDArray) -> NDArray:
+    """Return the coefficients c of mass ≈ Σ c_k basis_k, by bounded least squares.
+
+    `basis` has the shape (coefficients, dofs, dofs). The mask `positive` marks the coefficients
+    that must exceed zero.
+    """
+    # Each entry of the matrix is one equation. Equations and unknowns are scaled to unit size.
+    entry_scale = np.sqrt(np.outer(np.diag(mass), np.diag(mass)))
+    equations = (basis / entry_scale).reshape(len(basis), -1).T
+    target = (mass / entry_scale).ravel()
+    column_norm = np.linalg.norm(equations, axis=0)
+    lowest = np.where(positive, 1e-6, -np.inf)
+    solution = lsq_linear(equations / column_norm, target, bounds=(lowest, np.inf), method="bvls")
+    return solution.x / column_norm
 
 
 def by_symmetry(mass: NDArray, free: NDArray, structure: TurbineStructure) -> NDArray:

@@ -176,15 +176,7 @@ class LoadInputs:
         It follows from the outputs of the loads at the tower base, which is at `base_height` [m].
         TwrBsFxt and TwrBsMyt are required. Moments of inertia whose outputs are missing are NaN.
         """
-        surge, sway, heave, roll, pitch = range(5)
-
-        # The tower-base loads per unit load on the platform, with moments about its reference point
-        loads = self.columns("ED Platform [XYZ] (force|moment)")
-        outputs = np.full((6, 6), np.nan)
-        for k, channel in enumerate(TOWER_BASE_LOADS):
-            if (index := output_index(self.record, channel)) is not None:
-                outputs[k] = KILO * self.record.D[index, loads]
-        outputs[[roll, pitch]] += base_height * np.array([-outputs[sway], outputs[surge]])
+        outputs = self._base_loads_per_platform_load(base_height)
 
         # These outputs are the inertia loads -(M_rigid a_platform + M_elastic a_elastic), where the
         # accelerations a (dofs, 6) are those due to the six unit loads. Solve for M_rigid.
@@ -193,15 +185,22 @@ class LoadInputs:
         elastic_inertia = heel.T @ self.mass_rows[:6, 6:] @ accelerations[6:]
         measured = -(outputs + elastic_inertia) @ np.linalg.inv(accelerations[:6]) @ heel
 
-        # `measured` is M_rigid, with NaN in the rows of missing outputs. The result takes the
-        # moments of inertia from it, and rebuilds the rest from the mass and its centre.
-        # Heave hardly couples with the tower modes, so its column has the least rounding error.
-        first_moment = [-measured[pitch, heave], measured[roll, heave], measured[surge, pitch]]
-        surge_mass, heave_mass = measured[surge, surge], measured[heave, heave]
-        centre = np.nan_to_num(first_moment) / surge_mass
-        mass = rigid_mass(heave_mass if np.isfinite(heave_mass) else surge_mass, centre)
-        mass[3:, 3:] = measured[3:, 3:]
-        return mass
+        return _as_rigid_body(measured)
+
+    def _base_loads_per_platform_load(self, base_height: float) -> NDArray:
+        """Return the tower-base loads (6, 6) due to a unit platform load in each column.
+
+        The moments are moved from the base at `base_height` [m] to the platform's reference point.
+        A row is NaN if the file lacks an output that it needs.
+        """
+        surge, sway, roll, pitch = 0, 1, 3, 4
+        loads = self.columns("ED Platform [XYZ] (force|moment)")
+        outputs = np.full((6, 6), np.nan)
+        for k, channel in enumerate(TOWER_BASE_LOADS):
+            if (index := output_index(self.record, channel)) is not None:
+                outputs[k] = KILO * self.record.D[index, loads]
+        outputs[[roll, pitch]] += base_height * np.array([-outputs[sway], outputs[surge]])
+        return outputs
 
     def geometry(self) -> dict[str, Any]:
         """Return the fields of `TurbineGeometry` that the load inputs of a .lin file reveal.
@@ -272,26 +271,62 @@ class LoadInputs:
         }
 
     def _accelerometer(self) -> dict[str, Any]:
-        """Return the field `accelerometer` of `TurbineGeometry`; nothing without NcIMUTA outputs.
+        """Return the position of the nacelle's accelerometer, as a field of `TurbineGeometry`.
 
-        Of all positions that explain these outputs, that nearest to the tower top is taken.
+        The position follows from how its outputs NcIMUTAxs, NcIMUTAys and NcIMUTAzs respond to
+        angular accelerations. The result is empty if the file has none of them.
         """
         indices = [output_index(self.record, f"NcIMUTA{axis}s") for axis in "xyz"]
-        if not (known := [index for index in indices if index is not None]):
+        outputs = [index for index in indices if index is not None]
+        if not outputs:
             return {}
 
-        # A load input changes the outputs only through the accelerations: D = gains B. This is
-        # solved for the gains (sensor axes, dofs). Those of the six rigid-body accelerations are
-        # turned to platform axes and referred to the tower top; they transform like a force.
-        loads = "ED (Platform|Tower) [XYZ] (force|moment)"
         nacelle_nodes, _ = self._nodes("Nacelle")
-        top = nacelle_nodes[0]
-        outputs = self.record.D[known][:, self.columns(loads)]
-        gains = outputs @ np.linalg.pinv(self.accelerations(loads)[: len(self.point)])
-        gains = move_force(gains[:, :6] @ np.kron(np.eye(2), self.axes), top)
+        tower_top = nacelle_nodes[0]
+        # A sensor along d at the position r has the gains (d, r × d), which are also the force and
+        # moment of a unit force there. They thus change with the reference point as a load does.
+        gains_about_top = move_force(self._acceleration_gains(outputs), tower_top)
+        position = tower_top + _sensor_position(gains_about_top)
+        return {"accelerometer": self._on_nacelle(position)}
 
-        # A sensor along d at the arm r has the gain d in translation, and r × d in rotation.
-        # The equations -skew(d) r = r × d of all sensor axes are solved together for r.
-        direction, angular = gains[:, :3], gains[:, 3:]
-        arm = np.linalg.lstsq(-skew(direction).reshape(-1, 3), angular.ravel(), rcond=1e-3)[0]
-        return {"accelerometer": self._on_nacelle(top + arm)}
+    def _acceleration_gains(self, outputs: list[int]) -> NDArray:
+        """Return accelerometer outputs per unit platform acceleration in its axes, (outputs, 6).
+
+        A load input changes these outputs only through the accelerations that it causes. The
+        feedthrough matrix is therefore D = gains @ accelerations, which is solved for the gains.
+        """
+        loads = "ED (Platform|Tower) [XYZ] (force|moment)"
+        rigid = len(self.point)  # the number of platform motions and tower modes
+        feedthrough = self.record.D[outputs][:, self.columns(loads)]  # (outputs, loads)
+        accelerations = self.accelerations(loads)[:rigid]  # (rigid, loads)
+        gains = feedthrough @ np.linalg.pinv(accelerations)
+        platform_to_fixed_axes = np.kron(np.eye(2), self.axes)
+        return gains[:, :6] @ platform_to_fixed_axes
+
+
+def _sensor_position(gains: NDArray) -> NDArray:
+    """Return the position r (3,) [m] of an accelerometer on a rigid body, by least squares.
+
+    With the translational and angular accelerations a and α of the body, the sensor axis d
+    measures d · a + (r × d) · α. Each row of `gains` (sensor axes, 6) holds d and r × d. If they
+    do not determine r, as with a single axis, the shortest r is returned.
+    """
+    direction, angular_gain = gains[:, :3], gains[:, 3:]
+    cross_with_direction = -skew(direction).reshape(-1, 3)  # r × d = -skew(d) r
+    return np.linalg.lstsq(cross_with_direction, angular_gain.ravel(), rcond=1e-3)[0]
+
+
+def _as_rigid_body(measured: NDArray) -> NDArray:
+    """Return the mass matrix (6, 6) of a rigid body from a measured one with NaN in unknown rows.
+
+    The moments of inertia are copied. The rest is rebuilt from the mass and its centre, of which
+    an unknown coordinate is taken as zero.
+    """
+    surge, heave, roll, pitch = 0, 2, 3, 4
+    # Heave hardly couples with the tower modes, so its column has the least rounding error.
+    first_moment = [-measured[pitch, heave], measured[roll, heave], measured[surge, pitch]]
+    surge_mass, heave_mass = measured[surge, surge], measured[heave, heave]
+    centre = np.nan_to_num(first_moment) / surge_mass
+    mass = rigid_mass(heave_mass if np.isfinite(heave_mass) else surge_mass, centre)
+    mass[3:, 3:] = measured[3:, 3:]
+    return mass

@@ -205,14 +205,8 @@ def multi_blade(records: Sequence[Linearisation], blades: int) -> tuple[Linearis
     ValueError
         The records have different signals, or a rotating state is missing for a blade.
     """
+    _require_same_signals(records)
     first = records[0]
-    for other in records[1:]:
-        for kind in ("state_names", "input_names", "output_names"):
-            if getattr(other, kind) != getattr(first, kind):
-                raise ValueError(
-                    f"{other.source} has other {kind.removesuffix('_names')}s than {first.source}; "
-                    "average files of one run only"
-                )
 
     azimuth = [record.azimuth for record in records]
     weights, _ = azimuth_weights(azimuth, blades)
@@ -263,6 +257,18 @@ def multi_blade(records: Sequence[Linearisation], blades: int) -> tuple[Linearis
         jacobians={},
     )
     return mean, a
+
+
+def _require_same_signals(records: Sequence[Linearisation]) -> None:
+    """Raise a ValueError unless all records have the same states, inputs and outputs."""
+    first = records[0]
+    for other in records[1:]:
+        for kind in ("state_names", "input_names", "output_names"):
+            if getattr(other, kind) != getattr(first, kind):
+                raise ValueError(
+                    f"{other.source} has other {kind.removesuffix('_names')}s than {first.source}; "
+                    "average files of one run only"
+                )
 
 
 def mean_mass(records: Sequence[Linearisation], masses: Sequence[NDArray], blades: int) -> NDArray:
@@ -331,21 +337,29 @@ def _signals(
     retained = np.delete(np.arange(len(names)), incomplete)
     renamed = _renamed(names, groups)
 
-    # An orientation is a tuple, which is not averaged but taken from the first record.
-    record_points = [getattr(record, f"{kind}_point") for record in records]
-    points = np.array(
-        [[np.nan if isinstance(v, tuple) else v for v in row] for row in record_points]
-    )
-    points[:, groups.indices] = points[:, groups.indices] @ np.linalg.inv(to_blades).swapaxes(1, 2)
-    mean = weights @ points
+    points = [getattr(record, f"{kind}_point") for record in records]
+    mean = _mean_point(points, groups, to_blades, weights)
     fields = {
         f"{kind}_names": tuple(renamed[k] for k in retained),
         f"{kind}_rotating": np.zeros(len(retained)),
-        f"{kind}_point": tuple(
-            record_points[0][k] if np.isnan(mean[k]) else float(mean[k]) for k in retained
-        ),
+        f"{kind}_point": tuple(mean[k] for k in retained),
     }
     return groups, retained, fields
+
+
+def _mean_point(
+    points: Sequence[Sequence[Any]], groups: Groups, to_blades: NDArray, weights: NDArray
+) -> list[Any]:
+    """Average operating points (records, signals) in the fixed frame, with `weights` (records,).
+
+    The inverse of `to_blades` (records, blades, blades) turns each group of blade signals into
+    multi-blade coordinates. An orientation is a tuple, and is taken from the first record.
+    """
+    values = np.array([[np.nan if isinstance(v, tuple) else v for v in row] for row in points])
+    from_blades = np.linalg.inv(to_blades)
+    values[:, groups.indices] = values[:, groups.indices] @ from_blades.swapaxes(1, 2)
+    means = weights @ values
+    return [points[0][k] if np.isnan(mean) else float(mean) for k, mean in enumerate(means)]
 
 
 def periodicity(matrices: NDArray) -> float:

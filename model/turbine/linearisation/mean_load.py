@@ -78,38 +78,51 @@ class MeanLoads:
         if files.mean_acceleration is not None:
             return np.outer(files.mean_acceleration, [1.0, 0.0, 0.0])  # only the constant term
 
-        # The bent tower adds its elastic force to the modelled loads, `self.model` (dofs, terms).
-        # With a rigid rotor, the DOFs are the six platform motions and then the tower modes.
-        rigid = len(files.rigid_dofs)
-        tower = slice(6, rigid)
-        elastic = separation.stiffness[tower, tower]
+        rigid = len(files.rigid_dofs)  # the six platform motions, and then the tower modes
+        force = self.model[:rigid].copy()  # the modelled loads (rigid, terms)
+        force[6:, _CONSTANT] -= self._tower_elastic_load()
+
+        # The tower exerts the load Y = Y₀ + M_s a on its support, so that (M + M_s) a = F - Y₀.
+        load_at_rest, support_mass = self._load_on_support()
+        force[:6, _CONSTANT] -= load_at_rest
+        mass = separation.mass[:rigid, :rigid].copy()
+        mass[:6, :6] += support_mass
+
+        moving = np.flatnonzero(files.free[:rigid])
+        accelerations = np.zeros((len(files.dofs), 3))
+        accelerations[moving] = np.linalg.solve(mass[np.ix_(moving, moving)], force[moving])
+        return accelerations
+
+    def _tower_elastic_load(self) -> NDArray:
+        """Return K q (tower modes,), with the tower's elastic stiffness K and mean deflection q."""
+        files = self.separation.files
+        tower = slice(6, len(files.rigid_dofs))
+        elastic = self.separation.stiffness[tower, tower]
         # The stiffness of a supported turbine includes the softening by its weight, which is taken
         # out here. A turbine linearised without any support falls freely, and has no softening.
         if files.is_supported:
-            elastic = elastic - separation.weight_stiffness[6:]
-        force = self.model[:rigid].copy()
-        force[tower, _CONSTANT] -= elastic @ files.point[tower]
+            elastic = elastic - self.separation.weight_stiffness[6:]
+        return elastic @ files.point[tower]
 
+    def _load_on_support(self) -> tuple[NDArray, NDArray]:
+        """Return Y₀ (6,) and M_s (6, 6) of the tower's load Y = Y₀ + M_s a on the platform.
+
+        By Newton's law for the support (platform, water and moorings), M_s is its mass and Y₀ is
+        minus `support_force`. A fore-aft component that OpenFAST outputs is known, whatever the
+        acceleration a is: Y₀ is then that output, and M_s is zero.
+        """
+        separation = self.separation
         support_mass = separation.support_mass
         support_force = self.support_force
         if support_force is None:  # unknown springs, which are taken to hold the platform
             support_mass = 1e6 * separation.mass[:6, :6]  # so heavy that it does not accelerate
             support_force = np.zeros(6)
 
-        # The support is the platform with water and moorings, of mass M_s and under the load F_s.
-        # The tower exerts Y = M_s a - F_s on it, so the turbine obeys (M + M_s) a = F + F_s.
-        # Where OpenFAST gives a fore-aft component of Y as a tower-base output, `with_outputs` puts
-        # that in place of M_s a - F_s. The lateral outputs are left to measure the torque.
+        # The lateral outputs are left to measure the torque.
         measured = separation.measured & _FORE_AFT
         base_loads, _ = separation.base_outputs
-        force[:6, _CONSTANT] -= separation.with_outputs(-support_force, base_loads, measured)
-        mass = separation.mass[:rigid, :rigid].copy()
-        mass[:6, :6] += separation.with_outputs(support_mass, np.zeros((6, 6)), measured)
-
-        moving = np.flatnonzero(files.free[:rigid])
-        accelerations = np.zeros((len(files.dofs), 3))
-        accelerations[moving] = np.linalg.solve(mass[np.ix_(moving, moving)], force[moving])
-        return accelerations
+        load_at_rest = separation.with_outputs(-support_force, base_loads, measured)
+        return load_at_rest, separation.with_outputs(support_mass, np.zeros((6, 6)), measured)
 
     @cached_property
     def rotor_thrust(self) -> float:
@@ -155,18 +168,25 @@ class MeanLoads:
         if mass:
             return mass
 
-        # `column` selects the derivatives with respect to the wind speed. If the files lack that
-        # input, an upwind velocity of the platform takes its place.
+        acceleration, shaft_force = self._gust_response()
+        rigid = len(files.rigid_dofs)  # platform and tower modes; the rotor's own DOFs follow
+        force = self.wind_force[:3] - self.separation.mass[:3, rigid:] @ acceleration[rigid:]
+        hub_acceleration = hub.thrust_row @ acceleration
+        return (hub.axis @ force - shaft_force) / hub_acceleration
+
+    def _gust_response(self) -> tuple[NDArray, float]:
+        """Return the accelerations (dofs,) and the axial shaft force [N] per m/s of wind.
+
+        If the files lack the wind input, an upwind velocity of the platform takes its place.
+        """
+        files = self.separation.files
         column, sign = WIND, 1.0
         if files.input_point(WIND) is None:
             column, sign = files.velocities.start, -1.0  # the surge velocity
         acceleration = sign * files.accelerations[:, column]
         _, shaft_slopes = files.output(SHAFT_THRUST)
         shaft_force = sign * KILO * shaft_slopes[column]
-        rigid = len(files.rigid_dofs)  # platform and tower modes; the rotor's own DOFs follow
-        force = self.wind_force[:3] - self.separation.mass[:3, rigid:] @ acceleration[rigid:]
-        hub_acceleration = hub.thrust_row @ acceleration
-        return (hub.axis @ force - shaft_force) / hub_acceleration
+        return acceleration, shaft_force
 
     @property
     def thrust_from_slopes(self) -> float:

@@ -159,16 +159,8 @@ def _names(
     score = np.abs(same_family @ factors)
     score /= (score / same_family.sum(axis=1)[:, None]).sum(axis=0)
 
-    # The generator turns with the rotor below 1P. Above, it turns against it in a torsional mode,
-    # so its score goes to the drivetrain, or without that DOF to the collective edgewise mode.
     if "generator_azimuth" in dofs:
-        generator = dofs.index("generator_azimuth")
-        above_1p = frequency > abs(speed)
-        edge = np.isin(families, ["edge1_collective", "edge#_collective"])
-        torsion = dofs.index("drivetrain") if "drivetrain" in dofs else edge
-        score[torsion] += score[generator] * above_1p
-        # Below 1P, the generator keeps its score and gains that of the edgewise motion.
-        score[generator] = ~above_1p * (score[generator] + score[edge].max(axis=0, initial=0.0))
+        _reassign_generator_score(score, dofs, families, above_1p=frequency > abs(speed))
 
     # Each mode is assigned its own DOF, and takes the name of that DOF's family. Modes of the same
     # family are numbered in their order, in place of the #.
@@ -179,6 +171,27 @@ def _names(
         order[families[k]] += 1
         names.append(families[k].replace("#", str(order[families[k]])))
     return tower_on_lower_branch(names, dofs, score)
+
+
+def _reassign_generator_score(
+    score: NDArray, dofs: Sequence[str], families: Sequence[str], above_1p: NDArray
+) -> None:
+    """Change the `score` (dofs, modes) in place, so that the generator scores only below 1P.
+
+    The score tells how well each DOF's name in `families` suits a mode. `above_1p` (modes,) marks
+    the modes whose frequency exceeds the rotor speed.
+    """
+    generator = dofs.index("generator_azimuth")
+    edgewise = np.isin(families, ["edge1_collective", "edge#_collective"])
+
+    # Above 1P, the generator turns against the rotor in a torsional mode. Its score goes to the
+    # drivetrain, or without that DOF to the collective edgewise mode.
+    torsion = dofs.index("drivetrain") if "drivetrain" in dofs else edgewise
+    score[torsion] += score[generator] * above_1p
+
+    # Below 1P, it turns with the rotor, and gains the score of the edgewise motion.
+    edgewise_score = score[edgewise].max(axis=0, initial=0.0)
+    score[generator] = ~above_1p * (score[generator] + edgewise_score)
 
 
 def correlation(one: NamedModes, other: NamedModes) -> NDArray:
@@ -213,35 +226,51 @@ def track(points: Sequence[NamedModes]) -> tuple[list[str], NDArray, NDArray]:
     """
     tracks: list[list[_TrackedMode]] = []
     for p, modes in enumerate(points):
-        # Each mode is scored as the successor of the last mode of each track.
         ends = [members[-1] for members in tracks]
-        macs = {point: correlation(points[point], modes) for point in {end.point for end in ends}}
-        mac, score = np.zeros((2, len(tracks), len(modes.names)))
-        for t, end in enumerate(ends):
-            previous = points[end.point]
-            closeness = np.exp(-(np.log(modes.frequency / previous.frequency[end.mode]) ** 2))
-            same_name = np.array([name == previous.names[end.mode] for name in modes.names])
-            mac[t] = macs[end.point][end.mode]
-            score[t] = mac[t] * closeness + _SAME_NAME * same_name
+        mac_with_end, score = _successor_scores(points, ends, modes)
 
         # The best assignment continues the tracks, and a mode without a match begins a new one.
         pairs = zip(*linear_sum_assignment(score.clip(_MIN_SCORE), maximize=True), strict=True)
         track_of_mode = {k: t for t, k in pairs if score[t, k] > _MIN_SCORE}
         for k, t in track_of_mode.items():
-            tracks[t].append(_TrackedMode(p, k, mac[t, k]))
+            tracks[t].append(_TrackedMode(p, k, mac_with_end[t, k]))
         unmatched = [k for k in range(len(modes.names)) if k not in track_of_mode]
         tracks += [[_TrackedMode(p, k, np.nan)] for k in unmatched]
 
-    # Tabulate the tracks in the order of their mean frequency.
     tracks.sort(key=lambda members: np.mean([points[p].frequency[k] for p, k, _ in members]))
-    index = np.full((len(tracks), len(points)), -1)
-    mac = np.full(index.shape, np.nan)
-    for t, members in enumerate(tracks):
-        for p, k, value in members:
-            index[t, p] = k
-            mac[t, p] = value
+    index, mac = _track_tables(tracks, len(points))
     names_by_track = [[points[p].names[k] for p, k, _ in members] for members in tracks]
     return _track_names(names_by_track), index, mac
+
+
+def _successor_scores(
+    points: Sequence[NamedModes], ends: Sequence[_TrackedMode], modes: NamedModes
+) -> tuple[NDArray, NDArray]:
+    """Return the MAC and the score (tracks, modes) of new modes as the successors of each track.
+
+    `ends` locates the last mode of each track among the operating `points`. The score is the MAC
+    with that mode, reduced if the frequencies differ and raised if the names are equal.
+    """
+    macs = {point: correlation(points[point], modes) for point in {end.point for end in ends}}
+    mac, score = np.zeros((2, len(ends), len(modes.names)))
+    for t, end in enumerate(ends):
+        previous = points[end.point]
+        closeness = np.exp(-(np.log(modes.frequency / previous.frequency[end.mode]) ** 2))
+        same_name = np.array([name == previous.names[end.mode] for name in modes.names])
+        mac[t] = macs[end.point][end.mode]
+        score[t] = mac[t] * closeness + _SAME_NAME * same_name
+    return mac, score
+
+
+def _track_tables(tracks: list[list[_TrackedMode]], point_count: int) -> tuple[NDArray, NDArray]:
+    """Return mode index and MAC, both (tracks, points); -1 and NaN where a track has no mode."""
+    index = np.full((len(tracks), point_count), -1)
+    mac = np.full(index.shape, np.nan)
+    for row, members in enumerate(tracks):
+        for member in members:
+            index[row, member.point] = member.mode
+            mac[row, member.point] = member.mac
+    return index, mac
 
 
 def _track_names(tracks: Sequence[Sequence[str]]) -> list[str]:

@@ -23,7 +23,7 @@ _MOST_DAMPING = 0.5  # of critical; near 1, small changes move an eigenvalue far
 def eigenvalue_error(
     record: Linearisation, parts: Sequence[ConstantMatrices], dofs: Dofs, slowest: float
 ) -> tuple[float, float] | None:
-    """Check that the separated turbine and support together have the modes of their linearisation.
+    """Return how far the modes of the separated turbine and support are from the original ones.
 
     Parameters
     ----------

@@ -143,13 +143,7 @@ class FreeRotor:
         turbine, (d_pitch, d_torque) = self._without_generator()
         hub = rotor_frame(self.structure, turbine.dofs, turbine.point)
 
-        # A unit thrust acts on the hub, and also loads the flexible DOFs, such as the blade modes,
-        # as a gust of the same thrust does. The static share that these pass on to tower and
-        # platform is already in the thrust on the hub, so it is subtracted.
-        flexible = ~np.isin(turbine.dofs, PLATFORM_DOFS + TOWER_MODES)
-        on_blades = turbine.wind_force * flexible / rotor.thrust_wind
-        condensed = condense(replace(turbine, wind_force=on_blades), PLATFORM_DOFS + TOWER_MODES)
-        on_blades -= reindex(condensed.wind_force, condensed.dofs, turbine.dofs)
+        on_blades = _blade_load_per_thrust(turbine, rotor.thrust_wind)
         d_thrust = hub.thrust_row + on_blades
 
         # The linear thrust follows the wind, the velocity of the hub and the tilt of the shaft.
@@ -216,6 +210,20 @@ class FreeRotor:
         return free.with_dofs(others), np.delete(controls, generator, axis=1)
 
 
+def _blade_load_per_thrust(turbine: TurbineMatrices, thrust_per_wind: float) -> NDArray:
+    """Return the generalised force (dofs,) that a unit thrust adds to its load on the hub.
+
+    The thrust loads the DOFs above the tower, such as the blade modes, as a gust of the same thrust
+    does. The static share that these pass on to tower and platform is already in the load on the
+    hub, so it is subtracted. `thrust_per_wind` is ∂T/∂U [N s/m].
+    """
+    above_tower = ~np.isin(turbine.dofs, PLATFORM_DOFS + TOWER_MODES)
+    on_blades = turbine.wind_force * above_tower / thrust_per_wind
+    condensed = condense(replace(turbine, wind_force=on_blades), PLATFORM_DOFS + TOWER_MODES)
+    passed_on = reindex(condensed.wind_force, condensed.dofs, turbine.dofs)
+    return on_blades - passed_on
+
+
 def performance_through(
     rotor: RotorPerformance, points: Sequence[RotorDerivatives]
 ) -> RotorPerformance:
@@ -230,11 +238,8 @@ def performance_through(
     D. Shepard, A two-dimensional interpolation function for irregularly-spaced data, Proc. 23rd ACM
     National Conference (1968), 517-524.
     """
-    # Divide each cell of the table into `_FINER` cells along both axes.
-    ratio, pitch = (
-        np.interp(np.arange((len(x) - 1) * _FINER + 1) / _FINER, np.arange(len(x)), x)
-        for x in (rotor.tip_speed_ratio, rotor.pitch)
-    )
+    ratio = _subdivided(rotor.tip_speed_ratio)
+    pitch = _subdivided(rotor.pitch)
 
     # The offset (points, ratios, pitches, 2) of each node of the finer table from each point
     centres = np.array([[p.rotor_speed * rotor.radius / p.wind_speed, p.pitch] for p in points])
@@ -250,18 +255,13 @@ def performance_through(
         """
         table = spline(ratio, pitch)
         for k, point in enumerate(points):
-            # With the tip speed ratio λ, U ∂load/∂U is ½ ρ A U² arm (2 C - λ ∂C/∂λ).
             scale = rotor.pressure_area * point.wind_speed**2 * arm
-            value = getattr(point, name) / scale
-            d_wind = getattr(point, f"{name}_wind") * point.wind_speed / scale
-            point_ratio = centres[k, 0]
-            d_ratio = (2 * value - d_wind) / point_ratio
-            d_pitch = getattr(point, f"{name}_pitch") / scale
+            value, slopes = _coefficient_and_slopes(point, name, scale, ratio=centres[k, 0])
 
             # The correction of the slopes fades with the distance from the point.
             old_value = spline.ev(*centres[k])
             old_slopes = [spline.ev(*centres[k], dx=1), spline.ev(*centres[k], dy=1)]
-            slope_error = np.array([d_ratio, d_pitch]) - old_slopes
+            slope_error = slopes - old_slopes
             change = offset[k] @ slope_error / (1 + distance_squared[k])
             table = table + weight[k] * (value - old_value + change)
         return table
@@ -275,3 +275,24 @@ def performance_through(
         air_density=rotor.air_density,
         source=f"{len(points)} linearisations",
     )
+
+
+def _subdivided(grid: NDArray) -> NDArray:
+    """Return a grid in which each interval is divided into `_FINER` equal ones."""
+    fractional_index = np.arange((len(grid) - 1) * _FINER + 1) / _FINER
+    return np.interp(fractional_index, np.arange(len(grid)), grid)
+
+
+def _coefficient_and_slopes(
+    point: RotorDerivatives, load: str, scale: float, ratio: float
+) -> tuple[float, NDArray]:
+    """Return the coefficient C of the `load` "thrust" or "torque", and (∂C/∂λ, ∂C/∂pitch).
+
+    The load is `scale` times C. The scale is proportional to the square of the wind speed U, and
+    the tip-speed `ratio` λ to 1 / U, so that U ∂load/∂U = scale (2 C - λ ∂C/∂λ).
+    """
+    coefficient = getattr(point, load) / scale
+    d_wind = getattr(point, f"{load}_wind") * point.wind_speed / scale
+    d_ratio = (2 * coefficient - d_wind) / ratio
+    d_pitch = getattr(point, f"{load}_pitch") / scale
+    return coefficient, np.array([d_ratio, d_pitch])

@@ -19,6 +19,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
+from typing import NamedTuple
 
 import numpy as np
 from numpy.typing import NDArray
@@ -32,6 +33,8 @@ from model.turbine.linearisation.load_inputs import KILO, TOWER_BASE_LOADS
 from model.turbine.structure.turbine import TurbineMatrices, TurbineStructure
 
 _SURGE, _SWAY, _HEAVE, _ROLL, _PITCH, _YAW = range(6)
+# The turbine's yaw inertia is too small to show beside the aerodynamic moments.
+_NOT_YAW = np.arange(6) < _YAW
 
 # Standard errors of the loads that a turbine's inertia is expected to explain
 _RELATIVE_ERROR = 0.002  # of any derivative, by its finite step
@@ -40,6 +43,27 @@ _NOISE = 2e-5  # of the turbine's weight per metre, in single precision
 _SHEAR = 0.2 * 1.225 / 2  # a shear exponent times half the air density: thrust changes with heave
 _VERTICAL_SHARE = 0.2  # of an aerodynamic load, by shaft tilt and heel
 _MASS_UNCERTAINTY = 0.1  # of a mass matrix that comes from another source than the files
+
+
+class _KnownForces(NamedTuple):
+    """The forces on the turbine that one displacement is known to cause.
+
+    Attributes
+    ----------
+    column : int
+        The displacement, as a column of `Separation.forces`.
+    selection : (equations, rigid dofs) array
+        The combinations of the forces that are known.
+    expected : (rigid dofs,) array
+        The forces per unit of the displacement.
+    error : float
+        The standard error of a force, divided by the square root of its DOF's mass.
+    """
+
+    column: int
+    selection: NDArray
+    expected: NDArray
+    error: float
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -178,23 +202,15 @@ class Separation:
         M meets these conditions within three standard errors, it is kept. Otherwise it is changed
         as little as they allow, by weighted least squares.
         """
-        # `_scale` has the square root of the mass of each platform motion and tower mode.
-        rigid = len(self._scale)
+        rigid = len(self._scale)  # the number of platform motions and tower modes
         # The unknowns c are the amounts of the admissible changes of the mass: δM = Σ c_k basis_k.
         basis = self._mass_basis()
 
-        # Each condition concerns one displacement (`column`), and some combinations (`selection`)
-        # of the forces that it causes. It gives the equations
-        #     selection δM a = selection (expected - F),
-        # each of which is divided by its standard error, `error` times `size`.
         sensitivities, residuals = [], []
-        for column, selection, expected, error in self._conditions():
-            acceleration = self.files.accelerations[:rigid, column]
-            error += self.files.rounding * np.linalg.norm(acceleration * self._scale)
-            size = np.linalg.norm(selection * self._scale, axis=1, keepdims=True)
-            weighted = selection / (error * size)
-            sensitivities.append(weighted @ (basis @ acceleration).T)
-            residuals.append(weighted @ (expected - self.forces[:rigid, column]))
+        for condition in self._conditions():
+            sensitivity, residual = self._fit_equations(condition, basis)
+            sensitivities.append(sensitivity)
+            residuals.append(residual)
         if not residuals or np.abs(np.concatenate(residuals)).max(initial=0.0) < 3:
             return self
 
@@ -206,57 +222,84 @@ class Separation:
         mass[:rigid, :rigid] += np.tensordot(change, basis, 1)
         return replace(self, mass=mass)
 
-    def _conditions(self) -> Iterator[tuple[int, NDArray, NDArray, float]]:
-        """Yield the derivatives of the turbine's forces that are known beforehand.
+    def _fit_equations(self, known: _KnownForces, basis: NDArray) -> tuple[NDArray, NDArray]:
+        """Return A (equations, changes) and b of the equations A c = b for a change of the mass.
 
-        They are the conditions to which the mass matrix is fitted. The rigid DOFs are the platform
-        motions and tower modes, and `measured` marks the tower-base loads that the files output.
+        The change δM = Σ c_k basis_k must bring the forces F of one displacement, which causes the
+        accelerations a, to their known values: selection δM a = selection (expected - F). Each
+        equation is divided by its standard error.
+        """
+        root_mass = self._scale  # of each platform motion and tower mode
+        rigid = len(root_mass)
+        acceleration = self.files.accelerations[:rigid, known.column]
+        missing_force = known.expected - self.forces[:rigid, known.column]
 
-        Yields
-        ------
-        column : int
-            The displacement, as a column of `forces`.
-        selection : (equations, rigid dofs) array
-            The combinations of the forces that are known.
-        expected : (rigid dofs,) array
-            The forces per unit of the displacement.
-        error : float
-            The standard error of a force, divided by the square root of its DOF's mass (`_scale`).
+        # Both errors are forces divided by √mass.
+        rounding_error = self.files.rounding * np.linalg.norm(acceleration * root_mass)
+        equation_scale = np.linalg.norm(known.selection * root_mass, axis=1, keepdims=True)
+        standard_error = (known.error + rounding_error) * equation_scale
+        weighted = known.selection / standard_error
+        return weighted @ (basis @ acceleration).T, weighted @ missing_force
+
+    def _conditions(self) -> Iterator[_KnownForces]:
+        """Yield the known derivatives of the forces, to which the mass matrix is fitted."""
+        rigid = len(self._scale)  # the number of platform motions and tower modes
+        # The errors are relative to the size of the inertia forces in each column, over √mass.
+        inertia_forces = self.mass[:rigid] @ self.files.accelerations
+        sizes = np.linalg.norm(inertia_forces / self._scale[:, None], axis=0)
+        to_base = np.pad(self.to_base, [(0, 0), (0, rigid - 6)])
+        yield from self._translation_conditions(to_base, sizes)
+        yield from self._bending_conditions(to_base, sizes)
+
+    def _translation_conditions(self, to_base: NDArray, sizes: NDArray) -> Iterator[_KnownForces]:
+        """Yield the conditions that surge, sway and heave change no force on the turbine.
+
+        They apply to the `measured` tower-base loads and to the first tower modes. `to_base`
+        (6, rigid dofs) turns generalised forces into tower-base loads. `sizes` has the norm of the
+        inertia forces of each displacement. Like all errors here, it is divided by √mass.
         """
         files = self.files
-        structure = self.structure
-        scale = self._scale
-        rigid = len(scale)
-        # The errors are relative to the size of the inertia forces in each column.
-        sizes = np.linalg.norm(self.mass[:rigid] @ files.accelerations / scale[:, None], axis=0)
-        base_loads = np.pad(self.to_base, [(0, 0), (0, rigid - 6)])
-        # The turbine's yaw inertia is too small to show beside the aerodynamic moments.
-        not_yaw = np.arange(6) < _YAW
-
-        # A translation changes no force, except that heave moves the rotor in the wind shear.
+        rigid = len(self._scale)
+        no_force = np.zeros(rigid)
         first_modes = np.eye(rigid)[np.isin(files.rigid_dofs, ("tower_fa1", "tower_ss1"))]
-        unchanged = np.vstack([base_loads[self.measured & not_yaw], first_modes])
-        # Two sources of error, both divided by √mass: the rounding of the turbine's weight m g, and
-        # the change of thrust with heave, which is about (shear exponent) ½ ρ A U² / hub height.
-        noise = _NOISE * structure.gravity * scale[_SURGE]
-        swept_area = np.pi * structure.rotor.diameter**2 / 4
-        shear = _SHEAR * swept_area * files.wind_speed**2 / structure.hub_height / scale[_SURGE]
-        # Without a support, the accelerations of a translation are only noise.
-        held = files.is_supported & (-np.diag(files.accelerations)[:3] > SLOWEST_SUPPORT**2)
-        for column in np.flatnonzero(held).tolist():
-            error = _RELATIVE_ERROR * sizes[column] + noise
-            total_error = error + shear if column == _HEAVE else error
-            yield column, unchanged, np.zeros(rigid), total_error
-            if column == _HEAVE and self.measured[_HEAVE]:  # shear hardly changes the vertical load
-                vertical_error = error + _VERTICAL_SHARE * shear
-                yield column, base_loads[[_HEAVE]], np.zeros(rigid), vertical_error
+        selection = np.vstack([to_base[self.measured & _NOT_YAW], first_modes])
 
-        # A bending tower has the `_bending_loads`. A massless support takes no load from it, so no
-        # output is needed then.
-        known = self.measured if self.support_mass.any() else files.free[:6]
-        for column, load in enumerate(self._bending_loads.T, start=6):  # the tower modes
-            expected = np.pad(load, (0, rigid - 6))
-            yield column, base_loads[known & not_yaw], expected, _BENDING_ERROR * sizes[column]
+        root_mass = self._scale[_SURGE]
+        weight_rounding = _NOISE * self.structure.gravity * root_mass
+        shear_error = self._thrust_per_heave() / root_mass
+
+        # Unless a support restores a translation, its accelerations are only noise.
+        frequency_squared = -np.diag(files.accelerations)[:3]
+        is_restored = files.is_supported & (frequency_squared > SLOWEST_SUPPORT**2)
+        for column in np.flatnonzero(is_restored).tolist():
+            error = _RELATIVE_ERROR * sizes[column] + weight_rounding
+            if column != _HEAVE:
+                yield _KnownForces(column, selection, no_force, error)
+                continue
+            # Heave moves the rotor in the wind shear, which hardly changes the vertical load.
+            yield _KnownForces(column, selection, no_force, error + shear_error)
+            if self.measured[_HEAVE]:
+                vertical_error = error + _VERTICAL_SHARE * shear_error
+                yield _KnownForces(column, to_base[[_HEAVE]], no_force, vertical_error)
+
+    def _thrust_per_heave(self) -> float:
+        """Estimate the effect of wind shear [N/m] as (shear exponent) ½ ρ A U² / hub height."""
+        swept_area = np.pi * self.structure.rotor.diameter**2 / 4
+        return _SHEAR * swept_area * self.files.wind_speed**2 / self.structure.hub_height
+
+    def _bending_conditions(self, to_base: NDArray, sizes: NDArray) -> Iterator[_KnownForces]:
+        """Yield the conditions that each tower mode loads the platform with its `_bending_loads`.
+
+        `to_base` (6, rigid dofs) turns generalised forces into tower-base loads. `sizes` has the
+        norm of the inertia forces of each displacement, divided by √mass.
+        """
+        mode_count = len(self._scale) - 6
+        # A massless support takes no load from the tower, so no tower-base output is needed then.
+        known = self.measured if self.support_mass.any() else self.files.free[:6]
+        selection = to_base[known & _NOT_YAW]
+        for column, load in enumerate(self._bending_loads.T, start=6):
+            expected = np.pad(load, (0, mode_count))
+            yield _KnownForces(column, selection, expected, _BENDING_ERROR * sizes[column])
 
     def _mass_basis(self) -> NDArray:
         """Return the admissible changes (changes, rigid dofs, rigid dofs) of the mass matrix.

@@ -124,18 +124,30 @@ def hull_modes(
     # The first shapes are the static deformations. Their forces follow from the acceleration
     # (6, loads) that the platform would have with a rigid hull, that is, with η'' = 0.
     rigid_acceleration = (d_load[velocities] - recoil @ d_load[rates])[:6]
-    shapes = [flexibility @ d_load[rates]]
-    forces = [base_motion.T @ hull_mass @ rigid_acceleration]
-    for _ in range(1, _RITZ_BLOCKS):
-        shapes.append(flexibility @ shapes[-1])
-        forces.append(flexibility.T @ forces[-1])  # M* Ψ, because K and M* are symmetric
-    shape, force = _of_unit_stiffness(np.hstack(shapes), np.hstack(forces))
+    static_shape = flexibility @ d_load[rates]
+    static_force = base_motion.T @ hull_mass @ rigid_acceleration
+    shape, force = _ritz_vectors(flexibility, static_shape, static_force)
 
     # The mass about the mean axes is M* less the kinetic energy of the recoil.
     recoil_mass = recoil[:6].T @ momentum + mean_axes.T @ hull_mass @ mean_axes
     mass = force.T @ flexibility @ shape - shape.T @ recoil_mass @ shape
     damping = -force.T @ flexibility @ record.A[np.ix_(rates, rates)] @ shape
     return _uncoupled(base_motion @ shape, mass, damping, modal_mass=hull_mass[0, 0])
+
+
+def _ritz_vectors(
+    flexibility: NDArray, static_shape: NDArray, static_force: NDArray
+) -> tuple[NDArray, NDArray]:
+    """Return Ritz vectors Ψ of unit stiffness and their elastic forces K Ψ, both (modes, vectors).
+
+    The first block is the static deformation (modes, loads) with its elastic force. Each further
+    block is the deformation K⁻¹ M Ψ under the inertia of the previous one; `flexibility` is K⁻¹ M.
+    """
+    shapes, forces = [static_shape], [static_force]
+    for _ in range(1, _RITZ_BLOCKS):
+        shapes.append(flexibility @ shapes[-1])
+        forces.append(flexibility.T @ forces[-1])  # M Ψ, because K and M are symmetric
+    return _of_unit_stiffness(np.hstack(shapes), np.hstack(forces))
 
 
 def _of_unit_stiffness(shape: NDArray, force: NDArray) -> tuple[NDArray, NDArray]:

@@ -115,22 +115,10 @@ def turbine_channels(
     names = (*ACCELERATIONS, *_BASE, *above_base, *signals)
     selection = reindex(np.eye(len(kinematics.load_names)), kinematics.load_names, names, 0)
 
-    blade_channels = kinematics.blade_channels
-    if blade_channels and rotor.blades == 3:
-        # Each blade quantity has three generalised loads: its collective, cosine and sine part.
-        # `parts` (3, 3) makes three channels of them. For a locked rotor, these are the values on
-        # blades 1, 2 and 3. For any other rotor, they are the three parts themselves.
-        parts = state.pose.mbc[0] if kinematics.locked else np.eye(3)
-        # The Kronecker products repeat this for every quantity. The first channels of all
-        # quantities are listed first, followed by the other two of each, as in `names` below.
-        identity = np.eye(len(blade_channels))
-        blades = np.vstack([np.kron(identity, parts[:1]), np.kron(identity, parts[1:])])
-        blades = reindex(blades, multi_blade_rows(blade_channels), kinematics.load_names)
-        selection = np.vstack([selection, blades])
-        names += blade_channels
-        names += (
-            _of_other_blades(blade_channels) if kinematics.locked else _cyclic_parts(blade_channels)
-        )
+    if kinematics.blade_channels and rotor.blades == 3:
+        blade_names, blade_selection = _blade_selection(state)
+        names += blade_names
+        selection = np.vstack([selection, blade_selection])
 
     heights = dict(
         zip(section_names(kinematics.sections), kinematics.heights.repeat(6), strict=True)
@@ -144,6 +132,28 @@ def turbine_channels(
         heights=np.array([heights.get(name, np.inf) for name in names]),
         transfer=selection @ per_nacelle_load @ np.linalg.inv(per_nacelle_load[:6]),
     )
+
+
+def _blade_selection(state: MeanState) -> tuple[tuple[str, ...], NDArray]:
+    """Return the names of the blade channels and their weights (channels, generalised loads).
+
+    Each blade quantity has three generalised loads: its collective, cosine and sine part. They give
+    three channels. The first channels of all quantities are followed by the other two of each.
+    """
+    kinematics = state.kinematics
+    quantities = kinematics.blade_channels
+    if kinematics.locked:  # the channels are the values on blades 1, 2 and 3
+        from_parts = state.pose.mbc[0]  # 1, cos ψ and sin ψ of each blade
+        names = quantities + _of_other_blades(quantities)
+    else:  # the channels are the three parts themselves
+        from_parts = np.eye(3)
+        names = quantities + _cyclic_parts(quantities)
+
+    each_quantity = np.eye(len(quantities))
+    first_channels = np.kron(each_quantity, from_parts[:1])
+    other_channels = np.kron(each_quantity, from_parts[1:])
+    weights = np.vstack([first_channels, other_channels])
+    return names, reindex(weights, multi_blade_rows(quantities), kinematics.load_names)
 
 
 def matrix_loads(
@@ -182,6 +192,49 @@ def matrix_loads(
     """
     # The empty name matches no coordinate, so the other DOFs do not move the structure.
     rigid_dofs = tuple(d if d in RIGID_ROTOR_DOFS else "" for d in turbine.dofs)
+    state = _rigid_rotor_state(turbine, structure, rigid_dofs, sections)
+    channels = turbine_channels(state, tower=tower, all_components=all_components)
+
+    structural = structural_loads(state)
+    nacelle_load = turbine.force[:6] - structural.force[:6]
+    # The axes of the sections move under this mean load, which acts as a stiffness.
+    d_position = _change_with_axes(state, channels.selection, nacelle_load)
+    # A channel is the whole load on the platform, corrected by what acts below its section.
+    # `selection` gives the channels from the generalised loads, and `transfer` from a load above
+    # their section, expressed about the platform's origin.
+    platform_rows = np.eye(6, len(state.kinematics.load_names))
+    below = structural.combined(channels.selection - channels.transfer @ platform_rows)
+
+    def with_channels(matrix: NDArray, correction: NDArray) -> NDArray:
+        whole_load = channels.transfer @ matrix[:6]
+        return np.vstack([matrix, whole_load + reindex(correction, COORDINATES, rigid_dofs)])
+
+    mass = with_channels(turbine.mass, below.mass)
+    damping = with_channels(turbine.damping, below.damping)
+    stiffness = with_channels(turbine.stiffness, below.stiffness - d_position)
+
+    # A section does not carry the drag D of the tower below it, whose slope is 2 D / U.
+    drag = turbine.tower_drag * _drag_below(channels, turbine, structure)
+    force = np.append(turbine.force, below.force + channels.transfer @ turbine.force[:6] - drag)
+    wind = turbine.wind_inputs.T
+    d_wind = channels.transfer @ wind[:6]
+    if turbine.wind_speed:
+        d_wind[:, 0] -= 2 * drag / turbine.wind_speed
+    loads = LinearLoads(force=force, mass=mass, damping=damping, stiffness=stiffness)
+    return channels, loads, np.vstack([wind, d_wind])
+
+
+def _rigid_rotor_state(
+    turbine: TurbineMatrices,
+    structure: TurbineStructure,
+    rigid_dofs: tuple[str, ...],
+    sections: Sequence[float],
+) -> MeanState:
+    """Return the structure with rigid blades at the operating point of the turbine's matrices.
+
+    `rigid_dofs` are the turbine's DOFs, with an empty name for each that a rigid rotor lacks.
+    `sections` are the heights [m] of further tower sections.
+    """
     azimuth = 2 * np.pi * np.arange(2 * structure.rotor.blades) / (2 * structure.rotor.blades)
     kinematics = Kinematics(
         replace(structure, blade=None),
@@ -192,38 +245,7 @@ def matrix_loads(
         turning_tower=True,
         blade_channels=(),
     )
-    state = MeanState(kinematics, reindex(turbine.point, rigid_dofs, COORDINATES))
-    channels = turbine_channels(state, tower=tower, all_components=all_components)
-
-    structural = structural_loads(state)
-    nacelle_load = turbine.force[:6] - structural.force[:6]
-    # The axes of the sections move under this mean load, which acts as a stiffness.
-    d_position = _change_with_axes(state, channels.selection, nacelle_load)
-    # A channel is the whole load on the platform, corrected by what acts below its section.
-    # `selection` gives the channels from the generalised loads, and `transfer` from a load above
-    # their section, expressed about the platform's origin.
-    platform_rows = np.eye(6, len(kinematics.load_names))
-    structural = structural.combined(channels.selection - channels.transfer @ platform_rows)
-
-    def with_channels(matrix: NDArray, correction: NDArray) -> NDArray:
-        whole_load = channels.transfer @ matrix[:6]
-        return np.vstack([matrix, whole_load + reindex(correction, COORDINATES, rigid_dofs)])
-
-    mass = with_channels(turbine.mass, structural.mass)
-    damping = with_channels(turbine.damping, structural.damping)
-    stiffness = with_channels(turbine.stiffness, structural.stiffness - d_position)
-
-    # A section does not carry the drag D of the tower below it, whose slope is 2 D / U.
-    drag = turbine.tower_drag * _drag_below(channels, turbine, structure)
-    force = np.append(
-        turbine.force, structural.force + channels.transfer @ turbine.force[:6] - drag
-    )
-    wind = turbine.wind_inputs.T
-    d_wind = channels.transfer @ wind[:6]
-    if turbine.wind_speed:
-        d_wind[:, 0] -= 2 * drag / turbine.wind_speed
-    loads = LinearLoads(force=force, mass=mass, damping=damping, stiffness=stiffness)
-    return channels, loads, np.vstack([wind, d_wind])
+    return MeanState(kinematics, reindex(turbine.point, rigid_dofs, COORDINATES))
 
 
 def _drag_below(

@@ -559,9 +559,23 @@ class BladePoints:
             blades * np.concatenate([total_force, moment], axis=2) @ pose.rotor_rows.swapaxes(1, 2)
         )
 
-        # The work in the blade modes, `modal` (poses, azimuths, modes), has three parts: that of
-        # the deflection, that of the shortening, and that of the rotation of the prebend.
-        local_force = force @ pose.pitched  # x and y are across the blade, and z is along it
+        # Each mode has a collective, a cosine and a sine row, with the weights 1, cos ψ and sin ψ.
+        loads[..., BLADES] = blades * _outer(self._modal_forces(force), pose.mbc)
+
+        # The multi-blade parts of the root loads are Fourier coefficients: the means of the load
+        # times 1, 2 cos ψ and 2 sin ψ.
+        at_root = self._root_loads(total_force, moment)
+        channels = reindex(at_root, ROOT_LOADS, pose.kinematics.blade_channels)
+        loads[..., pose.kinematics.blade_rows] = _outer(channels, pose.mbc * [1.0, 2.0, 2.0])
+        return loads
+
+    def _modal_forces(self, force: NDArray) -> NDArray:
+        """Return the generalised forces (poses, azimuths, modes) on the modes of one blade.
+
+        They are the virtual work of the global `force` (poses, azimuths, points, 3) in three
+        motions: the deflection, the shortening of the bent blade, and the rotation of the prebend.
+        """
+        local_force = force @ self.pose.pitched  # x and y are across the blade, and z is along it
         modal = np.tensordot(local_force[..., :2], self.modes.shape, 2)
         modal -= (local_force[..., None, :, 2] @ self._sinking)[..., 0, :]
         if self._prebend.any():
@@ -571,18 +585,20 @@ class BladePoints:
             couple = lever[..., :2] * self.slope[..., :1] / 2
             couple[..., 0] += (lever[..., :2] * self.slope).sum(axis=-1) / 2 + lever[..., 2]
             modal -= np.tensordot(couple, self.modes.slope, 2)
-        # Each mode has a collective, a cosine and a sine row, with the weights 1, cos ψ and sin ψ.
-        loads[..., BLADES] = blades * _outer(modal, pose.mbc)
+        return modal
 
-        # Root loads in the pitched axes. Their multi-blade parts are Fourier coefficients: the
-        # means of the load times 1, 2 cos ψ and 2 sin ψ.
-        root = pose.apex[:, None] + structure.root_radius * pose.pitched[..., 2]
-        about_root = moment - np.cross(root, total_force)
-        at_root = np.stack([total_force, about_root], axis=2) @ pose.pitched
-        at_root = at_root.reshape(*total_force.shape[:2], 6)[..., : len(ROOT_LOADS)]
-        channels = reindex(at_root, ROOT_LOADS, pose.kinematics.blade_channels)
-        loads[..., pose.kinematics.blade_rows] = _outer(channels, pose.mbc * [1.0, 2.0, 2.0])
-        return loads
+    def _root_loads(self, force: NDArray, moment: NDArray) -> NDArray:
+        """Return the `ROOT_LOADS` (poses, azimuths, loads) in the axes that pitch with the blade.
+
+        The blade's resultant `force` and `moment` (poses, azimuths, 3) are in global axes, about
+        the global origin.
+        """
+        pose = self.pose
+        pitch_axis = pose.pitched[..., 2]
+        root = pose.apex[:, None] + pose.kinematics.structure.root_radius * pitch_axis
+        about_root = moment - np.cross(root, force)
+        force_and_moment = np.stack([force, about_root], axis=2) @ pose.pitched
+        return force_and_moment.reshape(*force.shape[:2], 6)[..., : len(ROOT_LOADS)]
 
 
 def _twists(axes: NDArray, centre: NDArray) -> NDArray:

@@ -80,17 +80,21 @@ class MeanState:
         bending = np.kron(np.eye(3), _BY_AZIMUTH) @ position[BLADES]
         velocities[[DRIVETRAIN, GENERATOR], BLADES] = bending
 
-        # The virtual displacement of a tower mode rotates the top by the mode's `slope`. If the top
-        # is already tilted, the true angular velocity is J slope, with J of `rotation_rate`. The
-        # rest, (J - I) slope, is turned into the tilted axes and put in the three moment rows of
-        # the yaw bearing, whose virtual displacements rotate everything above the tower.
-        _, _, slopes, _ = kinematics.tower_points
-        top = kinematics.structure.tower.nodes + 1  # it follows the nodes and the base
-        slope = slopes[top]
-        angle = slope @ position[TOWER]
-        twist = rotation(angle).T @ (rotation_rate(angle) - np.eye(3)) @ slope
-        velocities[TOWER, YAW_BEARING[3:]] = twist.T
+        # The three moment rows of the yaw bearing rotate everything above the tower.
+        velocities[TOWER, YAW_BEARING[3:]] = self._top_rotation_correction().T
         return velocities[self.free_coordinates]
+
+    def _top_rotation_correction(self) -> NDArray:
+        """Return the true less the virtual rotation (3, tower modes) of the top, in its own axes.
+
+        The virtual displacement of a tower mode rotates the top by the mode's slope. If the top is
+        already tilted, the true angular velocity is J slope, with J of `rotation_rate`.
+        """
+        _, _, slopes, _ = self.kinematics.tower_points
+        top = self.kinematics.structure.tower.nodes + 1  # it follows the nodes and the base
+        slope = slopes[top]
+        tilt = slope @ self.coordinates[TOWER]
+        return rotation(tilt).T @ (rotation_rate(tilt) - np.eye(3)) @ slope
 
     @cached_property
     def pose(self) -> Pose:

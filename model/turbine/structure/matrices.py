@@ -53,22 +53,17 @@ def mass_matrix(pose: Pose, velocities: NDArray) -> NDArray:
     each motion as a sum of the virtual displacements.
     """
     structure = pose.kinematics.structure
-    tower = pose.tower_rows[0]  # δr (nodes, rows, 3)
-    momentum = pose.kinematics.modes.mass[:, None, None] * (velocities @ tower)
-    mass = np.tensordot(tower, momentum, ((0, 2), (0, 2)))
-
-    # The nacelle and the mass of the hub form one rigid body.
-    axes = pose.nacelle[0]
-    twists = pose.nacelle_rows[0]  # virtual translation and rotation (rows, 6) about the origin
-    nacelle = structure.nacelle
     rotor = structure.rotor
-    centre = pose.on_nacelle(nacelle.centre)[0]
-    head = rigid_mass(nacelle.mass, centre, axes @ nacelle.inertia @ axes.T)
-    head += rigid_mass(rotor.hub_mass, pose.hub[0])
-    mass += twists @ head @ (velocities @ twists).T
+    tower = pose.tower_rows[0]  # δr (nodes, rows, 3)
+    tower_momentum = pose.kinematics.modes.mass[:, None, None] * (velocities @ tower)
+    mass = np.tensordot(tower, tower_momentum, ((0, 2), (0, 2)))  # sums over nodes and directions
+
+    twists = pose.nacelle_rows[0]  # virtual translation and rotation (rows, 6) about the origin
+    mass += twists @ _nacelle_and_hub_mass(pose) @ (velocities @ twists).T
 
     blade = pose.blade
-    mass += blade.loads(rotor.node_mass[:, None] * blade.motion(velocities)).mean(axis=1).T
+    blade_momentum = rotor.node_mass[:, None] * blade.motion(velocities)
+    mass += blade.loads(blade_momentum).mean(axis=1).T  # the mean over the azimuths
 
     # Hub and generator have inertia about the shaft only, and spin at different rates.
     shaft = pose.shaft[0, :, 0]
@@ -81,6 +76,17 @@ def mass_matrix(pose: Pose, velocities: NDArray) -> NDArray:
         (drivetrain.generator_inertia, generator_spin),
     ):
         mass += inertia * np.outer(spin, velocities @ spin)
+    return mass
+
+
+def _nacelle_and_hub_mass(pose: Pose) -> NDArray:
+    """Return the mass matrix (6, 6) of the nacelle and the hub's point mass, about the origin."""
+    structure = pose.kinematics.structure
+    nacelle = structure.nacelle
+    axes = pose.nacelle[0]  # in the only pose
+    centre = pose.on_nacelle(nacelle.centre)[0]
+    mass = rigid_mass(nacelle.mass, centre, axes @ nacelle.inertia @ axes.T)
+    mass += rigid_mass(structure.rotor.hub_mass, pose.hub[0])
     return mass
 
 

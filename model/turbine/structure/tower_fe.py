@@ -468,16 +468,11 @@ def _shapes(
     for k, vector in enumerate(vectors.T):
         plane = PLANES[k // (count // 2)]  # fore-aft for the first half, then side-side
         nodal_dofs = parts.plane(plane)  # deflection and slope alternate
-        deflection = vector[nodal_dofs[::2]]
-        top = deflection[-1]
-        if abs(top) < 1e-9 * np.abs(deflection).max():
-            raise ValueError(
-                f"{names[k]} has a node at the tower top; it cannot be scaled to 1 there"
-            )
-        shape[1:, k] = deflection / top
-        slope[1:, k] = vector[nodal_dofs[1::2]] / top
-        platform[:, k] = vector[:6] / top
-        basis[nodal_dofs, 6 + k] = vector[nodal_dofs] / top
+        scaled = vector / _top_deflection(vector[nodal_dofs[::2]], names[k])
+        shape[1:, k] = scaled[nodal_dofs[::2]]
+        slope[1:, k] = scaled[nodal_dofs[1::2]]
+        platform[:, k] = scaled[:6]
+        basis[nodal_dofs, 6 + k] = scaled[nodal_dofs]
 
     mass = basis.T @ parts.mass @ basis
     elastic = basis.T @ parts.elastic @ basis
@@ -497,3 +492,11 @@ def _shapes(
         gravity_coupling=gravity[:6, 6:],
         clamped=clamped,
     )
+
+
+def _top_deflection(deflection: NDArray, name: str) -> float:
+    """Return the last of a mode's nodal deflections; raise a ValueError if it vanishes."""
+    top = deflection[-1]
+    if abs(top) < 1e-9 * np.abs(deflection).max():
+        raise ValueError(f"{name} has a node at the tower top; it cannot be scaled to 1 there")
+    return top
