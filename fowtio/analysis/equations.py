@@ -26,7 +26,7 @@ from model.turbine.structure.contributions import (
     platform_contribution,
     turbine_contribution,
 )
-from model.turbine.structure.dampers import damper_contributions
+from model.turbine.structure.dampers import DamperTerms, damper_contributions
 from model.turbine.structure.elastic_base import TowerBase, TurbineOnHull
 from model.turbine.structure.frame import with_platform
 from model.turbine.structure.interface import LinearTurbine
@@ -43,7 +43,6 @@ def equations_of_motion(model: Model, operation: Operation, point: TurbinePoint)
     base = model.tower_base
     if base is not None:
         point = _on_hull(point, base)
-    structure = point.linear_turbine.structure
     turbine = point.matrices
     heel = point.linear_turbine.heel
     if model.closed_loop:
@@ -53,12 +52,11 @@ def equations_of_motion(model: Model, operation: Operation, point: TurbinePoint)
         turbine = with_idle_dofs(turbine, idle, np.zeros(len(idle)))
 
     # Constant matrices and forces
-    moving_masses = tuple(damper_contributions(model.dampers, structure, turbine.frame.heading))
-    if base is not None:  # the dampers move with the modes of the hull too
-        moving_masses = tuple(
-            damper._replace(matrices=replace(damper.matrices, **base.equations(damper.matrices)))
-            for damper in moving_masses
-        )
+    moving_masses = tuple(
+        damper_contributions(model.dampers, point.linear_turbine.structure, turbine.frame.heading)
+    )
+    if base is not None:
+        moving_masses = tuple(_damper_on_hull(damper, base) for damper in moving_masses)
     dampers = [damper.matrices for damper in moving_masses]
     parts = [
         turbine_contribution(turbine),
@@ -124,6 +122,12 @@ def equations_of_motion(model: Model, operation: Operation, point: TurbinePoint)
         linear_turbine=point.linear_turbine,
     )
     return system if profile is None else _with_surface_current(system, profile, model.doppler)
+
+
+def _damper_on_hull(damper: DamperTerms, base: TowerBase) -> DamperTerms:
+    """Return the terms of a damper that also moves with the modes of an elastic hull."""
+    matrices = replace(damper.matrices, **base.equations(damper.matrices))
+    return damper._replace(matrices=matrices)
 
 
 def _on_hull(point: TurbinePoint, base: TowerBase) -> TurbinePoint:

@@ -258,18 +258,7 @@ def _wave_record(
     """
     sea = result.response.excitation
     period = samples * given.step
-    # The highest harmonic [rad/s] sets the time step Δt of the simulation, as its Nyquist frequency
-    # π / Δt. The shortest step is WIND_STEP, which `time_scale` converts from full scale.
-    highest = min(sea.omega[-1], np.pi / WIND_STEP / result.model.time_scale)
-    if not result.case.wind_speed:  # in calm air, the step of the output can set a lower limit
-        highest = min(highest, np.pi / min(given.step, _LONGEST_STEP * result.model.time_scale))
-    # Two cases need the shortest time step. Before a free decay, the force that displaces the
-    # platform must end within a fraction of the tower's period. Turning blades pass tower and
-    # eddies so quickly that a longer step would alias their loads onto low frequencies.
-    in_wind_field = result.point.system.linear_turbine.turbulence and given.rotor_wind is None
-    if given.release or (in_wind_field and result.point.operation.parked is None):
-        highest = np.pi / WIND_STEP / result.model.time_scale
-    omega = np.arange(0.0, highest, 2 * np.pi / period)
+    omega = np.arange(0.0, _nyquist_frequency(result, given), 2 * np.pi / period)
 
     # `variance` has the shape (harmonics, headings), and `elevation` (harmonics,).
     variance = fourier.spectral_amplitudes(omega, sea.omega, sea.wave_spectrum.T) ** 2
@@ -280,14 +269,40 @@ def _wave_record(
     if given.elevation is not None:
         elevation = _amplitudes(given.elevation, samples, len(omega))
 
-    # Each harmonic draws its heading from the cumulative distribution of its energy.
-    # Where the sea has no energy, given waves have its mean distribution over the headings.
-    shares = (variance + 1e-9 * variance.mean(axis=0)).cumsum(axis=1)
-    # Multiples of the golden ratio cover the interval from 0 to 1 evenly.
-    level = (rng.random() + _GOLDEN * np.arange(len(omega))) % 1 * shares[:, -1]
-    chosen = (shares >= level[:, None]).argmax(axis=1)
+    chosen = _drawn_headings(variance, rng)
     waves = np.eye(len(sea.heading))[chosen] * elevation[:, None]
     return PeriodicRecord(period, sea.heading, waves, result.model.time_scale)
+
+
+def _nyquist_frequency(result: LoadCaseResult, given: Realisation) -> float:
+    """Return the limit π / Δt [rad/s] of the harmonics, which sets the simulation's step Δt."""
+    time_scale = result.model.time_scale  # converts the constant steps from full scale
+    of_shortest_step = np.pi / WIND_STEP / time_scale
+    if given.release:
+        # The force that displaces the platform must end within a fraction of the tower's period.
+        return of_shortest_step
+    in_wind_field = result.point.system.linear_turbine.turbulence and given.rotor_wind is None
+    if in_wind_field and result.point.operation.parked is None:
+        # Turning blades pass tower and eddies so quickly that a longer step would alias the loads.
+        return of_shortest_step
+
+    highest = min(result.response.excitation.omega[-1], of_shortest_step)
+    if not result.case.wind_speed:  # in calm air, the step of the output can set a lower limit
+        return min(highest, np.pi / min(given.step, _LONGEST_STEP * time_scale))
+    return highest
+
+
+def _drawn_headings(variance: np.ndarray, rng: np.random.Generator) -> np.ndarray:
+    """Draw the index of a heading for each harmonic, with a probability proportional to its energy.
+
+    `variance` (harmonics, headings) is the distribution of the wave energy.
+    """
+    # Where the sea has no energy, given waves have its mean distribution over the headings.
+    cumulative = (variance + 1e-9 * variance.mean(axis=0)).cumsum(axis=1)
+    # Multiples of the golden ratio cover the interval from 0 to 1 evenly.
+    quantile = (rng.random() + _GOLDEN * np.arange(len(variance))) % 1
+    level = quantile * cumulative[:, -1]
+    return (cumulative >= level[:, None]).argmax(axis=1)
 
 
 def _wind(
@@ -306,13 +321,9 @@ def _wind(
     turbine = point.system.linear_turbine
     azimuth: np.ndarray | float = rng.uniform(0, 2 * np.pi)
     if given.azimuth is not None:
-        # The last period of the given azimuth is taken, because the rotor has left its initial
-        # state by then. Sample i belongs at step i % samples of the period, so sort them by that.
-        last = np.arange(max(given.count - samples, 0), given.count)
-        last = last[np.argsort(last % samples)]
-        azimuth = np.interp(
-            record.time(WIND_STEP), last % samples * given.step, np.unwrap(given.azimuth)[last]
-        )
+        # By the last period, the rotor has left its initial state.
+        period_time, period_azimuth = _last_period(np.unwrap(given.azimuth), given, samples)
+        azimuth = np.interp(record.time(WIND_STEP), period_time, period_azimuth)
 
     # `of_turbine` converts the static equilibrium to the turbine's own degrees of freedom.
     base = point.system.of_turbine @ point.mean.offset
@@ -334,6 +345,19 @@ def _wind(
         # Harmonic 0 is twice the mean.
         inputs[0, 0] = 2 * (given.rotor_wind.mean() - point.wind_speed)
     return WindOfInputs(turbine, record, azimuth, given.disk_wind_std, spectra, inputs)
+
+
+def _last_period(
+    series: np.ndarray, given: Realisation, samples: int
+) -> tuple[np.ndarray, np.ndarray]:
+    """Return ascending times [s] within a period, and the last values that a series has at them.
+
+    The series has the time steps of `given`, and the period is `samples` steps long.
+    """
+    last = np.arange(max(given.count - samples, 0), given.count)
+    step_in_period = last % samples
+    order = np.argsort(step_in_period)
+    return step_in_period[order] * given.step, series[last[order]]
 
 
 def _forces(result: LoadCaseResult, wind: RecordedWind) -> list[Force]:

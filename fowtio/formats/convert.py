@@ -26,6 +26,7 @@ from fowtio.formats.series.netcdf import write_series_netcdf
 from fowtio.formats.series.read import SERIES_FORMATS, read_timeseries
 from fowtio.formats.series.table import write_series_csv
 from fowtio.formats.timeseries import series_problems
+from model.hydro.coefficients import HydroCoefficients
 from model.mooring.network import MooringSystem
 
 _WATER = {"density": (1025.0, "kg/m3"), "gravity": (9.80665, "m/s2"), "depth": (np.inf, "m")}
@@ -171,9 +172,13 @@ def _convert_hydro(source: Path, target: Path, to: str, options: dict[str, Any])
     if to == "capytaine":
         return [write_capytaine(hydro, target)], notes
 
-    # The target is a set of WAMIT files.
-    notes += [f"the run's additional {name} is not written" for name in hydro.contents.additional]
-    length, stem = length or 1.0, wamit_stem(target)
+    files, wamit_notes = _write_wamit_set(hydro, wamit_stem(target), length or 1.0)
+    return files, [*notes, *wamit_notes]
+
+
+def _write_wamit_set(hydro: HydroCoefficients, stem: Path, length: float) -> _Written:
+    """Write WAMIT files with the length scale ULEN [m]; return them and notes on what they lack."""
+    notes = [f"the run's additional {name} is not written" for name in hydro.contents.additional]
     notes.append(
         f"non-dimensional by density {hydro.density:g} kg/m3, gravity {hydro.gravity:g} m/s2 "
         f"and length (ULEN) {length:g} m"

@@ -58,7 +58,6 @@ def gains(item: LoadCaseResult) -> Gains:
     lines.
     """
     outputs = item.point.outputs
-    channels = item.channels
     omega = item.omega
 
     # The response of a horizontal vector in any direction follows from those at 0°, 90° and 45°.
@@ -69,17 +68,10 @@ def gains(item: LoadCaseResult) -> Gains:
     all_names = with_projections(outputs).names
     projection = projection_matrix(outputs)[[all_names.index(name) for name in names]]
 
-    # The wind inputs follow the wave headings. They are uncorrelated, so their spectra add up.
-    wind_inputs = slice(channels.headings, None)
-    wind_spectra = np.abs(np.tensordot(projection, channels.transfer[:, wind_inputs], 1)) ** 2
-    wind_spectra *= item.response.excitation.stacked(channels.transfer.shape[1])[wind_inputs]
-    non_wave_spectra = (
-        wind_spectra.sum(axis=1)
-        + projection**2 @ (channels.incoherent + channels.rotation_spectra).T
-    )
+    non_wave_spectra = _non_wave_spectra(item, projection)
 
     # Solve for the RAOs of all headings, at the frequencies that overlap the bands.
-    edges = band_edges(omega)
+    edges = band_edges(omega)  # of the interval that each solved frequency stands for
     in_waves = np.flatnonzero((edges[1:] > EDGES[0]) & (edges[:-1] < EDGES[-1]))
     raos = (
         projection
@@ -88,12 +80,7 @@ def gains(item: LoadCaseResult) -> Gains:
     )
     squared_raos = np.zeros((len(omega), len(names), len(HEADINGS)))
     squared_raos[in_waves] = np.abs(raos) ** 2
-
-    # Each solved frequency stands for an interval between `edges`. The average over a band between
-    # `EDGES` is a difference of the running integral, which keeps the area of narrow peaks.
-    areas = squared_raos * np.diff(edges)[:, None, None]
-    integral = np.cumsum(np.insert(areas, 0, 0.0, axis=0), axis=0)
-    averages = np.diff(interpolate(EDGES, edges, integral), axis=0) / np.diff(EDGES)[:, None, None]
+    averages = _band_averages(squared_raos, edges)
     return Gains(
         names=tuple(names),
         waves=np.moveaxis(averages, 0, -1).astype(np.float32),
@@ -101,6 +88,32 @@ def gains(item: LoadCaseResult) -> Gains:
             non_wave_spectra[:, None] * omega ** ORDERS[:, None], omega
         ),
     )
+
+
+def _non_wave_spectra(item: LoadCaseResult, projection: np.ndarray) -> np.ndarray:
+    """Return the spectra (outputs, frequencies) due to wind, rotation and second-order forces.
+
+    `projection` (outputs, channels) gives each output as a linear combination of the channels.
+    """
+    channels = item.channels
+    _, input_count, _ = channels.transfer.shape  # (channels, inputs, frequencies)
+    wind_inputs = slice(channels.headings, None)  # they follow the wave headings
+    # The wind inputs are uncorrelated, so their response spectra |H|² S add up.
+    wind_spectra = np.abs(np.tensordot(projection, channels.transfer[:, wind_inputs], 1)) ** 2
+    wind_spectra *= item.response.excitation.stacked(input_count)[wind_inputs]
+    other_spectra = projection**2 @ (channels.incoherent + channels.rotation_spectra).T
+    return wind_spectra.sum(axis=1) + other_spectra
+
+
+def _band_averages(values: np.ndarray, edges: np.ndarray) -> np.ndarray:
+    """Average values (frequencies, channels, headings) over the bands between the `EDGES`.
+
+    Each value is constant between two of the given `edges` [rad/s]. An average is a difference of
+    the running integral, which keeps the area of narrow peaks.
+    """
+    areas = values * np.diff(edges)[:, None, None]
+    integral = np.cumsum(np.insert(areas, 0, 0.0, axis=0), axis=0)
+    return np.diff(interpolate(EDGES, edges, integral), axis=0) / np.diff(EDGES)[:, None, None]
 
 
 def _motion_raos(result: LoadCaseResult, at: np.ndarray) -> np.ndarray:

@@ -63,24 +63,32 @@ def contemporaneous_loads(result: LoadCaseResult) -> Contemporaneous:
     resultants = [name for name in names if name in COMPONENTS]
 
     outputs = join_outputs([point.outputs.select(channels), point.cyclic])
-    count = len(channels)
-    # A blade has the load y₀ + y_c cos ψ + y_s sin ψ, so its covariances depend on the azimuth ψ.
-    # `outputs` has the channels y₀, followed by the cyclic parts y_c and y_s. `at_azimuth`
-    # (azimuths, channels, outputs) holds their factors: 1, and for a blade also cos ψ and sin ψ.
-    at_azimuth = np.tile(np.eye(count, len(outputs.names)), (len(AZIMUTHS), 1, 1))
-    for name in turning_channels(point.cyclic.names):
-        parts = [outputs.names.index(f"{name} {part}") for part in ("cosine", "sine")]
-        at_azimuth[:, channels.index(name), parts] = unit_vector(AZIMUTHS)
-    covariance = at_azimuth @ channel_covariance(outputs, response) @ at_azimuth.mT
+    at_azimuth = _azimuth_factors(channels, outputs.names, point.cyclic.names)
+    covariance = at_azimuth @ channel_covariance(outputs, response) @ at_azimuth.mT  # by azimuth
 
     # The rotor harmonics, if there are any, are reduced to the same channels.
     periodic = None
     rotating = point.rotating(response)
     if rotating and rotating.periodic:
-        selection = reindex(np.eye(count), channels, point.outputs.names)
+        selection = reindex(np.eye(len(channels)), channels, point.outputs.names)
         periodic = rotating.periodic.combined(selection)
     of_sections = result.all_statistics.select([*channels, *resultants])
     return expected_contemporaneous(of_sections, covariance, periodic)
+
+
+def _azimuth_factors(
+    channels: tuple[str, ...], outputs: tuple[str, ...], cyclic: tuple[str, ...]
+) -> np.ndarray:
+    """Return the matrices (azimuths, channels, outputs) that give the loads at each azimuth ψ.
+
+    A blade has the load y₀ + y_c cos ψ + y_s sin ψ, and any other section only y₀. The `outputs`
+    name the `channels` y₀, followed by the `cyclic` parts y_c and y_s.
+    """
+    factors = np.tile(np.eye(len(channels), len(outputs)), (len(AZIMUTHS), 1, 1))
+    for name in turning_channels(cyclic):
+        cyclic_columns = [outputs.index(f"{name} {part}") for part in ("cosine", "sine")]
+        factors[:, channels.index(name), cyclic_columns] = unit_vector(AZIMUTHS)  # cos ψ, sin ψ
+    return factors
 
 
 def of_any_blade(locked: LoadCaseResult) -> Contemporaneous:

@@ -211,12 +211,9 @@ def write_input(
         modules[name] = modules.get(name, {}) | _waves(run, deck.sea)
         channels[name] = ("Wave1Elev",)
 
-    # `values` has the values to change in the main file. Its switches CompInflow, CompAero and
-    # CompServo are 0 unless the module's file is written. CompAero then keeps the deck's value,
-    # except that 0 (off) becomes 2 (AeroDyn).
+    # `values` has the values to change in the main file.
     values = _duration_and_output(run, primary.positive("DT")) | {"ServoFile": '"unused"'}
-    for module, on in (("Inflow", "1"), ("Aero", primary.text("CompAero")), ("Servo", "1")):
-        values[f"Comp{module}"] = on.replace("0", "2") if f"{module}File" in modules else "0"
+    values |= _module_switches(primary, modules)
 
     for name, module_values in modules.items():
         source = _source(primary, name)
@@ -226,6 +223,16 @@ def write_input(
     if run.intensity:
         _write_wind(run, deck, folder)
     _write(folder, MAIN, _changed(primary, values, folder, PRIMARY))
+
+
+def _module_switches(primary: InputFile, modules: Mapping[str, object]) -> dict[str, str]:
+    """Return the main file's switches, which are on for the files that `modules` names."""
+    aero_module = primary.text("CompAero").replace("0", "2")  # the deck's, or AeroDyn if it is off
+    return {
+        "CompInflow": "1" if "InflowFile" in modules else "0",
+        "CompAero": aero_module if "AeroFile" in modules else "0",
+        "CompServo": "1" if "ServoFile" in modules else "0",
+    }
 
 
 def _turbine(

@@ -179,16 +179,7 @@ def _planned_run(
     assert source.deck is not None
     deck = source.deck
     is_deck_case = not source.study.cases
-    # The deck can run in its own wind if it has blades, a wind above zero, and no missing .bts.
-    has_wind = deck.aerodynamics and deck.blades is not None
-    has_wind &= deck.inflow is not None and (deck.inflow.kind != "steady" or deck.wind.speed != 0)
-    has_wind &= all(missing.name != "FileName_BTS" for missing in missing_files(deck))
-    has_deck_waves = (
-        deck.sea is not None
-        and case.current is None
-        and len(case.more_seas) == len(deck.sea.more_seas)
-        and not any(map(differences, case.seas, (deck.sea.sea, *deck.sea.more_seas)))
-    )
+    has_wind = _can_run_in_own_wind(deck)
 
     run = Run(
         case=case,
@@ -203,13 +194,31 @@ def _planned_run(
         intensity=turbulence_intensity(case, operating_points.model.options)
         if case.wind_speed
         else 0.0,
-        keeps_waves=has_deck_waves,
+        keeps_waves=_has_deck_waves(case, deck),
         # The deck has wind but its load case has none, so the model could not represent that wind.
         keeps_turbine=is_deck_case and has_wind and not case.wind_speed,
     )
     return (
         run if plan.event is None else _with_event(run, plan.event, operating_points, plan.duration)
     )
+
+
+def _can_run_in_own_wind(deck: Deck) -> bool:
+    """Whether a deck has aerodynamic blades, a wind other than zero, and no missing .bts file."""
+    has_blades = deck.aerodynamics and deck.blades is not None
+    has_wind = deck.inflow is not None and (deck.inflow.kind != "steady" or deck.wind.speed != 0)
+    lacks_field = any(missing.name == "FileName_BTS" for missing in missing_files(deck))
+    return has_blades and has_wind and not lacks_field
+
+
+def _has_deck_waves(case: LoadCase, deck: Deck) -> bool:
+    """Whether a load case has exactly the sea states of the deck, and no current of its own."""
+    if deck.sea is None or case.current is not None:
+        return False
+    if len(case.more_seas) != len(deck.sea.more_seas):
+        return False
+    deck_seas = (deck.sea.sea, *deck.sea.more_seas)
+    return not any(map(differences, case.seas, deck_seas))
 
 
 def _with_event(

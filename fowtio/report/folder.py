@@ -120,7 +120,7 @@ def _earlier_files(report: Path) -> list[Path]:
     """Return a report and the unchanged files that were written with it.
 
     The report's HTML head lists them as "digest name|digest name". The SHA-256 must match, so a
-    report from a stranger cannot have the user's own files deleted.
+    report from a stranger cannot have a file deleted whose contents the stranger does not know.
     """
     if not report.is_file():
         return []

@@ -352,19 +352,7 @@ def _blocks(
     left : sequence of bool
         Whether a column holds texts, which can be broken.
     """
-    # First try one block. The widest column loses a character at a time: among the numbers, then
-    # among the texts, and last in the first column of text.
-    narrowed = list(widths)
-    floor = [min(w, _NARROWEST_TEXT) if t else w for w, t in zip(minimum, left, strict=True)]
-    floor[0] = min(widths[0], width // 3)  # the first texts name the rows
-    text_columns = [k for k, to_left in enumerate(left) if to_left]
-    number_columns = [k for k, to_left in enumerate(left) if not to_left]
-    for group in (number_columns, text_columns[1:], text_columns[:1]):
-        while _total(narrowed) > width:
-            reducible = [k for k in group if narrowed[k] > floor[k]]
-            if not reducible:
-                break
-            narrowed[max(reducible, key=lambda k: narrowed[k])] -= 1
+    narrowed = _narrowed(widths, minimum, left, width)
     if _total(narrowed) <= width:
         return [dict(enumerate(narrowed))]
 
@@ -381,6 +369,30 @@ def _blocks(
             room = width - _total([*repeated.values(), 0])
         blocks[-1][k] = min(widths[k], max(room, needed))
     return blocks
+
+
+def _narrowed(
+    widths: Sequence[int], minimum: Sequence[int], left: Sequence[bool], width: int
+) -> list[int]:
+    """Return the `widths` of the columns, reduced towards a total of `width` characters.
+
+    The widest column loses a character at a time: among the numbers, then among the texts (`left`),
+    and last in the first column of text. Numbers keep their `minimum`, but texts can be wrapped.
+    """
+    narrowed = list(widths)
+    floor = [
+        min(w, _NARROWEST_TEXT) if is_text else w for w, is_text in zip(minimum, left, strict=True)
+    ]
+    floor[0] = min(widths[0], width // 3)  # the first texts name the rows
+    text_columns = [k for k, to_left in enumerate(left) if to_left]
+    number_columns = [k for k, to_left in enumerate(left) if not to_left]
+    for group in (number_columns, text_columns[1:], text_columns[:1]):
+        while _total(narrowed) > width:
+            reducible = [k for k in group if narrowed[k] > floor[k]]
+            if not reducible:
+                break
+            narrowed[max(reducible, key=lambda k: narrowed[k])] -= 1
+    return narrowed
 
 
 def _total(widths: Sequence[int]) -> int:

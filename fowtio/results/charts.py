@@ -166,23 +166,34 @@ def _channel_units(
     if unknown := [name for name in shown if name not in units]:
         raise ValueError(f"no channel {unknown[0]!r}; there are {', '.join(units)}")
 
-    # The default is the main channels and the largest line tension, unless they are negligible.
     if not shown:
-        size = dict.fromkeys(units, 0.0)
-        for result in curves:
-            for name, values in zip(
-                result.names, np.nan_to_num(np.abs(result.values)).T, strict=True
-            ):
-                size[name] = max(size[name], amplitude(values, result.omega))
-        main = [name for name in _MAIN if name in units]
-        tensions_by_size = sorted(tension_names(units), key=lambda name: -size[name])
-        main += tensions_by_size[:1]
-        main = main or list(units)  # a record may have none of them
-        visible = worth_drawing(
-            main, [units[name] for name in main], np.array([size[name] for name in main])
-        )
-        shown = [main[k] for k in visible] or main[:1]
+        shown = _default_channels(curves, units, amplitude)
     return {name: display_unit(units[name]) for name in shown}
+
+
+def _default_channels(
+    curves: Sequence[Curves],
+    units: dict[str, str],
+    amplitude: Callable[[np.ndarray, np.ndarray], float],
+) -> list[str]:
+    """Return the main channels and the largest line tension, unless they are negligible.
+
+    `units` has all channels. The size of each is its largest `amplitude(values, omega)`.
+    """
+    size = dict.fromkeys(units, 0.0)
+    for result in curves:
+        magnitudes = np.nan_to_num(np.abs(result.values))  # (frequencies, channels)
+        for name, values in zip(result.names, magnitudes.T, strict=True):
+            size[name] = max(size[name], amplitude(values, result.omega))
+
+    main = [name for name in _MAIN if name in units]
+    tensions_by_size = sorted(tension_names(units), key=lambda name: -size[name])
+    main += tensions_by_size[:1]
+    main = main or list(units)  # a record may have none of them
+    visible = worth_drawing(
+        main, [units[name] for name in main], np.array([size[name] for name in main])
+    )
+    return [main[k] for k in visible] or main[:1]
 
 
 def _x_axis(

@@ -354,6 +354,16 @@ def _axes(reference: Any, values: Sequence[Any]) -> list[_Axis]:
     return [dict(enumerate(offsets))]
 
 
+def _shortened(axis: _Axis, end: int, fraction: float) -> _Axis:
+    """Return an axis, which maps indices to offsets, without the values at and near index `end`.
+
+    The cut covers a fraction of the way from that end to the value nearest the reference design.
+    """
+    nearest = min(axis.values(), key=abs)
+    cut = fraction * abs(axis[end] - nearest)
+    return {k: offset for k, offset in axis.items() if k != end and abs(offset - axis[end]) >= cut}
+
+
 @dataclass(frozen=True, eq=False)
 class _Box:
     """The variants of one load case that combine the values of one axis of each parameter.
@@ -400,37 +410,43 @@ class _Box:
     def shrunk(self, errors: Mapping[_Variant, float], tolerance: float) -> _Box:
         """Return a smaller box, because reusing the reference turbine errs too much in this one.
 
-        `errors` are the relative errors of the reuse at the corners. A side of the box is the
-        lowest or highest value of one parameter. The worst side, judged by its mean error times its
-        offset from the reference design, moves inwards. If no parameter has two values left, the
-        box becomes empty.
+        `errors` are the relative errors of the reuse at the corners. The worst side moves inwards.
+        If no parameter has two values left, the box becomes empty.
         """
-
-        def badness(side: tuple[int, int]) -> float:
-            dimension, end = side
-            on_side = [error for corner, error in errors.items() if corner[dimension] == end]
-            return abs(self.axes[dimension][end]) * sum(on_side) / max(len(on_side), 1)
-
-        # A side is given by the number of its parameter and the index of its value. An axis maps
-        # these indices to their offsets from the reference design.
-        sides = [(k, end) for k, ends in enumerate(self.ends()) if len(ends) > 1 for end in ends]
-        dimension, end = max(sides, key=badness, default=(0, None))
+        side = self._worst_side(errors)
+        if side is None:
+            return _Box(self.case, ({}, *self.axes[1:]))
+        dimension, end = side
         axis = self.axes[dimension]
-        remaining = {}
-        if end is not None:
-            nearest = min(axis.values(), key=abs)  # to the reference design
-            # A linear error would then meet the tolerance. The limits bound the number of checks.
-            fraction = np.clip(1 - tolerance / max(errors.values()), 0.2, 0.5)
-            step = fraction * abs(axis[end] - nearest)
-            remaining = {k: x for k, x in axis.items() if k != end and abs(x - axis[end]) >= step}
+        largest_error = max(errors.values())
+
+        # A linear error would then meet the tolerance. The limits bound the number of checks.
+        fraction = np.clip(1 - tolerance / largest_error, 0.2, 0.5)
+        remaining = _shortened(axis, end, fraction)
         axes = (*self.axes[:dimension], remaining, *self.axes[dimension + 1 :])
-        if end is None or not remaining or max(errors.values()) > _NEAR_MISS * tolerance:
+        if not remaining or largest_error > _NEAR_MISS * tolerance:
             return _Box(self.case, axes)
 
         # After a near miss, interpolated errors can spare the new corners their checks.
         new_end = min(remaining, key=lambda index: abs(axis[index] - axis[end]))
         bounds = self._bounds(errors, dimension, end, new_end)
         return _Box(self.case, axes, {c: bound for c, bound in bounds if bound <= tolerance})
+
+    def _worst_side(self, errors: Mapping[_Variant, float]) -> tuple[int, int] | None:
+        """Return the side with the largest mean error times offset from the reference design.
+
+        A side is the number of a parameter with the index of its lowest or highest value. `errors`
+        are those at the corners. The result is None if no parameter has two values.
+        """
+
+        def badness(side: tuple[int, int]) -> float:
+            dimension, end = side
+            offset = self.axes[dimension][end]
+            on_side = [error for corner, error in errors.items() if corner[dimension] == end]
+            return abs(offset) * sum(on_side) / max(len(on_side), 1)
+
+        sides = [(k, end) for k, ends in enumerate(self.ends()) if len(ends) > 1 for end in ends]
+        return max(sides, key=badness, default=None)
 
     def _bounds(
         self, errors: Mapping[_Variant, float], dimension: int, end: int, inner: int

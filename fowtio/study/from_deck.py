@@ -157,21 +157,10 @@ def find_linearisations(
     speed, the one whose folder has the most sibling folders with runs is taken. With `unknown`,
     files that state no wind speed come last, with NaN; otherwise they are left out.
     """
-    files_by_pattern: dict[Path, list[Path]] = {}
-    for file in paths_below(location, "*.lin"):
-        if not re.search(r"\.\d+\.[A-Za-z]\w*\.lin$", file.name):  # of one module: root.1.ED.lin
-            files_by_pattern.setdefault(_pattern(file), []).append(file)
-    sibling_count = Counter(
-        folder.parent for folder in {pattern.parent for pattern in files_by_pattern}
-    )
-
-    # The first at a wind speed is kept, so those with the most siblings and azimuths come first.
     entries: list[LinearisationEntry] = []
     notes = []
-    for pattern in sorted(
-        files_by_pattern, key=lambda p: (-sibling_count[p.parent.parent], -len(files_by_pattern[p]))
-    ):
-        files, speed = tuple(files_by_pattern[pattern]), _header_speed(files_by_pattern[pattern][0])
+    for pattern, files in _runs_by_preference(location).items():
+        speed = _header_speed(files[0])
         if speed is None and unknown:
             entries.append(LinearisationEntry(wind_speed=np.nan, files=files))
             notes.append(f"{pattern}: its header has no wind speed; give it in both tables")
@@ -189,6 +178,28 @@ def find_linearisations(
             notes.append(f"linearisation at {speed:g} m/s: {count} {pattern}{made}")
     order = np.argsort([entry.wind_speed for entry in entries], kind="stable")
     return tuple(entries[k] for k in order), notes
+
+
+def _runs_by_preference(location: Path) -> dict[Path, tuple[Path, ...]]:
+    """Return the .lin files of each run below a folder, by the pattern of their names.
+
+    Runs whose folder has the most sibling folders with runs come first, and among these the runs
+    with the most azimuths.
+    """
+    files_by_pattern: dict[Path, list[Path]] = {}
+    for file in paths_below(location, "*.lin"):
+        if not re.search(r"\.\d+\.[A-Za-z]\w*\.lin$", file.name):  # of one module: root.1.ED.lin
+            files_by_pattern.setdefault(_pattern(file), []).append(file)
+    run_folders = {pattern.parent for pattern in files_by_pattern}
+    folders_by_parent = Counter(folder.parent for folder in run_folders)
+
+    def rank(pattern: Path) -> tuple[int, int]:
+        siblings = folders_by_parent[pattern.parent.parent]
+        azimuths = len(files_by_pattern[pattern])
+        return -siblings, -azimuths
+
+    patterns = sorted(files_by_pattern, key=rank)
+    return {pattern: tuple(files_by_pattern[pattern]) for pattern in patterns}
 
 
 def linearisation_rows(entries: Sequence[LinearisationEntry], folder: Path) -> list[dict[str, Any]]:
@@ -401,14 +412,14 @@ def _sea_columns(deck: Deck) -> tuple[dict[str, Any], dict[str, Any], list[str]]
     """
     sea = deck.sea.sea if deck.sea else None
     notes = []
-    if sea is None or sea.kind not in ("jonswap", "white_noise", "pierson_moskowitz"):
-        sea = SeaState(kind="jonswap", significant_height=2.0, peak_period=8.0)
-        notes.append("the deck has no wave spectrum: Hs 2 m and Tp 8 s in the added load cases")
     if not _has_wave_force(deck):
         sea = SeaState(kind="still")
         notes.append(
             "no exciting forces beside the radiation data (.3): still water in all load cases"
         )
+    elif sea is None or sea.kind not in ("jonswap", "white_noise", "pierson_moskowitz"):
+        sea = SeaState(kind="jonswap", significant_height=2.0, peak_period=8.0)
+        notes.append("the deck has no wave spectrum: Hs 2 m and Tp 8 s in the added load cases")
 
     columns = {"spectrum": sea.kind, "heading": sea.heading}
     names = ("significant_height", "peak_period", "gamma", "spreading")

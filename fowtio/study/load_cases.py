@@ -477,21 +477,34 @@ def parse_load_cases(contents: Contents, deck: Path | None = None) -> tuple[Load
             line=line,
         )
 
-    # A row with the name of an earlier one, with or without a leading "+", adds a sea to it.
+    return _merged_by_name(contents, contents.rows("cases", load_case))
+
+
+def _merged_by_name(contents: Contents, rows: Sequence[LoadCase]) -> tuple[LoadCase, ...]:
+    """Return one load case for each name among the rows; conflicts are noted in `contents`.
+
+    A row with the name of an earlier one, with or without a leading "+", adds its seas to it. The
+    lines of those without the "+" are kept in `repeated_lines`.
+    """
     cases: dict[str, LoadCase] = {}
-    for row in contents.rows("cases", load_case):
+    for row in rows:
         is_continuation = row.name.startswith("+") and row.name[1:] in cases
         first = cases.setdefault(row.name[1:] if is_continuation else row.name, row)
-        if any(getattr(first, name) != getattr(row, name) for name in _SHARED_BY_SEAS):
-            text = f"two rows are named {row.name!r} but have different winds"
-            contents.problem("cases", f"{text}; seas of one load case share its wind", row.line)
-        # A further row may repeat Hours and Safety of the first, or leave them blank or 0.
-        safety = row.safety if (row.line, "safety") in contents.cells else first.safety
-        if row.hours not in (0.0, first.hours) or safety not in (0.0, first.safety):
-            text = f"two rows are named {row.name!r} but have different Hours or Safety"
-            contents.problem("cases", f"{text}; give each load case its own name", row.line)
+        _check_same_case(contents, first, row)
         if first is not row:
             lines = first.repeated_lines + (() if is_continuation else (row.line,))
             seas = (*first.more_seas, *row.seas)
             cases[first.name] = replace(first, more_seas=seas, repeated_lines=lines)
     return tuple(cases.values())
+
+
+def _check_same_case(contents: Contents, first: LoadCase, row: LoadCase) -> None:
+    """Note a problem if a row differs in wind, Hours or Safety from the first of its load case."""
+    if any(getattr(first, name) != getattr(row, name) for name in _SHARED_BY_SEAS):
+        text = f"two rows are named {row.name!r} but have different winds"
+        contents.problem("cases", f"{text}; seas of one load case share its wind", row.line)
+    # A further row may repeat Hours and Safety of the first, or leave them blank or 0.
+    safety = row.safety if (row.line, "safety") in contents.cells else first.safety
+    if row.hours not in (0.0, first.hours) or safety not in (0.0, first.safety):
+        text = f"two rows are named {row.name!r} but have different Hours or Safety"
+        contents.problem("cases", f"{text}; give each load case its own name", row.line)

@@ -236,16 +236,21 @@ def read_members(contents: Contents) -> Members | None:
             shape |= {"sides": sides, "diameter": 2 * np.sqrt(np.prod(sides) / np.pi)}
         members.append(StripMember(drag=np.full((2, 2), row["drag"]), potential=True, **shape))
 
-        # Ends that coincide merge into one joint.
         face = FaceDrag(one_sided=row["one_sided"])
         for side, k in enumerate(end_numbers):
             joint = Joint(ends=((members[-1], side),), drag=row[f"axial{k}"], face=face)
-            for other in [j for j in joints if dist(j.position, joint.position) < SAME_POINT]:
-                joints.remove(other)
-                governing = max(other, joint, key=lambda j: j.drag)
-                joint = replace(governing, ends=other.ends + joint.ends)
-            joints.append(joint)
+            _add_joint(joints, joint)
     return Members(tuple(members), tuple(joints)) if members else None
+
+
+def _add_joint(joints: list[Joint], joint: Joint) -> None:
+    """Append a joint, merged with those at its position; the largest drag coefficient governs."""
+    coincident = [other for other in joints if dist(other.position, joint.position) < SAME_POINT]
+    for other in coincident:
+        joints.remove(other)
+        governing = max(other, joint, key=lambda j: j.drag)
+        joint = replace(governing, ends=other.ends + joint.ends)
+    joints.append(joint)
 
 
 _ANGLE, _SHAPE = number("deg", minimum=-30, maximum=30), vector(5, "")

@@ -611,15 +611,7 @@ def load(path: str | Path) -> Study:
     if (centre := contents["centre_of_buoyancy"]) is not None and len(centre) != 2:
         text = f'HydroCOB has {len(centre)} values; expected two, as "x y"'
         contents.problem("centre_of_buoyancy", text)
-    if contents["aerodyn"] and contents["deck"]:
-        text = "Deck and AeroFile both give the blades; name the file in the deck instead"
-        contents.problem("aerodyn", text)
-    if contents["generic_controller"] and (contents["controller"] or contents["turbine"]):
-        text = "GenericController excludes ControllerFile and TurbineFile; remove one"
-        contents.problem("generic_controller", text)
-    elif contents["controller"] and (rotor or contents["turbine"]):
-        text = "ControllerFile would have no effect beside RotorTable or TurbineFile; remove one"
-        contents.problem("controller", text)
+    _check_turbine_sources(contents, rotor)
     contents.raise_problems()
 
     additional = contents["hydro_additional"] or ""
@@ -648,6 +640,19 @@ def load(path: str | Path) -> Study:
         commission=contents.make(Commission),
         farm=farm,
     )
+
+
+def _check_turbine_sources(contents: Contents, rotor: RotorEntry | None) -> None:
+    """Note a problem if two inputs both give the blades, or both give the controller."""
+    if contents["aerodyn"] and contents["deck"]:
+        text = "Deck and AeroFile both give the blades; name the file in the deck instead"
+        contents.problem("aerodyn", text)
+    if contents["generic_controller"] and (contents["controller"] or contents["turbine"]):
+        text = "GenericController excludes ControllerFile and TurbineFile; remove one"
+        contents.problem("generic_controller", text)
+    elif contents["controller"] and (rotor or contents["turbine"]):
+        text = "ControllerFile would have no effect beside RotorTable or TurbineFile; remove one"
+        contents.problem("controller", text)
 
 
 def _linearisations(contents: Contents) -> tuple[LinearisationEntry, ...]:

@@ -36,7 +36,7 @@ from fowtio.validation.evaluation import (
     with_checks,
 )
 from fowtio.validation.explanation import differences
-from fowtio.validation.reference.records import LIMIT, Records, reference_records
+from fowtio.validation.reference.records import LIMIT, Constant, Records, reference_records
 from fowtio.validation.reference.rotor_wind import recorded_winds
 from fowtio.validation.reference.sample_statistics import (
     SampleStatistics,
@@ -153,23 +153,11 @@ def validate(
     )
     validation: Validation
     if len(sources) == 1 and is_solver_file(sources[0]):
-        raos = solver_columns(
-            Path(str(sources[0])), operating_points.model, prediction.case.sea.heading
-        )
+        heading = prediction.case.sea.heading
+        raos = solver_columns(Path(str(sources[0])), operating_points.model, heading)
         validation = compare_table(prediction, reference, raos)
-    elif (
-        not sources
-        or isinstance(sources[0], TimeSeries)
-        or not is_frequency_table(sources[0], reference.sheet)
-    ):
-        records = reference_records(reference, prediction, sources)
-        validation = _compare_records(prediction, reference, records, quadratic_drag)
-    elif len(sources) == 1:
-        validation = compare_table(prediction, reference, sources[0])
     else:
-        raise ModelError(
-            f"{reference.case}: give each table of spectra or RAOs its own row in REFERENCES"
-        )
+        validation = _compare_sources(prediction, reference, sources, quadratic_drag)
 
     alerts = concerning(loads_alerts(operating_points.model, [prediction]), [reference.case])
     if has_errors(alerts):
@@ -185,6 +173,28 @@ def validate(
     return replace(
         validation, alerts=(*validation.alerts, *alerts), tables=channel_tables(validation)
     )
+
+
+def _compare_sources(
+    prediction: LoadCaseResult,
+    reference: Reference,
+    sources: Sequence[SeriesSource],
+    quadratic_drag: bool,
+) -> Validation:
+    """Compare a load case with the time series of its seeds, or with one frequency table."""
+    first = sources[0] if sources else None
+    if (
+        first is None
+        or isinstance(first, TimeSeries)
+        or not is_frequency_table(first, reference.sheet)
+    ):
+        records = reference_records(reference, prediction, sources)
+        return _compare_records(prediction, reference, records, quadratic_drag)
+    if len(sources) > 1:
+        raise ModelError(
+            f"{reference.case}: give each table of spectra or RAOs its own row in REFERENCES"
+        )
+    return compare_table(prediction, reference, first)
 
 
 def _reconciled(comparison: Validation) -> Validation:
@@ -337,25 +347,30 @@ def _compare_spectra(
             memory = _radiation_memory(deck) if deck else None
             nonlinear = respond_with_quadratic_drag(model, stationary, radiation_memory=memory)
             replay = replace(replay, responses=replay.responses | nonlinear)
-        # The slow drift depends on the few wave groups of a record, which linear transfer functions
-        # miss. With drift forces, statistics and spectra therefore come from a simulation, and only
-        # the RAOs stay those of the linear replay.
         if prediction.drift is not None:
             simulated = replay_simulated(model, stationary, spectra, records.start, *winds)
-            replay = replace(
-                replay,
-                statistics=simulated.statistics,
-                statistics_by_record=simulated.statistics_by_record,
-                random_fraction=simulated.random_fraction,
-                from_reference=simulated.from_reference,
-                spectrum=simulated.spectrum,
-            )
+            replay = _with_slow_drift(replay, simulated)
     else:
         replay = replay_simulated(model, stationary, spectra, records.start, *winds)
 
     validation = _compare(model, reference, records, stationary, spectra, replay)
     small = {(c.channel, c.quantity) for c in validation.checks if c.negligible}
     return replace(validation, findings=validation.findings + check_records(model, records, small))
+
+
+def _with_slow_drift(linear: Replay, simulated: Replay) -> Replay:
+    """Return a replay with the RAOs of a linear one, and the statistics of a simulated one.
+
+    The slow drift depends on the few wave groups of a record, which linear transfer functions miss.
+    """
+    return replace(
+        linear,
+        statistics=simulated.statistics,
+        statistics_by_record=simulated.statistics_by_record,
+        random_fraction=simulated.random_fraction,
+        from_reference=simulated.from_reference,
+        spectrum=simulated.spectrum,
+    )
 
 
 def _without_transient(records: Records, modes: Modes) -> Records:
@@ -457,12 +472,8 @@ def _compare(
         "correlation_same_waves": correlations,
     }
     if replay.random_fraction is not None:
-        # A fraction r of the variance is independent between replay and records, so they have the
-        # correlation ρ = 1 - r. The sampling interval of their difference in σ is then
-        # √(2 (1 - ρ²)) = √(2 r (2 - r)) times that of a record.
-        fraction = replay.random_fraction
-        figures["interval_in_records"] = figures["interval"] * np.sqrt(
-            2 * fraction * (2 - fraction)
+        figures["interval_in_records"] = _replay_interval(
+            figures["interval"], replay.random_fraction
         )
         errors_by_record = [
             channel_errors(a, b, datum)
@@ -486,6 +497,15 @@ def _compare(
             model, records, replay.rotor_wind, model.wind * resolved_share
         ),
     )
+
+
+def _replay_interval(record_interval: np.ndarray, random_fraction: np.ndarray) -> np.ndarray:
+    """Return the sampling interval (channels,) of the difference in σ between replay and records.
+
+    A fraction r of the variance is independent between them, so their correlation is ρ = 1 - r.
+    The interval is then √(2 (1 - ρ²)) = √(2 r (2 - r)) times that of a record.
+    """
+    return record_interval * np.sqrt(2 * random_fraction * (2 - random_fraction))
 
 
 def _band(model: TransferModel) -> tuple[float, float]:
@@ -545,14 +565,9 @@ def _validation_fields(
         name: asdict(errors[k]) | {key: _plain(values[k]) for key, values in figures.items()}
         for k, name in enumerate(records.names)
     }
-    # The means of channels at rest count from the `datum`, the zero of the records.
-    for name, mean, std, datum in records.at_rest:
-        source = prediction.point.outputs if kind == MEAN else predicted
-        model_std = NAN if kind == MEAN else predicted.std[predicted.index(name)]
-        constant_errors = _mean_errors(
-            source.select([name]).mean[0] - datum, mean - datum, std, model_std
-        )
-        fields[name] = asdict(constant_errors) | {"prediction": constant_errors}
+    for constant in records.at_rest:
+        constant_errors = _errors_at_rest(constant, prediction, means_only=kind == MEAN)
+        fields[constant.name] = asdict(constant_errors) | {"prediction": constant_errors}
 
     # `small` has the negligible pairs of channel and quantity, such as ("PtfmSway", "std").
     # `small_differences` has the difference of the means that is negligible in each channel.
@@ -597,6 +612,23 @@ def _validation_fields(
         "findings": records.findings + inactive,
         "prediction_duration": prediction.settings.duration,
     }
+
+
+def _errors_at_rest(
+    recorded: Constant, prediction: LoadCaseResult, *, means_only: bool
+) -> ChannelErrors:
+    """Compare the mean of a channel at rest, counted from its `datum`, the zero of the records.
+
+    With `means_only`, the model's mean is that of the operating point, and it has no σ.
+    """
+    name, mean, std, datum = recorded
+    if means_only:
+        model_mean = prediction.point.outputs.select([name]).mean[0]
+        return _mean_errors(model_mean - datum, mean - datum, std)
+    predicted = prediction.statistics
+    model_std = predicted.std[predicted.index(name)]
+    model_mean = predicted.select([name]).mean[0]
+    return _mean_errors(model_mean - datum, mean - datum, std, model_std)
 
 
 def _statistics_by_record(records: Records) -> list[SampleStatistics]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 
 import numpy as np
@@ -108,27 +108,46 @@ def sampling_figures(prediction: LoadCaseResult, records: Records) -> dict[str, 
         recorded = np.nan_to_num(deviation_interval(spectrum, spacing, total_duration))
         return np.hypot(recorded, ratio(model_intervals[name], getattr(statistics, name)))
 
-    # The interval of the mean follows from the scatter of the means of consecutive parts (batches)
-    # of the records. In a short record these are not independent, so the interval is at least that
-    # of the predicted response that is too slow for the record.
-    batch_means = np.array([[b.mean(axis=0) for b in np.array_split(y, BATCHES)] for y in series])
     slow_variance = (predicted - resolved).sum(axis=0) * spacing / len(series)
-    mean_interval = np.maximum(half_width(batch_means), 1.96 * np.sqrt(slow_variance))
-    pooled = np.concatenate(series)
-    mean = pooled.mean(axis=0) - records.datum
-    # A mean near zero is no usable scale for an error, so a fraction of σ is its lower limit.
-    mean_scale = np.maximum(np.abs(mean), SMALL_MEAN * pooled.std(axis=0))
-
-    # On average, samples reach sinc(f Δt) of the peak of a sine. Here f is (m4 / m0)^¼.
-    m0, _, _, m4 = statistics.moments.T
-    cycles_per_step = np.sqrt(np.sqrt(ratio(m4, m0))) * records.step
+    mean_interval = np.hypot(_mean_interval(series, slow_variance), model_intervals["mean"])
     return {
         "interval": interval(resolved, "std"),
         "equivalent_interval": interval(del_spectra, "equivalent_range"),
-        "mean_interval": np.hypot(mean_interval, model_intervals["mean"]) / mean_scale,
+        "mean_interval": mean_interval / _mean_scale(series, records.datum),
         "record_bias": np.sqrt(ratio(predicted.sum(axis=0), resolved.sum(axis=0))).clip(1) - 1,
-        "step_bias": 1 / np.sinc(cycles_per_step.clip(0, 0.5)) - 1,
+        "step_bias": _step_bias(statistics, records.step),
     }
+
+
+def _mean_interval(series: Sequence[np.ndarray], slow_variance: np.ndarray) -> np.ndarray:
+    """Return the 95 % half width (channels,) of the mean of records, each (samples, channels).
+
+    It follows from the scatter of the means of consecutive parts (batches). In a short record these
+    are not independent, so it is at least that of `slow_variance`: the variance of the mean due to
+    the response that is too slow for the records.
+    """
+    batch_means = np.array([[b.mean(axis=0) for b in np.array_split(y, BATCHES)] for y in series])
+    return np.maximum(half_width(batch_means), 1.96 * np.sqrt(slow_variance))
+
+
+def _mean_scale(series: Sequence[np.ndarray], datum: np.ndarray) -> np.ndarray:
+    """Return the size (channels,) of the mean of records above their datum, to scale its error.
+
+    A mean near zero is no usable scale, so a fraction of σ is the lower limit.
+    """
+    pooled = np.concatenate(series)  # (samples, channels)
+    mean = pooled.mean(axis=0) - datum
+    return np.maximum(np.abs(mean), SMALL_MEAN * pooled.std(axis=0))
+
+
+def _step_bias(statistics: Statistics, step: float) -> np.ndarray:
+    """Return the relative excess (channels,) of the true peaks over those sampled at a step [s].
+
+    On average, samples reach sinc(f Δt) of the peak of a sine. Here f is (m4 / m0)^¼.
+    """
+    m0, _, _, m4 = statistics.moments.T
+    cycles_per_step = np.sqrt(np.sqrt(ratio(m4, m0))) * step
+    return 1 / np.sinc(cycles_per_step.clip(0, 0.5)) - 1
 
 
 def negligible_quantities(

@@ -197,23 +197,24 @@ def solve_plan(
     text = json.dumps({"fingerprint": fingerprint(plan), **asdict(plan)}, indent=1, default=str)
     claim_folder(folder, "plan.json", text + "\n")
 
-    # A task is its kind and number, then size, depth and rows of `solve_size`. All hulls are solved
-    # in deep water, and a coarser grid at the lowest frequencies in each finite depth.
-    tasks: list[tuple] = [
-        ("hull", k, size, np.inf, None) for k, size in enumerate(plan_sizes(plan))
-    ]
-    tasks += [
-        ("depth", k, size, depth, low_rows(plan))
-        for depth in plan.depths[1:]
-        for k, size in enumerate(plan_sizes(plan, plan.depth_points))
-    ]
-    files = [folder / f"{kind}{k:04d}_depth{depth:g}.npz" for kind, k, _, depth, _ in tasks]
+    # All hulls are solved in deep water, and a coarser grid at the lowest frequencies in each
+    # finite depth. A task holds the arguments of `solve_size`, and has a file for its result.
+    tasks: list[tuple] = []
+    files = []
+    for k, size in enumerate(plan_sizes(plan)):
+        tasks.append((size, np.inf, None))
+        files.append(folder / f"hull{k:04d}_depthinf.npz")
+    deep_count = len(tasks)
+    for depth in plan.depths[1:]:
+        for k, size in enumerate(plan_sizes(plan, plan.depth_points)):
+            tasks.append((size, depth, low_rows(plan)))
+            files.append(folder / f"depth{k:04d}_depth{depth:g}.npz")
+
     green_function()  # computes its table once, before the workers need it
     with workers(jobs, dask) as run:
-        arguments = [task[2:] for task in tasks]  # without kind and number
-        solved = run(partial(_solve_task, plan), arguments, files, "hull %d of %d")
+        solved = run(partial(_solve_task, plan), tasks, files, "hull %d of %d")
 
-    deep_count, hulls_per_depth = len(plan_sizes(plan)), int(np.prod(plan.depth_points))
+    hulls_per_depth = int(np.prod(plan.depth_points))
     shallow = [  # one array (hulls, frequencies, quantities) for each finite depth
         np.array([s["values"] for s in solved[k : k + hulls_per_depth]])
         for k in range(deep_count, len(solved), hulls_per_depth)

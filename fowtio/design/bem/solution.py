@@ -188,13 +188,7 @@ def _assembled(hull: HullFile, omega: np.ndarray, rows: Sequence[dict]) -> BemSo
         ),
     }
     if len(meshes) == 2:
-        # "A11" to "A66" are the added masses at infinite frequency, and "B11" to "B66" the peaks
-        # of the damping. Each lists the coarse, the fine and the extrapolated value.
-        quality["mesh_change"] = {
-            f"{letter}{k + 1}{k + 1}": [float(v[:, k, k].max()) for v in values]
-            for letter, values in (("A", [a[-1:] for a in added]), ("B", radiation))
-            for k in range(6)
-        }
+        quality["mesh_change"] = _mesh_convergence(added, radiation)
 
     # The drift force is quadratic in the Kochin functions, so the force itself is extrapolated.
     kochin = on_meshes("kochin", wave_rows)
@@ -202,6 +196,19 @@ def _assembled(hull: HullFile, omega: np.ndarray, rows: Sequence[dict]) -> BemSo
     drift = drifts[0] if len(drifts) == 1 else extrapolated(*drifts)
     _, drift = full_circle(np.array(settings.headings), drift, symmetry)
     return BemSolution(hull=hull, hydro=hydro, drift=drift[..., :2], quality=quality)
+
+
+def _mesh_convergence(
+    added_masses: Sequence[np.ndarray], dampings: Sequence[np.ndarray]
+) -> dict[str, list[float]]:
+    """Return the diagonal coefficients on the coarse mesh, on the fine mesh and extrapolated.
+
+    Both arguments have an array (frequencies, 6, 6) for each of these three. "A11" to "A66" are the
+    added masses at the last frequency, infinity, and "B11" to "B66" the peaks of the damping.
+    """
+    limits = {f"A{k + 1}{k + 1}": [float(a[-1, k, k]) for a in added_masses] for k in range(6)}
+    peaks = {f"B{k + 1}{k + 1}": [float(b[:, k, k].max()) for b in dampings] for k in range(6)}
+    return limits | peaks
 
 
 def _drift(kochin: np.ndarray, hydro: HydroCoefficients, bem: dict) -> np.ndarray:

@@ -214,23 +214,10 @@ def tuning_alerts(tuning: Tuning) -> Iterator[Alert]:
     trial = tuning.after or tuning.before
     low_margin, too_fast = tuning.shortfalls(trial) > 0
     if low_margin:
-        # Each wind speed has a modulus margin (negative if unstable) and its frequency [rad/s].
-        moduli = [margins.modulus for margins in trial.margins]
-        worst = int(np.argmin([margin for margin, _ in moduli]))
-        _, critical_omega = moduli[worst]
-        period = 2 * np.pi / critical_omega
-        state = f"has a modulus margin of {trial.margin:.2f}, at a period of {period:.0f} s"
-        if trial.margin < 0:
-            poles = trial.poles[worst]
-            damping_ratios = {mode: ratio for mode, (_, ratio) in poles.items()}
-            name = min(damping_ratios, key=lambda mode: damping_ratios[mode])
-            omega, _ = poles[name]
-            state = f"is unstable in {name.replace('_', ' ')}, at {2 * np.pi / omega:.0f} s"
         yield Alert(
             severity=WARNING,
             code="margin",
-            message=f"At {trial.wind_speeds[worst]:g} m/s the speed loop {state}. "
-            f"The required margin is {tuning.margin:g}.",
+            message=f"{_least_stable_loop(trial)} The required margin is {tuning.margin:g}.",
             remedy="The margin binds: no trial reaches it. Add damping to the mode of this period."
             if tuning.trials
             else "Lower the gains, or search for them.",
@@ -264,6 +251,22 @@ def tuning_alerts(tuning: Tuning) -> Iterator[Alert]:
             "the controller first lowers the blade pitch when the rotor accelerates.",
             remedy="Raise zeta, or let fowtio tune search for the gains.",
         )
+
+
+def _least_stable_loop(trial: Trial) -> str:
+    """Return a sentence on the speed loop at the wind speed with the lowest modulus margin."""
+    moduli = [margins.modulus for margins in trial.margins]  # (margin, its frequency [rad/s])
+    worst = int(np.argmin([margin for margin, _ in moduli]))
+    loop = f"At {trial.wind_speeds[worst]:g} m/s the speed loop"
+    if trial.margin < 0:
+        poles = trial.poles[worst]
+        damping_ratios = {mode: ratio for mode, (_, ratio) in poles.items()}
+        name = min(damping_ratios, key=lambda mode: damping_ratios[mode])
+        omega, _ = poles[name]
+        return f"{loop} is unstable in {name.replace('_', ' ')}, at {2 * np.pi / omega:.0f} s."
+    _, critical_omega = moduli[worst]
+    period = 2 * np.pi / critical_omega
+    return f"{loop} has a modulus margin of {trial.margin:.2f}, at a period of {period:.0f} s."
 
 
 def _schedule_chart(trials: dict[str, Trial]) -> Chart:

@@ -483,21 +483,8 @@ def tune(
     search = search and omega is None
     gives_gains = search or omega is not None
 
-    # A few load cases give the DEL, and more of them are checked for overspeed.
-    of_study = model.source.load_cases if model.source else ()
-    named_cases = [named_case(of_study, name) for name in cases]
-    if parked := [case.name for case in named_cases if case.parked or not case.wind_speed]:
-        raise ModelError(f"the turbine is parked in {', '.join(parked)}; name operating load cases")
-    pitching = pitching_cases(of_study, generic.rated_wind)
-    given = named_cases or pitching
-    operating = pitching or pitching_cases(of_study, 0.0)
-    added = cases_to_cut_out(model, operating, generic.rated_wind, generic.cut_out)
-    fatigue_cases = named_cases or evenly_spread(given)
-    # The added load cases give the DEL if the study has none, or no turbulent one for a search.
-    if not given or (search and not any(case.turbulence for case in fatigue_cases)):
-        fatigue_cases = evenly_spread(added)
-    checked_cases = (
-        [*named_cases, *pitching, *added] if gives_gains or not named_cases else named_cases
+    fatigue_cases, checked_cases = _tuning_cases(
+        model, generic, cases, search=search, gives_gains=gives_gains
     )
 
     # The wind speeds at which the margins are computed
@@ -522,3 +509,32 @@ def tune(
         after = evaluator.trial(Targets(omega, zeta, feedback, corner, zeta_cut_out or zeta))
         return replace(tuning, after=_with_responses(after, checked_cases))
     return _with_best_trial(evaluator, tuning) if search else tuning
+
+
+def _tuning_cases(
+    model: Model, generic: GenericTuning, names: Sequence[str], *, search: bool, gives_gains: bool
+) -> tuple[list[LoadCase], list[LoadCase]]:
+    """Return the few load cases that give the DEL, and those that are checked for overspeed.
+
+    `names` are the user's choice, if any. `gives_gains` says whether the tuning results in new
+    gains, which are checked up to cut-out, and `search` whether it searches for them.
+    """
+    of_study = model.source.load_cases if model.source else ()
+    named = [named_case(of_study, name) for name in names]
+    if parked := [case.name for case in named if case.parked or not case.wind_speed]:
+        raise ModelError(f"the turbine is parked in {', '.join(parked)}; name operating load cases")
+
+    # Turbulent load cases from rated to cut-out wind speed are added. They take their conditions
+    # from those in which the blades pitch, or else from all operating ones.
+    pitching = pitching_cases(of_study, generic.rated_wind)
+    templates = pitching or pitching_cases(of_study, rated=0.0)
+    added = cases_to_cut_out(model, templates, generic.rated_wind, generic.cut_out)
+
+    fatigue_cases = named or evenly_spread(pitching)
+    lacks_turbulence = search and not any(case.turbulence for case in fatigue_cases)
+    if not fatigue_cases or lacks_turbulence:
+        fatigue_cases = evenly_spread(added)
+
+    if named and not gives_gains:
+        return fatigue_cases, named
+    return fatigue_cases, [*named, *pitching, *added]

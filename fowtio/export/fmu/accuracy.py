@@ -58,6 +58,7 @@ from model.turbine.control.response import (
 TOLERANCE, FATIGUE_TOLERANCE = 0.03, 0.05  # those of σ and DEL against `fowtio run`
 LEAD_TOLERANCE = 0.1  # above this error, a chosen lead time gives a warning
 _LONGEST_WAVES = 2 / 30  # of the top of the band: periods of 2 to 30 s stand in for still water
+_PLAIN, _FATIGUE = range(2)  # the rows of weights and root mean squares
 _LISTED = 4  # channels in the alert
 _NOT_COMPARED = {
     "undamped": (
@@ -173,8 +174,7 @@ def lead_errors(linearised: Linearised) -> list[ChannelError]:
     spectrum = solved.result.response.excitation.wave_spectrum.sum(axis=0)
     if not spectrum.any():
         spectrum = broad_spectrum(equations, omega)
-    # This mask of the frequencies leaves out those near undamped resonances.
-    damped = beside_resonances(omega, undamped_frequencies(space.a, omega[[0, -1]]))
+    damped = _damped_frequencies(space, omega)
     weights = _variance_weights(omega, channels.names) * spectrum[:, None]
 
     def rms(raos: np.ndarray) -> np.ndarray:
@@ -185,7 +185,6 @@ def lead_errors(linearised: Linearised) -> list[ChannelError]:
     advance = np.exp(1j * omega * space.time_shift)[:, None, None]
     per_input = advance * _closed_loop(space, solved)[:, : len(channels.names)]
     _, per_load = equations.responses(omega)
-    plain, fatigue = range(2)  # the rows of `rms`
     errors = []
     # Each elevation input belongs to one wave heading, whose index is `column`.
     for name, column in linearised.columns.items():
@@ -197,11 +196,11 @@ def lead_errors(linearised: Linearised) -> list[ChannelError]:
                 wind_speed=linearised.case.wind_speed,
                 waves=name,
                 channel=channels.names[c],
-                std=float(fitted_rms[plain, c] / exact_rms[plain, c] - 1),
-                error=float(difference[plain, c] / exact_rms[plain, c]),
-                fatigue_error=float(difference[fatigue, c] / exact_rms[fatigue, c]),
+                std=float(fitted_rms[_PLAIN, c] / exact_rms[_PLAIN, c] - 1),
+                error=float(difference[_PLAIN, c] / exact_rms[_PLAIN, c]),
+                fatigue_error=float(difference[_FATIGUE, c] / exact_rms[_FATIGUE, c]),
             )
-            for c in compared_channels(channels.names, channels.units, exact_rms[plain])
+            for c in compared_channels(channels.names, channels.units, exact_rms[_PLAIN])
         ]
     return errors
 
@@ -300,61 +299,90 @@ def _errors_at_point(
 
     The comparison is repeated for each of the `wave_inputs`: "sea", "elevation" or "wave_force".
 
-    Responses are spectral amplitudes (frequencies, channels, sources). The sources are mutually
-    uncorrelated: first the wave headings, then the wind inputs and the incoherent platform forces.
-    The errors leave out undamped resonances and, for an elevation input, the waves above the fitted
-    frequency band. `undamped` and `above_band` report how large these omitted parts are.
+    Undamped resonances and waves above the fitted band are not compared; `ChannelError` reports
+    their shares separately.
     """
     solved = linearised.solved[k]
-    space = linearised.linear[k]
+    case = solved.result.case
     omega = solved.result.omega
-    channels = solved.channels
-    headings = slice(channels.headings)  # among the sources
-    gain = _closed_loop(space, solved)[:, : len(channels.names)]
-    # Spectral amplitudes by source: the response in `analyse`, the waves, and the other inputs.
-    exact, sea, others = _uncorrelated_inputs(linearised, k)
-    weights = _variance_weights(omega, channels.names)
-    # This mask of the frequencies leaves out those near undamped resonances.
-    damped = beside_resonances(omega, undamped_frequencies(space.a, omega[[0, -1]]))
+    names, units = solved.channels.names, solved.channels.units
+    exact, comparisons = _compared_responses(linearised, k, wave_inputs)
 
-    def rms(amplitudes: np.ndarray, at: np.ndarray | slice = damped) -> np.ndarray:
-        """Return the root mean squares (2, channels): plain, and weighted for fatigue."""
-        return np.sqrt((weights * (np.abs(amplitudes) ** 2).sum(axis=2))[:, at].sum(axis=1))
+    # Each root mean square has a column per channel, and the rows _PLAIN (σ) and _FATIGUE.
+    weights = _variance_weights(omega, names)
+    damped = _damped_frequencies(linearised.linear[k], omega)
+    damped_rms = _rms(exact, weights, damped)
+    total_rms = _rms(exact, weights)
 
-    plain = 0  # the row of `rms` that holds σ
-    damped_rms = rms(exact)
-    total_rms = rms(exact, slice(None))
-    moving_if_damped = compared_channels(channels.names, channels.units, damped_rms[plain])
-    moving = compared_channels(channels.names, channels.units, total_rms[plain])
-    in_waves = has_waves(solved.result.case)
-    for wave_input in wave_inputs:
-        # Waves above the band, and from headings that cannot enter, cause no error.
-        reference = exact.copy()
-        if wave_input == "elevation":
-            reference[..., headings] *= fading(omega, solved.equations.band[1])[:, None, None]
-        # `per_wave` holds the FMU's inputs per metre of wave amplitude, and `enters` marks the
-        # headings that the FMU can represent.
-        per_wave, enters = _wave_columns(linearised, k, wave_input)
-        fmu = gain @ np.dstack([per_wave * sea, others])
-        fmu[..., headings][..., ~enters] = reference[..., headings][..., ~enters]
+    # The errors of a channel are relative to its damped response. If it has only an undamped
+    # resonance, they are relative to that.
+    scales = {c: total_rms[:, c] for c in compared_channels(names, units, total_rms[_PLAIN])}
+    scales |= {c: damped_rms[:, c] for c in compared_channels(names, units, damped_rms[_PLAIN])}
 
-        fmu_rms = rms(fmu)
-        reference_rms = rms(reference)
-        difference = rms(fmu - reference)
-        for c in sorted({*moving_if_damped, *moving}):
-            # If a channel has only an undamped resonance, its errors refer to that resonance.
-            scale = (damped_rms if c in moving_if_damped else total_rms)[:, c]
-            error, fatigue_error = (difference[:, c] / scale).tolist()
+    in_waves = has_waves(case)
+    for wave_input, (fmu, reference) in zip(wave_inputs, comparisons, strict=True):
+        reference_rms = _rms(reference, weights, damped)
+        change_of_rms = _rms(fmu, weights, damped) - reference_rms
+        rms_of_difference = _rms(fmu - reference, weights, damped)
+        lost_above_band = damped_rms - reference_rms
+        for c, scale in sorted(scales.items()):
             yield ChannelError(
-                wind_speed=solved.result.case.wind_speed,
+                wind_speed=case.wind_speed,
                 waves=wave_input,
-                channel=channels.names[c],
-                std=float((fmu_rms[plain, c] - reference_rms[plain, c]) / scale[plain]),
-                error=error,
-                fatigue_error=fatigue_error,
+                channel=names[c],
+                std=float(change_of_rms[_PLAIN, c] / scale[_PLAIN]),
+                error=float(rms_of_difference[_PLAIN, c] / scale[_PLAIN]),
+                fatigue_error=float(rms_of_difference[_FATIGUE, c] / scale[_FATIGUE]),
                 undamped=float(1 - np.min(damped_rms[:, c] / total_rms[:, c])) if in_waves else 0.0,
-                above_band=float(np.max((damped_rms - reference_rms)[:, c] / scale)),
+                above_band=float(np.max(lost_above_band[:, c] / scale)),
             )
+
+
+def _compared_responses(
+    linearised: Linearised, k: int, wave_inputs: list[str]
+) -> tuple[np.ndarray, Iterator[tuple[np.ndarray, np.ndarray]]]:
+    """Return the response in `analyse` at operating point k, and a pair to compare per wave input.
+
+    Responses are spectral amplitudes (frequencies, channels, sources). The sources are mutually
+    uncorrelated, and begin with the wave headings.
+    """
+    solved = linearised.solved[k]
+    _, band_top = solved.equations.band
+    transfer = _closed_loop(linearised.linear[k], solved)[:, : len(solved.channels.names)]
+    exact, wave_amplitudes, other_inputs = _uncorrelated_inputs(linearised, k)
+
+    def pair(wave_input: str) -> tuple[np.ndarray, np.ndarray]:
+        """Return the FMU's response, and the part of the exact one that it should reproduce."""
+        reference = exact.copy()
+        if wave_input == "elevation":  # this input omits the waves above the fitted band
+            in_band = fading(solved.result.omega, band_top)
+            reference[..., : solved.channels.headings] *= in_band[:, None, None]
+
+        inputs_per_wave, has_heading = _wave_columns(linearised, k, wave_input)
+        fmu = transfer @ np.dstack([inputs_per_wave * wave_amplitudes, other_inputs])
+        # Waves from a heading for which the FMU has no input do not count as an error.
+        missing_headings = np.flatnonzero(~has_heading)
+        fmu[..., missing_headings] = reference[..., missing_headings]
+        return fmu, reference
+
+    return exact, map(pair, wave_inputs)
+
+
+def _damped_frequencies(space: StateSpace, omega: np.ndarray) -> np.ndarray:
+    """Return the mask of the frequencies [rad/s] that are not near an undamped resonance."""
+    return beside_resonances(omega, undamped_frequencies(space.a, omega[[0, -1]]))
+
+
+def _rms(
+    amplitudes: np.ndarray, weights: np.ndarray, frequencies: np.ndarray | slice = slice(None)
+) -> np.ndarray:
+    """Return the root mean squares (2, channels) of a response: plain, and weighted for fatigue.
+
+    The spectral `amplitudes` are (frequencies, channels, uncorrelated sources), and the integration
+    `weights` are (2, frequencies, channels). The mask `frequencies` limits the integral.
+    """
+    spectra = (np.abs(amplitudes) ** 2).sum(axis=2)
+    return np.sqrt((weights * spectra)[:, frequencies].sum(axis=1))
 
 
 def _closed_loop(space: StateSpace, solved: SolvedCase) -> np.ndarray:
@@ -389,9 +417,16 @@ def _closed_loop(space: StateSpace, solved: SolvedCase) -> np.ndarray:
     per_sensed, per_wind = via_rotor[..., :-1], via_rotor[..., -1]
     gain[..., space.inputs.index("wind")] += per_wind
 
-    # The outputs are y = G u + P s, with G = `gain` and P = `per_sensed`. The sensed motions s are
-    # outputs themselves, so s = (I - P_s)⁻¹ G_s u, where G_s and P_s are their rows.
     sensed = [space.outputs.index(name) for name in SENSED_ROWS]
+    return _with_feedback(gain, per_sensed, sensed)
+
+
+def _with_feedback(gain: np.ndarray, per_sensed: np.ndarray, sensed: list[int]) -> np.ndarray:
+    """Solve y = G u + P s for y per unit of u, where s are the rows `sensed` of the outputs y.
+
+    G is `gain` (frequencies, outputs, inputs) and P is `per_sensed` (frequencies, outputs, sensed).
+    With their sensed rows G_s and P_s, the solution has s = (I - P_s)⁻¹ G_s u.
+    """
     loop_matrix = np.eye(len(sensed)) - per_sensed[:, sensed]
     return gain + per_sensed @ np.linalg.solve(loop_matrix, gain[:, sensed])
 

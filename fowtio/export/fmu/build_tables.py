@@ -461,21 +461,10 @@ def _turbulence_table(
     The FMU synthesises its turbulence from the square roots of these spectra, the factors.
     `case_index` is the exported load case among those `solved`, and sets the bands.
     """
-    # The centres of the bands are harmonics of the period after which the wind repeats. `top`,
-    # `sharp`, `harmonics` and `edges` are frequencies in units of 1 / REPEAT_PERIOD.
-    omega = solved[case_index].result.omega
-    top = min(NOISE_TOP, omega[-1] / (2 * np.pi)) * REPEAT_PERIOD
-    modes = solved[case_index].result.point.modes
-    # Lightly damped modes get narrow bands of their own.
-    sharp = modes.frequency[modes.damping_ratio < _SHARP] / (2 * np.pi) * REPEAT_PERIOD
-    harmonics = np.r_[np.geomspace(1, top, WIND_BANDS), np.outer(sharp, _AROUND_SHARP).ravel()]
-    harmonics = np.unique(np.round(np.clip(harmonics, 1, top)))
-    # The spectra are evaluated on `grid` [rad/s]: at the centres, except that the first band takes
-    # the lowest solved frequency. An edge lies halfway between two whole harmonics.
-    grid = np.r_[omega[0], 2 * np.pi * harmonics[1:] / REPEAT_PERIOD]
-    edges = np.r_[0.0, np.floor(midpoints(harmonics)), harmonics[-1]] + 0.5
+    result = solved[case_index].result
+    grid, edges = _turbulence_bands(result)  # in rad/s and in Hz
     # From a PSD per rad/s to one per Hz, such that each band keeps its variance in the analysis.
-    to_per_hertz = np.diff(band_edges(grid)) / np.diff(edges / REPEAT_PERIOD)
+    to_per_hertz = np.diff(band_edges(grid)) / np.diff(edges)
 
     # The factors are (bands, sources, columns). The sources are the uncorrelated wind inputs of the
     # analysis. The first column is the rotor-effective wind speed, which is the first source
@@ -504,16 +493,33 @@ def _turbulence_table(
     tables = (
         NoiseTable(
             columns=columns,
-            edges=edges / REPEAT_PERIOD,
+            edges=edges,
             factor=np.pad(factor[..., used], [(0, 0), (0, sources - factor.shape[1]), (0, 0)]),
             scale=scale,
         )
         for factor, scale in zip(factors, scales, strict=True)
     )
-    result = solved[case_index].result
     return TurbulenceTable(
         points=tuple(tables), intensity=turbulence_intensity(result.case, result.model.options)
     )
+
+
+def _turbulence_bands(result: LoadCaseResult) -> tuple[np.ndarray, np.ndarray]:
+    """Return a frequency [rad/s] for each band of the turbulence, and the band edges [Hz]."""
+    # The centres of the bands are harmonics of the period after which the wind repeats. `top`,
+    # `sharp`, `harmonics` and `edges` are frequencies in units of 1 / REPEAT_PERIOD.
+    omega = result.omega
+    top = min(NOISE_TOP, omega[-1] / (2 * np.pi)) * REPEAT_PERIOD
+    modes = result.point.modes
+    # Lightly damped modes get narrow bands of their own.
+    sharp = modes.frequency[modes.damping_ratio < _SHARP] / (2 * np.pi) * REPEAT_PERIOD
+    harmonics = np.r_[np.geomspace(1, top, WIND_BANDS), np.outer(sharp, _AROUND_SHARP).ravel()]
+    harmonics = np.unique(np.round(np.clip(harmonics, 1, top)))
+    # The spectra are evaluated on `grid` [rad/s]: at the centres, except that the first band takes
+    # the lowest solved frequency. An edge lies halfway between two whole harmonics.
+    grid = np.r_[omega[0], 2 * np.pi * harmonics[1:] / REPEAT_PERIOD]
+    edges = np.r_[0.0, np.floor(midpoints(harmonics)), harmonics[-1]] + 0.5
+    return grid, edges / REPEAT_PERIOD
 
 
 def _in_turbulence(result: LoadCaseResult) -> tuple[OperatingPoint, float]:
@@ -553,13 +559,7 @@ def _periodic_table(solved: Sequence[SolvedCase]) -> PeriodicTable | None:
         forces = reindex(turbine_loads[: len(turbine.dofs)], turbine.dofs, equations.dofs, 0)
         loads = np.vstack([forces, equations.outputs.of_turbine(turbine_loads)]).T
         if "rotor_speed" not in equations.mechanical_dofs and "rotor_speed" in equations.dofs:
-            # The rotor speed has no equation of motion here, so its entry in `loads` is the speed
-            # ripple itself. The acceleration of this ripple causes inertial loads. Because the DOF
-            # is a speed, its columns of `damping` and `velocity` are per angular acceleration.
-            k = equations.dofs.index("rotor_speed")
-            acceleration = 1j * orders * rotor_speed * loads[:, k]
-            per_acceleration = np.append(-equations.damping[:, k], equations.outputs.velocity[:, k])
-            loads = loads + np.outer(acceleration, per_acceleration)
+            loads = loads + _speed_ripple_loads(equations, loads, orders, rotor_speed)
         # The FMU interpolates loads linearly in time, which attenuates them by `hold_gain`.
         frequency = np.minimum(orders * abs(rotor_speed), 2 * np.pi * NOISE_TOP)
         amplitudes.append(loads / hold_gain(frequency, case.result.point)[:, None])
@@ -576,6 +576,22 @@ def _periodic_table(solved: Sequence[SolvedCase]) -> PeriodicTable | None:
         speed=speed,
         blade=tuple(zip(turning_channels(cyclic), cyclic[::2], cyclic[1::2], strict=True)),
     )
+
+
+def _speed_ripple_loads(
+    equations: LinearEquations, loads: np.ndarray, orders: np.ndarray, rotor_speed: float
+) -> np.ndarray:
+    """Return the inertial loads (orders, loads) of the nP ripple about a rotor speed [rad/s].
+
+    This applies if the rotor speed has no equation of motion. Its entry in the periodic `loads`
+    (orders, loads) is then the ripple itself.
+    """
+    k = equations.dofs.index("rotor_speed")
+    ripple = loads[:, k]
+    acceleration = 1j * orders * rotor_speed * ripple
+    # The DOF is a speed, so its columns of `damping` and `velocity` are per angular acceleration.
+    per_acceleration = np.append(-equations.damping[:, k], equations.outputs.velocity[:, k])
+    return np.outer(acceleration, per_acceleration)
 
 
 def _rotor(

@@ -22,6 +22,7 @@ from fowtio.progress import entry_point, log
 from fowtio.report.quantities import compared_channels
 from model import fourier
 from model.loads.periodic import refine_peaks
+from model.loads.statistics import Statistics
 from model.state_space.ports import WAVE_FORCES
 from model.state_space.sensitivity import excited
 from model.turbine.control.cycles import record_damage
@@ -210,7 +211,8 @@ def _judged(
     if failed:
         text += (
             f"; the limits are {100 * TOLERANCE:g} % for σ and {100 * FATIGUE_TOLERANCE:g} % for"
-            f" the DEL, plus {STANDARD_ERRORS:g} standard errors, so take these from fowtio run"
+            f" the DEL, plus {STANDARD_ERRORS:g} standard errors; for these statistics, use"
+            " fowtio run instead of the FMU"
         )
     if left_out:
         text += f"; not compared, because a resonance is almost undamped: {', '.join(left_out)}"
@@ -322,11 +324,7 @@ def simulate_load_case(
             names = [outputs[n] for n in reference.names]
             # The FMU runs without inputs, {}. Only the last period (times, channels) is kept.
             values = runner.run(steps, step, {}, names, start)[-count:]
-            # In units of the DEL of `analyse`, a record with that DEL has a damage rate of 1.
-            records = np.ascontiguousarray(values.T / reference.equivalent_range[:, None])
-            refine_peaks(records)  # the true peaks lie between the samples
-            channels = zip(records[:, None], reference.exponent.astype(float), strict=True)
-            damage = np.concatenate([record_damage(*pair) for pair in channels]) / REPEAT_PERIOD
+            damage = _relative_damage(values, reference)
             means.append(values.mean(axis=0))
             relative_powers.append([values.var(axis=0) / reference.std**2, damage])
     powers = np.array(relative_powers)  # (seeds, variance and damage, channels)
@@ -335,10 +333,7 @@ def simulate_load_case(
 
     # σ is the square root of the mean variance, and the DEL the m-th root of the mean damage.
     exponent = np.stack([np.full_like(reference.exponent, 2), reference.exponent])
-    mean = np.mean(powers, axis=0)
-    ratio = mean ** (1 / exponent)
-    # The relative standard error of an m-th root is 1/m times that of the mean.
-    fmu_error = ratio * np.std(powers, axis=0, ddof=1) / np.sqrt(seeds) / (exponent * mean + 1e-300)
+    ratio, fmu_error = _root_of_mean(powers, exponent)
     _, std_error, del_error, _, _ = reference.standard_error.T
     analysis_error = np.array([std_error, del_error]) / [reference.std, reference.equivalent_range]
     spread = np.hypot(fmu_error, analysis_error)
@@ -352,6 +347,26 @@ def simulate_load_case(
         for i, statistic in enumerate(("σ", "DEL"))
         for k, name in enumerate(reference.names)
     ]
+
+
+def _relative_damage(values: np.ndarray, reference: Statistics) -> np.ndarray:
+    """Return the rainflow damage rates of one period (times, channels) over those of `analyse`."""
+    # In units of the DEL of `analyse`, a record with that DEL has a damage rate of 1.
+    records = np.ascontiguousarray(values.T / reference.equivalent_range[:, None])
+    refine_peaks(records)  # the true peaks lie between the samples
+    channels = zip(records[:, None], reference.exponent.astype(float), strict=True)
+    return np.concatenate([record_damage(*pair) for pair in channels]) / REPEAT_PERIOD
+
+
+def _root_of_mean(samples: np.ndarray, exponent: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
+    """Return the m-th root of the mean of `samples` (seeds, ...), and its standard error.
+
+    The relative standard error of the root is that of the mean, divided by the `exponent` m.
+    """
+    mean = np.mean(samples, axis=0)
+    root = mean ** (1 / exponent)
+    scatter = np.std(samples, axis=0, ddof=1)
+    return root, root * scatter / np.sqrt(len(samples)) / (exponent * mean + 1e-300)
 
 
 def _record_starts(exported: Exported, seeds: int) -> np.ndarray:

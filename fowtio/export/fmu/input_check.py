@@ -117,20 +117,26 @@ def _oscillation_errors(
             loads += per_unit[control] * simulated[..., [outputs.index(input_name(control)[0])]]
     expected = np.einsum("ncl,inl->inc", gain, loads)  # (inputs, frequencies, channels)
 
-    # `size` (inputs, channels) is the norm of each response over the frequencies. Divided by the
-    # `largest` (channels,) of its unit, it becomes comparable between channels of different units.
-    size = np.linalg.norm(expected, axis=1)
-    largest = largest_of_unit(size.max(axis=0), [equations.outputs.units[k] for k in rows])
-    largest = np.where(largest > 0, largest, np.inf)
-    # Each error is relative to the size of its response, but at least to the fraction _MINOR of the
-    # `strongest` (inputs, 1) response to the same input, converted to the channel's unit.
-    strongest = (size / largest).max(axis=1, keepdims=True, initial=1e-6)
-    reference = np.maximum(size, _MINOR * strongest * largest)
-    errors = np.linalg.norm(simulated - expected, axis=1) / reference
+    scales = _error_scales(expected, [equations.outputs.units[k] for k in rows])
+    errors = np.linalg.norm(simulated - expected, axis=1) / scales  # (inputs, channels)
     return [
         InputResponse(input=name, output=outputs[error.argmax()], error=float(error.max()))
         for name, error in zip(names, errors, strict=True)
     ]
+
+
+def _error_scales(responses: NDArray, units: list[str]) -> NDArray:
+    """Return the sizes (inputs, channels) to which the errors of responses are relative.
+
+    Each is the norm of the `responses` (inputs, frequencies, channels) over the frequencies, but at
+    least the fraction _MINOR of the strongest response to the same input.
+    """
+    size = np.linalg.norm(responses, axis=1)
+    # Channels of different units are compared as fractions of the largest size with their unit.
+    largest = largest_of_unit(size.max(axis=0), units)
+    largest = np.where(largest > 0, largest, np.inf)
+    strongest_fraction = (size / largest).max(axis=1, keepdims=True, initial=1e-6)
+    return np.maximum(size, _MINOR * strongest_fraction * largest)
 
 
 def _amplitude(linearised: Linearised, runner: Runner, name: str) -> float:
@@ -176,23 +182,12 @@ def _simulated_responses(
     Each input in turn oscillates about its steady value with its entry of `amplitudes`. The
     response is the difference from a simulation in which all inputs are steady.
     """
-    # The candidates fit a whole number of periods into the `_RECORD` time steps that are evaluated.
-    # Take those that are furthest from all natural frequencies.
     step = _STEP / froude_factor(linearised.result.model.hydro)
-    candidates = 2 * np.pi * _HARMONICS / (_RECORD * step)
-    clearance = np.abs(candidates[:, None] - linearised.point.modes.frequency).min(axis=1)
-    omega = np.sort(candidates[np.argsort(-clearance)[:_FREQUENCIES]])
+    omega = _test_frequencies(linearised.point.modes.frequency, duration=_RECORD * step)
 
     # The input is ramped up and the response settles; only the last `_RECORD` steps are evaluated.
     steps = _RAMP + _SETTLING + round(linearised.reduction.time_advance / step) + _RECORD
-    samples = np.arange(steps + 1)
-    phasors = np.exp(1j * np.outer(omega, step * samples))
-    ramp = np.sin(np.pi / 2 * np.minimum(samples / _RAMP, 1.0)) ** 2
-    signal = ramp * phasors.real.sum(axis=0)
-    # `transform` (frequencies, samples) turns a time series into its complex amplitudes at omega.
-    # Hann's window keeps the remaining free vibrations out of them.
-    window = np.hanning(_RECORD + 1)[1:]
-    transform = 2 * phasors[:, -_RECORD:].conj() * window / window.sum()
+    signal, transform = _test_signal(omega, step, steps)
 
     steady = {name: np.full(steps + 1, _steady_input(runner, name, rotor)) for name in amplitudes}
     if rotor and "Generator.Torque" in steady:
@@ -208,6 +203,29 @@ def _simulated_responses(
         series = runner.run(steps, step, steady | {name: mean + amplitude * signal}, outputs, start)
         responses.append(transform @ (series - undisturbed)[-_RECORD:])
     return omega, np.array(responses)
+
+
+def _test_frequencies(natural: NDArray, duration: float) -> NDArray:
+    """Return the harmonics [rad/s] of a duration [s] furthest from the `natural` frequencies."""
+    candidates = 2 * np.pi * _HARMONICS / duration
+    clearance = np.abs(candidates[:, None] - natural).min(axis=1)
+    return np.sort(candidates[np.argsort(-clearance)[:_FREQUENCIES]])
+
+
+def _test_signal(omega: NDArray, step: float, steps: int) -> tuple[NDArray, NDArray]:
+    """Return a sum of unit cosines at `omega` [rad/s] that is ramped up, and a Fourier matrix.
+
+    The signal lasts for `steps` time steps of `step` [s]. The matrix (frequencies, _RECORD) turns
+    the last _RECORD samples of a response into its complex amplitudes at `omega`.
+    """
+    samples = np.arange(steps + 1)
+    phasors = np.exp(1j * np.outer(omega, step * samples))
+    ramp = np.sin(np.pi / 2 * np.minimum(samples / _RAMP, 1.0)) ** 2
+    signal = ramp * phasors.real.sum(axis=0)
+    # Hann's window keeps the remaining free vibrations out of the amplitudes.
+    window = np.hanning(_RECORD + 1)[1:]
+    transform = 2 * phasors[:, -_RECORD:].conj() * window / window.sum()
+    return signal, transform
 
 
 def _open_loop(linearised: Linearised, rotor: TangentRotor | None) -> LinearEquations:

@@ -213,10 +213,7 @@ def _linear_rows(source: InputFile, angle: np.ndarray, normal: np.ndarray, start
     and alphaUpper, the range extends both ways from `start`, the row of minimum drag, until the
     slope flattens towards stall.
     """
-    # The slope between adjacent rows is smoothed with a triweight kernel.
-    centre = midpoints(angle)
-    kernel = np.maximum(1 - ((centre[:, None] - centre) / _SMOOTHING_RADIUS) ** 2, 0) ** 3
-    slope = kernel @ _ratio(np.diff(normal), np.diff(angle)) / kernel.sum(axis=1)
+    centre, slope = _smoothed_slope(angle, normal)
     # The search is limited to the intervals `first` to `last`, which cover ±20°.
     first = max(int(np.searchsorted(centre, -_SEARCH_RANGE, "right")) - 1, 0)
     last = min(int(np.searchsorted(centre, _SEARCH_RANGE)), len(centre) - 1)
@@ -238,6 +235,15 @@ def _linear_rows(source: InputFile, angle: np.ndarray, normal: np.ndarray, start
     low = max(first, min(int(np.searchsorted(angle, lower + margin)), last - 1))
     high = min(int(np.searchsorted(angle, upper - margin, "right")) - 1, last)
     return slice(low, max(high, low + 1) + 1)  # a fit needs two rows
+
+
+def _smoothed_slope(angle: np.ndarray, normal: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
+    """Return the angles [rad] midway between the rows of a polar, and dCn/dα [1/rad] there."""
+    # The slope between adjacent rows is smoothed with a triweight kernel.
+    centre = midpoints(angle)
+    kernel = np.maximum(1 - ((centre[:, None] - centre) / _SMOOTHING_RADIUS) ** 2, 0) ** 3
+    slope = kernel @ _ratio(np.diff(normal), np.diff(angle)) / kernel.sum(axis=1)
+    return centre, slope
 
 
 def _ratio(rise: np.ndarray, step: np.ndarray) -> np.ndarray:

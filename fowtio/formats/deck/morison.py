@@ -239,13 +239,7 @@ def _segments(
     for along in map(np.array, pairwise(cuts)):
         start, end = (shape.end if fraction == 1 else shape.points(fraction) for fraction in along)
         z = np.array([start[2], end[2]])
-        thickness, density = np.zeros((2, 2))  # of the marine growth at both ends
-        if len(growth_levels) and growth_levels[-1] <= z.mean() <= growth_levels[0]:
-            # The levels descend, but np.interp needs ascending ones.
-            thickness, density = (
-                np.interp(-z, -growth_levels, [r.number(name) for r in tables.growth])
-                for name in ("MGThck", "MGDens")
-            )
+        thickness, density = _marine_growth(tables.growth, growth_levels, z)
         values = coefficients.at(along, grown=bool(thickness.any()))
         has_hydrostatics = row.switch("MHstLMod", (0, 1, 2), default=1) > 0
         values["buoyancy"] *= has_hydrostatics
@@ -260,6 +254,21 @@ def _segments(
             diffracts=coefficients.diffracts and not in_potential_flow,
             faces=_side_faces(row) if shape.sides else (),
         )
+
+
+def _marine_growth(
+    rows: list[_Row], levels: np.ndarray, z: np.ndarray
+) -> tuple[np.ndarray, np.ndarray]:
+    """Return thickness [m] and density [kg/m³] of the growth at the two ends `z` [m] of a segment.
+
+    `levels` are the descending elevations of the table's `rows`. There is no growth outside them.
+    """
+    if not (len(levels) and levels[-1] <= z.mean() <= levels[0]):
+        return np.zeros(2), np.zeros(2)
+    # The signs are reversed, because np.interp needs ascending levels.
+    thickness = np.interp(-z, -levels, [row.number("MGThck") for row in rows])
+    density = np.interp(-z, -levels, [row.number("MGDens") for row in rows])
+    return thickness, density
 
 
 class _MemberCoefficients:

@@ -97,18 +97,21 @@ def read_subdyn(path: str | Path) -> SubDyn:
         joints=joints,
         beams=tuple(beam for _, beam in members),
         hinges=tuple(_hinges(joint_table)),
-        base=tuple(
-            _look_up(index_by_id, joint, "JointID", deck, line)
-            for joint, line in zip(
-                interface.integers("IJointID"), interface.numbers_of_lines, strict=True
-            )
-        ),
+        base=_interface_joints(deck, interface, index_by_id),
         damping=_damping_ratios(deck),
     )
     hull = ElasticHull(
         frame=frame, masses=masses, modes=_mode_count(deck), outputs=_outputs(deck, frame)
     )
     return SubDyn(joined([massless, *element_bodies, *(mass.body for mass in masses)]), hull)
+
+
+def _interface_joints(
+    deck: InputFile, interface: InputTable, index_by_id: dict[int, int]
+) -> tuple[int, ...]:
+    """Return the indices of the joints that the interface table lists by their IDs."""
+    rows = zip(interface.integers("IJointID"), interface.numbers_of_lines, strict=True)
+    return tuple(_look_up(index_by_id, joint, "JointID", deck, line) for joint, line in rows)
 
 
 def _hinges(joints: InputTable) -> Iterator[Hinge]:
@@ -210,13 +213,7 @@ def _members(
 
     `joints` (joints, 3) are the positions [m], and `index` maps a JointID to its row in them.
     """
-    members = _table(deck, "NMembers", f"{_MEMBERS} MType MSpin/COSMID")
-    kinds = ["1"] * len(members)
-    if deck.has("NCablePropSets") or _has(members, "MSpin/COSMID"):
-        kinds = members.column("MType")
-    else:  # member types came with the cables
-        members = _table(deck, "NMembers", f"{_MEMBERS} COSMID")
-    kinds = [kind.lower().rstrip("c") for kind in kinds]  # 1c is the same as 1
+    members, kinds = _member_table(deck)
     property_sets = {
         kind: _property_sets(deck, _SECTIONS[kind], used=kind in kinds) for kind in _SECTIONS
     }
@@ -259,6 +256,17 @@ def _members(
         at_start, *at_middles, at_end = sections
         beam = Beam(str(labels[k]), (start, end), axes.T, tuple(at_middles), (at_start, at_end))
         yield kind, beam
+
+
+def _member_table(deck: InputFile) -> tuple[InputTable, list[str]]:
+    """Return the table of members and the MType of each, which is 1 in files without types."""
+    members = _table(deck, "NMembers", f"{_MEMBERS} MType MSpin/COSMID")
+    kinds = ["1"] * len(members)
+    if deck.has("NCablePropSets") or _has(members, "MSpin/COSMID"):
+        kinds = members.column("MType")
+    else:  # member types came with the cables
+        members = _table(deck, "NMembers", f"{_MEMBERS} COSMID")
+    return members, [kind.lower().rstrip("c") for kind in kinds]  # 1c is the same as 1
 
 
 def _checked_section(deck: InputFile, line: int, kind: str, properties: np.ndarray) -> BeamSection:

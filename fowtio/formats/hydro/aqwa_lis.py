@@ -382,14 +382,8 @@ def _lis_matrices(
         text = " ".join(lines[k].split())
         if value := re.search(rf"WAVE FREQUENCY =\s*{_NUMBER}", text):
             frequency = number_at(path, k + 1, value[1])
-        # Only the title of a matrix has a `name`. Its rows follow in the next lines.
-        constant = re.search("FREQUENCY INDEPENDENT (DAMPING|ADDED MASS)", text)
-        name = _MATRIX_TITLES.get(constant[0] if constant else text.partition(" FOR FORCE")[0])
+        name = _matrix_name(text, page.structure)
         if name is None:
-            continue
-        # The title of a coupling matrix has the number of another structure after a #.
-        is_coupling = any(int(s) != page.structure for s in re.findall(r"#\s*(\d+)", text))
-        if is_coupling:
             continue
         matrix = _matrix(path, lines, k + 1, page.last)
         if name not in by_frequency:
@@ -407,6 +401,17 @@ def _lis_matrices(
             raise FormatError(path, None, expected, f"at {len(table)}", "Is the file complete?")
         matrices[name] = np.array(list(table.values()))
     return matrices
+
+
+def _matrix_name(text: str, structure: int) -> str | None:
+    """Return the name of the structure's own matrix of which a line is the title, or None."""
+    constant = re.search("FREQUENCY INDEPENDENT (DAMPING|ADDED MASS)", text)
+    title = constant[0] if constant else text.partition(" FOR FORCE")[0]
+    if title not in _MATRIX_TITLES:
+        return None
+    # The title of a coupling matrix has the number of another structure after a #.
+    is_coupling = any(int(s) != structure for s in re.findall(r"#\s*(\d+)", text))
+    return None if is_coupling else _MATRIX_TITLES[title]
 
 
 def _page_text(lines: list[str], pages: Sequence[_ListingPage], kind: str) -> str:

@@ -303,19 +303,8 @@ def _load_raos(
         heading.append(_number(path, _get(path, table, "RAODirection")))
         rows = _matrix(path, table, names, (None, 13))  # frequency, and six amplitudes with phases
 
-        # The rows must come in the order of the frequencies of the added mass.
         rao_omega = np.asarray(to_omega(rows[:, 0]), dtype=float)
-        rao_order, radiation_order = np.argsort(rao_omega), np.argsort(omega)
-        if len(rows) != len(omega) or not np.allclose(
-            rao_omega[rao_order], omega[radiation_order], rtol=1e-6
-        ):
-            raise FormatError(
-                path,
-                expected=f"load RAOs at the {len(omega)} frequencies of the added mass",
-                found=f"at {len(rows)}",
-            )
-        sorted_rows = np.empty_like(rows)
-        sorted_rows[radiation_order] = rows[rao_order]
+        sorted_rows = _in_radiation_order(path, rows, rao_omega, omega)
         amplitude = sorted_rows[:, 1::2]
         phase = sorted_rows[:, 2::2]
         force.append(_phasors(path, vessel, amplitude, phase))
@@ -328,6 +317,24 @@ def _load_raos(
             excitation, angle, wave_number(path, omega, depth, STANDARD_GRAVITY), phase_origin
         ),
     }
+
+
+def _in_radiation_order(
+    path: Path, rows: np.ndarray, rao_omega: np.ndarray, omega: np.ndarray
+) -> np.ndarray:
+    """Reorder RAO rows from their frequencies `rao_omega` to those of the added mass, `omega`."""
+    rao_order, radiation_order = np.argsort(rao_omega), np.argsort(omega)
+    if len(rows) != len(omega) or not np.allclose(
+        rao_omega[rao_order], omega[radiation_order], rtol=1e-6
+    ):
+        raise FormatError(
+            path,
+            expected=f"load RAOs at the {len(omega)} frequencies of the added mass",
+            found=f"at {len(rows)}",
+        )
+    sorted_rows = np.empty_like(rows)
+    sorted_rows[radiation_order] = rows[rao_order]
+    return sorted_rows
 
 
 def _phasors(path: Path, vessel: dict, amplitude: np.ndarray, phase: np.ndarray) -> np.ndarray:

@@ -123,15 +123,23 @@ def radiation_of(
     matrices[0][index] = finite(table[:, 3])
     matrices[1][index] = finite(np.nan_to_num(damping))
 
-    # An entry matters if |A_ij| > 0.001 sqrt(A_ii A_jj) at half of the periods that give it.
-    mass = np.abs(np.nan_to_num(matrices[0]))
-    # `magnitude` is the largest value over the periods, without single spikes.
-    root_diagonal = np.sqrt(magnitude(np.einsum("nii->ni", mass)))
-    is_large = mass > 1e-3 * np.outer(root_diagonal, root_diagonal)
-    matters = is_large.any(axis=0) & (is_large.sum(axis=0) >= 0.5 * is_given.sum(axis=0))
-    matrices[:, ~is_given & matters] = np.nan
+    matrices[:, ~is_given & _significant_entries(matrices[0], is_given)] = np.nan
     added_mass, radiation_damping = _fill_symmetric(matrices, seen=is_given.sum(axis=0))
     return WamitRadiation(period=period, added_mass=added_mass, damping=radiation_damping)
+
+
+def _significant_entries(added_mass: np.ndarray, is_given: np.ndarray) -> np.ndarray:
+    """Return the mask (modes, modes) of the entries of the added mass that are not negligible.
+
+    These have |A_ij| > 0.001 sqrt(A_ii A_jj) at half or more of the periods at which the file gives
+    them. Both arguments are (periods, modes, modes).
+    """
+    mass = np.abs(np.nan_to_num(added_mass))
+    diagonal = np.einsum("nii->ni", mass)  # (periods, modes)
+    # `magnitude` is the largest value over the periods, without single spikes.
+    root_diagonal = np.sqrt(magnitude(diagonal))
+    is_large = mass > 1e-3 * np.outer(root_diagonal, root_diagonal)
+    return is_large.any(axis=0) & (is_large.sum(axis=0) >= 0.5 * is_given.sum(axis=0))
 
 
 def _given(path: str | Path, shape: tuple[int, ...], index: tuple, lines: np.ndarray) -> np.ndarray:

@@ -167,15 +167,23 @@ def _body_line(path: str | Path, k: int, lines: list[str], body: dict) -> None:
     if match := re.search(r"external (mass|damping|stiffness) matrix:", line):
         body.setdefault("external", {})[match[1]] = _square(path, k + 1, lines, 6)
     if "C(3,3),C(3,4),C(3,5):" in line:
-        heave_row = _values(path, k, line.split(":")[1], 3)
-        following = [*lines[k + 1 : k + 3], "", ""]
-        roll_row = _values(path, k + 1, following[0].split(":")[-1], 3)
-        pitch_row = _values(path, k + 2, following[1].split(":")[-1], 2)
-        stiffness = np.zeros((6, 6))
-        stiffness[2, 2:5], stiffness[3, 3:6], stiffness[4, 4:6] = heave_row, roll_row, pitch_row
-        # Heave, roll and pitch are symmetric; the coupling with yaw is not.
-        stiffness[2:5, 2:5] += np.triu(stiffness[2:5, 2:5], 1).T
-        body["stiffness"] = stiffness
+        body["stiffness"] = _restoring_matrix(path, k, lines)
+
+
+def _restoring_matrix(path: str | Path, k: int, lines: list[str]) -> np.ndarray:
+    """Return the non-dimensional stiffness (6, 6) from the three lines that begin at index k.
+
+    They hold C33 to C35, C44 to C46, and C55 and C56, each after a label and a colon.
+    """
+    heave_row = _values(path, k, lines[k].split(":")[1], 3)
+    following = [*lines[k + 1 : k + 3], "", ""]
+    roll_row = _values(path, k + 1, following[0].split(":")[-1], 3)
+    pitch_row = _values(path, k + 2, following[1].split(":")[-1], 2)
+    stiffness = np.zeros((6, 6))
+    stiffness[2, 2:5], stiffness[3, 3:6], stiffness[4, 4:6] = heave_row, roll_row, pitch_row
+    # Heave, roll and pitch are symmetric; the coupling with yaw is not.
+    stiffness[2:5, 2:5] += np.triu(stiffness[2:5, 2:5], 1).T
+    return stiffness
 
 
 def _square(path: str | Path, first: int, lines: list[str], size: int) -> np.ndarray:

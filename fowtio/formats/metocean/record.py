@@ -284,16 +284,13 @@ def read_metocean(
     # Compass bearings become directions of propagation, counter-clockwise from +x.
     for quantity in HEADINGS:
         if quantity in values:
-            sense = direction or direction_sense(names[quantity])
-            sense = sense or direction_sense(attributes.get(names[quantity], ""))
-            if not sense and quantity == "current_heading":
-                sense = "to"
-                faults.notes.append(f"{names[quantity]}: taken as the direction it goes to")
-            elif not sense:
-                faults.notes.append(
-                    f"{names[quantity]}: taken as the direction it comes from; otherwise write"
-                    " 'to' in the heading"
-                )
+            heading = names[quantity]
+            sense = (
+                direction
+                or direction_sense(heading)
+                or direction_sense(attributes.get(heading, ""))
+                or _assumed_sense(quantity, heading, faults.notes)
+            )
             bearing = np.degrees(values[quantity]) + (0.0 if sense == "to" else 180.0)
             values[quantity] = np.radians((x_bearing - bearing) % 360)
 
@@ -303,6 +300,17 @@ def read_metocean(
     unknown = (h for h in table if h and h not in taken and not is_time(h) and not quantities_of(h))
     unused = tuple(h for h in unknown if split_heading(h)[0] not in _PLACE)
     return replace(record, report=replace(record.report, unused=unused))
+
+
+def _assumed_sense(quantity: str, heading: str, notes: list[str]) -> str:
+    """Return the usual sense, "to" or "from", of a column of directions, and add it to `notes`."""
+    if quantity == "current_heading":
+        notes.append(f"{heading}: taken as the direction it goes to")
+        return "to"
+    notes.append(
+        f"{heading}: taken as the direction it comes from; otherwise write 'to' in the heading"
+    )
+    return "from"
 
 
 # --- columns --------------------------------------------------------------------------------------
@@ -547,10 +555,7 @@ def _ordered(
     time, values = time[order], {k: v[order] for k, v in values.items()}
     time, values, duplicates, conflicting = _merge_equal_times(time, values)
 
-    # A gap is an interval in which at least one regular step is skipped.
-    seconds = np.diff(time) / np.timedelta64(1, "s")
-    step = float(np.median(seconds)) if len(seconds) else 0.0
-    skipped_steps = np.round(seconds / step).astype(int) - 1 if step > 0 else np.zeros(0, dtype=int)
+    step, gap_lengths = _step_and_gaps(time)
     report = MetoceanReport(
         rows=len(bad_time),
         columns=columns,
@@ -560,13 +565,22 @@ def _ordered(
         conflicting=conflicting,
         unsorted=unsorted,
         step=step,
-        gaps=int(np.sum(skipped_steps > 0)),
-        missing_steps=int(skipped_steps[skipped_steps > 0].sum()),
+        gaps=len(gap_lengths),
+        missing_steps=int(gap_lengths.sum()),
         notes=tuple(faults.notes),
     )
     for array in (time, *values.values()):
         array.setflags(write=False)
     return Metocean(time=time, values=values, report=report, source=str(path))
+
+
+def _step_and_gaps(time: np.ndarray) -> tuple[float, np.ndarray]:
+    """Return the median step [s] of ascending times, and the number of steps lost in each gap."""
+    # A gap is an interval in which at least one regular step is skipped.
+    seconds = np.diff(time) / np.timedelta64(1, "s")
+    step = float(np.median(seconds)) if len(seconds) else 0.0
+    skipped_steps = np.round(seconds / step).astype(int) - 1 if step > 0 else np.zeros(0, dtype=int)
+    return step, skipped_steps[skipped_steps > 0]
 
 
 def _merge_equal_times(time: np.ndarray, values: dict) -> tuple:

@@ -81,22 +81,11 @@ def _text(path: Path) -> tuple:
     separator = _separator(lines[start])
     headings = split_headings(lines[start])
 
-    # Comments such as "#thq;sea_surface_wave_to_direction;Total mean wave direction;degree"
-    legend = [row for row in map(split_headings, lines[:start]) if len(row) == 4]
-    units = {
-        heading: _unit_and_sense(unit, standard_name)
-        for heading, standard_name, _, unit in legend
-        if is_unit(unit)
-    }
+    units = _legend_units(lines[:start])
 
     # Lines between the headings and the data may hold units too.
     first_row = start + 1
-    while (
-        first_row < len(lines)
-        # The only digits in a line of units are exponents, as in "m s-1".
-        and (lines[first_row].startswith("#") or not re.search(r"(?<![-^*])\d", lines[first_row]))
-        and lines[first_row].strip()
-    ):
+    while first_row < len(lines) and _may_hold_units(lines[first_row]):
         if separator or len(lines[first_row].split()) <= len(headings):
             units |= _units(headings, split_line(lines[first_row], separator))
         first_row += 1
@@ -117,6 +106,25 @@ def _text(path: Path) -> tuple:
     if separator == ";":  # such files may have decimal commas
         table = table.map(lambda t: t.replace(",", ".") if re.fullmatch(r"[-+]?\d+,\d+", t) else t)
     return table, units
+
+
+def _legend_units(comments: Sequence[str]) -> dict[str, str]:
+    """Return the units by heading that the comments above a table give.
+
+    An example is "#thq;sea_surface_wave_to_direction;Total mean wave direction;degree".
+    """
+    legend = [row for row in map(split_headings, comments) if len(row) == 4]
+    return {
+        heading: _unit_and_sense(unit, standard_name)
+        for heading, standard_name, _, unit in legend
+        if is_unit(unit)
+    }
+
+
+def _may_hold_units(line: str) -> bool:
+    """Whether a line is a comment, or text whose only digits are exponents, as in "m s-1"."""
+    has_number = re.search(r"(?<![-^*])\d", line) is not None
+    return line.startswith("#") or (bool(line.strip()) and not has_number)
 
 
 def heading_line(lines: Sequence[str]) -> int | None:
@@ -263,36 +271,55 @@ def times(
     parts = time_parts(table)
     # Year, month, day and so on may have a column each.
     if given is None and "year" in parts:
-        frame = pd.DataFrame(
-            {k: pd.to_numeric(table[h], errors="coerce") for k, h in parts.items()}
-        )
-        # Years of two digits lie between 1970 and 2069.
-        frame["year"] = frame["year"].where(
-            frame["year"] > 99, frame["year"] + np.where(frame["year"] < 70, 2000, 1900)
-        )
-        stamps = pd.to_datetime(frame, errors="coerce")
+        stamps = _stamps_of_parts(table, parts)
     else:
-        time_headings = [h for h in table if is_time(h)]
-        heading = given or (time_headings[0] if time_headings else None)
-        if heading is None:
-            raise FormatError(
-                path,
-                expected="a column of time",
-                found=", ".join(table),
-                hint="Name it with columns={'time': ...}",
-            )
-        clocks = [h for h in time_headings if not given and _CLOCK.fullmatch(str(table[h].iloc[0]))]
-        # The date and the time of day may have a column each.
-        if clocks and len(time_headings) > len(clocks):
-            clock = table[clocks[0]].map(lambda t: f"{t}:00" if str(t).count(":") == 1 else str(t))
-            dates = table[next(h for h in time_headings if h not in clocks)]
-            stamps = _stamps(path, dates, day_first, notes) + pd.to_timedelta(
-                clock, errors="coerce"
-            )
-        else:
-            stamps = _stamps(path, table[heading], day_first, notes)
+        stamps = _stamps_of_time_columns(path, table, given, day_first, notes)
 
-    # Times without a zone are taken to be in `zone`. Then all are converted to UTC.
+    return _in_utc(path, stamps, zone)
+
+
+def _stamps_of_parts(table: pd.DataFrame, parts: dict[str, str]) -> pd.Series:
+    """Return timestamps from the columns whose headings `parts` gives for year, month and so on."""
+    frame = pd.DataFrame({k: pd.to_numeric(table[h], errors="coerce") for k, h in parts.items()})
+    # Years of two digits lie between 1970 and 2069.
+    frame["year"] = frame["year"].where(
+        frame["year"] > 99, frame["year"] + np.where(frame["year"] < 70, 2000, 1900)
+    )
+    return pd.to_datetime(frame, errors="coerce")
+
+
+def _stamps_of_time_columns(
+    path: Path, table: pd.DataFrame, given: str | None, day_first: bool | None, notes: list[str]
+) -> pd.Series:
+    """Return timestamps from one column, or from a column of dates and one of times of day.
+
+    The column is that with the heading `given`, if any. Assumptions are appended to `notes`.
+    """
+    time_headings = [h for h in table if is_time(h)]
+    heading = given or (time_headings[0] if time_headings else None)
+    if heading is None:
+        raise FormatError(
+            path,
+            expected="a column of time",
+            found=", ".join(table),
+            hint="Name it with columns={'time': ...}",
+        )
+
+    clock_headings = [
+        h for h in time_headings if not given and _CLOCK.fullmatch(str(table[h].iloc[0]))
+    ]
+    date_headings = [h for h in time_headings if h not in clock_headings]
+    if not (clock_headings and date_headings):
+        return _stamps(path, table[heading], day_first, notes)
+
+    # The time of day is completed from hh:mm to hh:mm:ss.
+    clock = table[clock_headings[0]].map(lambda t: f"{t}:00" if str(t).count(":") == 1 else str(t))
+    dates = _stamps(path, table[date_headings[0]], day_first, notes)
+    return dates + pd.to_timedelta(clock, errors="coerce")
+
+
+def _in_utc(path: Path, stamps: pd.Series, zone: str) -> np.ndarray:
+    """Return timestamps as datetime64[ns] in UTC. Those without a time zone are in `zone`."""
     if getattr(stamps.dtype, "tz", None) is None:
         try:
             local = stamps.dt.tz_localize(zone, ambiguous="NaT", nonexistent="NaT")

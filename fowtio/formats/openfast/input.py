@@ -464,20 +464,7 @@ def _name_by_position(source: InputFile, rows: list[tuple], layout: str) -> None
     """
     known, aliases = _layout(layout)
     expected = {name.strip("?").lower() for name in known}
-
-    # Below the two title lines, an input is a value with a description or a known name, or a number
-    # or flag that stands alone.
-    values = []
-    for i, parts, named in rows:
-        value, name = named or (parts[:1], "")
-        after_name = parts[len(value) + (1 if name else 0) :]
-        described = after_name[:1] in (["-"], ["–"])  # a description follows, unlike in a table
-        before_comment = list(takewhile(lambda part: part[0] not in "!#%([", parts))
-        alone = len(before_comment) == 1 and (
-            _is_number(before_comment[0]) or before_comment[0].lower() in _TRUE | _FALSE
-        )
-        if i > 2 and value and (described or alone or name.lower() in expected):
-            values.append((i, value, name))
+    values = _input_values(rows, expected)
 
     # Enter each corrected name. A known alias needs no note.
     names = by_position([name for *_, name in values], layout)
@@ -493,6 +480,27 @@ def _name_by_position(source: InputFile, rows: list[tuple], layout: str) -> None
                 f"value of {name} by its position; the name in the file is {spelling or 'missing'}"
             )
             source.notes.append(Problem(text, source.path, i))
+
+
+def _input_values(rows: list[tuple], expected: set[str]) -> list[tuple[int, list[str], str]]:
+    """Return the line number, the tokens of the value, and the name, if any, of each input.
+
+    Each of the `rows` is a line number, the tokens of that line, and their `named_value`. Below the
+    two title lines, an input is a value with a description or an `expected` name, or a number or
+    flag that stands alone.
+    """
+    values = []
+    for i, parts, named in rows:
+        value, name = named or (parts[:1], "")
+        after_name = parts[len(value) + (1 if name else 0) :]
+        described = after_name[:1] in (["-"], ["–"])  # a description follows, unlike in a table
+        before_comment = list(takewhile(lambda part: part[0] not in "!#%([", parts))
+        alone = len(before_comment) == 1 and (
+            _is_number(before_comment[0]) or before_comment[0].lower() in _TRUE | _FALSE
+        )
+        if i > 2 and value and (described or alone or name.lower() in expected):
+            values.append((i, value, name))
+    return values
 
 
 def named_value(parts: list[str]) -> tuple[list[str], str] | None:

@@ -187,39 +187,67 @@ def _of_workbook(path: Path, sheet: str, max_rows: int | None = None) -> Columns
 
 
 def _of_lines(path: Path, lines: Sequence[str], layout: _Layout | None = None) -> Columns:
-    """Return the numeric columns of a text table, without the remarks above and below it."""
+    """Return the numeric columns of a text table.
+
+    From top to bottom, the lines hold a description, names, units, data and closing remarks. Only
+    the data are required. The `layout` of the columns is detected unless it is given.
+    """
     layout = layout or _layout(path, lines)
-    first = _first_row(lines, layout)
-    end = len(lines)
-    while not layout.is_row(lines[end - 1]) and _REMARK.match(lines[end - 1]):
-        end -= 1
-    names_line, names, units = _headings(lines[:first], layout)
+    first_row = _first_row(lines, layout)
+    names_line, names, units = _headings(lines[:first_row], layout)
+    values = _values(path, _data_lines(lines, names_line, first_row, layout), layout)
 
-    # Below the names, a line that is neither heading nor remark is read as a damaged row of data.
-    between = [k for k in range(names_line, first) if not layout.headings(lines[k])]
-    damaged = [k for k in between if not _REMARK.match(lines[k])]
-    rows = [k for k in range(first, end) if lines[k].strip(" \t;,") and lines[k][0] not in "#%!"]
-    values = _values(path, {k + 1: lines[k] for k in (*damaged, *rows)}, layout)
-
-    # Time stamps become seconds since the first row.
-    cells = layout.cells(lines[first])
-    for k, index in enumerate(layout.numeric):
-        if stamp := _TIME_STAMP.fullmatch(cells[index]):
+    # The first row shows which columns hold time stamps, and which hold text.
+    first_cells = layout.cells(lines[first_row])
+    numeric_cells = [first_cells[k] for k in layout.numeric]
+    for column, cell in enumerate(numeric_cells):
+        if stamp := _TIME_STAMP.fullmatch(cell):
             _, date, *_ = stamp.groups()
-            if not date:  # without a date, the time restarts at midnight
-                values[1:, k] += _DAY * np.cumsum(np.diff(values[:, k]) < -_DAY / 2)
-            values[:, k] = np.round(values[:, k] - values[0, k], 6)
-            units[k] = "s"
+            _to_elapsed_time(values[:, column], has_date=bool(date))
+            units[column] = "s"
+    omitted = [str(k + 1) for k, cell in enumerate(first_cells) if cell and k not in layout.numeric]
 
-    omitted = [str(k + 1) for k, cell in enumerate(cells) if cell and k not in layout.numeric]
+    description_words = [word for line in lines[:names_line] for word in line.strip("#;,").split()]
     return Columns(
         source=str(path),
         names=tuple(names),
         units=tuple(units),
         values=values,
-        description=" ".join(" ".join(line.strip("#;,") for line in lines[:names_line]).split()),
+        description=" ".join(description_words),
         notes=(f"columns without numbers are omitted: {', '.join(omitted)}",) if omitted else (),
     )
+
+
+def _data_lines(
+    lines: Sequence[str], names_line: int, first_row: int, layout: _Layout
+) -> dict[int, str]:
+    """Return the lines of a table that hold data, by their line number counted from 1.
+
+    `names_line` and `first_row` are the indices of the column names and of the first valid row.
+    """
+    # A line between these two that is neither heading nor remark is a damaged row of data.
+    damaged = [
+        k
+        for k in range(names_line, first_row)
+        if not layout.headings(lines[k]) and not _REMARK.match(lines[k])
+    ]
+
+    # Closing remarks, empty rows and comments are left out.
+    end = len(lines)
+    while not layout.is_row(lines[end - 1]) and _REMARK.match(lines[end - 1]):
+        end -= 1
+    rows = [
+        k for k in range(first_row, end) if lines[k].strip(" \t;,") and lines[k][0] not in "#%!"
+    ]
+    return {k + 1: lines[k] for k in (*damaged, *rows)}
+
+
+def _to_elapsed_time(seconds: np.ndarray, *, has_date: bool) -> None:
+    """Convert time stamps (rows,) [s] in place to the time since the first row."""
+    if not has_date:  # the time of day restarts at midnight
+        passes_midnight = np.diff(seconds) < -_DAY / 2
+        seconds[1:] += _DAY * np.cumsum(passes_midnight)
+    seconds[:] = np.round(seconds - seconds[0], 6)
 
 
 def _split(line: str, separator: str) -> list[str]:
@@ -238,12 +266,32 @@ def _is_value(cell: str) -> bool:
 
 
 def _layout(path: Path, lines: Sequence[str]) -> _Layout:
-    """Detect the separator, the number of columns and the numeric columns of a text table.
-
-    Each separator is tried on a sample of the lines. Its score is the fraction of the cells that it
-    turns into numbers, summed over the lines.
-    """
+    """Detect the separator, the number of columns and the numeric columns of a text table."""
     sample = lines[:: max(len(lines) // _SAMPLE, 1)]
+    separator, rows = _best_separator(sample)
+    if not rows:
+        raise FormatError(path, expected="rows below the headings, of two or more numbers each")
+
+    # The table is as wide as most rows. A column is numeric if at least half of its entries are.
+    # The rows are counted from the end, so that the lower ones decide a tie.
+    width = Counter(map(len, rows[::-1])).most_common(1)[0][0]
+    columns = list(zip(*(row for row in rows if len(row) == width), strict=True))
+    is_value = [[_is_value(c) for c in cells if c.lower() not in _MISSING] for cells in columns]
+    numeric = [k for k, flags in enumerate(is_value) if flags and np.mean(flags) >= 0.5]
+    if len(numeric) < 2:
+        raise FormatError(path, expected="two or more columns of numbers")
+
+    # Separators at the ends of the lines make no columns.
+    while separator != " " and not any(columns[width - 1]) and _ends_empty(lines, separator, width):
+        width -= 1
+    return _Layout(separator, width, numeric)
+
+
+def _best_separator(sample: Sequence[str]) -> tuple[str, list[list[str]]]:
+    """Return the separator of some lines, and the cells of those with two or more numbers.
+
+    A separator scores the fraction of the cells that it turns into numbers, summed over the lines.
+    """
     rows = {}
     score = {}
     for candidate in _SEPARATORS:
@@ -254,22 +302,7 @@ def _layout(path: Path, lines: Sequence[str]) -> _Layout:
         )
     # Of separators that do nearly equally well, the first is preferred.
     separator = next(s for s in _SEPARATORS if score[s] >= 0.9 * max(score.values()))
-    if not rows[separator]:
-        raise FormatError(path, expected="rows below the headings, of two or more numbers each")
-
-    # The table is as wide as most rows. A column is numeric if at least half of its entries are.
-    # The rows are counted from the end, so that the lower ones decide a tie.
-    width = Counter(map(len, rows[separator][::-1])).most_common(1)[0][0]
-    columns = list(zip(*(row for row in rows[separator] if len(row) == width), strict=True))
-    is_value = [[_is_value(c) for c in cells if c.lower() not in _MISSING] for cells in columns]
-    numeric = [k for k, flags in enumerate(is_value) if flags and np.mean(flags) >= 0.5]
-    if len(numeric) < 2:
-        raise FormatError(path, expected="two or more columns of numbers")
-
-    # Separators at the ends of the lines make no columns.
-    while separator != " " and not any(columns[width - 1]) and _ends_empty(lines, separator, width):
-        width -= 1
-    return _Layout(separator, width, numeric)
+    return separator, rows[separator]
 
 
 def _ends_empty(lines: Sequence[str], separator: str, width: int) -> bool:

@@ -34,34 +34,21 @@ def table_series(table: Columns, time: str = "", seconds: float = 0.0) -> TimeSe
     FormatError
         There is no time column, or the time does not increase.
     """
-    # Find the time column, and then its unit.
-    lower = [name.lower() for name in table.names]
-    index: int | None
-    if time.lower() in lower:
-        index = lower.index(time.lower())
-    else:
-        index = _time_column(table)
-        seconds = 0.0  # the given factor belongs to a column that this table lacks
-    if index is None and not table.names[0].isdigit():
-        hint = "Name it 'Time (s)', or give its name for the channel Time in table CHANNELS"
-        raise FormatError(table.source, None, "a time column", ", ".join(table.names), hint)
-    index = index or 0  # a table without names begins with the time
-
     notes = list(table.notes)
-    dimension, factor = channel_unit(table.units[index]) or ("unknown", 1.0)
-    if not seconds and dimension not in ("", "time"):
-        raise FormatError(
-            table.source, expected="time in s, ms, min or h", found=table.units[index]
-        )
-    if not seconds and not dimension:
-        notes.append(f"the time column {table.names[index]!r} has no unit; it is read as seconds")
+    lower_names = [name.lower() for name in table.names]
+    is_named = time.lower() in lower_names
+    index = lower_names.index(time.lower()) if is_named else _default_time_column(table)
+    # The factor `seconds` applies only to the named column, and 0 means that none is given.
+    to_seconds = seconds if is_named and seconds else _factor_to_seconds(table, index, notes)
 
     # Rows without a time and columns without any value are dropped.
     values = table.values[~np.isnan(table.values[:, index])]
-    channels = [k for k in range(len(lower)) if k != index and not np.isnan(values[:, k]).all()]
+    channels = [
+        k for k in range(len(table.names)) if k != index and not np.isnan(values[:, k]).all()
+    ]
     if not channels:
         raise FormatError(table.source, expected="a channel with values", found="none")
-    times = values[:, index] * (seconds or factor)
+    times = values[:, index] * to_seconds
     data = values[:, channels]
     names = [table.names[k] for k in channels]
     units = [table.units[k] for k in channels]
@@ -75,6 +62,29 @@ def table_series(table: Columns, time: str = "", seconds: float = 0.0) -> TimeSe
     gaps = [gap for name, y in zip(names, data.T, strict=True) for gap in _fill(name, times, y)]
     series = checked_series(table.source, times, data, names, units, table.description)
     return replace(series, gaps=tuple(gaps), notes=tuple(notes))
+
+
+def _default_time_column(table: Columns) -> int:
+    """Return the index of the time column by its heading, or 0 in a table without headings."""
+    index = _time_column(table)
+    if index is not None:
+        return index
+    if table.names[0].isdigit():  # columns without headings are named by their numbers
+        return 0
+    hint = "Name it 'Time (s)', or give its name for the channel Time in table CHANNELS"
+    raise FormatError(table.source, None, "a time column", ", ".join(table.names), hint)
+
+
+def _factor_to_seconds(table: Columns, index: int, notes: list[str]) -> float:
+    """Return the seconds per unit of the time column `index`; a missing unit adds to `notes`."""
+    dimension, factor = channel_unit(table.units[index]) or ("unknown", 1.0)
+    if dimension not in ("", "time"):
+        raise FormatError(
+            table.source, expected="time in s, ms, min or h", found=table.units[index]
+        )
+    if not dimension:
+        notes.append(f"the time column {table.names[index]!r} has no unit; it is read as seconds")
+    return factor
 
 
 def _check_one_time(table: Columns, index: int) -> None:

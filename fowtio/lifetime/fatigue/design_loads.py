@@ -122,23 +122,10 @@ def design_loads(
     statistics = loads.statistics
     channels = statistics.names
 
-    # The lifetime DEL is (Σ hours DEL^m / Σ hours)^(1/m). The sampling error of a load case enters
-    # it in proportion to its damage.
     exponent = wohler_exponents(channels)
-    damage = loads.relative_damage  # (load cases, channels)
-    total_damage = damage.sum(axis=0)
-    lifetime_del = (total_damage / max(loads.hours.sum(), 1e-300)) ** (1 / exponent)
-    damage_fraction = damage / np.maximum(total_damage, 1e-300)
-    del_errors = statistics.standard_error[..., ESTIMATES.index("equivalent_range")]
-    relative_errors = del_errors / np.maximum(statistics.equivalent_range, 1e-300)
+    lifetime_del, del_error, damage_fraction = _lifetime_dels(loads, exponent)
 
-    # The factored maximum and minimum, by DLC and channel.
-    dlcs = dict.fromkeys(case.design_case for case in loads.cases if case.safety > 0)
-    ranges = {dlc: _ranges(loads, dlc, mooring_factors) for dlc in dlcs}
-    extrapolated = _extrapolated(loads.take(is_extrapolated), return_period)
-    if extrapolated:
-        ranges = {EXTRAPOLATED: {}} | ranges  # puts DLC 1.1 first
-        ranges[EXTRAPOLATED] |= extrapolated
+    ranges = _ranges_by_dlc(loads, return_period, mooring_factors)
 
     # The extreme of a DLC is the end of its range with the larger magnitude. A channel that the DLC
     # lacks gets the zero in `absent`.
@@ -149,12 +136,7 @@ def design_loads(
     ]
     shape = len(extremes), len(channels)
 
-    maxima, minima = {}, {}
-    for name in channels:
-        in_all_dlcs = [of_dlc[name] for of_dlc in ranges.values() if name in of_dlc]
-        if in_all_dlcs:
-            maxima[name] = max((ends.maximum for ends in in_all_dlcs), key=lambda end: end.value)
-            minima[name] = min((ends.minimum for ends in in_all_dlcs), key=lambda end: end.value)
+    maxima, minima = _envelope(ranges, channels)
 
     design = DesignLoads(
         channels=channels,
@@ -168,10 +150,59 @@ def design_loads(
         cases=tuple(tuple(end.case for end in row) for row in extremes),
         maxima=maxima,
         minima=minima,
-        equivalent_error=lifetime_del * (damage_fraction * relative_errors).sum(axis=0),
+        equivalent_error=del_error,
         extreme_error=np.full(len(exponent), np.nan),
     )
     return replace(design, extreme_error=_extreme_errors(loads, design)) if extremes else design
+
+
+def _lifetime_dels(
+    loads: LoadTable, exponent: np.ndarray
+) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
+    """Return the lifetime DELs, their standard errors, and each load case's share of the damage.
+
+    The lifetime DEL is (Σ hours DEL^m / Σ hours)^(1/m), with the Wöhler `exponent` m (channels,).
+    """
+    damage = loads.relative_damage  # (load cases, channels)
+    total_damage = damage.sum(axis=0)
+    lifetime_del = (total_damage / max(loads.hours.sum(), 1e-300)) ** (1 / exponent)
+    damage_fraction = damage / np.maximum(total_damage, 1e-300)
+
+    # The sampling error of a load case counts in proportion to its damage.
+    statistics = loads.statistics
+    del_errors = statistics.standard_error[..., ESTIMATES.index("equivalent_range")]
+    relative_errors = del_errors / np.maximum(statistics.equivalent_range, 1e-300)
+    lifetime_error = lifetime_del * (damage_fraction * relative_errors).sum(axis=0)
+    return lifetime_del, lifetime_error, damage_fraction
+
+
+def _ranges_by_dlc(
+    loads: LoadTable, return_period: float, mooring_factors: tuple[float, float]
+) -> dict[str, dict[str, _Range]]:
+    """Return the factored maximum and minimum by DLC and channel.
+
+    Load cases with a safety factor of 0 can enter only through the extrapolation of DLC 1.1.
+    """
+    dlcs = dict.fromkeys(case.design_case for case in loads.cases if case.safety > 0)
+    ranges = {dlc: _ranges(loads, dlc, mooring_factors) for dlc in dlcs}
+    extrapolated = _extrapolated(loads.take(is_extrapolated), return_period)
+    if extrapolated:
+        ranges = {EXTRAPOLATED: {}} | ranges  # puts DLC 1.1 first
+        ranges[EXTRAPOLATED] |= extrapolated
+    return ranges
+
+
+def _envelope(
+    ranges: dict[str, dict[str, _Range]], channels: tuple[str, ...]
+) -> tuple[dict[str, Extreme], dict[str, Extreme]]:
+    """Return the maxima and the minima over all DLCs, from the `ranges` by DLC and channel."""
+    maxima, minima = {}, {}
+    for name in channels:
+        in_all_dlcs = [of_dlc[name] for of_dlc in ranges.values() if name in of_dlc]
+        if in_all_dlcs:
+            maxima[name] = max((ends.maximum for ends in in_all_dlcs), key=lambda end: end.value)
+            minima[name] = min((ends.minimum for ends in in_all_dlcs), key=lambda end: end.value)
+    return maxima, minima
 
 
 def _extreme_errors(loads: LoadTable, design: DesignLoads) -> np.ndarray:

@@ -50,24 +50,15 @@ def section_extremes(
     """
     for section, channels in section_channels(loads.model, design.maxima).items():
         for channel in channels:
-            ends = [(MAXIMUM, "maximum", design.maxima[channel])]
-            if channel not in COMPONENTS:  # the minimum of a resultant is of no interest
-                ends.append((MINIMUM, "minimum", design.minima[channel]))
-            for side, kind, extreme in ends:
+            for side, kind, extreme in _listed_extremes(design, channel):
                 unfactored = _other_loads(loads, channels, channel, side, extreme)
-                safety = extreme.safety
                 if is_tension([channel]):
-                    tension_factors = intact_factors(extreme.case.safety, mooring_factors)
-                    # A factor on the smallest tension would hide a line that becomes slack.
-                    factors = tension_factors if side == MAXIMUM else (1.0, 1.0)
-                    others = _factored_tensions(loads, extreme.case, unfactored, factors)
+                    safety = extreme.safety
+                    factors = _tension_factors(extreme.case, side, mooring_factors)
+                    factored = _factored_tensions(loads, extreme.case, unfactored, factors)
                 else:
-                    # A deflection has no factor itself, but the loads that accompany it do.
-                    if not _is_load(loads, channel):
-                        safety = extreme.case.safety or EXTRAPOLATION_FACTOR
-                    others = {
-                        n: x * safety if _is_load(loads, n) else x for n, x in unfactored.items()
-                    }
+                    safety = _section_factor(loads, channel, extreme)
+                    factored = _factored_loads(loads, unfactored, safety)
                 yield SectionExtreme(
                     section=section,
                     channel=channel,
@@ -76,8 +67,41 @@ def section_extremes(
                     safety=float(safety),
                     design_case=extreme.design_case,
                     case=extreme.case,
-                    contemporaneous=others,
+                    contemporaneous=factored,
                 )
+
+
+def _listed_extremes(design: DesignLoads, channel: str) -> Iterator[tuple[int, str, Extreme]]:
+    """Yield the design maximum and minimum of a channel, each as its side, label and extreme."""
+    yield MAXIMUM, "maximum", design.maxima[channel]
+    is_resultant = channel in COMPONENTS
+    if not is_resultant:  # the minimum of a magnitude is of no interest
+        yield MINIMUM, "minimum", design.minima[channel]
+
+
+def _tension_factors(
+    case: LoadCase, side: int, mooring_factors: tuple[float, float]
+) -> tuple[float, float]:
+    """Return the safety factors on mean and dynamic tension at a `MAXIMUM` or `MINIMUM`."""
+    if side == MAXIMUM:
+        return intact_factors(case.safety, mooring_factors)
+    return 1.0, 1.0  # a factor on the smallest tension would hide a line that becomes slack
+
+
+def _section_factor(loads: LoadTable, channel: str, extreme: Extreme) -> float:
+    """Return the safety factor of a section's loads at an extreme of one of its channels."""
+    if _is_load(loads, channel):
+        return extreme.safety
+    # A deflection has no factor itself, so the loads that accompany it get that of the load case.
+    # A load case with the factor 0 has extremes only through the extrapolation of DLC 1.1.
+    return extreme.case.safety or EXTRAPOLATION_FACTOR
+
+
+def _factored_loads(loads: LoadTable, values: dict[str, float], safety: float) -> dict[str, float]:
+    """Return values by channel, with a safety factor on the loads but not on the deflections."""
+    return {
+        name: value * safety if _is_load(loads, name) else value for name, value in values.items()
+    }
 
 
 def _is_load(loads: LoadTable, channel: str) -> bool:

@@ -41,28 +41,12 @@ def governing_cases(study: LifetimeLoads) -> dict[str, LoadCase]:
 def lifetime_alerts(study: LifetimeLoads) -> tuple[Alert, ...]:
     """Return the alerts of the site and the merged alerts of all load cases.
 
-    A warning becomes a note if it concerns only load cases that hardly affect the results.
+    A warning becomes a note if it concerns only minor load cases, which govern no result, and
+    their shares of the damage sum to less than a tenth.
     """
-    case_alerts = [alert for alert in study.loads.alerts if alert.severity != INFO]
-    if study.moorings is not None:
-        # Add what is new with a broken line. These messages begin with "Without line n: ".
-        known = {(alert.code, without_values(alert.message)) for alert in case_alerts}
-        case_alerts += [
-            alert
-            for alert in study.moorings.broken_alerts
-            if (alert.code, without_values(alert.message.partition(": ")[2])) not in known
-        ]
-
+    case_alerts = _case_alerts(study)
     governing = governing_cases(study)
-    is_load = np.isin(study.design.units, LOAD_UNITS)
-    fractions = study.design.damage_fraction[:, is_load].max(axis=1)  # (load cases,)
-    # A warning is minor if all its load cases are fatigue cases that govern no result, and their
-    # largest fractions of the damage of any load sum to less than a tenth.
-    minor_damage_shares = {
-        case.name: share
-        for case, share in zip(study.loads.cases, fractions, strict=True)
-        if case.hours and case.safety <= 1 and case.name not in governing
-    }
+    minor_damage_shares = _minor_damage_shares(study, governing)
 
     alerts = list(study.site_alerts)
     for alert in merged_alerts(case_alerts, governing):
@@ -72,6 +56,34 @@ def lifetime_alerts(study: LifetimeLoads) -> tuple[Alert, ...]:
         of_openfast = alert.code == "minimum_pitch"  # a rounding in ROSCO when OpenFAST runs it
         alerts.append(replace(alert, severity=INFO) if is_minor or of_openfast else alert)
     return tuple(alerts)
+
+
+def _case_alerts(study: LifetimeLoads) -> list[Alert]:
+    """Return the warnings and errors of the load cases, and the further alerts of broken lines."""
+    case_alerts = [alert for alert in study.loads.alerts if alert.severity != INFO]
+    if study.moorings is not None:
+        # Add what is new with a broken line. These messages begin with "Without line n: ".
+        known = {(alert.code, without_values(alert.message)) for alert in case_alerts}
+        case_alerts += [
+            alert
+            for alert in study.moorings.broken_alerts
+            if (alert.code, without_values(alert.message.partition(": ")[2])) not in known
+        ]
+    return case_alerts
+
+
+def _minor_damage_shares(study: LifetimeLoads, governing: dict[str, LoadCase]) -> dict[str, float]:
+    """Return by name the largest share that each minor load case has in the damage of any load.
+
+    A minor load case counts for fatigue, has no safety factor above 1, and is not `governing`.
+    """
+    is_load = np.isin(study.design.units, LOAD_UNITS)
+    fractions = study.design.damage_fraction[:, is_load].max(axis=1)  # (load cases,)
+    return {
+        case.name: share
+        for case, share in zip(study.loads.cases, fractions, strict=True)
+        if case.hours and case.safety <= 1 and case.name not in governing
+    }
 
 
 def merged_notes(alerts: Iterable[Alert]) -> tuple[str, ...]:

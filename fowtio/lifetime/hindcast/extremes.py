@@ -144,17 +144,7 @@ def contour_cases(
     if len(hindcast) < MIN_SAMPLES:
         raise ModelError(f"the record has {len(hindcast)} rows, but a fit needs {MIN_SAMPLES}")
 
-    # Fit the distribution to at most `MAX_FITTED` rows at equal intervals of time.
-    states = hindcast.wind_speed, hindcast.total_height, hindcast.dominant(hindcast.period)
-    elapsed = np.cumsum(hindcast.hours / hindcast.hours.mean())  # in mean time steps
-    stride = -(-len(hindcast) // MAX_FITTED) | 1  # the quotient, rounded up to an odd number
-    marks = np.arange(0.5, len(hindcast), stride)
-    data = np.column_stack(states)[np.searchsorted(elapsed, marks)]
-    data = data[(data > 0).all(axis=1)]
-    if not len(data) or not np.ptp(data, axis=0).all():
-        raise ModelError("wind speed, Hs or Tp is constant")
-    columns = zip((WIND, HEIGHT, PERIOD), data.T, strict=True)
-    measured = {name: values for name, values in columns if name not in hindcast.assumed}
+    measured = _states_to_fit(hindcast)
     fit = fit_joint(measured)
     site = Site(
         path=hindcast.path,
@@ -166,18 +156,46 @@ def contour_cases(
         state_duration=duration / 3600,
     )
 
+    highest_seas = _highest_seas(site, return_period, hindcast.conditions.cut_out)
+    cases = [
+        _contour_case(hindcast, k, *map(float, state)) for k, state in enumerate(highest_seas, 1)
+    ]
+    return cases, list(fit_alerts(fit.model, measured, site.state_duration, return_period))
+
+
+def _states_to_fit(hindcast: Hindcast) -> dict[str, np.ndarray]:
+    """Return wind speed, Hs and Tp by name, in at most `MAX_FITTED` rows at equal time intervals.
+
+    Rows with a zero are left out, and so are variables that are assumed instead of recorded.
+    """
+    states = hindcast.wind_speed, hindcast.total_height, hindcast.dominant(hindcast.period)
+    elapsed = np.cumsum(hindcast.hours / hindcast.hours.mean())  # in mean time steps
+    stride = -(-len(hindcast) // MAX_FITTED) | 1  # the quotient, rounded up to an odd number
+    marks = np.arange(0.5, len(hindcast), stride)
+    data = np.column_stack(states)[np.searchsorted(elapsed, marks)]
+
+    data = data[(data > 0).all(axis=1)]
+    if not len(data) or not np.ptp(data, axis=0).all():
+        raise ModelError("wind speed, Hs or Tp is constant")
+    columns = zip((WIND, HEIGHT, PERIOD), data.T, strict=True)
+    return {name: values for name, values in columns if name not in hindcast.assumed}
+
+
+def _highest_seas(
+    site: Site, return_period: float, cut_out: float
+) -> list[tuple[float, float, float]]:
+    """Return wind speed, Hs and Tp of the highest sea on a contour at each of several wind speeds.
+
+    The last entry is the highest sea of the whole contour.
+    """
     # Take wind speeds in steps of 2 m/s below cut-out, and three up to the end of the contour.
-    cut_out = hindcast.conditions.cut_out
     _, highest_wind = hub_wind_range(site, return_period)
     storm_speeds = np.linspace(cut_out, 0.995 * highest_wind, 4)[1:]
     speeds = [*np.arange(cut_out, 8.0, -2.0), *storm_speeds]
     lines = site_isolines(site, return_period, sorted(set(speeds)))
     highest_seas = [(line.hub_wind_speed, line.max_hs, line.tp_at_max_hs) for line in lines]
     highest_seas.append(tuple(highest_sea(site.model, site_reliability_index(site, return_period))))
-    cases = [
-        _contour_case(hindcast, k, *map(float, state)) for k, state in enumerate(highest_seas, 1)
-    ]
-    return cases, list(fit_alerts(fit.model, measured, site.state_duration, return_period))
+    return highest_seas
 
 
 def _contour_case(

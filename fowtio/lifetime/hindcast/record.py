@@ -186,14 +186,7 @@ def read_hindcast(
     height, period, sea_headings = _seas(record, alerts)
     speed, turbulence = _wind(record, height, hub_height, conditions, alerts)
     wind_heading, heading = _headings(record, height, sea_headings, conditions, alerts)
-    current = record.values.get("current_speed", np.zeros(len(speed)))
-    if current.any() and "current_heading" not in record.values:
-        alerts.append(
-            hindcast_alert("The record has no current direction; that of the wind is taken.")
-        )
-    current_heading = np.where(
-        current == 0, 0.0, record.values.get("current_heading", wind_heading)
-    )
+    current, current_heading = _current(record, wind_heading, alerts)
 
     # Keep the complete rows. A calm or an absent sea needs no direction and no period.
     arrays = {
@@ -213,13 +206,8 @@ def read_hindcast(
 
     steps = _time_steps(record.time)
     covered_hours = steps[complete].sum()
-    # Gaps have the climate of the rest. A record of less than a year is not extrapolated.
     duration = (record.time[-1] - record.time[0]) / np.timedelta64(1, "h") + steps[-1]
-    annual_hours = (
-        min(duration, HOURS_PER_YEAR)
-        if covered_hours >= MIN_COVERAGE * HOURS_PER_YEAR
-        else covered_hours
-    )
+    annual_hours = _annual_hours(covered_hours, duration)
     alerts += [
         *_completeness_alerts(record, steps, complete, covered_hours / duration),
         *_season_alerts(record, steps * complete),
@@ -240,6 +228,35 @@ def read_hindcast(
         alerts=tuple(alerts),
         **{name: values[complete] for name, values in arrays.items()},
     )
+
+
+def _current(
+    record: Metocean, wind_heading: np.ndarray, alerts: list[Alert]
+) -> tuple[np.ndarray, np.ndarray]:
+    """Return the speed [m/s] and heading [rad] of the current in each row, or zeros without one.
+
+    Assumptions are appended to `alerts`.
+    """
+    current = record.values.get("current_speed", np.zeros(len(record.time)))
+    if current.any() and "current_heading" not in record.values:
+        alerts.append(
+            hindcast_alert("The record has no current direction; that of the wind is taken.")
+        )
+    current_heading = np.where(
+        current == 0, 0.0, record.values.get("current_heading", wind_heading)
+    )
+    return current, current_heading
+
+
+def _annual_hours(covered_hours: float, duration: float) -> float:
+    """Return the hours per year that a record stands for.
+
+    Its complete rows cover `covered_hours` of its `duration` [h]. If they cover enough of a year,
+    the gaps get the climate of the rest. A record of less than a year is not extrapolated.
+    """
+    if covered_hours >= MIN_COVERAGE * HOURS_PER_YEAR:
+        return min(duration, HOURS_PER_YEAR)
+    return covered_hours
 
 
 def _column_alerts(record: Metocean, conditions: Conditions) -> Iterator[Alert]:

@@ -169,7 +169,7 @@ def _alert(message: str, severity: str = INFO, remedy: str = "") -> Alert:
 
 
 def _is_interpolated(case: LoadCase) -> bool:
-    """Whether a row counts for fatigue, and is not a design load case with a safety factor."""
+    """Whether a row counts for fatigue, and its extremes are neither factored nor extrapolated."""
     return case.hours > 0 and case.safety in (0, 1) and EXTRAPOLATED not in case.design_cases
 
 
@@ -185,25 +185,32 @@ def table_loads(
 ) -> tuple[LoadTable, Interpolation | None]:
     """Solve a sample of many load cases, and return its loads and the interpolation errors.
 
-    The hours of the sample are weighted to give the damage of all load cases. Those with a safety
-    factor count for the extremes too. See `load_table` for the exceptions.
+    Fatigue load cases are sampled, and the hours of the sample are weighted to give the damage of
+    them all. All other load cases are solved. The errors are None if nothing is interpolated.
+    See `load_table` for the exceptions.
     """
     require_plausible(table_alerts(sampler.model, cases))
-    rows = [case for case in cases if _is_interpolated(case)]
-    sample = sampler.converged(table_population(rows, sampler.model.options), _extremes)
-    notes = []
-    rows_with_safety = [k for k, case in enumerate(rows) if case.safety]
-    if rows_with_safety:
-        with prefixed("extremes"):
-            _solve_extremes(
-                sample, np.array(rows_with_safety), np.array([c.design_case for c in rows])
-            )
-        text = (
-            "The extremes are those of the solved rows, which include the rows with the largest"
-            " interpolated extremes. Rows with a Safety other than 0 or 1 are always solved."
-        )
-        notes.append(_alert(text))
-    return sampler.weighted(sample, [case for case in cases if not _is_interpolated(case)], *notes)
+    fatigue_cases = [case for case in cases if _is_interpolated(case)]
+    always_solved = [case for case in cases if not _is_interpolated(case)]
+
+    # The sample grows until the lifetime DELs converge. The extremes are interpolated as well.
+    population = table_population(fatigue_cases, sampler.model.options)
+    sample = sampler.converged(population, more=_extremes)
+
+    # A safety factor of 0 means that a load case counts for fatigue only.
+    indices_for_extremes = [k for k, case in enumerate(fatigue_cases) if case.safety != 0]
+    if not indices_for_extremes:
+        return sampler.weighted(sample, always_solved)
+
+    # The load cases that may govern an extreme of their DLC are solved and join the sample.
+    dlc_of_case = np.array([case.design_case for case in fatigue_cases])
+    with prefixed("extremes"):
+        _solve_extremes(sample, np.array(indices_for_extremes), dlc_of_case)
+    note = _alert(
+        "The extremes are those of the solved rows, which include the rows with the largest"
+        " interpolated extremes. Rows with a Safety other than 0 or 1 are always solved."
+    )
+    return sampler.weighted(sample, always_solved, note)
 
 
 def _extremes(table: LoadTable) -> Measures:

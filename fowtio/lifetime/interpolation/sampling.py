@@ -309,17 +309,7 @@ class SolvedRows:
         initial_hours = np.bincount(neighbour, hours[untried], len(solved)) + hours[solved]
         total_hours = initial_hours.sum()
 
-        # For each part, such as the tower base, find the share of its lifetime damage that one hour
-        # of each solved row does, (solved rows, points). The points lie around or along the part.
-        # They are sorted by damage, and those with less than `_WEAK` of the largest are left out.
-        damage_shares = {}
-        for name in bounds:
-            values, exponent, _ = self.values[name]
-            damage = self.damage[name]
-            relevant_count = (damage >= _WEAK * damage.max()).sum()
-            worst_first = np.argsort(-damage)[:relevant_count]
-            damage_shares[name] = values[solved][:, worst_first] ** exponent / damage[worst_first]
-
+        damage_shares = {name: self._damage_shares(name, solved) for name in bounds}
         # The `weights` are the adjusted hours, for which weights @ shares is 1 in every column.
         # They thus reproduce the total time, the time and energy of each wind bin, and the damages.
         time_shares = [np.full(len(solved), 1 / total_hours), *self._wind_fractions()]
@@ -333,6 +323,18 @@ class SolvedRows:
             del_ratio = (weights @ share[:, 0]) ** (1 / self.values[name].exponent)
             errors[name] = bounds[name] + abs(del_ratio - 1)
         return self.cases(dict(zip(solved.tolist(), weights.tolist(), strict=True))), errors
+
+    def _damage_shares(self, name: str, solved: np.ndarray) -> np.ndarray:
+        """Return the share of a part's lifetime damage that one hour of each solved load case does.
+
+        The shape is (solved, points). The points lie around or along the part `name`, such as the
+        tower base. The most damaged is first; those below `_WEAK` times its damage are left out.
+        """
+        dels, exponent, _ = self.values[name]
+        damage = self.damage[name]
+        relevant_count = (damage >= _WEAK * damage.max()).sum()
+        worst_first = np.argsort(-damage)[:relevant_count]
+        return dels[solved][:, worst_first] ** exponent / damage[worst_first]
 
     def _wind_fractions(self) -> Iterator[np.ndarray]:
         """Yield constraints (solved load cases,) that preserve power curve and annual energy.

@@ -78,25 +78,30 @@ class WaveResponse:
         # S ωⁿ Δω has the shape (rows, seas, bands, orders).
         energy = (self._energy(indices)[..., None] * _OMEGA[:, None] ** ORDERS).astype(np.float32)
 
-        # The logarithm of a squared RAO is linear in the sector between two tabulated headings.
+        # Sector k lies between the tabulated headings k and k + 1. These arrays are (rows, seas).
         position = (self.rows.heading[indices] - HEADINGS[0]) / (HEADINGS[1] - HEADINGS[0])
         sector, fraction = np.divmod(position.astype(np.float32), 1)
         moments = np.zeros((*sector.shape, len(self.levels), len(ORDERS)))
-        # Each pass takes the seas whose heading lies between the tabulated headings k and k + 1.
-        for k, basis in enumerate(self.basis):
+        for k in range(len(self.basis)):
             row, sea = np.nonzero(sector % len(HEADINGS) == k)
-            row_scores = scores[:, row]
-            weight = fraction[row, sea, None]
-            # One product gives (1 - weight) × scores @ basis k + weight × scores @ basis k + 1.
-            both_scores = np.concatenate([(1 - weight) * row_scores, weight * row_scores], axis=-1)
-            both_bases = np.concatenate([basis, self.basis[(k + 1) % len(HEADINGS)]], axis=1)
-            # The result is (selected seas, channels, bands), without the floor that was added
-            # before the logarithm was taken.
-            squared_raos = np.exp(both_scores @ both_bases).swapaxes(0, 1) - _FLOOR_OF_GAIN
+            squared_raos = self._squared_raos(scores[:, row], k, fraction[row, sea, None])
             moments[row, sea] = squared_raos @ energy[row, sea]
 
         of_all_seas = moments.sum(axis=1)
         return of_all_seas.swapaxes(1, 2) * self.levels
+
+    def _squared_raos(self, scores: np.ndarray, sector: int, weight: np.ndarray) -> np.ndarray:
+        """Return the squared RAOs (seas, channels, bands), relative to `levels`, in one sector.
+
+        Each is exp(scores @ basis) - floor, with the `scores` (channels, seas, 1 + RANK) of the
+        principal components. Their basis is linear between the tabulated headings `sector` and
+        `sector + 1`, over which `weight` (seas, 1) goes from 0 to 1.
+        """
+        start, end = self.basis[sector], self.basis[(sector + 1) % len(HEADINGS)]
+        # One product gives (1 - weight) × scores @ start + weight × scores @ end.
+        both_scores = np.concatenate([(1 - weight) * scores, weight * scores], axis=-1)
+        both_bases = np.concatenate([start, end], axis=1)
+        return np.exp(both_scores @ both_bases).swapaxes(0, 1) - _FLOOR_OF_GAIN
 
 
 class WindResponse:
@@ -141,25 +146,21 @@ class WindResponse:
 
         # Line tensions are interpolated over the mean offset too. It is unknown in unsolved rows,
         # so it is itself kriged over `rows.operation`, the conditions other than wave headings.
-        # As a complex number surge + i sway, it is scaled and rotated into the axes of the wind.
         surge, sway = (mean.get(name, np.zeros(len(solved))) for name in COMPONENTS[OFFSET])
-        typical_offset = max(np.hypot(surge, sway).mean(), 1e-9)
-        offset = (surge + 1j * sway) * np.exp(-1j * wind_heading) / typical_offset
-        along_and_across = np.column_stack([offset.real, offset.imag])
+        along_and_across = _offset_in_wind_axes(surge, sway, wind_heading)
         self.offset = fit_kriging(rows.operation[solved], along_and_across, rows.wind_axes)
         offsets = self._offset(solved)
 
-        # The tensions at both ends of a line, T[k] and T_a[k], share one interpolation. All other
-        # channels have the line "", and share another with several families of kernels.
-        # Each entry of `parts` has the channel indices, the line's direction, and the kriging.
-        lines = [n.partition("[")[2] if n.startswith(("T[", "T_a[")) else "" for n in names]
+        # Each mooring line has an interpolation of its own, and all other channels share one.
         self.parts = []
-        for line in dict.fromkeys(lines):
-            columns = np.flatnonzero(np.array(lines) == line)
-            direction = _gradient_direction(surge, sway, mean[names[columns[0]]]) if line else None
+        for columns, is_line in _channel_groups(names):
+            direction: float | None = None
+            if is_line:
+                mean_tension = mean[names[columns[0]]]
+                direction = _gradient_direction(surge, sway, mean_tension)
             points = self._points(solved, offsets, direction)
             values = logarithms[..., columns].reshape(len(solved), -1)
-            families = 1 if line else _WIND_FAMILIES
+            families = 1 if is_line else _WIND_FAMILIES  # of kernels
             kriging = fit_kriging(points, values, leading=rows.wind_axes, families=families)
             self.parts.append((columns, direction, kriging))
 
@@ -213,6 +214,25 @@ class WindResponse:
             logarithms[..., columns] = predicted.reshape(len(indices), len(ORDERS), -1)
         moments = np.maximum(np.exp(logarithms) - self.floor, 0.0) ** 2
         return self._rotated(moments, -self.rows.wind_heading[indices])
+
+
+def _offset_in_wind_axes(
+    surge: np.ndarray, sway: np.ndarray, wind_heading: np.ndarray
+) -> np.ndarray:
+    """Return offsets (load cases, 2) along and across the wind, over their mean magnitude."""
+    typical_offset = max(np.hypot(surge, sway).mean(), 1e-9)
+    offset = (surge + 1j * sway) * np.exp(-1j * wind_heading) / typical_offset
+    return np.column_stack([offset.real, offset.imag])
+
+
+def _channel_groups(names: list[str]) -> Iterator[tuple[np.ndarray, bool]]:
+    """Yield the indices of each group of channels, and whether it is that of a mooring line.
+
+    The tensions at both ends of a line, T[k] and T_a[k], form a group. So do all other channels.
+    """
+    labels = [name.partition("[")[2] if name.startswith(("T[", "T_a[")) else "" for name in names]
+    for label in dict.fromkeys(labels):
+        yield np.flatnonzero(np.array(labels) == label), label != ""
 
 
 def _gradient_direction(surge: np.ndarray, sway: np.ndarray, tension: np.ndarray) -> float:

@@ -19,7 +19,7 @@ from model.loads.resultants import OFFSET
 from model.loads.sections import anchor_tensions
 from model.loads.statistics import Statistics, statistics
 from model.mooring.dynamic import nonlinear_variance_factor
-from model.mooring.system import MooringState, line_profiles, mooring_state
+from model.mooring.system import MooringState, MooringSystem, line_profiles, mooring_state
 from model.sizing.damage import steady_load
 from model.turbine.control.response import ROTOR_SIGNALS
 
@@ -208,37 +208,56 @@ def _extremes(
     assert state is not None
     assert restoring is not None
 
-    # The angles (ends, offsets, lines) are those of the static lines at the extreme offsets.
+    # Angles and clearances are those of the static lines at the extreme offsets.
     _, at_end_b = ends
     offsets = _design_offsets(result, at_end_b, state, ropes)
     at_extremes = mooring_state(system, offsets, state.point_position)
-    angles = (
-        np.arctan2(at_extremes.anchor_vertical, at_extremes.anchor_horizontal),
-        np.arctan2(-at_extremes.fairlead_vertical, at_extremes.fairlead_horizontal),
-    )
-    # A line that rests on the seabed does not lift its anchor, even if the seabed slopes.
-    uplift = np.where(at_extremes.grounded_length > 0, 0.0, angles)
-    is_anchor = np.array(system.point_kind)[system.ends] == "fixed"  # (lines, ends)
-
-    # Only fibre ropes are checked for contact with the seabed; the other lines keep NaN.
-    clearance, grounded = np.full((2, len(is_anchor)), np.nan)
-    if ropes:
-        profiles, _ = line_profiles(system, at_extremes)
-        points = profiles[:, ropes]  # (offsets, ropes, points, 3)
-        above_seabed = points[..., 2] + system.depth_at(points)
-        clearance[ropes] = np.maximum(above_seabed.min(axis=(0, 2)), 0.0)
-        grounded[ropes] = at_extremes.grounded_length[:, ropes].max(axis=0)
+    uplift_angle = _uplift_angles(system, at_extremes)
+    clearance, grounded = _seabed_contact(system, at_extremes, ropes)
     return MooringExtremes(
         mean=_at_both_ends(ends, "mean"),
         maximum=_at_both_ends(ends, "maximum"),
         minimum=_at_both_ends(ends, "minimum"),
-        uplift_angle=np.where(is_anchor, np.maximum(uplift.max(axis=1).T, 0.0), np.nan),
+        uplift_angle=uplift_angle,
         clearance=clearance,
         grounded_length=grounded,
         position=state.offset[[0, 1, 5]],  # surge, sway and yaw
         envelope=_envelope(result),
         load=-restoring.force[:2],  # the horizontal load that the moorings balance
     )
+
+
+def _uplift_angles(system: MooringSystem, at_extremes: MooringState) -> np.ndarray:
+    """Return the largest angle (lines, ends) [rad] at which each line rises from an anchor.
+
+    `at_extremes` holds the static lines at several offsets. Either end, A ("anchor") or B
+    ("fairlead"), can be anchored. An end that is not has NaN.
+    """
+    angles = (
+        np.arctan2(at_extremes.anchor_vertical, at_extremes.anchor_horizontal),
+        np.arctan2(-at_extremes.fairlead_vertical, at_extremes.fairlead_horizontal),
+    )
+    # A line that rests on the seabed does not lift its anchor, even if the seabed slopes.
+    uplift = np.where(at_extremes.grounded_length > 0, 0.0, angles)  # (ends, offsets, lines)
+    is_anchor = np.array(system.point_kind)[system.ends] == "fixed"  # (lines, ends)
+    return np.where(is_anchor, np.maximum(uplift.max(axis=1).T, 0.0), np.nan)
+
+
+def _seabed_contact(
+    system: MooringSystem, at_extremes: MooringState, ropes: list[int]
+) -> tuple[np.ndarray, np.ndarray]:
+    """Return the least clearance and the largest grounded length (lines,) [m] over all offsets.
+
+    Only the fibre ropes, with the indices `ropes`, are checked; the other lines have NaN.
+    """
+    clearance, grounded = np.full((2, len(system.ends)), np.nan)
+    if ropes:
+        profiles, _ = line_profiles(system, at_extremes)
+        points = profiles[:, ropes]  # (offsets, ropes, points, 3)
+        above_seabed = points[..., 2] + system.depth_at(points)
+        clearance[ropes] = np.maximum(above_seabed.min(axis=(0, 2)), 0.0)
+        grounded[ropes] = at_extremes.grounded_length[:, ropes].max(axis=0)
+    return clearance, grounded
 
 
 def _design_offsets(

@@ -238,9 +238,7 @@ def _newton_step(job: Job, trim: Trim, record: dict[str, np.ndarray]) -> Trim:
     window = _window(record["Time"])
     mean_weights, _, _ = window
     mean = {name: float(mean_weights @ values) for name, values in record.items()}
-    # The next run starts with the mean deflections of the tower and of all blades.
-    for kind in ("TTDspFA", "TTDspSS", "OoPDefl", "IPDefl"):
-        run.set(ED, {kind: np.mean([v for k, v in mean.items() if k.startswith(kind)]).round(5)})
+    _set_initial_deflections(run, mean)
 
     # ElastoDyn's motions are those of its reference point, and fowtio's those of the origin. The
     # rows of `motion` are the mean displacement from the trim, velocity and acceleration.
@@ -255,19 +253,17 @@ def _newton_step(job: Job, trim: Trim, record: dict[str, np.ndarray]) -> Trim:
     # per platform motion, and `gearing` the generator torque per rotor torque.
     hub_surge, _, _ = point_motion([0.0, 0.0, job.model.structure.hub_height])
     gearing = structure.number("GBoxEff") / 100 / structure.number("GBRatio")
-    torque = 1e3 * mean["RotTorq"] if trim.rotor_speed else 0.0
-    pitch, torque, thrust_change = _rotor_step(job, trim, torque, gearing, hub_surge @ velocity)
+    recorded_torque = 1e3 * mean["RotTorq"] if trim.rotor_speed else 0.0
+    pitch, torque, thrust_change = _rotor_step(
+        job, trim, recorded_torque, gearing, hub_surge @ velocity
+    )
 
     # The unbalanced load is K q + B q' + M q'', where `matrices` (3, 6, 6) holds K, B and M.
     matrices = _platform_matrices(job, offset)
     stiffness, _, _ = matrices
     load = np.einsum("kij,kj->i", matrices, motion) + hub_surge * thrust_change
     free = np.array([structure.flag(name) for name in PLATFORM_FLAGS])
-    # The free DOFs move until K balances that load. Each column of `basis` is the motion of the
-    # origin per unit of a free DOF, so `step` is a motion of ElastoDyn's reference point.
-    step = np.zeros(6)
-    basis = np.linalg.inv(to_reference)[:, free]
-    step[free] = np.linalg.lstsq(basis.T @ stiffness @ basis, basis.T @ load)[0]
+    step = _static_displacement(stiffness, load, to_reference, free)
     size = _size(job, step)
 
     # If the system is "whole", the turbine is on its floater and moves by at most _MAX_STEP. A
@@ -284,6 +280,27 @@ def _newton_step(job: Job, trim: Trim, record: dict[str, np.ndarray]) -> Trim:
         iterations=trim.iterations + 1,
         residual=max(size, abs(pitch - trim.blade_pitch)) / ANGLE_TOLERANCE,
     )
+
+
+def _set_initial_deflections(run: RunInput, mean: dict[str, float]) -> None:
+    """Start the next run at the `mean` deflections, by channel, averaged over the blades."""
+    for kind in ("TTDspFA", "TTDspSS", "OoPDefl", "IPDefl"):
+        deflections = [value for channel, value in mean.items() if channel.startswith(kind)]
+        run.set(ED, {kind: np.mean(deflections).round(5)})
+
+
+def _static_displacement(
+    stiffness: np.ndarray, load: np.ndarray, to_reference: np.ndarray, free: np.ndarray
+) -> np.ndarray:
+    """Return the displacement (6,) of ElastoDyn's reference point that balances a load, K q = f.
+
+    `stiffness` (6, 6) and `load` (6,) refer to the origin, whose motion `to_reference` (6, 6)
+    converts to that of the reference point. Only the DOFs in the mask `free` (6,) move.
+    """
+    basis = np.linalg.inv(to_reference)[:, free]  # the motion of the origin per free DOF
+    displacement = np.zeros(6)
+    displacement[free] = np.linalg.lstsq(basis.T @ stiffness @ basis, basis.T @ load)[0]
+    return displacement
 
 
 def _platform_matrices(job: Job, offset: np.ndarray) -> np.ndarray:

@@ -45,20 +45,10 @@ def _balance(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     if "heave" not in system.dofs or "heave" in system.constrained or not hydro.volume:
         return
 
-    # The platform is put at rest, because its mean heave includes the set-down by the moorings.
-    heave = system.dofs.index("heave")
-    offset = point.mean.offset.copy()
-    offset[system.platform] = 0.0
-    forces = [system.constant, *system.user_forces]
-    if system.mooring is not None:  # a floater is in balance at the water level of its design
-        mooring = at_water_level(system.mooring, -point.operation.water_level)
-        forces.append(QuasiStaticMooring(mooring))
-    loads, (stiffness,) = static_terms(forces, system.dofs, offset[None])
-    net_force = loads[:, 0, heave].sum()  # the axes are force, position and DOF
-
+    net_force, heave_stiffness = _heave_at_rest(point)
     fraction = net_force / (hydro.density * hydro.gravity * hydro.volume)
     hydrostatic_heave = np.asarray(hydro.hydrostatic_stiffness)[2, 2]
-    has_tendons = stiffness[heave, heave] > 2 * hydrostatic_heave
+    has_tendons = heave_stiffness > 2 * hydrostatic_heave
     allowance = 3 if has_tendons else 1  # tendons take up an imbalance with little motion
     if abs(fraction) <= 0.01 * allowance:
         return
@@ -70,8 +60,24 @@ def _balance(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     if has_tendons or abs(fraction) > _LARGE_IMBALANCE:
         yield ERROR if abs(fraction) > GROSS_IMBALANCE * allowance else WARNING, f"{text}."
     else:
-        rise = abs(net_force / stiffness[heave, heave])
+        rise = abs(net_force / heave_stiffness)
         yield rise / draft(model), f"{text} by {rise:.2g} m."
+
+
+def _heave_at_rest(point: OperatingPoint) -> tuple[float, float]:
+    """Return the net upward force [N] and the heave stiffness [N/m] at zero platform offset."""
+    system = point.system
+    # The platform is put at rest, because its mean heave includes the set-down by the moorings.
+    heave = system.dofs.index("heave")
+    offset = point.mean.offset.copy()
+    offset[system.platform] = 0.0
+    forces = [system.constant, *system.user_forces]
+    if system.mooring is not None:  # a floater is in balance at the water level of its design
+        mooring = at_water_level(system.mooring, -point.operation.water_level)
+        forces.append(QuasiStaticMooring(mooring))
+    loads, (stiffness,) = static_terms(forces, system.dofs, offset[None])
+    net_force = loads[:, 0, heave].sum()  # the axes are force, position and DOF
+    return net_force, stiffness[heave, heave]
 
 
 @check("point", "offset", "Check masses, moorings and thrust; the model is linear.")

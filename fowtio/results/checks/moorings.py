@@ -176,13 +176,7 @@ def _lines(mooring: MooringSystem, state: MooringState, where: str) -> Iterator[
     Chain and wire break below 2 % strain, and fibre ropes at 10 to 25 %. Drag anchors are laid for
     little or no uplift. `where` is the label of the operating point.
     """
-    # The strain is T / EA, unless the line has a tension-strain table.
-    strain = state.fairlead_tension / mooring.axial_stiffness
-    beyond_table = np.zeros(len(strain), dtype=bool)
-    for k, curve in enumerate(mooring.strain_curves):
-        if curve is not None:
-            strain[k] = np.interp(state.fairlead_tension[k], curve.tension, curve.strain)
-            beyond_table[k] = state.fairlead_tension[k] > curve.tension[-1]
+    strain, beyond_table = _fairlead_strain(mooring, state)
     fibre = mooring.mass_per_length < _FIBRE_DENSITY * np.pi / 4 * mooring.diameter**2
     stretched = strain > np.where(fibre, 0.1, 0.02)
 
@@ -190,11 +184,7 @@ def _lines(mooring: MooringSystem, state: MooringState, where: str) -> Iterator[
     weight = mooring.weight_per_length * mooring.length
     is_catenary = (weight > 0.1 * state.fairlead_tension) & ~power_cables(mooring)
     slack = state.fairlead_horizontal < 0.02 * state.fairlead_tension
-    anchored = np.isin(mooring.end_a, mooring.points["fixed"])
-    for lines, _ in mooring.legs:  # a leg that is mostly fibre rope is taut by design
-        fibre_length = (mooring.length * fibre)[lines].sum()
-        anchored[lines] &= fibre_length < mooring.length[lines].sum() / 2
-    uplift = np.where(anchored, np.degrees(state.anchor_uplift_angle), 0.0)
+    uplift = _anchor_uplift(mooring, state, fibre)
 
     for bad, text in (
         (stretched, f"stretched by {100 * (strain * stretched).max():.1f} %"),
@@ -206,6 +196,32 @@ def _lines(mooring: MooringSystem, state: MooringState, where: str) -> Iterator[
             names = _listed(mooring.line_names, np.flatnonzero(bad))
             subject = f"Line {names} is" if np.sum(bad) == 1 else f"Lines {names} are"
             yield f"{subject} {text} ({where})."
+
+
+def _fairlead_strain(mooring: MooringSystem, state: MooringState) -> tuple[np.ndarray, np.ndarray]:
+    """Return the strain of each line, and whether its tension exceeds its tension-strain table.
+
+    The strain is T / EA for a line without such a table.
+    """
+    strain = state.fairlead_tension / mooring.axial_stiffness
+    beyond_table = np.zeros(len(strain), dtype=bool)
+    for k, curve in enumerate(mooring.strain_curves):
+        if curve is not None:
+            strain[k] = np.interp(state.fairlead_tension[k], curve.tension, curve.strain)
+            beyond_table[k] = state.fairlead_tension[k] > curve.tension[-1]
+    return strain, beyond_table
+
+
+def _anchor_uplift(mooring: MooringSystem, state: MooringState, fibre: np.ndarray) -> np.ndarray:
+    """Return the uplift angles (lines,) [deg] at the anchors; `fibre` marks the fibre ropes.
+
+    The angle is zero for a line without an anchor at its end A, and in a leg of mostly fibre rope.
+    """
+    anchored = np.isin(mooring.end_a, mooring.points["fixed"])
+    for lines, _ in mooring.legs:  # a leg that is mostly fibre rope is taut by design
+        fibre_length = (mooring.length * fibre)[lines].sum()
+        anchored[lines] &= fibre_length < mooring.length[lines].sum() / 2
+    return np.where(anchored, np.degrees(state.anchor_uplift_angle), 0.0)
 
 
 @check("point", "mooring_buoy", "Use a smaller buoy, or shorter lines.")

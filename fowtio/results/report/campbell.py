@@ -209,6 +209,24 @@ def campbell_chart(
     diagrams: Sequence[Campbell], axis: str | None = None, max_frequency: float = MAX_FREQUENCY
 ) -> Chart:
     """Return one or several diagrams as a chart; see `Campbell.plot`."""
+    label, abscissae = _abscissae(diagrams, axis)
+    speeds = np.hstack([*abscissae.values()])
+    if np.ptp(speeds) == 0:  # a single operating point
+        speeds = np.array([max(speeds[0] - 2, 0.0), speeds[0] + 2])
+    span = chart.linear_axis(speeds, zero=False, label=label, margin=0.03)
+    x = replace(span, high=span.high + _LABEL_ROOM * (span.high - span.low))
+
+    panels = [
+        Panel(title=title, x=x, plots=_plots(abscissae, styles, x), width=chart.FULL)
+        for title, styles in _mode_groups(diagrams, max_frequency).items()
+    ]
+    return Chart(panels=panels, columns=1)
+
+
+def _abscissae(
+    diagrams: Sequence[Campbell], axis: str | None
+) -> tuple[str, dict[Campbell, np.ndarray]]:
+    """Return the label of the axis "wind" or "rotor", and the speeds of each diagram on it."""
     wind = np.hstack([diagram.wind_speed for diagram in diagrams])
     rotor = np.hstack([diagram.rotor_speed for diagram in diagrams])
     # The default axis is the speed with the larger range of numbers, in m/s or rad/s. It is the
@@ -222,14 +240,11 @@ def campbell_chart(
         abscissae = {diagram: diagram.rotor_speed * 30 / np.pi for diagram in diagrams}
     else:
         raise ModelError(f"the axis is {axis!r}; expected rotor, or wind if all files state it")
+    return label, abscissae
 
-    speeds = np.hstack([*abscissae.values()])
-    if np.ptp(speeds) == 0:  # a single operating point
-        speeds = np.array([max(speeds[0] - 2, 0.0), speeds[0] + 2])
-    span = chart.linear_axis(speeds, zero=False, label=label, margin=0.03)
-    x = replace(span, high=span.high + _LABEL_ROOM * (span.high - span.low))
 
-    # Each group is a panel, and maps its modes to the numbers of their line styles.
+def _mode_groups(diagrams: Sequence[Campbell], max_frequency: float) -> dict[str, dict[str, int]]:
+    """Return, by the title of each panel, its modes with the numbers of their line styles."""
     names = list(dict.fromkeys(name for d in diagrams for name in _below(d, max_frequency)))
     slow = {name for diagram in diagrams for name in _below(diagram, _PLATFORM_BAND)}
     groups = {
@@ -237,13 +252,7 @@ def campbell_chart(
         "Structural modes": {name: k for k, name in enumerate(names) if name not in slow},
     }
     groups = {title: styles for title, styles in groups.items() if styles}
-    if not groups:
-        groups = {f"No modes below {max_frequency:g} Hz": {}}
-    panels = [
-        Panel(title=title, x=x, plots=_plots(abscissae, styles, x), width=chart.FULL)
-        for title, styles in groups.items()
-    ]
-    return Chart(panels=panels, columns=1)
+    return groups or {f"No modes below {max_frequency:g} Hz": {}}
 
 
 def _below(diagram: Campbell, limit: float) -> dict[str, int]:
@@ -279,27 +288,41 @@ def _plots(abscissae: dict[Campbell, np.ndarray], styles: dict[str, int], x: Axi
     crossing_speed, crossing_hertz = rotor_crossings(first, abscissae[first], rows, orders).T
     label = f"crossing of a harmonic, with less than {100 * _RESONANT:g} % of damping"
     rings = _marks(crossing_speed, crossing_hertz, label, "circle", chart.INK)
-    mode, point = np.nonzero(first.damping_ratio[rows] < -_MIN_DAMPING / 100)
-    unstable_frequency, unstable_damping = [
-        _marks(
-            abscissae[first][point],
-            values[rows][mode, point],
-            "negative damping",
-            marker="triangle",
-        )
-        for values in (first.frequency_hz, 100 * first.damping_ratio)
-    ]
+    unstable_frequency, unstable_damping = _unstable_marks(first, abscissae[first], rows)
 
-    # Several diagrams are told apart in the legend, by curves without points.
-    no_point = np.full(1, np.nan)
-    legend_entries = [
-        _point_style(Curve(x=no_point, y=no_point, label=diagram.label, colour=chart.INK), number)
-        for number, diagram in enumerate(abscissae if len(abscissae) > 1 else ())
-    ]
+    legend_entries = _legend_entries(list(abscissae))
     zero = chart.horizontal_line(replace(x, high=max(abscissae[first])), 0.0, chart.GREY)
     return [
         _labelled([*harmonics, *frequency], [*legend_entries, *rings, *unstable_frequency], x, y),
         _labelled(damping, [zero, *unstable_damping], x, _damping_axis(damping)),
+    ]
+
+
+def _unstable_marks(
+    diagram: Campbell, speeds: np.ndarray, rows: list[int]
+) -> tuple[list[Curve], list[Curve]]:
+    """Return the marks of negative damping for the plot of frequency and for that of damping.
+
+    `speeds` are the abscissae of the operating points, and `rows` the indices of the drawn modes.
+    """
+    damping_ratio = diagram.damping_ratio[rows]  # (modes, operating points)
+    mode, point = np.nonzero(damping_ratio < -_MIN_DAMPING / 100)
+    hertz = diagram.frequency_hz[rows][mode, point]
+    percent = 100 * damping_ratio[mode, point]
+    return (
+        _marks(speeds[point], hertz, "negative damping", marker="triangle"),
+        _marks(speeds[point], percent, "negative damping", marker="triangle"),
+    )
+
+
+def _legend_entries(diagrams: Sequence[Campbell]) -> list[Curve]:
+    """Return curves without points, which tell several diagrams apart in the legend."""
+    if len(diagrams) < 2:
+        return []
+    no_point = np.full(1, np.nan)
+    return [
+        _point_style(Curve(x=no_point, y=no_point, label=diagram.label, colour=chart.INK), number)
+        for number, diagram in enumerate(diagrams)
     ]
 
 
@@ -353,13 +376,8 @@ def _labelled(curves: list[Curve], marks: list[Curve], x: Axis, y: Axis) -> Plot
     ends.sort(key=lambda end: end[0])  # from bottom to top
     height = max(200.0, 1.8 * chart.LINE_HEIGHT * len(ends))
 
-    # Heights are fractions of the axis here. Label k lies at spacing[k] + shift[k], where `spacing`
-    # stacks the labels from the bottom. They stay a line apart if `shift` never decreases, and the
-    # isotonic regression finds such a shift that puts them nearest to the ends of their lines.
-    spacing = chart.LINE_HEIGHT / height * (np.arange(len(ends)) + 0.5)
     wanted = y.position([end_y for end_y, _, _ in ends])
-    shift = isotonic_regression(wanted - spacing).x
-    levels = y.value(spacing + np.clip(shift, 0.0, 1 - chart.LINE_HEIGHT / height * len(ends)))
+    levels = y.value(_spread_labels(wanted, line_height=chart.LINE_HEIGHT / height))
 
     # The x axis was extended by the fraction _LABEL_ROOM; the labels begin just inside that margin.
     label_x = x.low + (x.high - x.low) / (1 + 0.92 * _LABEL_ROOM)
@@ -378,6 +396,18 @@ def _labelled(curves: list[Curve], marks: list[Curve], x: Axis, y: Axis) -> Plot
         ],
         left_aligned=True,
     )
+
+
+def _spread_labels(wanted: np.ndarray, line_height: float) -> np.ndarray:
+    """Return heights of labels that are a line apart, and nearest to the ascending `wanted` ones.
+
+    All heights are fractions of the axis. The labels are stacked from the bottom and then shifted
+    up. They cannot overlap if the shifts never decrease, which the isotonic regression ensures.
+    """
+    stacked = line_height * (np.arange(len(wanted)) + 0.5)
+    shift = isotonic_regression(wanted - stacked).x
+    room_above = 1 - line_height * len(wanted)
+    return stacked + np.clip(shift, 0.0, room_above)
 
 
 def _rotor_frequency(

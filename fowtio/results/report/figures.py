@@ -77,15 +77,7 @@ def _linear(where: str, transfers: Sequence[Curves], channels: Sequence[str]) ->
     """
     period = [2 * np.pi / rao.omega for rao in transfers]
     in_range = [in_band(p, _PERIODS) for p in period]
-    # The size of a channel is its median over evenly spaced periods, which ignores a narrow peak.
-    sample_omega = 2 * np.pi / np.linspace(*_PERIODS)
-    size = [
-        np.median(
-            [np.interp(sample_omega, rao.omega, magnitude) for magnitude in np.abs(rao.values.T)],
-            axis=1,
-        )
-        for rao in transfers
-    ]
+    size = [_median_magnitude(rao) for rao in transfers]
 
     shortest, longest = _PERIODS
     x = Axis(low=shortest, high=longest, label="Period [s]")
@@ -104,6 +96,13 @@ def _linear(where: str, transfers: Sequence[Curves], channels: Sequence[str]) ->
         "linearised for each load case.",
         figure=Chart(panels=panels),
     )
+
+
+def _median_magnitude(rao: Curves) -> np.ndarray:
+    """Return the median (channels,) over evenly spaced periods, which ignores a narrow peak."""
+    omega = 2 * np.pi / np.linspace(*_PERIODS)
+    by_channel = [np.interp(omega, rao.omega, magnitude) for magnitude in np.abs(rao.values.T)]
+    return np.median(by_channel, axis=1)
 
 
 def _logarithmic(

@@ -253,6 +253,11 @@ def _load_case_section(item: LoadCaseResult) -> Section:
 
 def _cards(operating_points: OperatingPoints, loads: Sequence[LoadCaseResult]) -> list[Card]:
     """Return the key numbers: natural periods, expected maximum motions and loads."""
+    return [*_mode_cards(operating_points), *_extreme_cards(loads)]
+
+
+def _mode_cards(operating_points: OperatingPoints) -> list[Card]:
+    """Return the platform's natural periods and the tower's frequency at the first point."""
     first = operating_points.points[0]
     where = first.label
     hertz = dict(zip(first.modes.names, first.modes.frequency / (2 * np.pi), strict=True))
@@ -264,14 +269,19 @@ def _cards(operating_points: OperatingPoints, loads: Sequence[LoadCaseResult]) -
     if "tower_fa1" in hertz:
         frequency = f"{hertz['tower_fa1']:.3f} Hz"
         cards.append(Card(label="Tower, natural frequency", value=frequency, note=where))
+    return cards
 
-    # Each further card has the largest extreme of its channels in any load case.
+
+def _extreme_cards(loads: Sequence[LoadCaseResult]) -> list[Card]:
+    """Return the largest offset, heel, tower-base moment and tension of all load cases."""
     channels = loads[0].all_statistics
     units = dict(zip(channels.names, channels.units, strict=True))
     channels_by_label = {"offset": [OFFSET], "heel": [HEEL]}
     if not loads[0].model.tower_in_subdyn:
         channels_by_label["tower-base moment"] = [BASE_MOMENT]
     channels_by_label["tension"] = tension_names(units)
+
+    cards = []
     for label, names in channels_by_label.items():
         extremes = [
             (item.largest[n], n, item.case.name) for item in loads for n in names if n in units

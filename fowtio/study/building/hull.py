@@ -15,7 +15,7 @@ from fowtio.study.building.parts import deck_members, study_members
 from fowtio.study.hull.file import read_hull
 from fowtio.study.study_file import Study
 from model.dynamics.rigid_body import RigidBody, joined
-from model.hull.elastic import ElasticHull, end_loads
+from model.hull.elastic import ElasticHull, SectionLoad, end_loads
 from model.hull.tower import base_moments, tower_beams
 from model.sizing.frame import hull_with_frame
 from model.turbine.structure.tower import Tower
@@ -37,7 +37,8 @@ def study_hull(
     """
     hull = deck.hull if deck else None
     mode_count = study.options.hull_modes
-    mode_count = hull.modes if hull and mode_count is None else mode_count
+    if hull and mode_count is None:  # the study leaves HullModes to the deck
+        mode_count = hull.modes
     if not mode_count:
         if study.options.member_loads:
             raise _error(study, "MemberLoads needs an elastic hull; set HullModes to 15")
@@ -60,24 +61,9 @@ def study_hull(
         return None, [Alert(severity=WARNING, code="rigid_hull", message=text, remedy=remedy)]
 
     if deck and deck.hull and not study.hydro:
-        # OpenFAST attaches a potential-flow body to the node nearest to its reference point, which
-        # is its `anchor`.
-        bodies = tuple(
-            body._replace(anchor=nodes[np.linalg.norm(nodes - body.anchor, axis=1).argmin()])
-            for body in deck_bodies(deck, **study.hydro_options)
-        )
-        # A single body is not attached if the distribution of its loads over the hull can be
-        # estimated from the members instead (`is_estimated`).
-        if len(bodies) > 1 or not hull.is_estimated:
-            hull = replace(hull, bodies=bodies)
+        hull = _with_potential_bodies(hull, nodes, study, deck)
 
-    # The end loads of the beams that MemberLoads names become outputs.
-    member_numbers = {f"{number:g}" for number in study.options.member_loads}
-    loads = [load for load in end_loads(hull.frame) if load.beam in member_numbers]
-    if unknown := member_numbers - {load.beam for load in loads}:
-        text = f"MemberLoads: {', '.join(sorted(unknown))} is no beam of the hull"
-        raise _error(study, f"{text}; rigid links and springs have no section loads")
-
+    loads = _member_loads(study, hull)
     # If SubDyn has the lower part of the tower, the moments at the real base are outputs too.
     in_subdyn = deck and deck.hull and structure.tower.is_upper_part
     if in_subdyn and (beams := tower_beams(hull.frame, structure.tower.highest_deck)):
@@ -85,6 +71,32 @@ def study_hull(
         loads += base_moments(beams[-1])
     hull = replace(hull, modes=mode_count, outputs=tuple(dict.fromkeys((*hull.outputs, *loads))))
     return hull, [*_distribution_notes(hull, deck), *_mass_centre_alerts(hull, structure.platform)]
+
+
+def _with_potential_bodies(
+    hull: ElasticHull, nodes: np.ndarray, study: Study, deck: Deck
+) -> ElasticHull:
+    """Return the hull with the deck's potential-flow bodies attached to its nodes (nodes, 3).
+
+    As in OpenFAST, a body acts at the node nearest to its reference point (`anchor`).
+    """
+    bodies = []
+    for body in deck_bodies(deck, **study.hydro_options):
+        nearest = np.linalg.norm(nodes - body.anchor, axis=1).argmin()
+        bodies.append(body._replace(anchor=nodes[nearest]))
+    if len(bodies) <= 1 and hull.is_estimated:
+        return hull  # the members distribute the loads of a single body over the hull instead
+    return replace(hull, bodies=tuple(bodies))
+
+
+def _member_loads(study: Study, hull: ElasticHull) -> list[SectionLoad]:
+    """Return the end loads of the beams that MemberLoads names; raise CaseError."""
+    member_numbers = {f"{number:g}" for number in study.options.member_loads}
+    loads = [load for load in end_loads(hull.frame) if load.beam in member_numbers]
+    if unknown := member_numbers - {load.beam for load in loads}:
+        text = f"MemberLoads: {', '.join(sorted(unknown))} is no beam of the hull"
+        raise _error(study, f"{text}; rigid links and springs have no section loads")
+    return loads
 
 
 def tower_alerts(deck: Deck | None, hull: ElasticHull | None, tower: Tower) -> Iterator[Alert]:

@@ -164,7 +164,6 @@ def _buoyancy_alone(model: Model, study: Study, members: Members) -> tuple[Model
         return model, []  # the study gives the weight, or the stiffness is not in doubt
 
     estimates = _estimates(model, members)
-    has_springs = contents.may_include == SPRINGS and "stiffness" in contents.additional
     if not estimates:
         if not contents.may_include:
             return model, []
@@ -175,20 +174,11 @@ def _buoyancy_alone(model: Model, study: Study, members: Members) -> tuple[Model
         severity = WARNING if study.hydro else INFO  # OpenFAST prescribes it for a deck's files
         return _with_description(model, "assumed to be buoyancy alone"), [_alert(severity, text)]
 
-    # Springs show as an excess in heave, or as a roll or pitch stiffness that no estimate confirms.
-    heave, *roll_pitch = np.diag(np.asarray(hydro.hydrostatic_stiffness))[2:5]
-    if contents.may_include == SPRINGS and any(e.source == WAVES for e in estimates):
-        # Both are fractions of the best estimate of the heave stiffness of buoyancy.
-        excess = heave / estimates[0].heave - 1
-        study_springs = _springs(model)[2, 2] / estimates[0].heave
-        # An excess above `_SAME_HEAVE` shows springs. A quarter of that suffices if the study's own
-        # moorings and AddCLin amount to more than half of `_SAME_HEAVE`.
-        has_springs |= excess > _SAME_HEAVE or min(2 * excess, study_springs) > _SAME_HEAVE / 2
-        has_springs |= not any(_agree(roll_pitch, estimate) for estimate in estimates)
-    if has_springs:
+    if _includes_springs(model, estimates):
         return _without_springs(model, estimates[0])
 
     # A roll or pitch stiffness that differs from all estimates may include a weight.
+    roll_pitch = np.diag(np.asarray(hydro.hydrostatic_stiffness))[3:5]
     added = np.diag(additional_terms(model).stiffness)[3:5]  # AddCLin in roll and pitch
     for estimate in estimates:
         metacentric_error = estimate.error / buoyancy_force(hydro)
@@ -200,6 +190,29 @@ def _buoyancy_alone(model: Model, study: Study, members: Members) -> tuple[Model
         if _agree(roll_pitch + added, estimate):  # the author has corrected the file in this way
             return _with_description(model, f"buoyancy together with AddCLin, {proof}"), []
     return _without_weight(model, estimates, of_deck=study.hydro is None)
+
+
+def _includes_springs(model: Model, estimates: list[BuoyancyEstimate]) -> bool:
+    """Return whether the hydrostatic stiffness of the coefficient file includes added springs.
+
+    It does if the file lists an additional stiffness. Springs also show against the `estimates` of
+    buoyancy (the best first), provided that one of these is from the excitation in long waves.
+    """
+    contents = model.hydro.contents
+    if contents.may_include != SPRINGS:
+        return False
+    is_listed = "stiffness" in contents.additional
+    if not any(estimate.source == WAVES for estimate in estimates):
+        return is_listed
+
+    heave, *roll_pitch = np.diag(np.asarray(model.hydro.hydrostatic_stiffness))[2:5]
+    # Both are fractions of the heave stiffness of buoyancy.
+    excess = heave / estimates[0].heave - 1
+    study_springs = _springs(model)[2, 2] / estimates[0].heave
+    # A quarter of the excess suffices if the study's own moorings and AddCLin are stiff in heave.
+    differs_in_heave = excess > _SAME_HEAVE or min(2 * excess, study_springs) > _SAME_HEAVE / 2
+    differs_in_tilt = not any(_agree(roll_pitch, estimate) for estimate in estimates)
+    return bool(is_listed or differs_in_heave or differs_in_tilt)
 
 
 def _estimates(model: Model, members: Members) -> list[BuoyancyEstimate]:
@@ -274,24 +287,15 @@ def _without_weight(
     is_confirmed = len(estimates) > 1 and best.source == MEMBERS
 
     if not (is_known or (is_expected and is_measured)):
-        heights = (roll_pitch - best.tilt) / buoyancy_force(hydro)
-        text = (
-            f"The hydrostatic stiffness differs from that of {best.source} by {heights[0]:.2f} m of"
-            f" metacentric height in roll and {heights[1]:.2f} m in pitch. No mass of the study"
-            " explains this, so it is used as it is."
-        )
-        return _with_description(model, f"contradicted by {best.source}"), [_alert(WARNING, text)]
+        alert = _unexplained_alert(model, roll_pitch, best)
+        return _with_description(model, f"contradicted by {best.source}"), [alert]
 
     if not is_known:
         name = "a weight that is not the study's"
     # The study's weight matches the file's only within the error of the estimate. If two estimates
     # confirm the excess, that is subtracted instead, which leaves the stiffness of the members.
     amount = weight[4, 4] if is_known and not is_confirmed else excess
-    term = np.diag([0.0, 0.0, 0.0, amount, amount, 0.0])
-    # A weight also couples roll and pitch to yaw. There, all but the term of buoyancy,
-    # -ρ g V (xB, yB), is subtracted.
-    centre = np.zeros(3) if hydro.centre_of_buoyancy is None else hydro.centre_of_buoyancy
-    term[3:5, 5] = stiffness[3:5, 5] + buoyancy_force(hydro) * centre[:2]
+    term = _included_weight(model, amount)
     text = (
         f"According to {best.source}, the hydrostatic stiffness includes {name}:"
         f" {amount / 1e6:.4g} MN m/rad, or {amount / buoyancy_force(hydro):.3g} m of metacentric"
@@ -302,6 +306,31 @@ def _without_weight(
         remedy = "Correct the .hst file, or set HydroStiffness to buoyancy to reproduce OpenFAST."
         alert = replace(alert, message=f"{text} OpenFAST counts it twice.", remedy=remedy)
     return _without(model, term, name), [alert]
+
+
+def _unexplained_alert(model: Model, roll_pitch: np.ndarray, estimate: BuoyancyEstimate) -> Alert:
+    """Return the warning that the roll and pitch stiffness [N m/rad] contradicts an estimate."""
+    heights = (roll_pitch - estimate.tilt) / buoyancy_force(model.hydro)
+    text = (
+        f"The hydrostatic stiffness differs from that of {estimate.source} by {heights[0]:.2f} m of"
+        f" metacentric height in roll and {heights[1]:.2f} m in pitch. No mass of the study"
+        " explains this, so it is used as it is."
+    )
+    return _alert(WARNING, text)
+
+
+def _included_weight(model: Model, tilt_stiffness: float) -> np.ndarray:
+    """Return the part (6, 6) of the hydrostatic stiffness that is due to a weight.
+
+    It has `tilt_stiffness` [N m/rad] in roll and pitch. Their coupling to yaw is all that the
+    hydrostatic stiffness has there beyond the term of buoyancy, -ρ g V (xB, yB).
+    """
+    hydro = model.hydro
+    stiffness = np.asarray(hydro.hydrostatic_stiffness)
+    centre = np.zeros(3) if hydro.centre_of_buoyancy is None else hydro.centre_of_buoyancy
+    term = np.diag([0.0, 0.0, 0.0, tilt_stiffness, tilt_stiffness, 0.0])
+    term[3:5, 5] = stiffness[3:5, 5] + buoyancy_force(hydro) * centre[:2]
+    return term
 
 
 def _without_springs(model: Model, estimate: BuoyancyEstimate) -> tuple[Model, list[Alert]]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import fields, replace
-from typing import Any
+from typing import Any, NamedTuple
 
 import numpy as np
 
@@ -48,6 +48,7 @@ from fowtio.study.turbine.structure import KnownTurbine
 from model.conventions import PLATFORM_DOFS
 from model.environment.sea import SeaState
 from model.hydro.drag.surface import SurfaceDrag
+from model.hydro.member_qtf import DriftMembers
 from model.hydro.qtf import QTF
 from model.hydro.strip.drag import drag_members, surface_drag
 from model.hydro.strip.inertia import drift_members
@@ -382,44 +383,78 @@ def _with_second_order(
     wanted = study.options.wave_drift
     if wanted == "none":
         return model, ["second-order wave forces are omitted (WaveDrift none)"]
-    # With WaveDrift "members", files are read as for "full". Below, `drift` has the forces at
-    # difference frequencies, `sum_forces` those at sum frequencies, and `members` the members of
-    # the hull from which the former are estimated.
-    file_level = "full" if wanted == "members" else wanted
-    notes: list[str | Alert] = []
-    drift = sum_forces = members = None
-    missing_drift_file = missing_sum_file = ""  # names of files that the deck lacks
-    if path := study.drift_file:
-        options = study.hydro_options if study.hydro else None
-        drift, sum_forces = file_forces(path, model.hydro, file_level, options, deck)
-    elif deck:
-        drift, missing_drift_file = _from_file(deck_drift, deck, file_level)
-    if deck and sum_forces is None:
-        sum_forces, missing_sum_file = _from_file(deck_sum_forces, deck, file_level)
+
+    from_files = _read_qtfs(model, study, deck)
 
     # The members give an estimate of the drift forces, on request or for lack of a file.
-    if wanted == "members" or missing_drift_file:
-        members = drift_members(study_members(study, deck), model.hydro)
-        if members is None and study.parts.members:  # the table may have only the parts with drag
-            members = drift_members(deck_members(deck), model.hydro)
+    notes: list[str | Alert] = []
+    members = None
+    if wanted == "members" or from_files.missing_drift_file:
+        members = _members_for_drift(model, study, deck)
+    drift = from_files.drift  # beside members, it supplies the mean drift
     if wanted == "members" and members is None:
         drift = None
-        notes.append("no second-order wave forces: the members do not make up the hull")
-    missing = ((missing_drift_file, members, _SLOW_FORCES), (missing_sum_file, None, _FAST_FORCES))
-    for file, substitute, kind in missing:
-        if file:
-            how = "left out" if substitute is None else "estimated from the members of the hull"
-            text = f"There is no {file}, so the {kind}, are {how}."
-            remedy = "Add the file, or set WaveDrift to none."
-            notes.append(
-                Alert(severity=WARNING, code="second_order_file", message=text, remedy=remedy)
-            )
+        notes.append("no wave drift forces: the members do not make up the hull")
+
+    if file := from_files.missing_drift_file:
+        notes.append(_missing_file_alert(file, _SLOW_FORCES, estimated=members is not None))
+    if file := from_files.missing_sum_file:
+        notes.append(_missing_file_alert(file, _FAST_FORCES, estimated=False))
 
     surface = _surface_drag(model, study, deck, study_members(study, deck))
     model = replace(
-        model, drift=drift, sum_forces=sum_forces, drift_members=members, surface_drag=surface
+        model,
+        drift=drift,
+        sum_forces=from_files.sum_forces,
+        drift_members=members,
+        surface_drag=surface,
     )
     return model, notes
+
+
+class _FileQTFs(NamedTuple):
+    """The quadratic transfer functions (QTFs) of the wave forces that were read from files."""
+
+    drift: QTF | None  # at difference frequencies
+    sum_forces: QTF | None  # at sum frequencies
+    # Each of these names a file that the deck asks for but lacks, and is otherwise empty.
+    missing_drift_file: str
+    missing_sum_file: str
+
+
+def _read_qtfs(model: Model, study: Study, deck: Deck | None) -> _FileQTFs:
+    """Read the QTFs of the study's DriftFile, and from the deck those that it does not give."""
+    # The readers know the approximations "full", "newman" and "mean", but not "members".
+    wanted = study.options.wave_drift
+    approximation = "full" if wanted == "members" else wanted
+
+    drift = sum_forces = None
+    missing_drift_file = missing_sum_file = ""
+    if path := study.drift_file:
+        options = study.hydro_options if study.hydro else None
+        drift, sum_forces = file_forces(path, model.hydro, approximation, options, deck)
+    elif deck:
+        drift, missing_drift_file = _from_file(deck_drift, deck, approximation)
+    if deck and sum_forces is None:
+        sum_forces, missing_sum_file = _from_file(deck_sum_forces, deck, approximation)
+    return _FileQTFs(drift, sum_forces, missing_drift_file, missing_sum_file)
+
+
+def _members_for_drift(model: Model, study: Study, deck: Deck | None) -> DriftMembers | None:
+    """Return the members that estimate the drift forces; None if they do not make up the hull."""
+    members = drift_members(study_members(study, deck), model.hydro)
+    if members is None and study.parts.members:
+        # Table DRAG MEMBERS may have only the parts with drag, so the deck's members are tried.
+        return drift_members(deck_members(deck), model.hydro)
+    return members
+
+
+def _missing_file_alert(file: str, forces: str, *, estimated: bool) -> Alert:
+    """Return the warning that second-order forces are estimated or omitted for lack of a file."""
+    how = "estimated from the members of the hull" if estimated else "left out"
+    text = f"There is no {file}, so the {forces}, are {how}."
+    remedy = "Add the file, or set WaveDrift to none."
+    return Alert(severity=WARNING, code="second_order_file", message=text, remedy=remedy)
 
 
 def _surface_drag(

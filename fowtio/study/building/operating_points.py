@@ -20,7 +20,7 @@ from fowtio.study.study_file import Study, load
 def assemble_study(
     study: Study, *, cases: Sequence[LoadCase] | None = None, speeds: Sequence[float] | None = None
 ) -> OperatingPoints:
-    """Read a study, and assemble its model at its own load cases or at others.
+    """Build the model of a study, and assemble it at its own load cases or at others.
 
     For `speeds` [m/s], see `modal_points`.
     """

@@ -278,22 +278,54 @@ def read_hull(
         The file does not exist or is no hull file.
     """
     path = Path(path)
-    data: dict[str, Any]
-    if path.suffix.lower() != ".toml":
-        text = ""
-        data = {"kind": "mesh", "file": path.name}
-    else:
-        text = changed_hull(path, changes or {})
-        try:
-            data = tomllib.loads(text)
-        except tomllib.TOMLDecodeError as error:
-            raise FormatError(path, expected="TOML", found=str(error)) from None
+    text, data = _text_and_data(path, changes or {})
     kind = data.pop("kind", None)
     title = data.pop("title", path.stem)
     if kind not in HULLS:
         raise FormatError(path, expected=f"kind = one of {', '.join(HULLS)}", found=repr(kind))
 
-    # Each table is taken out of `data` and checked; what remains describes the shape.
+    shape, tables = _checked_tables(path, kind, data, text)
+    values = {name: dict(table.values) for name, table in tables.items()}
+    recorded_shape = {name: value for name, value in data.items() if name not in TABLES}
+    if kind == "mesh":
+        recorded_shape["file"] = str(relative_path(shape["file"], path.parent))
+        return HullFile(
+            path=path, title=title, kind=kind, hull=None, shape=recorded_shape, **values
+        )
+
+    if kind == "spar":
+        recorded_shape = {"profile": _spar_profile(shape.values).tolist()}
+        dimensions = recorded_shape
+    else:  # only the dimensions that the file states
+        dimensions = {name: value for name, value in shape.values.items() if name in shape.lines}
+    try:
+        hull = _hull(kind, dimensions, values["platform"], values["mooring"], tower_base)
+    except ValueError as error:
+        raise CaseError([Problem(str(error), path)]) from None
+    return HullFile(path=path, title=title, kind=kind, hull=hull, shape=recorded_shape, **values)
+
+
+def _text_and_data(path: Path, changes: Mapping[str, float]) -> tuple[str, dict[str, Any]]:
+    """Return the text and the parsed TOML of a hull file with changed dimensions.
+
+    A mesh file has no text, and the data of a hull file that merely names it.
+    """
+    if path.suffix.lower() != ".toml":
+        return "", {"kind": "mesh", "file": path.name}
+    text = changed_hull(path, changes)
+    try:
+        return text, tomllib.loads(text)
+    except tomllib.TOMLDecodeError as error:
+        raise FormatError(path, expected="TOML", found=str(error)) from None
+
+
+def _checked_tables(
+    path: Path, kind: str, data: dict[str, Any], text: str
+) -> tuple[Contents, dict[str, Contents]]:
+    """Return the checked shape of a hull file, and its tables by name; raise CaseError.
+
+    `data` is the parsed `text`. Its values outside the `TABLES` describe the shape.
+    """
     structure_problems = _wrong_tables(path, data, text) | _misplaced(path, kind, data, text)
     data = {name: value for name, value in data.items() if name not in structure_problems}
     tables = {
@@ -311,23 +343,7 @@ def read_hull(
     problems = [*structure_problems.values(), *(p for part in checked for p in part.problems)]
     if problems:
         raise CaseError(problems)
-
-    # From here on, `data` is the shape that the result records.
-    if kind == "mesh":
-        mesh = shape["file"]
-        data["file"] = str(relative_path(mesh, path.parent))
-    if kind == "spar":
-        data = {"profile": _spar_profile(shape.values).tolist()}
-    values = {name: dict(part.values) for name, part in tables.items()}
-    hull = None
-    if kind != "mesh":
-        stated = {n: v for n, v in shape.values.items() if n in shape.lines}
-        dimensions = data if kind == "spar" else stated
-        try:
-            hull = _hull(kind, dimensions, values["platform"], values["mooring"], tower_base)
-        except ValueError as error:
-            raise CaseError([Problem(str(error), path)]) from None
-    return HullFile(path=path, title=title, kind=kind, hull=hull, shape=data, **values)
+    return shape, tables
 
 
 def _hull(kind: str, shape: dict, platform: dict, mooring: dict, tower_base: float) -> Hull:

@@ -251,19 +251,11 @@ class LinearisedTurbine:
         """
         derivatives = self._derivatives
         dofs = derivatives.rigid_dofs  # the six platform motions, then the tower modes
-        rigid_count = len(derivatives.rigid_dofs)
-        point = derivatives.point[:rigid_count]
+        point = derivatives.point[: len(dofs)]
         azimuth = self.files.records[0].azimuth
         expected_turbine = self._known.mass(dofs, point, azimuth)
         if self._file_masses:
-            blades = self._known.structure.rotor.blades
-            # Average over the azimuths, and add zero rows and columns (axes 0, 1) for locked DOFs.
-            mass = derivatives.padded_with_locked(
-                mean_mass(self.files.records, self._file_masses, blades), 0, 1
-            )
-            # The files lack the entries of locked motions, so the study's turbine supplies them.
-            locked = ~np.outer(derivatives.free[:rigid_count], derivatives.free[:rigid_count])
-            mass[:rigid_count, :rigid_count][locked] = expected_turbine[locked]
+            mass = self._mean_file_mass(expected_turbine)
         else:
             mass = self._known.mean_mass(self.files)
 
@@ -291,6 +283,22 @@ class LinearisedTurbine:
                 f" {CONTENTS[below.contents]}; set it to {below.contents} or auto"
             )
         return replace(without_support, support_mass=below.mass(point[:6])), below
+
+    def _mean_file_mass(self, expected_turbine: np.ndarray) -> np.ndarray:
+        """Return the mass matrix of the files, averaged over the azimuths.
+
+        The files lack the rows and columns of locked motions. These are taken from the mass matrix
+        `expected_turbine`, which covers the platform motions and tower modes.
+        """
+        derivatives = self._derivatives
+        blades = self._known.structure.rotor.blades
+        of_free_dofs = mean_mass(self.files.records, self._file_masses, blades)
+        mass = derivatives.padded_with_locked(of_free_dofs, 0, 1)  # zero rows and columns
+
+        rigid = slice(len(derivatives.rigid_dofs))
+        locked = ~np.outer(derivatives.free[rigid], derivatives.free[rigid])
+        mass[rigid, rigid][locked] = expected_turbine[locked]
+        return mass
 
     @cached_property
     def _possible_masses(self) -> list[Below]:
@@ -569,19 +577,15 @@ class LinearisedTurbine:
         separated = self._separation
         declared = self.files.entry.damping
         terms = [part.damping for part in self._parts if part.damping.any()]
-        # The files may contain any subset of the terms; the sum of all comes first.
-        sums = [
-            sum(some, np.zeros((6, 6)))
-            for count in range(len(terms), -1, -1)
-            for some in combinations(terms, count)
-        ]
+        sums = _subset_sums(terms)  # the files may contain any subset of the terms
         # If the floater is that of the deck that made the files, they contain all of its terms.
         if self.candidates.certain and declared is None and not files.links(FAST7):
             return sums[0]
 
         total = self._unseparated.damping[:6, :6]
         free = self._derivatives.free[:6]
-        for damping in [*self.candidates.damping, *sums] if declared is None else [declared]:
+        candidates = [*self.candidates.damping, *sums] if declared is None else [declared]
+        for damping in candidates:
             # Rows whose tower-base load is an output are already free of the support's damping.
             rest = total - separated.unmeasured(damping)
             # The thrust per wind speed [N s/m]; if it is unknown, the surge damping stands in.
@@ -662,33 +666,38 @@ class LinearisedTurbine:
 
     @cached_property
     def _mean_load(self) -> tuple[np.ndarray, float, float]:
-        """The generalised mean forces (dofs,), and the rotor's thrust [N] and torque [N m].
-
-        Thrust and torque are taken from the study or the outputs of the .lin files if possible.
-        Otherwise they are solved from the platform's equation of motion at the operating point,
-        which requires that constant + thrust × per_thrust + torque × per_torque = `loads.balance`.
-        The constant is the load of weight and cross wind. The mask `balanced` (6,) marks the
-        components in which that equation is reliable.
-        """
+        """The generalised mean forces (dofs,), and the rotor's thrust [N] and torque [N m]."""
         loads = self._mean_loads
-        derivatives = self._derivatives
-        surge, roll = 0, 3
-        constant, per_thrust, per_torque = loads.model.T
-        balanced = np.zeros(6, bool)
-        if derivatives.wind_speed == 0:
-            force = loads.force(0.0, 0.0, balanced)  # without thrust and torque
+        if self._derivatives.wind_speed == 0:
+            none_balanced = np.zeros(6, bool)
+            force = loads.force(0.0, 0.0, none_balanced)  # without thrust and torque
+            constant, _, _ = loads.model.T  # the load that depends on neither
             force[:6] = constant[:6]
             return force, 0.0, 0.0
 
-        # The thrust comes from the study, the outputs, or else the support's balance in surge.
         balanced = self._balanced_components()
-        balance_thrust = (loads.balance[surge] - constant[surge]) / per_thrust[surge]
+        thrust = self._mean_thrust(balanced)
+        torque = self._mean_torque(thrust, balanced)
+        return loads.force(thrust, torque, balanced), thrust, torque
+
+    def _mean_thrust(self, balanced: np.ndarray) -> float:
+        """Return the thrust [N] from the study, the outputs, the surge balance, or an estimate.
+
+        The platform's equation of motion requires constant + thrust × per_thrust = `loads.balance`
+        in surge, where the constant is the load of weight and cross wind. The mask `balanced` (6,)
+        marks the components in which that equation is reliable.
+        """
+        loads = self._mean_loads
+        surge = 0
+        constant, per_thrust, _ = loads.model[surge]
+        balance_thrust = (loads.balance[surge] - constant) / per_thrust
         thrusts = (self.files.entry.thrust, loads.rotor_thrust, loads.base_thrust)
         thrust = _first_known(*thrusts, balance_thrust if balanced[surge] else None)
         if np.isnan(thrust):
-            thrust = self._estimated_thrust()
-        elif (
-            derivatives.mean_acceleration is None
+            return self._estimated_thrust()
+
+        if (
+            self._derivatives.mean_acceleration is None
             or not (balanced | loads.separation.measured)[surge]
         ):
             # Neither the platform's equation nor the tower-base shear gives the whole surge force.
@@ -696,15 +705,24 @@ class LinearisedTurbine:
                 f"the mean loads are those of a thrust of {thrust / 1e3:.4g} kN, without the drag"
                 " of the tower and the moment of wind shear"
             )
+        return thrust
 
-        # The torque comes from the outputs, or else from the support's balance in roll.
+    def _mean_torque(self, thrust: float, balanced: np.ndarray) -> float:
+        """Return the torque [N m] from the outputs or the roll balance, or else 0 with a note.
+
+        The platform's equation of motion requires `loads.model` @ (1, thrust, torque) =
+        `loads.balance`. The mask `balanced` (6,) marks the components in which it is reliable.
+        """
+        loads = self._mean_loads
+        roll = 3
+        _, _, per_torque = loads.model[roll]
         without_torque = loads.model[roll] @ [1.0, thrust, 0.0]
-        balance_torque = (loads.balance[roll] - without_torque) / per_torque[roll]
+        balance_torque = (loads.balance[roll] - without_torque) / per_torque
         torque = _first_known(loads.torque(thrust), balance_torque if balanced[roll] else None)
         if np.isnan(torque):
             self._notes.append("the mean rotor torque is omitted; make RotTorq an output")
-            torque = 0.0
-        return loads.force(thrust, torque, balanced), thrust, torque
+            return 0.0
+        return torque
 
     def _balanced_components(self) -> np.ndarray:
         """Return a mask (6,) of the mean turbine loads that can be taken from a force balance.
@@ -1007,6 +1025,15 @@ def _relative_size(change: np.ndarray, mass: np.ndarray) -> float:
 
 def _symmetric(matrix: np.ndarray) -> np.ndarray:
     return (matrix + matrix.T) / 2
+
+
+def _subset_sums(terms: Sequence[np.ndarray]) -> list[np.ndarray]:
+    """Return the sum of each subset of matrices (6, 6), from that of all down to that of none."""
+    return [
+        sum(subset, np.zeros((6, 6)))
+        for count in range(len(terms), -1, -1)
+        for subset in combinations(terms, count)
+    ]
 
 
 def _first_known(*values: float | None) -> float:

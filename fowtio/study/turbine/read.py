@@ -71,21 +71,17 @@ def with_turbine(
     # blade data, the points `in_wind` are not tabulated, because a rotor model replaces them.
     calm_count = sum(row.entry.wind_speed == 0 for row in files)
     in_wind = points[calm_count:] if closed_loop or study.parts.aerodyn else []
-    tables = [points[: len(points) - len(in_wind)]]  # the other points stay as matrices
-    if study.turbine is not None:
-        tables.append([TurbinePoint(matrices=t) for t in study.turbine.table.turbines])
-    tabulated = tuple(TabulatedTurbine.of(model, points) for points in tables if points)
+    tabulated = _tabulated(model, study, points[: len(points) - len(in_wind)])
 
     # Unless the study lists the DOFs, the elastic DOFs of the rotor are taken from the deck.
     # Without a deck, they are those of the linearisations, or else of the study's ElastoDyn file.
     if deck is not None and study.dofs in (None, ALL_DOFS) and not tabulated:
-        elastic = (dof for dof in deck.elastodyn.rotor_dofs if dof in model.structure.rotor_dofs)
-        model = replace(model, dofs=(*deck.elastodyn.dofs, *elastic))
-    elif deck is None and study.dofs is None and points:
-        model = replace(model, dofs=(*model.dofs, *_common_rotor_dofs(model, points)))
-    elif deck is None and study.dofs is None and known.elastodyn and not tabulated:
-        elastic = (dof for dof in known.elastodyn.rotor_dofs if dof in model.structure.rotor_dofs)
-        model = replace(model, dofs=(*model.dofs, *elastic))
+        model = _with_rotor_dofs(model, deck.elastodyn.dofs, deck.elastodyn.rotor_dofs)
+    elif deck is None and study.dofs is None:
+        if points:
+            model = replace(model, dofs=(*model.dofs, *_common_rotor_dofs(model, points)))
+        elif known.elastodyn and not tabulated:
+            model = _with_rotor_dofs(model, model.dofs, known.elastodyn.rotor_dofs)
     if model.aerodynamics is not None:
         notes += [note for point in in_wind for note in point.notes if isinstance(note, Alert)]
 
@@ -111,12 +107,7 @@ def with_turbine(
         control_step=_control_step(deck) if deck else ControlledTurbine.control_step,
     )
     if model.aerodynamics is None and rotors:
-        # A remainder is the linearised turbine less the thrust and torque of the simulated rotor.
-        pairs = zip(in_wind, rotors, strict=True)
-        remainders = [
-            replace(point, matrices=rotor.remainder(torque_ratio)) for point, rotor in pairs
-        ]
-        controlled = replace(controlled, remainder=TabulatedTurbine.of(model, remainders))
+        controlled = replace(controlled, remainder=_remainder(model, in_wind, rotors))
 
     # A steady schedule becomes a controller if the study asks for one or frees the generator.
     if study.rotor and isinstance(controller, RotorSchedule):
@@ -133,6 +124,37 @@ def with_turbine(
     notes += _inertia_alerts(model, rotors)
     turbines: tuple[TurbineModel, ...] = (*tabulated, controlled)
     return replace(model, turbines=turbines, controller=controller), notes
+
+
+def _tabulated(
+    model: Model, study: Study, points: list[TurbinePoint]
+) -> tuple[TabulatedTurbine, ...]:
+    """Return a tabulated turbine for the linearised points and one for the TurbineFile, if any."""
+    tables = [points]
+    if study.turbine is not None:
+        tables.append([TurbinePoint(matrices=t) for t in study.turbine.table.turbines])
+    return tuple(TabulatedTurbine.of(model, table) for table in tables if table)
+
+
+def _with_rotor_dofs(model: Model, dofs: Sequence[str], rotor_dofs: Sequence[str]) -> Model:
+    """Return the model with `dofs`, followed by those `rotor_dofs` that its structure has."""
+    elastic = (dof for dof in rotor_dofs if dof in model.structure.rotor_dofs)
+    return replace(model, dofs=(*dofs, *elastic))
+
+
+def _remainder(
+    model: Model, points: Sequence[TurbinePoint], rotors: Sequence[FreeRotor]
+) -> TabulatedTurbine:
+    """Return the linearised turbine less the thrust and torque that the simulated rotor supplies.
+
+    There is one point and one rotor for each linearisation in wind.
+    """
+    torque_ratio = model.drivetrain.torque_ratio
+    remainders = [
+        replace(point, matrices=rotor.remainder(torque_ratio))
+        for point, rotor in zip(points, rotors, strict=True)
+    ]
+    return TabulatedTurbine.of(model, remainders)
 
 
 def _linearised(
@@ -257,20 +279,9 @@ def _control_step(deck: Deck) -> float:
 def _controller(
     study: Study, deck: Deck | None
 ) -> tuple[RotorController | RotorSchedule | None, Path | None]:
-    """Return the controller of a study and the path of its rotor table.
-
-    Matrices of the turbine in wind replace the deck's controller. A RotorTable does not replace
-    OpenFAST's simple variable-speed control, unless the study frees the generator.
-    """
+    """Return the controller of a study and the path of its rotor table."""
     if path := study.parts.controller:
-        discon = read_discon(path)
-        has_blade_data = study.parts.aerodyn or (deck and deck.aerodynamics)
-        if discon.performance_file is None and not has_blade_data:
-            name = read_parameters(path).text("PerfFileName", "none")
-            hint = "Put the table beside this file, or correct PerfFileName"
-            raise FormatError(path, None, "the rotor performance table", f"no file {name}", hint)
-        controller = with_generator(discon.controller, deck.servodyn if deck else None)
-        return controller, discon.performance_file
+        return _of_controller_file(path, study, deck)
     if study.rotor and study.parts.generic_controller:
         if not (study.rotor.path or study.parts.aerodyn or (deck and not deck.blade_error)):
             cause = deck.blade_error if deck else "AeroFile is missing"
@@ -280,24 +291,50 @@ def _controller(
     # The study names no controller, so its deck or its RotorTable gives the operation.
     if deck is None:
         return None, None
-    # `study.wind_speeds` are those at which the study gives matrices of the turbine.
-    servodyn = None if study.wind_speeds else deck.servodyn
+    return _operation_of_deck(study, deck)
+
+
+def _of_controller_file(
+    path: Path, study: Study, deck: Deck | None
+) -> tuple[RotorController, Path | None]:
+    """Return the controller of a DISCON.IN and the path of its rotor table; raise FormatError."""
+    discon = read_discon(path)
+    has_blade_data = study.parts.aerodyn or (deck and deck.aerodynamics)
+    if discon.performance_file is None and not has_blade_data:
+        name = read_parameters(path).text("PerfFileName", "none")
+        hint = "Put the table beside this file, or correct PerfFileName"
+        raise FormatError(path, None, "the rotor performance table", f"no file {name}", hint)
+    controller = with_generator(discon.controller, deck.servodyn if deck else None)
+    return controller, discon.performance_file
+
+
+def _operation_of_deck(
+    study: Study, deck: Deck
+) -> tuple[RotorController | RotorSchedule | None, Path | None]:
+    """Return the controller or steady schedule of a study that names none, and its rotor table.
+
+    Matrices of the turbine in wind replace the deck's controller. A RotorTable does not replace
+    OpenFAST's simple variable-speed control, unless the study frees the generator.
+    """
+    has_matrices_in_wind = bool(study.wind_speeds)
+    servodyn = None if has_matrices_in_wind else deck.servodyn
     condition = deck.condition
     gear_ratio = read_input(deck.elastodyn.path).number("GBRatio", 1.0)
-    if study.rotor is None:
-        if study.wind_speeds or not deck.can_operate:
-            return None, None
-        table = servodyn.discon.performance_file if servodyn and servodyn.discon else None
-        if condition.state == "fixed speed" and (speed := condition.fixed_speed):
-            fixed = RotorSchedule(
-                rated_power=np.inf,
-                rated_speed=speed,
-                minimum_speed=speed,
-                fine_pitch=condition.held_pitch,
-            )
-            return fixed, table
-        assert servodyn is not None
-        return deck_controller(servodyn, condition, gear_ratio), table
-    if servodyn and deck.has_torque_curve and GENERATOR not in (study.dofs or ()):
-        return deck_controller(servodyn, condition, gear_ratio), study.rotor.path
-    return study.rotor.schedule, study.rotor.path
+    if study.rotor is not None:
+        if servodyn and deck.has_torque_curve and GENERATOR not in (study.dofs or ()):
+            return deck_controller(servodyn, condition, gear_ratio), study.rotor.path
+        return study.rotor.schedule, study.rotor.path
+
+    if has_matrices_in_wind or not deck.can_operate:
+        return None, None
+    table = servodyn.discon.performance_file if servodyn and servodyn.discon else None
+    if condition.state == "fixed speed" and (speed := condition.fixed_speed):
+        fixed = RotorSchedule(
+            rated_power=np.inf,
+            rated_speed=speed,
+            minimum_speed=speed,
+            fine_pitch=condition.held_pitch,
+        )
+        return fixed, table
+    assert servodyn is not None
+    return deck_controller(servodyn, condition, gear_ratio), table

@@ -108,10 +108,7 @@ def estimate(
     jacobian = jacobian_at(u)
 
     # The iteration stays strictly inside the bounds; one Gauss-Newton step can reach them.
-    # With the Jacobian J and the residuals r, it minimises |J x - (J u - r)| within the bounds.
-    target = solution.jac @ u - solution.fun
-    stepped = lsq_linear(solution.jac, target, bounds=limits, method="bvls").x
-    stepped = stepped.round(9).clip(lower, upper)
+    stepped = _gauss_newton_step(u, solution.jac, solution.fun, limits)
     if np.sum(with_prior(u) ** 2) > np.sum(with_prior(stepped) ** 2):
         u = stepped
 
@@ -129,17 +126,35 @@ def estimate(
     # A confidence interval ends where χ² has risen by this much above its minimum.
     allowed_rise = chi2.ppf(LEVEL, 1) * max(chi_square / max(freedom, 1), 1.0)
     to_ends = [_profile(jacobian, misfit, limits - u, k, allowed_rise) for k in range(len(u))]
-    covariance = np.linalg.inv(solution.jac.T @ solution.jac)
-    variances = np.diag(covariance)
     return ParameterEstimate(
         value=(u * size).clip(*bounds),
         interval=(u[:, None] + to_ends) * size[:, None],
-        correlation=covariance / np.sqrt(np.outer(variances, variances)),
+        correlation=_correlation(solution.jac),
         effective=effective,
         chi_square=float(chi_square),
         freedom=freedom,
         converged=bool(solution.success),
     )
+
+
+def _gauss_newton_step(
+    u: np.ndarray, jacobian: np.ndarray, residuals: np.ndarray, limits: np.ndarray
+) -> np.ndarray:
+    """Return the parameters x within `limits` (2, parameters) that minimise |r + J (x - u)|.
+
+    The residuals r and their Jacobian J are those at the parameters u.
+    """
+    lower, upper = limits
+    target = jacobian @ u - residuals
+    stepped = lsq_linear(jacobian, target, bounds=limits, method="bvls").x
+    return stepped.round(9).clip(lower, upper)
+
+
+def _correlation(jacobian: np.ndarray) -> np.ndarray:
+    """Return the correlation matrix of a fit with the Jacobian (residuals, parameters)."""
+    covariance = np.linalg.inv(jacobian.T @ jacobian)
+    variances = np.diag(covariance)
+    return covariance / np.sqrt(np.outer(variances, variances))
 
 
 def _profile(

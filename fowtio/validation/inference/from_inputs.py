@@ -87,28 +87,39 @@ def _with_sea(conditions: RecordConditions, primary: Path, model: Model) -> Reco
     # `origins` says where each condition comes from. Only one that was inferred from the recorded
     # CHANNELS, and not assumed, can contradict the deck.
     if recorded is not None and conditions.origins["waves"] == CHANNELS:
-        # `scatter` is the relative difference in wave height that two seeds can have.
-        allowed = max(_SEA_MISMATCH, 1.5 * recorded.scatter)
-        pairs = (sea.height, recorded.height), (sea.period, recorded.period)
-        if not all(isclose(*pair, rel_tol=allowed) for pair in pairs):
-            raise ModelError(
-                f"{water.input.path.name} gives 4σ = {sea.height:.3g} m and a median period of"
-                f" {sea.period:.3g} s, but the record has {recorded.height:.3g} m and"
-                f" {recorded.period:.3g} s"
-            )
+        _require_same_waves(recorded, sea, water.input.path)
         # The heading is checked only in one long-crested sea with the wave probe at the origin.
         has_one_heading = not (sea.spreading or water.more_seas)
         is_evident = conditions.origins.get("wave heading") == CHANNELS and not any(probe)
-        heading_difference = abs(remainder(sea.heading - recorded.heading, tau))
-        if has_one_heading and is_evident and heading_difference > _HEADING_MISMATCH:
-            raise ModelError(
-                f"{water.input.path.name} gives a heading of {np.degrees(sea.heading):.0f}°, but"
-                f" surge and sway show {np.degrees(recorded.heading):.0f}°"
-            )
+        if has_one_heading and is_evident:
+            _require_same_heading(recorded, sea, water.input.path)
 
     released = conditions.released if sea.kind == STILL else ""
     conditions = replace(conditions, sea=sea, released=released)
     return _mark_from_inputs(conditions, "waves", "wave heading", "wave spreading")
+
+
+def _require_same_waves(recorded: SeaOfRecord, sea: SeaOfRecord, file: Path) -> None:
+    """Raise ModelError if the recorded wave height or period contradicts the sea of a file."""
+    # `scatter` is the relative difference in wave height that two seeds can have.
+    allowed = max(_SEA_MISMATCH, 1.5 * recorded.scatter)
+    pairs = (sea.height, recorded.height), (sea.period, recorded.period)
+    if not all(isclose(*pair, rel_tol=allowed) for pair in pairs):
+        raise ModelError(
+            f"{file.name} gives 4σ = {sea.height:.3g} m and a median period of"
+            f" {sea.period:.3g} s, but the record has {recorded.height:.3g} m and"
+            f" {recorded.period:.3g} s"
+        )
+
+
+def _require_same_heading(recorded: SeaOfRecord, sea: SeaOfRecord, file: Path) -> None:
+    """Raise ModelError if the recorded wave heading contradicts the sea of a file."""
+    heading_difference = abs(remainder(sea.heading - recorded.heading, tau))
+    if heading_difference > _HEADING_MISMATCH:
+        raise ModelError(
+            f"{file.name} gives a heading of {np.degrees(sea.heading):.0f}°, but"
+            f" surge and sway show {np.degrees(recorded.heading):.0f}°"
+        )
 
 
 def _described(seas: list[SeaState], time_scale: float) -> SeaOfRecord:
@@ -161,15 +172,7 @@ def _with_wind(conditions: RecordConditions, primary: Path, model: Model) -> Rec
             at_hub = replace(recorded, speed=recorded.speed * height_ratio**model.shear)
             return _with_direction(conditions, at_hub, inflow.heading)
         if recorded and is_recorded:
-            # Compare the x components at the height of the recorded wind.
-            expected = hub.speed / height_ratio**hub.shear
-            along_x = expected * np.cos(hub.heading), recorded.speed * np.cos(recorded.heading)
-            allowed = _WIND_MISMATCH * hub.speed + recorded.std / 2
-            if not isclose(*along_x, abs_tol=allowed) or (recorded.std and not hub.std):
-                raise ModelError(
-                    f"{inflow.path.name} gives {hub.speed:.3g} m/s with σ = {hub.std:.2g} m/s, but"
-                    f" the record has {recorded.speed:.3g} and {recorded.std:.2g} m/s"
-                )
+            _require_same_wind(recorded, hub, height_ratio, inflow.path)
     elif recorded and recorded.speed and not main.integer("CompInflow"):
         raise ModelError(f"{primary.name} has no wind, but the record has {recorded.speed:.3g} m/s")
 
@@ -180,6 +183,25 @@ def _with_wind(conditions: RecordConditions, primary: Path, model: Model) -> Rec
     released = "" if wind.speed else conditions.released
     conditions = replace(conditions, wind=wind, released=released)
     return _mark_from_inputs(conditions, "wind", "wind direction", "wind shear")
+
+
+def _require_same_wind(
+    recorded: WindOfRecord, hub: HubWind, height_ratio: float, file: Path
+) -> None:
+    """Raise ModelError if a recorded wind contradicts the hub wind of an InflowWind file.
+
+    The x components are compared at the height of the record. `height_ratio` is the hub height
+    divided by that height.
+    """
+    expected_x = hub.speed / height_ratio**hub.shear * np.cos(hub.heading)
+    recorded_x = recorded.speed * np.cos(recorded.heading)
+    allowed = _WIND_MISMATCH * hub.speed + recorded.std / 2
+    only_record_varies = recorded.std and not hub.std
+    if not isclose(expected_x, recorded_x, abs_tol=allowed) or only_record_varies:
+        raise ModelError(
+            f"{file.name} gives {hub.speed:.3g} m/s with σ = {hub.std:.2g} m/s, but"
+            f" the record has {recorded.speed:.3g} and {recorded.std:.2g} m/s"
+        )
 
 
 def _with_direction(

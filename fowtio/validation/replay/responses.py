@@ -138,14 +138,10 @@ def replay_waves(model: TransferModel, records: Records, reference: Estimate) ->
     smoothed, unsmoothed, incoherent_rao = _rao(model)
     frequency = reference.frequency
 
-    # The response spectrum is RAO² times the recorded wave spectrum (frequencies, 1). The latter
-    # includes the discarded transient, whose waves still act afterwards. `estimate` also requires
-    # outputs, for which the waves themselves stand in.
-    wave_spectrum = estimate(
-        records.waves, [w[:, None] for w in records.waves], records.step, model.segment
-    ).input_spectrum[:, None]
+    # The response spectrum is RAO² times the recorded wave spectrum.
+    wave_spectrum = _whole_wave_spectrum(records, model.segment)
     usable = (frequency >= model.band[0] / 3) & np.isfinite(smoothed).all(axis=1)
-    spectrum = np.where(usable[:, None], np.nan_to_num(smoothed) ** 2 * wave_spectrum, 0.0)
+    spectrum = np.where(usable[:, None], np.nan_to_num(smoothed) ** 2 * wave_spectrum[:, None], 0.0)
     # The RAOs include the incoherent response only where the waves have energy; this is the rest.
     outside_variance = (model.incoherent - model.incoherent_in_waves).sum(axis=0) * model.spacing
 
@@ -167,10 +163,8 @@ def replay_waves(model: TransferModel, records: Records, reference: Estimate) ->
     other_starts = [_after_random_waves(model, records, random) for _ in range(OTHER_STARTS)]
 
     # DELs and extremes follow from the response spectra on the model's finer frequencies.
-    fine_spectrum = (
-        np.abs(to_wave) ** 2 * np.interp(model.frequency, frequency, wave_spectrum[:, 0])[:, None]
-        + model.incoherent
-    )
+    fine_waves = np.interp(model.frequency, frequency, wave_spectrum)
+    fine_spectrum = np.abs(to_wave) ** 2 * fine_waves[:, None] + model.incoherent
     std = np.sqrt(spectrum.sum(axis=0) * frequency[1] + outside_variance)
     # If the records have a thrust, the model's means are shifted to agree with its mean.
     wind_change = _mean_wind_change(model, records)
@@ -194,6 +188,15 @@ def replay_waves(model: TransferModel, records: Records, reference: Estimate) ->
         responses={"same_waves": same_waves},
         other_starts=tuple(map(response, other_starts)),
     )
+
+
+def _whole_wave_spectrum(records: Records, segment: float) -> np.ndarray:
+    """Return the spectrum (frequencies,) of the recorded waves, for a segment length [s].
+
+    It includes the discarded transient, whose waves still act afterwards.
+    """
+    unused_outputs = [waves[:, None] for waves in records.waves]  # `estimate` requires some
+    return estimate(records.waves, unused_outputs, records.step, segment).input_spectrum
 
 
 def replay_simulated(

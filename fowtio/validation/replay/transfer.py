@@ -15,7 +15,7 @@ from fowtio.analysis.results import LoadCaseResult
 from model.dynamics.excitation import input_spectra
 from model.environment.wind import wind_spectrum
 from model.interpolation import interpolate
-from model.loads.channels import MOTION_CHANNELS, about_mean, channel_response
+from model.loads.channels import MOTION_CHANNELS, ChannelResponse, about_mean, channel_response
 from model.loads.periodic import Harmonics
 from model.reuse import cached_property
 from model.system.assemble import Modes
@@ -216,11 +216,7 @@ def transfer_model(
     omega = excitation.omega
     channels = channel_response(point.outputs.select(names), response)
 
-    # The inputs g are the wave headings, the wind speed, and then the rest of the turbulence.
-    # `cross_wind` (frequencies n, channels c) is the response spectrum Σ |H|² S due to that rest.
-    turbulence = slice(channels.headings + 1, None)
-    input_psd = excitation.stacked(channels.transfer.shape[1])[turbulence]
-    cross_wind = np.einsum("cgn,gn->nc", np.abs(channels.transfer[:, turbulence]) ** 2, input_psd)
+    cross_wind = _cross_wind_spectra(channels, response)
 
     # The rotation of the blades adds random loads, and spectral lines at the rotor harmonics.
     lines = np.zeros_like(cross_wind)
@@ -264,6 +260,19 @@ def transfer_model(
         wind=_in_bands(excitation.wind_spectrum[:, None], result.omega, frequency)[:, 0],
         hub_wind=hub_wind * 2 * np.pi,
     )
+
+
+def _cross_wind_spectra(channels: ChannelResponse, response: Response) -> np.ndarray:
+    """Return the response spectra Σ |H|² S (frequencies, channels) of the remaining turbulence.
+
+    The inputs of the transfer functions H are the wave headings, the wind speed, and then the
+    remaining components of the turbulence. The sum covers the last of these.
+    """
+    input_count = channels.transfer.shape[1]
+    remaining = slice(channels.headings + 1, None)
+    input_psd = response.excitation.stacked(input_count)[remaining]
+    gain = np.abs(channels.transfer[:, remaining]) ** 2  # (channels c, inputs g, frequencies n)
+    return np.einsum("cgn,gn->nc", gain, input_psd)
 
 
 def solve_again(result: LoadCaseResult, **changes: Any) -> LoadCaseResult:

@@ -267,25 +267,10 @@ def _wind(record: Record, notes: dict) -> tuple[str, np.ndarray] | None:
     count = len(record.time) - 1  # the record is taken as periodic, ending on its first sample
     hertz = np.fft.rfftfreq(count, record.step)
     if "rotor" in notes and set(ROTOR) <= set(record.values):
-        table = notes["rotor"]
-        performance = RotorPerformance(
-            pitch=np.array(table["pitch"]),
-            tip_speed_ratio=np.array(table["tip_speed_ratio"]),
-            power=np.array(table["power"]),
-            thrust=np.array(table["thrust"]),
-            radius=table["radius"],
-            air_density=table["air_density"],
+        relative_wind = _wind_from_torque(record, notes)
+        hub_velocity = fourier.filtered(
+            _hub_displacement(record, notes)[:count], 2j * np.pi * hertz
         )
-        torque, speed, pitch = (record.values[n] for n in ROTOR)
-        relative_wind = wind_from_load(performance, speed, pitch, torque)
-        # The FMU multiplies the wind by this factor before it enters the table, so undo that.
-        relative_wind /= np.interp(relative_wind.mean(), *notes.get("wind_factor", ([0.0], [1.0])))
-
-        default_arms = {"PtfmSurge": 1.0, "PtfmPitch": notes["hub_height_m"], "TTDspFA": 1.0}
-        arms = notes.get("hub_displacement", default_arms)  # FMUs of version 0.3 lack this note
-        hub_displacement = sum(record.values[n] * a for n, a in arms.items() if n in record.values)
-        # Adding 0 * speed gives an array even if the record has no motions.
-        hub_velocity = fourier.filtered((hub_displacement + 0 * speed)[:count], 2j * np.pi * hertz)
         return ", ".join(ROTOR), relative_wind + np.append(hub_velocity, hub_velocity[0])
 
     if WIND not in record.values:
@@ -294,6 +279,32 @@ def _wind(record: Record, notes: dict) -> tuple[str, np.ndarray] | None:
     gain[0] = 1.0  # keeps the mean
     wind = fourier.filtered(record.values[WIND][:count], gain)
     return record.origins[WIND].name, np.append(wind, wind[0])
+
+
+def _hub_displacement(record: Record, notes: dict) -> np.ndarray:
+    """Return the fore-aft displacement of the hub [m]: the recorded motions times their arms."""
+    default_arms = {"PtfmSurge": 1.0, "PtfmPitch": notes["hub_height_m"], "TTDspFA": 1.0}
+    arms = notes.get("hub_displacement", default_arms)  # FMUs of version 0.3 lack this note
+    displacement = sum(record.values[n] * arm for n, arm in arms.items() if n in record.values)
+    return displacement + 0 * record.values["RotSpeed"]  # an array even without any motions
+
+
+def _wind_from_torque(record: Record, notes: dict) -> np.ndarray:
+    """Return the relative wind [m/s] at which the FMU's rotor table gives the recorded torque."""
+    table = notes["rotor"]
+    performance = RotorPerformance(
+        pitch=np.array(table["pitch"]),
+        tip_speed_ratio=np.array(table["tip_speed_ratio"]),
+        power=np.array(table["power"]),
+        thrust=np.array(table["thrust"]),
+        radius=table["radius"],
+        air_density=table["air_density"],
+    )
+    torque, speed, pitch = (record.values[n] for n in ROTOR)
+    relative_wind = wind_from_load(performance, speed, pitch, torque)
+    # The FMU multiplies the wind by this factor before it enters the table, so undo that.
+    relative_wind /= np.interp(relative_wind.mean(), *notes.get("wind_factor", ([0.0], [1.0])))
+    return relative_wind
 
 
 def _turbulence_intensity(record: Record) -> float:

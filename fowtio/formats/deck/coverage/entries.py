@@ -127,18 +127,26 @@ def input_coverage(
 
 
 def _parameter(entry: Entry, switches: Sequence[Entry]) -> Entry:
-    """Return the entry of a parameter with the effect of the switch that it belongs to.
+    """Return the entry of an input that only matters if a feature that fowtio lacks is on.
 
-    `switches` are the inputs that are set but not modelled. If `entry.of` names none of them, in
-    the same file or in another module, the parameter is inactive.
+    `entry.of` names the inputs that switch this feature on, and `switches` are all those that are
+    on in the deck but not modelled. If the feature is on, the input is reported with the same
+    consequence as its switch. Otherwise it is reported as having no effect.
     """
-    for switch in switches:
-        related = switch.path == entry.path or switch.module != entry.module
-        if related and key(switch.name) in map(key, entry.of):
-            return entry._replace(
-                effect=switch.effect, part=switch.part, minor=switch.minor, code=switch.code
-            )
-    return entry._replace(state=NO_EFFECT, effect=_INACTIVE)
+    switch = next((switch for switch in switches if _activates(switch, entry)), None)
+    if switch is None:
+        return entry._replace(state=NO_EFFECT, effect=_INACTIVE)
+    return entry._replace(
+        effect=switch.effect, part=switch.part, minor=switch.minor, code=switch.code
+    )
+
+
+def _activates(switch: Entry, parameter: Entry) -> bool:
+    """Return whether a switch is one of those on which a parameter depends (`parameter.of`)."""
+    # A deck can have several files of one kind, such as blade files. Each has its own switches.
+    if switch.module == parameter.module and switch.path != parameter.path:
+        return False
+    return key(switch.name) in map(key, parameter.of)
 
 
 def file_coverage(
