@@ -71,6 +71,15 @@ def test_xlsx(tmp_path):
     check(read_metocean(tmp_path / "a.xlsx"))
 
 
+@pytest.mark.parametrize("dtype", ["int32", "uint32", "float64"])
+def test_numbers_without_an_epoch_are_no_times(tmp_path, dtype):
+    columns = {"time": np.arange(N, dtype=dtype), "ws": SPEED, "swh": HEIGHT, "pp1d": PERIOD}
+    data = pd.DataFrame(columns).set_index("time").to_xarray()
+    data.to_netcdf(tmp_path / "a.nc", engine="h5netcdf")
+    with pytest.raises(FormatError, match="numbers such as"):
+        read_metocean(tmp_path / "a.nc")
+
+
 def test_netcdf(tmp_path):
     data = (
         frame()

@@ -368,10 +368,7 @@ def _stamps(path: Path, column: pd.Series, day_first: bool | None, notes: list[s
             errors="coerce",
             utc=column.map(lambda t: getattr(t, "tzinfo", None) is not None).any(),
         )
-        if (
-            pd.api.types.is_numeric_dtype(pd.to_numeric(column, errors="coerce"))
-            and column.dtype.kind in "if"
-        ):
+        if pd.api.types.is_numeric_dtype(column.infer_objects()):
             raise FormatError(
                 path,
                 expected="dates",
