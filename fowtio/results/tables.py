@@ -32,6 +32,7 @@ from model.environment.sea import moments
 from model.loads.channels import ROTOR_CHANNELS
 from model.loads.line_tension import CableLoads
 from model.loads.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET
+from model.mooring.system import uplift_angles
 from model.system.assemble import all_parts
 from model.turbine.control.response import ROTOR_SIGNALS
 from model.turbine.structure.blade import BLADE_MODES
@@ -447,6 +448,7 @@ def mooring_tensions(
     for item in loads:
         state, statistics = item.point.mean.mooring, item.statistics
         assert state is not None
+        uplift = np.degrees(uplift_angles(system, state))  # (lines, ends)
         for line, k in enumerate(tension_channels(item.statistics.names)):  # k indexes the channels
             kind_a = system.point_kind[system.end_a[line]]
             kind_b = system.point_kind[system.end_b[line]]
@@ -464,9 +466,7 @@ def mooring_tensions(
                     _ENDS[kind_a],
                     _ENDS[kind_b],
                     *(1e-3 * float(v) for v in tensions),
-                    float(np.degrees(state.anchor_uplift_angle[line]))
-                    if kind_a == "fixed"
-                    else None,
+                    float(np.nanmax(uplift[line])) if "fixed" in (kind_a, kind_b) else None,
                     float(state.grounded_length[line]),
                 )
             )

@@ -84,7 +84,7 @@ class MooringForces:
 
     @property
     def anchor_uplift_angle(self) -> NDArray:
-        """Angle of the line above the horizontal at the anchor (..., lines) [rad]."""
+        """Angle of the line above the horizontal at end a (..., lines) [rad]."""
         return np.arctan2(self.anchor_vertical, self.anchor_horizontal)
 
 
@@ -256,6 +256,19 @@ def force_offset_curve(
         largest /= 2
     state = mooring_state(system, np.zeros((1, 6)))
     return np.zeros(1), -state.force @ direction, state
+
+
+def uplift_angles(system: MooringSystem, state: MooringState) -> NDArray:
+    """Return the angle (..., lines, 2) [rad] at which each line rises from an anchor at its ends.
+
+    Either end, a ("anchor") or b ("fairlead"), can be anchored. An end that is not has NaN.
+    """
+    at_end_b = np.arctan2(-state.fairlead_vertical, state.fairlead_horizontal)
+    angles = np.stack([state.anchor_uplift_angle, at_end_b], axis=-1)
+    # A line that rests on the seabed does not lift its anchor, even if the seabed slopes.
+    uplift = np.where(state.grounded_length[..., None] > 0, 0.0, np.maximum(angles, 0.0))
+    is_anchor = np.array(system.point_kind)[system.ends] == "fixed"
+    return np.where(is_anchor, uplift, np.nan)
 
 
 def line_profiles(

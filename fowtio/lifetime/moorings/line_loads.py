@@ -19,7 +19,13 @@ from model.loads.resultants import OFFSET
 from model.loads.sections import anchor_tensions
 from model.loads.statistics import Statistics, statistics
 from model.mooring.dynamic import nonlinear_variance_factor
-from model.mooring.system import MooringState, MooringSystem, line_profiles, mooring_state
+from model.mooring.system import (
+    MooringState,
+    MooringSystem,
+    line_profiles,
+    mooring_state,
+    uplift_angles,
+)
 from model.sizing.damage import steady_load
 from model.turbine.control.response import ROTOR_SIGNALS
 
@@ -212,7 +218,7 @@ def _extremes(
     _, at_end_b = ends
     offsets = _design_offsets(result, at_end_b, state, ropes)
     at_extremes = mooring_state(system, offsets, state.point_position)
-    uplift_angle = _uplift_angles(system, at_extremes)
+    uplift_angle = uplift_angles(system, at_extremes).max(axis=0)
     clearance, grounded = _seabed_contact(system, at_extremes, ropes)
     return MooringExtremes(
         mean=_at_both_ends(ends, "mean"),
@@ -225,22 +231,6 @@ def _extremes(
         envelope=_envelope(result),
         load=-restoring.force[:2],  # the horizontal load that the moorings balance
     )
-
-
-def _uplift_angles(system: MooringSystem, at_extremes: MooringState) -> np.ndarray:
-    """Return the largest angle (lines, ends) [rad] at which each line rises from an anchor.
-
-    `at_extremes` holds the static lines at several offsets. Either end, A ("anchor") or B
-    ("fairlead"), can be anchored. An end that is not has NaN.
-    """
-    angles = (
-        np.arctan2(at_extremes.anchor_vertical, at_extremes.anchor_horizontal),
-        np.arctan2(-at_extremes.fairlead_vertical, at_extremes.fairlead_horizontal),
-    )
-    # A line that rests on the seabed does not lift its anchor, even if the seabed slopes.
-    uplift = np.where(at_extremes.grounded_length > 0, 0.0, angles)  # (ends, offsets, lines)
-    is_anchor = np.array(system.point_kind)[system.ends] == "fixed"  # (lines, ends)
-    return np.where(is_anchor, np.maximum(uplift.max(axis=1).T, 0.0), np.nan)
 
 
 def _seabed_contact(

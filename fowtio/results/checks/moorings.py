@@ -13,7 +13,13 @@ from fowtio.analysis.results import LoadCaseResult
 from fowtio.results.checks.hull import basin_scale, cube_side, member_draft
 from fowtio.results.checks.registry import Finding, check
 from model.mooring.spans import omitted_tension, solve_spans
-from model.mooring.system import MooringState, MooringSystem, line_profiles, mooring_state
+from model.mooring.system import (
+    MooringState,
+    MooringSystem,
+    line_profiles,
+    mooring_state,
+    uplift_angles,
+)
 from model.sizing.damage import power_cables
 
 _FIBRE_DENSITY = 2000.0  # kg/m³; polyester has 1380
@@ -184,13 +190,13 @@ def _lines(mooring: MooringSystem, state: MooringState, where: str) -> Iterator[
     weight = mooring.weight_per_length * mooring.length
     is_catenary = (weight > 0.1 * state.fairlead_tension) & ~power_cables(mooring)
     slack = state.fairlead_horizontal < 0.02 * state.fairlead_tension
-    uplift = _anchor_uplift(mooring, state, fibre)
+    uplift = np.where(is_catenary, _anchor_uplift(mooring, state, fibre), 0.0)
 
     for bad, text in (
         (stretched, f"stretched by {100 * (strain * stretched).max():.1f} %"),
         (beyond_table, "beyond the tension-strain table, whose last slope is continued"),
         (slack & is_catenary, "slack, with almost no horizontal tension"),
-        (is_catenary & (uplift > 10), f"lifted off the seabed, {uplift.max():.0f}° at the anchor"),
+        (uplift > 10, f"lifted off the seabed, {uplift.max():.0f}° at the anchor"),
     ):
         if np.any(bad):
             names = _listed(mooring.line_names, np.flatnonzero(bad))
@@ -215,13 +221,14 @@ def _fairlead_strain(mooring: MooringSystem, state: MooringState) -> tuple[np.nd
 def _anchor_uplift(mooring: MooringSystem, state: MooringState, fibre: np.ndarray) -> np.ndarray:
     """Return the uplift angles (lines,) [deg] at the anchors; `fibre` marks the fibre ropes.
 
-    The angle is zero for a line without an anchor at its end A, and in a leg of mostly fibre rope.
+    The angle is zero for a line without an anchor, and in a leg of mostly fibre rope.
     """
-    anchored = np.isin(mooring.end_a, mooring.points["fixed"])
+    uplift = np.nan_to_num(uplift_angles(mooring, state)).max(axis=-1)
     for lines, _ in mooring.legs:  # a leg that is mostly fibre rope is taut by design
         fibre_length = (mooring.length * fibre)[lines].sum()
-        anchored[lines] &= fibre_length < mooring.length[lines].sum() / 2
-    return np.where(anchored, np.degrees(state.anchor_uplift_angle), 0.0)
+        if fibre_length >= mooring.length[lines].sum() / 2:
+            uplift[lines] = 0.0
+    return np.degrees(uplift)
 
 
 @check("point", "mooring_buoy", "Use a smaller buoy, or shorter lines.")

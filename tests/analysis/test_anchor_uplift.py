@@ -1,0 +1,34 @@
+"""The uplift of an anchor is reported, whichever end of its line the input file names first."""
+
+from dataclasses import replace
+
+import numpy as np
+import pytest
+
+import fowtio
+from fowtio.results.checks import all_alerts
+from model.mooring.system import uplift_angles
+
+
+def test_a_lifted_anchor_at_either_end_of_its_line(oc4):
+    # With nearer anchors and little spare length, the chains sag but clear the seabed.
+    lines = oc4.model.mooring
+    position = lines.position.copy()
+    position[lines.end_a, :2] *= 0.3
+    chord = np.linalg.norm(position[lines.end_b] - position[lines.end_a], axis=1)
+    forward = replace(lines, position=position, length=1.005 * chord)
+    backward = replace(forward, end_a=forward.end_b, end_b=forward.end_a)
+
+    calm = fowtio.LoadCase(
+        name="calm", wind_speed=0.0, turbulence=None, sea=fowtio.SeaState(kind="still")
+    )
+    angles, messages = [], []
+    for mooring in (forward, backward):
+        model = replace(oc4.model, mooring=mooring)
+        results = fowtio.analyse(model, [calm])
+        angles.append(uplift_angles(mooring, results["calm"].point.mean.mooring))
+        messages.append([a.message for a in all_alerts(model, results) if "lifted" in a.message])
+    # The tolerance is that of the two equilibria.
+    assert angles[1][:, ::-1] == pytest.approx(angles[0], rel=1e-4, nan_ok=True)
+    assert len(messages[0]) == 1
+    assert messages[1] == messages[0]
