@@ -16,7 +16,7 @@ from fowtio.formats.text import number as read_number
 from fowtio.formats.text import read_lines
 from fowtio.study.schemas.kinds import FILE, TEXT, Kind, choice, number, opened
 from fowtio.study.schemas.schema import Contents, TableSchema, Value
-from model.environment.current import Current
+from model.environment.current import Current, as_sub_surface
 from model.environment.sea import KINDS, SeaState, regular_wave
 from model.turbine.aero.aerodynamics import Parked
 
@@ -302,7 +302,11 @@ NOISE_BAND = (
 
 
 def load_case_row(case: LoadCase) -> dict[str, Any]:
-    """Row of a study file for a load case of one sea."""
+    """Return the row of a study file for a load case of one sea.
+
+    A row has no columns for the cut-off frequencies of a sea or for the profile of a current. Any
+    current becomes a power law with the same velocity at the surface.
+    """
     sea = case.sea
     row: dict[str, Any] = {
         "name": case.name,
@@ -333,8 +337,9 @@ def load_case_row(case: LoadCase) -> dict[str, Any]:
         row["turbine"] = "idling" if case.parked.idling else "parked"
         row |= {key: getattr(case.parked, key) for key in _PARKED}
     if case.current is not None:
-        row["current"] = STILL if case.current.still else case.current.sub_surface
-        row["current_heading"] = case.current.sub_surface_heading
+        current = as_sub_surface(case.current)
+        row["current"] = STILL if current.still else current.sub_surface
+        row["current_heading"] = current.sub_surface_heading
     return row
 
 

@@ -196,3 +196,17 @@ def test_the_hand_over_says_if_the_deck_cannot_be_run_in_wind(oc4, wind_speed, c
     cases = [replace(oc4.named_case("operating"), wind_speed=wind_speed)]
     selected = handover.hand_over(fowtio.fatigue_study(model, cases=cases))
     assert sum("AeroDyn" in text for text in selected.obstacles) == count
+
+
+def test_a_current_without_a_power_law_is_not_lost_in_the_hand_over(oc4, tmp_path):
+    current = fowtio.Current(
+        depth_independent=0.4, near_surface=0.3, near_surface_heading=np.pi / 2
+    )
+    case = replace(oc4.named_case("operating"), current=current)
+    selected = handover.hand_over(fowtio.fatigue_study(oc4.model, cases=[case]))
+    assert selected.changed == (case.name,)
+
+    (tmp_path / "handover.fowt").write_text(selected.text(tmp_path), encoding="utf-8")
+    written = fowtio.load(tmp_path / "handover.fowt").cases[0].current
+    assert written.sub_surface == pytest.approx(0.5)
+    assert np.tan(written.sub_surface_heading) == pytest.approx(0.75, rel=1e-4)  # written digits
