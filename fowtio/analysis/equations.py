@@ -153,8 +153,9 @@ def _free_dofs(
     """
     excluded = set(ROTOR_SIGNALS)
     if isinstance(turbine_model(model, operation), ControlledTurbine):
-        # The rotor of a performance table is rigid, so its matrices lack the elastic rotor DOFs.
+        # This kind of turbine has a performance table instead of blades, and may lack their DOFs.
         excluded |= set(model.structure.rotor_dofs) - set(turbine.dofs)
+    # The modes of an elastic hull move the tower base. `model.dofs` does not list them.
     hull_modes = model.tower_base.modes if model.tower_base else ()
     wanted = turbine.dofs if model.dofs == ALL_DOFS else (*model.dofs, *hull_modes)
     structural = [dof for dof in wanted if dof not in excluded]

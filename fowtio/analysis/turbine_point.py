@@ -79,7 +79,7 @@ class TurbinePoint:
         Returns the turbine linearised about another position, given by degree of freedom.
     notes : tuple of str or Alert
         Assumptions that were made.
-    subtracted_parts : tuple of Contribution
+    subtracted_parts : tuple of ConstantMatrices
         Terms that were subtracted from a linearisation to leave the turbine alone.
     locked : tuple of str
         Platform motions that the linearisation lacked. Their terms are those of the structure.

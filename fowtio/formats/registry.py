@@ -33,7 +33,7 @@ from fowtio.formats.hydro.wamit import (
     WAMIT_MOTIONS,
     WAMIT_RADIATION,
     WAMIT_SET,
-    set_member,
+    companion_file,
 )
 from fowtio.formats.hydro.wamit_out import WAMIT_OUTPUT
 from fowtio.formats.hydro.wamit_qtf import WAMIT_DRIFT, WAMIT_SECOND_ORDER
@@ -178,7 +178,7 @@ def inspect(path: str | Path, **options: Any) -> Inspection:
     path = Path(path)
     file_format = recognise(path)
     options = {name: value for name, value in options.items() if value is not None}
-    if file_format in WAMIT_MEMBERS and set_member(path, ".1").is_file():
+    if file_format in WAMIT_MEMBERS and companion_file(path, ".1").is_file():
         # This read only validates the given file: a set that has a .3 file ignores its .2 file.
         file_format.read(path, body="all")
         file_format = replace(WAMIT_SET, name=file_format.name)

@@ -580,10 +580,11 @@ def _description(run: Run, deck: Deck) -> str:
 
 
 def held_pitch(study: Study, deck: Deck, case: LoadCase, point: OperatingPoint) -> float:
-    """Return the blade pitch [rad] at which a run holds the blades if it has no controller.
+    """Return the blade pitch [rad] that a run holds unless a controller sets it.
 
-    It is that of the parked load case, of the deck, or of the deck that made the linearisation at
-    this wind speed. ModelError is raised if none of these applies.
+    A parked load case states its pitch. A fixed-speed deck has the one that it holds, unless the
+    study describes the rotor itself. In calm air or with a controller, ElastoDyn's initial pitch is
+    returned. Otherwise a linearisation at this wind speed must give it, or ModelError is raised.
     """
     if case.parked is not None:
         return case.parked.blade_pitch

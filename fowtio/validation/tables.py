@@ -325,9 +325,10 @@ def spectra_numbers(comparison: SpectralValidation) -> Numbers:
     """
     estimate, replay = comparison.estimate, comparison.replay
     hertz = estimate.frequency
-    highest_hertz = (
-        0.2 / comparison.time_scale if comparison.kind == WAVES else 0.5 / comparison.step
-    )
+    if comparison.kind == WAVES:
+        highest_hertz = 0.2 / comparison.time_scale  # waves of 5 s at full scale
+    else:
+        highest_hertz = 0.5 / comparison.step  # the Nyquist frequency
     # The frequencies are multiples of 1 / segment length, so the first condition drops 0 Hz.
     inside = (hertz > 0.5 / estimate.segment) & (hertz <= highest_hertz)
     if replay.rao is not None:

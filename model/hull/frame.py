@@ -280,7 +280,9 @@ class FrameMesh:
         (first, first_end), *others = beams
         for element, end in others:
             axes = _free_axes(hinge, self.to_local[element, :3, :3])
-            if hinge.kind == "universal":  # the beam twists as the first one does
+            if hinge.kind == "universal":
+                # The beam twists as the first one does. Its bending rotations are copied too, but
+                # are then released.
                 end_motion[element, rotations_at[end]] = end_motion[first, rotations_at[first_end]]
             released = np.zeros((*end_motion.shape[:2], axes.shape[1]))
             released[element, rotations_at[end]] = axes
@@ -288,6 +290,7 @@ class FrameMesh:
 
         # Springs k between all pairs of n members act as springs n k to their mean rotation.
         # As in SubDyn, cables count among the members, but their free ends follow that mean.
+        # The matrix subtracts the mean; it omits the first beam, whose relative rotation is zero.
         about_mean = np.kron(np.eye(len(others)) - 1 / len(beams), np.eye(axes.shape[1]))
         return end_motion, meeting.sum() * hinge.stiffness * about_mean
 
@@ -460,8 +463,10 @@ class FrameMesh:
         at_start = index < 6
         sign = np.where(at_start, -1.0, 1.0)
         # Müller-Breslau: the section is opened by one unit, and the nodes find their equilibrium.
+        # By reciprocity, the opening loads each DOF as much as that DOF loads the section.
         relaxed = np.linalg.solve(self.stiffness, sign * self.end_loads[element, index].T)
-        nodal = self.unit.nodal @ np.hstack([shapes, relaxed])
+        end_nodes_per_dof = self.unit.nodal  # (elements, 12, dofs)
+        nodal = end_nodes_per_dof @ np.hstack([shapes, relaxed])
         inside = nodal.copy()  # the element ends, which differ from their nodes by the opening
         load_fields = shapes.shape[1] + np.arange(len(sign))
         inside[element, index, load_fields] -= sign

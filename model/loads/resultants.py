@@ -144,12 +144,14 @@ def directional_factors(
 def directional_moments(cross_moments: np.ndarray) -> np.ndarray:
     """Return four spectral moments (..., directions, 4) of a horizontal vector, every 2 degrees.
 
-    `cross_moments` (..., 4, 2, 2) are those of a vector's two components. Normal to a response in
-    one direction, the moments are only rounding errors, and are set to zero.
+    `cross_moments` (..., 4, 2, 2) are those of a vector's two components. If the vector oscillates
+    along one line, the moments across that line are only rounding errors, and are set to zero.
     """
     moments = moments_around(searched_directions(), cross_moments)
     floor = 1e-5 * moments.max(axis=-2, keepdims=True)
-    resolved = (moments > floor).any(axis=-1) & (moments > 0).all(axis=-1)
+    is_significant = (moments > floor).any(axis=-1)
+    is_spectrum = (moments > 0).all(axis=-1)  # a true spectrum has only positive moments
+    resolved = is_significant & is_spectrum
     return np.where(resolved[..., None], moments, 0.0)
 
 

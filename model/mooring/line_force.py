@@ -251,13 +251,14 @@ class _LinearLines(LinearisedForce):
     def _input_covariance(self, motion: Motion) -> np.ndarray:
         """Return the covariance (cases, inputs, inputs, frequencies) of motions and waves."""
         # The inputs of the lines (the last axis of `gradient`) are the platform motions and then
-        # the wave headings. These waves are also the first uncorrelated inputs of the motion.
+        # the wave headings. These waves are also the first uncorrelated sources of the motion.
         headings = self.lines.gradient.shape[-1] - self.lines.motions
-        is_wave = np.eye(headings, motion.amplitude.shape[1])
+        is_wave = np.eye(headings, motion.amplitude.shape[1])  # (headings, sources)
         waves = is_wave[..., None] * motion.amplitude[:, None]
         inputs = np.concatenate([motion.displacement, waves], axis=1)
 
-        # X Xᴴ sums over the uncorrelated inputs; the product needs the matrix axes first.
+        # With these amplitudes X (cases, inputs, sources, frequencies), X Xᴴ sums over the sources.
+        # The product needs the matrix axes first.
         inputs = np.ascontiguousarray(inputs.transpose(1, 2, 0, 3))
         return multiply_elementwise(inputs, inputs.conj().swapaxes(0, 1)).transpose(2, 0, 1, 3)
 

@@ -208,10 +208,12 @@ def solved_equations(system: System, outputs: LinearOutputs, response: Response)
     )
     remainder = solved - known.motion_loads(omega)
 
-    # A real part that is nearly constant over the lowest octave is a stiffness.
-    lowest = remainder[0].real
-    octave_above = remainder[np.abs(omega - 2 * omega[0]).argmin()].real
-    static = lowest * np.isclose(lowest, octave_above, rtol=0.1, atol=0.0)
+    # A real part that is nearly constant over the lowest octave is a stiffness. It is split off,
+    # because the division by iω below would turn it into a pole at zero frequency.
+    at_lowest = remainder[0].real
+    at_next_octave = remainder[np.abs(omega - 2 * omega[0]).argmin()].real
+    is_constant = np.isclose(at_lowest, at_next_octave, rtol=0.1, atol=0.0)
+    static = at_lowest * is_constant
     static_forces, static_channels = np.split(static, [len(dofs)])
     # The rest is stored per unit velocity: `drive` is iω for a motion and 1 for a rotor signal.
     per_drive = (remainder - static) / known.drive(omega)

@@ -30,7 +30,7 @@ from model.state_space.sensitivity import SMALL, excited
 from model.turbine.control.tangent import SENSED, SIGNALS
 
 _TOLERANCE = 0.003  # of a response, per fitted term; several terms add up within the total of 2 %
-_ORDERS = (0, 2, 4, 6, 8, 12, 16, 24)  # tried in turn, each about a third above the last
+_ORDERS = (0, 2, 4, 6, 8, 12, 16, 24)  # tried in turn
 # The same for lines whose resonances are resolved; each needs a pair, and has little damping.
 _LINE_ORDERS, _LINE_DAMPING = (0, 4, 8, 16, 24, 32, 48, 64), 0.001
 _IMPROVEMENT = 1.2  # a higher order must reduce the error by this factor

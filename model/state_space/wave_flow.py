@@ -37,7 +37,7 @@ def flow_output_names(drag: HullDrag) -> tuple[str, ...]:
 def fit_flow(
     reduction: Reduction, columns: Mapping[str, int], drag: HullDrag, exciting: NDArray
 ) -> NDArray:
-    """Return the output matrix (6 + 2 elements, filter states) of drag forces and water velocities.
+    """Return the output matrix (6 + 2 × elements, states) of drag forces and water velocities.
 
     Parameters
     ----------
@@ -71,7 +71,7 @@ def fit_flow(
 def with_flow(space: StateSpace, drag: HullDrag, flow: NDArray, growth: NDArray) -> StateSpace:
     """Append the linearised wave drag and the water velocities to the outputs of a state space.
 
-    `flow` (6 + 2 elements, filter states) is their output matrix from `fit_flow`. `growth` (6,) is
+    `flow` (6 + 2 × elements, states) is their output matrix from `fit_flow`. `growth` (6,) is
     the relative increase of that drag from the fitted load case to this operating point.
     """
     # The states of the wave filters are the last of the shared states.

@@ -235,7 +235,7 @@ def read_wamit(
 
     The .1 file is required; .3 (or .2) and .hst are optional. See `read_hydro` for the options.
     """
-    files = {suffix: set_member(path, suffix) for suffix in SUFFIXES}
+    files = {suffix: companion_file(path, suffix) for suffix in SUFFIXES}
     path = files[".1"]
     to_period = partial(
         as_period, path, frequency=frequency, length=length, depth=depth, gravity=gravity
@@ -650,8 +650,8 @@ def _at(values: np.ndarray, mask: np.ndarray) -> np.ndarray | None:
     return values[mask][0] if np.any(mask) else None
 
 
-def set_member(path: str | Path, suffix: str) -> Path:
-    """Return the file with a suffix in the set that a file or stem belongs to; it may not exist.
+def companion_file(path: str | Path, suffix: str) -> Path:
+    """Return another file of the same run, such as hull.3 for hull.1 or hull; it may not exist.
 
     HAMS gives each file of its set another stem.
     """
@@ -829,7 +829,7 @@ WAMIT_HYDROSTATICS = Format(
 WAMIT_SET = Format(
     name="WAMIT set (.1, .3, .hst by their stem)",
     recognises=lambda path, head: (
-        not Path(path).exists() and set_member(f"{path}.1", ".1").is_file()
+        not Path(path).exists() and companion_file(f"{path}.1", ".1").is_file()
     ),
     read=read_wamit,
     describe=describe_hydro,

@@ -291,11 +291,13 @@ def _analyse(
         alerts += duration_alerts
         if cases is None:
             cases = site_load_cases(site, return_period, model=model)
+    # A load case counts for fatigue if it has hours, and for extremes if it has a safety factor.
     if not cases or not any(case.hours or case.safety for case in cases):
         where = f"{model.source.study.path}: " if model.source else ""
         raise ModelError(f"{where}no load cases; name a site or a table of load cases")
 
     # The bins of a site are never interpolated, because its long-term extremes need them all.
+    # They are recognised by their DLC labels, also after they were written to a table.
     of_site = site is not None and all(case.design_case for case in cases)
     try:
         # Of a long table, only a sample is solved; the rest is interpolated within the tolerance.

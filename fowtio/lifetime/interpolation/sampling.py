@@ -193,7 +193,7 @@ class SolvedRows:
 
         This sets `damage` to their weighted mean, and `error` to its standard error.
 
-        The weights do not depend on the results of the samples, so the mean is unbiased.
+        Weights that depended on the results of the samples would bias the mean; these do not.
         """
         names = list(self.damage)
         weights = np.array([estimate.weight for estimate in estimates])

@@ -130,9 +130,13 @@ def _own_cases(model: Model, layout: FarmLayout, notes: list[str | Alert]) -> tu
     """
     source = model.source
     assert source is not None
-    if source.study.cases or not (layout.deck and layout.deck.inflow and source.deck):
+    if source.study.cases:  # the floater's study has a table of load cases, which takes precedence
         return source.load_cases
-    deck = replace(source.deck, inflow=layout.deck.inflow)
+    ambient_wind = layout.deck.inflow if layout.deck else None
+    if not (ambient_wind and source.deck):
+        return source.load_cases
+
+    deck = replace(source.deck, inflow=ambient_wind)
     case, alerts = deck_load_case(deck, model.can_operate, waves=True)
     notes += alerts
     return (replace(case, shear=deck.shear) if deck.shear != model.shear else case,)

@@ -49,7 +49,9 @@ def recorded_winds(
     Otherwise a controlled rotor gets the rotor-effective wind, and σ of the wind within its disk.
     The result is None if the wind is unknown.
     """
-    if fields and point.system.linear_turbine.turbulence is not None:
+    samples_turbulence = point.system.linear_turbine.turbulence is not None
+    if fields and samples_turbulence:
+        # `start` is the time in the field at which the record begins.
         fields_and_starts = (
             _field_and_start(point, records, k, path) for k, path in enumerate(fields)
         )

@@ -248,7 +248,8 @@ def _projections(covariance: NDArray, mean: NDArray) -> tuple[NDArray, NDArray, 
     steady, width : (..., directions) array
         The mean of n·v, and √2 times its standard deviation [m/s].
     """
-    # The integrand can have a kink only on the minor axis of E[v v'], so the half turn ends there.
+    # The callers integrate means such as E|n·v| over the direction n. These have a kink where n·v
+    # vanishes, which can only be on the minor axis of E[v v']. The half turn ends on that axis.
     moment = covariance + mean[..., :, None] * mean[..., None, :]
     angle = major_angle(moment)[..., None] + np.pi / 2 * _NODES
     n = np.stack([np.cos(angle), np.sin(angle)], axis=-2)

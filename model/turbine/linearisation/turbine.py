@@ -135,6 +135,9 @@ def mechanical_dofs(record: Linearisation) -> tuple[tuple[str, ...], list[int], 
 def fixed_frame(records: Sequence[Linearisation], blades: int = 3) -> Linearisation:
     """Return the azimuth average of the records of one operating point, without aerodynamic lags.
 
+    The mean loads are later inferred from the mean accelerations (`state_derivative`). If the rotor
+    speed varies, these are corrected for the bias of averaging over few azimuths.
+
     Raises
     ------
     ValueError
