@@ -18,8 +18,8 @@ from fowtio.export.fmu.omissions import fits_internal_sea
 from fowtio.export.fmu.release_check import RELEASE_TOLERANCE, checks_drag, release_errors
 from fowtio.export.fmu.simulation.runner import Runner, need_fmpy
 from fowtio.export.fmu.tables import REPEAT_PERIOD
+from fowtio.export.fmu.transient import moving_channels
 from fowtio.progress import entry_point, log
-from fowtio.report.quantities import compared_channels
 from model import fourier
 from model.loads.periodic import refine_peaks
 from model.loads.statistics import Statistics
@@ -35,10 +35,7 @@ LONGEST_START = 20000.0  # s, for transients; beyond, directional derivatives ar
 DECAY = 8.0  # exponent to which transients must have fallen
 SEEDS = 6  # of the simulated load case; their scatter gives the standard error
 MORE_SEEDS = 18  # if a statistic fails; its standard error, and so its limit, is then smaller
-TRANSIENT = 600.0  # s before each record, at least: about five periods of surge
 STANDARD_ERRORS = 3.0  # by which a statistic may exceed its tolerance
-_AT_REST = 1e-4  # of the largest σ with the same unit; smaller values are errors of the fits
-_LEAST_SHARE = 0.05  # of the σ of a channel; a smaller transient changes it by about 0.1 %
 _STEADY = {"Wind.TurbulenceIntensity": 0.0, "Rotor.PeriodicLoads": 0.0, "Settings.LinearDrag": 1}
 
 
@@ -219,13 +216,6 @@ def _judged(
     return Finding(name=name, passed=not failed, text=text)
 
 
-def _moving_channels(exported: Exported) -> list[str]:
-    known = exported.linearised.result.statistics
-    outputs = {v.channel for v in exported.description.of_kind("output")}
-    moving = (known.names[k] for k in compared_channels(known.names, known.units, known.std))
-    return [name for name in moving if name in outputs]
-
-
 def _resonant_channels(exported: Exported) -> list[str]:
     """Return the channels that consist of a resonance too narrow for the simulation.
 
@@ -233,12 +223,12 @@ def _resonant_channels(exported: Exported) -> list[str]:
     within the initial transient.
     """
     result = exported.linearised.result
-    names = _moving_channels(exported)
+    names = moving_channels(exported.linearised, exported.description)
     spectra = result.spectra[:, [result.channels.index(name) for name in names]].T
     variance, integral_of_square = np.trapezoid([spectra, spectra**2], result.omega)
     # For a single mode this is 1 / (ζ ω), the time in which its response builds up.
     build_up = 2 * np.pi * integral_of_square / variance**2
-    return list(compress(names, build_up > 2 * _transient(exported)))
+    return list(compress(names, build_up > 2 * exported.transient))
 
 
 def _not_simulated(exported: Exported) -> str:
@@ -254,42 +244,9 @@ def _not_simulated(exported: Exported) -> str:
         return "its controller is not inside"
     if not fits_internal_sea(seas) or any(sea.on_current for sea in seas):
         return "the internal sea has another spectrum"
-    if _transient(exported) > REPEAT_PERIOD:
+    if exported.transient > REPEAT_PERIOD:
         return "its initial transient lasts more than an hour"
     return "" if seas or linearised.point.wind is not None else "nothing excites the floater"
-
-
-def _transient(exported: Exported) -> float:
-    """Return the time [s] in which excited modes decay to 2 %, unless turbulence keeps them up."""
-    if exported.linearised.point.wind is not None:
-        return TRANSIENT
-    decay = _decay_of_excited_modes(exported).min(initial=np.inf)
-    return max(4 / max(decay, 1e-9), TRANSIENT)
-
-
-def _decay_of_excited_modes(exported: Exported) -> np.ndarray:
-    """Return the decay rates [1/s] of the oscillating modes that show in the compared channels.
-
-    No mode can move a channel much more than its σ. The amplitude of a mode is therefore limited
-    by the channel with the largest |shape| / σ, such as sway in head seas for a lateral mode. A
-    mode counts if, at that amplitude, it moves a compared channel by over `_LEAST_SHARE` of its σ.
-    """
-    linearised = exported.linearised
-    modes = exported.description.points[linearised.case_index]
-    outputs = linearised.spaces[linearised.case_index].outputs
-    statistics = linearised.result.statistics
-    statistics = statistics.select([name for name in statistics.names if name in outputs])
-    # Each σ is raised to at least a small fraction of the largest σ with the same unit.
-    same_unit = np.equal.outer(statistics.units, statistics.units)
-    std = np.maximum(statistics.std, _AT_REST * (same_unit * statistics.std).max(axis=1))
-
-    # The output matrix has two columns for each oscillating mode, after those of the real poles.
-    pairs = modes.c[[outputs.index(name) for name in statistics.names], len(modes.real) :]
-    shapes = np.hypot(pairs[:, ::2], pairs[:, 1::2])  # (channels, modes)
-    shape_over_std = shapes / np.where(std > 0, std, np.inf)[:, None]
-    is_compared = np.isin(statistics.names, _moving_channels(exported))
-    largest_in_compared = shape_over_std[is_compared].max(axis=0, initial=0.0)
-    return modes.decay[largest_in_compared > _LEAST_SHARE * shape_over_std.max(axis=0)]
 
 
 def simulate_load_case(
@@ -309,7 +266,11 @@ def simulate_load_case(
     outputs = {v.channel: v.name for v in exported.description.of_kind("output")}
     left_out = _resonant_channels(exported)
     reference = reference.select(
-        [name for name in _moving_channels(exported) if name not in left_out]
+        [
+            name
+            for name in moving_channels(exported.linearised, exported.description)
+            if name not in left_out
+        ]
     )
     step = min(2 * exported.description.substep, STEP)  # an elastic rotor needs 20 samples a second
 
@@ -373,7 +334,7 @@ def _record_starts(exported: Exported, seeds: int) -> np.ndarray:
     """Return the times (seeds,) before the records, which spread the azimuth of an idling rotor."""
     speed = abs(exported.linearised.point.turbine.rotor_speed)
     revolution = min(2 * np.pi / speed, REPEAT_PERIOD) if speed else 0.0
-    return min(_transient(exported), REPEAT_PERIOD) + revolution * np.arange(seeds) / seeds
+    return min(exported.transient, REPEAT_PERIOD) + revolution * np.arange(seeds) / seeds
 
 
 def compare_responses(

@@ -29,6 +29,7 @@ from fowtio.export.fmu.description import GROUPS, Description, describe
 from fowtio.export.fmu.linear_model import Linearised, linearise
 from fowtio.export.fmu.omissions import omission_alerts
 from fowtio.export.fmu.runtime.binary import runtime_binary, target_platforms
+from fowtio.export.fmu.transient import transient_alerts, transient_duration
 from fowtio.export.state_space.alerts import stability_alerts
 from fowtio.formats.text import is_number, number
 from fowtio.progress import Progress, entry_point, log
@@ -77,6 +78,11 @@ class Exported:
     alerts: tuple[Alert, ...] = ()
 
     __repr__ = brief_repr
+
+    @property
+    def transient(self) -> float:
+        """The time [s] that the FMU needs to reach the stationary response of its load case."""
+        return transient_duration(self.linearised, self.description)
 
 
 @entry_point
@@ -194,11 +200,13 @@ def export_fmu(
         *omission_alerts(operating_points.model, result, linearised.groups),
     ]
     model_alerts = concerning(all_alerts(operating_points.model, [result]), [result.case.name])
-    alerts = tuple(by_severity([*model_alerts, *fmu_alerts]))
 
     # These alerts are written into the FMU, for users who receive nothing else.
     substitutes = substitute_alerts(operating_points.model, result.point)
     description = _describe(linearised, path, model_exchange, [*substitutes, *fmu_alerts])
+    start_alerts = transient_alerts(linearised, description)
+    alerts = tuple(by_severity([*model_alerts, *fmu_alerts, *start_alerts]))
+
     files = {}
     with atomic_folder(path.parent) as temporary:
         for version in versions:
