@@ -27,6 +27,7 @@ from model.environment.current import as_sub_surface
 from model.environment.metocean.selection import calibrated_weights, representatives
 from model.environment.sea import SeaState, equivalent_sea
 from model.loads.resultants import BASE_MOMENT, COMPONENTS, HEEL, NACELLE_ACCELERATION, OFFSET
+from model.mooring.channels import upper_tensions
 from model.values import differences
 
 FILE = "handover.fowt"
@@ -149,8 +150,9 @@ def _governing(lifetime: FatigueStudy) -> dict[LoadCase, list[str]]:
             governing[name], extreme_value[name] = extreme.case, extreme.value
 
     # The three most loaded lines rank just after the tower base, and the other lines last.
+    tensions = upper_tensions(lifetime.loads.model.mooring, lifetime.loads.statistics.names)
     lines = sorted(
-        (name for name in governing if name.startswith("T[")), key=lambda n: -extreme_value[n]
+        (name for name in tensions if name in governing), key=lambda n: -extreme_value[n]
     )
     ranked = (BASE_MOMENT, *lines[:3], OFFSET, HEEL, NACELLE_ACCELERATION, *ROTOR_LOADS, *lines[3:])
     # After `MAX_EXTREMES` load cases, a channel is added only if one of them governs it.
@@ -166,13 +168,14 @@ def _governing(lifetime: FatigueStudy) -> dict[LoadCase, list[str]]:
 def _fatigue_channels(loads: LoadTable) -> list[str]:
     """Return the channels of tower base, lines and blade root that have a damage."""
     names = loads.statistics.names
+    lines = upper_tensions(loads.model.mooring, names)
     damage = loads.relative_damage.sum(axis=0)
     # A component of the tower-base moment counts only above a part of the resultant's damage.
     least_damage = dict.fromkeys(COMPONENTS[BASE_MOMENT], _WEAK * damage[names.index(BASE_MOMENT)])
     return [
         name
         for name, total in zip(names, damage, strict=True)
-        if name in (BASE_MOMENT, *least_damage, *_BLADES) or name.startswith("T[")
+        if name in (BASE_MOMENT, *least_damage, *_BLADES, *lines)
         if total > least_damage.get(name, 0.0)
     ]
 

@@ -32,6 +32,7 @@ from model.environment.sea import moments
 from model.loads.channels import ROTOR_CHANNELS
 from model.loads.line_tension import CableLoads
 from model.loads.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET
+from model.mooring.channels import upper_tensions
 from model.mooring.system import uplift_angles
 from model.system.assemble import all_parts
 from model.turbine.control.response import ROTOR_SIGNALS
@@ -195,9 +196,9 @@ def _main_loads(item: LoadCaseResult) -> dict[str, object]:
             if name not in of_tower:
                 extreme = max(statistics.maximum[k], statistics.minimum[k], key=abs)
                 out[f"{label}, expected extreme [{unit}]"] = float(extreme) * factor
-    if lines := tension_channels(statistics.names):
+    if lines := upper_tensions(item.model.mooring, statistics.names):
         out["Line tension, largest DEL [kN]"] = (
-            float(statistics.equivalent_range[lines].max()) * 1e-3
+            float(statistics.select(lines).equivalent_range.max()) * 1e-3
         )
     return out
 
@@ -220,8 +221,8 @@ def _key_figures(item: LoadCaseResult) -> dict[str, object]:
             unit, factor = display_unit(statistics.units[k])
             heading = f"{channel_label(name)}, {figure} [{unit}]"
             out[heading] = float(getattr(statistics, figure)[k]) * factor
-    if lines := tension_channels(statistics.names):
-        out["Expected maximum tension [kN]"] = float(statistics.maximum[lines].max()) * 1e-3
+    if lines := upper_tensions(item.model.mooring, statistics.names):
+        out["Expected maximum tension [kN]"] = float(statistics.select(lines).maximum.max()) * 1e-3
     return out
 
 

@@ -5,7 +5,7 @@ Theory: docs/theory/theory.md#moorings
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Collection, Iterable, Sequence
 
 import numpy as np
 
@@ -19,6 +19,17 @@ from model.mooring.system import MooringState, MooringSystem, mooring_state, ten
 def is_tension(names: Sequence[str]) -> np.ndarray:
     """Return whether each channel (channels,) is the tension of a mooring line."""
     return np.array([name.startswith(("T[", "T_a[")) for name in names], dtype=bool)
+
+
+def upper_tensions(system: MooringSystem | None, names: Collection[str]) -> list[str]:
+    """Return the channel of each line's tension at its end towards the floater, among `names`.
+
+    That is T[k], unless line k is listed from the floater towards the anchor and `names` has the
+    tension T_a[k] at its end a.
+    """
+    reversed_numbers = np.flatnonzero([] if system is None else system.reversed_lines) + 1
+    at_end_a = {f"T[{k}]": f"T_a[{k}]" for k in reversed_numbers if f"T_a[{k}]" in names}
+    return [at_end_a.get(name, name) for name in names if name.startswith("T[")]
 
 
 def fairlead_channels(

@@ -32,11 +32,12 @@ from fowtio.report.chart import (
     single_panel,
 )
 from fowtio.report.drawing import Drawing
-from fowtio.report.quantities import channel_label, display_unit, tension_channels
+from fowtio.report.quantities import channel_label, display_unit
 from fowtio.results.scene.drawing import draw_scene
 from fowtio.results.scene.of_model import model_scene
 from fowtio.results.tables import tower_moments
 from model.loads.resultants import BASE_MOMENT
+from model.mooring.channels import upper_tensions
 
 _WIND_SPEED = "Wind speed at the hub [m/s]"
 _OVER_WIND = (
@@ -146,7 +147,7 @@ def _over_wind_speed(study: LifetimeLoads, table: WindStatistics) -> Iterator[Dr
     x = linear_axis(speeds, zero=False, label=_WIND_SPEED)
     names = [name for name in _OVER_WIND if name in table.names]
     names += study.loads.model.base_moment_channels
-    lines = tension_channels(table.names)  # their indices
+    lines = [table.names.index(n) for n in upper_tensions(study.loads.model.mooring, table.names)]
     if lines:
         most_loaded = lines[table.maximum[:, lines].max(axis=0).argmax()]
         names.append(table.names[most_loaded])

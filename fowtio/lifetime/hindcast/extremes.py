@@ -13,6 +13,7 @@ from fowtio.lifetime.contours.fit_checks import fit_alerts
 from fowtio.lifetime.contours.record_fit import MIN_SAMPLES
 from fowtio.lifetime.hindcast.record import Hindcast
 from fowtio.lifetime.isolines import hub_wind_range, site_isolines, site_reliability_index
+from fowtio.lifetime.load_table import LoadTable
 from fowtio.study.site import Site
 from model.environment.metocean.assumed import site_distribution
 from model.environment.metocean.contours import highest_sea
@@ -28,18 +29,18 @@ from model.loads.extremes import (
 from model.loads.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET
 from model.loads.short_term import equivalent_std
 from model.loads.statistics import Statistics
+from model.mooring.channels import upper_tensions
 
 MAX_FITTED = 20_000  # rows; hours are correlated over a day, so every tenth holds the information
 _SEVERE = 2000  # rows that give a lower bound of a long-term extreme
 _NEIGHBOURS = 100  # in wind speed, whose mean turbulence a state of the contour has
 
 
-def extreme_channels(statistics: Statistics) -> list[str]:
+def extreme_channels(table: LoadTable) -> list[str]:
     """Return the channels whose long-term extremes are evaluated."""
     vectors = (BASE_MOMENT, OFFSET, HEEL, NACELLE_ACCELERATION)
-    return [name for name in vectors if name in statistics.names] + [
-        name for name in statistics.names if name.startswith("T[")
-    ]
+    names = table.statistics.names
+    return [name for name in vectors if name in names] + upper_tensions(table.model.mooring, names)
 
 
 def tail_parameters(statistics: Statistics, name: str) -> np.ndarray:

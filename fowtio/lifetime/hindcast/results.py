@@ -96,8 +96,7 @@ def hindcast_loads(
         _solve_governing(sample, return_period, settings.duration)
     table, interpolation = sampler.weighted(sample, record.design_cases)
     extremes = [
-        _long_term_extreme(sample, table, name, return_period)
-        for name in extreme_channels(table.statistics)
+        _long_term_extreme(sample, table, name, return_period) for name in extreme_channels(table)
     ]
     alerts = []
     if record.years < return_period:
@@ -144,7 +143,7 @@ def _distributions(table: LoadTable, limited: list[str]) -> Measures:
     """
     statistics = table.statistics
     measures = {}
-    for name in extreme_channels(statistics):
+    for name in extreme_channels(table):
         measures[f"{name} tail"] = Measure(tail_parameters(statistics, name))
     for name in limited:
         if name not in statistics.names:

@@ -22,7 +22,7 @@ from fowtio.progress import Progress, entry_point
 from fowtio.report.document import Bullets, Card, Cover, Document, Figures, Rows, Section
 from fowtio.report.drawing import Drawing
 from fowtio.report.folder import write_document
-from fowtio.report.quantities import display_unit, dof_label, dof_list, tension_names
+from fowtio.report.quantities import display_unit, dof_label, dof_list
 from fowtio.report.table import number
 from fowtio.results import tables
 from fowtio.results.inputs import input_files, origin, repeat_command
@@ -44,6 +44,7 @@ from model.hydro.qtf import QTF
 from model.loads.channels import ROTOR_CHANNELS
 from model.loads.resultants import BASE_MOMENT, HEEL, OFFSET
 from model.loads.statistics import stack
+from model.mooring.channels import upper_tensions
 from model.turbine.control.response import ROTOR_SIGNALS
 
 _CONVENTIONS = (
@@ -279,7 +280,7 @@ def _extreme_cards(loads: Sequence[LoadCaseResult]) -> list[Card]:
     channels_by_label = {"offset": [OFFSET], "heel": [HEEL]}
     if not loads[0].model.tower_in_subdyn:
         channels_by_label["tower-base moment"] = [BASE_MOMENT]
-    channels_by_label["tension"] = tension_names(units)
+    channels_by_label["tension"] = upper_tensions(loads[0].model.mooring, units)
 
     cards = []
     for label, names in channels_by_label.items():
@@ -289,7 +290,7 @@ def _extreme_cards(loads: Sequence[LoadCaseResult]) -> list[Card]:
         if extremes:
             value, name, case = max(extremes)
             unit, factor = display_unit(units[name])
-            line = f"line {name[2:-1]}, " if label == "tension" else ""  # the k of "T[k]"
+            line = f"line {name.strip('T_a[]')}, " if label == "tension" else ""
             decimals = 0 if label == "tension" else 1
             value_text = f"{number(value * factor, unit, decimals)} {unit}"
             cards.append(

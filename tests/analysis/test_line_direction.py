@@ -1,4 +1,4 @@
-"""The uplift of an anchor is reported, whichever end of its line the input file names first."""
+"""Uplift and largest tension are reported, whichever end of a line the input file names first."""
 
 from dataclasses import replace
 
@@ -7,6 +7,7 @@ import pytest
 
 import fowtio
 from fowtio.results.checks import all_alerts
+from fowtio.results.tables import _key_figures, _main_loads
 from model.mooring.system import uplift_angles
 
 
@@ -32,3 +33,17 @@ def test_a_lifted_anchor_at_either_end_of_its_line(oc4):
     assert angles[1][:, ::-1] == pytest.approx(angles[0], rel=1e-4, nan_ok=True)
     assert len(messages[0]) == 1
     assert messages[1] == messages[0]
+
+
+def test_the_key_figures_do_not_depend_on_the_direction_of_the_lines(oc4):
+    forward = oc4.model.mooring
+    backward = replace(forward, end_a=forward.end_b, end_b=forward.end_a)
+    figures = []
+    for mooring in (forward, backward):
+        (storm,) = fowtio.analyse(replace(oc4.model, mooring=mooring), [oc4.named_case("storm")])
+        row = _key_figures(storm) | _main_loads(storm)
+        figures.append(
+            [row["Expected maximum tension [kN]"], row["Line tension, largest DEL [kN]"]]
+        )
+    # The two ends differ in how the curvature of their tension enters the statistics.
+    assert figures[1] == pytest.approx(figures[0], rel=0.01)
