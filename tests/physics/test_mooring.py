@@ -204,7 +204,8 @@ def differences(system, offset):
     for name in ("force", "fairlead_tension", "anchor_tension"):
         a, b, c, d = getattr(state, name)
         near, far = (c - b) / (2 * steps[..., None]), (d - a) / (4 * steps[..., None])
-        best = np.abs(near - far).argmin(axis=0)
+        rounding = 1e-7 / steps[..., None]  # it counts even if both estimates are rounded alike
+        best = (np.abs(near - far) + rounding).argmin(axis=0)
         out.append(np.take_along_axis((4 * near - far) / 3, best[None], axis=0)[0].T)
     return -out[0], out[1], out[2]
 
@@ -327,6 +328,7 @@ OFFSETS = st.tuples(*[st.floats(-1, 1) for _ in range(6)]).map(
 @settings(max_examples=5)
 @given(OFFSETS)
 @example(offset=np.array([0, 0, -4, 0.2, 0, 0]))  # one tendon is nearly slack
+@example(offset=np.array([0, 0, 0, 0, 0, 1 / 640]))  # the shortest steps are rounded alike
 def test_derivatives_of_every_kind(kind, offset):
     """Stiffness and both tension gradients at rest and displaced, with the free points
     following.
