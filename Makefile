@@ -96,12 +96,12 @@ docs: $(VENV)/.tested
 	$(BIN)/mkdocs build --quiet
 	@echo build/site/index.html
 
-# The main jobs against their limits; RAFT and OpenFAST; long load tables; two processes on two idle cores
+# RAFT and OpenFAST; long load tables; two processes on two idle cores; the main jobs against their limits
 bench: $(VENV)/.tested openfast
-	$(BIN)/python benchmarks/speed.py $(ACCEPTED)
 	$(BIN)/python benchmarks/bench_peers.py --repeat $(REPEAT) $(ACCEPTED)
 	$(BIN)/python benchmarks/bench_loads.py scale $(ACCEPTED)
 	$(BIN)/python benchmarks/bench_loads.py jobs $(ACCEPTED)
+	$(BIN)/python benchmarks/speed.py $(ACCEPTED)
 
 # The wheel in Python for Windows under Wine, against the results of Linux
 windows: $(VENV)/.tested $(VENV)/.fmu openfast
@@ -110,7 +110,7 @@ windows: $(VENV)/.tested $(VENV)/.fmu openfast
 # What continuous integration leaves out; see CONTRIBUTING.md.
 release: $(VENV)/.tested openfast
 	$(PYTEST) -m slow
-	$(MAKE) bench oldest windows
+	$(MAKE) oldest windows bench
 
 clean:
 	rm -rf $(VENV) $(OUT)
