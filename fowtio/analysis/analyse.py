@@ -97,7 +97,7 @@ def iter_results(
 
 
 def solve_batch(batch: Batch) -> list[LoadCaseResult]:
-    """Solve load cases once on their frequency grid, without a check of the accuracy."""
+    """Solve load cases once on their frequency grid, and return their `batch_results`."""
     return batch_results(batch, batch_response(batch))
 
 
@@ -110,7 +110,17 @@ def batch_response(batch: Batch) -> Response:
 
 
 def batch_results(batch: Batch, response: Response) -> list[LoadCaseResult]:
-    """Return the spectra and statistics of the channels in each load case of a response."""
+    """Return the spectra and statistics of the channels in the load cases of a response.
+
+    Load cases whose dynamic lines need more frequencies are left out; they must be solved again.
+    """
+    accurate = np.flatnonzero(~response.unresolved_lines)
+    if not len(accurate):
+        return []
+    if len(accurate) < len(batch.cases):
+        batch = replace(batch, cases=[batch.cases[k] for k in accurate.tolist()])
+        response = response.take(accurate)
+
     outputs = batch.point.outputs
     # The projections give resultants, such as the bending moment in its worst direction.
     spectra = channel_spectra(with_projections(outputs), response)

@@ -52,20 +52,21 @@ def solve_accurately(
             yield from solve_accurately(solve, replace(batch, cases=[case]))
         return
 
-    # Load cases whose dynamic lines need more frequencies are solved again.
-    if coarse_cases := [result.case for result in results if result.response.unresolved_lines]:
+    # Load cases whose dynamic lines need more frequencies have no result, and are solved again.
+    solved_cases = {result.case for result in results}
+    if coarse_cases := [case for case in batch.cases if case not in solved_cases]:
         resolved = replace(batch, cases=coarse_cases, resolved_lines=True)
         yield from solve_accurately(solve, resolved, refinements)
+    if not results:
+        return
 
     # Each of the other load cases gets a finer grid if its spectra have narrow peaks.
     spectra = np.stack([result.fixed_frame_spectra for result in results])
     all_peaks = response_peaks(batch.point.outputs, batch.omega, spectra)
     for result, peaks in zip(results, all_peaks, strict=True):
-        if result.response.unresolved_lines:
-            continue
         alone = replace(batch, cases=[result.case])
         unresolved = tuple(peak for peak in peaks if peak.error > ALERT_TOLERANCE)
-        if unresolved and len(results) > 1 and not batch.settings.frequencies:
+        if unresolved and len(batch.cases) > 1 and not batch.settings.frequencies:
             # Start again with this load case alone, because refinement at an undamped resonance
             # would amplify the rounding errors of the batch.
             yield from solve_accurately(solve, alone)
