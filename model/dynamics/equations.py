@@ -18,7 +18,7 @@ from model.dynamics.equilibrium import static_displacement
 from model.dynamics.force import LinearTerms
 from model.dynamics.iteration import Iterate
 from model.dynamics.linalg import multiply_elementwise, semidefinite_factor, solve_elementwise
-from model.dynamics.motion import Motion
+from model.dynamics.motion import Motion, real_product
 from model.frequencies import integration_weights
 
 
@@ -63,7 +63,7 @@ class Equations:
         self.condensed, self.recovery = self._condense()
         # The cross spectra of the random forces that are uncorrelated with these inputs.
         self.incoherent = LinearTerms(residual_psd=constant.residual_psd).reindexed(dofs, retained)
-        self.hold(LinearTerms())  # assembles `system`, as yet without iterated terms
+        self.hold(LinearTerms())  # as yet without iterated terms
 
     def _condense(self) -> tuple[np.ndarray, np.ndarray]:
         """Eliminate the condensed DOFs c from the equations of the retained DOFs r.
@@ -117,7 +117,7 @@ class Equations:
         folded.incoherent = self.incoherent + LinearTerms(residual_psd=psd.transpose(2, 3, 0, 1))
         folded.condensed = self.condensed[:, :first_folded]
         folded.amplitude = self.amplitude[:, :count]
-        folded.hold(self.assembled_terms)  # assembles [Z | F] again
+        folded.hold(self.assembled_terms)  # [Z | F] must be assembled again
         return folded
 
     def _add(self, system: np.ndarray, terms: LinearTerms) -> np.ndarray:
@@ -127,13 +127,14 @@ class Equations:
         and frequencies first. F has one column for each wave or wind input.
         """
         size = len(system)
-        for part, matrix, factor in (
-            (system.real, terms.stiffness, 1.0),
-            (system.imag, terms.damping, self.omega),
-            (system.real, terms.mass, -(self.omega**2)),
-        ):
-            if matrix is not None:
-                part[:, :size] += matrix.transpose(1, 2, 0)[..., None] * factor
+        # K, B and M multiply the powers 0, 1 and 2 of iω. One product sums those that are given.
+        by_power = enumerate([terms.stiffness, terms.damping, terms.mass])
+        given = {power: matrix for power, matrix in by_power if matrix is not None}
+        if given:
+            matrices = np.stack(np.broadcast_arrays(*given.values()), axis=-1)
+            powers = np.array([(1j * self.omega) ** power for power in given])
+            impedance = real_product(matrices, powers)  # (cases, dofs, dofs, frequencies)
+            system[:, :size] += impedance.transpose(1, 2, 0, 3)
         if terms.dynamic_stiffness is not None:
             system[:, :size] += terms.dynamic_stiffness.transpose(2, 3, 0, 1)
         if terms.excitation is not None:
@@ -143,12 +144,18 @@ class Equations:
 
     def total(self, iterates: Sequence[Iterate]) -> LinearTerms:
         """Return the sum of the current terms of iterated forces."""
-        return sum((item.terms for item in iterates), LinearTerms())
+        return LinearTerms.sum(item.terms for item in iterates)
 
     def hold(self, terms: LinearTerms) -> None:
         """Set the terms of the retained DOFs that the following solutions have in common."""
         self.assembled_terms = terms
-        self.system, self.system_amplitude = self._assemble(terms)
+        self._held_system: tuple[np.ndarray, np.ndarray] | None = None
+
+    def _with_held_terms(self) -> tuple[np.ndarray, np.ndarray]:
+        """Return [Z | F] and its inputs' amplitudes, which are assembled when first needed."""
+        if self._held_system is None:
+            self._held_system = self._assemble(self.assembled_terms)
+        return self._held_system
 
     def _assemble(self, terms: LinearTerms) -> tuple[np.ndarray, np.ndarray]:
         """Return [Z | F] of the retained DOFs with further terms, and the amplitudes of its inputs.
@@ -173,33 +180,30 @@ class Equations:
 
     def with_terms(self, terms: LinearTerms) -> tuple[np.ndarray, np.ndarray]:
         """Return a new [Z | F] with the held and further terms, and its inputs' amplitudes."""
+        # `residual_psd` holds the cross spectra of forces that are incoherent with waves and wind.
+        # They enter F as further columns, so the system must be assembled anew.
         if terms.residual_psd is not None:
             return self._assemble(self.assembled_terms + terms)
-        return self._add(self.system.copy(), terms), self.system_amplitude
+        system, amplitude = self._with_held_terms()
+        return self._add(system.copy(), terms), amplitude
 
     def solve(self, terms: LinearTerms) -> Motion:
         """Solve Z x = F for the retained DOFs, with the `terms` of the current iteration added.
 
-        `self.system` is [Z | F] with the constant terms and with `self.assembled_terms`, the terms
-        that several iterations have in common.
+        The equations also contain the constant terms, and those given to `hold`.
         """
         size = len(self.retained)
-        system, amplitude = self.system, self.system_amplitude
         mean = reindex(self.mean_position(terms), self.dofs, self.retained)
-        # `residual_psd` holds the cross spectra of forces that are incoherent with waves and wind.
-        # They enter F as further columns, so the system must be assembled anew.
-        if terms.residual_psd is not None:
-            system, amplitude = self._assemble(self.assembled_terms + terms)
-            terms = LinearTerms()  # they are now part of the system
+        system, amplitude = self.with_terms(terms)
 
         def with_unit_forces() -> np.ndarray:
             """Return [Z | I], whose solution is the receptance."""
-            matrix = self._add(system.copy(), terms)[:, :size]
+            matrix = system[:, :size]
             unit = np.broadcast_to(np.eye(size)[..., None, None], matrix.shape)
             return np.concatenate([matrix, unit], axis=1)
 
         # The motion per unit input is (dofs, inputs, cases, frequencies); `Motion` has cases first.
-        transfer = solve_elementwise(self._add(system.copy(), terms))
+        transfer = solve_elementwise(system)
         return Motion(
             dofs=self.retained,
             omega=self.omega,

@@ -8,7 +8,8 @@ Theory: docs/theory/theory.md#equation-of-motion
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, Self
 
@@ -111,10 +112,16 @@ class LinearTerms:
         return LinearTerms(**terms)
 
     def __add__(self, other: LinearTerms) -> LinearTerms:
-        total = self._given()
-        for key, value in other._given().items():
-            total[key] = _padded_sum(total[key], value) if key in total else value
-        return LinearTerms(**total)
+        return LinearTerms.sum([self, other])
+
+    @staticmethod
+    def sum(parts: Iterable[LinearTerms]) -> LinearTerms:
+        """Return the sum of terms on the same degrees of freedom."""
+        arrays_by_key = defaultdict(list)
+        for part in parts:
+            for key, array in part._given().items():
+                arrays_by_key[key].append(array)
+        return LinearTerms(**{key: _padded_sum(arrays) for key, arrays in arrays_by_key.items()})
 
     def _given(self) -> dict[str, np.ndarray]:
         return {key: value for key, value in vars(self).items() if value is not None}
@@ -130,12 +137,17 @@ class LinearTerms:
         return total
 
 
-def _padded_sum(one: np.ndarray, other: np.ndarray) -> np.ndarray:
+def _padded_sum(arrays: Sequence[np.ndarray]) -> np.ndarray:
     """Add arrays whose last axes may end early, as the inputs of an excitation do."""
-    short, long = sorted((one, other), key=lambda array: array.shape[-1])
-    if missing := long.shape[-1] - short.shape[-1]:
-        short = np.concatenate([short, np.zeros((*short.shape[:-1], missing))], axis=-1)
-    return short + long
+    if len(arrays) == 1:
+        return arrays[0]
+    longest, *others = sorted(arrays, key=lambda array: -array.shape[-1])
+    leading_shape = np.broadcast_shapes(*(array.shape[:-1] for array in arrays))
+    total = np.empty((*leading_shape, longest.shape[-1]), np.result_type(*arrays))
+    total[...] = longest
+    for array in others:
+        total[..., : array.shape[-1]] += array
+    return total
 
 
 class LinearisedForce:
@@ -248,10 +260,14 @@ class Force:
         Unique in a model; it identifies the force in messages and results.
     dofs : tuple of str
         The d degrees of freedom over which all arrays of the force are given.
+    depends_on_position : bool
+        False if `linearise` returns the same `LinearTerms` at all positions, without a
+        `residual_psd`. They are then reused when mean loads move the equilibrium.
     """
 
     name: str
     dofs: Dofs
+    depends_on_position = True
 
     def static(self, position: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
         """Return the steady force f (b, d) at positions x (b, d), and K = -df/dx (b, d, d)."""

@@ -7,7 +7,7 @@ import numpy as np
 from model.compiled import kernel, unmanaged
 
 _SINGULAR = 1e-9  # pivot over the diagonal element, below which it is rounding
-_LANES = 128  # equations that are solved side by side, in the processor's cache
+_LANES = 80  # equations that are solved side by side, in the processor's cache
 _RE, _IM = 0, 1  # indices of the real and the imaginary part in the work arrays
 
 

@@ -88,7 +88,10 @@ def as_real(numbers: np.ndarray) -> np.ndarray:
 
 def real_product(matrix: np.ndarray, numbers: np.ndarray) -> np.ndarray:
     """Return the product of a real matrix and complex ones, at half the usual cost."""
-    return (matrix @ as_real(np.ascontiguousarray(numbers, dtype=complex))).view(complex)
+    numbers = np.asarray(numbers, dtype=complex)
+    if numbers.strides[-1] != numbers.itemsize:  # `as_real` needs a contiguous last axis
+        numbers = np.ascontiguousarray(numbers)
+    return (matrix @ as_real(numbers)).view(complex)
 
 
 def polynomial(matrices: Sequence[np.ndarray], omega: ArrayLike) -> np.ndarray:

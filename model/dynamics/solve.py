@@ -228,17 +228,21 @@ def _solve_chunk(
     transfer function.
     """
     position = start
-    terms_of_forces, iterated, retained = linearised(forces, dofs, position, excitation)
+    fixed = [force for force in forces if not force.depends_on_position]
+    others = [force for force in forces if force.depends_on_position]
+    fixed_terms, _, _ = linearised(fixed, dofs, position, excitation)
+    other_terms, iterated, retained = linearised(others, dofs, position, excitation)
 
     # The mean forces of the linear terms, such as mean drift, move the equilibrium.
     mean_terms = [
-        (force_dofs, LinearTerms(mean_force=t.mean_force)) for force_dofs, t in terms_of_forces
+        (force_dofs, LinearTerms(mean_force=terms.mean_force))
+        for force_dofs, terms in other_terms + fixed_terms
     ]
     mean_load = total_terms(mean_terms, dofs).mean_force
     if mean_load is not None:  # the load cases have their own equilibria
         position = equilibrium(forces, dofs, start.repeat(len(mean_load), axis=0), mean_load)
-        terms_of_forces, iterated, retained = linearised(forces, dofs, position, excitation)
-    constant = total_terms(terms_of_forces, dofs)
+        other_terms, iterated, retained = linearised(others, dofs, position, excitation)
+    constant = total_terms(other_terms + fixed_terms, dofs)
 
     # The degrees of freedom on which no iterated force acts are eliminated once.
     spectra = excitation.stacked(max(inputs, input_count(excitation, constant)))
@@ -350,7 +354,7 @@ def linearised(
 
 def total_terms(parts: Sequence[tuple[Dofs, LinearTerms]], dofs: Dofs) -> LinearTerms:
     """Return the sum over common DOFs of terms that each have their own."""
-    return sum((terms.reindexed(force_dofs, dofs) for force_dofs, terms in parts), LinearTerms())
+    return LinearTerms.sum(terms.reindexed(force_dofs, dofs) for force_dofs, terms in parts)
 
 
 def linear_terms(

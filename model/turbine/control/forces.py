@@ -23,6 +23,7 @@ class TurbulentWind(Force):
     per_input: np.ndarray
     dofs: Dofs
     name: str = "turbulent wind"
+    depends_on_position = False
 
     def linearise(self, position: np.ndarray, excitation: Excitation) -> LinearTerms:
         """Return the loads per wind input, after zeros for the wave headings."""
@@ -38,6 +39,7 @@ class AerodynamicLag(Force):
     loads: Callable[[np.ndarray], np.ndarray]
     dofs: Dofs
     name: str = "unsteady aerodynamics"
+    depends_on_position = False
 
     def linearise(self, position: np.ndarray, excitation: Excitation) -> LinearTerms:
         """Return the dynamic stiffness."""
@@ -51,6 +53,7 @@ class RotorFeedback(Force):
     response: RotorResponse
     dofs: Dofs
     name: str = "rotor"
+    depends_on_position = False
 
     def linearise(self, position: np.ndarray, excitation: Excitation) -> LinearTerms:
         """Return the closed-loop frequency responses as terms in the equations of the signals.
