@@ -23,7 +23,9 @@ def harmonics(count: int, step: float) -> NDArray:
 
 def series(amplitudes: NDArray, count: int, axis: int = 0) -> NDArray:
     """Return `count` samples of one period. Harmonics above the Nyquist frequency are dropped."""
-    return scipy.fft.irfft(amplitudes * 0.5, count, axis=axis, norm="forward")
+    values = scipy.fft.irfft(amplitudes, count, axis=axis, norm="forward")
+    values *= 0.5
+    return values
 
 
 def amplitudes(series: NDArray, axis: int = 0) -> NDArray:

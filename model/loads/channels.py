@@ -125,8 +125,10 @@ class LinearOutputs:
 
     def of_turbine(self, rows: np.ndarray) -> np.ndarray:
         """Combine the turbine's loads (..., rows, columns) to channels (..., channels, columns)."""
-        used = np.flatnonzero(self.turbine_weights.any(axis=0))  # most rows only drive the motions
-        return real_product(self.turbine_weights[:, used], rows[..., used, :])
+        # The first rows only drive the motions, and no channel has a weight on them.
+        used = np.flatnonzero(self.turbine_weights.any(axis=0))
+        span = slice(used[0], used[-1] + 1) if len(used) else slice(0)
+        return real_product(self.turbine_weights[:, span], rows[..., span, :])
 
     def to_wind(self, excitation: Excitation, count: int | None = None) -> np.ndarray:
         """Return what the wind adds to the channels directly, without any motion.
@@ -499,7 +501,8 @@ def _transfer(outputs: LinearOutputs, response: Response, dynamic: DynamicChanne
         transfer = dynamic.motion_transfer()
     else:
         transfer = _polynomial_product(about_mean(outputs, response), motion, omega)
-        transfer[..., dynamic.index, :, :] = dynamic.motion_transfer()
+        if dynamic.index:
+            transfer[..., dynamic.index, :, :] = dynamic.motion_transfer()
 
     # D consists of the wave loads on lines and members, the wind loads, and the wave elevation.
     for dofs, channels, part, scale in _dynamic_parts(outputs, response, omega):
@@ -519,13 +522,16 @@ def _polynomial_product(
 ) -> np.ndarray:
     """Return the channels (P + iω V - ω² A) x for motions x (..., dofs, inputs, frequencies)."""
     # This is one real product [P V A] [x; iω x; -ω² x], without the matrices that are zero.
-    terms: list[tuple[np.ndarray, Any]] = [(outputs.position, 1.0)]
+    terms = [(outputs.position, np.ones_like(omega))]
     rates = (outputs.velocity, 1j * omega), (outputs.acceleration, -(omega**2))
     terms += [(matrix, factor) for matrix, factor in rates if np.any(matrix)]
     matrices = np.concatenate(np.broadcast_arrays(*(matrix for matrix, _ in terms)), axis=-1)
-    motions = np.concatenate([factor * motion for _, factor in terms], axis=-3)
-    product = real_product(matrices, motions.reshape(*motions.shape[:-2], -1))
-    return product.reshape(*motion.shape[:-3], len(outputs.names), *motion.shape[-2:])
+    factors = np.array([factor for _, factor in terms], dtype=complex)  # (terms, frequencies)
+
+    *cases, dofs, inputs, frequencies = motion.shape
+    motions = factors[:, None, None, :] * motion[..., None, :, :, :]
+    motions = motions.reshape(*cases, len(terms) * dofs, inputs * frequencies)
+    return real_product(matrices, motions).reshape(*cases, len(outputs.names), inputs, frequencies)
 
 
 def _incoherent_spectra(
@@ -608,12 +614,19 @@ def spectra_by_cause(
     """
     transfer = channels.transfer
     spectra = response.excitation.stacked(transfer.shape[-2])
-    waves, wind = np.zeros((2, *transfer.shape[:-2], transfer.shape[-1]))
-    for k in range(transfer.shape[-2]):  # one input at a time stays in the processor's cache
-        gain = transfer[..., k, :]
-        total = waves if k < channels.headings else wind  # updated in place
-        total += (gain.real**2 + gain.imag**2) * spectra[..., k, None, :]
-    return waves.mT + channels.incoherent, wind.mT + channels.rotation_spectra
+
+    def caused_by(inputs: slice) -> np.ndarray:
+        """Return Σ |H|² S over some inputs i, for each frequency f and channel c."""
+        gain = transfer[..., inputs, :]
+        of_real_part, of_imaginary_part = (
+            np.einsum("...cif,...cif,...if->...fc", part, part, spectra[..., inputs, :])
+            for part in (gain.real, gain.imag)
+        )
+        return of_real_part + of_imaginary_part
+
+    waves = caused_by(slice(0, channels.headings))
+    wind = caused_by(slice(channels.headings, None))
+    return waves + channels.incoherent, wind + channels.rotation_spectra
 
 
 def _motions(system: System, mean: MeanPosition, reference_point: np.ndarray) -> LinearOutputs:

@@ -16,6 +16,7 @@ from numpy.typing import NDArray
 
 from model.dynamics.dofs import reindex
 from model.frequencies import band_edges, integration_weights
+from model.interpolation import interpolate
 from model.loads.channels import (
     ChannelResponse,
     LinearOutputs,
@@ -123,7 +124,7 @@ def _blade_spectra(cyclic: ChannelResponse, response: Response, speed: float) ->
     cross = cyclic.transfer[..., _COSINE, :, :].conj() * cyclic.transfer[..., _SINE, :, :]
     input_spectra = response.excitation.stacked(cross.shape[-2])[..., None, :, :]
     quadrature = (cross.imag * input_spectra).sum(axis=-2).mT / 2
-    return _shift(omega, speed) @ (auto + quadrature) + _shift(omega, -speed) @ (auto - quadrature)
+    return _shifted(auto + quadrature, omega, speed) + _shifted(auto - quadrature, omega, -speed)
 
 
 def _line_weights(omega: NDArray, centre: NDArray, std: NDArray) -> NDArray:
@@ -172,10 +173,16 @@ def _periodic_response(
     return amplitudes
 
 
-def _shift(omega: NDArray, change: float) -> NDArray:
-    """Return the matrix (n, n) that moves a PSD by a frequency [rad/s] and keeps its variance."""
-    edges, weights = band_edges(omega), integration_weights(omega)
-    target = np.r_[0.0, edges[1:-1], np.inf][:, None]
-    # The share of each shifted band within ±target; negative frequencies are folded back.
-    below = [np.clip((x - edges[:-1] - change) / np.diff(edges), 0, 1) for x in (target, -target)]
-    return np.diff(below[0] - below[1], axis=0) * weights / weights[:, None]
+def _shifted(psd: NDArray, omega: NDArray, change: float) -> NDArray:
+    """Move PSDs (..., frequencies, channels) by a frequency [rad/s], and keep their variances."""
+    edges = band_edges(omega)
+    weights = integration_weights(omega)[:, None]
+    # The variance above each edge. Summing from the top keeps the small tail accurate.
+    above = np.cumsum((psd * weights)[..., ::-1, :], axis=-2)[..., ::-1, :]
+    above = np.concatenate([above, np.zeros_like(above[..., :1, :])], axis=-2)
+
+    # The outer bands take all that leaves the grid, and negative frequencies are folded back.
+    limits = np.r_[0.0, edges[1:-1], np.inf]
+    direct = -np.diff(interpolate(limits - change, edges, above, axis=-2), axis=-2)
+    folded = np.diff(interpolate(-limits - change, edges, above, axis=-2), axis=-2)
+    return (direct + folded) / weights

@@ -92,7 +92,7 @@ def solved_tensions(
     def dynamic(channels: np.ndarray, omega: np.ndarray) -> np.ndarray:
         """Return what line dynamics add to the tensions (..., channels, inputs, frequencies)."""
         transfer = lines.tension.reshape(*shape, *lines.tension.shape[-2:])
-        return transfer[..., channels, :, :] @ at_frequencies(lines.omega, omega)
+        return np.tensordot(transfer[..., channels, :, :], at_frequencies(lines.omega, omega), 1)
 
     nonlinearity = lines.nonlinearity.reshape(shape)
     return ForceChannels(names, dofs, restoring.tension, restoring.gradient, nonlinearity, dynamic)

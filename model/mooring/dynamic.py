@@ -12,7 +12,6 @@ Theory: docs/theory/theory.md#moorings
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from dataclasses import dataclass, field
 
 import numpy as np
@@ -364,7 +363,9 @@ def _transfer(
     motion[..., mode_count + imposed, imposed] = 1.0
     end_count = equation_count - mode_count
     force = np.zeros((*batch_shape, len(omega), end_count, len(imposed)), dtype=dtype)
-    for modes, driving, ends in _uncoupled_blocks(legs):
+    fairlead_count = legs.fairleads.shape[2]
+    groups = _uncoupled_blocks(legs.blocks, fairlead_count, equation_count, shape_count)
+    for modes, driving, ends in groups:
         columns = np.r_[modes, mode_count + driving]
         response = -_solve(impedance(modes, columns), len(modes))
         motion[..., modes[:, None], driving] = response
@@ -375,28 +376,31 @@ def _transfer(
     return motion, force
 
 
-def _uncoupled_blocks(legs: Legs) -> Iterator[tuple[np.ndarray, np.ndarray, np.ndarray]]:
-    """Yield the indices of modes, imposed shapes and end loads of each independent group.
+@shared_results(16)  # the legs of a mooring system have few layouts
+def _uncoupled_blocks(
+    blocks: tuple[int, ...], fairlead_count: int, equation_count: int, shape_count: int
+) -> list[tuple[np.ndarray, np.ndarray, np.ndarray]]:
+    """Return the indices of modes, imposed shapes and end loads of each independent group.
 
     A spatial leg is one group. A plane leg has the motions in its plane, which alone change the
     tensions, and those across it. The water drives both.
     """
     # The columns of the matrices are the modes, the fairlead coordinates and the shapes of the
     # water's motion. The rows are the modes and the end loads. `blocks` counts the modes by group.
-    mode_count = sum(legs.blocks)
-    fairlead_count = legs.fairleads.shape[2]
-    equation_count, shape_count = legs.matrices.shape[-2:]
+    mode_count = sum(blocks)
     water = np.arange(fairlead_count, shape_count - mode_count)
     end_loads = np.arange(equation_count - mode_count)
     # The first end loads are the fairlead forces, of which every third is across the plane.
     across = (end_loads < fairlead_count) & (end_loads % 3 == 2)
 
-    load_groups = [end_loads] if len(legs.blocks) == 1 else [end_loads[~across], end_loads[across]]
-    mode_groups = np.split(np.arange(mode_count), np.cumsum(legs.blocks)[:-1])
+    load_groups = [end_loads] if len(blocks) == 1 else [end_loads[~across], end_loads[across]]
+    mode_groups = np.split(np.arange(mode_count), np.cumsum(blocks)[:-1])
+    groups = []
     for modes, ends in zip(mode_groups, load_groups, strict=True):
         # A fairlead coordinate has the same index as the force on it.
         driving = np.r_[ends[ends < fairlead_count], water]
-        yield modes, driving, ends
+        groups.append((modes, driving, ends))
+    return groups
 
 
 def _solve(equations: np.ndarray, size: int) -> np.ndarray:

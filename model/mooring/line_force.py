@@ -213,7 +213,8 @@ class _LinearLines(LinearisedForce):
         self.bands = np.concatenate([weights, weights * self.omega**2]).T
 
     def terms(self, coefficients: _LineCoefficients) -> LinearTerms:
-        return _terms(force_on_lines(self.lines, coefficients.drag) @ self.interpolation)
+        force = force_on_lines(self.lines, coefficients.drag)
+        return _terms(np.tensordot(force, self.interpolation, 1))
 
     def update(self, motion: Motion, coefficients: _LineCoefficients | None) -> _LineCoefficients:
         self._move_to(motion.mean)
@@ -264,5 +265,5 @@ class _LinearLines(LinearisedForce):
 
     def _band_covariance(self, covariance: np.ndarray) -> np.ndarray:
         """Return the covariance (2, cases, bands, inputs, inputs) of the inputs and their rates."""
-        sums = covariance @ self.bands
+        sums = np.tensordot(covariance, self.bands, 1)
         return np.moveaxis(sums.reshape(*sums.shape[:3], 2, -1), (3, 0, 4), (0, 1, 2)).copy()

@@ -510,8 +510,12 @@ class AerodynamicLoads:
             harmonics = np.fft.rfft(variation, axis=0)
             lag = self.element_lag(self.state.rotor_speed * np.arange(len(harmonics)))
             force += np.fft.irfft((lag @ harmonics[..., None])[..., 0], len(force), axis=0)
-        # a: azimuth, e: element, p: row, i: component of the force
-        return np.einsum("aepi,aei->ap", self.refined(self.unit_loads), force)
+
+        # `unit_loads` (azimuths, elements, rows, force components) is too large to refine. The sum
+        # over elements and components comes first, and gives (refined azimuths, azimuths, rows).
+        loads = np.tensordot(force, self.unit_loads, axes=([1, 2], [1, 3]))
+        interpolation = self.refined(np.eye(len(self.unit_loads)))
+        return (interpolation[..., None] * loads).sum(axis=1)
 
     def _tower_influence(self) -> NDArray:
         """Return the change of the flow (refined azimuths, elements, 4) due to the tower.

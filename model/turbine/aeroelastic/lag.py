@@ -108,18 +108,21 @@ class Lag:
             (values, columns, row_starts), shape=(len(omega), len(table))
         )
         loads = (weights @ as_real(table.reshape(len(table), -1))).view(table.dtype)
-        return loads.reshape(len(omega), *table.shape[1:]).astype(complex)
+        return loads.reshape(len(omega), *table.shape[1:])
 
     def motion_loads(self, omega: NDArray) -> NDArray:
         """Return the lag loads (frequencies, rows, dofs) per unit motion at omega [rad/s]."""
         position, velocity = np.split(self._at(omega, self._motion_table), 2, axis=-1)
-        return position + 1j * omega[:, None, None] * velocity
+        loads = 1j * omega[:, None, None] * velocity
+        loads += position
+        return loads
 
     def wind_loads(
         self, omega: NDArray, sums: NDArray, rows: Sequence[int] | slice = slice(None)
     ) -> NDArray:
         """Return the lag loads (frequencies, rows, winds) of weighted sums (..., sums, winds)."""
-        return self._at(omega, np.ascontiguousarray(self._wind_table[:, rows])) @ sums
+        per_sum = self._at(omega, np.ascontiguousarray(self._wind_table[:, rows]))
+        return np.matmul(per_sum, sums, dtype=complex)  # the table has single precision
 
 
 def _harmonic_loads(

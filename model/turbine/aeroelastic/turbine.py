@@ -324,12 +324,14 @@ class AeroelasticTurbine(LinearTurbine):
     def _less_thrust(self, loads: NDArray, thrust: NDArray) -> NDArray:
         """Combine generalised loads (..., rows, inputs) into those of the DOFs and the channels.
 
-        In closed loop, the thrust (..., inputs) that the simulation supplies is removed first.
+        In closed loop, the thrust (..., inputs) that the simulation supplies is left out.
         """
+        product = real_product if np.iscomplexobj(loads) else np.matmul
+        combined = product(self.row_selection, loads)
         if self.signals is not None:
-            # Column 0 holds the generalised loads of a unit thrust.
-            loads = loads - self._unit_hub_loads[:, :1] * thrust[..., None, :]
-        return self.row_selection @ loads
+            per_thrust = self.row_selection @ self._unit_hub_loads[:, [_HUB_THRUST]]
+            combined -= per_thrust * thrust[..., None, :]
+        return combined
 
     @cached_property
     def _with_simulated_thrust(self) -> LinearLoads:
@@ -590,6 +592,7 @@ class AeroelasticTurbine(LinearTurbine):
         assert self._lag is not None
         return self._lag.motion_loads(omega)
 
+    @cached_by_grid
     def _hub_lag(self, omega: NDArray) -> NDArray:
         """Return the lag of thrust and torque (frequencies, 2) per m/s of uniform wind."""
         assert self._lag is not None
@@ -620,13 +623,15 @@ class AeroelasticTurbine(LinearTurbine):
         if not has_controller:
             return real_product(self.row_selection, lag_loads)
 
-        # A rotor with a controller is simulated separately, and its thrust and torque already
-        # contain a part of the lags. That part is subtracted, so that it counts only once.
-        simulated_thrust_and_torque = self._simulated_hub_lag(omega, lag_loads)
-        remainder = lag_loads - self._unit_hub_loads @ simulated_thrust_and_torque
-        # The simulation has none of the remaining torque, so the rotor's inertia balances it.
-        balanced = self._with_rotor_inertia(remainder, simulated=0.0)
-        return real_product(self.row_selection, balanced)
+        # A rotor with a controller is simulated separately. Its inertia balances any torque beyond
+        # the simulated one, so the torque's column of the selection also gets the inertia loads.
+        selection = self.row_selection.copy()
+        selection[:, [GENERATOR]] += self.row_selection @ self._inertia_per_torque
+        loads = real_product(selection, lag_loads)
+        # The simulated thrust and torque contain a part of the lags, which must count only once.
+        simulated_lag = self._simulated_hub_lag(omega, lag_loads)
+        loads -= real_product(selection @ self._unit_hub_loads, simulated_lag)
+        return loads
 
     def _simulated_hub_lag(self, omega: NDArray, lag_loads: NDArray) -> NDArray:
         """Return the lag of thrust and torque (frequencies, 2, dofs) in the closed-loop simulation.
@@ -645,13 +650,11 @@ class AeroelasticTurbine(LinearTurbine):
         hub_lag += lag_per_wind[..., None] * wind_per_dof[:, None]
         return hub_lag
 
-    def _with_rotor_inertia(self, loads: NDArray, simulated: NDArray | float) -> NDArray:
-        """Add the inertia loads of the accelerating rotor to loads (frequencies, rows, inputs).
-
-        The rotor is accelerated by their torque beyond the `simulated` one (inputs,).
-        """
+    @property
+    def _inertia_per_torque(self) -> NDArray:
+        """The inertia loads (rows, 1) of the rotor when a unit torque accelerates it."""
         inertia = self._structural.mass[:, GENERATOR, None]
-        return loads - inertia / inertia[GENERATOR] * (loads[:, GENERATOR] - simulated)[:, None]
+        return -inertia / inertia[GENERATOR]
 
     @cached_property
     def _needed(self) -> NDArray:
@@ -739,19 +742,20 @@ class AeroelasticTurbine(LinearTurbine):
         effective : (..., inputs) array
             The rotor-effective wind speed, which the closed-loop simulation has.
         """
-        if self._lag is not None and sums is not None:
-            blades = blades + self._lag.wind_loads(omega, sums)
-            if self.signals is not None:  # closed loop
-                # The simulation supplies the thrust and torque of the effective wind speed, so the
-                # generalised loads (frequencies, rows, 1) per m/s of their lags are removed here.
-                simulated_lag = self._unit_hub_loads @ self._hub_lag(omega)[..., None]
-                blades -= simulated_lag * effective[..., None, :]
-                # Torque beyond the simulated one accelerates the rotor, which adds inertia loads.
-                blades = self._with_rotor_inertia(
-                    blades, self._hub_per_wind[_HUB_TORQUE] * effective
-                )
-        # Combine the rows into DOFs and channels; in closed loop, less the simulation's thrust.
-        return self._less_thrust(blades + tower, self._hub_per_wind[_HUB_THRUST] * effective)
+        thrust, torque = self._hub_per_wind  # per m/s of the effective wind speed
+        if self._lag is None or sums is None:
+            return self._less_thrust(blades + tower, thrust * effective)
+
+        loads = blades + self._lag.wind_loads(omega, sums)
+        if self.signals is not None:  # closed loop
+            # The simulation supplies the thrust and torque of the effective wind speed, so the
+            # generalised loads (frequencies, rows, 1) per m/s of their lags are removed here.
+            simulated_lag = self._unit_hub_loads @ self._hub_lag(omega)[..., None]
+            loads -= simulated_lag * effective[..., None, :]
+            # Torque beyond the simulated one accelerates the rotor, which adds inertia loads.
+            loads += self._inertia_per_torque * (loads[:, GENERATOR] - torque * effective)[:, None]
+        loads += tower
+        return self._less_thrust(loads, thrust * effective)
 
     def excitation(
         self,

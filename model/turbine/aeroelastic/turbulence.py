@@ -159,8 +159,8 @@ class TurbulentLoads:
         per_point = on_blades.reshape(-1, components * rank)
         for k, order in enumerate(self.orders):
             harmonic = at_blades.multiply(np.exp(-1j * order * azimuth).repeat(elements))
-            at_nodes = harmonic.real @ per_point + 1j * (harmonic.imag @ per_point)
-            weights[k, :, :rank] = at_nodes.reshape(-1, rank, components)
+            weights.real[k, :, :rank] = (harmonic.real @ per_point).reshape(-1, rank, components)
+            weights.imag[k, :, :rank] = (harmonic.imag @ per_point).reshape(-1, rank, components)
 
         # The tower does not rotate, so it has only the order 0.
         at_nodes = at_tower @ on_tower.reshape(len(on_tower), -1)
@@ -208,19 +208,23 @@ class TurbulentLoads:
         width = np.diff(self._cells)
         edges = band_edges(omega)
         variance = np.moveaxis(self._densities(centre) * width, -1, 0)  # (cells, components, rates)
+        variance = np.ascontiguousarray(variance)
         blades = self.orders[1]  # the lowest order above 0 is the number of blades
-        for multiple in range(1, _ORDERS + 1):
-            order = multiple * blades
+
+        def around(order: int) -> NDArray:
+            """Return the band means (frequencies, components, rates) around one harmonic."""
             spread = np.hypot(order * self.speed_std, 0.6 * width)  # the width smooths the cells
-            shares = _harmonic_shares(multiple)  # of the tabulated orders in this one
-            used = np.flatnonzero(shares)
-            # Only the lowest harmonics reach positive frequencies from their mirror image at -k Ω.
-            signs = (1, -1) if multiple <= _MIRRORED else (1,)
-            for side, sign in enumerate(signs):
-                distance = edges[:, None] - centre - sign * order * self.speed  # (edges, cells)
-                in_bands = np.diff(_normal_distribution(distance / spread), axis=0)
-                density = np.tensordot(in_bands / np.diff(edges)[:, None], variance, 1)
-                spectra[:, side, used] += shares[used, None, None] * density[:, None]
+            distance = edges[:, None] - (centre + order * self.speed)  # (edges, cells)
+            in_bands = np.diff(_normal_distribution(distance / spread), axis=0)
+            return np.tensordot(in_bands, variance, 1) / np.diff(edges)[:, None, None]
+
+        # Only the lowest harmonics reach positive frequencies from their mirror image at -k Ω.
+        for side, (sign, highest) in enumerate([(1, _ORDERS), (-1, _MIRRORED)]):
+            multiples = range(1, highest + 1)
+            densities = np.array([around(sign * multiple * blades) for multiple in multiples])
+            # Each harmonic is shared between the tabulated orders next to it.
+            shares = np.array([_harmonic_shares(multiple) for multiple in multiples])
+            spectra[:, side] += np.tensordot(shares.T, densities, 1).swapaxes(0, 1)
         return spectra
 
     def at_rotor_speeds(self, omega: NDArray) -> NDArray:

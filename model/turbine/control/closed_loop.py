@@ -221,19 +221,24 @@ def simulate_sample(
     np.subtract(signals, means.mean(axis=0)[:, None], out=varying)
     is_constant = maxima.max(axis=1) == minima.min(axis=1)
     varying[:, is_constant] = 0.0  # rather than the rounding error of the mean
+    del inputs, signals  # the largest arrays of an analysis
 
-    amplitudes = _quantity_amplitudes(records, varying, motion, instrument)
-    thrust = amplitudes[:, THRUST].copy()
-
-    # With the root of the weights in X, the product X Xᴴ is the weighted mean over the records.
-    amplitudes *= np.sqrt(weights, dtype=np.float32)
-    grouped = records.by_group(amplitudes)
+    # One group of records at a time stays in the processor's cache.
+    thrust = []
+    products = []
+    grouped = map(records.by_group, (weights, varying, motion, instrument, records.wind))
+    for group_weights, *quantities in zip(*grouped, strict=True):
+        amplitudes = _quantity_amplitudes(*quantities)
+        thrust.append(amplitudes[:, THRUST].copy())
+        # With the root of the weights in X, X Xᴴ is the weighted mean over the records.
+        amplitudes *= np.sqrt(group_weights, dtype=np.float32)
+        products.append(amplitudes @ amplitudes.conj().mT)
     return Sample(
         records=records,
         motion=motion,
         varying=varying,
-        thrust=thrust,
-        products=grouped @ grouped.conj().mT,
+        thrust=np.concatenate(thrust, axis=-1),
+        products=np.stack(products),
         to_feedback=to_feedback,
         means=means,
         minima=minima,
@@ -242,20 +247,20 @@ def simulate_sample(
 
 
 def _quantity_amplitudes(
-    records: RandomRecords, varying: NDArray, motion: NDArray, instrument: NDArray
+    varying: NDArray, motion: NDArray, instrument: NDArray, wind: NDArray
 ) -> NDArray:
     """Stack the Fourier amplitudes (harmonics, quantities, records) for the cross spectra.
 
     `varying` (times, signals, records) has the rotor signals less their means. `motion`
-    (harmonics, 3, records) and `instrument` (harmonics, records) are Fourier amplitudes already.
+    (harmonics, 3, records), `instrument` and `wind` (harmonics, records) are amplitudes already.
     """
     amplitudes = np.empty((len(motion), _QUANTITIES, varying.shape[-1]), dtype=np.complex64)
     amplitudes[:, :_SIGNALS] = fourier.amplitudes(varying)
     amplitudes[:, _VELOCITY] = motion[:, NACELLE_VELOCITY]
     amplitudes[:, _RATE] = motion[:, PITCH_RATE]
-    amplitudes[:, _RELATIVE] = records.wind - motion[:, BLADE_VELOCITY]
+    amplitudes[:, _RELATIVE] = wind - motion[:, BLADE_VELOCITY]
     amplitudes[:, _INSTRUMENT] = instrument
-    amplitudes[:, _WIND] = records.wind
+    amplitudes[:, _WIND] = wind
     return amplitudes
 
 
@@ -299,9 +304,10 @@ def _feedback_response(
         perturbed = inputs.take(probed.ravel(), axis=-1)
         perturbed[:, affected] += probe_series[:, None, None]
 
-        change = wind.signals(perturbed, records.step) - signals[..., probed.ravel()]
+        change = records.by_group(wind.signals(perturbed, records.step))
+        change -= records.by_group(signals)[..., ::_PROBED]
         # g: group, t: time, k: signal, c: record
-        mean_change = np.einsum("gtkc,gc->gtk", records.by_group(change), weights)
+        mean_change = np.einsum("gtkc,gc->gtk", change, weights)
         gain = fourier.amplitudes(mean_change, axis=1) / probe[:, None]
         response[:, 1:, :, sensor] = gain[:, 1:]  # the mean, harmonic 0, is not probed
     return response

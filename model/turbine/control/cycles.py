@@ -49,11 +49,12 @@ def _turning_points(record: NDArray, points: NDArray) -> int:
 
     They begin and end with the highest peak, because all cycles close between two of these.
     """
-    peak = 0
-    for t in range(len(record)):  # Numba's argmax takes half a second to compile
-        peak = t if record[t] > record[peak] else peak
+    peak, highest = 0, record[0]
+    for t, value in enumerate(record):  # Numba's argmax takes half a second to compile
+        if value > highest:
+            peak, highest = t, value
 
-    previous = record[peak]
+    previous = highest
     count = 0
     was_rising = True
     for part in (record[peak + 1 :], record[: peak + 1]):  # one period, from peak to peak
