@@ -113,9 +113,12 @@ def disk_cached(kind: str, key: str | None, compute: Callable[[], T], count: int
     return memory_cached(kind, key, compute if key is None else from_file, count)
 
 
-def forget() -> None:
-    """Release the values that this process keeps."""
-    _in_memory.clear()
+def forget(kind: str | None = None) -> None:
+    """Release the values of one kind that this process keeps, or by default all."""
+    if kind is None:
+        _in_memory.clear()
+    else:
+        _in_memory.pop(kind, None)
 
 
 @cache

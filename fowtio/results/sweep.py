@@ -26,7 +26,7 @@ from fowtio.analysis.locked_rotors import locked_rotors
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.variants import analyse_variant
-from fowtio.cache import memory_cached
+from fowtio.cache import forget, memory_cached
 from fowtio.errors import CaseError, CheckError, ModelError, require_type
 from fowtio.formats.results import variable
 from fowtio.parallel import workers
@@ -42,6 +42,7 @@ from model.values import element
 FLOATER = ("platform", "hydro", "drag", "quadratic_damping", "additional", "mooring", "forces")
 """The parts of a model whose variants can reuse the turbine of the reference design."""
 _NO_SOLUTION = (CaseError, CheckError, ModelError)
+_REFERENCES = "reference design"  # the name of the cache of its results
 _NEARLY_CONSTANT = 0.02  # σ over the mean of a rotor signal that mostly rests at a limit
 _NEAR = 0.1  # of the largest offsets; a corner this near the reference design needs no check
 _NEAR_MISS = 1.25  # of the tolerance; up to this error, interpolation may replace a second check
@@ -129,7 +130,7 @@ class _Solver:
             # The extremes of a parked rotor at an unknown azimuth need further rotor positions.
             return [] if locked_rotors(result.point) else [result]
 
-        references = memory_cached("reference design", f"{self.token} {case}", reference, count=2)
+        references = memory_cached(_REFERENCES, f"{self.token} {case}", reference, count=2)
         try:
             return analyse_variant(model, references[0]) if references else None
         except _NO_SOLUTION:
@@ -231,6 +232,7 @@ def sweep(
         progress_line() if sys.stderr.isatty() else nullcontext(),
     ):
         outcomes = _solve(solver, axes, tolerance, mapper)
+    forget(_REFERENCES)  # they are large, and no later sweep can use them
 
     dataset = _dataset({parameter.name: parameter.values for parameter in varied}, cases, outcomes)
     if failed := [outcome.reason for outcome in outcomes.values() if outcome.reason]:
