@@ -212,6 +212,25 @@ def test_drag_that_is_not_there_leaves_nothing(simple_body, plate):
     assert not solve(system, equilibrium(system), still, drag="third_order").incoherent.any()
 
 
+@pytest.mark.parametrize("leak", [1e-8, 3e-9, 1e-9, 1e-12])
+def test_a_motion_at_rest_leaves_the_force_spectra_semidefinite(simple_body, leak):
+    """Sway is driven by a rounding error of the other wave forces, as in head seas."""
+    system = simple_body(
+        mass=MASS * np.eye(6),
+        stiffness=MASS * np.diag([1.0, 1.0, 1.2, 1.0, 1.0, 1.0]),
+        damping=5.0 * np.eye(6),
+        excitation=100.0 * np.array([1.0, leak, 1.0, 0.0, 0.0, 0.0]),
+        dofs=("surge", "sway", "heave"),
+        quadratic_damping=60.0 * np.eye(6),
+    )
+    response = solve(system, equilibrium(system), noise(system), drag="third_order")
+    spectra = response.incoherent_force.astype(complex)
+    peak = np.einsum("nii->ni", spectra).real.max(axis=0)
+    largest_possible = np.sqrt(np.outer(peak, peak))  # at a coherence of 1
+    assert peak[0] > 0
+    assert np.all(np.abs(spectra) <= 1.001 * largest_possible)
+
+
 def _terms(system, drive):
     """The response with linear drag and the third-order terms in it."""
     mean = equilibrium(system)

@@ -463,6 +463,9 @@ def _kernels(
     diagonal = np.cumsum([0, *range(groups, 1, -1)])  # index of each pair (k, k)
     negative_lags = slice(None, lags - 2, -1)  # -1, -2, ...
     std = np.sqrt(np.maximum(covariance[:, diagonal, 0], 0.0))
+    # A group at rest is correlated with none, not even with itself. A floor on σ σ' would reduce
+    # its own ρ more than that with a moving group, and make the force spectra indefinite.
+    moving_std = np.where(std > _AT_REST, std, np.inf)
 
     # One row k of ρ at a time stays in the processor's cache.
     rho = np.empty((cases, groups, lags), _Real)
@@ -474,7 +477,7 @@ def _kernels(
         rho[:, :k, 0] = covariance[:, transposed, 0]
         rho[:, :k, 1:] = covariance[:, transposed, negative_lags]
         rho[:, k:] = covariance[:, diagonal[k] : diagonal[k] + groups - k, :lags]
-        rho /= np.maximum(std[:, k, None] * std, _AT_REST**2)[..., None]
+        rho /= (moving_std[:, k, None] * moving_std)[..., None]
 
         rho2 = rho * rho
         np.matmul(force, velocity[:, k], out=y_rho2[:, k])  # y
