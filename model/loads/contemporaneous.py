@@ -28,6 +28,7 @@ _SIGNS = np.array([[1.0], [-1.0]])
 AZIMUTHS = even_angles(MIN_AZIMUTHS)
 _DIRECTIONS = 360  # among which that of the extreme of a resultant is found
 _TINY = 1e-30  # variance of a channel at rest
+_NEGLIGIBLE = 1e-4  # standard deviation over the largest one of the same unit: zero by symmetry
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -130,7 +131,12 @@ def expected_contemporaneous(
             mean[pair], pair_covariance, levels[MAXIMUM, k]
         )
     cross = combinations @ covariance  # (azimuths, extremes, channels)
-    variance = np.maximum((cross * combinations).sum(axis=-1), _TINY)
+    variance = (cross * combinations).sum(axis=-1)
+    # A load that symmetry keeps at rest tells nothing about the others, although its rounding
+    # errors are correlated with them.
+    floor = _negligible_variance(statistics)
+    cross = cross * (variance > floor)[..., None]
+    variance = np.maximum(variance, floor)
 
     random_part = levels[:, None] - by_azimuth @ combinations.T
     values = np.zeros((2, len(names), len(names)))  # (maximum and minimum, extremes, channels)
@@ -144,6 +150,13 @@ def expected_contemporaneous(
         values[..., k] = _expected_magnitude(values[..., pair], scatter)
     slope = np.pad(slope, [(0, 0), (0, len(component_pairs))])
     return Contemporaneous(names=names, values=_within(values, levels), slope=slope)
+
+
+def _negligible_variance(statistics: Statistics) -> NDArray:
+    """Return the variance (channels,) up to which each channel counts as being at rest."""
+    same_unit = np.equal.outer(statistics.units, statistics.units)
+    largest_std = (statistics.std * same_unit).max(axis=-1)
+    return np.maximum((_NEGLIGIBLE * largest_std) ** 2, _TINY)
 
 
 def _conditional_means(

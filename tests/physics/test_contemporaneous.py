@@ -32,6 +32,16 @@ def test_two_gaussian_channels_have_their_conditional_means(correlation):
     assert loads.at("x", MAXIMUM, 30.0) == pytest.approx({"x": 30, "y": -5 + 30 * correlation})
 
 
+@pytest.mark.parametrize("leak", [0.0, 3e-6, -1e-12])
+def test_a_load_at_rest_is_accompanied_by_the_means_of_the_others(leak):
+    """The rounding errors of a side force in head seas are a small multiple of the main force."""
+    covariance = 4.0 * np.outer([1.0, leak], [1.0, leak])
+    statistics = gaussian([10.0, 0.0], covariance)
+    loads = expected_contemporaneous(statistics, covariance)
+    assert loads.values[:, 1, 0] == pytest.approx([10.0, 10.0])
+    assert loads.at("y", MAXIMUM, 2 * statistics.maximum[1])["x"] == pytest.approx(10.0)
+
+
 def test_a_periodic_load_enters_at_the_azimuths_of_the_extreme():
     """The tolerance is four standard errors. A regression on the whole covariance errs by 3."""
     covariance, amplitude = np.array([[1.0, -0.5], [-0.5, 1.0]]), np.array([[4.0], [2.0 + 3j]])
