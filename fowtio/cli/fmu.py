@@ -61,7 +61,7 @@ def fmu(
     ] = None,
     wind_speed: Annotated[
         list[float] | None,
-        option("further operating point [m/s]; repeatable; default: those of the study"),
+        option("further operating point [m/s]; repeatable; default: cut-in to cut-out"),
     ] = None,
     moorings: Annotated[
         bool, option("mooring lines inside; without, their fairleads are connection points")
@@ -76,14 +76,14 @@ def fmu(
         str, option("comma-separated: host, linux64, win64, aarch64, darwin64, darwin_arm, all")
     ] = "host",
     check: Annotated[
-        bool, typer.Option("--check", help="also validate the file and simulate its binary")
+        bool, typer.Option("--check", help="make all trials of the binary, not only the brief ones")
     ] = False,
 ) -> Document:
     """Export the model as an FMU.
 
-    The FMU supports co-simulation and model exchange, and covers the wind speeds of the study.
+    The FMU supports co-simulation and model exchange, and covers the wind speeds at which
+    the turbine can operate. The export runs it, and prints its errors.
     """
-    from fowtio.export.fmu.check import check_fmu
     from fowtio.export.fmu.export import export_study, parse_options
     from fowtio.export.fmu.report import export_document
 
@@ -91,8 +91,8 @@ def fmu(
     options |= {"case": case, "controller": controller, "moorings": moorings}
     options["wind_speeds"] = wind_speed
     options["lead_time"] = lead_time
-    exported = export_study(study, out, order=order, platform=platform, **options)
-    return export_document(exported, check_fmu(exported) if check else [])
+    exported = export_study(study, out, order=order, platform=platform, check=check, **options)
+    return export_document(exported)
 
 
 @app.command(

@@ -314,6 +314,7 @@ class EventRunner(ExitStack):
             wind_speeds=speeds,
             model_exchange=False,
             allow_unstable=True,
+            check=None,
         )
         # Their own remedies name options of the export, which an event does not have.
         alerts = [replace(a, remedy=_REMEDY) for a in exported.alerts if a.code.startswith("fmu_")]

@@ -221,7 +221,7 @@ class MemberLoads:
         state, mooring = self.mean.mooring, self.system.mooring
         assert state is not None
         assert mooring is not None
-        pull = fairlead_forces(mooring, state.offset)
+        pull = fairlead_forces(mooring, state)
         pull *= np.isin(mooring.end_b, mooring.points["vessel"])[:, None]  # only lines on the hull
         direction = pull / np.maximum(state.fairlead_tension, 1.0)[:, None]  # finite if slack
         fairleads = self.loads.body.displacement(mooring.position[mooring.end_b])

@@ -845,12 +845,11 @@ def _static_condensation(stiffness: NDArray) -> NDArray:
     )
 
 
-def fairlead_forces(mooring: MooringSystem, offset: NDArray) -> NDArray:
-    """Return the forces (..., lines, 3) [N] of the lines on their fairleads at offsets (..., 6).
+def fairlead_forces(mooring: MooringSystem, state: MooringForces) -> NDArray:
+    """Return the forces (..., lines, 3) [N] of solved lines on their fairleads.
 
     They are in fixed axes. The horizontal part points from the fairlead towards the anchor.
     """
-    state = mooring_forces(mooring, offset)
     plan = state.point_position[..., :2]
     to_anchor = plan[..., mooring.end_a, :] - plan[..., mooring.end_b, :]
     direction = to_anchor / np.maximum(np.linalg.norm(to_anchor, axis=-1, keepdims=True), 1e-9)

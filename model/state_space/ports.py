@@ -16,7 +16,13 @@ from model.blocks import Block
 from model.conventions import PLATFORM_DOFS, attitude, dof_unit
 from model.dynamics.dofs import PLATFORM, of_platform, reindex
 from model.loads.channels import MOTION_CHANNELS, LinearOutputs, join_outputs, make_outputs
-from model.mooring.system import MooringState, MooringSystem, fairlead_forces, mooring_state
+from model.mooring.system import (
+    MooringState,
+    MooringSystem,
+    fairlead_forces,
+    mooring_forces,
+    mooring_state,
+)
 from model.state_space.equations import WINDS, LinearEquations, force_signals, motion_signals
 from model.state_space.reduction import SPEED_RATE, Reduction
 from model.state_space.state_space import StateSpace
@@ -418,15 +424,21 @@ def _feedback_outputs(system: System) -> Iterator[LinearOutputs]:
         yield make_outputs(SENSED_ROWS, units, dofs, position=position, velocity=velocity)
 
 
+def fairlead_force_names(lines: int) -> list[str]:
+    """Return the names of the outputs that hold the three forces of each line on its fairlead."""
+    return [f"fairlead_{k}_{axis}" for k in range(1, lines + 1) for axis in "xyz"]
+
+
 def _fairlead_forces(system: System, state: MooringState, mooring: MooringSystem) -> LinearOutputs:
     """Return the force of every line on its fairlead [N], linearised by central differences."""
     offset = state.offset
     steps = np.diag(_SMALL)
-    forces = fairlead_forces(mooring, np.concatenate([[offset], offset + steps, offset - steps]))
+    offsets = np.concatenate([[offset], offset + steps, offset - steps])
+    forces = fairlead_forces(mooring, mooring_forces(mooring, offsets))
     # The offsets are the mean, six steps forward and six steps backward.
     at_mean, forward, backward = np.split(forces.reshape(len(forces), -1), [1, 7])
     gradient = (forward - backward).T / (2 * _SMALL)
-    names = [f"fairlead_{k}_{a}" for k in range(1, len(mooring.line_names) + 1) for a in "xyz"]
+    names = fairlead_force_names(len(mooring.line_names))
     return make_outputs(
         names,
         ["N"] * len(names),
@@ -441,7 +453,7 @@ def fairlead_points(mooring: MooringSystem, state: MooringState) -> list[Connect
 
     Each has the number of its line. A line that ends at a bridle or a clump weight has none.
     """
-    forces = fairlead_forces(mooring, state.offset)
+    forces = fairlead_forces(mooring, state)
     return [
         ConnectionPoint(name=f"fairlead{k + 1}", position=mooring.position[end], force=forces[k])
         for k, end in enumerate(mooring.end_b)
@@ -457,7 +469,7 @@ def lever_stiffness(mooring: MooringSystem, state: MooringState) -> NDArray:
     """
     arms = state.point_position[mooring.end_b] - state.offset[:3]
     on_hull = np.array(mooring.point_kind)[mooring.end_b, None] == "vessel"
-    outer_products = arms.T @ (fairlead_forces(mooring, state.offset) * on_hull)
+    outer_products = arms.T @ (fairlead_forces(mooring, state) * on_hull)
     stiffness = np.zeros((6, 6))
     stiffness[3:, 3:] = np.trace(outer_products) * np.eye(3) - outer_products
     return stiffness

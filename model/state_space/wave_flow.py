@@ -17,6 +17,8 @@ from numpy.typing import NDArray
 
 from model.environment.airy import doppler_shifted, wave_kinematics, wavenumber
 from model.interpolation import interpolate
+from model.state_space.equations import LinearEquations
+from model.state_space.excitation import ExcitationFit
 from model.state_space.hull_drag import HullDrag
 from model.state_space.lead_time import broad_spectrum
 from model.state_space.rational import frequency_response
@@ -53,8 +55,7 @@ def fit_flow(
     equations = reduction.equations
     waves = reduction.waves
     _, band_top = equations.band
-    omega = np.linspace(0.0, 2 * band_top, _FREQUENCIES + 1)[1:]
-    weight = np.sqrt(broad_spectrum(equations, omega) + _NOISE)[:, None]
+    omega, weight = filter_grid(equations)
     coefficients = []
     for name, fit in reduction.excitation.items():
         force = interpolate(omega, waves.omega, exciting[columns[name]])
@@ -62,10 +63,40 @@ def fit_flow(
         # The outputs have the same delay as the wave forces, and vanish above the band.
         delay = np.exp(-1j * omega * fit.shift) * (omega <= band_top)
         target = np.hstack([force, velocity]) * delay[:, None]
-        # The responses (frequencies, states) of the filter's states are the basis of the fit.
-        states = frequency_response(fit.a, fit.b[:, None], np.eye(len(fit.a)), omega)[..., 0]
-        coefficients.append(_real_least_squares(weight * states, weight * target))
-    return np.vstack(coefficients).T
+        coefficients.append(filter_outputs(fit, omega, target, weight))
+    return np.hstack(coefficients)
+
+
+def filter_grid(equations: LinearEquations) -> tuple[NDArray, NDArray]:
+    """Return frequencies [rad/s] and weights (frequencies,) for further outputs of a filter."""
+    _, band_top = equations.band
+    omega = np.linspace(0.0, 2 * band_top, _FREQUENCIES + 1)[1:]
+    return omega, np.sqrt(broad_spectrum(equations, omega) + _NOISE)
+
+
+def filter_outputs(fit: ExcitationFit, omega: NDArray, target: NDArray, weight: NDArray) -> NDArray:
+    """Return the output matrix (outputs, states) with which a wave filter best meets a target.
+
+    `target` (frequencies, outputs) is the wanted response to the elevation at omega [rad/s], and
+    `weight` (frequencies,) multiplies its errors.
+    """
+    # The responses (frequencies, states) of the filter's states are the basis of the fit.
+    states = frequency_response(fit.a, fit.b[:, None], np.eye(len(fit.a)), omega)[..., 0]
+    return _real_least_squares(weight[:, None] * states, weight[:, None] * target).T
+
+
+def with_filter_outputs(space: StateSpace, matrix: NDArray, units: Mapping[str, str]) -> StateSpace:
+    """Append outputs, with their `units` by name, that combine the states of all wave filters."""
+    # The states of the wave filters are the last of the shared states.
+    filter_states = space.shared[len(space.shared) - matrix.shape[1] :]
+    return replace(
+        space,
+        c=np.vstack([space.c, matrix @ filter_states]),
+        d=np.pad(space.d, ((0, len(matrix)), (0, 0))),
+        mean=np.pad(space.mean, (0, len(matrix))),
+        outputs=(*space.outputs, *units),
+        output_units=(*space.output_units, *units.values()),
+    )
 
 
 def with_flow(space: StateSpace, drag: HullDrag, flow: NDArray, growth: NDArray) -> StateSpace:
@@ -74,19 +105,10 @@ def with_flow(space: StateSpace, drag: HullDrag, flow: NDArray, growth: NDArray)
     `flow` (6 + 2 × elements, states) is their output matrix from `fit_flow`. `growth` (6,) is
     the relative increase of that drag from the fitted load case to this operating point.
     """
-    # The states of the wave filters are the last of the shared states.
-    filter_states = space.shared[len(space.shared) - flow.shape[1] :]
-    output_matrix = flow @ filter_states
-    output_matrix[:6] *= 1 + growth[:, None]  # the drag forces, which precede the velocities
-    units = ["N"] * 3 + ["N m"] * 3 + ["m/s"] * (len(output_matrix) - 6)
-    return replace(
-        space,
-        c=np.vstack([space.c, output_matrix]),
-        d=np.pad(space.d, ((0, len(output_matrix)), (0, 0))),
-        mean=np.pad(space.mean, (0, len(output_matrix))),
-        outputs=(*space.outputs, *flow_output_names(drag)),
-        output_units=(*space.output_units, *units),
-    )
+    grown = flow.copy()
+    grown[:6] *= 1 + growth[:, None]  # the drag forces, which precede the velocities
+    units = ["N"] * 3 + ["N m"] * 3 + ["m/s"] * (len(flow) - 6)
+    return with_filter_outputs(space, grown, dict(zip(flow_output_names(drag), units, strict=True)))
 
 
 def _water_velocity(system: System, drag: HullDrag, omega: NDArray, heading: float) -> NDArray:

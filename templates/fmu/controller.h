@@ -8,6 +8,14 @@
 enum { C_SPEED, C_PITCH, C_TORQUE, C_POWER, C_PITCH_SUM, C_TORQUE_SUM, C_LOW_SUM, C_SHIFT, C_ROTOR, C_GUST, C_MEAN, C_LAST, C_FILTERS };
 enum { OPTIMAL, WIND_ESTIMATE, POWER, TORQUE, CURVE, NO_TORQUE }; /* laws of the torque */
 enum { KALMAN, IMMERSION, FILTER, NO_ESTIMATOR };                 /* estimators of the wind */
+enum { MODE_NONE, MODE_TORQUE, MODE_SET_POINT, MODE_POWER, MODES }; /* values of Generator.CommandMode */
+
+/* What the commands ask of the generator, on the slow shaft. */
+typedef struct {
+    int forced;    /* whether the torque replaces that of the controller; otherwise it is its upper limit */
+    double torque; /* HUGE_VAL without a command */
+    double power;  /* the set-point; HUGE_VAL without one */
+} fw_command;
 
 /* A filter whose states begin at `first`; its matrix is [[A, B], [C, D]]. */
 typedef struct {
@@ -157,10 +165,12 @@ static double fw_pi_torque(const fw_controller *c, const double *old, double *ne
     return fw_limit(c->torque_proportional * error - change / 2 + new[sum], low, high);
 }
 
-/* The next torque on the slow shaft. */
-static double fw_control_torque(const fw_controller *c, const double *old, double *new, double speed, double wind, double lowest)
+/* The next torque on the slow shaft. A set-point lowers the rated torque to `derated`. */
+static double fw_control_torque(const fw_controller *c, const double *old, double *new, double speed, double wind, double lowest, double derated)
 {
-    double top = c->constant_power ? fmin(c->rated_power / c->efficiency / speed, c->torque_highest) : c->rated_torque, asked = c->rated_speed, wanted;
+    const double rated = c->constant_power ? fmin(c->rated_power / c->efficiency / speed, c->torque_highest) : c->rated_torque;
+    const double top = fmin(rated, derated);
+    double asked = c->rated_speed, wanted;
     if (c->torque_law == NO_TORQUE) return 0.0;
     if (c->torque_law == CURVE) return old[C_PITCH] >= lowest + c->switch_pitch ? top : fw_lookup(&c->torque_curve, speed);
     if (c->torque_law == WIND_ESTIMATE) asked = c->best_ratio * wind / c->assumed_radius;
@@ -194,18 +204,25 @@ static double fw_control_pitch(const fw_controller *c, const double *old, double
     return fw_limit(wanted, old[C_PITCH] - c->step * c->pitch_rate, old[C_PITCH] + c->step * c->pitch_rate);
 }
 
-/* The torque on the slow shaft that the commands in the columns ask for, at a rotor speed; negative in mode 0.
-   A generator at rest has no torque, and a power command does not raise it beyond the controller's maximum. */
-static double fw_commanded_torque(const fw_controller *c, const double *column, double gear_ratio, double speed)
+/* The command of the columns at a rotor speed. A generator at rest has no torque, and a forced power does not raise the torque
+   beyond the controller's maximum. */
+static fw_command fw_read_command(const fw_controller *c, const double *column, double gear_ratio, double speed)
 {
-    const double mode = column[c->command[0]], torque = column[c->command[1]], power = column[c->command[2]];
-    if (mode < 0.5) return -1.0;
-    if (speed <= 0.0) return 0.0;
-    return fmax(mode < 1.5 ? torque * gear_ratio : fmin(power / (c->efficiency * speed), c->torque_highest), 0.0);
+    const double mode = column[c->command[0]], torque = fmax(column[c->command[1]], 0.0), power = fmax(column[c->command[2]], 0.0);
+    fw_command command = {0, HUGE_VAL, HUGE_VAL};
+    if (mode == MODE_NONE) return command;
+    command.forced = mode != MODE_SET_POINT;
+    if (mode == MODE_SET_POINT) command.power = power;
+    if (speed <= 0.0) command.torque = 0.0;
+    else command.torque = mode == MODE_TORQUE ? torque * gear_ratio : fmin(power / (c->efficiency * speed), c->torque_highest);
+    return command;
 }
 
-/* One call: rotor speed, wind over the rotor, velocity of the nacelle downwind, its pitch rate, and fw_commanded_torque. */
-static void fw_control(const fw_controller *c, double *state, double speed, double wind, double velocity, double rate, double command)
+/* The torque that results from a command and from the controller's own. */
+static double fw_commanded_torque(fw_command command, double own) { return command.forced ? command.torque : fmin(own, command.torque); }
+
+/* One call: rotor speed, wind over the rotor, velocity of the nacelle downwind, its pitch rate, and the command. */
+static void fw_control(const fw_controller *c, double *state, double speed, double wind, double velocity, double rate, fw_command command)
 {
     double *old = c->old, measured, estimate, slow, lowest = c->pitch_fine, extra = 0.0;
     int k;
@@ -216,15 +233,18 @@ static void fw_control(const fw_controller *c, double *state, double speed, doub
     measured = fw_filtered(&c->notches_filter, old, state, measured);
     slow = c->estimator == NO_ESTIMATOR ? wind : fw_filtered(&c->slow_wind_filter, old, state, estimate);
     if (c->minimum_pitch.count) lowest = fmax(fw_lookup(&c->minimum_pitch, slow), c->pitch_fine);
-    state[C_TORQUE] = fw_control_torque(c, old, state, measured, estimate, lowest);
-    if (command >= 0.0) state[C_TORQUE] = state[C_TORQUE_SUM] = command; /* the controller later resumes from this torque */
+    state[C_TORQUE] = fw_control_torque(c, old, state, measured, estimate, lowest, command.forced ? HUGE_VAL : command.torque);
+    state[C_TORQUE] = fw_commanded_torque(command, state[C_TORQUE]); /* a command has no rate limit */
+    if (command.forced) state[C_TORQUE_SUM] = command.torque;        /* the controller later resumes from this torque */
     for (k = 0; k < c->feedbacks; k++)
         extra += fw_lookup(&c->feedback[k].gain, slow)
                  * fw_filtered(&c->feedback[k].filter, old, state, c->feedback[k].rotational ? rate : velocity);
     state[C_PITCH] = fw_control_pitch(c, old, state, measured, lowest, extra);
     state[C_POWER] = state[C_TORQUE] * speed * c->efficiency;
     if (c->has_smoother) {
-        double shift = (state[C_PITCH] - lowest) / 0.5235987755982988 * c->smoother_torque - (1.0 - state[C_POWER] / c->rated_power) * c->smoother_pitch;
+        /* As in ROSCO's derating, the power that counts as full is the set-point. */
+        const double shortfall = (fmin(c->rated_power, command.power) - state[C_POWER]) / c->rated_power;
+        const double shift = (state[C_PITCH] - lowest) / 0.5235987755982988 * c->smoother_torque - shortfall * c->smoother_pitch;
         state[C_SHIFT] = fw_filtered(&c->smoother_filter, old, state, shift * c->pitch_speed);
     }
 }

@@ -9,6 +9,9 @@
 
 #define FW_SAME 1e-9 /* relative difference of times, steps and weights that is taken for rounding */
 #define FW_WIND_RANGE 0.25 /* of the wind speed, at which the tangent of a quadratic load errs by 6 % of its mean */
+#define FW_LATERAL_RANGE 0.27 /* of the wind speed: a direction of 15 deg, at which the rotor loses 7 % of its thrust */
+#define FW_GRADIENT_RANGE 0.5 /* of the wind speed, at the blade tips: such a gradient adds 6 % to the thrust */
+#define FW_WIND_MARGIN 0.5    /* m/s beyond the operating points */
 /* The range of forces that are linearised in the sea of the load case. The drag of the hull is the most sensitive of them. */
 #define FW_HEIGHT_RANGE 1.5      /* factor on the wave height */
 #define FW_HULL_HEIGHT_RANGE 1.2 /* the same for the drag of the hull */
@@ -22,6 +25,7 @@
 typedef struct {
     double time, stop;
     int stop_defined, phase, warned;
+    int in_range;                    /* Model Exchange: the status at the last event */
     int outside[INPUT_ROLES];        /* waves or wind have come through such an input, which ends the internal sea or turbulence */
     int point;                       /* the operating point below the slow wind speed */
     double weight;                   /* of the point above it */
@@ -58,6 +62,7 @@ typedef struct {
     double *row;                               /* mean + C z now; NaN until it is needed */
     double *work, *shared, *from, *to, *ramp;  /* of the size of the states, the shared states, the inputs twice, and the columns */
     double *water;                             /* wave velocities in a directional derivative */
+    double *drift_signal;                      /* the filtered elevations whose products are the slow drift */
     double *zero;                              /* columns */
 } fw_model;
 
@@ -89,6 +94,7 @@ static int fw_build(fw_model *m, const char *resources, const char *token)
     m->ramp = fw_doubles(m, columns), m->zero = fw_doubles(m, columns);
     m->row = fw_doubles(m, (size_t)d->rows), m->work = fw_doubles(m, states), m->shared = fw_doubles(m, (size_t)d->shared);
     m->water = fw_doubles(m, 2 * (size_t)d->drag.elements);
+    m->drift_signal = fw_doubles(m, (size_t)d->drift.signals);
     m->from = fw_doubles(m, inputs), m->to = fw_doubles(m, inputs);
     return !m->file.problem[0];
 }
@@ -271,6 +277,30 @@ static void fw_add_elevation_flow(fw_model *m)
     for (i = 0; i < 2 * g->elements; i++) m->signal[m->d.columns + i] = fw_modal_row(m, g->flow_row + 6 + i);
 }
 
+static int fw_elevation_gives_drift(const fw_model *m)
+{
+    return m->v->outside[INPUT_ELEVATION] && m->d.drift.signals && fw_parameter(m, P_DRIFT) != 0.0;
+}
+
+/* Add the slow drift of the elevation inputs to the columns, with the given signals in place of the second factor of each product. */
+static void fw_add_drift_products(const fw_model *m, const double *second, double gain, double *column)
+{
+    const fw_drift *q = &m->d.drift;
+    const double *row = q->form;
+    int i, k;
+    for (i = 0; i < 6; i++) {
+        double force = 0.0;
+        for (k = 0; k < q->signals; k++, row += q->signals) force += m->drift_signal[k] * fw_dot(m->d.point->wide, row, second, q->signals);
+        column[q->column[i]] += gain * fw_parameter(m, P_DRIFT) * force;
+    }
+}
+
+static void fw_sense_drift(fw_model *m)
+{
+    int k;
+    for (k = 0; k < m->d.drift.signals; k++) m->drift_signal[k] = fw_modal_row(m, m->d.drift.first_row + k);
+}
+
 /* Add the harmonics of the azimuth. */
 static void fw_add_periodic(fw_model *m)
 {
@@ -299,6 +329,10 @@ static const double *fw_signal(fw_model *m, double t)
     memset(m->signal, 0, fw_signals(m) * sizeof *m->signal);
     if (fw_sea_acts(m)) fw_add_waves(m);
     if (fw_elevation_gives_flow(m)) fw_add_elevation_flow(m);
+    if (fw_elevation_gives_drift(m)) {
+        fw_sense_drift(m);
+        fw_add_drift_products(m, m->drift_signal, 1.0, m->signal);
+    }
     if (fw_intensities(m, gain))
         fw_add_noise(m, m->turbulence + k, d->turbulence + k, gain, fw_parameter(m, P_WIND_SEED), 2, fw_slow_wind(m) / d->turbulence[k].scale);
     fw_add_periodic(m);
@@ -401,20 +435,24 @@ static void fw_fade_pitch(const fw_model *m, fw_moment *p)
     p->column[column] = fw_blend(p->flow.pitch, mean_pitch, p->flow.braking);
 }
 
+static fw_command fw_present_command(const fw_model *m, const fw_moment *p)
+{
+    return fw_read_command(&m->d.controller, p->column, m->d.rotor.gear_ratio, fw_extra(m, X_SPEED));
+}
+
 /* Columns of the rotor, and the rates of its states. */
 static void fw_turn_rotor(const fw_model *m, fw_moment *p)
 {
     const fw_rotor *r = &m->d.rotor;
     const double speed = fw_extra(m, X_SPEED), wake[2] = {fw_extra(m, X_WAKE), fw_extra(m, X_WAKE + 1)};
     const int inside = m->d.controller.states > 0;
-    const double command = inside ? fw_commanded_torque(&m->d.controller, p->column, r->gear_ratio, speed) : -1.0;
     const double *low = m->d.point[m->v->point].start, *high = m->d.point[fw_last_point(m)].start;
     const double mean_torque = fw_blend(low[r->column[ROTOR_TORQUE]], high[r->column[ROTOR_TORQUE]], m->v->weight);
     double wind = fmax(fw_relative_wind(m, p), FW_MINIMUM_WIND), value[ROTOR_COLUMNS], ratio, pressure;
     int k;
     value[ROTOR_PITCH] = inside ? m->control[C_PITCH] : p->column[r->column[ROTOR_PITCH]];
-    value[ROTOR_TORQUE] = inside ? m->control[C_TORQUE] / r->gear_ratio : p->column[r->column[ROTOR_TORQUE]];
-    if (command >= 0.0) value[ROTOR_TORQUE] = command / r->gear_ratio;
+    value[ROTOR_TORQUE] = inside ? fw_commanded_torque(fw_present_command(m, p), m->control[C_TORQUE]) / r->gear_ratio
+                                 : p->column[r->column[ROTOR_TORQUE]];
     if (r->has_wake) wind = fw_equivalent_wind(r, speed, wind, value[ROTOR_PITCH], wake, p->rate + X_WAKE);
     ratio = speed * r->radius / wind, pressure = r->pressure_area * wind * wind;
     value[ROTOR_THRUST] = fw_scheduled(m, r->factors, FACTOR_THRUST) * fw_coefficient(&r->thrust, ratio, value[ROTOR_PITCH]) * pressure;
@@ -432,16 +470,33 @@ static void fw_turn_rotor(const fw_model *m, fw_moment *p)
     if (m->d.blade.row) fw_fade_pitch(m, p);
 }
 
+static int fw_mooring_is_nonlinear(const fw_model *m) { return m->d.mooring.outputs && fw_parameter(m, P_LINEAR_MOORING) == 0.0; }
+
+/* Add the forces that the moorings have beyond the linearised ones in the modes. */
+static void fw_add_mooring(const fw_model *m, fw_moment *p)
+{
+    double force[6];
+    int i;
+    fw_mooring_loads(&m->d.mooring, p->sensed + SENSED_POSITION, 0, 6, force);
+    for (i = 0; i < 6; i++) p->column[m->d.mooring.column[i]] += force[i] - p->sensed[SENSED_SPRING + i];
+}
+
 /* Add the columns and rates that depend on the sensed rows and the extra states. */
 static void fw_react(const fw_model *m, fw_moment *p)
 {
     if (m->d.has_rotor) fw_turn_rotor(m, p);
     else if (m->d.periodic.speed) p->rate[X_AZIMUTH] = fw_scheduled(m, m->d.periodic.speed, 0);
     fw_add_drag(m, p->sensed + SENSED_DRAG, m->signal + m->d.columns, 1.0, p->column);
+    if (fw_mooring_is_nonlinear(m)) fw_add_mooring(m, p);
 }
 
 /* Number of the sensed rows that have an effect. */
-static int fw_sensors(const fw_model *m) { return fw_drag_is_quadratic(m) ? SENSORS : m->d.has_rotor ? SENSED_DRAG : 0; }
+static int fw_sensors(const fw_model *m)
+{
+    if (fw_mooring_is_nonlinear(m)) return SENSORS;
+    if (fw_drag_is_quadratic(m)) return SENSED_POSITION;
+    return m->d.has_rotor ? SENSED_DRAG : 0;
+}
 
 static void fw_sense(const fw_model *m, double *sensed)
 {
@@ -453,7 +508,7 @@ static void fw_sense(const fw_model *m, double *sensed)
 /* --- Co-Simulation */
 
 /* Whether columns depend on the states. */
-static int fw_coupled(const fw_model *m) { return m->d.points > 1 || m->d.wind_filter || fw_sensors(m); }
+static int fw_coupled(const fw_model *m) { return m->d.points > 1 || m->d.wind_filter || fw_sensors(m) || fw_elevation_gives_drift(m); }
 
 /* Whether columns change within a step otherwise than the inputs do. */
 static int fw_moving(const fw_model *m)
@@ -469,8 +524,7 @@ static void fw_call_controller(fw_model *m, double t, const fw_moment *p)
     const double *sensed = p->sensed;
     if (!c->states || t < m->v->control_time - 0.5 * m->v->step) return;
     fw_control(c, m->control, fw_extra(m, X_SPEED) + sensed[SENSED_SLIP], fw_relative_wind(m, p) + sensed[SENSED_VELOCITY],
-               sensed[SENSED_VELOCITY], sensed[SENSED_PITCH_RATE],
-               fw_commanded_torque(c, p->column, m->d.rotor.gear_ratio, fw_extra(m, X_SPEED)));
+               sensed[SENSED_VELOCITY], sensed[SENSED_PITCH_RATE], fw_present_command(m, p));
     m->v->control_time = fmax(m->v->control_time, t - c->step) + c->step;
 }
 
@@ -540,6 +594,17 @@ static void fw_part(fw_model *m, double t)
     fw_follow_wind(m);
 }
 
+/* Let the mode and its commands keep their last values to the end of a step in which the mode changes. On their way to the new
+   values, they would command what nobody has asked for. */
+static void fw_hold_commands(fw_model *m)
+{
+    const fw_variables *v = &m->d.variables;
+    int switches = 0, i;
+    for (i = 0; i < v->inputs; i++) switches |= v->input_role[i] == INPUT_MODE && m->input[i] != m->previous[i];
+    for (i = 0; i < v->inputs && switches; i++)
+        if (v->input_role[i] == INPUT_MODE || v->input_role[i] == INPUT_COMMAND) m->to[i] = m->previous[i];
+}
+
 /* Advance by h: inputs are held, or follow their slopes, or (interpolation 1) go from their last values to the present ones. */
 static void fw_step(fw_model *m, double h)
 {
@@ -558,6 +623,7 @@ static void fw_step(fw_model *m, double h)
             m->from[i] = m->to[i];
             m->to[i] = k == parts ? m->input[i] : fw_blend(m->previous[i], m->input[i], k / parts);
         }
+        if (interpolated) fw_hold_commands(m);
         fw_part(m, m->v->time + h * (k - 1.0) / parts);
     }
     memset(m->slope, 0, (size_t)inputs * sizeof *m->slope);
@@ -618,33 +684,67 @@ static int fw_waves_differ(const fw_model *m, double height_range)
     return 0;
 }
 
-/* What lies outside the range that the model was made for; NULL: nothing. The rows must be those of now. */
-static const char *fw_outside(fw_model *m)
+/* Each of the following functions says what lies outside the range that the model was made for; NULL: nothing. */
+
+static const char *fw_wind_outside(const fw_model *m)
 {
     const fw_data *d = &m->d;
-    int k;
-    if (d->points > 1 && (fw_slow_wind(m) < d->wind_speed[0] - 0.5 || fw_slow_wind(m) > d->wind_speed[d->points - 1] + 0.5))
-        return "The wind lies outside the operating points of the study.";
-    if (d->points == 1 && d->wind_column >= 0
-        && fabs(m->now.column[d->wind_column] - m->signal[d->wind_column] - d->wind_speed[0]) > FW_WIND_RANGE * d->wind_speed[0])
+    const int *other = d->range.wind_column;
+    const double *column = m->now.column, lowest = d->wind_speed[0], highest = d->wind_speed[d->points - 1];
+    double given, mean;
+    if (d->wind_column < 0) return NULL;
+    given = column[d->wind_column] - m->signal[d->wind_column]; /* without the internal turbulence */
+    mean = d->points > 1 ? fw_slow_wind(m) : given;
+    if (mean > d->range.cut_out + FW_WIND_MARGIN) return "The wind exceeds the cut-out wind speed, but the turbine does not shut down by itself.";
+    if (d->points > 1 && (mean < lowest - FW_WIND_MARGIN || mean > highest + FW_WIND_MARGIN)) return "The wind lies outside the operating points.";
+    if (d->points == 1 && fabs(given - lowest) > FW_WIND_RANGE * lowest)
         return "The wind speed differs by more than a quarter from that of the only operating point.";
+    if (other[0] >= 0 && fabs(column[other[0]]) > FW_LATERAL_RANGE * fabs(given))
+        return "The wind direction differs by more than 15 deg from that of the load case.";
+    if (other[1] >= 0 && other[2] >= 0 && d->range.rotor_radius * sqrt(column[other[1]] * column[other[1]] + column[other[2]] * column[other[2]]) > FW_GRADIENT_RANGE * fabs(given))
+        return "The gradients change the wind speed at the blade tips by more than a half.";
+    return NULL;
+}
+
+static const char *fw_waves_outside_range(fw_model *m)
+{
+    const fw_data *d = &m->d;
     if (d->drag.elements && !fw_flow_is_known(m) && fw_waves_differ(m, FW_HULL_HEIGHT_RANGE))
         return "The waves differ too much from those in which the drag of the hull is linearised; export a load case with such waves.";
-    if (!d->any_sea && fw_waves_differ(m, FW_HEIGHT_RANGE))
+    if (!d->range.any_sea && fw_waves_differ(m, FW_HEIGHT_RANGE))
         return "The waves differ too much from those in which line drag or other forces are linearised; export a load case with such waves.";
     if (d->drag.elements && !fw_drag_is_quadratic(m) && fw_linear_drag_fails(m))
         return "The linear drag of the hull is wrong by more than a factor of 2 in this motion; set Settings.LinearDrag to 0.";
-    for (k = 0; k < d->reaches; k++)
-        if (fabs(fw_row(m, d->deviation[k])) > d->reach[k])
-            return "A motion has left the range in which the model is nearly linear: a rotation of 15 deg, a heave of 10 m, "
-                   "or the offset at which the linear mooring force errs by a quarter.";
-    for (k = 0; k < 2 && d->tension.count; k++) {
-        const double cell = (fw_row(m, d->tension.offset[k]) - d->tension.first[k]) / d->tension.step[k];
-        if (cell < 0.0 || cell > d->tension.cells) return "The offset has left the table of the line tensions.";
+    return NULL;
+}
+
+static const char *fw_motion_outside(fw_model *m)
+{
+    const fw_range *r = &m->d.range;
+    const fw_mooring *t = &m->d.mooring;
+    const double *coordinate = m->now.sensed + SENSED_POSITION;
+    int k;
+    for (k = 2; k < 6; k++)
+        if (fabs(fw_row(m, r->deviation[k])) > r->reach[k])
+            return "A motion has left the range in which the model is nearly linear: a rotation of 15 deg, or a heave of 10 m.";
+    for (k = 0; k < 2; k++) {
+        if (!fw_mooring_is_nonlinear(m)) {
+            if (fabs(fw_row(m, r->deviation[k])) > r->reach[k])
+                return "The linear mooring force errs by more than a quarter at this offset; set Settings.LinearMooring to 0.";
+        } else if (fw_cell(t, coordinate, k) < 0.0 || fw_cell(t, coordinate, k) > t->cells) return "The offset has left the table of the moorings.";
     }
-    if (d->has_rotor && !fw_in_table(&d->rotor.torque, m->now.flow.ratio, m->now.flow.pitch))
-        return "The tip-speed ratio or the blade pitch has left the rotor table.";
-    if (d->has_rotor && m->now.flow.braking == 0.0 && fw_extra(m, X_SPEED) < 0.5 * fw_scheduled(m, d->rotor.speed, 0))
+    for (k = 0; k < t->lines && fw_mooring_is_nonlinear(m); k++)
+        if (fw_mooring_load(t, coordinate, 6 + k) < 0.0) return "A mooring line has become slack.";
+    return NULL;
+}
+
+static const char *fw_rotor_outside(const fw_model *m)
+{
+    const fw_data *d = &m->d;
+    if (!d->has_rotor) return NULL;
+    if (fw_extra(m, X_SPEED) > d->range.overspeed) return "The rotor exceeds the speed at which a turbine shuts down.";
+    if (!fw_in_table(&d->rotor.torque, m->now.flow.ratio, m->now.flow.pitch)) return "The tip-speed ratio or the blade pitch has left the rotor table.";
+    if (m->now.flow.braking == 0.0 && fw_extra(m, X_SPEED) < 0.5 * fw_scheduled(m, d->rotor.speed, 0))
         return "The rotor has less than half the speed of the operating point.";
     return NULL;
 }
@@ -662,40 +762,18 @@ static const fw_moment *fw_now(fw_model *m)
     fw_sense(m, m->now.sensed);
     fw_gather(m, m->v->time, m->input, &m->now);
     fw_react(m, &m->now);
-    if (m->d.range_column >= 0) m->now.column[m->d.range_column] = fw_outside(m) == NULL;
     m->now_known = 1;
     return &m->now;
 }
 
-/* Line tension k from a cubic spline over the horizontal offset of the fairleads, which goes on straight beyond its table.
-   With a change of that offset, the change of the tension instead. */
-static double fw_spline_tension(fw_model *m, int k, const double *change)
+/* What now lies outside the range that the model was made for; NULL: nothing. */
+static const char *fw_outside(fw_model *m)
 {
-    const fw_tension *t = &m->d.tension;
-    double weight[2][4], slope[2][4], sum = 0.0;
-    size_t cell[2], i, j;
-    int a;
-    for (a = 0; a < 2; a++) {
-        const double x = (fw_row(m, t->offset[a]) - t->first[a]) / t->step[a], inside = fw_clip(x, 0.0, t->cells);
-        const double more = change ? change[a] / t->step[a] : x - inside;
-        double s, r;
-        cell[a] = inside < t->cells ? (size_t)inside : (size_t)t->cells - 1;
-        s = inside - (double)cell[a];
-        r = 1.0 - s;
-        weight[a][0] = r * r * r / 6.0;
-        weight[a][1] = (3.0 * s - 6.0) * s * s / 6.0 + 2.0 / 3.0;
-        weight[a][2] = (3.0 * r - 6.0) * r * r / 6.0 + 2.0 / 3.0;
-        weight[a][3] = s * s * s / 6.0;
-        slope[a][0] = -0.5 * r * r * more;
-        slope[a][1] = (1.5 * s - 2.0) * s * more;
-        slope[a][2] = (2.0 - 1.5 * r) * r * more;
-        slope[a][3] = 0.5 * s * s * more;
-    }
-    for (i = 0; i < 4; i++)
-        for (j = 0; j < 4; j++)
-            sum += (slope[0][i] * weight[1][j] + weight[0][i] * slope[1][j] + (change ? 0.0 : weight[0][i] * weight[1][j]))
-                   * t->table[((cell[0] + i) * (size_t)(t->cells + 3) + cell[1] + j) * (size_t)t->count + (size_t)k];
-    return sum;
+    const char *text;
+    if (m->d.range.row < 0) return NULL;
+    fw_now(m);
+    if ((text = fw_wind_outside(m)) || (text = fw_waves_outside_range(m)) || (text = fw_motion_outside(m))) return text;
+    return fw_rotor_outside(m);
 }
 
 static double fw_linear_output(fw_model *m, int row)
@@ -706,6 +784,8 @@ static double fw_linear_output(fw_model *m, int row)
     for (k = m->v->point; k <= fw_last_point(m); k++) sum += fw_weight(m, k) * fw_direct(m->d.point + k, row, column, m->d.point[k].start);
     return sum;
 }
+
+static int fw_lines_with_drag(const fw_model *m) { return fw_parameter(m, P_LINEAR_DRAG) == 0.0 ? m->d.line_drag.count : 0; }
 
 /* What the quadratic drag of a line adds to tension k. With the changes of all rows, the change of this instead.
    A gain that falls with the amplitude ends at twice the reference amplitude. */
@@ -750,11 +830,12 @@ static double fw_braking_output(const fw_model *m, int row, double linear)
 static double fw_output(fw_model *m, int row)
 {
     const int *blade = m->d.periodic.blade;
+    const fw_mooring *t = &m->d.mooring;
     double value = fw_linear_output(m, row);
     int k;
-    for (k = 0; k < m->d.tension.count; k++)
-        if (m->d.tension.row[k] == row) value += fw_spline_tension(m, k, NULL);
-    for (k = 0; k < m->d.line_drag.count; k++)
+    for (k = 0; k < t->outputs && fw_mooring_is_nonlinear(m); k++)
+        if (t->row[k] == row) value += fw_mooring_load(t, m->now.sensed + SENSED_POSITION, 6 + k) - fw_row(m, t->linear_row[6 + k]);
+    for (k = 0; k < fw_lines_with_drag(m); k++)
         if (m->d.line_drag.row[k] == row) value += fw_line_drag_tension(m, k, NULL);
     for (k = 0; k < m->d.periodic.blades; k++, blade += 3)
         if (blade[0] == row)
@@ -781,18 +862,27 @@ static void fw_change(fw_model *m, const double *state, const double *input, dou
 {
     const fw_data *d = &m->d;
     const fw_modal *p = d->point;
-    double *column = m->end.column, sensed[SENSORS], offset[2];
+    const fw_mooring *t = &d->mooring;
+    const double *position = m->now.sensed + SENSED_POSITION;
+    double *column = m->end.column, sensed[SENSORS];
     int k;
     fw_now(m);
     for (k = 0; k < d->rows; k++) output[k] = fw_dot(p->wide, fw_row_of(p, p->c, k), state, p->states);
     for (k = 0; k < SENSORS; k++) sensed[k] = d->sensor[k] < 0 ? 0.0 : output[d->sensor[k]];
-    for (k = 0; k < 2 && d->tension.count; k++) offset[k] = output[d->tension.offset[k]];
     memset(column, 0, (size_t)d->columns * sizeof *column);
     for (k = 0; k < d->variables.inputs; k++) column[d->variables.input_column[k]] += input[k];
     fw_add_drag_change(m, sensed + SENSED_DRAG, output, column);
+    if (fw_elevation_gives_drift(m)) { /* the form is symmetric */
+        fw_sense_drift(m);
+        fw_add_drift_products(m, output + d->drift.first_row, 2.0, column);
+    }
+    for (k = 0; k < 6 + t->outputs && fw_mooring_is_nonlinear(m); k++) {
+        const double excess = fw_mooring_change(t, position, sensed + SENSED_POSITION, k) - output[t->linear_row[k]];
+        if (k < 6) column[t->column[k]] += excess;
+        else output[t->row[k - 6]] += excess;
+    }
     for (k = 0; k < d->rows; k++) output[k] += fw_direct(p, k, column, m->zero);
-    for (k = 0; k < d->tension.count; k++) output[d->tension.row[k]] += fw_spline_tension(m, k, offset);
-    for (k = 0; k < d->line_drag.count; k++) output[d->line_drag.row[k]] += fw_line_drag_tension(m, k, output);
+    for (k = 0; k < fw_lines_with_drag(m); k++) output[d->line_drag.row[k]] += fw_line_drag_tension(m, k, output);
     memset(derivative, 0, d->modes * sizeof *derivative);
     fw_add_drive(p, column, m->zero, derivative);
     fw_add_modes(p, state, derivative);

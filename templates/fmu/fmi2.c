@@ -277,7 +277,7 @@ fmi2Status FN(fmi2NewDiscreteStates)(fmi2Component c, fmi2EventInfo *info)
 fmi2Status FN(fmi2EnterContinuousTimeMode)(fmi2Component c)
 {
     ENTER(fmi2EnterContinuousTimeMode, FW_EVENT);
-    s->model.v->phase = FW_CONTINUOUS;
+    fw_enter_continuous_time(&s->model);
     return fmi2OK;
 }
 
@@ -286,7 +286,8 @@ fmi2Status FN(fmi2CompletedIntegratorStep)(fmi2Component c, fmi2Boolean no_retur
     ENTER(fmi2CompletedIntegratorStep, FW_CONTINUOUS);
     UNUSED(no_return);
     if (!event_mode || !terminate) return fmi2Error;
-    *event_mode = *terminate = 0;
+    *event_mode = fw_status_is_outdated(s);
+    *terminate = 0;
     return fmi2OK;
 }
 
@@ -345,8 +346,9 @@ fmi2Status FN(fmi2SetRealInputDerivatives)(fmi2Component c, const fmi2ValueRefer
     ENTER(fmi2SetRealInputDerivatives, FW_INSTANTIATED | FW_INITIALISING | FW_STEPPING);
     if (n && (!vr || !order || !value)) return fmi2Error;
     for (i = 0; i < n; i++)
-        if (fw_kind(s, vr[i]) != V_INPUT || order[i] != 1 || !isfinite(value[i])) {
-            fw_error(s, "Value reference %u: a finite first derivative of an input is needed.", vr[i]);
+        if (fw_kind(s, vr[i]) != V_INPUT || order[i] != 1 || !isfinite(value[i])
+            || (s->model.d.variables.input_role[fw_position(s, vr[i])] == INPUT_MODE && value[i] != 0.0)) {
+            fw_error(s, "Value reference %u: a finite first derivative of a continuous input is needed.", vr[i]);
             return fmi2Error;
         }
     for (i = 0; i < n; i++) s->model.slope[fw_position(s, vr[i])] = value[i];

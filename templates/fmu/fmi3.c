@@ -368,7 +368,7 @@ FUNCTION(fmi3UpdateDiscreteStates, (fmi3Instance c, fmi3Boolean *more, fmi3Boole
 FUNCTION(fmi3EnterContinuousTimeMode, (fmi3Instance c))
 {
     ENTER(fmi3EnterContinuousTimeMode, FW_EVENT);
-    s->model.v->phase = FW_CONTINUOUS;
+    fw_enter_continuous_time(&s->model);
     return fmi3OK;
 }
 
@@ -376,9 +376,9 @@ FUNCTION(fmi3CompletedIntegratorStep, (fmi3Instance c, fmi3Boolean no_return, fm
 {
     ENTER(fmi3CompletedIntegratorStep, FW_CONTINUOUS);
     UNUSED(no_return);
-    UNUSED(s);
     if (!event_mode || !terminate) return fmi3Error;
-    *event_mode = *terminate = false;
+    *event_mode = fw_status_is_outdated(s);
+    *terminate = false;
     return fmi3OK;
 }
 

@@ -45,11 +45,12 @@ typedef struct {
     fw_instance *body;
 } fw_handle;
 
+/* Say why a call is refused. Logging need not be on: an error without its reason helps nobody. */
 static void fw_error(const fw_instance *s, const char *format, ...)
 {
     char text[640], *p;
     va_list arguments;
-    if (!s->logging || !s->report) return;
+    if (!s->report) return;
     va_start(arguments, format);
     vsnprintf(text, sizeof text, format, arguments);
     va_end(arguments);
@@ -62,11 +63,26 @@ static void fw_error(const fw_instance *s, const char *format, ...)
 static void fw_watch_range(fw_instance *s)
 {
     const char *text;
-    if (!s->logging || !s->report || s->model.d.range_column < 0) return;
-    fw_now(&s->model);
+    if (!s->logging || !s->report) return;
     text = fw_outside(&s->model);
     if (text && !s->model.v->warned) s->report(s, 1, text);
     s->model.v->warned = text != NULL;
+}
+
+/* The status is discrete: in Model Exchange, it keeps its value from one event to the next. */
+static int fw_in_range(fw_model *m) { return m->v->phase == FW_CONTINUOUS ? m->v->in_range : fw_outside(m) == NULL; }
+
+static void fw_enter_continuous_time(fw_model *m)
+{
+    m->v->in_range = fw_in_range(m);
+    m->v->phase = FW_CONTINUOUS;
+}
+
+/* Whether the status needs an event to change. */
+static int fw_status_is_outdated(fw_instance *s)
+{
+    fw_watch_range(s);
+    return s->model.v->in_range != (fw_outside(&s->model) == NULL);
 }
 
 /* Whether all series that were needed could be made. */
@@ -91,17 +107,14 @@ static fw_instance *fw_enter(void *c, const char *function, int phases)
 /* Make an instance with the name, kind and logger of `settings`; NULL, and a message, when that is not possible. */
 static fw_handle *fw_create(fw_instance *settings, const char *name, const char *token, const char *resources)
 {
-    const int logging = settings->logging;
     fw_handle *h = calloc(1, sizeof *h);
     fw_instance *s = malloc(sizeof *s);
-    settings->logging = 1; /* the reason of a failure is always reported */
     snprintf(settings->name, sizeof settings->name, "%s", name ? name : "");
     if (!h || !s || !name || !*name || !token) {
         fw_error(settings, "No instance was made: its name or the GUID or instantiation token is missing, or memory is short.");
     } else {
         *s = *settings;
         if (fw_build(&s->model, resources, token)) {
-            s->logging = logging;
             s->model.all_points = !s->co_simulation;
             fw_defaults(&s->model);
             s->model.v->phase = FW_INSTANTIATED;
@@ -192,7 +205,7 @@ static int fw_get_real(fw_instance *s, const uint32_t *vr, size_t n, double *val
         case V_PARAMETER: value[i] = m->parameter[k]; break;
         case V_CONSTANT: value[i] = m->d.variables.constant[k]; break;
         case V_STATE: value[i] = m->state[k]; break;
-        case V_OUTPUT: value[i] = fw_output(m, k); break;
+        case V_OUTPUT: value[i] = k == m->d.range.row ? fw_in_range(m) : fw_output(m, k); break;
         default:
             if (!known) fw_derivatives(m, m->work);
             known = 1;
@@ -214,6 +227,8 @@ static int fw_may_set(fw_instance *s, uint32_t vr, double value)
     else if (!isfinite(value)) fw_error(s, "The value %g for value reference %lu is not a finite number.", value, (unsigned long)vr);
     else if (kind == V_PARAMETER && (value < v->low[k] || value > v->high[k]))
         fw_error(s, "The value %g for value reference %lu lies outside %g to %g.", value, (unsigned long)vr, v->low[k], v->high[k]);
+    else if (kind == V_INPUT && v->input_role[k] == INPUT_MODE && !(value >= 0.0 && value < MODES && value == floor(value)))
+        fw_error(s, "Generator.CommandMode cannot be %g; expected 0 (controller), 1 (torque), 2 (set-point) or 3 (forced power).", value);
     else return 1;
     return 0;
 }
@@ -222,7 +237,7 @@ static int fw_may_set(fw_instance *s, uint32_t vr, double value)
 static int fw_set_input(fw_model *m, int k, double value)
 {
     const int role = m->d.variables.input_role[k];
-    int *outside = role == INPUT_PLAIN || role == INPUT_CONTROL ? NULL : m->v->outside + role;
+    int *outside = role == INPUT_WAVE || role == INPUT_ELEVATION || role == INPUT_WIND ? m->v->outside + role : NULL;
     /* Importers give 0 to an unconnected input. It means calm air only after another wind has come from outside. */
     if (role == INPUT_WIND && value == 0.0 && !*outside) value = m->d.variables.input_start[k];
     m->input[k] = value;
@@ -338,8 +353,8 @@ static int fw_do_step(fw_instance *s, double t, double h)
         fw_error(s, "The step ends at %g s, after the stop time of %g s.", t + h, v->stop);
         return 0;
     }
-    if (fw_moving(&s->model) && h / s->model.d.part > 1e8) {
-        fw_error(s, "A step of %g s is too long.", h);
+    if (fw_moving(&s->model) && h > s->model.d.period) { /* its substeps would block the importer */
+        fw_error(s, "A step of %g s is too long; the longest is %g s.", h, s->model.d.period);
         return 0;
     }
     v->time = t;

@@ -5,17 +5,24 @@
 #include "controller.h"
 #include "drag.h"
 #include "modal.h"
+#include "mooring.h"
 #include "sea.h"
 
 #define FW_MAX_POINTS 1000
 
 enum { V_TIME, V_INPUT, V_PARAMETER, V_INTEGER, V_CONSTANT, V_OUTPUT, V_STATE, V_DERIVATIVE, V_KINDS };
-enum { INPUT_PLAIN, INPUT_WAVE, INPUT_WIND, INPUT_CONTROL, INPUT_ELEVATION, INPUT_ROLES };
+enum { INPUT_PLAIN, INPUT_WAVE, INPUT_WIND, INPUT_CONTROL, INPUT_ELEVATION, INPUT_MODE, INPUT_COMMAND, INPUT_ROLES };
 /* Rows that the nonlinear parts read within a step. They have no direct term. */
-enum { SENSED_WIND, SENSED_VELOCITY, SENSED_PITCH_RATE, SENSED_SLIP, SENSED_DRAG, SENSORS = SENSED_DRAG + 6 };
+enum {
+    SENSED_WIND, SENSED_VELOCITY, SENSED_PITCH_RATE, SENSED_SLIP,
+    SENSED_DRAG,                         /* the platform's velocities */
+    SENSED_POSITION = SENSED_DRAG + 6,   /* the coordinates of the table of the moorings */
+    SENSED_SPRING = SENSED_POSITION + 6, /* the linearised forces of the moorings */
+    SENSORS = SENSED_SPRING + 6
+};
 /* States after the modes of all points. */
 enum { X_WIND, X_FILTER, X_SPEED = X_FILTER + 2, X_AZIMUTH, X_WAKE, EXTRAS = X_WAKE + 2 };
-enum { P_INTERPOLATION, P_WIND_OFFSET, P_INTENSITY, P_GRADIENT, P_WIND_SEED, P_PERIODIC, P_LINEAR_DRAG, P_NAMED };
+enum { P_INTERPOLATION, P_WIND_OFFSET, P_INTENSITY, P_GRADIENT, P_WIND_SEED, P_PERIODIC, P_LINEAR_DRAG, P_LINEAR_MOORING, P_DRIFT, P_NAMED };
 
 /* The FMI variables. Integers are stored among the parameters. */
 typedef struct {
@@ -25,11 +32,21 @@ typedef struct {
     const double *input_start, *start, *low, *high, *constant;
 } fw_variables;
 
+/* See DriftForm in model/state_space/wave_drift.py. */
 typedef struct {
-    int count, cells;
-    const int *row, *offset;
-    const double *first, *step, *table; /* table: (cells + 3, cells + 3, count) coefficients of cubic B-splines */
-} fw_tension;
+    int signals, first_row;
+    const int *column;
+    const double *form; /* (6, signals, signals) */
+} fw_drift;
+
+/* See ValidRange in fowtio/export/fmu/tables.py. */
+typedef struct {
+    int row, any_sea;       /* row: that of the status, or -1 for a model without one */
+    const int *deviation;   /* (6) rows */
+    const int *wind_column; /* the lateral wind, and the vertical and the lateral gradient; -1 without wind */
+    const double *reach;    /* (6) */
+    double cut_out, overspeed, rotor_radius;
+} fw_range;
 
 /* See LineDrag in model/state_space/line_drag.py. */
 typedef struct {
@@ -48,22 +65,23 @@ typedef struct {
     int points, columns, rows, shared, linear, has_rotor;
     size_t modes, extras;
     const int *extra, *sensor; /* positions of X_... after the modes, and rows of SENSED_...; -1 for one that is missing */
-    int wind_column, range_column, measured_input, reaches, any_sea;
+    int wind_column, measured_input;
     double part, period, wind_memory;
-    const double *wind_speed, *column_start, *wind_filter, *reach; /* wind_filter: (3, points) */
-    const int *deviation;
+    const double *wind_speed, *column_start, *wind_filter; /* wind_filter: (3, points) */
     fw_modal *point;
     fw_noise *turbulence, sea_noise;
     fw_variables variables;
     fw_sea sea;
     fw_drag drag;
     fw_morison morison;
-    fw_tension tension;
+    fw_drift drift;
+    fw_mooring mooring;
     fw_line_drag line_drag;
     fw_periodic periodic;
     fw_rotor rotor;
     fw_blade blade;
     fw_controller controller;
+    fw_range range;
 } fw_data;
 
 static void fw_load_points(fw_file *f, fw_data *d)
@@ -119,15 +137,24 @@ static void fw_load_variables(fw_file *f, const fw_data *d, fw_variables *v)
         if (v->start[k] < v->low[k] || v->start[k] > v->high[k]) fw_fail(f, "parameter %d starts outside its limits", k);
 }
 
-static void fw_load_tension(fw_file *f, int rows, fw_tension *t)
+static void fw_load_drift(fw_file *f, const fw_data *d, fw_drift *q)
 {
-    t->cells = fw_length(f, "tension.table", 0, 4) - 3;
-    t->count = fw_length(f, "tension.table", 2, 0);
-    t->table = fw_array(f, "tension.table", 3, t->cells + 3, t->cells + 3, t->count);
-    t->row = fw_indices(f, "tension.row", t->count, 0, rows);
-    t->offset = fw_indices(f, "tension.offset", 2, 0, rows);
-    t->first = fw_array(f, "tension.first", 1, 2);
-    t->step = fw_array(f, "tension.step", 1, 2);
+    q->signals = fw_length(f, "drift.form", 1, 1);
+    q->form = fw_array(f, "drift.form", 3, 6, q->signals, q->signals);
+    q->first_row = fw_index(f, "drift.first_row", 0, d->rows - q->signals + 1);
+    q->column = fw_indices(f, "drift.column", 6, 0, d->columns);
+}
+
+static void fw_load_range(fw_file *f, const fw_data *d, fw_range *r)
+{
+    r->row = fw_index(f, "range.row", 0, d->rows);
+    r->any_sea = fw_index(f, "range.any_sea", 0, 2);
+    r->reach = fw_array(f, "range.reach", 1, 6);
+    r->deviation = fw_indices(f, "range.deviation", 6, 0, d->rows);
+    r->wind_column = fw_indices(f, "range.wind_column", 3, -1, d->columns);
+    r->cut_out = fw_real(f, "range.cut_out");
+    r->overspeed = fw_real(f, "range.overspeed");
+    r->rotor_radius = fw_real(f, "range.rotor_radius");
 }
 
 static void fw_load_line_drag(fw_file *f, const fw_data *d, fw_line_drag *g)
@@ -178,18 +205,16 @@ static int fw_load(fw_file *f, fw_data *d)
     if (fw_find_record(f, "sea_noise.factor")) fw_load_noise(f, "sea_noise", d->columns, &d->sea_noise);
     if (fw_find_record(f, "drag.motion")) fw_load_drag(f, d->columns, d->rows, d->points, &d->drag);
     if (fw_find_record(f, "morison.profile")) fw_load_morison(f, d->columns, &d->sea, &d->drag, &d->morison);
-    if (fw_find_record(f, "tension.table")) fw_load_tension(f, d->rows, &d->tension);
+    if (fw_find_record(f, "drift.form")) fw_load_drift(f, d, &d->drift);
+    if (fw_find_record(f, "mooring.table")) fw_load_mooring(f, d->columns, d->rows, &d->mooring);
     if (fw_find_record(f, "line_drag.growth")) fw_load_line_drag(f, d, &d->line_drag);
     if (fw_find_record(f, "periodic.order")) fw_load_periodic(f, d, &d->periodic);
     d->has_rotor = fw_find_record(f, "rotor.column") != NULL;
     if (d->has_rotor) fw_load_rotor(f, d->columns, d->points, &d->rotor);
     if (d->has_rotor && fw_find_record(f, "blade.row")) fw_load_blade(f, d->rows, &d->blade);
     if (d->has_rotor && fw_find_record(f, "control.start")) fw_load_controller(f, d->columns, d->points, &d->controller);
-    d->range_column = fw_index(f, "range.column", -1, d->columns);
-    d->any_sea = fw_index(f, "range.any_sea", 0, 2);
-    d->reaches = fw_length(f, "range.reach", 0, 0);
-    d->reach = fw_array(f, "range.reach", 1, d->reaches);
-    d->deviation = fw_indices(f, "range.deviation", d->reaches, 0, d->rows);
+    d->range.row = -1;
+    if (fw_find_record(f, "range.row")) fw_load_range(f, d, &d->range);
     return !f->problem[0];
 }
 

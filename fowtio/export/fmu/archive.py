@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import tempfile
 import zipfile
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 import jinja2
@@ -58,6 +58,12 @@ def write_fmu(
     return Path(path)
 
 
+def add_accuracy(path: Path, findings: Sequence[str]) -> None:
+    """Add the findings of its trials to the documentation of an FMU that is being written."""
+    with zipfile.ZipFile(path, "a") as archive:
+        _add(archive, "documentation/accuracy.txt", "\n\n".join(findings).encode() + b"\n")
+
+
 def _reference_result(description: Description, version: str, data: bytes) -> dict[str, bytes]:
     """Return the files with the result of the default experiment, by their path in the archive.
 
@@ -80,10 +86,14 @@ def _pack(files: Mapping[str, bytes], path: Path) -> None:
     """Write the archive with sorted files and without times, so that equal FMUs are equal files."""
     with atomic_file(path) as temporary, zipfile.ZipFile(temporary, "w") as archive:
         for name in sorted(files):
-            info = zipfile.ZipInfo(name, (1980, 1, 1, 0, 0, 0))
-            permissions = 0o755 if name.startswith("binaries/") else 0o644
-            info.external_attr = permissions << 16  # ZIP has the Unix mode in the upper 16 bits
-            archive.writestr(info, files[name], zipfile.ZIP_DEFLATED)
+            _add(archive, name, files[name])
+
+
+def _add(archive: zipfile.ZipFile, name: str, data: bytes) -> None:
+    info = zipfile.ZipInfo(name, (1980, 1, 1, 0, 0, 0))
+    permissions = 0o755 if name.startswith("binaries/") else 0o644
+    info.external_attr = permissions << 16  # ZIP has the Unix mode in the upper 16 bits
+    archive.writestr(info, data, zipfile.ZIP_DEFLATED)
 
 
 def _text_files(d: Description, version: str) -> dict[str, bytes]:
@@ -163,26 +173,20 @@ def _model_structure(d: Description) -> dict:
     index = {v.name: k for k, v in enumerate(d.variables)}
     states = [index[v.name] for v in d.of_kind("state")]
     used_units = {v.unit for v in d.variables}
-    # A nonlinear FMU for model exchange lists no dependencies, which in FMI means all variables.
-    dependencies_known = d.linear or not d.model_exchange
 
-    def unknowns(kind: str, state_dependencies: Callable[[FmuVariable], list[int]]) -> list:
-        """Pair each variable of a kind with the states and inputs it depends on; None is all."""
-        return [
-            (
-                index[v.name],
-                sorted(state_dependencies(v) + [index[n] for n in v.feeds])
-                if dependencies_known
-                else None,
-            )
-            for v in d.of_kind(kind)
-        ]
+    def dependencies(v: FmuVariable, on_states: list[int]) -> list[int]:
+        return sorted(on_states + [index[name] for name in v.feeds])
 
-    # An output depends on all states, a constant on nothing, and a derivative on the states of its
-    # own mode. Each entry is (index of the variable, indices of its dependencies).
-    outputs = unknowns("output", lambda v: states)
+    # Each entry is the index of a variable, and those of the states and inputs it depends on.
+    outputs = [(index[v.name], dependencies(v, states)) for v in d.of_kind("output")]
     constants: list[tuple[int, list[int]]] = [(index[v.name], []) for v in d.of_kind("constant")]
-    derivatives = unknowns("derivative", lambda v: _coupled_states(d, v.index, states))
+    # Nonlinear parts couple all modes. In FMI, a missing list means all variables.
+    parts = d.tables.drag, d.tables.mooring, d.tables.drift
+    is_modal = d.linear and all(part is None for part in parts)
+    derivatives = [
+        (index[v.name], dependencies(v, _own_states(d, v.index, states)) if is_modal else None)
+        for v in d.of_kind("derivative")
+    ]
     initial = sorted([p for p, _ in outputs] + states + [p for p, _ in derivatives])
     return {
         "units": [(name, UNITS[name]) for name in UNITS if name in used_units and name != "1"],
@@ -193,14 +197,12 @@ def _model_structure(d: Description) -> dict:
     }
 
 
-def _coupled_states(d: Description, index: int, states: list[int]) -> list[int]:
+def _own_states(d: Description, index: int, states: list[int]) -> list[int]:
     """Return the positions of the states on which the rate of the state `index` depends.
 
     `states` holds the positions of all states among the variables. The state of a real pole is
     independent, and the two states of a complex pair, which follow, depend on each other.
     """
-    if d.tables.drag is not None:  # the nonlinear drag couples all modes
-        return states
     # `d.points` holds the state space of each operating point in modal form, real poles first.
     real_poles = len(d.points[0].real)
     if index < real_poles:

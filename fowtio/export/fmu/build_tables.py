@@ -3,9 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Sequence
-from contextlib import suppress
 from dataclasses import replace
-from functools import partial
 from itertools import compress, pairwise
 
 import numpy as np
@@ -31,10 +29,13 @@ from fowtio.export.fmu.tables import (
     PeriodicTable,
     SeaTable,
     TurbulenceTable,
+    ValidRange,
     drift_table,
     rotor_table,
 )
 from fowtio.export.state_space.fit import SolvedCase, separation, solved_case, with_headings
+from fowtio.export.state_space.loops import operates
+from fowtio.results.checks.results import shutdown_speed
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.dofs import reindex
 from model.dynamics.excitation import WIND_INPUTS, Excitation
@@ -58,14 +59,15 @@ from model.state_space.hull_drag import (
     with_fewer_elements,
 )
 from model.state_space.line_drag import HIGH_PASS, LineDrag, line_drag
-from model.state_space.ports import WAVE_FORCES, load_port
+from model.state_space.mooring_table import MooringTable, mooring_table
+from model.state_space.ports import WAVE_FORCES, linear_range, load_port
 from model.state_space.reduction import Reduction
 from model.state_space.remainder import line_loads, missed_line_loads
-from model.state_space.tension_table import TensionTable, tension_table
 from model.state_space.wind_filter import averaging_filter
 from model.system.assemble import System, to_platform
 from model.system.response import Response, platform_drag, solve
 from model.turbine.control.stopping import StoppingRotor
+from model.turbine.control.tuning import CUT_OUT
 from model.turbine.structure.channels import turning_channels
 
 SEA_STEP = (
@@ -81,8 +83,7 @@ WIND_BANDS = 200  # in geometric progression: they are 5 % wide
 # spectrum can be steep there, on the flank of a rotor harmonic.
 _SHARP, _AROUND_SHARP = 0.02, 1 + 0.0125 * np.array([-1.5, -0.5, 0.5, 1.5])
 _NOMINAL_INTENSITY = 0.1  # of the table of a steady load case; the FMU scales it
-_FRACTIONS = (1.0, 0.5, 0.25, 0.05)  # of the following extent, tried in turn
-_BEYOND_REACH, _WIDEST = 1.5, 60.0  # extent of the table of tensions over the linear range; m
+_ROUNDING = np.finfo(np.float32).eps  # of the largest variance, because the spectra are complex64
 
 
 def longest_substep(point: OperatingPoint) -> float:
@@ -116,21 +117,22 @@ def build_tables(
     reductions: Sequence[Reduction],
     case_index: int,
     groups: Collection[str],
-    reach: np.ndarray | None,
+    *,
+    moorings: bool,
     controller: bool,
     dynamic_lines: bool,
 ) -> FmuTables:
-    """Return the tables of the FMU's own sea, turbulence, rotor, drag and line tensions.
+    """Return the tables of the FMU's own sea, turbulence, rotor, drag and moorings.
 
     They are the data of the parts that the FMU computes beside its linear state spaces. `solved`
     and `reductions` have the load case and its reduced model at each operating point, and
-    `case_index` is the exported load case among the operating points. The table of tensions covers
-    the platform motions `reach` (6,); None omits it. `dynamic_lines` says whether the study has
-    such lines, even if still water leaves them out. `groups` are the groups of inputs, and
-    `controller` says whether the controller acts inside the FMU.
+    `case_index` is the exported load case among the operating points. `groups` are the groups of
+    inputs. `moorings` and `controller` say whether these act inside the FMU, and `dynamic_lines`
+    whether the study has such lines, even if still water leaves them out.
     """
     result = solved[case_index].result
     points = [case.result.point for case in solved]
+    moorings = moorings and result.point.system.mooring is not None
     sea = _sea_table(solved[case_index]) if "sea" in groups else None
     rotor = _rotor(result.model, points, case_index, controller)
     # This filter turns the wind measured at the hub into the average over the rotor.
@@ -150,11 +152,31 @@ def build_tables(
         else None,
         periodic=_periodic_table(solved),
         rotor=rotor,
-        tension=None if reach is None else _tensions(points, case_index, reach),
+        mooring=_mooring_table(points, case_index) if moorings else None,
         line_drag=tuple(map(_line_drag, solved)) if result.response.lines is not None else None,
         wind_filter=wind_filter,
-        # Forces that are fixed for the exported sea make the FMU valid only near that sea.
+        valid_range=_valid_range(result, points[-1].wind_speed, moorings, dynamic_lines),
+    )
+
+
+def _valid_range(
+    result: LoadCaseResult, highest_wind: float, moorings: bool, dynamic_lines: bool
+) -> ValidRange:
+    """Return the range of the FMU of a load case, whose operating points end at a wind [m/s]."""
+    model, point = result.model, result.point
+    length_scale = froude_factor(model.hydro) ** -2  # frequencies vary as 1/√length
+    mooring = point.system.mooring if moorings else None
+    overspeed = np.inf
+    if point.controlled is not None:
+        overspeed = shutdown_speed(model, point.controlled.rotor.controller.torque.rated_speed)
+    # An operating point beyond the usual cut-out shows that this turbine has a higher one.
+    cut_out = max(CUT_OUT * model.time_scale, highest_wind)
+    return ValidRange(
+        reach=linear_range(mooring, point.mean, PLATFORM_DOFS, length_scale),
         any_sea=not (dynamic_lines or _has_forces_of_its_sea(result)),
+        cut_out=cut_out if operates(result.case) else np.inf,
+        overspeed=overspeed,
+        rotor_radius=model.rotor.diameter / 2,
     )
 
 
@@ -340,11 +362,19 @@ def incoherent_forces(response: Response) -> np.ndarray:
     return reindex(spectra, response.retained, PLATFORM_DOFS, 1, 2)
 
 
-def spectral_factor(spectra: np.ndarray) -> np.ndarray:
-    """Return L (n, d, d) such that L Lᴴ is the non-negative part of cross spectra (n, d, d)."""
-    size = np.sqrt(np.abs(np.einsum("nii->ni", spectra)).max(axis=0)) + 1e-300
-    values, vectors = np.linalg.eigh(spectra / size[:, None] / size)
-    return size[:, None] * vectors * np.sqrt(np.maximum(values, 0.0))[:, None]
+def spectral_factor(spectra: np.ndarray, lever: float) -> np.ndarray:
+    """Return L (n, 6, 6) such that L Lᴴ is the non-negative part of the forces' cross spectra.
+
+    The moments are divided by a `lever` [m], so that all six share one scale. Scaling each by its
+    own variance would inflate a force that vanishes by symmetry, and holds only rounding errors, to
+    the size of the others. Such a force gets no part in L.
+    """
+    size = np.repeat([1.0, lever], 3)
+    scaled = spectra / np.outer(size, size)
+    variance = np.einsum("nii->ni", scaled).real.max(axis=0)
+    acts = variance > _ROUNDING * variance.max()
+    values, vectors = np.linalg.eigh(scaled * np.outer(acts, acts))
+    return (acts * size)[:, None] * vectors * np.sqrt(np.maximum(values, 0.0))[:, None]
 
 
 def _sea_noise(result: LoadCaseResult) -> NoiseTable | None:
@@ -367,7 +397,8 @@ def _force_noise(result: LoadCaseResult, spectra: np.ndarray) -> NoiseTable | No
     edges = band_edges(result.omega) / (2 * np.pi)
     bands = np.searchsorted(edges[1:], NOISE_TOP)
     # The factor √(2π) converts from spectra per rad/s to spectra per Hz.
-    factor = np.sqrt(2 * np.pi) * spectral_factor(spectra[:bands]).swapaxes(1, 2)
+    root = spectral_factor(spectra[:bands], result.model.hydro.length_scale)
+    factor = np.sqrt(2 * np.pi) * root.swapaxes(1, 2)
     return NoiseTable(columns=WAVE_FORCES, edges=edges[: bands + 1], factor=factor, scale=height)
 
 
@@ -620,24 +651,13 @@ def _rotor(
     )
 
 
-def _tensions(points: Sequence[OperatingPoint], case_index: int, reach: np.ndarray) -> TensionTable:
-    """Tabulate the line tensions over surge and sway, around the mean positions of all `points`.
-
-    `reach` (6,) holds the largest platform motions for which the model is nearly linear. The
-    table shrinks until all lines reach its corners. `case_index` is the exported operating point.
-    """
-    means = np.array([to_platform(point.system, point.mean.offset) for point in points])
-    extent = np.minimum(_BEYOND_REACH * reach[:2], _WIDEST)  # in surge and sway
-    table = partial(
-        tension_table,
-        points[case_index].system,
-        points[case_index].mean,
-        list(means - means[case_index]),
-    )
-    for fraction in _FRACTIONS[:-1]:
-        with suppress(ValueError):  # short lines do not reach its corners
-            return table(fraction * extent)
-    return table(_FRACTIONS[-1] * extent)
+def _mooring_table(points: Sequence[OperatingPoint], case_index: int) -> MooringTable:
+    """Tabulate the moorings about the exported one of the operating `points`, for all of them."""
+    positions = [to_platform(point.system, point.mean.offset) for point in points]
+    try:
+        return mooring_table(points[case_index].system, points[case_index].mean, positions)
+    except ValueError as error:
+        raise ModelError(f"the moorings have no solution near the mean position: {error}") from None
 
 
 def _line_drag(solved: SolvedCase) -> LineDrag:

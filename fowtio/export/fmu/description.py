@@ -5,10 +5,24 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, fields, is_dataclass, replace
+from itertools import compress
 
 import numpy as np
 
-from fowtio.export.fmu.names import DISPLAY, NOMINAL, initial_name, input_name, output_name, si_unit
+from fowtio.export.fmu.feedthrough import changed_columns, direct_outputs
+from fowtio.export.fmu.names import (
+    COMMAND_MODE,
+    COMMAND_MODES,
+    COMMANDS,
+    DISPLAY,
+    MEASURED_WIND,
+    NOMINAL,
+    STATUS,
+    initial_name,
+    input_name,
+    output_name,
+    si_unit,
+)
 from fowtio.export.fmu.tables import SEA_TOP, FmuTables, SeaTable, TurbulenceTable
 from model.conventions import PLATFORM_DOFS, dof_unit
 from model.environment.sea import default_gamma
@@ -22,8 +36,6 @@ MAX_SEED = 2**31 - 1
 WIND_MEMORY = 60.0  # s: the operating point follows the wind with this time constant
 SEAS = {"Sea": "internal sea", "Swell": "second internal sea"}
 ROUND = 2 * np.pi - 1e-6  # rad: headings that span as much are a full turn
-MEASURED_WIND = "measured_wind"  # column of the wind as a sensor on the hub measures it
-COMMANDS = {"command_mode": "1", "torque_command": "N m", "power_command": "W"}  # columns
 NARROWEST = 200.0  # exponent of the directions of short-crested seas
 GROUPS = (
     "elevation",
@@ -55,6 +67,8 @@ class FmuVariable:
         Name of the channel in OpenFAST.
     tunable : bool
         Whether a parameter may change during a simulation.
+    discrete : bool
+        Whether an input or output takes whole numbers only, so that it must not be interpolated.
     """
 
     name: str
@@ -68,6 +82,7 @@ class FmuVariable:
     feeds: tuple[str, ...] = ()
     channel: str = ""
     tunable: bool = False
+    discrete: bool = False
 
     @property
     def causality(self) -> str:
@@ -86,6 +101,8 @@ class FmuVariable:
         """Variability in the sense of FMI."""
         if self.tunable:
             return "tunable"
+        if self.discrete:
+            return "discrete"
         return {"parameter": "fixed", "integer": "fixed", "constant": "constant"}.get(
             self.kind, "continuous"
         )
@@ -122,8 +139,6 @@ class Description:
         The state space of each operating point, in ascending order of wind speed [m/s].
     case_index : int
         Index of the operating point that the start values belong to.
-    reach : (6,) array or None
-        Largest deviations of the platform from its mean position; beyond, the FMU reports it.
     extra_states : tuple of str
         States beside those of the modal forms.
     input_column : tuple of int
@@ -147,7 +162,6 @@ class Description:
     wind_speed: tuple[float, ...]
     case_index: int
     tables: FmuTables
-    reach: np.ndarray | None
     extra_states: tuple[str, ...]
     input_column: tuple[int, ...]
     column_start: tuple[float, ...]
@@ -167,7 +181,7 @@ class Description:
 
     @property
     def linear(self) -> bool:
-        """Whether the FMU is a linear system with constant matrices, but for drag and tensions."""
+        """Whether the FMU is a linear system with constant matrices, but for drag and moorings."""
         return len(self.points) == 1 and not self.extra_states
 
     @cached_property
@@ -184,6 +198,8 @@ def _contents(value: object) -> Iterator[bytes]:
     """Yield the bytes of all numbers and texts in a nested value, for its hash."""
     if isinstance(value, (np.ndarray, np.generic)):
         yield np.ascontiguousarray(value).tobytes()
+    elif isinstance(value, list) and all(isinstance(part, float) for part in value):
+        yield np.array(value).tobytes()
     elif isinstance(value, dict):
         yield from _contents(list(value.items()))
     elif isinstance(value, (list, tuple)):
@@ -203,7 +219,6 @@ def describe(
     title: str = "",
     wind_speed: Sequence[float] = (0.0,),
     case_index: int = 0,
-    reach: np.ndarray | None = None,
     tables: FmuTables | None = None,
     inputs: Collection[str] | None = None,
     hidden: Collection[str] = (),
@@ -219,8 +234,6 @@ def describe(
         C identifier, the name of the binary.
     case_index : int
         Index of the state space of the exported load case, which gives the start values.
-    reach : (6,) array, optional
-        Deviations of the platform from its mean position beyond which the FMU is out of range.
     tables : FmuTables, optional
         Parts of the FMU beside the state spaces, such as its own sea, drag and rotor.
     inputs : collection of str, optional
@@ -242,8 +255,10 @@ def describe(
         fmu_inputs += COMMANDS
 
     # Every state space gets columns and rows for the signals that the FMU computes itself.
-    signals = _signals(spaces[case_index], tables, has_range=reach is not None)
+    signals = _signals(spaces[case_index], tables)
     spaces = tuple(_with_signals(space, signals) for space in spaces)
+    if tables.valid_range is not None:
+        spaces = tuple(map(_with_status, spaces))
     space = spaces[case_index]
     points = tuple(map(modal_form, spaces))
     extra = _extra_states(scheduled=len(points) > 1, tables=tables)
@@ -256,15 +271,14 @@ def describe(
             *_inputs(space, fmu_inputs),
             *_parameters(space, tables, bool(fmu_inputs), case_index),
             *_constants(space),
-            *_outputs(space, points, fmu_inputs, hidden),
-            *(_states(space, points, fmu_inputs, extra) if model_exchange else []),
+            *_outputs(space, direct_outputs(spaces, fmu_inputs, tables), fmu_inputs, hidden),
+            *(_states(space, points, fmu_inputs, extra, tables) if model_exchange else []),
         ),
         columns=space.inputs,
         rows=space.outputs,
         points=points,
         wind_speed=tuple(wind_speed),
         case_index=case_index,
-        reach=reach,
         tables=tables,
         extra_states=extra,
         input_column=tuple(space.inputs.index(name) for name in fmu_inputs),
@@ -318,14 +332,13 @@ class _Signal:
     column: str
     unit: str
     output: str = ""
-    start: float = 0.0
 
 
-def _signals(space: StateSpace, tables: FmuTables, has_range: bool) -> list[_Signal]:
+def _signals(space: StateSpace, tables: FmuTables) -> list[_Signal]:
     """Return the signals that the runtime computes or reads, for the parts that the FMU contains.
 
     A signal is an input of the state space that may be repeated as an `output`. `tables` has the
-    FMU's optional parts, such as its own sea. `has_range` adds the flag for the range of validity.
+    FMU's optional parts, such as its own sea.
     """
     added = []
     if tables.sea is not None:
@@ -339,8 +352,6 @@ def _signals(space: StateSpace, tables: FmuTables, has_range: bool) -> list[_Sig
         added += [_Signal(name, unit, output=name) for name, unit in units.items()]
     if tables.controlled:
         added += [_Signal(name, unit) for name, unit in COMMANDS.items()]
-    if has_range:
-        added.append(_Signal("in_range", "1", output="in_range", start=1.0))
     return added
 
 
@@ -353,7 +364,7 @@ def _with_signals(space: StateSpace, signals: Sequence[_Signal]) -> StateSpace:
     new_outputs = [s for s in signals if s.output]
     columns = (*space.inputs, *(s.column for s in new_inputs))
     column_padding = (0, 0), (0, len(new_inputs))
-    start = np.append(space.start, [s.start for s in new_inputs])
+    start = np.pad(space.start, (0, len(new_inputs)))
     # Each new output repeats the input of its signal.
     feedthrough = np.reshape(
         [[float(c == s.column) for c in columns] for s in new_outputs], (-1, len(columns))
@@ -372,12 +383,26 @@ def _with_signals(space: StateSpace, signals: Sequence[_Signal]) -> StateSpace:
     )
 
 
+def _with_status(space: StateSpace) -> StateSpace:
+    """Return the state space with an empty output, in whose place the runtime gives its status."""
+    row = (0, 1), (0, 0)
+    return replace(
+        space,
+        outputs=(*space.outputs, STATUS),
+        output_units=(*space.output_units, "1"),
+        c=np.pad(space.c, row),
+        d=np.pad(space.d, row),
+        mean=np.append(space.mean, 0.0),
+    )
+
+
 def _inputs(space: StateSpace, fmu_inputs: Sequence[str]) -> list[FmuVariable]:
     """Return the variables of those inputs of the state space that the importer sets."""
     variables = []
     for k, column in enumerate(fmu_inputs):
         name, text = input_name(column)
         index = space.inputs.index(column)
+        is_mode = column == COMMAND_MODE
         variables.append(
             FmuVariable(
                 name=name,
@@ -386,6 +411,9 @@ def _inputs(space: StateSpace, fmu_inputs: Sequence[str]) -> list[FmuVariable]:
                 unit=si_unit(space.input_units[index]),
                 description=text,
                 start=float(space.start[index]),
+                low=0 if is_mode else None,
+                high=len(COMMAND_MODES) - 1 if is_mode else None,
+                discrete=is_mode,
             )
         )
     return variables
@@ -409,16 +437,12 @@ def _constants(space: StateSpace) -> list[FmuVariable]:
 
 
 def _outputs(
-    space: StateSpace,
-    points: Sequence[ModalForm],
-    fmu_inputs: Sequence[str],
-    hidden: Collection[str],
+    space: StateSpace, is_direct: np.ndarray, fmu_inputs: Sequence[str], hidden: Collection[str]
 ) -> list[FmuVariable]:
     """Return the FMU's output variables, without those that are `hidden`.
 
-    `feeds` names the inputs with direct feedthrough (D ≠ 0) at any of the operating `points`.
+    The mask `is_direct` (outputs, inputs) says which of the `fmu_inputs` act without delay.
     """
-    has_feedthrough = np.any([point.d for point in points], axis=0)
     input_names = {input_name(name)[0] for name in fmu_inputs}
     variables = []
     for k, output in enumerate(space.outputs):
@@ -432,15 +456,20 @@ def _outputs(
                 index=k,
                 unit=si_unit(space.output_units[k]),
                 description=text,
-                feeds=_feeds(space, has_feedthrough[k], fmu_inputs),
+                feeds=_feeds(fmu_inputs, is_direct[k]),
                 channel=channel,
+                discrete=output == STATUS,
             )
         )
     return variables
 
 
 def _states(
-    space: StateSpace, points: Sequence[ModalForm], fmu_inputs: Sequence[str], extra: Sequence[str]
+    space: StateSpace,
+    points: Sequence[ModalForm],
+    fmu_inputs: Sequence[str],
+    extra: Sequence[str],
+    tables: FmuTables,
 ) -> list[FmuVariable]:
     """Return the variables of all states, and then those of their derivatives, for Model Exchange.
 
@@ -448,7 +477,8 @@ def _states(
     wake follow, and are declared to depend on all `fmu_inputs`.
     """
     modal_b = np.vstack([point.b for point in points])
-    input_matrix = np.vstack([modal_b, np.ones((len(extra), modal_b.shape[1]))])
+    drives_mode = (modal_b != 0) @ changed_columns(space.inputs, fmu_inputs, tables)
+    is_driven = np.vstack([drives_mode, np.ones((len(extra), len(fmu_inputs)), dtype=bool)])
     names = [f"x[{k + 1}]" for k in range(len(modal_b))] + [f"State.{name}" for name in extra]
 
     extra_units = {"RotorSpeed": "rad/s", "Azimuth": "rad"}
@@ -465,15 +495,15 @@ def _states(
             index=k,
             unit=rates[unit[k]],
             description=f"time derivative of state {k + 1}",
-            feeds=_feeds(space, input_matrix[k], fmu_inputs),
+            feeds=_feeds(fmu_inputs, is_driven[k]),
         )
         for k, n in enumerate(names)
     ]
 
 
-def _feeds(space: StateSpace, row: np.ndarray, fmu_inputs: Sequence[str]) -> tuple[str, ...]:
-    """Names of the inputs with an entry in a row over the columns."""
-    return tuple(input_name(n)[0] for n in fmu_inputs if row[space.inputs.index(n)] != 0)
+def _feeds(fmu_inputs: Sequence[str], acts: np.ndarray) -> tuple[str, ...]:
+    """Return the FMU's names of the inputs that a mask (inputs,) selects."""
+    return tuple(input_name(column)[0] for column in compress(fmu_inputs, acts))
 
 
 def _parameters(
@@ -492,6 +522,9 @@ def _parameters(
     if tables.periodic is not None:
         text = "factor on the loads that repeat with the azimuth (1P, 3P, ...)"
         variables.append(_real("Rotor.PeriodicLoads", "1", start=1.0, text=text, low=0.0, high=1.0))
+    if tables.drift is not None:
+        text = "factor on the mean and slow drift forces of the elevation inputs"
+        variables.append(_real("Wave.DriftForces", "1", start=1.0, text=text, low=0.0, high=1.0))
     variables += _initial_parameters(space)
     if has_inputs:
         text = (
@@ -499,8 +532,12 @@ def _parameters(
             "from their values at the last communication point"
         )
         variables.append(_integer("Settings.InputInterpolation", start=0, high=1, text=text))
-    if tables.drag is not None:
-        variables.append(_linear_drag_parameter(tables.drag.equivalent_velocities(case_index)))
+    if tables.drag is not None or tables.line_drag is not None:
+        velocities = tables.drag.equivalent_velocities(case_index) if tables.drag else np.zeros(6)
+        variables.append(_linear_drag_parameter(velocities))
+    if tables.mooring is not None:
+        text = "forces and tensions of the moorings: 0 nonlinear, 1 as linearised in the load case"
+        variables.append(_integer("Settings.LinearMooring", start=0, high=1, text=text))
 
     # Real and integer parameters are numbered separately.
     kinds = ([v for v in variables if v.kind == kind] for kind in ("parameter", "integer"))
@@ -517,7 +554,7 @@ def _linear_drag_parameter(velocities: np.ndarray) -> FmuVariable:
         for dof, velocity in zip(PLATFORM_DOFS, velocities, strict=True)
         if velocity > 0
     )
-    text = "drag of the hull: 0 quadratic, 1 linear, which holds in the exported load case"
+    text = "drag of hull and lines: 0 quadratic, 1 linear, which holds in the exported load case"
     if amplitudes:
         text += f", and in still water at velocity amplitudes of {amplitudes}"
     return _integer("Settings.LinearDrag", start=0, high=1, text=text)

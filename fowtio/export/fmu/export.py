@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from itertools import product
 from pathlib import Path
+from tempfile import TemporaryDirectory
 from typing import Any
 
 import numpy as np
@@ -16,20 +17,23 @@ from fowtio.analysis.load_case_points import OperatingPoints, as_operating_point
 from fowtio.analysis.model import Model
 from fowtio.atomic import atomic_folder, path_inside
 from fowtio.errors import ModelError
-from fowtio.export.fmu.accuracy import (
-    ChannelError,
-    accuracy_alerts,
-    channel_errors,
-    lead_alerts,
-    lead_errors,
-)
-from fowtio.export.fmu.archive import write_fmu
+from fowtio.export.fmu.archive import add_accuracy, write_fmu
 from fowtio.export.fmu.build_tables import longest_substep, nominal_wind
 from fowtio.export.fmu.description import GROUPS, Description, describe
 from fowtio.export.fmu.linear_model import Linearised, linearise
 from fowtio.export.fmu.omissions import omission_alerts
 from fowtio.export.fmu.runtime.binary import runtime_binary, target_platforms
+from fowtio.export.fmu.simulation.runner import need_fmpy
 from fowtio.export.fmu.transient import transient_alerts, transient_duration
+from fowtio.export.fmu.trials.bench import ChannelError, Finding
+from fowtio.export.fmu.trials.suite import (
+    lead_alerts,
+    named_after,
+    require_usable,
+    run_trials,
+    trial_alerts,
+)
+from fowtio.export.fmu.unreached import unreached_alerts
 from fowtio.export.state_space.alerts import stability_alerts
 from fowtio.formats.text import is_number, number
 from fowtio.progress import Progress, entry_point, log
@@ -39,8 +43,8 @@ from fowtio.study.building.model import build
 from fowtio.study.study_file import load
 from model.describe import brief_repr
 from model.state_space.equations import WINDS, froude_factor
+from model.state_space.mooring_table import COORDINATES
 from model.state_space.ports import DEVIATIONS, DRAG_VELOCITIES, SENSED_ROWS
-from model.state_space.tension_table import OFFSETS
 from model.state_space.wave_flow import flow_output_names
 from model.state_space.wind_filter import rotor_gain
 from model.turbine.structure.channels import CYCLIC_ROWS
@@ -59,10 +63,8 @@ class Exported:
         FMU of each FMI version.
     linearised : Linearised
         The linearised model from which the FMU was written.
-    errors : tuple of ChannelError
-        Of every channel at every wind speed, against `analyse`.
-    lead_errors : tuple of ChannelError
-        Of the responses to the elevation inputs, if their lead time was chosen.
+    findings : tuple of Finding
+        What the trials of its binary have found.
     platforms : tuple of str
         For which the files contain a binary.
     alerts : tuple of Alert
@@ -72,12 +74,29 @@ class Exported:
     files: dict[str, Path]
     description: Description
     linearised: Linearised
-    errors: tuple[ChannelError, ...] = ()
-    lead_errors: tuple[ChannelError, ...] = ()
+    findings: tuple[Finding, ...] = ()
     platforms: tuple[str, ...] = ()
     alerts: tuple[Alert, ...] = ()
 
     __repr__ = brief_repr
+
+    @property
+    def errors(self) -> tuple[ChannelError, ...]:
+        """The errors of all channels that the trials have measured on the binary."""
+        return tuple(error for finding in self.findings for error in finding.errors)
+
+    @property
+    def lead_errors(self) -> tuple[ChannelError, ...]:
+        """Those of the time series in supplied waves, if the lead time was chosen."""
+        if self.linearised.lead_time is None:
+            return ()
+        return tuple(
+            error
+            for error in self.errors
+            if error.source.startswith("Wave.Elevation")
+            and error.statistic == "time series"
+            and error.wind_speed == self.linearised.case.wind_speed
+        )
 
     @property
     def transient(self) -> float:
@@ -103,9 +122,10 @@ def export_fmu(
     order: int | None = None,
     platform: str = "host",
     allow_unstable: bool = False,
+    check: bool | None = False,
     progress: Progress | None = None,
 ) -> Exported:
-    """Write the model of a study as an FMU that covers its wind speeds.
+    """Write the model of a study as an FMU, and measure the accuracy of its binary.
 
     Parameters
     ----------
@@ -136,7 +156,8 @@ def export_fmu(
         Time by which these elevations are known in advance [s], 0 or more. By default it is as long
         as full accuracy requires, 20 to 60 s.
     wind_speeds : sequence of float, optional
-        Wind speeds of further operating points [m/s], by default those of the study.
+        Wind speeds of further operating points [m/s]. By default, they cover the range in which
+        the model can operate.
     moorings : bool
         False leaves the mooring lines out; their fairleads are then points.
     model_exchange : bool
@@ -147,19 +168,24 @@ def export_fmu(
         "host", "all", or some of linux64, win64, aarch64, darwin64 and darwin_arm, with commas.
     allow_unstable : bool
         Also export operating points with negative damping, as for a short transient.
+    check : bool or None
+        True makes all trials of the binary, as `fmu --check` does, and False the brief ones.
+        None makes no trial, so that the accuracy is unknown.
     progress : callable, optional
         A function, such as `print`, that receives a message at each step.
 
     Returns
     -------
     Exported
-        The `files` by FMI version, the `errors` of the FMU against `analyse`, and `alerts`.
+        The `files` by FMI version, the `findings` of the trials with their `errors`, and `alerts`.
 
     Raises
     ------
     ModelError
         A name is not known, the load case cannot have a requested input, drag does not converge, or
         no compiler for the platform is installed.
+    CheckError
+        The binary has a gross error. No file is written.
 
     Examples
     --------
@@ -171,6 +197,9 @@ def export_fmu(
     _check_names("controller", [controller], CONTROLLERS)
     for name, version in product(target_platforms(platform), versions):
         runtime_binary(name, version)  # a missing compiler is reported before the work
+
+    if check:
+        need_fmpy()
 
     operating_points = as_operating_points(model)
     source = operating_points.model.source
@@ -189,40 +218,81 @@ def export_fmu(
         allow_unstable=allow_unstable,
     )
 
-    log.info("comparing with the frequency-domain model")
     result = linearised.result
-    errors = channel_errors(linearised)
-    errors_of_lead = lead_errors(linearised)
     fmu_alerts = [
-        *accuracy_alerts(errors),
-        *lead_alerts(errors_of_lead, linearised.reduction.time_advance),
-        *stability_alerts(*(space.a for space in linearised.linear)),
-        *omission_alerts(operating_points.model, result, linearised.groups),
+        *linearised.alerts,
+        *stability_alerts(*(space.a for space in linearised.spaces)),
+        *omission_alerts(
+            operating_points.model, result, linearised.groups, linearised.tables.drift
+        ),
+        *unreached_alerts(linearised),
     ]
-    model_alerts = concerning(all_alerts(operating_points.model, [result]), [result.case.name])
-
     # These alerts are written into the FMU, for users who receive nothing else.
     substitutes = substitute_alerts(operating_points.model, result.point)
     description = _describe(linearised, path, model_exchange, [*substitutes, *fmu_alerts])
-    start_alerts = transient_alerts(linearised, description)
-    alerts = tuple(by_severity([*model_alerts, *fmu_alerts, *start_alerts]))
 
     files = {}
+    findings: list[Finding] = []
     with atomic_folder(path.parent) as temporary:
         for version in versions:
             log.info(f"writing the FMU of FMI {version}")
             name = path.name if len(versions) == 1 else f"{path.stem}_fmi{version[0]}.fmu"
-            write_fmu(description, temporary / name, version=version, platform=platform)
+            written = write_fmu(description, temporary / name, version=version, platform=platform)
             files[version] = path.with_name(name)
-    return Exported(
+            if check is not None:
+                of_file = _findings(linearised, description, written, version, platform, check)
+                require_usable(of_file, order)
+                add_accuracy(written, [f"{f.name}: {f.verdict}. {f.text}" for f in of_file])
+                findings += named_after(written, of_file) if len(versions) > 1 else of_file
+
+    exported = Exported(
         files=files,
         description=description,
         linearised=linearised,
-        errors=tuple(errors),
-        lead_errors=tuple(errors_of_lead),
+        findings=tuple(findings),
         platforms=target_platforms(platform),
-        alerts=alerts,
     )
+    alerts = [
+        *concerning(all_alerts(operating_points.model, [result]), [result.case.name]),
+        *trial_alerts(findings),
+        *lead_alerts(exported.lead_errors, linearised.reduction.time_advance),
+        *fmu_alerts,
+        *transient_alerts(linearised, description),
+    ]
+    return replace(exported, alerts=tuple(by_severity(alerts)))
+
+
+def _findings(
+    linearised: Linearised,
+    description: Description,
+    path: Path,
+    version: str,
+    platform: str,
+    thorough: bool,
+) -> list[Finding]:
+    """Make the trials of the FMU in a file, and say which of its binaries they have not run."""
+    try:
+        need_fmpy()
+        (host,) = target_platforms("host")
+        runtime_binary(host, version)
+    except ModelError as error:
+        text = f"The accuracy is unknown, because this computer cannot run the FMU: {error}."
+        return [Finding(name="binary", passed=None, text=text)]
+
+    platforms = target_platforms(platform)
+    if host in platforms:
+        findings = run_trials(linearised, description, path, thorough=thorough)
+    else:
+        with TemporaryDirectory(ignore_cleanup_errors=True) as scratch:
+            twin = write_fmu(description, Path(scratch, path.name), version=version)
+            findings = run_trials(linearised, description, twin, thorough=thorough)
+    if others := [name for name in platforms if name != host]:
+        text = (
+            f"This computer cannot run the binary for {', '.join(others)}. The trials have run that"
+            f" for {host}, which has the same sources and data."
+        )
+        findings.append(Finding(name="other platforms", passed=None, text=text))
+    return findings
 
 
 def _target(path: Path, name: str) -> Path:
@@ -319,14 +389,15 @@ def _describe(
         title=_title(model, linearised),
         wind_speed=[point.wind_speed for point in linearised.points],
         case_index=linearised.case_index,
-        reach=linearised.reach,  # largest platform motions for which the model is nearly linear
         tables=tables,
         inputs=[name for name in linearised.spaces[0].inputs if _input_group(name) in input_groups],
         hidden=(
             *DEVIATIONS,
             *DRAG_VELOCITIES,
             *SENSED_ROWS,
-            *OFFSETS,
+            *COORDINATES,
+            *(tables.mooring.linear_names if tables.mooring else ()),
+            *(tables.drift.names if tables.drift else ()),
             *CYCLIC_ROWS,
             *filters,
             *flow,

@@ -3,17 +3,17 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 import numpy as np
 
-from fowtio.alerts import require_plausible
+from fowtio.alerts import WARNING, Alert, require_plausible
 from fowtio.analysis.analyse import solve_cases
-from fowtio.analysis.load_case import SAME_SPEED, LoadCase
+from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import OperatingPoint, OperatingPoints, assemble_model
 from fowtio.analysis.results import LoadCaseResult
-from fowtio.errors import ModelError
+from fowtio.errors import CheckError, FowtioError, ModelError
 from fowtio.export.fmu.build_tables import (
     build_tables,
     hull_exciting_drag,
@@ -21,8 +21,9 @@ from fowtio.export.fmu.build_tables import (
     with_sea_headings,
 )
 from fowtio.export.fmu.description import GROUPS
-from fowtio.export.fmu.omissions import has_waves
+from fowtio.export.fmu.omissions import has_drift_forces, has_waves
 from fowtio.export.fmu.tables import FmuTables
+from fowtio.export.fmu.wind_speeds import cases_at_wind_speeds
 from fowtio.export.state_space.fit import (
     SolvedCase,
     check_headings,
@@ -32,7 +33,6 @@ from fowtio.export.state_space.fit import (
 )
 from fowtio.export.state_space.loops import operates
 from fowtio.results.checks import operating_point_alerts, require_stable
-from model.conventions import PLATFORM_DOFS
 from model.dynamics.dofs import reindex
 from model.hydro.drag.linearisation import follows_water
 from model.loads.channels import LinearOutputs, join_outputs
@@ -49,8 +49,8 @@ from model.state_space.exciting_drag import (
 from model.state_space.ports import DEVIATIONS, WAVE_FORCES, ConnectionPoint, Port
 from model.state_space.reduction import Reduction
 from model.state_space.state_space import StateSpace, reduce_balanced
+from model.state_space.wave_drift import DriftForm, fit_drift
 from model.state_space.wave_flow import fit_flow, with_flow
-from model.system.assemble import to_platform
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -74,15 +74,13 @@ class Linearised:
     attached : tuple of ConnectionPoint
         The points whose forces are inputs.
     reductions : (k,) tuple of Reduction
-    linear : (k,) tuple of StateSpace
-        With the moorings as the load case has linearised them.
     spaces : (k,) tuple of StateSpace
-        Those of the FMU, which leave the static tensions to their table, or have no moorings.
+        With the moorings as the load case has linearised them, or without moorings.
     tables : FmuTables
-    reach : (6,) array
-        Largest deviations of the platform for which the model is nearly linear.
     reduction_bound : float
         Largest error bound of the balanced reductions, 0 without.
+    alerts : tuple of Alert
+        On wind speeds that the export has added, and at which the model is unstable or unsolved.
     """
 
     solved: tuple[SolvedCase, ...]
@@ -93,11 +91,10 @@ class Linearised:
     exact_waves: WaveForce
     attached: tuple[ConnectionPoint, ...]
     reductions: tuple[Reduction, ...]
-    linear: tuple[StateSpace, ...]
     spaces: tuple[StateSpace, ...]
     tables: FmuTables
-    reach: np.ndarray
     reduction_bound: float
+    alerts: tuple[Alert, ...] = ()
 
     @property
     def result(self) -> LoadCaseResult:
@@ -166,10 +163,14 @@ def linearise(
     require_plausible(operating_point_alerts(operating_points), case.name)
 
     # Solve the load case at every wind speed.
-    cases = _cases_at_wind_speeds(operating_points, case, groups, wind_speeds)
+    cases = cases_at_wind_speeds(operating_points, case, groups, wind_speeds)
     lines = operating_points.model.mooring
     dynamic_lines = moorings and lines is not None and lines.dynamics is not None
-    solved = _solved(operating_points, cases, dynamic_lines and has_waves(case), allow_unstable)
+    required = cases if wind_speeds is not None else [case]
+    solved, alerts = _solved(
+        operating_points, cases, required, dynamic_lines and has_waves(case), allow_unstable
+    )
+    cases = [at_speed.result.case for at_speed in solved]
     case_index = cases.index(case)
 
     # Fit the frequency-dependent forces. The wave loads of the load case serve all wind speeds.
@@ -189,14 +190,14 @@ def linearise(
 
     # Tabulate the sea, the turbulence and the nonlinear parts.
     point = solved[case_index].result.point
-    fmu_mooring = point.system.mooring if moorings else None
-    # Under Froude scaling, frequencies vary as 1/√length.
-    length_scale = froude_factor(operating_points.model.hydro) ** -2
-    # `reach` is the deviation of each platform DOF up to which the model stays nearly linear.
-    reach = ports.linear_range(fmu_mooring, point.mean, PLATFORM_DOFS, length_scale)
-    tension_reach = reach if fmu_mooring else None
     tables = build_tables(
-        solved, reductions, case_index, groups, tension_reach, controller, dynamic_lines
+        solved,
+        reductions,
+        case_index,
+        groups,
+        moorings=moorings,
+        controller=controller,
+        dynamic_lines=dynamic_lines,
     )
 
     # Assemble the state spaces, with inputs for the loads of these tables.
@@ -210,10 +211,8 @@ def linearise(
         reduced.append(_reduced(space, order))
     linear, bounds = zip(*reduced, strict=True)
 
-    # Adapt their outputs to the nonlinear tensions and drag.
-    spaces = [
-        _with_moorings(linear[k], solved[k].result, point, tables, k) for k in range(len(cases))
-    ]
+    # Add the outputs from which the FMU computes its nonlinear moorings, drag and slow drift.
+    spaces = [_with_moorings(linear[k], solved[k].result, tables, k) for k in range(len(cases))]
     has_wave_filters = "elevation" in groups and order is None  # a reduction mixes their states
     if (
         has_wave_filters
@@ -226,6 +225,10 @@ def linearise(
             reductions[case_index], columns, tables.drag, hull_exciting_drag(solved[case_index])
         )
         spaces = [with_flow(spaces[k], tables.drag, flow, growth[k]) for k in range(len(cases))]
+    if has_wave_filters and has_drift_forces(solved[case_index].result):
+        drift = _drift_form(solved[case_index].result, reductions[case_index], columns)
+        spaces = list(map(drift.with_signals, spaces))
+        tables = replace(tables, drift=drift)
     return Linearised(
         solved=tuple(solved),
         case_index=case_index,
@@ -235,11 +238,10 @@ def linearise(
         exact_waves=exact_waves,
         attached=_with_fairleads(attached, point, moorings),
         reductions=tuple(reductions),
-        linear=linear,
         spaces=tuple(spaces),
         tables=tables,
-        reach=reach,
         reduction_bound=max(bounds),
+        alerts=tuple(alerts),
     )
 
 
@@ -278,62 +280,60 @@ def _input_groups(
     return tuple(group for group in GROUPS if group in wanted and group not in reasons)
 
 
-def _cases_at_wind_speeds(
-    operating_points: OperatingPoints,
-    exported: LoadCase,
-    groups: Collection[str],
-    speeds: Sequence[float] | None,
-) -> list[LoadCase]:
-    """Return the exported load case and its copies at other wind speeds, in ascending order.
-
-    The `speeds` [m/s] are by default those of the study, and each copy gets the study's turbulence
-    at its speed. There are no copies unless the turbine operates and the input `groups` let the
-    wind vary.
-    """
-    wind_varies = operates(exported) and ("wind" in groups or "turbulence" in groups)
-    if speeds and not wind_varies:
-        raise ModelError(
-            "wind speeds need a load case in operation and the inputs wind or turbulence; the load "
-            f"case is {exported.name!r} and the inputs are {', '.join(groups)}"
-        )
-    if not all(0 < speed < np.inf for speed in speeds or ()):
-        raise ModelError(f"the wind speeds are {speeds}; expected positive numbers in m/s")
-
-    # In reverse order, so that the first load case at a wind speed gives its turbulence.
-    turbulence_at = {
-        c.wind_speed: c.turbulence for c in reversed(operating_points.cases) if operates(c)
-    }
-    speeds = [*turbulence_at, *operating_points.model.wind_speeds] if speeds is None else speeds
-    cases = [exported]
-    for speed in speeds if wind_varies else ():
-        if speed > 0 and all(abs(speed - case.wind_speed) >= SAME_SPEED for case in cases):
-            turbulence = turbulence_at.get(speed, exported.turbulence)
-            cases.append(
-                replace(exported, name=f"{speed:g} m/s", wind_speed=speed, turbulence=turbulence)
-            )
-    return sorted(cases, key=lambda case: case.wind_speed)
-
-
 def _solved(
     operating_points: OperatingPoints,
     cases: Sequence[LoadCase],
+    required: Collection[LoadCase],
     dynamic_lines: bool,
     allow_unstable: bool,
-) -> list[SolvedCase]:
+) -> tuple[list[SolvedCase], list[Alert]]:
     """Analyse the load cases, and return the linear equations of each for the state-space fits.
 
-    Without `dynamic_lines`, the moorings are made quasi-static.
+    Only the `required` load cases prevent the export. Any other gets an alert if it is unstable,
+    and is left out if it has no solution. Without `dynamic_lines`, the moorings are quasi-static.
     """
     model, settings = operating_points.model, fitting_settings(operating_points.settings)
     if not dynamic_lines and model.mooring is not None and model.mooring.dynamics is not None:
         model = replace(model, mooring=replace(model.mooring, dynamics=None))
-        operating_points = assemble_model(model, cases, settings)
-    solved = []
-    for result in solve_cases(replace(operating_points, settings=settings), cases):
-        if not allow_unstable:
-            require_stable(result.point, result.response, result.case.name)
+        operating_points = assemble_model(model, list(required), settings)
+    operating_points = replace(operating_points, settings=settings)
+
+    solved, unsolved, unstable = [], [], []
+    for case in cases:
+        try:
+            (result,) = solve_cases(operating_points, [case])
+        except FowtioError as error:
+            if case in required:
+                raise
+            unsolved.append(f"{case.wind_speed:g} m/s ({str(error).splitlines()[0].rstrip('.')})")
+            continue
+        try:
+            if not allow_unstable:
+                require_stable(result.point, result.response, case.name)
+        except CheckError:
+            if case in required:
+                raise
+            unstable.append(f"{case.wind_speed:g}")
         solved.append(solved_case(result, fitted_channels(result.point), result.response))
-    return solved
+    return solved, list(_wind_speed_alerts(unsolved, unstable))
+
+
+def _wind_speed_alerts(unsolved: Sequence[str], unstable: Sequence[str]) -> Iterator[Alert]:
+    if unsolved:
+        yield Alert(
+            severity=WARNING,
+            code="fmu_omission",
+            message=f"The FMU has no operating point at {'; '.join(unsolved)}.",
+            remedy="Choose the operating points with --wind-speed.",
+        )
+    if unstable:
+        yield Alert(
+            severity=WARNING,
+            code="fmu_unstable",
+            message=f"A mode has negative damping at {', '.join(unstable)} m/s. Near these wind"
+            " speeds, the FMU can oscillate by itself, and its loads are uncertain.",
+            remedy="fowtio modes names the mode at each of these wind speeds.",
+        )
 
 
 def fitted_channels(point: OperatingPoint) -> LinearOutputs:
@@ -455,21 +455,19 @@ def _reduced(space: StateSpace, order: int | None) -> tuple[StateSpace, float]:
 
 
 def _with_moorings(
-    space: StateSpace, result: LoadCaseResult, reference: OperatingPoint, tables: FmuTables, k: int
+    space: StateSpace, result: LoadCaseResult, tables: FmuTables, k: int
 ) -> StateSpace:
     """Return the state space of operating point k, adapted to the moorings of the FMU.
 
-    If the FMU has moorings, `tables.tension` tabulates their tensions over the platform offset from
-    the mean position of `reference`. The tension outputs then lose the linear part that this table
-    supplies. If the importer models the moorings, their stiffness is removed.
+    If the FMU has moorings, it gets the outputs that their nonlinear parts need. If the importer
+    models the moorings, their stiffness is removed.
     """
-    point = result.point
     restoring = result.response.restoring
-    mooring = point.system.mooring
-    static_state = point.mean.mooring
+    mooring = result.point.system.mooring
+    static_state = result.point.mean.mooring
     if restoring is None or mooring is None or static_state is None:
         return space
-    if tables.tension is None:
+    if tables.mooring is None:
         # Feeding the platform displacements back to the force inputs cancels the stiffness of the
         # lines, except the part due to the rotation of the fairleads' lever arms.
         levers = ports.lever_stiffness(mooring, static_state)
@@ -477,14 +475,15 @@ def _with_moorings(
 
     # The nonlinear drag of dynamic lines needs the high-pass filtered tensions as further outputs.
     space = tables.line_drag[k].filtered(space) if tables.line_drag else space
+    return tables.mooring.with_linear_loads(space, static_state.offset, restoring)
 
-    # Subtract the table's mean tensions and their slope, averaged over the motion in the load case.
-    # `restoring` has the mean and the covariance of the platform position in that load case.
-    position, table_origin = (to_platform(p.system, p.mean.offset) for p in (point, reference))
-    drift = restoring.mean - position
-    return tables.tension.complement(
-        space, offset=position - table_origin, drift=drift, covariance=restoring.covariance
-    )
+
+def _drift_form(
+    result: LoadCaseResult, reduction: Reduction, columns: Mapping[str, int]
+) -> DriftForm:
+    assert result.drift is not None
+    sea = result.response.excitation.wave_spectrum.sum(axis=0)
+    return fit_drift(reduction, columns, result.drift, result.omega, sea)
 
 
 def _connection(name: str, position: Sequence[float]) -> ConnectionPoint:

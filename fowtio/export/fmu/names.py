@@ -6,6 +6,11 @@ import numpy as np
 
 from model.hull.elastic import MEMBER_CHANNEL
 
+MEASURED_WIND = "measured_wind"  # column of the wind as a sensor on the hub measures it
+COMMAND_MODE = "command_mode"
+COMMANDS = {COMMAND_MODE: "1", "torque_command": "N m", "power_command": "W"}  # columns
+COMMAND_MODES = ("controller", "torque", "set-point", "forced power")  # as in controller.h
+STATUS = "in_range"  # row
 UNITS = {
     "m": ({"m": 1}, {}),
     "s": ({"s": 1}, {}),
@@ -63,7 +68,7 @@ _CHANNELS = {
     "relative_wind": ("Wind.RelativeSpeed", "wind speed over the rotor, less the hub velocity"),
     "hub_wind": ("Wind.HubSpeed", "wind speed averaged over the rotor, turbulence included"),
     "sea_elevation": ("Sea.Elevation", "elevation of the internal sea at the origin"),
-    "in_range": (
+    STATUS: (
         "Status.InRange",
         "1: wind, rotor and motions lie in the range that the model was made for; 0: they do not",
     ),
@@ -86,9 +91,15 @@ _INPUTS = {
     "elevation": ("Wave.Elevation", "wave elevation at the origin, advanced by Wave.TimeShift"),
     "blade_pitch": ("Rotor.BladePitch", "collective blade pitch"),
     "generator_torque": ("Generator.Torque", "torque on the generator's shaft"),
-    "command_mode": ("Generator.CommandMode", "0: controller, 1: torque command, 2: power command"),
+    COMMAND_MODE: (
+        "Generator.CommandMode",
+        ", ".join(f"{value}: {meaning}" for value, meaning in enumerate(COMMAND_MODES)),
+    ),
     "torque_command": ("Generator.TorqueCommand", "torque on the generator's shaft in mode 1"),
-    "power_command": ("Generator.PowerCommand", "electrical power in mode 2"),
+    "power_command": (
+        "Generator.PowerCommand",
+        "electrical power: its upper limit in mode 2, and its forced value in mode 3",
+    ),
     "wind": ("Wind.Speed", "wind speed of the whole rotor, at hub height; always 0: unconnected"),
     "wind_lateral": (
         "Wind.LateralSpeed",
@@ -98,7 +109,7 @@ _INPUTS = {
         "Wind.VerticalGradient",
         "vertical gradient of the wind speed over the rotor, deviation from the mean",
     ),
-    "measured_wind": (
+    MEASURED_WIND: (
         "Wind.PointSpeed",
         "wind speed at the hub, which the FMU averages over the rotor; 0: Wind.Speed is used",
     ),

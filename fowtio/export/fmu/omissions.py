@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator
+from itertools import compress
 
 from fowtio.alerts import INFO, WARNING, Alert
 from fowtio.analysis.load_case import LoadCase
@@ -10,6 +11,7 @@ from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.export.fmu.description import SEAS
 from model.environment.sea import SeaState
+from model.state_space.wave_drift import DriftForm
 
 
 def jonswap_sea(sea: SeaState) -> SeaState:
@@ -37,17 +39,30 @@ def has_waves(case: LoadCase) -> bool:
     return any(sea.kind != "still" and sea.significant_height != 0 for sea in case.seas)
 
 
+def has_drift_forces(result: LoadCaseResult) -> bool:
+    """Return whether a load case has a QTF other than the zeros that stand in for drag."""
+    drift = result.drift
+    if drift is None:
+        return False
+    return bool(drift.mean.any() or (drift.transfer is not None and drift.transfer.any()))
+
+
 def omission_alerts(
-    model: Model, result: LoadCaseResult, groups: Collection[str]
+    model: Model, result: LoadCaseResult, groups: Collection[str], drift: DriftForm | None
 ) -> Iterator[Alert]:
     """Yield an alert for each effect in a load case that its exported FMU omits or simplifies.
 
-    `groups` are the kinds of input chosen for the export, such as "sea" or "wave_force". The check
-    of the FMU does not measure these omissions.
+    `groups` are the kinds of input chosen for the export, such as "sea" or "wave_force". `drift`
+    gives the second-order forces of its elevation inputs. The trials of the FMU do not measure
+    these omissions.
     """
     if not has_waves(result.case):
         yield from _still_water_alerts(model, result, groups)
-    for severity, text in (*_in_waves(result, groups), *_in_forces(result, groups)):
+    for severity, text in (
+        *_in_waves(result, groups),
+        *_in_supplied_waves(result, groups, drift),
+        *_in_forces(result, groups),
+    ):
         remedy = "Take design loads from fowtio run." if severity == WARNING else ""
         message = f"The FMU {text}."
         yield Alert(severity=severity, code="fmu_omission", message=message, remedy=remedy)
@@ -80,15 +95,33 @@ def _in_waves(result: LoadCaseResult, groups: Collection[str]) -> Iterator[tuple
     """
     seas = [sea for sea in result.case.seas if sea.kind != "still"]
     internal = "sea" in groups
-    if result.drift is not None or result.model.sum_forces is not None:
-        severity = INFO if internal else WARNING
-        yield severity, "applies no second-order forces to waves from its inputs"
     if internal and not fits_internal_sea(seas):
         yield WARNING, f"represents the sea of the load case by at most {len(SEAS)} JONSWAP spectra"
     if internal and any(sea.equivalent_spreading != sea.spreading for sea in seas):
         yield WARNING, "replaces the range of wave directions by an equivalent spreading over 360°"
     if internal and any(sea.on_current for sea in seas):
         yield WARNING, "omits the effect of the current on the wave spectrum"
+
+
+def _in_supplied_waves(
+    result: LoadCaseResult, groups: Collection[str], drift: DriftForm | None
+) -> Iterator[tuple[str, str]]:
+    """Yield the severity and the text of each second-order force that supplied waves lack."""
+    if has_drift_forces(result) and "wave_force" in groups:
+        yield INFO, "adds no slow drift to its wave force inputs, which must therefore include it"
+    if "elevation" not in groups:
+        return
+    lacks = {
+        "slow drift, because its order is reduced": has_drift_forces(result) and drift is None,
+        "sum-frequency forces": result.model.sum_forces is not None,
+        "drag above still water": result.point.system.surface_drag is not None,
+    }
+    for force in compress(lacks, lacks.values()):
+        yield WARNING, f"gives the waves of Wave.Elevation no {force}"
+    if drift is not None and result.drift is not None and result.drift.band[1] <= 0:
+        yield INFO, "extends the mean drift of Wave.Elevation by Newman's approximation"
+    if drift is not None and drift.lag:
+        yield INFO, f"applies slow drift {drift.lag:g} s late, because of the short lead time"
 
 
 def _in_forces(result: LoadCaseResult, groups: Collection[str]) -> Iterator[tuple[str, str]]:
@@ -98,7 +131,7 @@ def _in_forces(result: LoadCaseResult, groups: Collection[str]) -> Iterator[tupl
     """
     point = result.point
     turbine = point.system.linear_turbine
-    forces = [] if result.model.mooring is None else ["the mooring stiffness"]
+    forces = []
     if result.response.lines is not None:
         forces.append("the forces of the dynamic lines")
     if point.system.drag.cutoff.any():

@@ -12,7 +12,8 @@ from model.environment.sea import SeaState
 from model.hydro.qtf import QTF
 from model.state_space.hull_drag import HullDrag
 from model.state_space.line_drag import LineDrag
-from model.state_space.tension_table import TensionTable
+from model.state_space.mooring_table import MooringTable
+from model.state_space.wave_drift import DriftForm
 from model.turbine.aero.performance import RotorPerformance
 from model.turbine.control.closed_loop import RotorInWind
 from model.turbine.control.simulation import (
@@ -195,13 +196,42 @@ class FmuRotor:
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
+class ValidRange:
+    """The limits beyond which the output Status.InRange becomes 0.
+
+    Attributes
+    ----------
+    reach : (6,) array
+        Largest deviations of the platform from its mean position [m, rad]. Those of surge and sway
+        apply to linear moorings.
+    any_sea : bool
+        False if forces beside the drag of the hull, such as the drag of lines, hold only near the
+        exported sea.
+    cut_out : float
+        Highest mean wind speed [m/s].
+    overspeed : float
+        Highest rotor speed [rad/s].
+    rotor_radius : float
+        Distance at which the gradients of the wind are judged [m].
+    """
+
+    reach: np.ndarray
+    any_sea: bool = True
+    cut_out: float = np.inf
+    overspeed: float = np.inf
+    rotor_radius: float = 0.0
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
 class FmuTables:
     """What an FMU has inside beside the motions; each part may be missing.
 
     Attributes
     ----------
-    tension : TensionTable
-        Line tensions over the offset. The rows of the state spaces lack its tangents.
+    mooring : MooringTable
+        Static forces and tensions of the lines over the position of the platform.
+    drift : DriftForm
+        Second-order forces of the elevation inputs.
     line_drag : (k,) tuple of LineDrag
         Of dynamic lines, at each operating point.
     sea_noise : NoiseTable
@@ -209,8 +239,6 @@ class FmuTables:
     wind_filter : (k, 3) array
         Time constants of `model.state_space.wind_filter` at each operating point [s]. The FMU
         then takes the wind measured at the hub.
-    any_sea : bool
-        False if forces beside `drag`, such as the drag of lines, hold only near the exported sea.
     """
 
     sea: SeaTable | None = None
@@ -220,10 +248,11 @@ class FmuTables:
     drag: HullDrag | None = None
     morison: MorisonTable | None = None
     rotor: FmuRotor | None = None
-    tension: TensionTable | None = None
+    mooring: MooringTable | None = None
+    drift: DriftForm | None = None
     line_drag: tuple[LineDrag, ...] | None = None
     wind_filter: np.ndarray | None = None
-    any_sea: bool = True
+    valid_range: ValidRange | None = None
 
     @property
     def controlled(self) -> bool:

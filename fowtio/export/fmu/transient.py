@@ -35,13 +35,13 @@ def transient_alerts(linearised: Linearised, description: Description) -> Iterat
 
 def transient_duration(linearised: Linearised, description: Description) -> float:
     """Return the time [s] in which excited modes decay to 2 %, unless turbulence keeps them up."""
-    if linearised.point.wind is not None:
+    if linearised.point.wind is not None and linearised.tables.turbulence is not None:
         return TRANSIENT
     decay = _decay_of_excited_modes(linearised, description).min(initial=np.inf)
     return max(4 / max(decay, 1e-9), TRANSIENT)
 
 
-def moving_channels(linearised: Linearised, description: Description) -> list[str]:
+def _moving_channels(linearised: Linearised, description: Description) -> list[str]:
     """Return the channels of the FMU that its load case excites."""
     known = linearised.result.statistics
     outputs = {v.channel for v in description.of_kind("output")}
@@ -68,6 +68,6 @@ def _decay_of_excited_modes(linearised: Linearised, description: Description) ->
     pairs = modes.c[[outputs.index(name) for name in statistics.names], len(modes.real) :]
     shapes = np.hypot(pairs[:, ::2], pairs[:, 1::2])  # (channels, modes)
     shape_over_std = shapes / np.where(std > 0, std, np.inf)[:, None]
-    is_compared = np.isin(statistics.names, moving_channels(linearised, description))
+    is_compared = np.isin(statistics.names, _moving_channels(linearised, description))
     largest_in_compared = shape_over_std[is_compared].max(axis=0, initial=0.0)
     return modes.decay[largest_in_compared > _LEAST_SHARE * shape_over_std.max(axis=0)]

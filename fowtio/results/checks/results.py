@@ -158,6 +158,16 @@ _SHUTDOWN = 1.2
 """Of the rated speed, as SD_MaxGenSpd in ROSCO's file of the MHK RM1 turbine."""
 
 
+def shutdown_speed(model: Model, rated: float) -> float:
+    """Return the rotor speed [rad/s] at which a turbine with a rated speed [rad/s] shuts down.
+
+    It is that of the controller's input file (DISCON), if this has one.
+    """
+    servodyn = model.source.deck.servodyn if model.source and model.source.deck else None
+    discon = servodyn.discon if servodyn else None
+    return discon.shutdown_speed if discon and discon.shutdown_speed else _SHUTDOWN * rated
+
+
 @check("loads", "overspeed", "Check gains and floating feedback of the controller.")
 def _overspeed(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """Report an expected maximum rotor speed above that at which the turbine shuts down.
@@ -166,11 +176,8 @@ def _overspeed(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """
     if item.rotor is None or item.point.controlled is None:
         return
-    servodyn = model.source.deck.servodyn if model.source and model.source.deck else None
-    discon = servodyn.discon if servodyn else None
     rated = item.point.controlled.rotor.controller.torque.rated_speed
-    # The limit is that of the controller's input file (DISCON), if it has one.
-    limit = discon.shutdown_speed if discon and discon.shutdown_speed else _SHUTDOWN * rated
+    limit = shutdown_speed(model, rated)
     highest = float(item.statistics.maximum[item.statistics.index("RotSpeed")])
     if highest > limit:
         rpm = 30 / np.pi

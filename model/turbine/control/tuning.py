@@ -19,7 +19,7 @@ from numpy.typing import ArrayLike
 from model.turbine.control.schedule import at_constant_torque, pitch_gains
 from model.turbine.control.simulation import ControlledRotor
 
-_CUT_OUT = 25.0  # m/s at full scale
+CUT_OUT = 25.0  # m/s at full scale
 _FEEDBACK_WIND = 1.05  # of the rated wind speed; the floating feedback is tuned there
 _BELOW_PLATFORM = 0.6  # of the pitch frequency; a faster speed loop undamps the platform pitch
 _HIGHEST_FREQUENCY = 0.25  # rad/s at full scale
@@ -60,7 +60,7 @@ class GenericTuning:
 
         self.rated_wind = self._points[0].wind_speed
         highest = self._points[-1].wind_speed
-        self.cut_out = min(_CUT_OUT * rotor.time_scale, highest) if cut_out is None else cut_out
+        self.cut_out = min(CUT_OUT * rotor.time_scale, highest) if cut_out is None else cut_out
         if not self.rated_wind < self.cut_out <= highest:
             raise ValueError(
                 f"the cut-out wind speed is {self.cut_out:g} m/s; expected one between the rated "

@@ -10,7 +10,8 @@ import numpy as np
 from numpy.typing import ArrayLike
 
 from fowtio.errors import ModelError
-from fowtio.export.fmu.description import MEASURED_WIND, SEAS, WIND_MEMORY, Description, FmuVariable
+from fowtio.export.fmu.description import SEAS, WIND_MEMORY, Description, FmuVariable
+from fowtio.export.fmu.names import COMMAND_MODE, COMMANDS, MEASURED_WIND, STATUS
 from fowtio.export.fmu.runtime.rotor_arrays import grouped, indices, rotor_arrays
 from fowtio.export.fmu.tables import (
     DRIFT_STEP,
@@ -20,13 +21,16 @@ from fowtio.export.fmu.tables import (
     NoiseTable,
     PeriodicTable,
     SeaTable,
+    ValidRange,
 )
+from model.state_space.equations import WINDS
 from model.state_space.exciting_drag import EXCITING_DRAG
 from model.state_space.hull_drag import HullDrag
 from model.state_space.line_drag import LineDrag
+from model.state_space.mooring_table import COORDINATES, MooringTable
 from model.state_space.ports import DEVIATIONS, DRAG_VELOCITIES, SENSED_ROWS, WAVE_FORCES
 from model.state_space.state_space import ModalForm
-from model.state_space.tension_table import OFFSETS, TensionTable
+from model.state_space.wave_drift import DriftForm
 from model.state_space.wave_flow import flow_output_names
 
 # The order of these names is that of the enumerations in model.h.
@@ -40,8 +44,11 @@ NAMED_PARAMETERS = (
     "Wind.Seed",
     "Rotor.PeriodicLoads",
     "Settings.LinearDrag",
+    "Settings.LinearMooring",
+    "Wave.DriftForces",
 )
 PLAIN_INPUT, WAVE_INPUT, WIND_INPUT, CONTROL_INPUT, ELEVATION_INPUT = range(5)
+MODE_INPUT, COMMAND_INPUT = range(5, 7)
 UNBOUNDED = 1e300
 DATA_FILE = "resources/model.bin"
 MAGIC = b"fowtio\0\1"  # the last byte is the version of the format
@@ -54,12 +61,12 @@ def model_arrays(d: Description) -> dict:
     Columns are the inputs of the state spaces and rows their outputs; the index -1 means absent.
     """
     tables = d.tables
-    has_range = d.reach is not None
+    springs = tables.mooring.linear_names[:6] if tables.mooring else [""] * 6
     out = {
         "wind_speed": d.wind_speed,
         "column_start": d.column_start,
         # These are the outputs that the nonlinear parts, such as rotor and drag, read in a step.
-        "sensor": _positions(d.rows, (*SENSED_ROWS, *DRAG_VELOCITIES)),
+        "sensor": _positions(d.rows, (*SENSED_ROWS, *DRAG_VELOCITIES, *COORDINATES, *springs)),
         # Number and positions of the states outside the state spaces, such as the azimuth
         "extras": len(d.extra_states),
         "extra": _positions(d.extra_states, EXTRA_STATES),
@@ -67,12 +74,6 @@ def model_arrays(d: Description) -> dict:
         # This is the longest substep [s], followed by the period of the internal sea and wind.
         "part": d.substep,
         "period": REPEAT_PERIOD,
-        # With these, the FMU reports when it leaves the range in which the model is valid, as when
-        # a deviation of the platform from its mean position exceeds its `reach`.
-        "range.column": _positions(d.columns, ["in_range"]),
-        "range.any_sea": tables.any_sea,
-        "range.reach": [] if d.reach is None else np.minimum(d.reach, UNBOUNDED),
-        "range.deviation": [d.rows.index(name) for name in DEVIATIONS if has_range],
     }
     for k, point in enumerate(d.points):
         out |= grouped(f"point{k}", _modal(point))
@@ -82,9 +83,11 @@ def model_arrays(d: Description) -> dict:
         ("sea_noise", tables.sea_noise, _noise),
         ("drag", tables.drag, _drag),
         ("morison", tables.morison, _morison),
-        ("tension", tables.tension, _tension),
+        ("drift", tables.drift, _drift),
+        ("mooring", tables.mooring, _mooring),
         ("line_drag", tables.line_drag, _line_drag),
         ("periodic", tables.periodic, _periodic),
+        ("range", tables.valid_range, _range),
     ):
         if table is not None:
             out |= grouped(group, arrays_of(d, table))  # type: ignore[arg-type]
@@ -143,6 +146,8 @@ def _input_role(name: str, column: str) -> int:
         return WAVE_INPUT
     if column in ("wind", MEASURED_WIND):
         return WIND_INPUT
+    if column in COMMANDS:
+        return MODE_INPUT if column == COMMAND_MODE else COMMAND_INPUT
     return CONTROL_INPUT if column in ("blade_pitch", "generator_torque") else PLAIN_INPUT
 
 
@@ -221,18 +226,37 @@ def _morison(d: Description, table: MorisonTable) -> dict:
     return arrays if table.noise is None else arrays | grouped("noise", _noise(d, table.noise))
 
 
-def _tension(d: Description, table: TensionTable) -> dict:
-    """Return the spline of the line tensions over the horizontal offset of the fairleads.
+def _drift(d: Description, drift: DriftForm) -> dict:
+    return {
+        "form": drift.form,
+        "first_row": d.rows.index(drift.names[0]),
+        "column": indices(d.columns, WAVE_FORCES),
+    }
 
-    "row" and "offset" locate the tensions and the offsets among the outputs of the state space.
-    "first" and "step" are the start and the spacing of the spline's grid [m].
+
+def _mooring(d: Description, table: MooringTable) -> dict:
+    """Return the splines of the mooring loads, and the places of these loads in the state space.
+
+    "first" and "step" are the start and the spacing of the splines' grid [m].
     """
     return {
         "table": table.coefficients,
+        "lines": sum(name.startswith("T[") for name in table.outputs),
+        "column": indices(d.columns, WAVE_FORCES),
         "row": indices(d.rows, table.outputs),
-        "offset": indices(d.rows, OFFSETS),
+        "linear_row": indices(d.rows, table.linear_names),
         "first": table.first,
         "step": table.step,
+    }
+
+
+def _range(d: Description, limits: ValidRange) -> dict:
+    """Return the limits of the valid range, and the places of the signals that they apply to."""
+    _, *other_winds = WINDS
+    return {name: np.minimum(limit, UNBOUNDED) for name, limit in vars(limits).items()} | {
+        "row": d.rows.index(STATUS),
+        "deviation": indices(d.rows, DEVIATIONS),
+        "wind_column": _positions(d.columns, other_winds),
     }
 
 

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Mapping, Sequence
 
 import numpy as np
 
-from fowtio.export.fmu.description import COMMANDS
+from fowtio.export.fmu.names import COMMANDS
 from fowtio.export.fmu.tables import FmuRotor
 from model.state_space.ports import SENSED_BLEND
 from model.turbine.aero.dynamic_inflow import FEEDTHROUGH

@@ -7,12 +7,16 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.errors import FormatError
+from fowtio.export.fmu.names import COMMAND_MODE, COMMAND_MODES, COMMANDS, input_name
 from fowtio.export.fmu.simulation.runner import Runner
 from fowtio.formats.series.columns import read_columns
 from fowtio.formats.series.table import table_series
 from fowtio.formats.timeseries import TimeSeries
 from fowtio.formats.units import channel_unit
 from fowtio.progress import log
+
+_MODE = input_name(COMMAND_MODE)[0]
+_COMMANDS = [input_name(column)[0] for column in COMMANDS]  # with the mode
 
 
 def read_input_table(path: str | Path) -> TimeSeries:
@@ -26,10 +30,13 @@ def read_input_table(path: str | Path) -> TimeSeries:
 def table_inputs(runner: Runner, table: TimeSeries, time: np.ndarray) -> dict[str, np.ndarray]:
     """Return the columns in SI units at times (t,) [s]: linear between the rows, constant beyond.
 
+    Generator.CommandMode keeps its value until the next row. So do its commands where that row
+    changes the mode.
+
     Raises
     ------
     FormatError
-        A column is no input of the FMU, or has the unit of another quantity.
+        A column is no input of the FMU, has the unit of another quantity, or an unknown mode.
     """
     offered = runner.names("input")
     inputs = {}
@@ -43,7 +50,23 @@ def table_inputs(runner: Runner, table: TimeSeries, time: np.ndarray) -> dict[st
             table, name, runner.variables[name].unit or "1"
         )
         inputs[name] = np.interp(time + ahead, table.time, values)
+        if name in _COMMANDS and _MODE in table.names:
+            inputs[name] = _held_at_switches(table, time, values, inputs[name])
     return inputs
+
+
+def _held_at_switches(
+    table: TimeSeries, time: np.ndarray, values: np.ndarray, interpolated: np.ndarray
+) -> np.ndarray:
+    """Return a command at times [s], but with the `values` of the last row until a mode changes."""
+    modes = table.channel(_MODE)
+    if len(unknown := np.setdiff1d(modes, range(len(COMMAND_MODES)))):
+        expected = f"{_MODE} {input_name(COMMAND_MODE)[1]}"
+        raise FormatError(table.source, expected=expected, found=f"{unknown[0]:g}")
+    rounding = 1e-9 * time[-1]  # a time step that ends on a row must not miss it
+    row = np.maximum(np.searchsorted(table.time, time + rounding, side="right") - 1, 0)
+    switches = np.append(np.diff(modes) != 0, False)
+    return np.where(switches[row], values[row], interpolated)
 
 
 def _factor_to_si(table: TimeSeries, name: str, si_unit: str) -> float:

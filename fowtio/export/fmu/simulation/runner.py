@@ -8,6 +8,7 @@ import tempfile
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from ctypes import c_double, c_uint32
+from itertools import pairwise
 from pathlib import Path
 from types import ModuleType
 from typing import Any, Self
@@ -23,6 +24,7 @@ from model.reuse import cached_property
 
 CONTROLLED = ("Rotor.BladePitch", "Generator.Torque")
 INTERPOLATION = "Settings.InputInterpolation"
+_LONGEST_STEP = 600.0  # s
 _FmpyInstance = Any  # FMPy's FMU2Slave or FMU3Slave, which have no type annotations
 
 
@@ -125,6 +127,9 @@ class Runner:
         outputs: Sequence[str],
         start: Mapping[str, float] | None = None,
         controller: BladedController | None = None,
+        *,
+        settling: float = 0.0,
+        first: int = 0,
     ) -> np.ndarray:
         """Simulate with a new instance.
 
@@ -140,10 +145,14 @@ class Runner:
             Values of the FMU's parameters, by name.
         controller : BladedController, optional
             Gives blade pitch and generator torque at every step.
+        settling : float
+            Time [s] for which the FMU runs with the first inputs before these steps begin.
+        first : int
+            The first instant that is recorded.
 
         Returns
         -------
-        (steps + 1, outputs) array
+        (steps + 1 - first, outputs) array
 
         Raises
         ------
@@ -160,7 +169,24 @@ class Runner:
                     found=", ".join(list(self.variables)[:40]) + " ...",
                 )
         with self._instance() as instance:
-            return self._march(instance, steps, step, inputs, outputs, start, controller)
+            table = np.zeros((steps + 1, len(inputs)))
+            for k, values in enumerate(inputs.values()):
+                table[:, k] = values
+            if INTERPOLATION in self.variables:
+                start[INTERPOLATION] = 1
+            self._begin_initialisation(instance, start)
+            set_inputs = self._access(instance, inputs, "Set")
+            set_inputs(table[0])
+            instance.exitInitializationMode()
+
+            times = np.linspace(0.0, settling, 1 + int(np.ceil(settling / _LONGEST_STEP))).tolist()
+            for begin, end in pairwise(times):
+                instance.doStep(currentCommunicationPoint=begin, communicationStepSize=end - begin)
+            record = self._march(
+                instance, settling, step, table, set_inputs, outputs, controller, first
+            )
+            instance.terminate()
+            return record
 
     def matrices(
         self,
@@ -211,7 +237,7 @@ class Runner:
         finally:
             instance.freeInstance()
         for message in messages:
-            if not self._silent and message not in self._logged:
+            if message not in self._logged:
                 self._logged.add(message)
                 log.warning(f"{self.path.name}: {message}")
 
@@ -228,7 +254,7 @@ class Runner:
         model = self.description
         if self.version != "2.0":
             return instantiate_fmu(
-                self.folder, model, "CoSimulation", debug_logging=True, logger=logger
+                self.folder, model, "CoSimulation", debug_logging=not self._silent, logger=logger
             )
         callbacks = fmi2.fmi2CallbackFunctions.from_buffer_copy(fmi2.defaultCallbacks)
         callbacks.logger = fmi2.fmi2CallbackLoggerTYPE(logger)
@@ -237,7 +263,7 @@ class Runner:
             unzipDirectory=self.folder,
             modelIdentifier=model.coSimulation.modelIdentifier,
         )
-        instance.instantiate(callbacks=callbacks, loggingOn=True)
+        instance.instantiate(callbacks=callbacks, loggingOn=not self._silent)
         return instance
 
     def _begin_initialisation(self, instance: _FmpyInstance, start: Mapping[str, float]) -> None:
@@ -255,50 +281,41 @@ class Runner:
     def _march(
         self,
         instance: _FmpyInstance,
-        steps: int,
+        begin: float,
         step: float,
-        inputs: Mapping[str, np.ndarray],
+        table: np.ndarray,
+        set_inputs: Callable[[np.ndarray], None],
         outputs: Sequence[str],
-        start: dict[str, float],
         control: BladedController | None,
+        first: int,
     ) -> np.ndarray:
-        """Initialise an instance, step through time, and return the values (steps + 1, outputs).
+        """Step from a time [s] through the rows of a table of inputs, and return the outputs.
 
-        The arguments are as in `run`. At each step, an external controller `control` reads the
-        variables `READS` and sets blade pitch and generator torque (`CONTROLLED`).
+        The other arguments are as in `run`. At each step, an external controller `control` reads
+        the variables `READS` and sets blade pitch and generator torque (`CONTROLLED`).
         """
         # An FMU that interpolates its inputs needs their values at the end of each step.
-        interpolates = INTERPOLATION in self.variables
-        if interpolates:
-            start[INTERPOLATION] = 1
-        self._begin_initialisation(instance, start)
-
-        table = np.zeros((steps + 1, len(inputs)))
-        for k, values in enumerate(inputs.values()):
-            table[:, k] = values
-        set_inputs = self._access(instance, inputs, "Set")
+        rows = table[1:] if INTERPOLATION in self.variables else table[:-1]
         get_outputs = self._access(instance, outputs, "Get")
-        set_inputs(table[0])
-        instance.exitInitializationMode()
-
-        out = np.empty((steps + 1, len(outputs)))
-        get_outputs(out[0])
+        record = np.empty((len(table) - first, len(outputs)))
+        get_outputs(record[0])
         if control is not None:
             names = [n for n in READS if n in self.variables]
             signals = np.empty(len(names))
             demand = np.empty(len(CONTROLLED))
             sense = self._access(instance, names, "Get")
             command = self._access(instance, CONTROLLED, "Set")
-        for k in range(steps):
+        for k, row in enumerate(rows):
+            time = begin + k * step
             if control is not None:
                 sense(signals)
-                demand[:] = control(k * step, step, dict(zip(names, signals, strict=True)))
+                demand[:] = control(time, step, dict(zip(names, signals, strict=True)))
                 command(demand)
-            set_inputs(table[k + 1] if interpolates else table[k])
-            instance.doStep(currentCommunicationPoint=k * step, communicationStepSize=step)
-            get_outputs(out[k + 1])
-        instance.terminate()
-        return out
+            set_inputs(row)
+            instance.doStep(currentCommunicationPoint=time, communicationStepSize=step)
+            if k + 1 >= first:
+                get_outputs(record[k + 1 - first])
+        return record
 
     def _set_parameter(
         self,

@@ -7,12 +7,13 @@ right drag, both simulations have the same motion, whatever its rotor and contro
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 import numpy as np
 
 from fowtio.export.fmu.build_tables import drag_of
-from fowtio.export.fmu.export import Exported
 from fowtio.export.fmu.names import FROUDE_POWERS, initial_name, input_name
-from fowtio.export.fmu.simulation.runner import Runner
+from fowtio.export.fmu.trials.bench import STEADY, STILL, Bench, Finding
 from model.conventions import PLATFORM_DOFS
 from model.state_space.equations import froude_factor, motion_signals
 from model.state_space.ports import DRAG_VELOCITIES, WAVE_FORCES
@@ -20,24 +21,35 @@ from model.state_space.ports import DRAG_VELOCITIES, WAVE_FORCES
 RELEASE_TOLERANCE = 0.05  # of the largest velocity; a few times the error of the reduced elements
 _STEP, _STEPS = 0.025, 2400  # s at full scale; a minute holds some periods of heave and pitch
 _SIZES = {"m": 1.0, "rad": 0.03, "m/s": 0.2, "rad/s": 0.005}  # of the releases at full scale
-_CALM = ("Sea.Hs", "Swell.Hs", "Wind.TurbulenceIntensity", "Rotor.PeriodicLoads")
 
 
-def checks_drag(exported: Exported) -> bool:
+def release_trial(bench: Bench) -> Iterator[Finding]:
+    """Start the FMU from each initial value (`Initial.*`) in turn, and yield the largest error."""
+    errors = release_errors(bench)
+    worst = max(errors, key=errors.__getitem__)
+    text = f"The largest error is {100 * errors[worst]:.1f} % ({worst});"
+    text += f" the limit is {100 * RELEASE_TOLERANCE:g} %."
+    if not _checks_drag(bench):
+        text += " Only the start is compared: a decay needs a rigid hull with drag, and wave_force."
+    passed = errors[worst] <= RELEASE_TOLERANCE
+    yield Finding(name="release of each initial value", passed=passed, text=text)
+
+
+def _checks_drag(bench: Bench) -> bool:
     """Return whether an FMU has quadratic drag, and the inputs and outputs that check it."""
-    linearised = exported.linearised
+    linearised = bench.linearised
     if linearised.point.system.hull is not None:
         return False  # the velocity outputs include elastic motion, on which drag does not act
     return linearised.tables.drag is not None and "wave_force" in linearised.groups
 
 
-def release_errors(exported: Exported, runner: Runner) -> dict[str, float]:
+def release_errors(bench: Bench) -> dict[str, float]:
     """Check each initial condition `Initial.*` of an FMU by a free decay; return relative errors.
 
     The first displacements and velocities are compared with the state space. If the FMU's quadratic
     drag can be checked, the `decay_error` is found too, and the larger error counts.
     """
-    releases = _Releases(exported, runner)
+    releases = _Releases(bench)
     space = releases.space
     errors = {}
     for k, state in enumerate(space.initial_names):
@@ -45,28 +57,28 @@ def release_errors(exported: Exported, runner: Runner) -> dict[str, float]:
         # Column k of `initial` is the state vector per unit of this initial condition.
         size = releases.sizes[space.initial_units[k]]
         errors[name] = releases.start_error({name: size}, size * space.initial[:, k])
-        if checks_drag(exported):
+        if _checks_drag(bench):
             errors[name] = max(errors[name], releases.decay_error({name: size}))
     return errors
 
 
 class _Releases:
-    def __init__(self, exported: Exported, runner: Runner) -> None:
+    def __init__(self, bench: Bench) -> None:
         """Prepare releases in still water, with step and sizes scaled to the model by Froude."""
-        linearised = exported.linearised
+        linearised = bench.linearised
         scale = froude_factor(linearised.result.model.hydro)
-        self.runner = runner
+        self.runner = bench.runner
         self.space = linearised.spaces[linearised.case_index]
         self.drag = drag_of([linearised.result])
         self.step = _STEP / scale
         # `sizes` has the initial displacement or velocity for each unit. The parameters in `calm`
         # switch off waves, turbulence and periodic rotor loads.
         self.sizes = {unit: size * scale ** FROUDE_POWERS[unit] for unit, size in _SIZES.items()}
-        self.calm = {name: 0.0 for name in _CALM if name in runner.variables}
+        self.calm = bench.available(STEADY | STILL)
         # `names` has the FMU's name for each output index (row) of the state space. `kinematic`
         # lists the rows of the displacements and velocities that depend on the states alone.
         kinematic = np.isin(self.space.output_units, list(_SIZES)) & ~self.space.d.any(axis=1)
-        names = {v.index: v.name for v in exported.description.of_kind("output")}
+        names = {v.index: v.name for v in bench.description.of_kind("output")}
         self.kinematic = [row for row in np.flatnonzero(kinematic).tolist() if row in names]
         self.names = names
 

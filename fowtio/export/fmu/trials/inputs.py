@@ -9,18 +9,18 @@ had. The comparison therefore also holds where a controller switches between its
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 
 import numpy as np
 from numpy.typing import NDArray
 
-from fowtio.export.fmu.description import COMMANDS, MEASURED_WIND
-from fowtio.export.fmu.export import Exported
 from fowtio.export.fmu.linear_model import Linearised
-from fowtio.export.fmu.names import input_name
+from fowtio.export.fmu.names import COMMAND_MODES, COMMANDS, MEASURED_WIND, input_name
 from fowtio.export.fmu.simulation.runner import Runner
+from fowtio.export.fmu.trials.bench import LINEAR, STEADY, Bench, Finding
 from model.dynamics.dofs import platform_matrix, reindex
+from model.mooring.channels import is_tension
 from model.state_space import ports
 from model.state_space.equations import WINDS, LinearEquations, froude_factor
 from model.state_space.rational import frequency_response
@@ -57,52 +57,73 @@ class InputResponse:
     error: float
 
 
-def input_responses(
-    exported: Exported, runner: Runner, channels: Mapping[str, str], steady: Mapping[str, float]
-) -> list[InputResponse]:
-    """Drive every input of an FMU, and return the errors of its responses.
-
-    The errors are relative to the frequency-domain model, or to the commanded torque or power.
-
-    Parameters
-    ----------
-    channels : mapping of str to str
-        Name of the FMU's output for each OpenFAST channel that is compared.
-    steady : mapping of str to float
-        Parameters that switch the FMU's own loads off; those that it lacks are ignored.
-    """
-    description = exported.description
-    start = {n: value for n, value in {**steady, **_NO_WAVES}.items() if n in runner.variables}
+def input_trial(bench: Bench) -> Iterator[Finding]:
+    """Oscillate every input but the commands, and yield the largest errors of the responses."""
+    description = bench.description
     # These are the names that the FMU's inputs have in the state space.
     columns = [description.columns[k] for k in description.input_column]
-    driven = [column for column in columns if column not in COMMANDS]
-    responses = _oscillation_errors(exported, runner, driven, channels, start) if driven else []
-    if description.tables.controlled:
-        responses += _command_errors(exported.linearised, runner, start)
-    return responses
+    if driven := [column for column in columns if column not in COMMANDS]:
+        yield _finding("response to each input", _oscillation_errors(bench, driven))
 
 
-def _oscillation_errors(
-    exported: Exported,
-    runner: Runner,
-    columns: list[str],
-    channels: Mapping[str, str],
-    start: Mapping[str, float],
-) -> list[InputResponse]:
+def command_trial(bench: Bench) -> Iterator[Finding]:
+    """Ramp the command of each mode down by a fifth, and yield how well the generator follows.
+
+    Each error is the root mean square deviation from the command, over the size of the ramp.
+    """
+    if not bench.description.tables.controlled:
+        return
+    runner, start = bench.runner, _undisturbed(bench)
+    step = _STEP * bench.time_scale
+    responses = []
+    for mode, meaning in enumerate(COMMAND_MODES[1:], start=1):
+        output = "Generator.Torque" if meaning == "torque" else "Generator.Power"
+        # Without a command, the output leaves its start, which is a mean in turbulence. The command
+        # must stay below it, because a set-point is only an upper limit.
+        lowest = runner.run(_SETTLING, step, {}, [output], start).min()
+        command = lowest * np.linspace(0.9, 0.7, _SETTLING + 1)
+        inputs = {"Generator.CommandMode": np.full(len(command), mode), f"{output}Command": command}
+        series = runner.run(_SETTLING, step, inputs, [output], start)[:, 0]
+        if lowest > 0:  # at cut-in there may be no power to curtail
+            error = float(np.sqrt(np.mean((series - command) ** 2)) / np.ptp(command))
+            name = f"{output}Command in mode {mode}"
+            responses.append(InputResponse(input=name, output=output, error=error))
+    if responses:
+        yield _finding("commands", responses)
+
+
+def _undisturbed(bench: Bench) -> dict[str, float]:
+    """Return the parameters of a linear floater in still water and steady wind."""
+    return bench.available(LINEAR | STEADY | _NO_WAVES)
+
+
+def _finding(name: str, responses: list[InputResponse]) -> Finding:
+    """Return the finding that names all wrong responses, or else the worst."""
+    ranked = sorted(responses, key=lambda response: -response.error)
+    failed = [response for response in ranked if not response.error <= INPUT_TOLERANCE]
+    errors = (f"{100 * r.error:.1f} % from {r.input} to {r.output}" for r in failed or ranked[:1])
+    text = f"The largest error is {', '.join(errors)}; the limit is {100 * INPUT_TOLERANCE:g} %."
+    return Finding(name=name, passed=not failed, text=text)
+
+
+def _oscillation_errors(bench: Bench, columns: list[str]) -> list[InputResponse]:
     """Oscillate the inputs `columns` one by one, and return the worst output of each.
 
     The FMU's simulated amplitudes are compared with the frequency-domain solution. `columns` names
-    the inputs as the state space does, `channels` gives the FMU's output for each channel, and
-    `start` holds the FMU's parameters.
+    the inputs as the state space does.
     """
-    linearised = exported.linearised
+    linearised, runner, start = bench.linearised, bench.runner, _undisturbed(bench)
+    # The fit of dynamic lines is judged in the waves, for which it is corrected.
+    channels = {c: name for c, name in bench.linear_outputs.items() if not is_tension([c])[0]}
     names = [input_name(column)[0] for column in columns]
     amplitudes = {name: _amplitude(linearised, runner, name) for name in names}
     outputs = list(channels.values())
     rotor = _tangent(linearised)
     omega, simulated = _simulated_responses(linearised, rotor, runner, amplitudes, outputs, start)
 
-    equations = _open_loop(linearised, rotor)
+    equations = floater_equations(linearised, linearised.case_index)
+    if rotor is not None:
+        equations = replace(equations, rotor=rotor.loop(closed=False))
     rows = [equations.outputs.names.index(channel) for channel in channels]
     # `gain` (frequencies, channels, loads) is the response to unit loads, and `loads` (inputs,
     # frequencies, loads) are those that each oscillating input applies.
@@ -228,21 +249,21 @@ def _test_signal(omega: NDArray, step: float, steps: int) -> tuple[NDArray, NDAr
     return signal, transform
 
 
-def _open_loop(linearised: Linearised, rotor: TangentRotor | None) -> LinearEquations:
-    """Return the frequency-domain equations with which the FMU's responses are compared.
+def floater_equations(linearised: Linearised, k: int) -> LinearEquations:
+    """Return the frequency-domain equations with which the FMU is compared at operating point k.
 
-    They have no controller, and no moorings if the FMU has none.
+    A nonlinear rotor has constant signals in them. They have no moorings if the FMU has none.
     """
-    equations = linearised.solved[linearised.case_index].equations
-    point = linearised.point
-    if rotor is not None:
-        equations = replace(equations, rotor=rotor.loop(closed=False))
+    equations, result = linearised.solved[k].equations, linearised.solved[k].result
+    point = result.point
+    if linearised.tables.rotor is not None:
+        equations = replace(equations, rotor=None)
 
     mooring, static_state = point.system.mooring, point.mean.mooring
-    averaged = linearised.result.response.restoring
+    averaged = result.response.restoring
     # `averaged.stiffness` is the mooring stiffness that the equations contain. It stays if the FMU
-    # has moorings too, which shows in its table of line tensions.
-    if linearised.tables.tension or mooring is None or static_state is None or averaged is None:
+    # has moorings too, which shows in their table.
+    if linearised.tables.mooring or mooring is None or static_state is None or averaged is None:
         return equations
     # Otherwise it is subtracted, except for one part: the mean line forces still act at the
     # fairleads, and their moment changes as the hull rotates (`lever_stiffness`).
@@ -291,25 +312,3 @@ def _input_loads(
         by_control = equations.rotor_loads(omega)[..., len(SENSED) :]
         loads.update(zip(CONTROLS, np.moveaxis(by_control, -1, 0), strict=True))
     return loads
-
-
-def _command_errors(
-    linearised: Linearised, runner: Runner, start: Mapping[str, float]
-) -> list[InputResponse]:
-    """Ramp the torque and the power command down by a fifth, and return how well they are followed.
-
-    Each error is the root mean square deviation from the command, over the size of the ramp.
-    """
-    step = _STEP / froude_factor(linearised.result.model.hydro)
-    responses = []
-    # Generator.CommandMode is 1 for a torque command and 2 for a power command.
-    for mode, output in enumerate(("Generator.Torque", "Generator.Power"), start=1):
-        name = f"{output}Command"
-        # A run of no steps gives the output at the start.
-        initial = runner.run(0, step, {}, [output], start).item()
-        command = initial * np.linspace(1.0, 0.8, _SETTLING + 1)
-        inputs = {"Generator.CommandMode": np.full(len(command), mode), name: command}
-        series = runner.run(_SETTLING, step, inputs, [output], start)[:, 0]
-        error = np.sqrt(np.mean((series - command) ** 2)) / max(np.ptp(command), 1e-300)
-        responses.append(InputResponse(input=name, output=output, error=float(error)))
-    return responses
