@@ -128,7 +128,7 @@ nav:
       - Optimisation methods and quantities: reference/optimisation_reference.md
       - Bundled studies: reference/reference_studies.md
       - Python interface: reference/python.md
-      - Upgrading from 0.5: reference/upgrading.md
+      - Upgrading: reference/upgrading.md
       - Architecture: reference/architecture.md
   - Theory:
       - Equations of the model: theory/theory.md

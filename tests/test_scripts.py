@@ -288,7 +288,7 @@ SHORT_FORMS = [
         "parked white_noise # pass",
         {"ADDED": "{'parked': ADDED['parked']}"},
     ),
-    ShortForm("fmu_surge", "less damping # % #"),
+    ShortForm("fmu_against_openfast", "curtailment: TwrBsMyt # % # %"),
     ShortForm(
         "idling_stability out",
         "Without the edgewise ... TTDspSS, (#, #) Hz: [#]",

@@ -21,7 +21,7 @@ class Step(NamedTuple):
 
 def steps(example: Path, out: Path) -> list[Step]:
     study = example / "demo.fowt"
-    record = example / "reference" / "op18.outb"
+    record = example / "reference" / "above_rated.outb"
     fmu = out / "oc4.fmu"
     return [
         Step(
@@ -50,17 +50,17 @@ def steps(example: Path, out: Path) -> list[Step]:
         Step(
             "FMU",
             "The model is exported with its controller as a functional mock-up unit. The check"
-            " validates the file, runs its binary, and compares its statistics with step 2.",
+            " runs its binary, and compares its responses and statistics with step 2.",
             ["fmu", study, "--case", "above_rated", "--check", "-o", fmu],
             fmu,
         ),
         Step(
             "Co-simulation",
-            "FMPy steps the FMU through an OpenFAST simulation at 18 m/s. It gets the recorded"
-            " waves and the uniform wind that explains the recorded rotor torque, so platform"
-            " and tower are the real test. The turbulence across the rotor is not recorded, so"
-            " the standard deviations differ by up to 15 %. Mean surge and mean tower-base shear"
-            " are about 20 % higher, because the FMU has tower drag and that simulation has none.",
+            "FMPy steps the FMU through an OpenFAST simulation of the same load case. It gets the"
+            " recorded waves and the uniform wind that explains the recorded rotor torque, so"
+            " platform and tower are the real test. The turbulence across the rotor is not"
+            " recorded, and the FMU draws its own, so the standard deviations differ more than"
+            " the means.",
             ["simulate", fmu, "--elevation", record, "-o", out / "cosimulation"],
             out / "cosimulation" / "series.png",
         ),

@@ -218,8 +218,10 @@ def test_rosco_s_linearisations_float_at_their_operating_points(rosco, tmp_path)
 @needs_rosco_files
 @pytest.mark.extended
 def test_the_fmu_of_rosco_s_linearisations_has_the_controller(rosco, tmp_path):
-    exported = fowtio.export_fmu(fowtio.build(rosco), tmp_path / "rosco.fmu", wind_speeds=[14.0])
-    assert [finding.passed for finding in check_fmu(exported)] == [True] * 4
+    exported = fowtio.export_fmu(
+        fowtio.build(rosco), tmp_path / "rosco.fmu", wind_speeds=[14.0], check=True
+    )
+    assert [finding.passed for finding in exported.findings] == [True] * 8
     series = fmpy.simulate_fmu(str(tmp_path / "rosco.fmu"), stop_time=900, output_interval=0.5)
     assert series["Rotor.Speed"].mean() == pytest.approx(0.79168, rel=0.02)  # PC_RefSpd
     assert series["Rotor.BladePitch"].std() > np.radians(1.0)
@@ -233,9 +235,9 @@ def test_with_lateral_damping_the_check_compares_every_channel(rosco, tmp_path):
     study = replace(rosco, cases=(replace(rosco.cases[0], wind_speed=18.0),))
     model = replace(fowtio.build(study), additional=damping)
     exported = fowtio.export_fmu(model, tmp_path / "rosco.fmu", wind_speeds=[18.0])
-    finding = check_fmu(exported)[-1]
+    (finding,) = (f for f in check_fmu(exported) if f.name.endswith("load case"))
     assert finding.passed
-    assert "not compared" not in finding.text
+    assert "prevents the comparison" not in finding.text
     assert exported.linearised.result.statistics.select(["T_a[1]"]).minimum == 0
 
 

@@ -42,3 +42,13 @@ def parked(oc4, tmp_path_factory):
         points={"crane": (20.0, 5.0, 15.0), "gangway": (0.0, -3.0, 20.0)},
         versions=("2.0", "3.0"),
     )
+
+
+@pytest.fixture(scope="session")
+def drifting(oc4_folder, tmp_path_factory):
+    """The embedded case in a storm, with a QTF and dynamic lines."""
+    return fowtio.export_fmu(
+        fowtio.build(oc4_folder / "oc4_drift.fowt"),
+        tmp_path_factory.mktemp("drift"),
+        inputs=["elevation", "sea", "platform_force"],
+    )

@@ -15,10 +15,13 @@ from fowtio.export.fmu.tables import (
     PeriodicTable,
     SeaTable,
     TurbulenceTable,
+    ValidRange,
 )
 from model.environment.sea import SeaState
+from model.state_space.equations import WINDS
 from model.state_space.hull_drag import HullDrag
 from model.state_space.line_drag import LineDrag
+from model.state_space.mooring_table import COORDINATES, MooringTable
 from model.state_space.ports import (
     DEVIATIONS,
     DRAG_VELOCITIES,
@@ -27,7 +30,7 @@ from model.state_space.ports import (
     WAVE_FORCES,
 )
 from model.state_space.state_space import StateSpace
-from model.state_space.tension_table import OFFSETS, TensionTable
+from model.state_space.wave_drift import DriftForm
 from model.turbine.control.response import ROTOR_SIGNALS
 
 OMEGA, ZETA, MASS = 0.8, 0.05, 250.0
@@ -85,6 +88,7 @@ WIND_SPEEDS, DRIFT_PER_WIND = (10.0, 14.0), 0.5  # m/s; m of the mean position p
 NOISE_EDGES = np.array([0.1, 0.2, 1.0]) + 0.5 / REPEAT_PERIOD  # Hz, between two lines
 # Bands, sources, and the columns wind, Small and Large, whose sizes differ as forces and angles do.
 NOISE_FACTOR = np.array([[[2, 1e-3, 1e8j], [0, 2e-3, 0]], [[1, 0, 5e7], [0, 1e-3j, 3e7]]])
+RADIUS = 50.0  # m, of the rotor
 NOISE_SCALE, INTENSITY = 2.0, 0.1
 HARMONIC, ROTOR_SPEED = 3.0 - 4.0j, 1.2  # of Small at three times the rotor speed [rad/s]
 _ALONG_X = np.eye(1, 12).reshape(1, 2, 6)
@@ -104,6 +108,15 @@ PLATE = HullDrag(  # one element with K = 1 kg/m, at two operating points
 LINE_DRAG = LineDrag(
     outputs=("T[1]",), growth=np.full(1, 0.5), amplitude=np.ones(1), centre=np.ones(1), corner=0.1
 )
+MOORING = MooringTable(  # from 0 to 2 m, without forces and with a tension of 1 N
+    outputs=("T[1]",),
+    origin=np.zeros(6),
+    to_coordinates=np.eye(6),
+    first=np.zeros(2),
+    step=np.ones(2),
+    coefficients=np.ones((5, 5, 1, 1)) * np.outer(np.eye(7)[6], np.eye(5)[0]),
+)
+DRIFT = DriftForm(signals=np.ones((2, 1)), form=np.zeros((6, 2, 2)))
 
 
 def loaded_oscillator(wind: float) -> StateSpace:
@@ -113,10 +126,18 @@ def loaded_oscillator(wind: float) -> StateSpace:
     wind speed. The loads Small and Large are shown as outputs; Root is Cosine cos ψ + Sine sin ψ.
     """
     plain = oscillator(zeta=wind / 100)
-    columns = ("wind", "Force", "Small", "Large", *WAVE_FORCES, *ROTOR_SIGNALS, SENSED_BLEND)
-    positions = ("Position", "Cosine", "T[1]", *DEVIATIONS, *OFFSETS)
+    columns = (*WINDS, "Force", "Small", "Large", *WAVE_FORCES, *ROTOR_SIGNALS, SENSED_BLEND)
+    positions = ("Position", "Cosine", "T[1]", *DEVIATIONS, *COORDINATES[:2], *DRIFT.names)
     velocities = ("Velocity", "Sine", *LINE_DRAG.filtered_names, *DRAG_VELOCITIES, *SENSED_ROWS)
-    rows = (*positions, *velocities, "Root", "SmallLoad", "LargeLoad")
+    rows = (
+        *positions,
+        *velocities,
+        *COORDINATES[2:],
+        *MOORING.linear_names,
+        "Root",
+        "SmallLoad",
+        "LargeLoad",
+    )
     force = {"wind": DRIFT_PER_WIND * MASS * OMEGA**2, "Force": 1.0, WAVE_FORCES[0]: 1.0}
     mean = DRIFT_PER_WIND * wind
     return replace(
@@ -128,13 +149,13 @@ def loaded_oscillator(wind: float) -> StateSpace:
         mean=np.array([mean * (name in ("Position", "Cosine")) for name in rows]),
         shared_mean=np.array([mean, 0.0]),
         inputs=columns,
-        input_units=("m/s", *["N"] * (len(columns) - 1)),
+        input_units=tuple(WINDS.get(name, "N") for name in columns),
         outputs=rows,
         output_units=("m",) * len(rows),
     )
 
 
-def scheduled(rotor: FmuRotor | None = None) -> Description:
+def scheduled(rotor: FmuRotor | None = None, **limits: float) -> Description:
     """Return an FMU of two operating points with all tables; they have no physical meaning."""
     noise = NoiseTable(
         columns=("wind", "Small", "Large"),
@@ -163,24 +184,19 @@ def scheduled(rotor: FmuRotor | None = None) -> Description:
         ),
         sea_noise=replace(noise, columns=WAVE_FORCES[3:]),
         drag=replace(PLATE, force=1e-9 * PLATE.force),  # too weak to disturb closed forms
-        tension=TensionTable(
-            outputs=("T[1]",),
-            motion=np.eye(2, 6),
-            first=np.zeros(2),
-            step=np.ones(2),
-            coefficients=np.ones((5, 5, 1)),
-        ),
+        mooring=MOORING,
+        drift=DRIFT,
         line_drag=(LINE_DRAG, LINE_DRAG),
         wind_filter=np.array([(100.0, 80.0, 5.0)] * 2),
         rotor=rotor,
+        valid_range=ValidRange(reach=np.full(6, 100.0), rotor_radius=RADIUS, **limits),
     )
     return describe(
         *map(loaded_oscillator, WIND_SPEEDS),
         identifier="Scheduled",
         wind_speed=WIND_SPEEDS,
-        reach=np.full(6, 100.0),
         tables=tables,
-        inputs=("wind", "Force", WAVE_FORCES[0]),
+        inputs=(*WINDS, "Force", WAVE_FORCES[0]),
         model_exchange=rotor is None,
         substep=0.05,
     )

@@ -140,6 +140,13 @@ def test_export_and_check(cli, oc4_folder, tmp_path):
     )
     assert done.code == 0, done.err
     document = json.loads(done.out)
-    assert [c["passed"] for c in document["checks"]] == [True] * 4 + [None]  # no sea inside
+    assert [c["passed"] for c in document["checks"]] == [
+        True,
+        True,
+        None,
+        True,
+        True,
+        True,
+    ]  # no sea inside
     assert "Wave.ForceX" in document["inputs"]
     assert "Wave.Elevation" not in document["inputs"]

@@ -2,12 +2,22 @@
 
 from dataclasses import replace
 
+import fmpy
 import numpy as np
 import pandas as pd
 import pytest
-from fmu_samples import MASS, OMEGA, WIND_SPEEDS, loaded_oscillator, make, scheduled
+from fmu_samples import (
+    DRIFT_PER_WIND,
+    MASS,
+    OMEGA,
+    RADIUS,
+    WIND_SPEEDS,
+    loaded_oscillator,
+    make,
+    scheduled,
+)
 
-from fowtio.errors import FormatError
+from fowtio.errors import FormatError, ModelError
 from fowtio.export.fmu.archive import write_fmu
 from fowtio.export.fmu.simulation.runner import Runner
 from fowtio.validation.fmu.comparison import simulate_fmu
@@ -52,11 +62,55 @@ def test_a_connected_wind_can_fall_to_zero(turbulent):
 
 
 @pytest.mark.parametrize(("offset", "in_range"), [(-0.1, 0), (0.1, 1), (1.9, 1), (2.1, 0)])
-def test_the_status_falls_beyond_the_table_of_tensions(turbulent, offset, in_range):
+def test_the_status_falls_beyond_the_table_of_the_moorings(turbulent, offset, in_range):
     """The table covers 0 to 2 m."""
     with Runner(turbulent) as runner:
         status = runner.run(0, 0.1, {}, ["Status.InRange"], {"Initial.Position": offset})
     assert status.item() == in_range
+
+
+@pytest.mark.parametrize(
+    ("inputs", "in_range"),
+    [
+        ({"Wind.LateralSpeed": -12 * np.tan(np.radians(14))}, 1),
+        ({"Wind.LateralSpeed": -12 * np.tan(np.radians(16))}, 0),
+        ({"Wind.VerticalGradient": 5.9 / RADIUS}, 1),
+        ({"Wind.VerticalGradient": 4.3 / RADIUS, "Wind.LateralGradient": -4.3 / RADIUS}, 0),
+    ],
+)
+def test_the_status_covers_direction_and_gradients_of_the_wind(turbulent, inputs, in_range):
+    """Between two operating points, it is still exactly 0 or 1."""
+    with Runner(turbulent) as runner:
+        assert runner.variables["Status.InRange"].variability == "discrete"
+        wind = {"Wind.Speed": 12.0, **inputs}
+        status = runner.run(0, 0.1, wind, ["Status.InRange"], {"Initial.Position": 1.0})
+    assert status.item() == in_range
+
+
+def test_the_status_falls_above_the_cut_out_wind_speed(tmp_path):
+    with Runner(write_fmu(scheduled(cut_out=12.0), tmp_path / "low.fmu")) as runner:
+        status = [
+            runner.run(0, 0.1, {"Wind.Speed": wind}, ["Status.InRange"], {"Initial.Position": 1.0})
+            for wind in (12.4, 12.6)
+        ]
+    assert np.ravel(status).tolist() == [1, 0]
+
+
+def test_model_exchange_changes_the_status_at_events(turbulent):
+    """The oscillator swings out of the table of its moorings, which ends at 0, and back."""
+    start = {"Initial.Position": 1.0, "Wind.TurbulenceIntensity": 0.0}
+    found = fmpy.simulate_fmu(
+        turbulent, fmi_type="ModelExchange", stop_time=8.0, output_interval=0.01, start_values=start
+    )
+    deviation = found["Position"] - DRIFT_PER_WIND * WIND_SPEEDS[0]
+    clear = np.abs(deviation) > 0.02  # an event comes at most one output interval late
+    assert np.array_equal(found["Status.InRange"][clear], deviation[clear] > 0)
+    assert set(found["Status.InRange"]) == {0.0, 1.0}
+
+
+def test_a_step_that_would_block_the_importer_is_refused(turbulent):
+    with Runner(turbulent, silent=True) as runner, pytest.raises(ModelError, match="3600 s"):
+        runner.run(1, 1e6, {}, ["Position"])
 
 
 def test_a_table_of_inputs(turbulent, cli, tmp_path):

@@ -5,6 +5,7 @@ from dataclasses import replace
 import numpy as np
 import pandas as pd
 import pytest
+from benches import finding_of
 from fmu_samples import MASS, OMEGA, PLATE, loaded_oscillator, make
 from scipy.integrate import solve_ivp
 from scipy.signal import find_peaks
@@ -12,9 +13,9 @@ from scipy.signal import find_peaks
 import fowtio
 from fowtio.export.fmu.archive import write_fmu
 from fowtio.export.fmu.build_tables import drag_of
-from fowtio.export.fmu.check import check_releases
 from fowtio.export.fmu.simulation.runner import Runner
 from fowtio.export.fmu.tables import FmuTables
+from fowtio.export.fmu.trials.releases import release_trial
 from fowtio.formats.openfast.output import read_output
 from model.dynamics.dofs import PLATFORM
 from model.hydro.drag.elements import steady_drag
@@ -225,14 +226,14 @@ def test_directional_derivatives_include_the_drag(tmp_path):
 
 @pytest.mark.parametrize("fault", ["drag", "initial"])
 def test_the_check_of_releases_finds_a_wrong_binary(storm, tmp_path, fault):
-    assert check_releases(storm, storm.files["2.0"]).passed
+    assert finding_of(release_trial, storm).passed
     tables, (modes,) = storm.description.tables, storm.description.points
     if fault == "drag":
         tables = replace(tables, drag=replace(tables.drag, force=0.5 * tables.drag.force))
     else:
         modes = replace(modes, initial=0.9 * modes.initial)
     wrong = replace(storm.description, tables=tables, points=(modes,))
-    assert not check_releases(storm, write_fmu(wrong, tmp_path / "wrong.fmu")).passed
+    assert not finding_of(release_trial, storm, write_fmu(wrong, tmp_path / "wrong.fmu")).passed
 
 
 def test_steady_wind_in_still_water(oc4_folder, tmp_path):
@@ -242,7 +243,7 @@ def test_steady_wind_in_still_water(oc4_folder, tmp_path):
     results = fowtio.analyse(fowtio.build(oc4_folder / "oc4_operating.fowt"), [case])
     exported = fowtio.export_fmu(results, tmp_path, inputs=["wind", "wave_force"], wind_speeds=[])
     assert exported.linearised.point.modes.damping_ratio.min() < 0
-    assert check_releases(exported, exported.files["2.0"]).passed
+    assert finding_of(release_trial, exported).passed
     with Runner(exported.files["2.0"]) as runner:
         surge = runner.run(3000, 1.0, {}, ["Platform.Surge"], {"Initial.Surge": 5.0})
     assert np.ptp(surge[-300:]) < 0.5 * np.ptp(surge[:300])

@@ -6,24 +6,20 @@ from itertools import pairwise
 
 import numpy as np
 import pytest
+from benches import bench_of, finding_of
 from fmu_samples import make
 from scipy.optimize import least_squares
 
 import fowtio
 from fowtio.errors import ModelError
-from fowtio.export.fmu.accuracy import accuracy_alerts, channel_errors
 from fowtio.export.fmu.archive import write_fmu
-from fowtio.export.fmu.check import (
-    MAGNITUDE,
-    PHASE,
-    check_file,
-    check_fmu,
-    check_inputs,
-    compare_responses,
-)
+from fowtio.export.fmu.check import check_fmu
 from fowtio.export.fmu.export import export_fmu
 from fowtio.export.fmu.report import export_document
 from fowtio.export.fmu.simulation.runner import Runner
+from fowtio.export.fmu.trials.inputs import input_trial
+from fowtio.export.fmu.trials.suite import standard_trial
+from fowtio.export.fmu.trials.waves import MAGNITUDE, PHASE, compare_responses
 from fowtio.report.terminal import to_text
 from fowtio.study.building.operating_points import assemble_study
 from fowtio.validation.fmu.comparison import simulate_fmu
@@ -40,13 +36,14 @@ from model.system.assemble import natural_modes
 pytestmark = pytest.mark.extended
 
 STILL = {"Wave.ForceY": 1e-9}  # a wave from outside, however small, ends the internal sea
-LINEAR = {"Settings.LinearDrag": 1}  # to compare with linear equations, and for steps of any length
+# To compare with linear equations, and for steps of any length
+LINEAR = {"Settings.LinearDrag": 1, "Settings.LinearMooring": 1}
 MOTIONS = [f"Platform.{d.capitalize()}" for d in PLATFORM_DOFS]
 
 
 def test_files_follow_the_rules(parked):
     """Rules of the standard, of both versions."""
-    findings = [f for path in parked.files.values() for f in check_file(path)]
+    findings = [finding_of(standard_trial, parked, path) for path in parked.files.values()]
     assert len(findings) == 2
     assert all(f.passed for f in findings), findings
 
@@ -62,10 +59,7 @@ def test_responses(parked, version, driven):
     """RAOs by wave forces and by the wave elevation within 2 % and 2 degrees, between the data
     too.
     """
-    found = _beside_the_model(parked, compare_responses(parked, parked.files[version], driven))
-    assert found.counted.any(axis=0).sum() >= 10  # the channels that head waves move
-    assert found.magnitude_error().max() < MAGNITUDE
-    assert found.phase_error().max() < PHASE
+    _assert_raos(parked, parked.files[version], driven, channels=10)  # those that head waves move
 
 
 def test_short_waves_give_no_force_through_the_elevation(parked):
@@ -76,19 +70,6 @@ def test_short_waves_give_no_force_through_the_elevation(parked):
         for omega in (np.linspace(0.1, 3.0, 100), np.linspace(3.6, 2 * np.pi, 100))
     )
     assert np.all(above < 0.01 * inside)
-
-
-def test_the_own_check_finds_a_wrong_state_space(parked):
-    """A factor of 1.04 on all outputs is an error of 4 %, up to that of the fits themselves."""
-    assert {e.waves for e in parked.errors} == {"sea", "elevation"}
-    assert max(e.excess for e in parked.errors) < 1
-    assert "fmu_error" not in [alert.code for alert in parked.alerts]
-    (space,), own = parked.linearised.linear, max(e.error for e in parked.errors)
-    wrong = replace(space, c=1.04 * space.c, d=1.04 * space.d)
-    errors = channel_errors(replace(parked.linearised, linear=(wrong,)))
-    assert [e.std for e in errors] == pytest.approx([0.04] * len(errors), abs=1.04 * own)
-    assert "more than 3 %" in next(accuracy_alerts(errors)).message
-    assert not export_document(replace(parked, errors=tuple(errors))).passed
 
 
 @pytest.mark.slow
@@ -119,8 +100,8 @@ def test_other_studies(oc4_folder, tmp_path, study):
     findings = check_fmu(
         export_fmu(model, tmp_path / "other.fmu", inputs=("wave_force", "elevation"))
     )
-    assert all(f.passed for f in findings[:-1]), findings
-    assert findings[-1].passed is None  # the load case, which needs the internal sea
+    # The load case needs the internal sea.
+    assert all(f.passed for f in findings if not f.name.endswith("load case")), findings
 
 
 @pytest.mark.slow
@@ -131,9 +112,7 @@ def test_a_rigid_tower(oc4, tmp_path):
     six = assemble_study(replace(oc4.model.source.study, dofs=PLATFORM_DOFS))
     exported = export_fmu(six, tmp_path, case="white_noise", inputs=["wave_force"])
     description, path = exported.description, exported.files["2.0"]
-    compared = _beside_the_model(exported, compare_responses(exported, path, "wave_force"))
-    assert compared.magnitude_error().max() < MAGNITUDE
-    assert compared.phase_error().max() < PHASE
+    _assert_raos(exported, path, "wave_force", channels=6)
     assert not any(
         n.startswith("Tower.TopDeflection") for n in (v.name for v in description.variables)
     )
@@ -386,10 +365,12 @@ def test_tensions_under_a_steady_force(parked, force):
     names = [f"Mooring.{end}Tension[{k}]" for end in ("Fairlead", "Anchor") for k in (1, 2, 3)]
     loads = STILL | {f"Platform.ExternalForce{a}": f for a, f in pull.items()}
     with Runner(parked.files["3.0"]) as runner:
-        found = runner.run(1, 1e6, loads, MOTIONS + names, LINEAR)[1]
+        found = runner.run(
+            0, 1.0, loads, MOTIONS + names, {"Settings.LinearDrag": 1}, settling=2e4
+        )[0]
     state = mooring_state(system.mooring, found[:6])
     known = np.concatenate([state.fairlead_tension, state.anchor_tension])
-    assert np.hypot(*found[:2]) > 8  # m: straight on from the mean position, they err by over 10 %
+    assert np.hypot(*found[:2]) > 7  # m: straight on from the mean position, they err by over 10 %
     assert np.allclose(found[6:], known, rtol=0.01)  # heave and rotations are linear
 
 
@@ -412,9 +393,11 @@ def test_without_moorings_the_fairleads_are_points(oc4, tmp_path):
 @pytest.mark.slow
 def test_the_exciting_drag_follows_the_wind_speed(oc4, tmp_path):
     """Turbulence raises the heave drag by 40 % from 11 to 24 m/s. Without it heave errs by 3 %."""
-    exported = export_fmu(oc4, tmp_path / "two.fmu", case="operating", wind_speeds=[24.0])
+    exported = export_fmu(
+        oc4, tmp_path / "two.fmu", case="operating", wind_speeds=[24.0], check=True
+    )
     errors = [e for e in exported.errors if e.channel == "PtfmHeave" and e.wind_speed == 24]
-    assert {e.waves for e in errors} >= {"sea", "elevation"}
+    assert {e.source for e in errors} == {"Wave.Elevation"}
     assert max(e.error for e in errors) < 0.01
 
 
@@ -503,10 +486,10 @@ def test_a_chosen_lead_time(oc4_folder, tmp_path, lead_time, std_error, severity
 
 
 def test_the_check_finds_exchanged_inputs(parked, tmp_path):
-    assert check_inputs(parked, parked.files["3.0"]).passed
+    assert finding_of(input_trial, parked, parked.files["3.0"]).passed
     *others, lateral, vertical = parked.description.input_column
     exchanged = replace(parked.description, input_column=(*others, vertical, lateral))
-    finding = check_inputs(parked, write_fmu(exchanged, tmp_path / "wrong.fmu"))
+    finding = finding_of(input_trial, parked, write_fmu(exchanged, tmp_path / "wrong.fmu"))
     assert not finding.passed
     named = [v.name for v in exchanged.of_kind("input") if v.name in finding.text]
     assert named == ["Point.gangway.ForceY", "Point.gangway.ForceZ"]
@@ -542,7 +525,7 @@ def test_a_reduced_model(parked, tmp_path):
     """Balanced reduction: fewer states, and motions that stay within the bound's order."""
     from model.state_space.state_space import reduce_balanced, transfer_functions
 
-    (full,) = parked.linearised.linear
+    (full,) = parked.linearised.spaces
     order = int(0.7 * full.order)
     small, _, bound = reduce_balanced(full, order)
     assert small.order == order
@@ -589,14 +572,14 @@ def _sea_lines(path, start):
     return np.fft.rfft(series[2 * 36000 : 3 * 36000], axis=0) / 18000, period
 
 
-def _beside_the_model(exported, comparison):
-    """Return a comparison of RAOs with those of the frequency-domain equations, without any fit."""
-    solved, omega = exported.linearised.solved[0], comparison.omega
-    equations, outputs = solved.equations, solved.equations.outputs
-    rows = [outputs.names.index(name) for name in comparison.channels]
-    raos = (equations.responses(omega)[1] @ solved.waves.loads(equations, omega, [0]))[:, rows, 0]
-    counted = excited(np.abs(raos), [outputs.units[k] for k in rows])
-    return replace(comparison, model=raos, counted=counted)
+def _assert_raos(exported, path, source, channels):
+    """Compare the binary's RAOs with those of the frequency-domain equations, without any fit."""
+    with bench_of(exported, path) as bench:
+        raos = compare_responses(bench, source)
+    magnitude, phase = raos.deviations(raos.of_equations)
+    assert np.count_nonzero(magnitude) >= channels
+    assert magnitude.max() < MAGNITUDE
+    assert phase.max() < PHASE
 
 
 def _gain(found, omega):
@@ -629,4 +612,4 @@ def test_modes_that_head_seas_do_not_excite_do_not_prevent_the_check(oc4_folder,
     """Sway would need more than an hour to decay, but it is at rest by symmetry."""
     deck = oc4_folder / "input" / "oc4.fst"
     result = cli("fmu", deck, "--inputs", "sea", "--check", "--json", "-o", tmp_path / "oc4.fmu")
-    assert [check["passed"] for check in json.loads(result.out)["checks"]] == [True, True, True]
+    assert [check["passed"] for check in json.loads(result.out)["checks"]] == [True] * 4

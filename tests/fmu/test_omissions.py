@@ -5,12 +5,13 @@ from dataclasses import replace
 
 import numpy as np
 import pytest
+from benches import bench_of
 
 import fowtio
-from fowtio.export.fmu.build_tables import _tensions
-from fowtio.export.fmu.check import Finding, _not_simulated, check_fmu, simulate_load_case
+from fowtio.export.fmu.check import check_fmu
 from fowtio.export.fmu.report import export_document
 from fowtio.export.fmu.simulation.runner import Runner
+from fowtio.export.fmu.trials.load_case import LoadCaseRecords
 from model.dynamics.force import ConstantMatrices
 from model.mooring.system import mooring_state
 from model.state_space.ports import fairlead_points
@@ -33,10 +34,8 @@ def test_a_changed_model_is_exported_as_changed(oc4, oc4_loads, tmp_path):
     )
     assert tension == pytest.approx(changed, rel=1e-3)  # the FMU interpolates in a table
     assert tension < 0.8 * original
-    unchecked = Finding(name="load case", passed=None, text=_not_simulated(exported))
-    document = export_document(exported, [unchecked])
-    assert document.passed
-    assert document.summary[-1].rows[0][1] == "not checked: its sea or its turbulence is not inside"
+    assert export_document(exported).passed
+    assert [finding.passed for finding in exported.findings] == [True, None]  # no sea inside
     (alert,) = (a for a in exported.alerts if "winch" in a.message)
     assert (alert.severity, alert.code) == ("info", "fmu_omission")
     with zipfile.ZipFile(path) as archive:
@@ -49,7 +48,8 @@ def test_dynamic_lines_in_a_storm(oc4_folder, tmp_path):
     exported = fowtio.export_fmu(model, tmp_path, case="storm", inputs=["sea"])
     assert exported.linearised.result.response.lines is not None
     assert max(error.excess for error in exported.errors) < 1
-    found = simulate_load_case(exported, exported.files["2.0"], seeds=3)
+    with bench_of(exported) as bench:
+        found = LoadCaseRecords(bench, exported.linearised.case).errors(hours=3)
     assert {"T[1]", "T[2]", "T_a[2]"} <= {each.channel for each in found}
     assert not [str(each) for each in found if each.excess > 1]
 
@@ -57,13 +57,12 @@ def test_dynamic_lines_in_a_storm(oc4_folder, tmp_path):
 def test_an_undamped_resonance_is_reported(oc4_folder, tmp_path):
     """Heave of the TLP lies above its coefficients, where nothing damps it."""
     model = fowtio.build(oc4_folder.parent / "mit_tlp/tlp.fowt")
-    exported = fowtio.export_fmu(model, tmp_path, case="storm", inputs=["sea"])
-    assert max(error.excess for error in exported.errors) < 1
+    exported = fowtio.export_fmu(model, tmp_path, case="storm", inputs=["sea"], check=None)
     (alert,) = (a for a in exported.alerts if "omit the resonance" in a.message)
     assert alert.severity == "warning"
-    assert max(e.undamped for e in exported.errors if e.channel == "T[3]") > 0.1  # a side tendon
-    assert max(e.undamped for e in exported.errors if e.channel == "PtfmSurge") < 0.01
-    assert max(e.undamped for e in exported.errors if e.channel == "TwrBsFzt") > 0.5
+    assert alert.effect > 0.5
+    assert "TwrBsFzt" in alert.message
+    assert "PtfmSurge" not in alert.message
 
 
 @pytest.mark.slow
@@ -89,7 +88,7 @@ def test_the_internal_sea_has_the_spectrum_of_the_load_case(oc4, tmp_path):
     below = np.exp(-1.25 * (2 * np.pi / 10.0 / np.array([0.45, 1.2])) ** 4)  # parts of the variance
     assert elevation.var() == pytest.approx((7 / 4) ** 2 * np.diff(below)[0], rel=0.002)  # one line
     assert flags == [1, 1, 1, 0, 0, 1, 1]  # the drag holds at any wave height
-    assert [finding.passed for finding in check_fmu(exported)] == [True] * 4
+    assert [finding.passed for finding in check_fmu(exported)] == [True] * 5
 
 
 def test_fairlead_forces_from_outside_keep_their_levers(oc4, tmp_path):
@@ -117,28 +116,11 @@ def test_still_water_is_reported(oc4_folder, tmp_path):
     case = fowtio.LoadCase(name="still", wind_speed=0.0, turbulence=None, sea=still)
     results = fowtio.analyse(fowtio.build(oc4_folder / "oc4_moordyn.fowt"), [case])
     exported = fowtio.export_fmu(results, tmp_path, inputs=["sea"])
-    assert max(error.excess for error in exported.errors) < 1
     text = "lacks the line dynamics"
     assert [a.severity for a in exported.alerts if text in a.message] == ["warning"]
     with Runner(exported.files["2.0"]) as runner:
         flags = [runner.run(1, 0.1, {}, ["Status.InRange"], {"Sea.Hs": h})[-1, 0] for h in (0, 2)]
     assert flags == [1, 0]
-
-
-def test_the_tension_table_shrinks_for_short_lines(oc4_loads, monkeypatch):
-    """Lines that have no solution beyond 16 m get the largest table of the series within that."""
-    point = oc4_loads["storm"].point
-
-    def short_lines(system, offset, **options):
-        if np.abs(offset - point.mean.mooring.offset)[..., :2].max() > 16.0:
-            raise ValueError("no solution")
-        return mooring_state(system, offset, **options)
-
-    monkeypatch.setattr("model.state_space.tension_table.mooring_state", short_lines)
-    table = _tensions([point], 0, np.full(6, 40.0))
-    assert table.first == pytest.approx([-15.0, -15.0])
-    tension = table._tangent(np.zeros(2))[0][:3]
-    assert tension == pytest.approx(point.mean.mooring.fairlead_tension, rel=1e-5)  # whole newtons
 
 
 @pytest.mark.parametrize(

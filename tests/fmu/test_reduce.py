@@ -13,7 +13,6 @@ from model.environment.wind import WindState
 from model.hydro.coefficients import HydroCoefficients
 from model.hydro.radiation import retardation_transform
 from model.state_space.excitation import fit_excitation
-from model.state_space.ports import DEVIATIONS
 from model.state_space.radiation.fit import fit_radiation
 from model.state_space.radiation.passivity import min_damping
 from model.state_space.rational import (
@@ -32,7 +31,6 @@ from model.state_space.state_space import (
     reduce_balanced,
     transfer_functions,
 )
-from model.state_space.tension_table import TensionTable
 from model.state_space.wind_filter import averaging_filter, filter_response, rotor_gain
 
 POLES = np.array([-0.3 + 0j, -0.1 + 0.7j, -0.2 + 1.6j])
@@ -382,19 +380,3 @@ def test_a_singular_added_mass_does_not_spoil_the_waves():
     known = retardation_transform(hydro, omega)[:, 2, 2]
     error = np.abs(_fit_alone(hydro)(omega)[:, 2, 2] - known)
     assert error.max() < 0.02 * np.abs(known).max()  # the tolerance of a response
-
-
-def test_a_tension_table_keeps_the_mean_slope():
-    """T = x³ has no slope at x = 0, and the mean slope 3 σ² in a Gaussian motion."""
-    x = np.arange(-7.0, 8.0)
-    table = TensionTable(
-        outputs=("T[1]",),
-        motion=np.eye(2, 6),
-        first=np.full(2, -6.0),
-        step=np.ones(2),
-        coefficients=np.tile((x**3 - x)[:, None, None], (1, len(x), 1)),  # B-splines of x³
-    )
-    space = _space(-np.eye(6), np.eye(6), np.vstack([5 * np.eye(1, 6), np.eye(6)]))
-    space = replace(space, outputs=("T[1]", *DEVIATIONS))
-    found = table.complement(space, np.zeros(6), np.zeros(6), np.diag([0.49, 1, 0, 0, 0, 0]))
-    assert found.c[0] == pytest.approx((5 - 3 * 0.49) * np.eye(6)[0], abs=1e-9)

@@ -9,18 +9,20 @@ from pathlib import Path
 import fatpack
 import numpy as np
 import pytest
+from benches import finding_of
 from fmu_samples import WIND_SPEEDS, make, scheduled
 from rotor_in_wind import simulate
 
 import fowtio
 from fowtio.analysis.operating_point import solve_operating_points
-from fowtio.errors import ModelError
+from fowtio.errors import FormatError, ModelError
 from fowtio.export.fmu.archive import write_fmu
-from fowtio.export.fmu.check import simulate_load_case
 from fowtio.export.fmu.export import export_fmu
+from fowtio.export.fmu.report import export_document
 from fowtio.export.fmu.simulation.discon import BladedController
 from fowtio.export.fmu.simulation.runner import Runner
 from fowtio.export.fmu.tables import FmuTables, rotor_table
+from fowtio.export.fmu.trials.load_case import load_case_trial
 from fowtio.study.building.model import build as build_model
 from fowtio.study.building.operating_points import assemble_study
 from fowtio.study.study_file import load
@@ -124,6 +126,7 @@ def test_pitch_and_torque_from_outside(rotor, tmp_path):
     [
         (2, 3e6, "Generator.Power", 3e6),
         (2, 0.0, "Generator.Torque", 0.0),
+        (3, 3e6, "Generator.Power", 3e6),
         (1, 3e6, "Generator.Torque", 25e3),
     ],
 )
@@ -141,11 +144,76 @@ def test_a_command_holds_while_the_controller_keeps_the_speed(
     names = [output, "Rotor.Speed", "Rotor.BladePitch"]
     with Runner(path) as runner:
         found = runner.run(len(t) - 1, CONTROL_STEP, {"Wind.Speed": WIND, **inputs}, names)
-    assert found[(t > 20.15) & (t < 219.9), 0] == pytest.approx(expected, abs=1e-3)
+    # At a set-point, the torque rises only when the controller is called.
+    slack = 1e-3 * expected if mode == 2 else 0.0
+    assert found[(t > 20.15) & (t < 219.9), 0] == pytest.approx(expected, abs=1e-3 + slack)
     before, commanded, after = found[[190, 2190, 5000]]
     assert commanded[1] == pytest.approx(rotor.controller.pitch.speed, rel=1e-3)
     assert commanded[2] > before[2] + np.radians(1.0)
     assert after == pytest.approx(before, rel=2e-3)
+
+
+def test_a_set_point_is_an_upper_limit(rotor, tmp_path):
+    """In a lull, the turbine runs as it would without a set-point. A forced power stalls it."""
+    path = _rotor_fmu(rotor, tmp_path / "rotor.fmu", controller=True)
+    t = np.arange(5001) * CONTROL_STEP
+    wind = np.interp(t, [40, 60, 260, 280], [WIND, 8.0, 8.0, WIND])
+    with Runner(path) as runner:
+        free, limited, forced = (
+            runner.run(
+                len(t) - 1,
+                CONTROL_STEP,
+                {"Wind.Speed": wind, "Generator.CommandMode": mode, "Generator.PowerCommand": 3e6},
+                ["Generator.Power", "Rotor.Speed"],
+            )
+            for mode in (0, 2, 3)
+        )
+    assert limited[:, 0].max() == pytest.approx(3e6)
+    assert limited[2590] == pytest.approx(free[2590], rel=0.01)  # the smoother shifts its speed
+    assert limited[-1] == pytest.approx([3e6, rotor.controller.pitch.speed], rel=1e-3)
+    assert forced[:, 1].min() < 0.1 * limited[:, 1].min()
+
+
+@pytest.mark.parametrize("unused", [0.0, 4.5e6])
+def test_a_change_of_the_mode_passes_no_other_mode(rotor, tmp_path, unused):
+    """Between the modes 0 and 2 lies the torque command, which is zero."""
+    rows = [(0, 0, unused), (30, 0, unused), (31, 2, 4.5e6), (60, 2, 4.5e6), (61, 0, unused)]
+    lines = [f"{time},{mode},{power}\n" for time, mode, power in rows]
+    table = tmp_path / "commands.csv"
+    table.write_text("Time (s),Generator.CommandMode,Generator.PowerCommand\n" + "".join(lines))
+    path = _rotor_fmu(rotor, tmp_path / "rotor.fmu", controller=True)
+    found = simulate_fmu(path, inputs=table, duration=90.0, step=0.5, outputs=["Generator.Power"])
+    power = dict(zip(found.time, found.values[:, 0], strict=True))
+    assert min(power.values()) == pytest.approx(4.5e6, rel=1e-3)
+    assert [power[30.5], power[31.0], power[60.5]] == pytest.approx([5e6, 4.5e6, 4.5e6], rel=1e-3)
+
+
+@pytest.mark.parametrize("mode", [7.0, 1.5, -1.0])
+def test_an_unknown_mode_is_refused(rotor, tmp_path, mode):
+    path = _rotor_fmu(rotor, tmp_path / "rotor.fmu", controller=True)
+    with Runner(path, silent=True) as runner:
+        assert runner.variables["Generator.CommandMode"].variability == "discrete"
+        with pytest.raises(ModelError, match=f"Generator.CommandMode cannot be {mode:g}"):
+            runner.run(1, 0.1, {"Generator.CommandMode": mode}, ["Rotor.Speed"])
+    table = tmp_path / "commands.csv"
+    table.write_text(f"Time (s),Generator.CommandMode\n0,0\n5,{mode}\n9,0\n")
+    with pytest.raises(FormatError, match=r"commands\.csv"):
+        simulate_fmu(path, inputs=table)
+
+
+def test_the_status_falls_in_an_overspeed(rotor, tmp_path):
+    limit = 1.05 * rotor.controller.pitch.speed
+    winds = [RotorInWind(rotor=rotor, speed=speed, disk_wind_std=0.0) for speed in WIND_SPEEDS]
+    table = rotor_table(winds, WIND_SPEEDS, rotor.performance, controller=True, step=0.05)
+    description = scheduled(table, overspeed=limit)
+    unloaded = {"Wind.Speed": WIND, "Generator.CommandMode": 2}
+    outputs = ["Generator.Speed", "Status.InRange"]
+    with Runner(write_fmu(description, tmp_path / "rotor.fmu")) as runner:
+        speed, status = runner.run(600, 0.1, unloaded, outputs, {"Settings.LinearMooring": 1}).T
+    speed /= rotor.gear_ratio
+    assert speed.max() > limit
+    clear = np.abs(speed / limit - 1) > 0.01  # the generator of this sample slips
+    assert np.array_equal(status[clear], speed[clear] < limit)
 
 
 @pytest.mark.extended
@@ -153,7 +221,9 @@ def test_the_shaft_torque_after_a_step_of_the_generator_torque(oc4_folder, tmp_p
     """Two inertias on a spring, with the data of NREL/TP-500-38060: 1.7 Hz with flexible blades."""
     model = fowtio.build(oc4_folder / "oc4_operating.fowt")
     case = replace(model.source.load_cases[2], turbulence=None)
-    exported = export_fmu(fowtio.analyse(model, [case]), tmp_path, inputs=["wind"])
+    exported = export_fmu(
+        fowtio.analyse(model, [case]), tmp_path, inputs=["wind"], wind_speeds=[], check=None
+    )
     t = np.arange(12001) * 0.01
     names = ["Drivetrain.ShaftTorque", "Generator.Speed", "Generator.Power"]
     command = {"Generator.CommandMode": np.where(t < 10, 0.0, 1.0), "Generator.TorqueCommand": 30e3}
@@ -217,10 +287,12 @@ def test_the_rotor_inside_is_that_of_the_heeled_turbine(oc4_folder, tmp_path):
     """In steady wind the FMU stays at the operating point, and a slow gust gives its RAOs."""
     model = fowtio.build(oc4_folder.parent / "scorecard/spar_5mw/study.fowt")
     case = replace(model.source.load_cases[1], turbulence=None)  # with shear and a yaw error
-    exported = export_fmu(fowtio.analyse(model, [case]), tmp_path / "op.fmu", inputs=["wind"])
+    exported = export_fmu(
+        fowtio.analyse(model, [case]), tmp_path / "op.fmu", inputs=["wind"], wind_speeds=[]
+    )
     result = exported.linearised.result
     assert "flap1_collective" in result.point.system.dofs
-    assert max(error.excess for error in exported.errors) < 1
+    assert export_document(exported).passed
     outputs = {v.channel: v.name for v in exported.description.of_kind("output")}
     names = ["PtfmPitch", "BldPitch1", "RtAeroFxh", "TwrBsMyt", "YawBrMxp"]
     k, time = np.searchsorted(result.omega, 0.1), np.arange(20001) * 0.1
@@ -241,14 +313,15 @@ def test_the_fmu_alone_reproduces_a_load_case(oc4_folder, tmp_path):
     """Elastic rotor, controller, turbulence and sea: σ within 3 % and DELs within 5 %."""
     model = fowtio.build(oc4_folder / "oc4_operating.fowt")
     results = fowtio.analyse(model, model.source.load_cases[2:])
-    exported = export_fmu(results, tmp_path, inputs=["sea", "turbulence"])
-    assert max(error.excess for error in exported.errors) < 1
+    exported = export_fmu(
+        results, tmp_path, inputs=["sea", "turbulence"], wind_speeds=[], check=None
+    )
     # The simulated rotor lacks the rotational sampling, which must not reduce σ of the thrust.
     result = exported.linearised.result
     spectrum = result.spectra[:, result.channels.index("RtAeroFxh")]
     std = np.sqrt(np.trapezoid(spectrum, result.omega))
     assert std < result.statistics.select(["RtAeroFxh"]).std[0] < 1.02 * std
-    found = simulate_load_case(exported, exported.files["2.0"])
+    found = finding_of(load_case_trial, exported).errors
     assert {"PtfmYaw", "RootMxb1", "YawBrMzp", "BldPitch1"} <= {each.channel for each in found}
     assert not [str(each) for each in found if each.excess > 1]
 
@@ -257,7 +330,9 @@ def test_the_fmu_alone_reproduces_a_load_case(oc4_folder, tmp_path):
 def test_a_ramp_of_the_wind(oc4_folder, tmp_path):
     """The deck's controller inside, from 8 to 18 m/s: the equilibria in steady wind."""
     model = assemble_study(fowtio.load(oc4_folder / "oc4_operating.fowt"))
-    exported = export_fmu(model, tmp_path / "ramp.fmu", case="op08", inputs=("wind",))
+    exported = export_fmu(
+        model, tmp_path / "ramp.fmu", case="op08", inputs=("wind",), wind_speeds=[12.0, 18.0]
+    )
     points, hold, ramp = exported.linearised.points, 40000, 6000  # steps of 0.1 s
     speeds = [point.wind_speed for point in points]
     wind = [np.full(hold, speeds[0])]
@@ -299,7 +374,7 @@ def rosco_errors(oc4_folder, tmp_path_factory):
     model = assemble_study(fowtio.load(oc4_folder / "oc4_records.fowt"))
     path = tmp_path_factory.mktemp("rosco") / "turbine.fmu"
     inputs = ("elevation", "sea", "wind", "turbulence", "rotor")
-    export_fmu(model, path, case="op12", controller="none", inputs=inputs)
+    export_fmu(model, path, case="op12", controller="none", inputs=inputs, wind_speeds=[8.0, 18.0])
     errors = {}
     for case in ("op08", "op12", "op18"):
         record = oc4_folder / "reference" / f"{case}.outb"

@@ -1,7 +1,7 @@
 """The FMU against OpenFAST in large motions; see docs/validation/export_validation.md.
 
-python -m validation.scripts.fmu_against_openfast           # prints the table, draws the figure
-python -m validation.scripts.fmu_against_openfast FOLDER    # renews the records; OpenFAST runs there
+python -m validation.scripts.fmu_against_openfast         # prints the table
+python -m validation.scripts.fmu_against_openfast FOLDER  # renews the records; OpenFAST runs there
 """
 
 from __future__ import annotations
@@ -10,11 +10,14 @@ import re
 import sys
 from dataclasses import replace
 from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import NamedTuple
 
 import numpy as np
 
 import fowtio
 from fowtio.events import Release
+from fowtio.export.fmu.simulation.simulate import Simulation, reference_series
 from fowtio.formats.openfast.output import write_outb
 from fowtio.openfast.runs import Plan, find_program, record, run_all, write_runs
 
@@ -24,6 +27,33 @@ RELEASE = 20.0  # m of surge
 SET_POINT, RATED_POWER = 3e6, 5e6  # W
 _MOTIONS = ("Wave1Elev", "PtfmSurge", "PtfmHeave", "PtfmPitch", "TTDspFA", "TwrBsMyt", "T[2]")
 _ROTOR = ("Wind1VelX", "RotSpeed", "BldPitch1", "GenPwr", "RtAeroFxh", "RtAeroMxh")
+
+
+class Pair(NamedTuple):
+    """One channel of OpenFAST and of the FMU over time [s], in SI units."""
+
+    time: np.ndarray
+    reference: np.ndarray
+    fmu: np.ndarray
+
+    def after(self, start: float) -> Pair:
+        """Return the part from a time [s] on."""
+        return Pair(*(values[self.time >= start] for values in self))
+
+    @property
+    def mean_error(self) -> float:
+        """Relative error of the mean."""
+        return float(self.fmu.mean() / self.reference.mean() - 1)
+
+    @property
+    def std_error(self) -> float:
+        """Relative error of σ."""
+        return float(self.fmu.std() / self.reference.std() - 1)
+
+    @property
+    def rms_error(self) -> float:
+        """Root mean square of the difference, over σ of OpenFAST."""
+        return float(np.sqrt(np.mean((self.fmu - self.reference) ** 2)) / self.reference.std())
 
 
 def write_records(folder: Path) -> None:
@@ -37,7 +67,7 @@ def write_records(folder: Path) -> None:
     write_record(operating, curtailment, folder / "curtailed", "curtailed", _MOTIONS + _ROTOR)
 
     demo_cases = fowtio.load(OC4 / "demo.fowt").cases
-    demo = Plan(cases=["above_rated"], duration=1800.0, transient=300.0)
+    demo = Plan(cases=["above_rated"], duration=900.0, transient=150.0)
     study = replace(operating, cases=demo_cases)
     write_record(study, demo, folder / "demo", "above_rated", _MOTIONS + _ROTOR)
 
@@ -82,6 +112,75 @@ def _derate(discon: Path) -> None:
     discon.write_text(constant_power + "".join(lines), "utf-8")
 
 
+def recorded(name: str, channel: str) -> tuple[np.ndarray, np.ndarray]:
+    """Return the time from zero [s], and the values in SI units of a channel of a record."""
+    return reference_series(fowtio.read_timeseries(RECORDS / f"{name}.outb"), channel)
+
+
+def beside(simulation: Simulation, name: str, channel: str) -> Pair:
+    """Return a channel of a record and of the FMU, as long as both last."""
+    time, reference = recorded(name, channel)
+    both = time <= simulation.time[-1]
+    values = simulation.values[:, simulation.channels[channel]]
+    return Pair(time[both], reference[both], np.interp(time[both], simulation.time, values))
+
+
+def release(folder: Path, linear: bool = False) -> Pair:
+    """Return the surge of the parked floater after its release in still water."""
+    exported = fowtio.export_fmu(fowtio.build(OC4 / "input" / "oc4.fst"), folder, inputs=["sea"])
+    start = {"Sea.Hs": 0.0, "Initial.Surge": RELEASE, "Settings.LinearMooring": int(linear)}
+    simulation = fowtio.simulate_fmu(exported.files["2.0"], start=start, note=str)
+    return beside(simulation, "release_20m", "PtfmSurge")
+
+
+def storm(folder: Path) -> Pair:
+    """Return the surge in the recorded waves of a storm with second-order forces."""
+    model = fowtio.build(OC4 / "oc4_drift.fowt")
+    exported = fowtio.export_fmu(model, folder, inputs=["elevation"])
+    record = RECORDS / "storm_drift.outb"
+    simulation = fowtio.simulate_fmu(exported.files["2.0"], elevation=record, note=str)
+    return beside(simulation, "storm_drift", "PtfmSurge").after(600.0)
+
+
+def curtailment(folder: Path) -> dict[str, Pair]:
+    """Return some channels at a set-point, in the recorded waves and rotor-effective wind."""
+    exported = fowtio.export_fmu(
+        fowtio.build(OC4 / "oc4_operating.fowt"),
+        folder,
+        case="op12",
+        inputs=["elevation", "wind", "turbulence"],
+        wind_speeds=[8.0, 16.0],
+    )
+    simulation = fowtio.simulate_fmu(
+        exported.files["2.0"],
+        elevation=RECORDS / "curtailed.outb",
+        start={"Generator.CommandMode": 2, "Generator.PowerCommand": SET_POINT},
+        note=str,
+    )
+    channels = "GenPwr", "RotSpeed", "BldPitch1", "RtAeroFxh", "PtfmSurge", "PtfmPitch", "TwrBsMyt"
+    # The FMU starts at full power, whereas the record has been curtailed for five minutes.
+    return {name: beside(simulation, "curtailed", name).after(300.0) for name in channels}
+
+
+def main() -> None:
+    """Print the errors of all trials."""
+    with TemporaryDirectory() as scratch:
+        folder = Path(scratch)
+        pairs = {
+            "release: surge": release(folder),
+            "release with linear moorings: surge": release(folder, linear=True),
+            "storm: surge": storm(folder),
+            **{f"curtailment: {name}": pair for name, pair in curtailment(folder).items()},
+        }
+    print("| trial | error of the mean | error of σ | rms error over σ |")
+    for label, pair in pairs.items():
+        errors = pair.mean_error, pair.std_error
+        print("", label, *(f"{100 * e:+.1f} %" for e in errors), "", sep=" | ", end="")
+        print(f"{100 * pair.rms_error:.0f} % |")
+
+
 if __name__ == "__main__":
     if sys.argv[1:]:
         write_records(Path(sys.argv[1]))
+    else:
+        main()

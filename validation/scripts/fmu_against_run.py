@@ -2,9 +2,9 @@
 docs/theory/fmu_model.md.
 
 Each load case is exported with its sea and turbulence inside, and simulated for several hours.
-The table has the largest errors of all channels: that of the export's own check, and those of σ and
-DEL in the simulation beyond sampling. STUDY is a study or a deck. CASE is the name of a load case,
-or a wind speed of `SEAS`. Channels outside their tolerance are listed on standard error.
+The table has the largest errors of σ and DEL beyond sampling, with the linear moorings of `run`.
+STUDY is a study or a deck. CASE is the name of a load case, or a wind speed of `SEAS`. Channels
+outside their tolerance are listed on standard error.
 """
 
 import argparse
@@ -14,8 +14,10 @@ from pathlib import Path
 
 import fowtio
 from fowtio.analysis.load_case_points import assemble_model, named_case
-from fowtio.export.fmu.check import SEEDS, simulate_load_case
 from fowtio.export.fmu.omissions import fits_internal_sea
+from fowtio.export.fmu.simulation.runner import Runner
+from fowtio.export.fmu.trials.bench import Bench
+from fowtio.export.fmu.trials.load_case import SEEDS, LoadCaseRecords
 
 SEAS = {"8": (2.0, 8.0), "12": (3.0, 9.0), "18": (5.0, 11.0)}  # wind [m/s]: Hs [m], Tp [s]
 FLOATERS = ("semi_5mw", "spar_5mw", "semi_15mw")
@@ -34,15 +36,22 @@ def compare(study: Path, name: str, folder: str, hours: int) -> None:
         sys.exit(f"The JONSWAP spectra of an FMU cannot represent the sea of {case.name!r}.")
     operating_points = assemble_model(model, [case], model.source.study.settings)
     inputs = ["sea", "turbulence"][: 1 + (case.wind_speed > 0)]
-    exported = fowtio.export_fmu(operating_points, folder, inputs=inputs, wind_speeds=[])
-    found = simulate_load_case(exported, exported.files["2.0"], hours)
-    own = max(exported.errors, key=lambda e: e.excess)
+    exported = fowtio.export_fmu(
+        operating_points, folder, inputs=inputs, wind_speeds=[], check=None
+    )
+    with Runner(exported.files["2.0"], silent=True) as runner:
+        bench = Bench(
+            linearised=exported.linearised,
+            description=exported.description,
+            runner=runner,
+            thorough=True,
+        )
+        found = LoadCaseRecords(bench, case).errors(hours, linear_moorings=True)
     worst = (
         max((s for s in found if s.statistic == k), key=lambda s: s.excess) for k in ("σ", "DEL")
     )
     outside = [s for s in found if s.excess > 1]
-    check = f"{own.channel} {100 * own.error:.1f} %, {100 * own.fatigue_error:.1f} %"
-    cells = study.parent.name, case.name, exported.linearised.spaces[0].order, check, *worst
+    cells = study.parent.name, case.name, exported.linearised.spaces[0].order, *worst
     print("", *cells, f"{len(outside)} of {len(found)}", "", sep=" | ", flush=True)
     for statistic in outside:
         print(statistic, file=sys.stderr)

@@ -2,7 +2,7 @@
 
 STUDY is a study or a deck, by default every bundled one. It is exported with all inputs, parked
 and in operation. A state that none of its load cases has is given a JONSWAP sea and, in operation,
-turbulence of class B at 14 m/s. The table has the worst channel of the export's own check.
+turbulence of class B at 14 m/s. The table has the worst channel of the export's own trials.
 """
 
 import sys
@@ -42,11 +42,11 @@ def rows(study: Path, folder: str) -> Iterator[tuple]:
             yield state, case.name, "", "no response", "the deck has no wave loads"
             continue
         worst = max(exported.errors, key=lambda e: e.excess)
-        errors = f"{100 * worst.error:.1f} %, {100 * worst.fatigue_error:.1f} %"
-        verdict, order = "fail" if worst.excess > 1 else "pass", exported.linearised.spaces[0].order
+        failed = any(finding.passed is False for finding in exported.findings)
+        verdict, order = "fail" if failed else "pass", exported.linearised.spaces[0].order
         if any(alert.code == "state_space_unstable" for alert in exported.alerts):
             verdict = "unstable"
-        yield state, case.name, order, verdict, f"{worst.channel}, {worst.waves}: {errors}"
+        yield state, case.name, order, verdict, f"{worst.source}: {worst}"
 
 
 if __name__ == "__main__":

@@ -239,11 +239,10 @@ def export_fmu(
             name = path.name if len(versions) == 1 else f"{path.stem}_fmi{version[0]}.fmu"
             written = write_fmu(description, temporary / name, version=version, platform=platform)
             files[version] = path.with_name(name)
-            if check is not None:
-                of_file = _findings(linearised, description, written, version, platform, check)
-                require_usable(of_file, order)
-                add_accuracy(written, [f"{f.name}: {f.verdict}. {f.text}" for f in of_file])
-                findings += named_after(written, of_file) if len(versions) > 1 else of_file
+            of_file = _findings(linearised, description, written, version, platform, check)
+            require_usable(of_file, order)
+            add_accuracy(written, [f"{f.name}: {f.verdict}. {f.text}" for f in of_file])
+            findings += named_after(written, of_file) if len(versions) > 1 else of_file
 
     exported = Exported(
         files=files,
@@ -268,9 +267,11 @@ def _findings(
     path: Path,
     version: str,
     platform: str,
-    thorough: bool,
+    thorough: bool | None,
 ) -> list[Finding]:
     """Make the trials of the FMU in a file, and say which of its binaries they have not run."""
+    if thorough is None:
+        return [Finding(name="binary", passed=None, text="The export was asked not to run it.")]
     try:
         need_fmpy()
         (host,) = target_platforms("host")

@@ -29,7 +29,9 @@ from model.state_space.ports import DEVIATIONS, WAVE_FORCES
 from model.state_space.sensitivity import largest_of_unit
 
 _SHARE = 0.6  # of the distance to the edges of the table; the offsets then lie between its nodes
-_YAW = np.radians(2.0)
+# The table is linear in yaw. Tendons would show the few millimetres of set-down of a larger angle
+# as a tension, although the platform follows them in a simulation.
+_YAW = np.radians(1.0)
 
 
 def mooring_trial(bench: Bench) -> Iterator[Finding]:

@@ -1,0 +1,91 @@
+"""The declared dependencies of the outputs, against those of the binary (FMI 3.0, 2.4.8)."""
+
+import fmpy
+import numpy as np
+import pytest
+from fmpy.simulation import instantiate_fmu
+
+import fowtio
+
+pytestmark = pytest.mark.extended
+
+CHANGES = {"m": 0.5, "m/s": 1.5, "1/s": 0.02, "N": 1e5, "N.m": 5e3, "rad": 0.02, "W": -1e6}
+
+
+def _found_and_declared(path, folder, situations):
+    """Return both as sets of (output, input). Each input changes alone, and without a time step.
+
+    A situation is a dictionary of the inputs with which the FMU runs for ten seconds before.
+    """
+    model = fmpy.read_model_description(path)
+    inputs = [v for v in model.modelVariables if v.causality == "input"]
+    outputs = [unknown.variable for unknown in model.outputs]
+    references = [v.valueReference for v in outputs]
+    by_name = {v.name: v.valueReference for v in inputs}
+    fmu = instantiate_fmu(fmpy.extract(path, folder / "unpacked"), model, "CoSimulation")
+    found = set()
+    for situation in situations:
+        fmu.reset()
+        fmu.setupExperiment()
+        fmu.enterInitializationMode()
+        fmu.exitInitializationMode()
+        fmu.setReal([by_name[name] for name in situation], list(situation.values()))
+        fmu.doStep(0.0, 10.0)
+        before, state = np.array(fmu.getReal(references)), fmu.getFMUstate()
+        for variable in inputs:
+            (value,) = fmu.getReal([variable.valueReference])
+            is_mode = variable.variability == "discrete"
+            # A large change makes the status fall.
+            values = range(4) if is_mode else value + CHANGES[variable.unit] * np.array([1, 30])
+            for changed in values:
+                fmu.setFMUstate(state)
+                fmu.setReal([variable.valueReference], [float(changed)])
+                moved = np.array(fmu.getReal(references)) != before
+                found |= {(outputs[k].name, variable.name) for k in np.flatnonzero(moved)}
+            fmu.setFMUstate(state)
+    fmu.freeInstance()
+    declared = {
+        (unknown.variable.name, variable.name)
+        for unknown in model.outputs
+        for variable in unknown.dependencies
+        if variable.causality == "input"
+    }
+    return found, declared
+
+
+def _assert_true(found, declared):
+    """Nothing is missing, and what integrates the forces depends on no input, so makes no loop."""
+    assert found <= declared
+    integrated = "Platform.Surge", "Platform.PitchVelocity", "Tower.TopVelocityX", "Rotor.Speed"
+    assert not {pair for pair in declared if pair[0] in integrated}
+    print(len(found), len(declared), sorted(declared - found))
+
+
+@pytest.mark.parametrize("controller", ["deck", "none"])
+def test_an_operating_turbine(oc4_folder, tmp_path, controller):
+    model = fowtio.build(oc4_folder / "oc4_operating.fowt")
+    inputs = ["wave_force", "sea", "wind", "turbulence", "tower_force"]
+    inputs += ["rotor"] if controller == "none" else []
+    exported = fowtio.export_fmu(
+        model,
+        tmp_path,
+        case="op18",
+        inputs=inputs,
+        controller=controller,
+        wind_speeds=[],
+        check=None,
+    )
+    commands = {"Generator.TorqueCommand": 3e4, "Generator.PowerCommand": 4e6}
+    situations = [commands | {"Generator.CommandMode": mode} for mode in range(4)]
+    if controller == "none":
+        situations = [{}, {"Rotor.BladePitch": 0.45, "Generator.Torque": 0.0}]  # a shutdown
+    found, declared = _found_and_declared(exported.files["2.0"], tmp_path, situations)
+    _assert_true(found, declared)
+    assert ("Rotor.Thrust", "Wind.Speed") in found
+    assert ("Generator.Power", "Wind.Speed") not in declared
+
+
+def test_dynamic_lines_and_slow_drift(drifting, tmp_path):
+    found, declared = _found_and_declared(drifting.files["2.0"], tmp_path, [{}])
+    _assert_true(found, declared)
+    assert ("Sea.Elevation", "Wave.Elevation") in found  # supplied waves end the internal sea

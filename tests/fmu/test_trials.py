@@ -1,0 +1,116 @@
+"""What every export measures on its binary, and what it does about the result."""
+
+import sys
+import zipfile
+from dataclasses import replace
+
+import numpy as np
+import pytest
+
+import fowtio
+from fowtio.errors import CheckError
+from fowtio.export.fmu import build_tables, export
+from fowtio.export.fmu.build_tables import spectral_factor
+from fowtio.export.fmu.report import export_document
+
+
+@pytest.mark.parametrize("variance", [0.0, 1e-43, -1e-20])
+def test_rounding_errors_do_not_inflate_the_random_forces(variance):
+    """Sway is at rest, but its cross spectra hold more than its variance allows."""
+    spectra = np.diag([1e8, variance, 4e7, 0.0, 9e10, 0.0]).astype(complex)
+    spectra[1, [0, 2, 4]] = spectra[[0, 2, 4], 1] = 1e-9
+    spectra[0, 4] = spectra[4, 0] = 2e9
+    (factor,) = spectral_factor(spectra[None], lever=24.0)
+    assert factor @ factor.conj().T == pytest.approx(spectra, rel=1e-9, abs=1e-3)
+    assert not factor[[1, 3, 5]].any()
+
+
+@pytest.fixture(scope="module")
+def storm(oc4):
+    return fowtio.analyse(oc4.model, [oc4.named_case("storm")])
+
+
+def _with_noise(monkeypatch, factor):
+    """Make the random forces of the internal sea too large, which no state space shows."""
+    monkeypatch.setattr(build_tables, "spectral_factor", lambda *a: factor * spectral_factor(*a))
+
+
+@pytest.mark.extended
+def test_the_stated_error_is_that_of_the_binary(storm, tmp_path):
+    exported = fowtio.export_fmu(storm, tmp_path, inputs=["sea"])
+    (finding,) = exported.findings
+    assert finding.passed
+    settled = exported.transient
+    simulation = fowtio.simulate_fmu(
+        exported.files["2.0"], duration=settled + 3600, discard=settled
+    )
+    std = simulation.settled_values.std(axis=0)
+    for error in finding.errors:
+        measured = std[simulation.channels[error.channel]] / storm[0].statistics[error.channel].std
+        assert error.error == pytest.approx(measured - 1, abs=1e-3)  # the samples differ
+    with zipfile.ZipFile(exported.files["2.0"]) as archive:
+        assert finding.text in archive.read("documentation/accuracy.txt").decode()
+
+
+@pytest.mark.extended
+def test_a_gross_error_ends_the_export(storm, tmp_path, monkeypatch):
+    _with_noise(monkeypatch, 100.0)
+    (tmp_path / "old.fmu").write_text("an earlier export")
+    with pytest.raises(CheckError, match="PtfmSurge") as raised:
+        fowtio.export_fmu(storm, tmp_path / "old.fmu", inputs=["sea"])
+    assert [alert.code for alert in raised.value.alerts] == ["fmu_error"]
+    assert [path.read_text() for path in tmp_path.iterdir()] == ["an earlier export"]
+
+
+@pytest.mark.extended
+def test_a_moderate_error_is_a_warning_and_keeps_the_file(storm, tmp_path, monkeypatch):
+    _with_noise(monkeypatch, 5.0)
+    exported = fowtio.export_fmu(storm, tmp_path, inputs=["sea"])
+    assert exported.files["2.0"].is_file()
+    assert [a.severity for a in exported.alerts if a.code == "fmu_error"] == ["warning"]
+    assert not export_document(exported).passed
+
+
+@pytest.mark.extended
+def test_a_wrong_state_space_shows_in_the_supplied_waves(storm, tmp_path, monkeypatch):
+    """A factor of 1.04 on the response is an error of 4 %, up to that of the fits, 0.5 %."""
+    linearise = export.linearise
+
+    def too_large(*arguments, **options):
+        linearised = linearise(*arguments, **options)
+        (space,) = linearised.spaces
+        return replace(linearised, spaces=(replace(space, b=1.04 * space.b, d=1.04 * space.d),))
+
+    monkeypatch.setattr(export, "linearise", too_large)
+    exported = fowtio.export_fmu(storm, tmp_path, inputs=["wave_force"])
+    errors = [error.error for error in exported.errors]
+    assert errors == pytest.approx([0.04] * len(errors), abs=0.006)
+    assert [finding.passed for finding in exported.findings] == [False, None]
+
+
+@pytest.mark.extended
+def test_an_export_that_cannot_be_run_says_so(storm, tmp_path, monkeypatch):
+    monkeypatch.setitem(sys.modules, "fmpy", None)
+    exported = fowtio.export_fmu(storm, tmp_path, inputs=["sea"])
+    assert [(finding.name, finding.passed) for finding in exported.findings] == [("binary", None)]
+    assert exported.files["2.0"].is_file()
+    assert not exported.errors
+
+
+@pytest.mark.slow
+def test_the_binary_of_another_platform_is_not_claimed_to_be_measured(storm, tmp_path):
+    pytest.importorskip("ziglang")
+    exported = fowtio.export_fmu(storm, tmp_path, inputs=["sea"], platform="darwin_arm")
+    verdicts = {finding.name: finding.passed for finding in exported.findings}
+    assert verdicts == {"load case": True, "other platforms": None}
+
+
+@pytest.mark.extended
+def test_the_set_down_of_a_tension_leg_platform_is_not_blamed(oc4_folder, tmp_path):
+    """`run` lacks the heave that is quadratic in the surge, so it is the less accurate of both."""
+    model = fowtio.build(oc4_folder.parent / "mit_tlp/tlp.fowt")
+    exported = fowtio.export_fmu(model, tmp_path, case="storm", inputs=["sea"])
+    (finding,) = exported.findings
+    assert finding.passed
+    assert max(error.excess for error in finding.errors if error.channel == "PtfmHeave") > 1
+    assert "Settings.LinearMooring" in finding.text
