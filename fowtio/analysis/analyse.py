@@ -177,6 +177,7 @@ def point_statistics(
         response,
         settings.duration,
         rotor=rotor,
+        static_gains=point.static_gains if rotor else None,
         rotating=point.rotating(response),
         rainflow=settings.rainflow,
         spectra=spectra,

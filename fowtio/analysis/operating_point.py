@@ -55,6 +55,7 @@ from model.system.matrices import SystemMatrices, system_matrices
 from model.system.response import Response
 from model.turbine.aero.performance import rotor_derivatives
 from model.turbine.control.closed_loop import RotorInWind
+from model.turbine.control.response import ROTOR_SIGNALS
 from model.turbine.structure.channels import CYCLIC_ROWS, OTHER_BLADES, TurbineChannels
 from model.turbine.structure.matrices import nacelle_motion
 from model.turbine.structure.turbine import TurbineMatrices, TurbineStructure
@@ -152,6 +153,19 @@ class OperatingPoint:
         if self.controlled is not None:
             known = dict(zip(ROTOR_CHANNELS, self.controlled.rotor.limits.T, strict=True))
         return np.transpose([known.get(name, (-np.inf, np.inf)) for name in names])
+
+    @cached_property
+    def static_gains(self) -> np.ndarray:
+        """The change of the channels in equilibrium (channels, signals) per `ROTOR_SIGNALS`.
+
+        With a controller, these signals, such as rotor speed and thrust, are among the DOFs.
+        """
+        is_signal = np.isin(self.system.dofs, ROTOR_SIGNALS)
+        stiffness = self.mean.stiffness[~is_signal]
+        # The structural DOFs x balance the signals s: K_xx x = -K_xs s.
+        deflection, *_ = np.linalg.lstsq(stiffness[:, ~is_signal], -stiffness[:, is_signal])
+        position = self.outputs.position
+        return position[:, is_signal] + position[:, ~is_signal] @ deflection
 
     @cached_property
     def simulations(self) -> dict[Hashable, RotorSimulation]:

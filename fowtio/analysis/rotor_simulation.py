@@ -36,7 +36,7 @@ from model.reuse import read_only
 from model.system.closed_loop import RotorSimulation, replicates, solve_closed_loop, summarise
 from model.system.response import Response, solve
 from model.turbine.control.closed_loop import Sample
-from model.turbine.control.response import ROTOR_SIGNALS, RotorResponse
+from model.turbine.control.response import RotorResponse
 
 # Width of a level: the smaller of two fractions. validation/scripts/rotor_sampling.py --seas
 # prints the error that follows.
@@ -220,7 +220,7 @@ class RotorSimulator:
 
         # Each replicate also has an error in the mean rotor signals, such as speed and thrust. This
         # shifts the equilibrium, and the means by `mean_per_signal` (channels, signals) per unit.
-        mean_per_signal = outputs.position @ _static_response(point)
+        mean_per_signal = point.static_gains
         replicated = replicates(simulation, sample, full_response)
         replicate_estimates = []
         for (response, rotor), signal_error in zip(
@@ -245,21 +245,6 @@ class RotorSimulator:
             replicate_estimates.append([getattr(replicate, name) for name in ESTIMATES])
         errors = np.std(replicate_estimates, axis=0)  # (estimates, channels)
         return dict(zip(replicate.names, errors.T, strict=True))
-
-
-def _static_response(point: OperatingPoint) -> np.ndarray:
-    """Return the change of the equilibrium (dofs, signals) per unit of the `ROTOR_SIGNALS`.
-
-    The signals, such as rotor speed, blade pitch and thrust, are among the DOFs of the system.
-    """
-    is_signal = np.isin(point.system.dofs, ROTOR_SIGNALS)
-    stiffness = point.mean.stiffness[~is_signal]
-    response = np.zeros((len(is_signal), len(ROTOR_SIGNALS)))
-    response[is_signal] = np.eye(len(ROTOR_SIGNALS))
-    # The structural DOFs x balance the signals s: K_xx x = -K_xs s.
-    deflection, *_ = np.linalg.lstsq(stiffness[:, ~is_signal], stiffness[:, is_signal])
-    response[~is_signal] = -deflection
-    return response
 
 
 def rotor_simulations(

@@ -50,11 +50,11 @@ from model.loads.resultants import (
     with_projections,
 )
 from model.loads.rotating import RotatingLoads
-from model.loads.synthesis import range_factor
+from model.loads.synthesis import part_range_factor, range_factor
 from model.mooring.quasi_static import LEVELS
 from model.system.closed_loop import RotorSimulation
 from model.system.response import Response
-from model.turbine.control.response import THRUST
+from model.turbine.control.response import ROTOR_SIGNALS, THRUST
 
 ESTIMATES = ("mean", "std", "equivalent_range", "maximum", "minimum")
 """The attributes of `Statistics` that have a standard error, in the order of its last axis."""
@@ -276,6 +276,7 @@ def statistics(
     duration: float,
     *,
     rotor: RotorSimulation | None = None,
+    static_gains: np.ndarray | None = None,
     rotating: RotatingLoads | None = None,
     rainflow: bool = True,
     spectra: np.ndarray | None = None,
@@ -292,6 +293,9 @@ def statistics(
         Reference period of the extremes [s].
     rotor : RotorSimulation, optional
         Gives the statistics of the rotor channels, the cumulants of thrust and the standard errors.
+    static_gains : (channels, signals) array, optional
+        The channels per unit of steady `ROTOR_SIGNALS`. With them and `rotor`, the rainflow DELs
+        allow for a generator torque that is not Gaussian.
     rotating : RotatingLoads, optional
         Periodic loads, and the cyclic loads of a single blade.
     rainflow : bool
@@ -331,6 +335,8 @@ def statistics(
         factor = range_factor(
             channel_psd, omega, channels.exponent, periodic, channels.nonlinearity
         )
+        if rotor is not None and static_gains is not None:
+            factor *= _torque_factor(channels, factor, static_gains, rotor)
         if rotor is not None:  # `_with_rotor` scales Dirlik's DEL to the count of the simulation
             factor[..., np.isin(channels.names, np.delete(ROTOR_CHANNELS, THRUST))] = 1.0
         channels = with_range_factor(channels, factor)
@@ -551,11 +557,8 @@ def _with_rotor(linear: Statistics, rotor: RotorSimulation) -> Statistics:
     signals = linear.select(ROTOR_CHANNELS)
 
     # What the linear model gives in the reference sea. Infinity makes a constant signal's ratios 0.
-    moments = stress_moments(rotor.linear_spectra, rotor.omega)
-    linear_std = np.sqrt(moments[:, 0])
-    linear_del = damage_equivalent_load(range_distribution(moments), rotor.exponent)
+    linear_std = np.sqrt(stress_moments(rotor.linear_spectra, rotor.omega)[:, 0])
     reference_std = np.where(linear_std > 0, linear_std, np.inf)
-    reference_del = np.where(linear_del > 0, linear_del, np.inf)
 
     # `rotor.signals` are the simulated statistics. Their extremes above and below the mean are
     # scaled by the linear σ of this load case over that of the reference sea.
@@ -564,7 +567,7 @@ def _with_rotor(linear: Statistics, rotor: RotorSimulation) -> Statistics:
     # The ratios of simulated to linear values; for the thrust, in the band of the simulation.
     std_ratio = rotor.signals.std / reference_std
     std_ratio[THRUST] = _thrust_std_ratio(rotor)
-    del_ratio = rotor.signals.equivalent_range(rotor.damage, rotor.exponent) / reference_del
+    del_ratio = _counted_over_dirlik(rotor)
     del_ratio[THRUST] = std_ratio[THRUST]
 
     simulated = replace(
@@ -577,6 +580,31 @@ def _with_rotor(linear: Statistics, rotor: RotorSimulation) -> Statistics:
     )
     others = linear.select([name for name in linear.names if name not in ROTOR_CHANNELS])
     return join([others, simulated]).select(linear.names)
+
+
+def _counted_over_dirlik(rotor: RotorSimulation) -> np.ndarray:
+    """Return the simulated DELs (signals,) over Dirlik's linear ones; 0 for a constant signal."""
+    moments = stress_moments(rotor.linear_spectra, rotor.omega)
+    dirlik = damage_equivalent_load(range_distribution(moments), rotor.exponent)
+    counted = rotor.signals.equivalent_range(rotor.damage, rotor.exponent)
+    return counted / np.where(dirlik > 0, dirlik, np.inf)
+
+
+def _torque_factor(
+    dirlik: Statistics, gaussian_factor: np.ndarray, gains: np.ndarray, rotor: RotorSimulation
+) -> np.ndarray:
+    """Return the factors (..., channels) on Gaussian DELs for the generator torque in the channels.
+
+    The torque saturates, so it is far from Gaussian, and it is the only counted signal that is a
+    load. It varies slowly, so the channels contain it with their static `gains` (channels,
+    signals). `gaussian_factor` is the `range_factor` of the channels, the torque among them.
+    """
+    signal = ROTOR_SIGNALS.index("generator_torque")
+    torque = [dirlik.index(ROTOR_CHANNELS[signal])]
+    gaussian = dirlik.equivalent_range * gaussian_factor
+    counted_torque = dirlik.equivalent_range[..., torque] * _counted_over_dirlik(rotor)[signal]
+    factor = part_range_factor(gaussian, gains[:, signal], gaussian[..., torque], counted_torque)
+    return np.where(dirlik.exponent == rotor.exponent, factor, 1.0)  # blades have another exponent
 
 
 def _thrust_std_ratio(rotor: RotorSimulation) -> float:

@@ -138,6 +138,32 @@ def range_factor(
     return ratio(rainflow_del, dirlik(total_moments, nonlinearity))
 
 
+def part_range_factor(
+    gaussian: np.ndarray, gain: np.ndarray, gaussian_part: np.ndarray, counted_part: np.ndarray
+) -> np.ndarray:
+    """Return the DEL of loads y = g x + r over their Gaussian DEL, if x is not Gaussian.
+
+    For the Wöhler exponent 4, damage is nearly proportional to the fourth moment of the filtered
+    load, 3 σ⁴ + κ₄. The first term is the Gaussian damage. If r is Gaussian and independent of x,
+    the cumulant κ₄ is g⁴ times that of x. So the damage of y differs from its Gaussian value by g⁴
+    times as much as that of x does.
+
+    Parameters
+    ----------
+    gaussian : (..., channels) array
+        DELs of Gaussian processes with the spectra of y.
+    gain : (..., channels) array
+        The factors g.
+    gaussian_part, counted_part : (..., 1) array
+        The DEL of a Gaussian process with the spectrum of x, and the true DEL of x.
+    """
+    # Where r cancels some of g x, the load is credited with no more of x than its own DEL holds.
+    limit = np.maximum(gaussian, np.abs(gain) * gaussian_part)
+    relative_gain = np.abs(gain) / np.where(limit > 0, limit, np.inf)
+    excess = (relative_gain * counted_part) ** 4 - (relative_gain * gaussian_part) ** 4
+    return np.maximum(1 + excess, 0.0) ** (1 / 4)
+
+
 def _records(wanted: np.ndarray, rotor_speed: float) -> tuple[np.ndarray, ...]:
     """Choose records of whole rotor revolutions, near the wanted durations (channels,) [s].
 
