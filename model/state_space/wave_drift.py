@@ -29,8 +29,10 @@ from model.state_space.reduction import Reduction
 from model.state_space.state_space import StateSpace
 from model.state_space.wave_flow import filter_grid, filter_outputs, with_filter_outputs
 
-_TOLERANCE = 0.02  # root mean square of the omitted part of the weighted QTF, relative to all
+_TOLERANCE = 0.005  # root mean square of the omitted part of the weighted QTF, relative to all
 _MOST_FILTERS = 24
+_BROAD_WEIGHT = 0.1  # of the squared errors in a broad spectrum, beside those in the load case
+_EDGE_WEIGHT = 0.1  # beyond the data, where the QTF jumps to zero as no filter and no hull does
 _LEAST_DELAY = 15.0  # s at full scale; an envelope needs about one wave period of the future
 
 
@@ -81,8 +83,10 @@ def fit_drift(
     hydro = reduction.equations.system.hydro
     grid, weight = filter_grid(reduction.equations)
     if sea.any():
-        weight = np.sqrt(weight**2 + np.interp(grid, omega, sea / sea.max(), left=0, right=0))
+        of_load_case = np.interp(grid, omega, sea / sea.max(), left=0, right=0)
+        weight = np.sqrt(_BROAD_WEIGHT * weight**2 + of_load_case)
     has_data = (grid >= drift.grid[0]) & (grid <= drift.grid[-1])
+    fit_weight = np.where(has_data, weight, _EDGE_WEIGHT * weight)
     delay = max(reduction.time_advance, _LEAST_DELAY / froude_factor(hydro))
     levers = np.repeat([1.0, hydro.length_scale], 3)  # make forces and moments comparable
 
@@ -92,7 +96,8 @@ def fit_drift(
         filters, products = _factors(transfer / levers, np.interp(drift.grid, grid, weight))
         delayed = (has_data * np.exp(-1j * grid * delay))[:, None]
         real_part = delayed * interpolate(grid, drift.grid, filters)
-        signals.append(filter_outputs(fit, grid, np.hstack([real_part, -1j * real_part]), weight))
+        both_parts = np.hstack([real_part, -1j * real_part])
+        signals.append(filter_outputs(fit, grid, both_parts, fit_weight))
         # With z = x + i y, the force Re(zᵀ H z*) is this quadratic form of (x, y).
         h = products * levers[:, None, None]
         forms.append(np.block([[h.real, h.imag], [-h.imag, h.real]]))

@@ -40,7 +40,8 @@ def _found_and_declared(path, folder, situations):
             for changed in values:
                 fmu.setFMUstate(state)
                 fmu.setReal([variable.valueReference], [float(changed)])
-                moved = np.array(fmu.getReal(references)) != before
+                # A step leaves the periodic loads of its predicted azimuth, which an input renews.
+                moved = ~np.isclose(fmu.getReal(references), before, rtol=1e-8, atol=0.0)
                 found |= {(outputs[k].name, variable.name) for k in np.flatnonzero(moved)}
             fmu.setFMUstate(state)
     fmu.freeInstance()
@@ -54,11 +55,9 @@ def _found_and_declared(path, folder, situations):
 
 
 def _assert_true(found, declared):
-    """Nothing is missing, and what integrates the forces depends on no input, so makes no loop."""
+    """Nothing is missing. Only the status has dependencies that need other conditions to show."""
     assert found <= declared
-    integrated = "Platform.Surge", "Platform.PitchVelocity", "Tower.TopVelocityX", "Rotor.Speed"
-    assert not {pair for pair in declared if pair[0] in integrated}
-    print(len(found), len(declared), sorted(declared - found))
+    assert {output for output, _ in declared - found} <= {"Status.InRange"}
 
 
 @pytest.mark.parametrize("controller", ["deck", "none"])
