@@ -42,6 +42,7 @@ _DISTANCES = np.geomspace(0.01, 0.5, 22)  # of the water depth, at which that fo
 _FRACTIONS = (1.0, 0.7, 0.5, 0.25, 0.05)  # of the extent, which are tried in turn
 _NEWTON_STEPS = 4  # to the set-down
 _SMALL_MOTION = 1e-6  # of the water depth, or in radians: the step of the slopes
+_OUTWARD = np.array([[-1.0], [1.0]])  # from the lower and from the upper corner of the table
 _HEAVE = 2  # its index among the platform motions
 
 
@@ -157,8 +158,7 @@ def mooring_table(system: System, mean: MeanPosition, positions: Sequence[NDArra
     wanted = _extent(system, mean)
     # The table extends beyond the required positions at least as far as its first trial distance.
     least = _DISTANCES[0] * mooring.length_scale
-    outward = np.array([[-1.0], [1.0]])
-    margin = outward * np.maximum(outward * (wanted - required), least)
+    margin = _OUTWARD * np.maximum(_OUTWARD * (wanted - required), least)
 
     def table(fraction: float) -> MooringTable:
         first, last = required + fraction * margin
@@ -234,7 +234,7 @@ def _extent(system: System, mean: MeanPosition) -> NDArray:
             is_weak = -(state.force[..., :2] * directions).sum(axis=-1) < largest_force
             if not is_weak.any():
                 break
-    return undisplaced + [[-1.0], [1.0]] * distance
+    return undisplaced + _OUTWARD * distance
 
 
 def _tangent_planes(

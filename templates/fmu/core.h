@@ -208,7 +208,7 @@ static int fw_sea_is_exported(const fw_model *m)
     for (i = 0; i < s->seas; i++)
         for (k = s->first[i]; k < s->first[i] + SEA_SIZE; k++)
             if (fabs(m->parameter[k] - start[k]) > 1e-6 * fabs(start[k])) return 0;
-    return 1;
+    return s->is_load_case;
 }
 
 /* In the sea of the load case, the drag is that which `run` has found. Any other internal sea needs that of the actual flow. */
@@ -696,7 +696,8 @@ static const char *fw_wind_outside(const fw_model *m)
     given = column[d->wind_column] - m->signal[d->wind_column]; /* without the internal turbulence */
     mean = d->points > 1 ? fw_slow_wind(m) : given;
     if (mean > d->range.cut_out + FW_WIND_MARGIN) return "The wind exceeds the cut-out wind speed, but the turbine does not shut down by itself.";
-    if (d->points > 1 && (mean < lowest - FW_WIND_MARGIN || mean > highest + FW_WIND_MARGIN)) return "The wind lies outside the operating points.";
+    if (d->points > 1 && (mean < lowest - FW_WIND_MARGIN || mean > highest + FW_WIND_MARGIN))
+        return "The wind speed, averaged over about a minute, lies outside the operating points.";
     if (d->points == 1 && fabs(given - lowest) > FW_WIND_RANGE * lowest)
         return "The wind speed differs by more than a quarter from that of the only operating point.";
     if (other[0] >= 0 && fabs(column[other[0]]) > FW_LATERAL_RANGE * fabs(given))

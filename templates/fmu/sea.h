@@ -10,7 +10,7 @@
 enum { SEA_HS, SEA_TP, SEA_GAMMA, SEA_HEADING, SEA_SPREADING, SEA_LOW, SEA_HIGH, SEA_SIZE }; /* parameters of each sea, in order */
 
 typedef struct {
-    int seas, headings, frequencies, columns, drifts, seed;
+    int seas, headings, frequencies, columns, drifts, seed, is_load_case;
     const int *first;  /* parameter of each sea */
     const int *column; /* the six wave forces first */
     const double *heading, *omega, *force; /* force: (headings, frequencies, columns, 2) */
@@ -37,6 +37,7 @@ static void fw_load_sea(fw_file *f, int columns, int parameters, fw_sea *s)
     s->drift_band = fw_array(f, "sea.drift_band", 1, 2);
     s->drift_step = fw_real(f, "sea.drift_step");
     s->top = fw_real(f, "sea.top");
+    s->is_load_case = fw_index(f, "sea.is_load_case", 0, 2);
 }
 
 /* For drag in the actual flow; see MorisonTable in fowtio/export/fmu/tables.py. */

@@ -17,7 +17,7 @@ from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.wind import turbulence_intensity, wind_grid
 from fowtio.errors import ModelError
 from fowtio.export.fmu.description import MAX_SUBSTEP, SEAS
-from fowtio.export.fmu.omissions import jonswap_sea
+from fowtio.export.fmu.omissions import fits_internal_sea, jonswap_sea
 from fowtio.export.fmu.tables import (
     DRIFT_TOP,
     REPEAT_PERIOD,
@@ -304,6 +304,7 @@ def _sea_table(solved: SolvedCase) -> SeaTable:
         start=(jonswap_sea(first), jonswap_sea(second)),
         drift=drift_table(drift, first.heading),
         drift_band=(0.0, 0.0) if drift is None else (drift.band[0], min(drift.band[1], DRIFT_TOP)),
+        is_load_case=fits_internal_sea([sea for sea in result.case.seas if sea.kind != "still"]),
     )
 
 

@@ -65,6 +65,8 @@ class Exported:
         The linearised model from which the FMU was written.
     findings : tuple of Finding
         What the trials of its binary have found.
+    checked : bool
+        Whether these were all trials, or only the brief ones.
     platforms : tuple of str
         For which the files contain a binary.
     alerts : tuple of Alert
@@ -75,6 +77,7 @@ class Exported:
     description: Description
     linearised: Linearised
     findings: tuple[Finding, ...] = ()
+    checked: bool = False
     platforms: tuple[str, ...] = ()
     alerts: tuple[Alert, ...] = ()
 
@@ -249,6 +252,7 @@ def export_fmu(
         description=description,
         linearised=linearised,
         findings=tuple(findings),
+        checked=bool(check),
         platforms=target_platforms(platform),
     )
     alerts = [

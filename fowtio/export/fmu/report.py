@@ -40,6 +40,10 @@ def export_document(exported: Exported) -> Document:
         },
     }
     trials = [(f.name, f"{f.verdict}: {f.text}") for f in exported.findings]
+    if exported.errors and not exported.checked:
+        trials.append(
+            ("not tried", "--check adds fatigue, and all wind speeds, inputs and commands.")
+        )
     return Document(
         title=description.title,
         alerts=exported.alerts,
@@ -83,6 +87,9 @@ def _export_rows(exported: Exported) -> Iterator[tuple[str, str]]:
         platforms += f"; to add Windows, export with --platform {with_windows}"
     yield "runs on", platforms
     yield "inputs", _short([v.name for v in exported.description.of_kind("input")])
+    lowest, *others = exported.description.wind_speed
+    if others:
+        yield "wind speeds", f"{lowest:g} to {others[-1]:g} m/s; beyond, Status.InRange is 0"
     if "elevation" in exported.linearised.groups:
         yield "lead time", _lead_time(exported)
 

@@ -53,6 +53,8 @@ class SeaTable:
         on, for waves along x; empty without slow drift.
     drift_band : (float, float)
         Difference frequencies with a force [rad/s].
+    is_load_case : bool
+        Whether the seas at the start are those of the load case, so that its drag holds in them.
     """
 
     omega: np.ndarray
@@ -62,6 +64,7 @@ class SeaTable:
     start: tuple[SeaState, ...]
     drift: np.ndarray
     drift_band: tuple[float, float]
+    is_load_case: bool = True
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

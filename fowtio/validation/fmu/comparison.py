@@ -178,8 +178,10 @@ def _range_alerts(simulation: Simulation) -> Iterator[Alert]:
             severity=WARNING,
             code="fmu_range",
             message=f"The FMU is outside its valid range for {100 * is_outside.mean():.3g} % of"
-            f" the time, first at {simulation.time[is_outside][0]:g} s. Its log gives the reason.",
-            remedy="Export a load case that is closer to these conditions, or simulate the study.",
+            f" the time, first at {simulation.time[is_outside][0]:g} s. Its messages"
+            " above give the reason.",
+            remedy="Distrust the results from then on. For other wind speeds or waves, export again"
+            " with --wind-speed or --case.",
         )
 
 

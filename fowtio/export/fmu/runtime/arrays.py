@@ -187,6 +187,7 @@ def _sea(d: Description, sea: SeaTable) -> dict:
         "drift_band": sea.drift_band,
         "drift_step": DRIFT_STEP,
         "top": SEA_TOP,
+        "is_load_case": sea.is_load_case,
     }
 
 

@@ -8,6 +8,7 @@ import tempfile
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from ctypes import c_double, c_uint32
+from difflib import get_close_matches
 from itertools import pairwise
 from pathlib import Path
 from types import ModuleType
@@ -123,7 +124,7 @@ class Runner:
         self,
         steps: int,
         step: float,
-        inputs: Mapping[str, np.ndarray],
+        inputs: Mapping[str, np.ndarray | float],
         outputs: Sequence[str],
         start: Mapping[str, float] | None = None,
         controller: BladedController | None = None,
@@ -137,7 +138,7 @@ class Runner:
         ----------
         step : float
             Communication step size [s].
-        inputs : mapping of str to (steps + 1,) array
+        inputs : mapping of str to (steps + 1,) array or float
             Time series of each input, interpolated linearly if the FMU supports that.
         outputs : sequence of str
             Names of the variables to record.
@@ -163,11 +164,10 @@ class Runner:
         driven = (*inputs, *(CONTROLLED if controller else ()))
         for name in (*driven, *outputs, *start):
             if name not in self.variables:
-                raise FormatError(
-                    self.path,
-                    expected=f"a variable named {name}",
-                    found=", ".join(list(self.variables)[:40]) + " ...",
-                )
+                similar = get_close_matches(name, self.variables, cutoff=0.8)
+                hint = f"Did you mean {' or '.join(similar)}? " if similar else ""
+                hint += "documentation/index.html inside the FMU lists its variables"
+                raise FormatError(self.path, expected=f"a variable named {name}", hint=hint)
         with self._instance() as instance:
             table = np.zeros((steps + 1, len(inputs)))
             for k, values in enumerate(inputs.values()):
@@ -336,12 +336,13 @@ class Runner:
             else:
                 raise OverflowError
         except (FMICallException, OverflowError):
-            limits = f"{variable.min or '-inf'} to {variable.max or 'inf'}"
+            kind = "whole number" if variable.variability == "discrete" else "number"
+            limits = f"from {variable.min or '-inf'} to {variable.max or 'inf'}"
             unit = f" {variable.unit}" if variable.unit not in (None, "1") else ""
-            raise ModelError(
-                f"{self.path}: {name} cannot be {value:g}; it is of causality "
-                f"{variable.causality} and from {limits}{unit}"
-            ) from None
+            reason = f"expected a {kind} {limits}{unit}"
+            if variable.causality not in ("input", "parameter"):
+                reason = "it is an output or a state, which cannot be set"
+            raise ModelError(f"{self.path}: {name} cannot be {value:g}; {reason}") from None
 
     def _access(
         self, instance: _FmpyInstance, names: Collection[str], action: str

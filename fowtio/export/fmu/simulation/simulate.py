@@ -18,6 +18,7 @@ from fowtio.formats.series.record import Record, RecordSetup, read_record
 from fowtio.formats.text import is_number, number
 from fowtio.formats.timeseries import TimeSeries
 from fowtio.formats.units import channel_unit
+from fowtio.progress import log
 from model import fourier
 from model.describe import brief_repr
 from model.loads.channels import MOTION_CHANNELS
@@ -28,6 +29,7 @@ from model.turbine.aero.performance import RotorPerformance, wind_from_load
 ROTOR = {"RtAeroMxh": "N m", "RotSpeed": "rad/s", "BldPitch1": "rad"}
 GRADIENTS = "Wind.GradientIntensity"  # records of OpenFAST do not tell the gradients themselves
 TURBULENCE = "Wind.TurbulenceIntensity"
+COMMANDS = {"Generator.TorqueCommand", "Generator.PowerCommand"}
 DURATION, STEP = 600.0, 0.1  # s, by default
 MAX_STEPS = 1e7  # about 2 GB of outputs
 
@@ -112,6 +114,9 @@ def run_fmu(
             )
         announce(runner.library)
         parameters = drive.start | dict(start or {})
+        given = {*drive.inputs, *parameters}
+        if given & COMMANDS and "Generator.CommandMode" not in given:
+            log.warning("The command of the generator has no effect without Generator.CommandMode.")
         values = runner.run(steps, step, drive.inputs, names, parameters, controller=control)
         units = tuple(runner.variables[n].unit or "1" for n in names)
         channels = runner.metadata.get("openfast_channels", {})

@@ -1,15 +1,17 @@
 """The FMU in its own sea and turbulence, against the statistics of `fowtio run`.
 
-The short form compares σ in one hour, and the long form σ and the DEL in six. A statistic that
-misses its tolerance is not blamed at once. It is measured again in more hours, and with linear
-moorings: `run` linearises them, so a difference that then vanishes is no fault of the FMU.
+The short form compares σ in one hour, and the long form σ and the DEL in six. `run` linearises the
+moorings and the rotor, whereas the FMU does not, so a statistic that misses its tolerance is not
+blamed at once. It is measured again with linear moorings, and compared with `simulate`, which has
+the nonlinear rotor. What then remains is measured in more hours.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from itertools import compress
+from typing import NamedTuple
 
 import numpy as np
 
@@ -17,6 +19,8 @@ from fowtio.alerts import with_count
 from fowtio.analysis.analyse import analyse
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.simulation import Realisation, simulate_channels
+from fowtio.errors import ModelError
 from fowtio.export.fmu.description import SEAS
 from fowtio.export.fmu.linear_model import Linearised
 from fowtio.export.fmu.omissions import fits_internal_sea, has_waves, jonswap_sea
@@ -37,6 +41,7 @@ from fowtio.report.quantities import compared_channels
 from model.environment.sea import SeaState
 from model.loads.periodic import refine_peaks
 from model.loads.statistics import Statistics
+from model.reuse import cached_property
 from model.turbine.control.cycles import record_damage
 
 NAME = "load case"
@@ -47,7 +52,7 @@ _STEP = 0.1  # s
 _LONGEST_TRANSIENT = 4 * REPEAT_PERIOD
 _OVERLAP = 300.0  # s by which a record exceeds its period, to show whether it repeats
 _SETTLED = 0.2  # of σ; a transient of this size raises σ by 2 %
-# These rest at a limit for much of the time, so that one hour can miss most of their variance.
+# These can rest at a limit for much of the time, so that one hour misses most of their variance.
 _INTERMITTENT = ("BldPitch1", "GenTq", "GenPwr", "T_a[")
 
 
@@ -62,18 +67,20 @@ def load_case_trial(bench: Bench) -> Iterator[Finding]:
     records = LoadCaseRecords(bench, case)
     hours = SEEDS if bench.thorough and not difference else 1
     errors = records.errors(hours)
+    gross = [error for error in errors if _is_gross(error)]
+    if gross and records.has_moorings:
+        gross = _remaining(gross, records.errors(hours, linear_moorings=True), _is_gross)
+
     if not errors:
         text = "It is not compared, because no channel has a stationary response."
         yield Finding(name=NAME, passed=None, text=text)
-    elif gross := _confirmed(records, hours, [e for e in errors if _is_gross(e)], gross=True):
+    elif gross:
         text = f"σ from the binary is not even within a factor of {GROSS:g} of that from fowtio"
         text += f" run: {listed(gross)}."
         yield Finding(name=NAME, passed=False, text=text, errors=errors, gross=True)
     elif difference:
-        text = (
-            f"{_measured(errors, hours)} The FMU differs from its load case in that {difference}."
-        )
-        text += " The comparison allows for that, but applies no tolerance."
+        text = f"{_measured(errors, hours)} No tolerance applies, because {difference}; fowtio run"
+        text += " was given the conditions that the FMU has."
         yield Finding(name=NAME, passed=None, text=text, errors=errors)
     else:
         yield _judged(records, hours)
@@ -81,45 +88,68 @@ def load_case_trial(bench: Bench) -> Iterator[Finding]:
 
 def _judged(records: LoadCaseRecords, hours: int) -> Finding:
     """Return the verdict on some hours, or on more if a statistic fails in these."""
-    most_hours = MORE_SEEDS if records.bench.thorough else SEEDS
+    thorough = records.bench.thorough
+    failed, explanations = _unexplained(records, hours)
+    if failed:  # a few hours with rare events give a poor estimate of the sampling error
+        hours = MORE_SEEDS if thorough else SEEDS
+        failed, explanations = _unexplained(records, hours)
 
-    def missed() -> list[ChannelError]:
-        return [error for error in records.errors(hours) if error.excess > 1]
-
-    # A few hours with rare events give a poor estimate of the sampling error.
-    if _confirmed(records, hours, missed()):
-        hours = most_hours
-    failed = _confirmed(records, hours, missed())
     errors = records.errors(hours)
-    sentences = [_measured(errors, hours)]
+    limit = f"{100 * TOLERANCE:g} %"
+    limit += f" for σ and {100 * FATIGUE_TOLERANCE:g} % for the DEL" if thorough else ""
+    sentences = [
+        _measured(errors, hours),
+        f"The limit is {limit}, plus {STANDARD_ERRORS:g} times the sampling error.",
+    ]
     if failed:
-        sentences.append(
-            f"The limits of {100 * TOLERANCE:g} % for σ and {100 * FATIGUE_TOLERANCE:g} % for the"
-            f" DEL, plus {STANDARD_ERRORS:g} standard errors, are exceeded by {listed(failed)}."
-        )
-    if nonlinear := [error for error in missed() if error not in failed]:
-        sentences.append(
-            f"These differences vanish with {LINEAR_MOORING}=1, so they come from the nonlinear"
-            f" moorings, which fowtio run linearises: {listed(nonlinear)}."
-        )
+        sentences.append(f"It is exceeded by {listed(failed)}.")
+    sentences += explanations
     if records.resonant:
         names = ", ".join(records.resonant)
         sentences.append(f"An almost undamped resonance prevents the comparison of {names}.")
+    if records.intermittent:
+        sentences.append(f"Only --check compares {', '.join(records.intermittent)}.")
     return Finding(name=NAME, passed=not failed, text=" ".join(sentences), errors=errors)
 
 
-def _confirmed(
-    records: LoadCaseRecords, hours: int, suspects: list[ChannelError], *, gross: bool = False
+def _unexplained(records: LoadCaseRecords, hours: int) -> tuple[list[ChannelError], list[str]]:
+    """Return the errors that the FMU is to blame for, and a sentence on each cause of others."""
+    failed = [error for error in records.errors(hours) if _is_missed(error)]
+    explanations = []
+
+    def retry(others: Sequence[ChannelError], explanation: str) -> list[ChannelError]:
+        remaining = _remaining(failed, others, _is_missed)
+        if cleared := [error for error in failed if error not in remaining]:
+            explanations.append(f"{explanation}: {listed(cleared)}.")
+        return remaining
+
+    if failed and records.has_moorings:
+        failed = retry(
+            records.errors(hours, linear_moorings=True),
+            f"These differences vanish with {LINEAR_MOORING}=1, so they come from the nonlinear"
+            " moorings, which fowtio run linearises",
+        )
+    if failed and hours > 1 and records.bench.linearised.result.rotor is not None:
+        failed = retry(
+            records.errors_against_simulate(hours),
+            "These differ from fowtio run, which linearises the rotor, but are within the limit of"
+            " fowtio simulate, which does not",
+        )
+    return failed, explanations
+
+
+def _remaining(
+    suspects: Sequence[ChannelError],
+    others: Sequence[ChannelError],
+    is_wrong: Callable[[ChannelError], bool],
 ) -> list[ChannelError]:
-    """Return the suspected errors that remain, or remain `gross`, with linear moorings."""
-    if not suspects or LINEAR_MOORING not in records.bench.runner.variables:
-        return suspects
-    cleared = {
-        (error.channel, error.statistic)
-        for error in records.errors(hours, linear_moorings=True)
-        if not (_is_gross(error) if gross else error.excess > 1)
-    }
+    """Return the suspected errors that another measurement of their statistic does not clear."""
+    cleared = {(error.channel, error.statistic) for error in others if not is_wrong(error)}
     return [error for error in suspects if (error.channel, error.statistic) not in cleared]
+
+
+def _is_missed(error: ChannelError) -> bool:
+    return not error.excess <= 1
 
 
 def _is_gross(error: ChannelError) -> bool:
@@ -175,6 +205,13 @@ def _why_not_simulated(linearised: Linearised, case: LoadCase) -> str:
     return "" if has_waves(case) or is_turbulent else "the FMU generates no waves or turbulence"
 
 
+class _Estimate(NamedTuple):
+    """σ and DEL (2, channels) in SI units, and their standard errors."""
+
+    values: np.ndarray
+    errors: np.ndarray | float = 0.0
+
+
 class LoadCaseRecords:
     """Hours of a load case with different seeds, which are simulated when they are first needed.
 
@@ -183,11 +220,14 @@ class LoadCaseRecords:
     resonant : list of str
         Channels that are not compared, because they consist of a resonance that falls between the
         harmonics of the internal sea and wind, and does not build up in the time before a record.
+    intermittent : list of str
+        Channels that only the long form compares.
     """
 
     def __init__(self, bench: Bench, case: LoadCase) -> None:
         """Choose the channels to compare. `case` is the load case that the FMU has inside."""
         self.bench = bench
+        self.has_moorings = LINEAR_MOORING in bench.runner.variables
         result = bench.linearised.result
         if case != result.case:
             (result,) = analyse(result.model, [case], result.settings)
@@ -195,110 +235,114 @@ class LoadCaseRecords:
         transient = transient_duration(bench.linearised, bench.description)
         self._transient = min(transient, _LONGEST_TRANSIENT)
         self._records: dict[tuple[int, bool], np.ndarray | None] = {}
+        # An elastic rotor needs 20 samples a second for its cycles, but not for σ.
+        step = min(2 * bench.description.substep, _STEP) if bench.thorough else 2 * _STEP
+        self._step = step * bench.time_scale
 
         known = result.statistics
         names = [known.names[k] for k in compared_channels(known.names, known.units, known.std)]
         names = [name for name in names if name in bench.outputs]
-        if not bench.thorough:
-            names = [name for name in names if not name.startswith(_INTERMITTENT)]
         variance, of_square = _spectral_integrals(result, names)
         # For a single mode this is 1 / (ζ ω), the time in which its response builds up.
         build_up = 2 * np.pi * of_square / variance**2
         self.resonant = list(compress(names, build_up > 2 * self._transient))
-        self._names = [name for name in names if name not in self.resonant]
+        self.intermittent = [n for n in names if n.startswith(_INTERMITTENT) and not bench.thorough]
+        self._names = [name for name in names if name not in self.resonant + self.intermittent]
 
     def errors(self, hours: int, *, linear_moorings: bool = False) -> tuple[ChannelError, ...]:
         """Return the errors of σ in some hours, and in the long form also those of the DEL.
 
         There are none if the response does not become stationary.
         """
-        if not self._names:
+        estimate = self._estimate(hours, linear_moorings) if self._names else None
+        if estimate is None:
             return ()
-        reference = self._reference(with_standard_errors=hours > 1)
-        samples = []
-        for seed in range(1, hours + 1):
-            if (key := (seed, linear_moorings)) not in self._records:
-                self._records[key] = self._moments(seed, linear_moorings, reference)
-            if (moments := self._records[key]) is None:
-                return ()
-            samples.append(moments)
-
-        mean, variance, damage = np.moveaxis(samples, 1, 0)  # each is (hours, channels)
-        # Each variance is about the mean of its own record. Refer it to the mean of all records.
-        variance = variance + (mean - mean.mean(axis=0)) ** 2
-        _, std_error, del_error, _, _ = reference.standard_error.T
-        errors = self._errors_of("σ", variance, 2.0, reference.std, std_error)
-        if self.bench.thorough and hours > 1:
-            exponent, equivalent_range = reference.exponent, reference.equivalent_range
-            errors += self._errors_of("DEL", damage, exponent, equivalent_range, del_error)
-        return tuple(errors)
-
-    def _reference(self, *, with_standard_errors: bool) -> Statistics:
-        """Return the statistics of `analyse`, with the sampling errors of a simulated rotor."""
         result = self._result
-        if with_standard_errors and result.rotor and not result.settings.standard_errors:
+        if hours > 1 and result.rotor and not result.settings.standard_errors:
+            # The analysis simulates a controlled rotor, so it has a sampling error too.
             settings = replace(result.settings, standard_errors=True)
             (self._result,) = analyse(result.model, [result.case], settings)
+        known = self._statistics
+        _, std_error, del_error, _, _ = known.standard_error.T
+        values = np.array([known.std, known.equivalent_range])
+        if hours == 1:  # the scatter of one hour is estimated, and includes that of the analysis
+            scatter = _scatter_of_an_hour(result, self._names) * known.std
+            return self._compared(_Estimate(estimate.values[:1], scatter[None]), _Estimate(values))
+        return self._compared(estimate, _Estimate(values, np.array([std_error, del_error])))
+
+    def errors_against_simulate(self, hours: int) -> tuple[ChannelError, ...]:
+        """Return the errors of some hours against records of `simulate`, if that converges."""
+        estimate, reference = self._estimate(hours, linear_moorings=False), self._of_simulate
+        return () if estimate is None or reference is None else self._compared(estimate, reference)
+
+    @property
+    def _statistics(self) -> Statistics:
         return self._result.statistics.select(self._names)
 
-    def _errors_of(
-        self,
-        statistic: str,
-        powers: np.ndarray,
-        exponent: np.ndarray | float,
-        reference: np.ndarray,
-        reference_error: np.ndarray,
-    ) -> list[ChannelError]:
-        """Compare the m-th root of the mean of `powers` (hours, channels) with a reference."""
-        hours = len(powers)
-        mean = powers.mean(axis=0)
-        ratio = mean ** (1 / exponent) / reference
-        if hours > 1:
-            scatter = np.std(powers, axis=0, ddof=1) / np.sqrt(hours) / np.where(mean > 0, mean, 1)
-            sampling = np.hypot(ratio * scatter / exponent, reference_error / reference)
-        else:
-            sampling = _scatter_of_an_hour(self._result, self._names)
-        return [
+    @cached_property
+    def _of_simulate(self) -> _Estimate | None:
+        step = min(self._step, _STEP * self.bench.time_scale)
+        samples = []
+        for seed in range(1, SEEDS + 1):
+            given = Realisation(count=round(REPEAT_PERIOD / step), step=step, seed=seed)
+            try:
+                channels = simulate_channels(self._result, given)
+            except ModelError:
+                return None
+            record = np.column_stack([channels[name] for name in self._names])
+            samples.append(_moments(record, self._statistics))
+        return _estimate_of(samples, self._statistics)
+
+    def _compared(self, estimate: _Estimate, reference: _Estimate) -> tuple[ChannelError, ...]:
+        """Return the errors of σ, and in the long form those of the DEL if it was estimated."""
+        count = len(estimate.values) if self.bench.thorough else 1
+        statistics = (("σ", TOLERANCE), ("DEL", FATIGUE_TOLERANCE))[:count]
+        sampling = np.hypot(estimate.errors, reference.errors) / reference.values
+        return tuple(
             ChannelError(
                 source=NAME,
                 wind_speed=self._result.case.wind_speed,
                 channel=name,
                 statistic=statistic,
-                error=float(ratio[k] - 1),
-                standard_error=float(sampling[k]),
-                limit=TOLERANCE if statistic == "σ" else FATIGUE_TOLERANCE,
+                error=float(estimate.values[i, k] / reference.values[i, k] - 1),
+                standard_error=float(sampling[i, k]),
+                limit=limit,
             )
+            for i, (statistic, limit) in enumerate(statistics)
             for k, name in enumerate(self._names)
-        ]
+        )
 
-    def _moments(
-        self, seed: int, linear_moorings: bool, reference: Statistics
-    ) -> np.ndarray | None:
-        """Simulate one period, and return mean, variance and rate of damage (3, channels).
+    def _estimate(self, hours: int, linear_moorings: bool) -> _Estimate | None:
+        """Return the statistics of the FMU in some hours; None if a transient remains."""
+        samples = []
+        for seed in range(1, hours + 1):
+            if (key := (seed, linear_moorings)) not in self._records:
+                self._records[key] = self._simulated(seed, linear_moorings)
+            if (moments := self._records[key]) is None:
+                return None
+            samples.append(moments)
+        return _estimate_of(samples, self._statistics)
 
-        The result is None if a transient remains.
-        """
-        bench = self.bench
-        # An elastic rotor needs 20 samples a second for its cycles, but σ does not.
-        step = min(2 * bench.description.substep, _STEP) if bench.thorough else 2 * _STEP
-        step *= bench.time_scale
-        count, overlap = round(REPEAT_PERIOD / step), round(_OVERLAP / step)
-        start: Mapping[str, float] = {"Sea.Seed": seed, "Wind.Seed": seed}
-        start = bench.available({**start, LINEAR_MOORING: int(linear_moorings)})
-        outputs = [bench.outputs[name] for name in self._names]
-        settling = self._transient - _OVERLAP + self._azimuth_delay(seed)
-        values = bench.runner.run(overlap + count - 1, step, {}, outputs, start, settling=settling)
-
+    def _simulated(self, seed: int, linear_moorings: bool) -> np.ndarray | None:
+        """Simulate one period, and return its `_moments`; None if a transient remains."""
+        bench, known = self.bench, self._statistics
+        count, overlap = round(REPEAT_PERIOD / self._step), round(_OVERLAP / self._step)
+        start = {"Sea.Seed": seed, "Wind.Seed": seed, LINEAR_MOORING: int(linear_moorings)}
+        values = bench.runner.run(
+            overlap + count - 1,
+            self._step,
+            inputs={},
+            outputs=[bench.outputs[name] for name in self._names],
+            start=bench.available(start),
+            settling=self._transient - _OVERLAP + self._azimuth_delay(seed),
+        )
         record = values[overlap:]
         if self._result.point.wind is None:  # turbulence masks a transient, and damps it
-            motions = np.isin(self._names, PLATFORM_CHANNELS)
             transient = np.sqrt(np.mean((values[:overlap] - values[-overlap:]) ** 2, axis=0))
-            if (transient > _SETTLED * np.maximum(reference.std, record.std(axis=0)))[
-                motions
-            ].any():
+            remains = transient > _SETTLED * np.maximum(known.std, record.std(axis=0))
+            if remains[np.isin(self._names, PLATFORM_CHANNELS)].any():
                 return None
-        damage = _damage_rates(record, reference) if bench.thorough else np.zeros(len(outputs))
-        return np.array([record.mean(axis=0), record.var(axis=0), damage])
+        return _moments(record, known)
 
     def _azimuth_delay(self, seed: int) -> float:
         """Return the delay [s] of a record, which spreads the azimuth of an idling rotor."""
@@ -329,11 +373,28 @@ def _scatter_of_an_hour(result: LoadCaseResult, names: Sequence[str]) -> np.ndar
     return np.sqrt(2 * np.pi * of_square / REPEAT_PERIOD) / variance / 2
 
 
-def _damage_rates(record: np.ndarray, reference: Statistics) -> np.ndarray:
-    """Return Σ rangeᵐ per second (channels,) of the cycles in a record (times, channels)."""
-    # In units of the DEL of `analyse`, the powers of the ranges cannot overflow.
-    scaled = np.ascontiguousarray(record.T / reference.equivalent_range[:, None])
+def _moments(record: np.ndarray, known: Statistics) -> np.ndarray:
+    """Return mean, variance and rate of damage (3, channels) of one period (times, channels).
+
+    The damage is in units of the `known` DELs, so that the powers of the ranges cannot overflow.
+    """
+    scaled = np.ascontiguousarray(record.T / known.equivalent_range[:, None])
     refine_peaks(scaled)  # the true peaks lie between the samples
-    channels = zip(scaled[:, None], reference.exponent.astype(float), strict=True)
-    damage = np.concatenate([record_damage(*pair) for pair in channels])
-    return damage * reference.equivalent_range**reference.exponent / REPEAT_PERIOD
+    channels = zip(scaled[:, None], known.exponent.astype(float), strict=True)
+    damage = np.concatenate([record_damage(*pair) for pair in channels]) / REPEAT_PERIOD
+    return np.array([record.mean(axis=0), record.var(axis=0), damage])
+
+
+def _estimate_of(samples: Sequence[np.ndarray], known: Statistics) -> _Estimate:
+    """Return σ and DEL of the `_moments` of some records. One record gives no standard errors."""
+    mean, variance, damage = np.stack(samples, axis=1)  # each is (records, channels)
+    # Each variance is about the mean of its own record. Refer it to the mean of all records.
+    powers = np.stack([variance + (mean - mean.mean(axis=0)) ** 2, damage], axis=1)
+    exponent = np.stack([np.full_like(known.exponent, 2), known.exponent])
+    average = powers.mean(axis=0)
+    values = average ** (1 / exponent) * [np.ones_like(known.std), known.equivalent_range]
+    if len(samples) == 1:
+        return _Estimate(values)
+    # The relative standard error of an m-th root is that of the mean, divided by m.
+    scatter = powers.std(axis=0, ddof=1) / np.sqrt(len(samples)) / np.where(average > 0, average, 1)
+    return _Estimate(values, values * scatter / exponent)
