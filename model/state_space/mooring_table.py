@@ -2,9 +2,9 @@
 
 Catenaries, ropes and tendons stiffen as the floater moves aside, and pull it down. The table has
 their forces and tensions over the horizontal offset of the fairleads, together with the slopes
-with respect to heave, roll, pitch and yaw. These slopes carry the set-down of a tension-leg
-platform and the growth of the yaw stiffness. A simulation adds the difference between the table
-and the linearised moorings to its state space.
+with respect to heave, roll, pitch and yaw, and the curvature in yaw. These carry the set-down of a
+tension-leg platform and the growth of the yaw stiffness. A simulation adds the difference between
+the table and the linearised moorings to its state space.
 
 Theory: docs/theory/fmu_model.md#moorings
 """
@@ -42,13 +42,14 @@ _DISTANCES = np.geomspace(0.01, 0.5, 22)  # of the water depth, at which that fo
 _FRACTIONS = (1.0, 0.7, 0.5, 0.25, 0.05)  # of the extent, which are tried in turn
 _NEWTON_STEPS = 4  # to the set-down
 _SMALL_MOTION = 1e-6  # of the water depth, or in radians: the step of the slopes
+_TYPICAL_YAW = np.radians(3.0)  # the step of the curvature
 _OUTWARD = np.array([[-1.0], [1.0]])  # from the lower and from the upper corner of the table
 _HEAVE = 2  # its index among the platform motions
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class MooringTable:
-    """Loads S(x, y) · (1, heave, roll, pitch, yaw), where S is a uniform cubic spline.
+    """Loads S(x, y) · (1, heave, roll, pitch, yaw, yaw²), where S is a uniform cubic spline.
 
     The loads are the six forces on the platform, followed by the `outputs`. All `COORDINATES`
     count from the position `origin`. Beyond the table, the splines go on straight.
@@ -63,7 +64,7 @@ class MooringTable:
         The coordinates per unit of each platform motion.
     first, step : (2,) array
         Smallest horizontal offset, and size of the cells [m].
-    coefficients : (cells + 3, cells + 3, 6 + outputs, 5) array
+    coefficients : (cells + 3, cells + 3, 6 + outputs, 6) array
         Factors on the products of the B-splines in x and y.
     """
 
@@ -75,7 +76,7 @@ class MooringTable:
     coefficients: NDArray
 
     def __post_init__(self) -> None:
-        shape = ("n", "n", 6 + len(self.outputs), 5)
+        shape = ("n", "n", 6 + len(self.outputs), 6)
         freeze(self, origin=(6,), to_coordinates=(6, 6), first=(2,), step=(2,), coefficients=shape)
 
     @property
@@ -92,7 +93,8 @@ class MooringTable:
         """Return the loads (6 + outputs,) [N, N m] at a position (6,) within the table."""
         coordinates = self.to_coordinates @ (position - self.origin)
         spline = NdBSpline((_knots(self.cells),) * 2, self.coefficients, k=3)
-        return spline((coordinates[:2] - self.first) / self.step) @ np.r_[1.0, coordinates[2:]]
+        terms = np.r_[1.0, coordinates[2:], coordinates[-1] ** 2]
+        return spline((coordinates[:2] - self.first) / self.step) @ terms
 
     def with_linear_loads(
         self, space: StateSpace, position: NDArray, restoring: MeanRestoring
@@ -164,7 +166,7 @@ def mooring_table(system: System, mean: MeanPosition, positions: Sequence[NDArra
         first, last = required + fraction * margin
         x, y = np.linspace(first, last, CELLS + 1).T
         grid = np.stack(np.meshgrid(x, y, indexing="ij"), axis=-1)
-        values = _tangent_planes(mooring, with_set_down(system, mean, grid), origin, to_coordinates)
+        values = _expansions(mooring, with_set_down(system, mean, grid), origin, to_coordinates)
         # A tensor-product spline is fitted along one axis after the other.
         coefficients = _spline(_spline(values).swapaxes(0, 1)).swapaxes(0, 1)
         lines = len(mooring.line_names)
@@ -237,25 +239,28 @@ def _extent(system: System, mean: MeanPosition) -> NDArray:
     return undisplaced + _OUTWARD * distance
 
 
-def _tangent_planes(
+def _expansions(
     mooring: MooringSystem, state: MooringForces, origin: NDArray, to_coordinates: NDArray
 ) -> NDArray:
-    """Return the loads (..., loads, 5) as linear functions of heave, roll, pitch and yaw.
+    """Return the loads (..., loads, 6) as factors on 1, heave, roll, pitch, yaw and yaw².
 
-    Each function is the tangent at a solved `state`, for a constant offset of the fairleads. Its
-    first term is the value where these four coordinates vanish.
+    They are expanded about a solved `state`, for a constant offset of the fairleads. The yaw of
+    that state is that of the origin.
     """
     loads = static_loads(mooring, state)
     steps = _SMALL_MOTION * np.array([mooring.length_scale, 1.0, 1.0, 1.0])
     motions = np.linalg.inv(to_coordinates).T[2:]  # per unit of each of the four coordinates
-    moved = (
-        mooring_forces(mooring, state.offset + step * motion, near=state)
-        for step, motion in zip(steps, motions, strict=True)
-    )
-    slopes = np.stack([static_loads(mooring, each) - loads for each in moved], axis=-1) / steps
+
+    def change(motion: NDArray) -> NDArray:
+        moved = mooring_forces(mooring, state.offset + motion, near=state)
+        return static_loads(mooring, moved) - loads
+
+    slopes = np.stack([change(motion) for motion in steps[:, None] * motions], axis=-1) / steps
+    turn = _TYPICAL_YAW * motions[-1]
+    per_yaw_squared = (change(turn) + change(-turn)) / (2 * _TYPICAL_YAW**2)
     coordinates = (state.offset - origin) @ to_coordinates[2:].T
     intercept = loads[..., None] - slopes @ coordinates[..., None]
-    return np.concatenate([intercept, slopes], axis=-1)
+    return np.concatenate([intercept, slopes, per_yaw_squared[..., None]], axis=-1)
 
 
 def _knots(cells: int) -> NDArray:

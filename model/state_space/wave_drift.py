@@ -32,7 +32,9 @@ from model.state_space.wave_flow import filter_grid, filter_outputs, with_filter
 _TOLERANCE = 0.005  # root mean square of the omitted part of the weighted QTF, relative to all
 _MOST_FILTERS = 24
 _BROAD_WEIGHT = 0.1  # of the squared errors in a broad spectrum, beside those in the load case
-_EDGE_WEIGHT = 0.1  # beyond the data, where the QTF jumps to zero as no filter and no hull does
+# Beyond its data, the QTF jumps to zero, which no filter can follow. The filters fade instead.
+_FADE_ABOVE = 0.25  # rad/s at full scale
+_FADE_BELOW = 1 / 3  # of the lowest frequency
 _LEAST_DELAY = 15.0  # s at full scale; an envelope needs about one wave period of the future
 
 
@@ -85,8 +87,14 @@ def fit_drift(
     if sea.any():
         of_load_case = np.interp(grid, omega, sea / sea.max(), left=0, right=0)
         weight = np.sqrt(_BROAD_WEIGHT * weight**2 + of_load_case)
-    has_data = (grid >= drift.grid[0]) & (grid <= drift.grid[-1])
-    fit_weight = np.where(has_data, weight, _EDGE_WEIGHT * weight)
+    lowest, highest = drift.grid[[0, -1]]
+    edges = [
+        (1 - _FADE_BELOW) * lowest,
+        lowest,
+        highest,
+        highest + _FADE_ABOVE * froude_factor(hydro),
+    ]
+    window = np.sin(np.pi / 2 * np.interp(grid, edges, [0.0, 1.0, 1.0, 0.0])) ** 2
     delay = max(reduction.time_advance, _LEAST_DELAY / froude_factor(hydro))
     levers = np.repeat([1.0, hydro.length_scale], 3)  # make forces and moments comparable
 
@@ -94,10 +102,10 @@ def fit_drift(
     for name, fit in reduction.excitation.items():
         transfer = drift.on_grid(reduction.waves.heading[columns[name]])
         filters, products = _factors(transfer / levers, np.interp(drift.grid, grid, weight))
-        delayed = (has_data * np.exp(-1j * grid * delay))[:, None]
-        real_part = delayed * interpolate(grid, drift.grid, filters)
+        delayed = (window * np.exp(-1j * grid * delay))[:, None]
+        real_part = delayed * interpolate(np.clip(grid, lowest, highest), drift.grid, filters)
         both_parts = np.hstack([real_part, -1j * real_part])
-        signals.append(filter_outputs(fit, grid, both_parts, fit_weight))
+        signals.append(filter_outputs(fit, grid, both_parts, weight))
         # With z = x + i y, the force Re(zᵀ H z*) is this quadratic form of (x, y).
         h = products * levers[:, None, None]
         forms.append(np.block([[h.real, h.imag], [-h.imag, h.real]]))

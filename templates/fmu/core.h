@@ -11,7 +11,6 @@
 #define FW_WIND_RANGE 0.25 /* of the wind speed, at which the tangent of a quadratic load errs by 6 % of its mean */
 #define FW_LATERAL_RANGE 0.27 /* of the wind speed: a direction of 15 deg, at which the rotor loses 7 % of its thrust */
 #define FW_GRADIENT_RANGE 0.5 /* of the wind speed, at the blade tips: such a gradient adds 6 % to the thrust */
-#define FW_WIND_MARGIN 0.5    /* m/s beyond the operating points */
 /* The range of forces that are linearised in the sea of the load case. The drag of the hull is the most sensitive of them. */
 #define FW_HEIGHT_RANGE 1.5      /* factor on the wave height */
 #define FW_HULL_HEIGHT_RANGE 1.2 /* the same for the drag of the hull */
@@ -695,8 +694,8 @@ static const char *fw_wind_outside(const fw_model *m)
     if (d->wind_column < 0) return NULL;
     given = column[d->wind_column] - m->signal[d->wind_column]; /* without the internal turbulence */
     mean = d->points > 1 ? fw_slow_wind(m) : given;
-    if (mean > d->range.cut_out + FW_WIND_MARGIN) return "The wind exceeds the cut-out wind speed, but the turbine does not shut down by itself.";
-    if (d->points > 1 && (mean < lowest - FW_WIND_MARGIN || mean > highest + FW_WIND_MARGIN))
+    if (mean > d->range.cut_out + d->range.wind_margin) return "The wind exceeds the cut-out wind speed, but the turbine does not shut down by itself.";
+    if (d->points > 1 && (mean < lowest - d->range.wind_margin || mean > highest + d->range.wind_margin))
         return "The wind speed, averaged over about a minute, lies outside the operating points.";
     if (d->points == 1 && fabs(given - lowest) > FW_WIND_RANGE * lowest)
         return "The wind speed differs by more than a quarter from that of the only operating point.";

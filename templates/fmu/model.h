@@ -45,7 +45,7 @@ typedef struct {
     const int *deviation;   /* (6) rows */
     const int *wind_column; /* the lateral wind, and the vertical and the lateral gradient; -1 without wind */
     const double *reach;    /* (6) */
-    double cut_out, overspeed, rotor_radius;
+    double cut_out, wind_margin, overspeed, rotor_radius;
 } fw_range;
 
 /* See LineDrag in model/state_space/line_drag.py. */
@@ -153,6 +153,7 @@ static void fw_load_range(fw_file *f, const fw_data *d, fw_range *r)
     r->deviation = fw_indices(f, "range.deviation", 6, 0, d->rows);
     r->wind_column = fw_indices(f, "range.wind_column", 3, -1, d->columns);
     r->cut_out = fw_real(f, "range.cut_out");
+    r->wind_margin = fw_real(f, "range.wind_margin");
     r->overspeed = fw_real(f, "range.overspeed");
     r->rotor_radius = fw_real(f, "range.rotor_radius");
 }

@@ -4,7 +4,7 @@
 
 #include "series.h"
 
-#define FW_TERMS 5 /* of each load: its value, and its slopes in heave, roll, pitch and yaw */
+#define FW_TERMS 6 /* of each load: its factors on 1, heave, roll, pitch, yaw and the square of yaw */
 
 typedef struct {
     int outputs, lines, cells; /* the loads are the six forces on the platform, and then the outputs */
@@ -56,7 +56,7 @@ static void fw_mooring_loads(const fw_mooring *t, const double *coordinate, int 
             const size_t node = (x + i) * (size_t)(t->cells + 3) + y + j;
             const double *term = t->table + (node * (size_t)(6 + t->outputs) + (size_t)first) * FW_TERMS, weight = along_x[i] * along_y[j];
             for (k = 0; k < count; k++, term += FW_TERMS)
-                load[k] += weight * (term[0] + term[1] * coordinate[2] + term[2] * coordinate[3] + term[3] * coordinate[4] + term[4] * coordinate[5]);
+                load[k] += weight * (term[0] + term[1] * coordinate[2] + term[2] * coordinate[3] + term[3] * coordinate[4] + (term[4] + term[5] * coordinate[5]) * coordinate[5]);
         }
 }
 

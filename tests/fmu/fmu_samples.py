@@ -114,7 +114,7 @@ MOORING = MooringTable(  # from 0 to 2 m, without forces and with a tension of 1
     to_coordinates=np.eye(6),
     first=np.zeros(2),
     step=np.ones(2),
-    coefficients=np.ones((5, 5, 1, 1)) * np.outer(np.eye(7)[6], np.eye(5)[0]),
+    coefficients=np.ones((5, 5, 1, 1)) * np.outer(np.eye(7)[6], np.eye(6)[0]),
 )
 DRIFT = DriftForm(signals=np.ones((2, 1)), form=np.zeros((6, 2, 2)))
 

@@ -9,7 +9,16 @@ import fowtio
 
 pytestmark = pytest.mark.extended
 
-CHANGES = {"m": 0.5, "m/s": 1.5, "1/s": 0.02, "N": 1e5, "N.m": 5e3, "rad": 0.02, "W": -1e6}
+# The larger changes make the status fall, and show the weak couplings of an almost symmetric hull.
+CHANGES = {
+    "m": (0.5, 15.0),
+    "m/s": (1.5, 45.0),
+    "1/s": (0.02, 0.6),
+    "N": (1e5, 3e6, 1e12),
+    "N.m": (5e3, 1.5e5, 1e14),
+    "rad": (0.02, 0.6),
+    "W": (-1e6, -3e7),
+}
 
 
 def _found_and_declared(path, folder, situations):
@@ -35,8 +44,7 @@ def _found_and_declared(path, folder, situations):
         for variable in inputs:
             (value,) = fmu.getReal([variable.valueReference])
             is_mode = variable.variability == "discrete"
-            # A large change makes the status fall.
-            values = range(4) if is_mode else value + CHANGES[variable.unit] * np.array([1, 30])
+            values = range(4) if is_mode else value + np.array(CHANGES[variable.unit])
             for changed in values:
                 fmu.setFMUstate(state)
                 fmu.setReal([variable.valueReference], [float(changed)])

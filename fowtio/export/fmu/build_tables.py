@@ -22,6 +22,7 @@ from fowtio.export.fmu.tables import (
     DRIFT_TOP,
     REPEAT_PERIOD,
     SEA_TOP,
+    WIND_MARGIN,
     FmuRotor,
     FmuTables,
     MorisonTable,
@@ -175,6 +176,7 @@ def _valid_range(
         reach=linear_range(mooring, point.mean, PLATFORM_DOFS, length_scale),
         any_sea=not (dynamic_lines or _has_forces_of_its_sea(result)),
         cut_out=cut_out if operates(result.case) else np.inf,
+        wind_margin=WIND_MARGIN * model.time_scale,
         overspeed=overspeed,
         rotor_radius=model.rotor.diameter / 2,
     )

@@ -27,6 +27,7 @@ from model.turbine.control.time_step import CoefficientTable, Wake
 
 DRIFT_STEP = 0.05  # rad/s, of the table of slow drift
 DRIFT_TOP = 2.5  # rad/s, the highest difference frequency
+WIND_MARGIN = 0.5  # m/s at full scale; see ValidRange
 REPEAT_PERIOD = 3600.0  # s, after which internal sea and wind repeat
 SEA_TOP = 1.0  # Hz
 ROTOR_CELLS = (100, 100)  # into which the performance table is divided
@@ -212,6 +213,8 @@ class ValidRange:
         exported sea.
     cut_out : float
         Highest mean wind speed [m/s].
+    wind_margin : float
+        By how much the mean wind speed may lie beyond cut-out and the operating points [m/s].
     overspeed : float
         Highest rotor speed [rad/s].
     rotor_radius : float
@@ -221,6 +224,7 @@ class ValidRange:
     reach: np.ndarray
     any_sea: bool = True
     cut_out: float = np.inf
+    wind_margin: float = WIND_MARGIN
     overspeed: float = np.inf
     rotor_radius: float = 0.0
 

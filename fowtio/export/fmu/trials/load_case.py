@@ -72,7 +72,8 @@ def load_case_trial(bench: Bench) -> Iterator[Finding]:
         gross = _remaining(gross, records.errors(hours, linear_moorings=True), _is_gross)
 
     if not errors:
-        text = "It is not compared, because no channel has a stationary response."
+        text = "It is not compared, because the start-up transient or an almost undamped resonance"
+        text += " outlasts the time before the record."
         yield Finding(name=NAME, passed=None, text=text)
     elif gross:
         text = f"σ from the binary is not even within a factor of {GROSS:g} of that from fowtio"
@@ -317,14 +318,17 @@ class LoadCaseRecords:
         samples = []
         for seed in range(1, hours + 1):
             if (key := (seed, linear_moorings)) not in self._records:
-                self._records[key] = self._simulated(seed, linear_moorings)
+                moments = self._simulated(*key, self._transient)
+                if moments is None:  # the drag that damps a slow mode may be less than estimated
+                    moments = self._simulated(*key, max(2 * self._transient, REPEAT_PERIOD))
+                self._records[key] = moments
             if (moments := self._records[key]) is None:
                 return None
             samples.append(moments)
         return _estimate_of(samples, self._statistics)
 
-    def _simulated(self, seed: int, linear_moorings: bool) -> np.ndarray | None:
-        """Simulate one period, and return its `_moments`; None if a transient remains."""
+    def _simulated(self, seed: int, linear_moorings: bool, settling: float) -> np.ndarray | None:
+        """Return the `_moments` of one period after a time [s]; None if a transient remains."""
         bench, known = self.bench, self._statistics
         count, overlap = round(REPEAT_PERIOD / self._step), round(_OVERLAP / self._step)
         start = {"Sea.Seed": seed, "Wind.Seed": seed, LINEAR_MOORING: int(linear_moorings)}
@@ -334,7 +338,7 @@ class LoadCaseRecords:
             inputs={},
             outputs=[bench.outputs[name] for name in self._names],
             start=bench.available(start),
-            settling=self._transient - _OVERLAP + self._azimuth_delay(seed),
+            settling=settling - _OVERLAP + self._azimuth_delay(seed),
         )
         record = values[overlap:]
         if self._result.point.wind is None:  # turbulence masks a transient, and damps it

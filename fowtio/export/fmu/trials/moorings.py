@@ -29,9 +29,8 @@ from model.state_space.ports import DEVIATIONS, WAVE_FORCES
 from model.state_space.sensitivity import largest_of_unit
 
 _SHARE = 0.6  # of the distance to the edges of the table; the offsets then lie between its nodes
-# The table is linear in yaw. Tendons would show the few millimetres of set-down of a larger angle
-# as a tension, although the platform follows them in a simulation.
-_YAW = np.radians(1.0)
+_YAW = np.radians(2.0)
+_GROSS = 0.5  # of the change of a load
 
 
 def mooring_trial(bench: Bench) -> Iterator[Finding]:
@@ -56,6 +55,7 @@ def mooring_trial(bench: Bench) -> Iterator[Finding]:
 
     edges = table.first + np.outer([0, table.cells], table.step)  # (lower and upper, x and y)
     offsets = _SHARE * np.vstack([np.diag(edge) for edge in edges])
+    offsets *= np.isin(PLATFORM_DOFS[:2], space.initial_names)  # a locked motion has no offset
     shifts = with_set_down(point.system, point.mean, offsets).offset - table.origin
     shifts[:, PLATFORM_DOFS.index("yaw")] = _YAW
 
@@ -83,4 +83,5 @@ def mooring_trial(bench: Bench) -> Iterator[Finding]:
         f"The loads differ from those of the exact lines by up to {100 * worst:.1f} % of their"
         f" change{where}; the limit is {100 * TOLERANCE:g} %."
     )
-    yield Finding(name="large offsets", passed=bool(worst <= TOLERANCE), text=text)
+    passed, gross = bool(worst <= TOLERANCE), not worst <= _GROSS
+    yield Finding(name="large offsets", passed=passed, text=text, gross=gross)

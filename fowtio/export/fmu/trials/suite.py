@@ -32,7 +32,7 @@ def standard_trial(bench: Bench) -> Iterator[Finding]:
     yield Finding(name="rules of the standard", passed=not problems, text=text)
 
 
-BRIEF: tuple[Trial, ...] = (wave_trials, load_case_trial)
+BRIEF: tuple[Trial, ...] = (wave_trials, load_case_trial, mooring_trial)
 """Every export makes these trials, in their short form."""
 THOROUGH: tuple[Trial, ...] = (
     standard_trial,
@@ -41,7 +41,6 @@ THOROUGH: tuple[Trial, ...] = (
     input_trial,
     command_trial,
     release_trial,
-    mooring_trial,
 )
 
 
