@@ -35,7 +35,8 @@ def test_a_changed_model_is_exported_as_changed(oc4, oc4_loads, tmp_path):
     assert tension == pytest.approx(changed, rel=1e-3)  # the FMU interpolates in a table
     assert tension < 0.8 * original
     assert export_document(exported).passed
-    assert [finding.passed for finding in exported.findings] == [True, None]  # no sea inside
+    # Without a sea inside, the load case has no verdict.
+    assert [finding.passed for finding in exported.findings] == [True, None, True]
     (alert,) = (a for a in exported.alerts if "winch" in a.message)
     assert (alert.severity, alert.code) == ("info", "fmu_omission")
     with zipfile.ZipFile(path) as archive:

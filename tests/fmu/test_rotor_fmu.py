@@ -352,7 +352,6 @@ def test_a_ramp_of_the_wind(oc4_folder, tmp_path):
         assert np.allclose(found[end - 10000 : end].mean(axis=0), known, rtol=0.03)
 
 
-KNOWN_MISS = ("op12", "PtfmSurge", "std")
 REPLAYED = {  # channel of OpenFAST: output of the FMU, and the factor to its unit
     "PtfmSurge": ("Platform.Surge", 1.0),
     "PtfmHeave": ("Platform.Heave", 1.0),
@@ -397,8 +396,7 @@ def test_rosco_beside_openfast(rosco_errors):
     """The target is 10 %. This prints the table of export_validation.md."""
     for key, error in rosco_errors.items():
         print(*key, f"{error:+.1%}")
-    assert {key for key, error in rosco_errors.items() if not abs(error) <= 0.1} <= {KNOWN_MISS}
-    assert -0.12 < rosco_errors[KNOWN_MISS] < 0  # seven seeds give -9.8 to -11.1 %
+    assert not {key for key, error in rosco_errors.items() if not abs(error) <= 0.1}
 
 
 def _equivalent(series) -> float:

@@ -268,6 +268,7 @@ def test_the_motion_continues_from_one_operating_point_to_the_next(two_points, k
     # The second point takes over after 11 s without a jump: the energy of the motion only falls.
     late = (found["time"] > 101) & (found["time"] < 150)
     energy = (found["Position"] - 15 * DRIFT_PER_WIND) ** 2 + (found["Velocity"] / OMEGA) ** 2
+    late &= np.diff(found["time"], prepend=-1.0) > 0  # an event of the status repeats its time
     ratio = energy[late][1:] / energy[late][:-1]
     assert np.all((ratio < 1) & (ratio > np.exp(-4 * 0.14 * OMEGA)))
 

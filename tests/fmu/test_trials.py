@@ -12,6 +12,7 @@ from fowtio.errors import CheckError
 from fowtio.export.fmu import build_tables, export
 from fowtio.export.fmu.build_tables import spectral_factor
 from fowtio.export.fmu.report import export_document
+from model.state_space.mooring_table import mooring_table
 
 
 @pytest.mark.parametrize("variance", [0.0, 1e-43, -1e-20])
@@ -38,9 +39,9 @@ def _with_noise(monkeypatch, factor):
 @pytest.mark.extended
 def test_the_stated_error_is_that_of_the_binary(storm, tmp_path):
     exported = fowtio.export_fmu(storm, tmp_path, inputs=["sea"])
-    (finding,) = exported.findings
+    (finding,) = (each for each in exported.findings if each.name == "load case")
     assert finding.passed
-    settled = exported.transient
+    settled = 3600.0  # the yaw outlasts the estimated transient, so the trial waits as long
     simulation = fowtio.simulate_fmu(
         exported.files["2.0"], duration=settled + 3600, discard=settled
     )
@@ -56,7 +57,7 @@ def test_the_stated_error_is_that_of_the_binary(storm, tmp_path):
 def test_a_gross_error_ends_the_export(storm, tmp_path, monkeypatch):
     _with_noise(monkeypatch, 100.0)
     (tmp_path / "old.fmu").write_text("an earlier export")
-    with pytest.raises(CheckError, match="PtfmSurge") as raised:
+    with pytest.raises(CheckError, match=r"factor of 2 .* σ of Ptfm") as raised:
         fowtio.export_fmu(storm, tmp_path / "old.fmu", inputs=["sea"])
     assert [alert.code for alert in raised.value.alerts] == ["fmu_error"]
     assert [path.read_text() for path in tmp_path.iterdir()] == ["an earlier export"]
@@ -85,7 +86,7 @@ def test_a_wrong_state_space_shows_in_the_supplied_waves(storm, tmp_path, monkey
     exported = fowtio.export_fmu(storm, tmp_path, inputs=["wave_force"])
     errors = [error.error for error in exported.errors]
     assert errors == pytest.approx([0.04] * len(errors), abs=0.006)
-    assert [finding.passed for finding in exported.findings] == [False, None]
+    assert [finding.passed for finding in exported.findings] == [False, None, True]
 
 
 @pytest.mark.extended
@@ -102,15 +103,32 @@ def test_the_binary_of_another_platform_is_not_claimed_to_be_measured(storm, tmp
     pytest.importorskip("ziglang")
     exported = fowtio.export_fmu(storm, tmp_path, inputs=["sea"], platform="darwin_arm")
     verdicts = {finding.name: finding.passed for finding in exported.findings}
-    assert verdicts == {"load case": True, "other platforms": None}
+    assert verdicts == {"load case": True, "large offsets": True, "other platforms": None}
 
 
 @pytest.mark.extended
-def test_the_set_down_of_a_tension_leg_platform_is_not_blamed(oc4_folder, tmp_path):
-    """`run` lacks the heave that is quadratic in the surge, so it is the less accurate of both."""
+def test_the_undamped_tendons_of_a_tension_leg_platform_are_not_blamed(oc4_folder, tmp_path):
+    """Their resonance falls between the harmonics of the internal sea, and the finding says so."""
     model = fowtio.build(oc4_folder.parent / "mit_tlp/tlp.fowt")
     exported = fowtio.export_fmu(model, tmp_path, case="storm", inputs=["sea"])
-    (finding,) = exported.findings
-    assert finding.passed
-    assert max(error.excess for error in finding.errors if error.channel == "PtfmHeave") > 1
-    assert "Settings.LinearMooring" in finding.text
+    load_case, offsets = exported.findings
+    assert load_case.passed
+    assert offsets.passed
+    assert "undamped resonance prevents the comparison of NcIMUTAzs" in load_case.text
+
+
+@pytest.mark.extended
+def test_a_wrong_table_is_not_excused_as_nonlinear_moorings(storm, tmp_path, monkeypatch):
+    """The load case finds that the table causes its errors, and the exact lines refute it."""
+
+    def with_larger_tensions(*arguments):
+        table = mooring_table(*arguments)
+        factor = np.r_[np.ones(6), np.full(len(table.outputs), 1.3)]
+        return replace(table, coefficients=factor[:, None] * table.coefficients)
+
+    monkeypatch.setattr(build_tables, "mooring_table", with_larger_tensions)
+    exported = fowtio.export_fmu(storm, tmp_path, inputs=["sea"])
+    load_case, offsets = exported.findings
+    assert "vanish with Settings.LinearMooring=1" in load_case.text
+    assert offsets.passed is False
+    assert [a.severity for a in exported.alerts if a.code == "fmu_error"] == ["warning"]
