@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import io
 import json
 import tempfile
 import zipfile
@@ -60,8 +61,10 @@ def write_fmu(
 
 def add_accuracy(path: Path, findings: Sequence[str]) -> None:
     """Add the findings of its trials to the documentation of an FMU that is being written."""
-    with zipfile.ZipFile(path, "a") as archive:
+    stream = io.BytesIO(path.read_bytes())
+    with zipfile.ZipFile(stream, "a") as archive:
         _add(archive, "documentation/accuracy.txt", "\n\n".join(findings).encode() + b"\n")
+    write_file(path, stream.getvalue())
 
 
 def _reference_result(description: Description, version: str, data: bytes) -> dict[str, bytes]:

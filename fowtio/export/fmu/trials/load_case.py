@@ -206,7 +206,7 @@ def _why_not_simulated(linearised: Linearised, case: LoadCase) -> str:
     return "" if has_waves(case) or is_turbulent else "the FMU generates no waves or turbulence"
 
 
-class _Estimate(NamedTuple):
+class _Sampled(NamedTuple):
     """σ and DEL (2, channels) in SI units, and their standard errors."""
 
     values: np.ndarray
@@ -268,8 +268,8 @@ class LoadCaseRecords:
         values = np.array([known.std, known.equivalent_range])
         if hours == 1:  # the scatter of one hour is estimated, and includes that of the analysis
             scatter = _scatter_of_an_hour(result, self._names) * known.std
-            return self._compared(_Estimate(estimate.values[:1], scatter[None]), _Estimate(values))
-        return self._compared(estimate, _Estimate(values, np.array([std_error, del_error])))
+            return self._compared(_Sampled(estimate.values[:1], scatter[None]), _Sampled(values))
+        return self._compared(estimate, _Sampled(values, np.array([std_error, del_error])))
 
     def errors_against_simulate(self, hours: int) -> tuple[ChannelError, ...]:
         """Return the errors of some hours against records of `simulate`, if that converges."""
@@ -281,7 +281,7 @@ class LoadCaseRecords:
         return self._result.statistics.select(self._names)
 
     @cached_property
-    def _of_simulate(self) -> _Estimate | None:
+    def _of_simulate(self) -> _Sampled | None:
         step = min(self._step, _STEP * self.bench.time_scale)
         samples = []
         for seed in range(1, SEEDS + 1):
@@ -294,7 +294,7 @@ class LoadCaseRecords:
             samples.append(_moments(record, self._statistics))
         return _estimate_of(samples, self._statistics)
 
-    def _compared(self, estimate: _Estimate, reference: _Estimate) -> tuple[ChannelError, ...]:
+    def _compared(self, estimate: _Sampled, reference: _Sampled) -> tuple[ChannelError, ...]:
         """Return the errors of σ, and in the long form those of the DEL if it was estimated."""
         count = len(estimate.values) if self.bench.thorough else 1
         statistics = (("σ", TOLERANCE), ("DEL", FATIGUE_TOLERANCE))[:count]
@@ -313,7 +313,7 @@ class LoadCaseRecords:
             for k, name in enumerate(self._names)
         )
 
-    def _estimate(self, hours: int, linear_moorings: bool) -> _Estimate | None:
+    def _estimate(self, hours: int, linear_moorings: bool) -> _Sampled | None:
         """Return the statistics of the FMU in some hours; None if a transient remains."""
         samples = []
         for seed in range(1, hours + 1):
@@ -389,7 +389,7 @@ def _moments(record: np.ndarray, known: Statistics) -> np.ndarray:
     return np.array([record.mean(axis=0), record.var(axis=0), damage])
 
 
-def _estimate_of(samples: Sequence[np.ndarray], known: Statistics) -> _Estimate:
+def _estimate_of(samples: Sequence[np.ndarray], known: Statistics) -> _Sampled:
     """Return σ and DEL of the `_moments` of some records. One record gives no standard errors."""
     mean, variance, damage = np.stack(samples, axis=1)  # each is (records, channels)
     # Each variance is about the mean of its own record. Refer it to the mean of all records.
@@ -398,7 +398,7 @@ def _estimate_of(samples: Sequence[np.ndarray], known: Statistics) -> _Estimate:
     average = powers.mean(axis=0)
     values = average ** (1 / exponent) * [np.ones_like(known.std), known.equivalent_range]
     if len(samples) == 1:
-        return _Estimate(values)
+        return _Sampled(values)
     # The relative standard error of an m-th root is that of the mean, divided by m.
     scatter = powers.std(axis=0, ddof=1) / np.sqrt(len(samples)) / np.where(average > 0, average, 1)
-    return _Estimate(values, values * scatter / exponent)
+    return _Sampled(values, values * scatter / exponent)
