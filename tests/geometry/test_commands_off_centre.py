@@ -104,7 +104,8 @@ def test_random_forces_of_the_fmu_reproduce_the_motion_of_a_locked_platform(tmp_
     spectra = incoherent_forces(response)
     assert np.einsum("nii->ni", spectra).real.min() >= 0
 
-    forces = reindex(spectral_factor(spectra), PLATFORM_DOFS, response.dofs, 1)
+    factor = spectral_factor(spectra, model.hydro.length_scale)
+    forces = reindex(factor, PLATFORM_DOFS, response.dofs, 1)
     pitch = response.dofs.index("pitch")
     motion = np.linalg.solve(response.dynamic_stiffness, forces)[:, pitch]
     expected = response.incoherent[:, pitch, pitch].real
