@@ -96,6 +96,7 @@ def test_conditions_and_seeds_from_channels(oc4_folder, tmp_path):
         "decay_heave": "PtfmHeave",
         "decay_pitch": "PtfmPitch",
         "decay_tower": "TTDspFA",
+        "release_20m": "PtfmSurge",
     }
 
 
