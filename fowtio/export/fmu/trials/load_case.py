@@ -90,10 +90,10 @@ def load_case_trial(bench: Bench) -> Iterator[Finding]:
 def _judged(records: LoadCaseRecords, hours: int) -> Finding:
     """Return the verdict on some hours, or on more if a statistic fails in these."""
     thorough = records.bench.thorough
-    failed, explanations = _unexplained(records, hours)
+    failed, undecided, explanations = _unexplained(records, hours)
     if failed:  # a few hours with rare events give a poor estimate of the sampling error
         hours = MORE_SEEDS if thorough else SEEDS
-        failed, explanations = _unexplained(records, hours)
+        failed, undecided, explanations = _unexplained(records, hours)
 
     errors = records.errors(hours)
     limit = f"{100 * TOLERANCE:g} %"
@@ -105,22 +105,40 @@ def _judged(records: LoadCaseRecords, hours: int) -> Finding:
     if failed:
         sentences.append(f"It is exceeded by {listed(failed)}.")
     sentences += explanations
+    if undecided:
+        sentences.append(
+            f"There is no verdict on {listed(undecided)}, because the further records scatter too"
+            " much to show whether the FMU or fowtio run is wrong."
+        )
     if records.resonant:
         names = ", ".join(records.resonant)
         sentences.append(f"An almost undamped resonance prevents the comparison of {names}.")
     if records.intermittent:
         sentences.append(f"Only --check compares {', '.join(records.intermittent)}.")
-    return Finding(name=NAME, passed=not failed, text=" ".join(sentences), errors=errors)
+    passed = None if undecided and not failed else not failed
+    return Finding(name=NAME, passed=passed, text=" ".join(sentences), errors=errors)
 
 
-def _unexplained(records: LoadCaseRecords, hours: int) -> tuple[list[ChannelError], list[str]]:
-    """Return the errors that the FMU is to blame for, and a sentence on each cause of others."""
+class _Misses(NamedTuple):
+    """The errors that the FMU is to blame for, those in doubt, and the causes of the others."""
+
+    failed: list[ChannelError]
+    undecided: list[ChannelError]
+    explanations: list[str]
+
+
+def _unexplained(records: LoadCaseRecords, hours: int) -> _Misses:
+    """Return the statistics that miss their limit in some hours, sorted by what is to blame."""
     failed = [error for error in records.errors(hours) if _is_missed(error)]
+    undecided: list[ChannelError] = []
     explanations = []
 
     def retry(others: Sequence[ChannelError], explanation: str) -> list[ChannelError]:
         remaining = _remaining(failed, others, _is_missed)
-        if cleared := [error for error in failed if error not in remaining]:
+        passing = [error for error in failed if error not in remaining]
+        cleared = [error for error in passing if _is_resolved(error, others)]
+        undecided.extend(error for error in passing if error not in cleared)
+        if cleared:
             explanations.append(f"{explanation}: {listed(cleared)}.")
         return remaining
 
@@ -136,7 +154,7 @@ def _unexplained(records: LoadCaseRecords, hours: int) -> tuple[list[ChannelErro
             "These differ from fowtio run, which linearises the rotor, but are within the limit of"
             " fowtio simulate, which does not",
         )
-    return failed, explanations
+    return _Misses(failed, undecided, explanations)
 
 
 def _remaining(
@@ -147,6 +165,15 @@ def _remaining(
     """Return the suspected errors that another measurement of their statistic does not clear."""
     cleared = {(error.channel, error.statistic) for error in others if not is_wrong(error)}
     return [error for error in suspects if (error.channel, error.statistic) not in cleared]
+
+
+def _is_resolved(suspect: ChannelError, others: Sequence[ChannelError]) -> bool:
+    """Return whether another measurement is precise enough to show an error of this size."""
+    return any(
+        STANDARD_ERRORS * other.standard_error < abs(suspect.error)
+        for other in others
+        if (other.channel, other.statistic) == (suspect.channel, suspect.statistic)
+    )
 
 
 def _is_missed(error: ChannelError) -> bool:
