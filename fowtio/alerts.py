@@ -23,6 +23,8 @@ SIGNS = {PASSED: "✓", ATTENTION: "▲", FAILED: "✕"}
 WARNING_EFFECT = 0.1  # relative error of a result above which an alert is a warning
 _UNKNOWN_EFFECT = 0.5  # for the order only; most alerts without an estimate concern a wrong input
 _INSTABILITIES = ("unstable", "damping", "edgewise", "unstable_mode", "state_space_unstable")
+# These state a limit of the chosen model, which holds whatever the user's files contain.
+_GENERIC = ("open_loop", "no_blade_data", "generic_controller", "light_damping", "sampling_error")
 # The codes of the alerts that a cause can bring about. Of one code, the larger effect is the cause;
 # there must be no other cycle.
 _CONSEQUENCES = {
@@ -31,7 +33,8 @@ _CONSEQUENCES = {
     "no_controller": "deck_condition",
     "no_moorings": "natural_period published_period offset large_motion",
     "constants": "balance offset",
-    "another_hull": "hydrostatic_stiffness haskind balance published_period",
+    "reference_point": "hydrostatic_stiffness natural_period published_period",
+    "another_hull": "reference_point hydrostatic_stiffness haskind balance published_period",
     "anchors": "mooring_depth line_properties asymmetric_moorings mooring_lines",
     "line_properties": "balance natural_period published_period mooring_lines",
     "balance": "offset published_period",
@@ -178,12 +181,14 @@ def require_plausible(
 def by_severity(alerts: Iterable[Alert]) -> list[Alert]:
     """Return the distinct alerts, sorted with the errors first.
 
-    Within one severity, instabilities come first, and then the alerts with the largest effects.
+    Within one severity, instabilities come first and the general limits of the model last. The
+    alerts in between concern the user's own files, and begin with the largest effects.
     """
 
     def rank(alert: Alert) -> tuple:
         effect = alert.effect or _UNKNOWN_EFFECT
-        return SEVERITIES.index(alert.severity), alert.code not in _INSTABILITIES, -effect
+        is_stable, is_generic = alert.code not in _INSTABILITIES, alert.code in _GENERIC
+        return SEVERITIES.index(alert.severity), is_stable, is_generic, -effect
 
     return sorted(dict.fromkeys(alerts), key=rank)
 

@@ -258,7 +258,7 @@ def check_headings(model: Model, cases: Sequence[LoadCase]) -> None:
         text = "the hydrodynamic coefficients hold no excitation (is the .3 file missing?)"
         raise CaseError([Problem(text, path)])
 
-    low, high = np.degrees(hydro.heading[[0, -1]])
+    low, high = np.degrees(hydro.completed_excitation[0][[0, -1]])
     problems = [
         Problem(
             f"load case {case.name!r}: wave heading {np.degrees(sea.heading):g} deg lies outside"

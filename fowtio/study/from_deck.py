@@ -17,7 +17,13 @@ from fowtio.errors import FormatError, FowtioError
 from fowtio.formats.deck.deck import Deck, read_deck
 from fowtio.formats.openfast.edit import relative_path
 from fowtio.formats.openfast.input import read_input
-from fowtio.formats.openfast.linearisation import WIND_SPEED, has_free_generator
+from fowtio.formats.openfast.linearisation import (
+    WIND_SPEED,
+    has_free_generator,
+    is_numbered,
+    root_name,
+    system_files,
+)
 from fowtio.formats.openfast.rotor_table import read_rotor_table
 from fowtio.formats.text import find_file, find_paths, read_lines
 from fowtio.study.deck_case import deck_load_case
@@ -187,9 +193,8 @@ def _runs_by_preference(location: Path) -> dict[Path, tuple[Path, ...]]:
     with the most azimuths.
     """
     files_by_pattern: dict[Path, list[Path]] = {}
-    for file in paths_below(location, "*.lin"):
-        if not re.search(r"\.\d+\.[A-Za-z]\w*\.lin$", file.name):  # of one module: root.1.ED.lin
-            files_by_pattern.setdefault(_pattern(file), []).append(file)
+    for file in system_files(paths_below(location, "*.lin")):
+        files_by_pattern.setdefault(_pattern(file), []).append(file)
     run_folders = {pattern.parent for pattern in files_by_pattern}
     folders_by_parent = Counter(folder.parent for folder in run_folders)
 
@@ -216,7 +221,7 @@ def linearisation_rows(entries: Sequence[LinearisationEntry], folder: Path) -> l
 
 def _pattern(file: Path) -> Path:
     """Return the pattern of the files of all azimuths."""
-    return file.with_name(re.sub(r"\.\d+\.lin$", ".*[0-9].lin", file.name))
+    return file.with_name(f"{root_name(file)}.*[0-9].lin") if is_numbered(file) else file
 
 
 def _deck_of(pattern: Path, location: Path) -> Path | None:
@@ -227,7 +232,11 @@ def _deck_of(pattern: Path, location: Path) -> Path | None:
     """
     decks = list(pattern.parent.glob("*.fst"))
     if len(decks) > 1 or pattern.parent == location:
-        decks = [deck for deck in decks if pattern.name.startswith(f"{deck.stem}.")]
+        decks = [
+            deck
+            for deck in decks
+            if deck.stem == pattern.name.removesuffix(".*[0-9].lin").removesuffix(".lin")
+        ]
     try:
         return read_deck(decks[0]).path if decks else None
     except FormatError:
@@ -240,7 +249,7 @@ def _header_speed(file: Path) -> float | None:
         head = stream.read(20_000).decode("latin-1")
     if match := next((m for pattern in _WIND if (m := pattern.search(head))), None):
         return float(match[1])
-    return 0.0 if re.search(r"(Rotor Speed:|RotSpeed +\(rad/s\)) +0\.0+\D", head) else None
+    return 0.0 if re.search(r"(Rotor Speed:|RotSpeed +\(rad/s\)) +-?0\.00\d*\s", head) else None
 
 
 # --- rotor performance table ----------------------------------------------------------------------

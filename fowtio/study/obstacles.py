@@ -49,7 +49,7 @@ def _controller_obstacle(deck: Deck) -> str:
             "controller regulates the rotor speed."
         )
     if servodyn.notes:
-        return f"ROSCO's input file has an error, so {servodyn.notes[0].text}."
+        return f"ROSCO's input file cannot be read, so {servodyn.notes[0].text}."
     if deck.library_controller is not None:
         return ""
     return (

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import compress, pairwise
-from pathlib import Path
+from pathlib import Path, PureWindowsPath
 from typing import Any
 
 import numpy as np
@@ -17,7 +17,7 @@ from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.deck.farm import FARM_SUFFIX
 from fowtio.formats.deck.qtf import DRIFT_USES, SURFACE_DRAG
 from fowtio.formats.hydro.wamit import FREQUENCIES
-from fowtio.formats.openfast.linearisation import has_free_generator
+from fowtio.formats.openfast.linearisation import has_free_generator, root_name, system_files
 from fowtio.formats.series.channels import ChannelName
 from fowtio.formats.text import find_paths
 from fowtio.formats.turbine_table import read_turbine_table
@@ -46,6 +46,7 @@ from fowtio.study.references import (
 )
 from fowtio.study.schemas.kinds import (
     FILE,
+    FILE_SEPARATOR,
     FILES,
     FLAG,
     LENGTH,
@@ -109,6 +110,19 @@ def _read_stem(written: str, folder: Path) -> Path:
     raise ValueError(f"neither {folder / name} nor {folder / name}.* exists")
 
 
+def _read_lin_files(written: str, folder: Path) -> tuple[Path, ...]:
+    """Return the files of one run that a pattern matches.
+
+    U11.*.lin also matches U11.4.1.lin, which OpenFAST wrote for U11.4.fst. Such files are left out.
+    """
+    files = system_files(FILES.read(written, folder))
+    roots = {root_name(file) for file in files}
+    root = PureWindowsPath(written).name.partition(".*")[0]
+    if FILE_SEPARATOR not in written and root in roots:
+        files = [file for file in files if root_name(file) == root]
+    return tuple(files)
+
+
 def _read_dofs(written: str, folder: Path) -> tuple[str, ...]:
     """Return the DOFs that a text names; "6" is the platform, and "7" adds a tower mode."""
     if written in ("6", "7"):
@@ -149,6 +163,7 @@ def _read_logo(written: str, folder: Path) -> Path:
 
 
 _STEM = Kind(expected="existing files", read=_read_stem, write=FILE.write, path=True)
+_LIN_FILES = replace(FILES, read=_read_lin_files)
 _DOF_NAMES = Kind(expected="6, 7, all or names of degrees of freedom", read=_read_dofs)
 _POINTS = Kind(
     expected='points "x y z; x y z"',
@@ -178,7 +193,7 @@ class LinearisationEntry:
     """Linearisation files of one operating point, and their line in the study file."""
 
     wind_speed: float = entry("WindSpeed", number("m/s"), "wind speed at hub height; 0: parked")
-    files: tuple[Path, ...] = entry("LinFiles", FILES, "linearisation files of all azimuths")
+    files: tuple[Path, ...] = entry("LinFiles", _LIN_FILES, "linearisation files of all azimuths")
     deck: Path | None = entry("LinDeck", FILE, "deck that made them, if it is available", None)
     mass: str = entry(
         "MassMatrix", _MASS, "deck: from ElastoDyn, even if the files give it", "auto"

@@ -168,8 +168,18 @@ def superposed_qtf(parts: Sequence[QTF], crests: NDArray, depth: float, gravity:
         transfers.append(np.einsum("pai,pijd,pbj->pabd", wave1, qtf, wave2, optimize=True))
 
     transfer = np.sum(transfers, axis=0) if transfers else None
+    filled = np.zeros((len(omega), len(omega)), dtype=bool)
+    for part in parts:
+        if part.filled is not None:
+            nearest = np.abs(omega[:, None] - part.omega).argmin(axis=1)
+            filled |= part.filled[np.ix_(nearest, nearest)]
     return replace(
-        first, omega=omega, heading=heading, mean=np.sum(means, axis=0), transfer=transfer
+        first,
+        omega=omega,
+        heading=heading,
+        mean=np.sum(means, axis=0),
+        transfer=transfer,
+        filled=filled if filled.any() else None,
     )
 
 

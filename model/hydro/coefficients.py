@@ -13,11 +13,17 @@ import numpy as np
 from numpy.typing import ArrayLike, NDArray
 from scipy.interpolate import CubicSpline
 
-from model.conventions import freeze
+from model.conventions import freeze, turn_about_z
 from model.describe import brief_repr
 from model.environment.airy import wavenumber
 from model.hydro.contents import HydroContents
-from model.hydro.interpolation import at_heading, heading_error, wave_phase, within_headings
+from model.hydro.interpolation import (
+    at_heading,
+    completed_by_symmetry,
+    heading_error,
+    wave_phase,
+    within_headings,
+)
 from model.hydro.morison import InertiaElements, added_mass_of, wave_force_on
 from model.hydro.scales import largest_of_kind
 from model.interpolation import interpolate
@@ -26,6 +32,7 @@ from model.reuse import cached_property
 LOW_FREQUENCY = ("hold", "hydrostatic")
 _BUOYANCY_ALONE = HydroContents()
 _FADE = 1 / 30  # of the highest frequency, within which the slope of the excitation fades beyond it
+_ROUND = 1e-6  # added inertia in yaw over that in roll; panels leave 1e-12 to 1e-8
 _REFINED_STEP = 0.02  # of the frequency scale; 0.013 rad/s for OC4
 
 
@@ -133,6 +140,26 @@ class HydroCoefficients:
     def refined(self) -> HydroCoefficients:
         """The coefficients at the default frequencies of the function `refined`."""
         return refined(self)
+
+    @cached_property
+    def completed_excitation(self) -> tuple[NDArray, NDArray]:
+        """Headings [rad] and excitation, with those that follow from the symmetry of the hull.
+
+        Raises
+        ------
+        ValueError
+            If there is no excitation.
+        """
+        if self.heading is None or self.excitation is None:
+            raise ValueError("these hydrodynamic coefficients hold no excitation")
+        # Only a body of revolution about the z axis moves no water in yaw. The sway shows that the
+        # run has computed the lateral motions at all.
+        _, sway, _, roll, _, yaw = np.abs(np.einsum("nii->ni", self.added_mass)).max(axis=0)
+        if len(self.heading) == 1 and sway and yaw < _ROUND * roll:
+            angles = np.radians(np.arange(0, 360, 30))
+            turned = [self.excitation[0] @ turn_about_z(angle).T for angle in angles]
+            return self.heading + angles, np.array(turned)
+        return completed_by_symmetry(self.heading, self.excitation)
 
     @property
     def length_scale(self) -> float:
@@ -429,9 +456,9 @@ def most_parallel_heading(hydro: HydroCoefficients, heading: float) -> float:
 def headings_cover(hydro: HydroCoefficients, heading: ArrayLike) -> NDArray:
     """Return whether the excitation data include headings (...) [rad].
 
-    Data that span a full turn include all.
+    Data that span a full turn include all, and those of a symmetric hull their mirror images.
     """
-    grid, _ = _excitation_data(hydro)
+    grid, _ = hydro.completed_excitation
     return within_headings(grid, np.asarray(heading, dtype=float))
 
 
@@ -441,7 +468,7 @@ def excitation_error(hydro: HydroCoefficients, heading: float, weights: NDArray)
     It is the RMS error over the largest RMS force at any heading, in a sea that has the variances
     `weights` (frequencies,) at the frequencies of the data.
     """
-    grid, values = _excitation_data(hydro)
+    grid, values = hydro.completed_excitation
     centred = values / _centre_phase(hydro, grid)  # this is what `_at_heading` interpolates
     error_variance = weights @ heading_error(grid, centred, heading) ** 2
     force_variance = (weights @ np.abs(values) ** 2).max(axis=0)
@@ -451,7 +478,7 @@ def excitation_error(hydro: HydroCoefficients, heading: float, weights: NDArray)
 
 def _at_heading(hydro: HydroCoefficients, heading: NDArray) -> NDArray:
     """Return the excitation (..., frequencies, 6) at headings of any shape."""
-    grid, values = _excitation_data(hydro)
+    grid, values = hydro.completed_excitation
     covered = within_headings(grid, heading)
     if not np.all(covered):
         raise ValueError(
@@ -476,13 +503,6 @@ def _centre_phase(hydro: HydroCoefficients, heading: NDArray) -> NDArray | float
         return 1.0
     k = wavenumber(hydro.omega, hydro.depth, hydro.gravity)
     return wave_phase(centre, heading, k)[..., None]
-
-
-def _excitation_data(hydro: HydroCoefficients) -> tuple[NDArray, NDArray]:
-    """Return headings (headings,) and excitation (headings, frequencies, 6)."""
-    if hydro.heading is None or hydro.excitation is None:
-        raise ValueError("these hydrodynamic coefficients hold no excitation")
-    return hydro.heading, hydro.excitation
 
 
 EXCITATION_OFF = Note("the wave excitation is switched off, as in OpenFAST (ExctnMod 0)")

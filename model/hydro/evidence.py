@@ -5,7 +5,6 @@ Theory: docs/reference/coefficient_files.md#hydrostatic-stiffness
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from typing import NamedTuple
 
 import numpy as np
@@ -17,23 +16,51 @@ from model.environment.airy import wavenumber
 from model.hydro.coefficients import HydroCoefficients, excitation_at, radiation_at
 from model.hydro.contents import ADDITIONAL
 from model.hydro.interpolation import within_headings
-from model.hydro.strip.shape import MemberShape, buoyancy
+from model.hydro.strip.shape import panel_buoyancy
 
-MEMBERS, WAVES = "the members", "the excitation in long waves"
+MEMBERS, MESH, WAVES = "the members", "the mesh", "the excitation in long waves"
 _SURGE, _SWAY, _HEAVE, _ROLL, _PITCH = range(5)
 _TILT = slice(_ROLL, _PITCH + 1)
 _ACCURACY = 0.015  # metacentric height per length scale, for the error of panels
 _SAME_HULL = 0.05  # of volume and waterplane area; braces may be missing from members or panels
+_SUBMERGED = 0.1  # of the length scale; the added mass of the reference hulls acts below 0.3
 _LONG_WAVES = 0.5  # of the frequency scale; 0.32 rad/s for OC4
 
 
 class BuoyancyEstimate(NamedTuple):
-    """Stiffness of buoyancy in heave [N/m], and in roll and pitch (2,) with its error [N m/rad]."""
+    """Stiffness of buoyancy in heave [N/m], and in roll and pitch (2,) with its error [N m/rad].
+
+    `flotation` (2,) is the centre of the waterplane [m].
+    """
 
     source: str
     heave: float
     tilt: NDArray
     error: float
+    flotation: NDArray
+
+    @property
+    def central_tilt(self) -> NDArray:
+        """The stiffness in roll and pitch (2,) about the centre of flotation [N m/rad]."""
+        return self.tilt - self.heave * self.flotation[::-1] ** 2
+
+
+class ReferenceMisfit(NamedTuple):
+    """How the coefficients differ from the geometry of the hull.
+
+    Attributes
+    ----------
+    heights : (2,) array
+        The metacentric heights in roll and pitch, less those of the geometry [m].
+    point : (3,) array
+        The reference point of the coefficients that fits best, from the assumed one [m].
+    is_explained : bool
+        Whether that point removes the difference in both roll and pitch.
+    """
+
+    heights: NDArray
+    point: NDArray
+    is_explained: bool
 
 
 def buoyancy_force(hydro: HydroCoefficients) -> float:
@@ -41,20 +68,64 @@ def buoyancy_force(hydro: HydroCoefficients) -> float:
     return hydro.density * hydro.gravity * (hydro.volume or 0.0)
 
 
-def from_members(
-    hydro: HydroCoefficients, members: Sequence[MemberShape], heave: float
+def from_geometry(
+    hydro: HydroCoefficients, source: str, panels: NDArray, heave: float
 ) -> BuoyancyEstimate | None:
-    """Estimate the hydrostatic stiffness from the geometry of the members.
+    """Estimate the hydrostatic stiffness from the panels (panels, 4, 3) of members or a mesh.
 
-    The result is None unless the members have the volume of `hydro` and the heave stiffness `heave`
-    [N/m]. Otherwise they do not describe the hull, but only its drag.
+    The result is None unless they have the volume of `hydro` and the heave stiffness `heave` [N/m].
+    Otherwise they do not describe the hull, but for example only its drag.
     """
-    volume, _, stiffness = buoyancy(members, density=hydro.density, gravity=hydro.gravity)
+    volume, _, stiffness = panel_buoyancy(panels, density=hydro.density, gravity=hydro.gravity)
     diagonal = np.diag(stiffness)
     if not np.allclose([volume, diagonal[_HEAVE]], [hydro.volume or 0.0, heave], rtol=_SAME_HULL):
         return None
     error = _ACCURACY * hydro.length_scale * buoyancy_force(hydro)
-    return BuoyancyEstimate(MEMBERS, diagonal[_HEAVE], diagonal[_TILT], error)
+    return BuoyancyEstimate(source, diagonal[_HEAVE], diagonal[_TILT], error, _flotation(stiffness))
+
+
+def _flotation(stiffness: NDArray) -> NDArray:
+    """Return the centre of the waterplane (2,) [m] of a hydrostatic stiffness (6, 6)."""
+    moments = np.array([-stiffness[_HEAVE, _PITCH], stiffness[_HEAVE, _ROLL]])
+    return moments / stiffness[_HEAVE, _HEAVE] if stiffness[_HEAVE, _HEAVE] else np.zeros(2)
+
+
+def reference_misfit(
+    hydro: HydroCoefficients, geometry: BuoyancyEstimate, waves: BuoyancyEstimate
+) -> ReferenceMisfit | None:
+    """Compare the excitation in long waves with the geometry; None if they agree.
+
+    The long-wave limits hold about any reference point, and include no weight. About a point that
+    lies deeper by d, the metacentric height seems larger by d. A horizontal shift of the point
+    moves the centre of flotation instead.
+    """
+    buoyancy = buoyancy_force(hydro)
+    error = (geometry.error + waves.error) / buoyancy
+    heights = (waves.central_tilt - geometry.central_tilt) / buoyancy
+    point = np.append(geometry.flotation - waves.flotation, -heights.mean())
+    # The horizontal position does not depend on the error of the excitation.
+    is_shifted = np.abs(point) > [2 * geometry.error / buoyancy] * 2 + [error]
+    if not is_shifted.any() and np.abs(heights).max() <= error:
+        return None
+    is_explained = bool(is_shifted.any() and np.ptp(heights) / 2 <= error)
+    return ReferenceMisfit(heights, np.where(is_shifted, point, 0.0), is_explained)
+
+
+def implausible_added_mass_height(hydro: HydroCoefficients) -> float | None:
+    """Return the height [m] at which the added mass of a deep hull acts, unless it is submerged.
+
+    In long waves, the added mass of a column acts at A15 / A11, near its centre of buoyancy. A hull
+    counts as deep if its mean draft V / A_w exceeds √A_w; on a barge, that height can be positive.
+    """
+    area = np.asarray(hydro.hydrostatic_stiffness)[_HEAVE, _HEAVE] / (hydro.density * hydro.gravity)
+    added_mass = hydro.added_mass[0]
+    if not (
+        hydro.volume and hydro.volume > max(area, 0.0) ** 1.5 and added_mass[_SURGE, _SURGE] > 0
+    ):
+        return None
+    height = float(added_mass[_SURGE, _PITCH] / added_mass[_SURGE, _SURGE])
+    has_coupling = added_mass[_SURGE, _PITCH] != 0  # a simplified file may omit it
+    return height if has_coupling and height > -_SUBMERGED * hydro.length_scale else None
 
 
 def from_long_waves(hydro: HydroCoefficients) -> BuoyancyEstimate | None:
@@ -118,9 +189,10 @@ def from_long_waves(hydro: HydroCoefficients) -> BuoyancyEstimate | None:
         return None
 
     # A weight in the file's stiffness acts equally in roll and pitch, so one heading is enough.
-    stated = np.diag(np.asarray(hydro.hydrostatic_stiffness))[_TILT]
+    hydrostatics = np.asarray(hydro.hydrostatic_stiffness)
+    stated = np.diag(hydrostatics)[_TILT]
     tilt = np.where(np.isnan(tilt), stated + np.nanmean(tilt - stated), tilt)
-    return BuoyancyEstimate(WAVES, heave, tilt, error)
+    return BuoyancyEstimate(WAVES, heave, tilt, error, _flotation(hydrostatics))
 
 
 def weight_of(mass: NDArray, gravity: float) -> NDArray:

@@ -13,7 +13,7 @@ import numpy as np
 from numpy.typing import ArrayLike, NDArray
 from scipy.interpolate import make_interp_spline
 
-from model.conventions import MIRROR_XZ
+from model.conventions import MIRROR_XZ, turn_about_z
 from model.hydro.scales import largest_of_kind
 
 _SAME = 1e-9  # rad
@@ -46,7 +46,7 @@ def at_heading(grid: NDArray, values: NDArray, heading: NDArray) -> NDArray:
     on_node = np.abs(_into_turn(heading, grid[0])[..., None] - grid) < _SAME
     if on_node.any(axis=-1).all():
         return values[on_node.argmax(axis=-1)]
-    grid, values = _completed_by_symmetry(grid, values)
+    grid, values = _each_direction_once(grid, values)
     weights, _ = _weights(grid, heading)
     return np.tensordot(weights, values, axes=1)
 
@@ -57,26 +57,40 @@ def heading_error(grid: NDArray, values: NDArray, heading: float) -> NDArray:
     It is the difference from an interpolation of lower order. It cannot reveal a harmonic whose
     zeros are the given headings, such as the yaw moment of a square hull at steps of 45°.
     """
-    grid, values = _completed_by_symmetry(grid, values)
+    grid, values = _each_direction_once(grid, values)
     weights, lower_order_weights = _weights(grid, np.asarray(heading))
     return np.abs(np.tensordot(weights - lower_order_weights, values, 1))
 
 
-def _completed_by_symmetry(grid: NDArray, values: NDArray) -> tuple[NDArray, NDArray]:
-    """Return headings [rad] and forces (headings, ..., 6) that have each direction once.
+def completed_by_symmetry(grid: NDArray, values: NDArray) -> tuple[NDArray, NDArray]:
+    """Return headings [rad] and forces (headings, ..., 6) with the mirror images of given ones.
 
-    A half turn is mirrored to a full one if the hull is symmetric about the xz plane.
+    Waves along a plane of symmetry cause no load across it. If this holds for the first or the last
+    heading at all frequencies, the others are mirrored in that plane, until they span a full turn.
+    A half turn thus suffices for one plane, a quarter turn for two, and 60° for three columns.
     """
-    is_half_turn = abs(grid[-1] - grid[0] - np.pi) < _ROUNDED and abs(np.sin(grid[0])) < _ROUNDED
-    if is_half_turn:
-        # Waves along x cause no sway, roll or yaw on a symmetric hull.
-        lateral = slice(1, None, 2)
-        peak = largest_of_kind(np.abs(values).reshape(-1, 6).max(axis=0))
-        if np.all(np.abs(values[[0, -1], ..., lateral]) <= _SYMMETRIC * peak[lateral]):
-            inner_reversed = slice(-2, 0, -1)
-            mirrored_grid = 2 * grid[-1] - grid[inner_reversed]
-            mirrored_values = values[inner_reversed] @ MIRROR_XZ
-            return np.append(grid, mirrored_grid), np.concatenate([values, mirrored_values])
+    peak = largest_of_kind(np.abs(values).reshape(-1, 6).max(axis=0, initial=0.0))
+    lateral = slice(1, None, 2)  # sway, roll and yaw in the axes of the waves
+
+    def is_plane_of_symmetry(end: int) -> bool:
+        across = (values[end] @ turn_about_z(grid[end]))[..., lateral]
+        return bool(np.all(np.abs(across) <= _SYMMETRIC * peak[lateral]))
+
+    while len(grid) > 1 and not _is_full_turn(grid):
+        end = next(filter(is_plane_of_symmetry, (-1, 0)), None)
+        if end is None:
+            break
+        to_plane = turn_about_z(grid[end])
+        others = slice(-2, None, -1) if end else slice(None, 0, -1)
+        images = values[others] @ (to_plane @ MIRROR_XZ @ to_plane.T)
+        grid = np.append(grid, 2 * grid[end] - grid[others])
+        order = np.argsort(grid)
+        grid, values = _each_direction_once(grid[order], np.concatenate([values, images])[order])
+    return grid, values
+
+
+def _each_direction_once(grid: NDArray, values: NDArray) -> tuple[NDArray, NDArray]:
+    """Return those headings [rad] and forces (headings, ..., 6) that lie in the first turn."""
     in_first_turn = grid < grid[0] + 2 * np.pi - _ROUNDED
     return grid[in_first_turn], values[in_first_turn]
 

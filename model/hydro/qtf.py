@@ -16,7 +16,7 @@ from numpy.lib.stride_tricks import sliding_window_view
 
 from model.conventions import turn_about_z
 from model.describe import brief_repr
-from model.hydro.interpolation import at_heading, within_headings
+from model.hydro.interpolation import at_heading, completed_by_symmetry, within_headings
 from model.hydro.scales import largest_of_kind
 from model.interpolation import interpolate
 from model.reuse import cached_property, read_only
@@ -76,6 +76,8 @@ class QTF:
         What the forces were read from, and how they are used.
     sums : bool
         Whether the forces act at sum frequencies.
+    filled : (frequencies, frequencies) bool array or None
+        The pairs that the source lacks, for which `transfer` has Newman's approximation.
 
     References
     ----------
@@ -92,6 +94,7 @@ class QTF:
     band: tuple[float, float]
     source: str
     sums: bool = False
+    filled: np.ndarray | None = None
 
     __repr__ = brief_repr
 
@@ -142,8 +145,13 @@ class QTF:
         return self._kernels[heading]
 
     def covers(self, heading: float) -> bool:
-        """Return whether a heading [rad] lies within those of the data."""
-        return bool(within_headings(self.heading, np.asarray(heading)))
+        """Return whether a heading [rad] lies within those of the data or their mirror images."""
+        return bool(within_headings(self._completed_headings, np.asarray(heading)))
+
+    @cached_property
+    def _completed_headings(self) -> np.ndarray:
+        table = self.mean if self.transfer is None else self.transfer
+        return completed_by_symmetry(self.heading, table)[0]
 
     def on_grid(self, heading: float) -> np.ndarray:
         """Return T(ω, ω') (grid, grid, 6) of one heading [rad] on the uniform frequencies."""
@@ -155,10 +163,11 @@ class QTF:
 
     def at_heading(self, values: np.ndarray, heading: float) -> np.ndarray:
         """Interpolate forces (headings, ..., 6) to a heading [rad], or rotate the nearest to it."""
-        if self.covers(heading):
-            return at_heading(self.heading, values, np.asarray(heading))
-        nearest = int(np.argmax(np.cos(heading - self.heading)))
-        return values[nearest] @ turn_about_z(heading - self.heading[nearest]).T
+        grid, values = completed_by_symmetry(self.heading, values)
+        if within_headings(grid, np.asarray(heading)):
+            return at_heading(grid, values, np.asarray(heading))
+        nearest = int(np.argmax(np.cos(heading - grid)))
+        return values[nearest] @ turn_about_z(heading - grid[nearest]).T
 
     def _integrand(self, heading: float) -> DriftKernel:
         """Return the QTF T of one heading [rad] with the products T Tᴴ that force spectra need."""

@@ -259,8 +259,7 @@ def _sea_headings(hydro: HydroCoefficients, case: LoadCase) -> np.ndarray:
     They subdivide the headings of the hydrodynamic data. If these cover all directions, the table
     ends one full turn after its start.
     """
-    heading = hydro.heading
-    assert heading is not None  # a Model always has wave excitation
+    heading, _ = hydro.completed_excitation
     every_5_degrees = np.linspace(-np.pi, np.pi, 73)
     covers_full_turn = len(heading) > 2 and np.all(headings_cover(hydro, every_5_degrees))
     if covers_full_turn and heading[-1] - heading[0] < 2 * np.pi - 1e-6:

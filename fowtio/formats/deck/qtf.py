@@ -12,6 +12,7 @@ import numpy as np
 from fowtio.errors import FormatError
 from fowtio.formats.deck.deck import Deck
 from fowtio.formats.deck.hydrodyn import HydroDyn
+from fowtio.formats.hydro.aqwa_ah1 import read_ah1_bodies
 from fowtio.formats.hydro.aqwa_lis import read_aqwa_bodies
 from fowtio.formats.hydro.aqwa_qtf import read_aqwa_qtf
 from fowtio.formats.hydro.common import choose_bodies, per_body
@@ -62,6 +63,7 @@ def file_forces(
     use: str,
     options: Mapping[str, Any] | None,
     deck: Deck | None,
+    hydro_file: Path | None = None,
 ) -> tuple[QTF, QTF | None]:
     """Return the QTFs of a study's DriftFile at difference and at sum frequencies.
 
@@ -70,11 +72,12 @@ def file_forces(
 
     `options` are those of the study's HydroFile: body, point, frequency and length. They are None
     without a HydroFile. A WAMIT file then has the deck's length scale, and the position of its only
-    body. Raises FormatError.
+    body. AQWA's `hydro_file` can give the centres of gravity. Raises FormatError.
     """
     step = RELATIVE_STEP * hydro.frequency_scale
     if path.suffix.lower() == ".qtf":
-        drift, sum_forces = _aqwa(path, hydro, step, use, options.get("body") if options else None)
+        body = options.get("body") if options else None
+        drift, sum_forces = _aqwa(path, hydro, step, use, body, hydro_file)
         return _with_band(drift, use, deck), sum_forces if use == "full" else None
 
     if use == "full" and not path.suffix.lower().endswith("d"):  # it has mean drift forces only
@@ -103,7 +106,12 @@ def _with_band(drift: QTF, use: str, deck: Deck | None) -> QTF:
     band = (0.0, 0.0 if use == "mean" else np.inf)
     if use == "full" and deck and (water := deck.sea or deck.hydrodyn):
         band = water.input.number("WvLowCOffD", 0.0), water.input.number("WvHiCOffD", np.inf)
-    return replace(drift, band=band, source=f"{drift.source}, {_WORDS[use]}")
+    words = _WORDS[use]
+    filled = drift.filled if use == "full" else None
+    if filled is not None:
+        words = f"with Newman's approximation for the {100 * filled.mean():.0f} % of the pairs of"
+        words += " periods that are missing"
+    return replace(drift, band=band, source=f"{drift.source}, {words}", filled=filled)
 
 
 def stretches_waves(deck: Deck) -> bool:
@@ -236,7 +244,7 @@ def _per_body(path: Path, force: np.ndarray, sums: bool, **grid: Any) -> list[QT
 
     `force` is (headings, frequencies, frequencies, 6 × bodies), or has one frequency axis if it is
     the mean drift alone. `sums` marks sum-frequency forces, which have no mean. `grid` has the
-    fields omega, heading and step.
+    fields omega, heading and step. Newman's approximation fills the pairs that are NaN.
     """
     is_full_qtf = force.ndim == 4
     # The mean drift is the diagonal of the QTF, where both frequencies are equal.
@@ -244,13 +252,22 @@ def _per_body(path: Path, force: np.ndarray, sums: bool, **grid: Any) -> list[QT
     if not len(mean) or np.any(np.isnan(mean)):
         expected = "forces of equal headings and equal periods for every period"
         raise FormatError(path, None, expected, "fewer", "Is the file complete?")
+    is_missing = np.isnan(force)
+    filled = is_missing.any(axis=(0, -1)) if is_missing.any() else None
+    if filled is not None and sums:
+        lacking = f"{100 * filled.mean():.0f} % fewer"
+        hint = "No approximation is known at sum frequencies. Complete the file, or set SumQTF to 0"
+        raise FormatError(path, None, "forces for all pairs of periods", lacking, hint)
+    if filled is not None:
+        force = np.where(is_missing, [newman_transfer(forces.real) for forces in mean], force)
     return [
         QTF(
             mean=mean[..., k : k + 6].real * (not sums),
-            transfer=np.nan_to_num(force[..., k : k + 6]) if is_full_qtf else None,
+            transfer=force[..., k : k + 6] if is_full_qtf else None,
             band=(0.0, np.inf),
             source=path.name,
             sums=sums,
+            filled=filled,
             **grid,
         )
         for k in range(0, force.shape[-1], 6)
@@ -295,19 +312,34 @@ def _wamit(
     return _per_body(path, force, sums=kind == "s", omega=omega, heading=heading, step=step)
 
 
+def _aqwa_bodies(
+    path: Path, body: str | None, hydro_file: Path | None
+) -> tuple[list[HydroBody], float]:
+    """Return the structures of the run that wrote a .QTF file, and its unit of mass [kg]."""
+    readers = {".lis": read_aqwa_bodies, ".ah1": read_ah1_bodies}
+    beside = (find_file(path.parent, path.stem + suffix) for suffix in readers)
+    for file in (*beside, hydro_file):
+        if file is not None and (read := readers.get(file.suffix.lower())):
+            return read(file, body)
+    expected = f"{path.stem}.LIS or {path.stem}.AH1 beside it, or such a file as HydroFile"
+    hint = "Its centre of gravity is the reference point of the moments"
+    raise FormatError(path, None, expected, "none", hint)
+
+
 def _aqwa(
-    path: Path, hydro: HydroCoefficients, step: float, use: str, body: str | None
+    path: Path,
+    hydro: HydroCoefficients,
+    step: float,
+    use: str,
+    body: str | None,
+    hydro_file: Path | None,
 ) -> tuple[QTF, QTF]:
-    """Return AQWA's difference and sum forces, moved from the centres of gravity in its listing.
+    """Return AQWA's difference and sum forces, moved from the centres of gravity of its run.
 
     `step` is the frequency step of the QTF [rad/s], and `use` is "full", "newman" or "mean".
     """
     data = read_aqwa_qtf(path, body=body)
-    listing = find_file(path.parent, f"{path.stem}.lis")
-    if listing is None:
-        hint = "Its centre of gravity is the reference point of the moments"
-        raise FormatError(path, None, f"the listing {path.stem}.LIS beside it", "none", hint)
-    bodies, mass_unit = read_aqwa_bodies(listing, body)
+    bodies, mass_unit = _aqwa_bodies(path, body, hydro_file)
     grid = {"omega": data.omega, "heading": np.radians(data.heading), "step": step}
     phase_origins = np.array([structure.position for structure in bodies])
     # Each kind of force is scaled to SI units, split by body, and summed about the origin.

@@ -17,7 +17,7 @@ from scipy.linalg import block_diag
 
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format
-from fowtio.formats.hydro.aqwa_lis import aqwa_coefficients, common_grid, from_lags
+from fowtio.formats.hydro.aqwa_lis import aqwa_coefficients, common_grid, from_lags, unit_of_mass
 from fowtio.formats.hydro.common import (
     FLOATS_FREELY,
     BodyChoice,
@@ -49,9 +49,7 @@ def read_aqwa_ah1(
     The file has five digits, and phases to a hundredth of a degree.
     """
     file = _Database(Path(path))
-    centres, _ = file.table("COG", widths=(4,))
-    structures = [int(structure) for structure, *_ in centres]
-    chosen = [structures[k] for k in choose_bodies(path, body, structures, "structure")]
+    chosen = file.chosen_structures(body)
     grids = file.grids()
     # Older files have one header for all structures.
     heading, omega = common_grid(path, [grids.get(s, grids[max(grids)]) for s in chosen])
@@ -81,6 +79,14 @@ def read_aqwa_ah1(
     return aqwa_coefficients(
         path, bodies, heading, omega, forces, repair=repair, notes=notes, **fields, **water
     )
+
+
+def read_ah1_bodies(path: Path, body: BodyChoice) -> tuple[list[HydroBody], float]:
+    """Return the chosen structures of an .AH1 file, and its unit of mass [kg]."""
+    file = _Database(path)
+    water = file.water()
+    bodies, _ = _bodies(file, file.chosen_structures(body), None, water["density"])
+    return bodies, unit_of_mass(path, water["density"], water["gravity"])
 
 
 def _bodies(
@@ -142,6 +148,12 @@ class _Database:
         marks = [k for k, line in enumerate(self.lines) if line[:1].isalpha()] + [len(self.lines)]
         self.header = self.lines[: marks[0]]
         self.sections = {self.lines[a].strip().upper(): (a + 1, b) for a, b in pairwise(marks)}
+
+    def chosen_structures(self, body: BodyChoice) -> list[int]:
+        """Return the numbers of the structures that `body` selects."""
+        centres, _ = self.table("COG", widths=(4,))
+        structures = [int(structure) for structure, *_ in centres]
+        return [structures[k] for k in choose_bodies(self.path, body, structures, "structure")]
 
     def grids(self) -> dict[int, Grid]:
         """Return headings and frequencies by the structure number with which each header begins."""

@@ -113,7 +113,7 @@ def read_aqwa_bodies(path: str | Path, body: BodyChoice) -> tuple[list[HydroBody
     """Return the chosen structures of a listing, and its unit of mass [kg]."""
     lines, water, pages, chosen = _listing(path, body)
     bodies = [_lis_body(path, lines, [p for p in pages if p.structure == s]) for s in chosen]
-    return bodies, _mass_unit(path, water["density"], water["gravity"])
+    return bodies, unit_of_mass(path, water["density"], water["gravity"])
 
 
 def _listing(
@@ -139,7 +139,7 @@ def common_grid(path: str | Path, grids: Sequence[tuple]) -> tuple[np.ndarray, n
     return grids[0]
 
 
-def _mass_unit(path: str | Path, density: float, gravity: float) -> float:
+def unit_of_mass(path: str | Path, density: float, gravity: float) -> float:
     """Return the unit of mass [kg]. AQWA accepts any consistent units; the water reveals them."""
     unit = 1000.0 if density < 2 else 1.0
     if not (9.5 < gravity < 10.5 and 500 < density * unit < 1500):
@@ -179,7 +179,7 @@ def aqwa_coefficients(
     FormatError
         The units are not metres with kilograms or tonnes, or the coefficients are invalid.
     """
-    mass_unit = _mass_unit(path, fields["density"], fields["gravity"])
+    mass_unit = unit_of_mass(path, fields["density"], fields["gravity"])
     angle = np.radians(heading)
     for name in fields.keys() & {"density", "buoyancy", *ADDITIONAL, *MATRICES}:
         fields[name] = mass_unit * fields[name]
@@ -465,7 +465,7 @@ def _lis_motions(
     total = re.search(rf"T O T A L\s+\d+\s+{_NUMBER}", text)
     inertia = re.search("INERTIA MATRIX" + 9 * rf"\s+{_NUMBER}", text)
     if total and inertia:
-        unit = _mass_unit(path, water["density"], water["gravity"])
+        unit = unit_of_mass(path, water["density"], water["gravity"])
         total_mass, *moments = [
             unit * number_at(path, None, word) for word in (total[1], *inertia.groups())
         ]

@@ -9,6 +9,7 @@ whatever the first column is (section 4.2).
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 from functools import partial
@@ -45,6 +46,7 @@ from model.hydro.repair import magnitude
 SUFFIXES = (".1", ".2", ".3", ".hst")
 FREQUENCIES = ("period", "omega", "hertz", "wavenumber", "deep_wavenumber", "wavelength")
 _HAMS_STEMS = {".1": "AmssDamp", ".3": "ExcForce", ".hst": "Hydrostat"}
+_NUMERIC = re.compile(r"[-+]?\.?\d")  # the start of a number
 _MAX_BODIES = 100  # a larger mode number is corrupt
 _ROTATIONS = np.array([0, 0, 0, 1, 1, 1])
 
@@ -520,10 +522,22 @@ def wamit_table(
         The file has no rows, or a row has text or a wrong number of columns.
     """
     lines = read_lines(path)
-    first_line = mark_missing(lines[0]).split("!")[0]
+    first_line = mark_missing(_without_comment(lines[0], min(widths))).split("!")[0]
     has_heading = any(c.isalpha() and c not in "EeDd" for c in first_line)  # E and D are exponents
     start = 1 if has_heading else 0
-    return coefficient_table(path, lines[start:], start + 1, widths, what, gaps=gaps)
+    try:
+        return coefficient_table(path, lines[start:], start + 1, widths, what, gaps=gaps)
+    except FormatError:  # comments are rare, and looking for them is slow
+        rows = [_without_comment(line, min(widths)) for line in lines[start:]]
+        return coefficient_table(path, rows, start + 1, widths, what, gaps=gaps)
+
+
+def _without_comment(line: str, width: int) -> str:
+    """Return a row without the text behind its `width` or more numbers, which Fortran ignores."""
+    words = line.replace(",", " ").split()
+    is_text = [not _NUMERIC.match(mark_missing(word).strip()) for word in words]
+    first_text = is_text.index(True) if any(is_text) else 0
+    return " ".join(words[:first_text]) if first_text >= width else line
 
 
 def as_period(

@@ -138,7 +138,10 @@ def _is_version_1(section: str, headings: list[str], rows: list[tuple[int, list[
     if section == "line types":
         return "ei" not in headings and all(len(row) < 10 for _, row in rows)
     if section == "lines":
-        return headings[3:4] == ["numsegs"]
+        # The length is in the third column, and in version 2 in the fifth.
+        return "len" in "".join(headings[2:3]) or bool(
+            re.search("seg|nodes", "".join(headings[3:4]))
+        )
     return section == "points" and "fx" in headings
 
 
@@ -176,7 +179,8 @@ def moordyn_mooring(
     for i, row in file.rows.get("loads", []):
         raise FormatError(file.path, i, "a mooring system without external loads", " ".join(row))
 
-    type_rows = {row[0].lower(): (i, row) for i, row in file.rows["line types"]}
+    # As in MoorDyn, the first of two line types with one name counts.
+    type_rows = {row[0].lower(): (i, row) for i, row in reversed(file.rows["line types"])}
     type_properties = {name: _line_type(file, *entry) for name, entry in type_rows.items()}
     depth, bathymetry = _seabed(file, depth)
     density = _option(file, ("rhow", "rho", "wtrdens", "wtrdnsty"), density)
@@ -586,8 +590,17 @@ def _cell(file: MooringFile, row: list[str], column: str) -> str:
 
 
 def _recognises(path: Path, head: bytes) -> bool:
-    names = {section_name(line, _SECTIONS) for line in head_lines(head) if "---" in line[:5]}
-    return {"line types", "points", "lines"} <= names and b"numsegs" in head.lower()
+    names = set()
+    section = None
+    has_segments = b"numsegs" in head.lower()
+    for line in head_lines(head):
+        if "---" in line[:5]:
+            names.add(section := section_name(line, _SECTIONS))
+        elif section == "lines":
+            # MAP++ has the same sections, but words in the sixth column of its lines.
+            cells = tokens(line)
+            has_segments |= len(cells) > 5 and all(map(is_number, [cells[0], *cells[4:6]]))
+    return {"line types", "points", "lines"} <= names and has_segments
 
 
 def _describe(file: MooringFile) -> list[tuple[str, str]]:

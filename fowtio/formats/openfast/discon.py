@@ -43,6 +43,8 @@ from model.turbine.control.controller import (
 )
 
 _NAMED = re.compile(r"([^!]*)!\s*([A-Za-z]\w*)")
+_VERSION = re.compile(r"ROSCO (?:version |v)?(\d+)\.(\d+)")
+_FIRST, _LAST = (1, 0), (2, 10)  # versions that are read
 _SCHEDULE_FRACTION, _SCHEDULE_DAMPING = 0.25, 0.7  # ROSCO: filters of pitch and torque
 _NOTCH_OF_SPEED, _NOTCH_OF_TOWER_TOP = 1, 2  # values of F_NotchType
 _FIXED_HIGH_PASS = 0.0167  # rad/s, in Filters.f90 of the early versions
@@ -81,7 +83,30 @@ def read_discon(path: str | Path) -> Discon:
     FormatError
         The file is not ROSCO's, or an input that the controller needs is missing or invalid.
     """
-    file = read_parameters(Path(path))
+    try:
+        return _discon(read_parameters(Path(path)))
+    except FormatError as error:
+        raise _with_version(error, Path(path)) from None
+
+
+def _with_version(error: FormatError, path: Path) -> FormatError:
+    """Return an error with a hint if an unsupported version of ROSCO is, or may be, its cause."""
+    if not error.expected:  # the file does not exist
+        return error
+    stated = _VERSION.search(" ".join(read_lines(path)[:3]))
+    if stated and not _FIRST <= (int(stated[1]), int(stated[2])) <= _LAST:
+        cause = f"is for ROSCO {stated[1]}.{stated[2]}, which is not supported"
+    elif not stated and error.expected.startswith("a line with"):  # an input is missing
+        cause = "may be for a version of ROSCO that is not supported"
+    else:
+        return error
+    known = " to ".join(f"{major}.{minor}" for major, minor in (_FIRST, _LAST))
+    hint = f"The file {cause}; fowtio reads the versions {known}"
+    return FormatError(path, error.line, error.expected, error.found, hint)
+
+
+def _discon(file: InputFile) -> Discon:
+    """Return the controller of a file with the names and meanings of ROSCO 2.10."""
     gear_ratio = file.number("WE_GearboxRatio", 1.0)
     pitch = _pitch_control(file, gear_ratio)
     smoother = None
@@ -101,7 +126,7 @@ def read_discon(path: str | Path) -> Discon:
         estimator=_estimator(file),
         floating=_floating_feedback(file),
         tower_damper=_tower_damper(file),
-        source=str(path),
+        source=str(file.path),
     )
     name = file.text("PerfFileName", "")
     return Discon(
@@ -220,10 +245,12 @@ def _floating_high_pass(file: InputFile) -> float:
 def _rotational_mode(file: InputFile) -> int:
     """Return the Fl_Mode of the pitch rate, which was 1 until the translation was added.
 
-    That change brought no new input, so in early files only the description of Fl_Mode tells.
+    That change came between F_FlHighPassFreq and F_WECornerFreq, and brought no input of its own.
+    In files without the latter, only the description of Fl_Mode tells.
     """
     description = file.lines[file.line("Fl_Mode") - 1] if file.has("Fl_Mode") else ""
-    return 1 if _has_fixed_high_pass(file) and "rotational" not in description else 2
+    is_early = file.has("F_NotchType") and not file.has("F_WECornerFreq")
+    return 1 if is_early and "rotational" not in description else 2
 
 
 def external_controllers(path: Path) -> list[NativeLibrary]:

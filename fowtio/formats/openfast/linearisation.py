@@ -8,7 +8,7 @@ Source of the format: the files that OpenFAST's glue code writes (FAST_Lin.f90),
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from pathlib import Path
 
 import numpy as np
@@ -18,6 +18,7 @@ from fowtio.formats.format import Format, head_lines
 from fowtio.formats.text import fixed_width_table, number, number_table, numbers, read_lines
 from model.turbine.linearisation.state_space import RATE, Linearisation
 
+_NUMBERED = re.compile(r"(?P<root>.*)\.(?P<number>\d+)(?P<module>\.[A-Za-z]\w*)?\.lin")
 _COUNTS = {
     "states": "Number of continuous states:",
     "discrete": "Number of discrete states:",
@@ -65,6 +66,31 @@ _BLADE_NAMES = {"DOF_BF": "flap", "DOF_BE": "edge"}
 _ROW = re.compile(r"^\s*(\d+)\s+(.*?)\s+([TF])\s+(.*)$")
 _NODE_LOAD = re.compile(r"(?P<body>ED .+) [XYZ] (?P<load>(force|moment), node \d+)")
 _ABBREVIATION = re.compile(r"^[A-Z][A-Za-z]{1,5}(_\d+)? (?=[A-Z0-9])")
+
+
+def root_name(path: Path) -> str:
+    """Return ROOT of a file ROOT.N.lin, or of a module's ROOT.N.ED.lin; else the file's stem."""
+    numbered = _NUMBERED.fullmatch(path.name)
+    return numbered["root"] if numbered else path.stem
+
+
+def is_numbered(path: Path) -> bool:
+    """Return whether a file is named ROOT.N.lin, as OpenFAST names those of a run."""
+    return _NUMBERED.fullmatch(path.name) is not None
+
+
+def system_files(paths: Iterable[Path]) -> list[Path]:
+    """Return .lin files without those of single modules (LinOutMod) whose system is among them."""
+    paths = list(paths)
+    given = {path.resolve() for path in paths}
+
+    def is_part_of_another(path: Path) -> bool:
+        name = _NUMBERED.fullmatch(path.name)
+        if name is None or not name["module"]:
+            return False
+        return path.resolve().with_name(f"{name['root']}.{name['number']}.lin") in given
+
+    return [path for path in paths if not is_part_of_another(path)]
 
 
 def has_free_generator(path: Path) -> bool:

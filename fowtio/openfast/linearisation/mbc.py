@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
@@ -13,12 +12,13 @@ import numpy as np
 from fowtio.alerts import INFO, WARNING, Alert, with_count
 from fowtio.errors import FowtioError, ModelError
 from fowtio.formats.openfast.fast7 import read_records
+from fowtio.formats.openfast.linearisation import is_numbered, root_name, system_files
 from fowtio.formats.text import find_paths
 from fowtio.progress import Progress, entry_point, log
 from fowtio.report.quantities import dof_label
 from fowtio.results.report.campbell import Campbell, condition_label, tracked
 from fowtio.study.turbine.lin_deck import deck_second_order
-from fowtio.study.turbine.lin_files import SPEED_TOLERANCE, WIND_TOLERANCE, has_euler_angles
+from fowtio.study.turbine.lin_files import WIND_TOLERANCE, has_euler_angles, have_same_speed
 from model.describe import brief_repr
 from model.turbine.linearisation import mbc as transformation
 from model.turbine.linearisation.load_inputs import LoadInputs
@@ -26,7 +26,6 @@ from model.turbine.linearisation.modes import STANDSTILL, NamedModes, state_spac
 from model.turbine.linearisation.state_space import Linearisation
 from model.turbine.linearisation.turbine import SecondOrder, in_model_axes, second_order
 
-_MODULE_FILE = re.compile(r"(\.\d+)\.[A-Za-z]\w*\.lin$")  # of LinOutMod, such as main.1.ED.lin
 _MAX_HARMONIC = 0.06  # remains of 3P if one of two azimuths is a time step (2°) late
 _MAX_VARIATION = 0.1  # of an eigenvalue; the error of the average is of the order of its square
 _NEGATIVE_DAMPING = -1e-3  # finite differences give an undamped mode up to 1e-4
@@ -133,17 +132,15 @@ def _read(names: Sequence[str | Path]) -> list[Linearisation]:
     """Read the linearisations in files, folders or patterns; ModelError lists all problems."""
     paths_of_name = {name: list(_files(name)) for name in names}
     problems = [f"{name}: no .lin file found" for name, paths in paths_of_name.items() if not paths]
-    files = {file.resolve(): file for paths in paths_of_name.values() for file in paths}
+    distinct = {file.resolve(): file for paths in paths_of_name.values() for file in paths}
+    files = system_files(distinct.values())
     records: list[Linearisation] = []
-    for k, (resolved, file) in enumerate(files.items()):
-        # A module's file (main.1.ED.lin) is skipped if that of the system (main.1.lin) is given.
-        system_file = resolved.with_name(_MODULE_FILE.sub(r"\1.lin", resolved.name))
-        if system_file == resolved or system_file not in files:
-            log.info("reading file %d of %d", k + 1, len(files))
-            try:
-                records += read_records(file)
-            except FowtioError as error:
-                problems.append(str(error))
+    for k, file in enumerate(files, 1):
+        log.info("reading file %d of %d", k, len(files))
+        try:
+            records += read_records(file)
+        except FowtioError as error:
+            problems.append(str(error))
     problems += [
         f"{r.source}: no structural states; switch on degrees of freedom in ElastoDyn"
         for r in records
@@ -159,8 +156,7 @@ def _run(record: Linearisation) -> Path:
     path = Path(record.source)
     if "FAST v7" in record.modules:
         return path
-    numbered = re.fullmatch(r"(.*)\.\d+\.lin", path.name)
-    return path.with_name(f"{numbered[1]}.fst") if numbered else path.parent
+    return path.with_name(f"{root_name(path)}.fst") if is_numbered(path) else path.parent
 
 
 def _operating_points(records: Sequence[Linearisation]) -> list[list[Linearisation]]:
@@ -170,7 +166,7 @@ def _operating_points(records: Sequence[Linearisation]) -> list[list[Linearisati
         return (
             (_run(a), a.state_names) == (_run(b), b.state_names)
             and abs((a.wind_speed or 0) - (b.wind_speed or 0)) <= WIND_TOLERANCE
-            and abs(a.rotor_speed - b.rotor_speed) <= SPEED_TOLERANCE * abs(a.rotor_speed) + 1e-3
+            and have_same_speed(a, b)
         )
 
     groups: dict[Linearisation, list[Linearisation]] = {}

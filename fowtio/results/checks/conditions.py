@@ -26,6 +26,7 @@ from model.environment.current import current_velocity
 from model.environment.sea import breaking_height, directional_spectrum, wave_spectrum
 from model.hydro.coefficients import excitation_at, excitation_error, headings_cover
 from model.hydro.drag.elements import steady_drag
+from model.hydro.interpolation import within_headings
 from model.loads.statistics import CONSTANT_AMPLITUDE
 from model.turbine.aero.performance import RotorTable
 from model.turbine.control.schedule import RotorSchedule
@@ -266,9 +267,10 @@ def _headings(model: Model, case: LoadCase) -> Iterator[Finding]:
     hydro = model.hydro
     if hydro.heading is None or not np.any(hydro.excitation) or len(hydro.omega) < 2:
         return
+    headings, _ = hydro.completed_excitation
     for sea in case.seas:
         # The angles to the nearest heading of the data on each side of the sea's heading.
-        angles = np.mod(np.outer([1, -1], hydro.heading - sea.heading) + 1e-9, 2 * np.pi)
+        angles = np.mod(np.outer([1, -1], headings - sea.heading) + 1e-9, 2 * np.pi)
         to_nearest = angles.min(axis=1)
         if sea.kind == "still" or to_nearest.min() < 1e-6 or not headings_cover(hydro, sea.heading):
             continue
@@ -288,6 +290,19 @@ def _headings(model: Model, case: LoadCase) -> Iterator[Finding]:
             )
 
 
+@check("case", "heading", "", severity=INFO)
+def _headings_by_symmetry(model: Model, case: LoadCase) -> Iterator[Finding]:
+    """Report waves outside the headings of the data, whose excitation follows from symmetry."""
+    headings = model.hydro.heading
+    waves = np.array(wave_headings(case.seas))
+    if headings is not None and not within_headings(headings, waves).all():
+        low, high = np.degrees(headings[[0, -1]])
+        yield (
+            f"The coefficients have headings from {low:g} to {high:g}°. They show that the hull is"
+            " symmetric, and the excitation of other headings is taken from that symmetry."
+        )
+
+
 @check("case", "heading", "Compute the coefficients in steps of 10°.")
 def _headings_of_openfast(model: Model, case: LoadCase) -> Iterator[Finding]:
     """Report if OpenFAST's linear interpolation between headings gives other wave loads.
@@ -298,8 +313,9 @@ def _headings_of_openfast(model: Model, case: LoadCase) -> Iterator[Finding]:
     # A study without a table of load cases has just the load case of its deck.
     if source is None or source.study.cases or hydro.heading is None or len(hydro.heading) < 2:
         return
-    headings = wave_headings(case.seas)
-    if not (np.any(hydro.excitation) and len(headings) and headings_cover(hydro, headings).all()):
+    headings = np.array(wave_headings(case.seas))
+    is_inside = len(headings) and within_headings(hydro.heading, headings).all()
+    if not (np.any(hydro.excitation) and is_inside):
         return
 
     # Interpolating the unit vectors gives the weight of each heading h of the data at each wave
@@ -321,27 +337,6 @@ def _headings_of_openfast(model: Model, case: LoadCase) -> Iterator[Finding]:
             " interpolates linearly, which is less accurate: its wave load in"
             f" {PLATFORM_DOFS[difference.argmax()]} differs by {100 * difference.max():.0f} %."
         )
-
-
-@check("case", "drift_heading", "Compute the second-order forces for this heading too.")
-def _drift_heading(model: Model, case: LoadCase) -> Iterator[Finding]:
-    """Report a wave heading that the second-order forces do not cover.
-
-    Hulls of three or four columns have nearly the same mean drift from every side.
-    """
-    if model.drift is None or model.drift_members is not None:
-        return
-    for sea in case.seas:
-        if sea.kind == "still" or model.drift.covers(sea.heading):
-            continue
-        # The force is taken to change by at most its own size over a quarter of a turn.
-        to_nearest = np.abs(np.angle(np.exp(1j * (model.drift.heading - sea.heading)))).min()
-        if to_nearest > np.radians(1):
-            yield (
-                to_nearest / (np.pi / 2),  # the estimated effect, which sets the severity
-                f"There are no second-order wave forces for {np.degrees(sea.heading):.3g}° in"
-                f" {case.name!r}: those of the nearest heading are rotated.",
-            )
 
 
 @check("case", "wind", "Check WindSpeed and Turbulence of the load case.")
@@ -419,21 +414,3 @@ def _rotor_table(table: RotorTable) -> Iterator[str]:
         yield f"The thrust coefficient at the largest power in {name} is {thrust:.3g}."
     if (pitch_range := float(np.degrees(np.ptp(table.pitch)))) < 5:
         yield f"The blade pitch in {name} covers {pitch_range:.2g}° only."
-
-
-@check("point", "data_range", "Compute the coefficients for these frequencies too.")
-def _data_cover_resonances(model: Model, point: OperatingPoint) -> Iterator[Finding]:
-    """Report natural frequencies in heave, roll or pitch outside the hydrodynamic data.
-
-    Beyond the data the added mass goes to its value at infinite frequency, if that is known.
-    """
-    omega = model.hydro.omega
-    has_infinite_limit = model.hydro.added_mass_infinite is not None
-    for name, w in zip(point.modes.names, point.modes.frequency, strict=True):
-        if name not in ("heave", "roll", "pitch"):
-            continue
-        if w > omega[-1] * (1.5 if has_infinite_limit else 1.0) or w < 0.7 * omega[0]:
-            yield (
-                f"The natural frequency in {name}, {w:.3g} rad/s, lies outside the hydrodynamic "
-                f"data ({omega[0]:.3g} to {omega[-1]:.3g} rad/s)."
-            )

@@ -27,11 +27,17 @@ STALL_REMEDY = (
     "in the Aero.dat that fowtio openfast writes."
 )
 
-GROSS_IMBALANCE = 0.05  # of the buoyancy; the turbine is 4 to 15 % of a floater's weight
+# These are fractions of the buoyancy. The turbine is 4 to 15 % of a floater's weight.
 _LARGE_IMBALANCE = 0.04  # the whole turbine may be missing
+_GROSS_IMBALANCE = 0.25  # beyond any active ballast; that of NAUTILUS moves 5 %
+_GROSS_WITH_TENDONS = 0.15  # half of a usual pretension
 
 
-@check("point", "balance", "Check whether a mass is missing or counted twice.")
+@check(
+    "point",
+    "balance",
+    "Unless this is intended, check for a mass that is missing or counted twice.",
+)
 def _balance(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     """Report if weight and moorings differ from the buoyancy at rest by more than 1 %.
 
@@ -57,11 +63,14 @@ def _balance(model: Model, point: OperatingPoint) -> Iterator[Finding]:
         f"Weight and moorings differ from the buoyancy at rest by {100 * abs(fraction):.0f} %,"
         f" so the floater {'rises' if fraction > 0 else 'sinks'}"
     )
-    if has_tendons or abs(fraction) > _LARGE_IMBALANCE:
-        yield ERROR if abs(fraction) > GROSS_IMBALANCE * allowance else WARNING, f"{text}."
-    else:
-        rise = abs(net_force / heave_stiffness)
-        yield rise / draft(model), f"{text} by {rise:.2g} m."
+    if has_tendons:
+        yield ERROR if abs(fraction) > _GROSS_WITH_TENDONS else WARNING, f"{text}."
+        return
+    rise = abs(net_force / heave_stiffness)
+    rank: str | float = rise / draft(model)
+    if abs(fraction) > _LARGE_IMBALANCE:
+        rank = ERROR if abs(fraction) > _GROSS_IMBALANCE else WARNING
+    yield rank, f"{text} by {rise:.2g} m."
 
 
 def _heave_at_rest(point: OperatingPoint) -> tuple[float, float]:

@@ -233,14 +233,14 @@ def _variance(model: Model, sea: SeaState, low: float = 0.0, high: float = np.in
 def _covered(model: Model, case: LoadCase, settings: Settings) -> Iterator[Finding]:
     """Report seas with much of their energy outside the frequency grid or the hydrodynamic data.
 
-    More energy may lie outside the data than outside the grid, because the excitation is small at
-    high frequencies. The data count as reaching down to at least 0.2 rad/s at full scale.
+    The data are reported here only if they miss nearly the whole sea; `missing_data` judges smaller
+    gaps by the response. They count as reaching down to at least 0.2 rad/s at full scale.
     """
     omega = model.hydro.omega
     grid_low, grid_high = 2 * np.pi * np.array(_frequency_range(settings))
     ranges = (  # name, limits [rad/s], and the fraction of the energy that may lie outside
         ("grid of frequencies", grid_low, grid_high, 0.05),
-        ("hydrodynamic data", min(omega[0], 0.2 / np.sqrt(basin_scale(model))), omega[-1], 0.15),
+        ("hydrodynamic data", min(omega[0], 0.2 / np.sqrt(basin_scale(model))), omega[-1], 0.9),
     )
     for sea in case.seas:
         if not (total := _variance(model, sea)) > 0:

@@ -6,9 +6,11 @@ from collections.abc import Iterator
 
 import numpy as np
 
-from fowtio.analysis.model import Model
+from fowtio.alerts import INFO
+from fowtio.analysis.model import ALL_DOFS, Model
 from fowtio.results.checks.hull import basin_scale, cube_side, draft
 from fowtio.results.checks.registry import Finding, check
+from model.turbine.structure.blade import BLADE_MODES
 from model.turbine.structure.turbine import Rotor, TurbineStructure
 
 
@@ -133,6 +135,29 @@ def _blade_mass(model: Model) -> Iterator[Finding]:
     upper_limit = 0.2 if length > 30 else 1.0  # kg/m³
     if not _is_lumped(model.structure) and not 0.015 < mass / length**3 < upper_limit:
         yield f"A blade of {length:.3g} m weighs {mass / 1e3:.3g} t."
+
+
+@check("input", "blade_modes", "Fit the polynomials again, for example to the modes of BModes.")
+def _blade_modes(model: Model) -> Iterator[Finding]:
+    """Report a polynomial of a free blade mode whose frequency is not that of the blade file.
+
+    The polynomials of the reference turbines are within 10 %. An error of the second flapwise mode
+    is a note: one of 200 % changes the DELs of the IEA 22 MW turbine by less than 3 %.
+    """
+    blade, rotor = model.blade, model.rotor
+    if blade is None or blade.modes_with_data != BLADE_MODES or len(blade.twist) < 10:
+        return
+    assumed, true = blade.clamped_frequencies(rotor.node_radius, rotor.node_mass)
+    names = ("BldFl1Sh", "BldFl2Sh", "BldEdgSh")
+    for mode, name, omega, exact in zip(BLADE_MODES, names, assumed, true, strict=True):
+        is_free = model.dofs == ALL_DOFS or any(dof.startswith(mode) for dof in model.dofs)
+        if is_free and (error := abs(omega / exact - 1)) > 0.1:
+            yield (
+                INFO if mode == "flap2" else error,
+                f"The polynomial {name} is not a mode of the blade: it gives"
+                f" {omega / 2 / np.pi:.3g} Hz, but mass and stiffness of the same file give"
+                f" {exact / 2 / np.pi:.3g} Hz.",
+            )
 
 
 @check("input", "tower", "Check the tower file: density, stiffness, damping, tuners.")

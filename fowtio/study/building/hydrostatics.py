@@ -11,17 +11,20 @@ from fowtio.alerts import INFO, WARNING, Alert
 from fowtio.analysis.model import Model
 from fowtio.errors import CaseError, Problem
 from fowtio.formats.deck.deck import Deck
+from fowtio.formats.mesh import is_mesh, read_mesh
 from fowtio.study.building.coefficients import additional_terms
+from fowtio.study.building.reference_point import reference_point_alerts
 from fowtio.study.study_file import Study
 from model.conventions import PLATFORM_DOFS, weight_stiffness
 from model.hydro.contents import SPRINGS, WEIGHT
 from model.hydro.evidence import (
     MEMBERS,
+    MESH,
     WAVES,
     BuoyancyEstimate,
     buoyancy_force,
+    from_geometry,
     from_long_waves,
-    from_members,
     weight_of,
 )
 from model.hydro.strip.members import Members
@@ -34,7 +37,9 @@ _SAME_BALLAST = 0.1  # relative; authors of decks computed its restoring moment 
 _UPRIGHT = 0.003  # of the length scale; this lever between weight and buoyancy heels OC4 by 0.5°
 
 
-def counted_once(model: Model, study: Study, members: Members) -> tuple[Model, list[Alert]]:
+def counted_once(
+    model: Model, study: Study, deck: Deck | None, members: Members
+) -> tuple[Model, list[Alert]]:
     """Return a model that counts no term of its hydrodynamic file twice, with alerts.
 
     Weight and mooring springs are removed from the hydrostatic stiffness. Additional matrices of
@@ -45,7 +50,11 @@ def counted_once(model: Model, study: Study, members: Members) -> tuple[Model, l
     CaseError
         HydroAdditional names a matrix that the file lacks, or HydroCOB repeats what a file states.
     """
-    model, stiffness_alerts = _buoyancy_alone(model, study, members)
+    is_in_doubt = study.hydro or model.hydro.contents.may_include
+    estimates = _estimates(model, study, members) if is_in_doubt else []
+    model, stiffness_alerts = _buoyancy_alone(model, study, estimates)
+    if is_in_doubt:
+        stiffness_alerts += reference_point_alerts(model, study, deck, estimates)
     model, centre_alerts = _with_centre_of_buoyancy(model, study)
     model, additional_alerts = _with_additional(model, study)
     return model, [*stiffness_alerts, *centre_alerts, *additional_alerts]
@@ -145,14 +154,16 @@ def ballast_counted_once(
     return model, [alert]
 
 
-def _buoyancy_alone(model: Model, study: Study, members: Members) -> tuple[Model, list[Alert]]:
+def _buoyancy_alone(
+    model: Model, study: Study, estimates: list[BuoyancyEstimate]
+) -> tuple[Model, list[Alert]]:
     """Return the model without weight or springs in its hydrostatic stiffness, with alerts.
 
     The stiffness in a coefficient file may include the weight of the body, or springs that the
     user of the diffraction program added, for example for moorings. The model has its own terms
     for both, so they would count twice. `contents.may_include` names the one that the file leaves
     in doubt. Unless the study states what the file includes, the stiffness is compared with
-    estimates of that of buoyancy, from the members or from the excitation in long waves (`WAVES`).
+    the `estimates` of that of buoyancy, from the geometry or from the excitation in long waves.
     """
     hydro, contents = model.hydro, model.hydro.contents
     if study.hydro_stiffness == "buoyancy":
@@ -163,7 +174,6 @@ def _buoyancy_alone(model: Model, study: Study, members: Members) -> tuple[Model
     if "weight" in study.hydro_options or not (study.hydro or contents.may_include):
         return model, []  # the study gives the weight, or the stiffness is not in doubt
 
-    estimates = _estimates(model, members)
     if not estimates:
         if not contents.may_include:
             return model, []
@@ -180,16 +190,32 @@ def _buoyancy_alone(model: Model, study: Study, members: Members) -> tuple[Model
     # A roll or pitch stiffness that differs from all estimates may include a weight.
     roll_pitch = np.diag(np.asarray(hydro.hydrostatic_stiffness))[3:5]
     added = np.diag(additional_terms(model).stiffness)[3:5]  # AddCLin in roll and pitch
+    # The author of a deck may have corrected the file by AddCLin.
+    readings = {"buoyancy alone": roll_pitch, "buoyancy together with AddCLin": roll_pitch + added}
     for estimate in estimates:
-        metacentric_error = estimate.error / buoyancy_force(hydro)
-        proof = (
-            f"confirmed by {estimate.source} within {metacentric_error:.1g} m of metacentric height"
-        )
-        if _agree(roll_pitch, estimate):
-            return _with_description(model, f"buoyancy alone, {proof}"), []
-        if _agree(roll_pitch + added, estimate):  # the author has corrected the file in this way
-            return _with_description(model, f"buoyancy together with AddCLin, {proof}"), []
+        for contents_text, tilt in readings.items():
+            if _agree(tilt, estimate):
+                return _with_description(
+                    model, f"{contents_text}, {_proof(model, tilt, estimates)}"
+                ), []
     return _without_weight(model, estimates, of_deck=study.hydro is None)
+
+
+def _proof(model: Model, tilt: np.ndarray, estimates: list[BuoyancyEstimate]) -> str:
+    """Return in words how a roll and pitch stiffness [N m/rad] compares with all the estimates.
+
+    It is confirmed only if all agree, and if the geometry is among them.
+    """
+    buoyancy = buoyancy_force(model.hydro)
+    differences = {e.source: np.abs(tilt - e.tilt).max() / buoyancy for e in estimates}
+    agreeing = [e.source for e in estimates if _agree(tilt, e)]
+    largest = max(differences[source] for source in agreeing)
+    support = f"{' and '.join(agreeing)} within {max(largest, 0.01):.2f} m of metacentric height"
+    if others := [f"{s} by {d:.2f} m" for s, d in differences.items() if s not in agreeing]:
+        return f"in agreement with {support}, but different from {' and '.join(others)}"
+    if agreeing == [WAVES]:
+        return f"in agreement with {support}; no geometry of the hull tests the reference point"
+    return f"confirmed by {support}"
 
 
 def _includes_springs(model: Model, estimates: list[BuoyancyEstimate]) -> bool:
@@ -215,11 +241,11 @@ def _includes_springs(model: Model, estimates: list[BuoyancyEstimate]) -> bool:
     return bool(is_listed or differs_in_heave or differs_in_tilt)
 
 
-def _estimates(model: Model, members: Members) -> list[BuoyancyEstimate]:
+def _estimates(model: Model, study: Study, members: Members) -> list[BuoyancyEstimate]:
     """Return independent estimates of the hydrostatic stiffness, the most accurate first.
 
-    They come from the geometry of the members and from the excitation in long waves. The members
-    are preferred, unless their stiffness in roll and pitch (`tilt`) contradicts the excitation.
+    They come from the study's mesh, the members and the excitation in long waves. The geometry is
+    preferred, unless its stiffness in roll and pitch (`tilt`) contradicts the excitation.
     """
     hydro = model.hydro
     by_waves = from_long_waves(hydro)
@@ -227,10 +253,19 @@ def _estimates(model: Model, members: Members) -> list[BuoyancyEstimate]:
     if by_waves and hydro.contents.may_include == SPRINGS:
         # The file's own heave stiffness may be too high.
         heave = by_waves.heave
-    by_members = from_members(hydro, members.segments, heave)
-    if by_members and by_waves and not _agree(by_members.tilt, by_waves):
-        return [by_waves, by_members]  # such as a cylinder that stands for a square barge
-    return [estimate for estimate in (by_members, by_waves) if estimate]
+    shapes = {}
+    if study.hull and is_mesh(study.hull):
+        shapes[MESH] = read_mesh(study.hull)
+    if members.segments:
+        shapes[MEMBERS] = np.concatenate([member.panels() for member in members.segments])
+    candidates = (from_geometry(hydro, source, panels, heave) for source, panels in shapes.items())
+    by_geometry = [estimate for estimate in candidates if estimate]
+    if by_waves is None:
+        return by_geometry
+    agreeing = [estimate for estimate in by_geometry if _agree(estimate.tilt, by_waves)]
+    # Others are, for example, a cylinder that stands for a square barge.
+    others = [estimate for estimate in by_geometry if not _agree(estimate.tilt, by_waves)]
+    return [*agreeing, by_waves, *others]
 
 
 def _agree(tilt: ArrayLike, estimate: BuoyancyEstimate) -> bool:
@@ -283,8 +318,8 @@ def _without_weight(
     # Measured: the excess is the same in roll and pitch, as that of any weight would be. This
     # needs the excitation, which is from the same run as the stiffness; members may be a sketch.
     is_measured = _agree(roll_pitch - excess, best) and any(e.source == WAVES for e in estimates)
-    # Confirmed: members and excitation agree. `_estimates` puts the members first of two only then.
-    is_confirmed = len(estimates) > 1 and best.source == MEMBERS
+    # Confirmed: all the geometry agrees with the excitation, which `_estimates` then puts last.
+    is_confirmed = len(estimates) > 1 and estimates[-1].source == WAVES
 
     if not (is_known or (is_expected and is_measured)):
         alert = _unexplained_alert(model, roll_pitch, best)
@@ -314,7 +349,7 @@ def _unexplained_alert(model: Model, roll_pitch: np.ndarray, estimate: BuoyancyE
     text = (
         f"The hydrostatic stiffness differs from that of {estimate.source} by {heights[0]:.2f} m of"
         f" metacentric height in roll and {heights[1]:.2f} m in pitch. No mass of the study"
-        " explains this, so it is used as it is."
+        " explains this, so it is used as it is. The files may refer to different points."
     )
     return _alert(WARNING, text)
 
@@ -360,7 +395,7 @@ def _without_springs(model: Model, estimate: BuoyancyEstimate) -> tuple[Model, l
         "The file's stiffness includes additional stiffness, so that of buoyancy in heave, roll"
         f" and pitch is estimated from {estimate.source}."
     )
-    alert = _alert(INFO if estimate.source == MEMBERS else WARNING, text)
+    alert = _alert(WARNING if estimate.source == WAVES else INFO, text)
     remedy = "Name the listing (.LIS) of the run if it prints the hydrostatic stiffness."
     return _without(model, springs, "the additional stiffness"), [replace(alert, remedy=remedy)]
 

@@ -187,7 +187,7 @@ def _read(study: Study) -> Model:
 
     model, ballast_notes = ballast_counted_once(model, study, deck)
     # The file's hydrostatic stiffness is reduced to buoyancy, so that no term is counted twice.
-    model, hydro_notes = counted_once(model, study, members)
+    model, hydro_notes = counted_once(model, study, deck, members)
     mooring, mooring_notes = with_line_dynamics(mooring, study.options.line_dynamics)
     model = replace(model, mooring=mooring)
     # Compute the cached modal equations of an elastic hull now, so that all load cases and copies
@@ -432,7 +432,9 @@ def _read_qtfs(model: Model, study: Study, deck: Deck | None) -> _FileQTFs:
     missing_drift_file = missing_sum_file = ""
     if path := study.drift_file:
         options = study.hydro_options if study.hydro else None
-        drift, sum_forces = file_forces(path, model.hydro, approximation, options, deck)
+        drift, sum_forces = file_forces(
+            path, model.hydro, approximation, options, deck, study.hydro
+        )
     elif deck:
         drift, missing_drift_file = _from_file(deck_drift, deck, approximation)
     if deck and sum_forces is None:

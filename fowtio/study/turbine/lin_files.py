@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
+from math import isclose
 from pathlib import Path
 
 import numpy as np
@@ -11,6 +12,7 @@ import numpy as np
 from fowtio.alerts import WARNING, Alert
 from fowtio.errors import FormatError, ModelError
 from fowtio.formats.openfast.fast7 import read_records
+from fowtio.formats.openfast.linearisation import root_name
 from fowtio.study.study_file import LinearisationEntry
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.dofs import reindex
@@ -30,6 +32,7 @@ from model.turbine.structure.elastic_base import BaseModes
 FAST7 = "FAST v7"
 WIND_TOLERANCE = 0.1  # m/s between a file's header and the study; headers have four decimals
 SPEED_TOLERANCE = 0.02  # of the rotor speed; trimming leaves less
+_AT_REST = 0.01  # rad/s
 _FROZEN = {"AD": "AeroDyn", "SrvD": "ServoDyn"}  # by the prefix of their states
 
 
@@ -165,7 +168,7 @@ def entry_records(entry: LinearisationEntry) -> list[Linearisation]:
                 hint="Change WindSpeed or LinFiles in table LINEARISATIONS. With wind shear,"
                 " RefHt of InflowWind must be the hub height",
             )
-        if abs(record.rotor_speed - first.rotor_speed) > SPEED_TOLERANCE * first.rotor_speed:
+        if not have_same_speed(record, first):
             name = Path(first.source).name
             raise FormatError(
                 record.source,
@@ -174,6 +177,11 @@ def entry_records(entry: LinearisationEntry) -> list[Linearisation]:
                 hint="LinFiles must match the files of one operating point only",
             )
     return records
+
+
+def have_same_speed(one: Linearisation, other: Linearisation) -> bool:
+    """Return whether two records have the same rotor speed, which may be negative near rest."""
+    return isclose(one.rotor_speed, other.rotor_speed, rel_tol=SPEED_TOLERANCE, abs_tol=_AT_REST)
 
 
 def written_mass(record: Linearisation) -> np.ndarray | None:
@@ -198,8 +206,8 @@ def record_alerts(files: LinFiles, blades: int) -> Iterator[Alert]:
     # The mean of the blade-passing harmonic vanishes for equally spaced azimuths.
     periodic_part = abs(np.mean([np.exp(1j * blades * r.azimuth) for r in records]))
     # The limit admits that OpenFAST misses an azimuth by a time step or two, but not a missing
-    # file, which leaves 1 / (files found). A rotor below 0.01 rad/s is at rest.
-    if first.rotor_speed >= 0.01 and periodic_part >= min(0.1, 0.7 / len(records)):
+    # file, which leaves 1 / (files found).
+    if abs(first.rotor_speed) >= _AT_REST and periodic_part >= min(0.1, 0.7 / len(records)):
         what = "there is one azimuth" if len(records) == 1 else "azimuths are not equally spaced"
         yield Alert(
             severity=WARNING,
@@ -236,7 +244,7 @@ def has_euler_angles(record: Linearisation) -> bool:
 
 def deck_beside(file: Path) -> Path | None:
     """Return the primary file with the root name of a linearisation file, if it exists."""
-    path = file.with_name(file.name.split(".")[0] + ".fst")
+    path = file.with_name(f"{root_name(file)}.fst")
     return path if path.is_file() else None
 
 

@@ -210,10 +210,20 @@ def buoyancy(
 ) -> tuple[float, NDArray, NDArray]:
     """Return the displaced volume [m³], its centre (3,) [m] and the hydrostatic stiffness (6, 6).
 
-    Each member is a closed body, which still water may cut in any way. The integrals over the
-    volume and the waterplane follow from the wetted surface by the divergence theorem.
+    Each member is a closed body, which still water may cut in any way.
     """
     panels = np.concatenate([np.zeros((0, 4, 3)), *(member.panels() for member in members)])
+    return panel_buoyancy(panels, density=density, gravity=gravity)
+
+
+def panel_buoyancy(
+    panels: NDArray, *, density: float, gravity: float
+) -> tuple[float, NDArray, NDArray]:
+    """Return the `buoyancy` of panels (panels, 4, 3) [m] that enclose a hull below still water.
+
+    The integrals over the volume and the waterplane follow from the wetted surface by the
+    divergence theorem.
+    """
     halves = np.concatenate([panels[:, :3], panels[:, [0, 2, 3]]])  # two triangles for each panel
     triangles = submerged(halves)
     a, b, c = triangles.swapaxes(0, 1)  # the corners

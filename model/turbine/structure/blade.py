@@ -120,6 +120,30 @@ class Blade:
             shortening=interpolate(radius, nodes, integral(products)),
         )
 
+    def clamped_frequencies(self, radius: NDArray, mass: NDArray) -> tuple[NDArray, NDArray]:
+        """Return the natural frequencies (modes,) [rad/s] of the polynomials, and the true ones.
+
+        Both hold for the untwisted blade at rest, without tuners. The true ones follow from the
+        flexibility f_ij = ∫ (r_i - r) (r_j - r) / EI dr at the `mass` (points,) [kg], which lies at
+        a `radius` (points,) [m] from the apex. Rayleigh's principle makes them the lower ones.
+        """
+        span = radius - self.root_radius
+        step = self.length / len(self.twist)
+        lever = np.maximum(span[:, None] - step * (np.arange(len(self.twist)) + 0.5), 0.0)
+        weighted_lever = np.sqrt(mass)[:, None] * lever
+        shape = polynomial(self.modes, span / self.length)
+
+        assumed, true = [], []
+        for rigidity, modes in ((self.stiffness_flap, [0, 1]), (self.stiffness_edge, [2])):
+            flexibility = (weighted_lever * step / rigidity) @ weighted_lever.T
+            true += list(np.linalg.eigvalsh(flexibility)[::-1][: len(modes)] ** -0.5)
+            curvature = self._curvature[:, modes]
+            stiffness = (rigidity * step * curvature.T) @ curvature
+            modal_mass = (mass * shape[:, modes].T) @ shape[:, modes]
+            squares = np.linalg.eigvals(np.linalg.pinv(modal_mass) @ stiffness).real
+            assumed += list(np.sqrt(np.sort(squares).clip(0.0)))
+        return np.array(assumed), np.array(true)
+
     def elastic_matrices(self, radius: NDArray, mass: NDArray) -> tuple[NDArray, NDArray]:
         """Return stiffness [N/m] and damping [N s/m] (modes, modes) of the blade at rest.
 

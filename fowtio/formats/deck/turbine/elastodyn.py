@@ -33,6 +33,7 @@ _BLADE_INPUTS = (  # of each mode: switch, stiffness, its factor, shape, damping
     ("EdgeDOF", "EdgStff", "AdjEdSt", "BldEdgSh", "BldEdDmp(1)", ""),
 )
 _SHAPE_SUM = 0.0015  # OpenFAST's tolerance of the sum of a mode shape's coefficients
+_SINGLE_PRECISION = 5e-7  # relative; OpenFAST cannot tell values apart that differ by less
 _OLD_BLADE_NODES = 50  # FAST before 8.12 takes the blade nodes of AeroDyn; a fine grid is the limit
 
 
@@ -244,9 +245,10 @@ def _nacelle(deck: InputFile) -> RigidBody:
     centre = deck.vector("NacCMxn", "NacCMyn", "NacCMzn")
     offset_inertia = mass * (centre[0] ** 2 + centre[1] ** 2)
     yaw_inertia = deck.number("NacYIner") - offset_inertia
-    if yaw_inertia < 0:
-        expected = f"at least {offset_inertia:.4g} (mass times offset squared)"
+    if yaw_inertia < -_SINGLE_PRECISION * offset_inertia:
+        expected = f"at least {offset_inertia:.9g} (mass times offset squared)"
         raise deck.error("NacYIner", expected)
+    yaw_inertia = max(yaw_inertia, 0.0)
 
     # The parallel-axis theorem joins the nacelle and the bearing, a point mass at the tower top.
     total = mass + bearing_mass

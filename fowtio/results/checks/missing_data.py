@@ -1,0 +1,227 @@
+"""Checks of the gaps in hydrodynamic data, which are judged by their effect on the response."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+import numpy as np
+
+from fowtio.alerts import INFO, WARNING
+from fowtio.analysis.frequencies import ALERT_TOLERANCE
+from fowtio.analysis.load_case import LoadCase
+from fowtio.analysis.model import Model
+from fowtio.analysis.operating_point import OperatingPoint
+from fowtio.analysis.results import LoadCaseResult
+from fowtio.analysis.validity import waterplane_area
+from fowtio.report.quantities import compared_channels
+from fowtio.results.checks.registry import Finding, check
+from model.conventions import PLATFORM_DOFS
+from model.environment.sea import moments, wave_spectrum
+from model.frequencies import integration_weights
+from model.hydro.qtf import QTF
+from model.hydro.scales import largest_of_kind
+
+_EXTEND = "Compute the coefficients for these frequencies too."
+_EXTEND_QTF = "Extend the file, and check that its first columns are periods in seconds."
+_WAVES = np.geomspace(0.03, 15.0, 200)  # of the frequency scale; 0.02 to 10 rad/s for OC4
+_NOTICEABLE = 0.1  # share of the pairs of waves; σ changes by about half of it
+
+
+@check("point", "data_range", _EXTEND)
+def _data_cover_resonances(model: Model, point: OperatingPoint) -> Iterator[Finding]:
+    """Report natural frequencies in heave, roll or pitch outside the hydrodynamic data.
+
+    Beyond the data the added mass goes to its value at infinite frequency, if that is known.
+    """
+    omega = model.hydro.omega
+    has_infinite_limit = model.hydro.added_mass_infinite is not None
+    for name, w in zip(point.modes.names, point.modes.frequency, strict=True):
+        if name not in ("heave", "roll", "pitch"):
+            continue
+        if w > omega[-1] * (1.5 if has_infinite_limit else 1.0) or w < 0.7 * omega[0]:
+            yield (
+                f"The natural frequency in {name}, {w:.3g} rad/s, lies outside the hydrodynamic "
+                f"data ({omega[0]:.3g} to {omega[-1]:.3g} rad/s)."
+            )
+
+
+@check("loads", "data_range", _EXTEND)
+def _data_cover_response(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+    """Report the channel whose DEL depends most on waves outside the hydrodynamic data.
+
+    The excitation is extrapolated there, so all of that response is in doubt. A resonance can make
+    it large even if those waves have little energy. The DEL of a narrow band is proportional to
+    σ ν^(1/m), with the rate ν = √(m₂ / m₀) of its cycles and the Wöhler exponent m.
+    """
+    hydro, omega, outputs = model.hydro, item.omega, item.point.outputs
+    outside = (omega < hydro.omega[0]) | (omega > hydro.omega[-1])
+    waves = item.response.excitation.wave_spectrum * outside  # (headings, frequencies)
+    if not (waves.any() and hydro.radiation_damping.any()):  # members need no table
+        return
+    known = item.statistics.select(outputs.names)
+    channels = compared_channels(outputs.names, outputs.units, known.std)
+    gain = np.abs(item.channels.to_wave[:, :, channels]) ** 2
+    doubtful = moments(np.einsum("hn,hnc->cn", waves, gain), omega, (0, 2))
+    total = moments(item.spectra[:, channels].T, omega, (0, 2))
+    variance_left, rate_variance_left = np.clip(1 - doubtful / total, 1e-12, 1.0).T
+    rate_left = np.sqrt(rate_variance_left / variance_left)
+    change = 1 - np.sqrt(variance_left) * rate_left ** (1 / known.exponent[channels])
+    if np.nanmax(change, initial=0.0) > ALERT_TOLERANCE:
+        worst = np.nanargmax(change)
+        yield (
+            change[worst],
+            f"The hydrodynamic coefficients reach from {hydro.omega[0]:.3g} to"
+            f" {hydro.omega[-1]:.3g} rad/s. The extrapolated excitation outside that range causes"
+            f" {100 * change[worst]:.0f} % of the DEL of {outputs.names[channels[worst]]} in"
+            f" {item.case.name!r}.",
+        )
+
+
+@check("case", "drift_heading", "Compute the second-order forces for this heading too.")
+def _drift_heading(model: Model, case: LoadCase) -> Iterator[Finding]:
+    """Report a wave heading that the second-order forces do not cover.
+
+    Hulls of three or four columns have nearly the same mean drift from every side.
+    """
+    if model.drift is None or model.drift_members is not None:
+        return
+    for sea in case.seas:
+        if sea.kind == "still" or model.drift.covers(sea.heading):
+            continue
+        # The force is taken to change by at most its own size over a quarter of a turn.
+        to_nearest = np.abs(np.angle(np.exp(1j * (model.drift.heading - sea.heading)))).min()
+        if to_nearest > np.radians(1):
+            yield (
+                to_nearest / (np.pi / 2),  # the estimated effect, which sets the severity
+                f"There are no second-order wave forces for {np.degrees(sea.heading):.3g}° in"
+                f" {case.name!r}: those of the nearest heading are rotated.",
+            )
+
+
+def _variances(case: LoadCase, omega: np.ndarray) -> np.ndarray:
+    """Return the variances [m²] of the waves in the bands about some frequencies [rad/s]."""
+    spectrum = np.sum([wave_spectrum(sea, omega) for sea in case.seas], axis=0)
+    return spectrum * integration_weights(omega)
+
+
+@check("loads", "drift_range", _EXTEND_QTF)
+def _drift_covers_waves(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+    """Report an offset that lacks the mean drift of the waves outside the second-order data.
+
+    As in HydroDyn, those waves exert no force. The estimate continues the force at each end of the
+    data. It is at least that on a column of the radius R with the hull's waterplane area, which
+    tends to 2/3 ρ g R in short waves (Faltinsen, Sea Loads on Ships and Offshore Structures, 1990,
+    chapter 5) and falls as (k R)³ in long ones.
+    """
+    drift, hydro, dofs = model.drift, model.hydro, item.point.system.dofs
+    if drift is None or model.drift_members is not None or "surge" not in dofs:
+        return
+    omega = _WAVES * hydro.frequency_scale
+    ends = np.linalg.norm(drift.at_heading(drift.mean, item.case.sea.heading)[[0, -1], :2], axis=1)
+    radius = np.sqrt(max(waterplane_area(hydro), 0.0) / np.pi)
+    reflection = np.minimum(omega**2 / hydro.gravity * radius, 1.0) ** 3
+    of_column = 2 / 3 * hydro.density * hydro.gravity * radius * reflection
+    below, above = omega < drift.omega[0], omega > drift.omega[-1]
+    force = np.select([below, above], [ends[0], np.maximum(ends[1], of_column)])
+    missing = 2 * force @ _variances(item.case, omega)  # a wave has the variance a² / 2
+
+    surge = dofs.index("surge")
+    offset = missing / item.point.mean.stiffness[surge, surge]
+    known = item.statistics.select(
+        [n for n in ("PtfmSurge", "PtfmSway") if n in item.statistics.names]
+    )
+    effect = offset / (np.linalg.norm([known.mean, known.std]) + offset)
+    if effect > ALERT_TOLERANCE:
+        yield (
+            effect,
+            f"The second-order forces reach from {drift.omega[0]:.3g} to {drift.omega[-1]:.3g}"
+            f" rad/s, and other waves cause no drift. In {item.case.name!r}, the mean offset lacks"
+            f" an estimated {offset:.2g} m, and the slow drift is too small.",
+        )
+
+
+@check("case", "drift_range", _EXTEND_QTF)
+def _sum_forces_cover_waves(model: Model, case: LoadCase) -> Iterator[Finding]:
+    """Report a sea with much of its variance outside the data of the sum-frequency forces.
+
+    The σ of a second-order response is proportional to the variance of the waves.
+    """
+    if (forces := model.sum_forces) is None:
+        return
+    omega = _WAVES * model.hydro.frequency_scale
+    variances = _variances(case, omega)
+    share = (
+        variances[(omega < forces.omega[0]) | (omega > forces.omega[-1])].sum() / variances.sum()
+    )
+    if share > ALERT_TOLERANCE:
+        yield (
+            share,
+            f"The sum-frequency forces reach from {forces.omega[0]:.3g} to {forces.omega[-1]:.3g}"
+            f" rad/s, and lack {100 * share:.0f} % of the variance of the waves in {case.name!r}.",
+        )
+
+
+@check("loads", "drift_pairs", "Compute the second-order forces for all pairs of periods.")
+def _missing_pairs(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+    """Report slow resonances that pairs of waves with Newman's approximation excite.
+
+    It suits the long periods of the horizontal motions, but can underestimate the forces in heave,
+    roll and pitch greatly (DNV-RP-C205, section 9.2).
+    """
+    drift = model.drift
+    if drift is None or drift.filled is None:
+        return
+    # These are the nodes of the data that are nearest to the uniform frequencies.
+    node = np.abs(drift.grid[:, None] - drift.omega).argmin(axis=1)
+    filled = drift.filled[np.ix_(node, node)]
+    variances = _variances(item.case, drift.grid)
+    if not variances.any():
+        return
+    peak = drift.grid[variances.argmax()]
+    affected = []
+    for name, omega in zip(item.point.modes.names, item.point.modes.frequency, strict=True):
+        if name in PLATFORM_DOFS and omega < min(drift.band[1], 0.7 * peak):  # below the waves
+            steps = round(omega / drift.step)
+            pairs = np.diagonal(np.outer(variances, variances), steps)
+            if pairs @ np.diagonal(filled, steps) > _NOTICEABLE * pairs.sum():
+                affected.append(name)
+    if affected:
+        yield (
+            WARNING if {"heave", "roll", "pitch"}.intersection(affected) else INFO,
+            "The second-order file lacks pairs of periods that excite the resonances in"
+            f" {', '.join(affected)}. Newman's approximation replaces them, which suits surge, sway"
+            " and yaw, but can underestimate the slow motions in heave, roll and pitch greatly.",
+        )
+
+
+@check(
+    "case",
+    "drift_symmetry",
+    "Check the sign of the phases, or keep only the triangle that the diffraction program wrote.",
+)
+def _triangles_agree(model: Model, case: LoadCase) -> Iterator[Finding]:
+    """Report second-order forces that change when the two waves of a pair are exchanged."""
+    for forces in (model.drift, model.sum_forces):
+        if forces is None or forces.transfer is None:
+            continue
+        errors = _exchange_errors(forces, case)
+        if errors.max() > ALERT_TOLERANCE:
+            yield (
+                errors.max(),
+                f"The two triangles of the second-order forces ({forces.source}) contradict each"
+                f" other. In {PLATFORM_DOFS[errors.argmax()]}, the force of {case.name!r} changes"
+                f" by {100 * errors.max():.0f} % when the two periods of each pair are exchanged.",
+            )
+
+
+def _exchange_errors(forces: QTF, case: LoadCase) -> np.ndarray:
+    """Return the RMS difference (6,) of the two triangles of a QTF, over the RMS force."""
+    assert forces.transfer is not None
+    transfer = forces.transfer[np.cos(forces.heading - case.sea.heading).argmax()]
+    exchanged = transfer.swapaxes(0, 1) if forces.sums else transfer.swapaxes(0, 1).conj()
+    variances = _variances(case, forces.omega)
+    difference, size = np.einsum(
+        "i,j,kijd->kd", variances, variances, np.abs([transfer - exchanged, transfer]) ** 2
+    )
+    # A load that vanishes by symmetry is compared with a tenth of the largest force or moment.
+    return np.sqrt(difference / np.maximum(size, 0.01 * largest_of_kind(size) + 1e-300))
