@@ -79,10 +79,10 @@ def init(
         ),
     ] = "oc4",
     deck: Annotated[
-        Path | None, option("OpenFAST primary file (.fst): write a study of this deck")
+        Path | None, option("primary file (.fst) of OpenFAST or FAST: write a study of this deck")
     ] = None,
     files: Annotated[
-        Path | None, option("folder of .lin, mooring and coefficient files; with --deck, .lin only")
+        Path | None, option("folder of .lin, input and record files; with --deck, .lin only")
     ] = None,
     generic_controller: Annotated[
         bool, typer.Option("--generic-controller", help="with --deck: replace its controller")
@@ -121,7 +121,7 @@ def init(
     from fowtio.design.floater.from_hull import new_study
     from fowtio.design.floater.report import new_document, write_examples
     from fowtio.study.from_deck import write_deck_study
-    from fowtio.study.from_files import write_files_study
+    from fowtio.study.from_files import is_complete, write_files_study
 
     sources = (study != "oc4", deck or files, hull, example_hulls)  # "oc4" is the default
     if len([source for source in sources if source]) > 1:
@@ -153,11 +153,13 @@ def init(
             deck, folder, files, generic_controller=generic_controller
         )
     elif files is not None:
-        study_file, notes = write_files_study(files, folder)
+        from fowtio.validation.inference.study import record_values
+
+        study_file, notes = write_files_study(files, folder, record_values)
     else:
         study_file, notes = start_study(folder, study)
     lines = [*(f"note: {note}" for note in notes), str(study_file)]
-    first_step = "replace every UNKNOWN in it, then    " if files and not deck else ""
+    first_step = "" if is_complete(study_file) else "replace every UNKNOWN in it, then    "
     lines.append(f"next: {first_step}fowtio check {study_file}    fowtio run {study_file}")
     return Document(
         summary=[Verbatim("\n".join(lines))], data={"study": study_file, "notes": notes}

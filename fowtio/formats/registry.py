@@ -38,6 +38,7 @@ from fowtio.formats.hydro.wamit import (
 from fowtio.formats.hydro.wamit_out import WAMIT_OUTPUT
 from fowtio.formats.hydro.wamit_qtf import WAMIT_DRIFT, WAMIT_SECOND_ORDER
 from fowtio.formats.metocean.record import METOCEAN
+from fowtio.formats.mooring.fast7 import FAST7_PLATFORM
 from fowtio.formats.mooring.feamooring import FEAMOORING
 from fowtio.formats.mooring.map import MAP
 from fowtio.formats.mooring.moordyn import MOORDYN
@@ -77,6 +78,7 @@ FORMATS: dict[Format, tuple[str, ...]] = {
     MOORDYN: (),
     MAP: (),
     FEAMOORING: (),
+    FAST7_PLATFORM: (),
     ROTOR_TABLE: (),
     DISCON: (),
     TURBINE_TABLE: (),

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
+from fowtio.errors import ModelError
 from fowtio.formats.deck.deck import Deck
 from fowtio.formats.deck.layouts import PRIMARY
 from fowtio.formats.openfast.input import InputFile, read_input
@@ -20,7 +21,12 @@ _AIR = ("AirDens", "KinVisc", "SpdSound", "Patm", "Pvap")
 
 
 def is_version_5(deck: Deck) -> bool:
-    """Return whether the main file of a deck has the format of OpenFAST 5."""
+    """Return whether a deck has the format of OpenFAST 5; raise ModelError for FAST v7."""
+    if deck.is_fast7:
+        raise ModelError(
+            f"{deck.path} is a deck of FAST v7, which OpenFAST cannot run. fowtio converts only"
+            " decks from FAST 8.08 on. Run it in FAST v7, and give the outputs to fowtio validate."
+        )
     return read_input(deck.path).has("ModCoupling")
 
 

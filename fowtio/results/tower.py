@@ -14,6 +14,7 @@ from fowtio.atomic import write_file
 from fowtio.errors import FormatError, ModelError
 from fowtio.formats.deck.coverage.entries import input_coverage
 from fowtio.formats.deck.deck import Deck, read_deck
+from fowtio.formats.deck.fast7_input import is_fast7
 from fowtio.formats.deck.hydro import deck_hydro
 from fowtio.formats.deck.turbine.elastodyn import read_elastodyn
 from fowtio.formats.openfast.input import read_input
@@ -202,7 +203,7 @@ def _read(path: Path) -> tuple[Deck | None, TurbineStructure, list[str]]:
     Returns the deck, which is None for an ElastoDyn file, the structure, and notes on assumptions.
     """
     source = read_input(path)
-    if source.has("EDFile"):
+    if source.has("EDFile") or is_fast7(source):
         deck = read_deck(path)
         return deck, deck.elastodyn.structure, []
     if not source.has("TwrFile"):

@@ -16,7 +16,6 @@ from fowtio.atomic import write_file
 from fowtio.errors import FormatError, FowtioError
 from fowtio.formats.deck.deck import Deck, read_deck
 from fowtio.formats.openfast.edit import relative_path
-from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.linearisation import (
     WIND_SPEED,
     has_free_generator,
@@ -29,6 +28,7 @@ from fowtio.formats.text import find_file, find_paths, read_lines
 from fowtio.study.deck_case import deck_load_case
 from fowtio.study.load_cases import FROM_DECK, load_case_row
 from fowtio.study.obstacles import why_no_operation
+from fowtio.study.rating import RPM, deck_rating
 from fowtio.study.schemas.writing import text_by_schema
 from fowtio.study.study_file import STUDY_FILE, LinearisationEntry
 from model.environment.sea import SeaState
@@ -36,9 +36,8 @@ from model.turbine.aero.performance import operating_schedule, rotor_performance
 
 _USUAL_POWER = 0.45  # coefficient of a rotor at rated wind
 _USUAL_RATED_WIND = 11.0  # m/s
-_TIP_SPEEDS = 50.0, 130.0  # m/s; those of the reference turbines are 80 to 105
 TURBULENCE = "B"  # IEC class of load cases whose turbulence the deck does not give
-_RPM, _DEGREE = np.pi / 30, np.pi / 180
+_DEGREE = np.pi / 180
 _CUT_IN, _CUT_OUT = 4.0, 25.0  # m/s, of the wind speeds at which a rated one is looked for
 _SETTING = re.compile(r"^\s*(.+?)\s*!\s*(\w+)")  # a line of ROSCO's file: value ! Name - meaning
 _WIND = (WIND_SPEED, re.compile(r"horizontal hub-height wind speed\s+\(m/s\)\s+(\S+)\s+op"))
@@ -132,11 +131,12 @@ def write_deck_study(
         if not parsed_deck.can_operate:
             notes.append(why_no_operation(parsed_deck))
 
+    at_any_wind = generic_controller or (parsed_deck.can_operate and not tabulated)
     sea, noise_band, sea_notes = _sea_columns(parsed_deck)
     values |= noise_band
     if linearisations:
         values["linearisations"] = linearisations
-    values["cases"], case_notes = _load_case_rows(parsed_deck, speeds, sea, tabulated=tabulated)
+    values["cases"], case_notes = _load_case_rows(parsed_deck, speeds, sea, at_any_wind=at_any_wind)
     text = text_by_schema(STUDY_FILE, parsed_deck.title or parsed_deck.path.stem, values)
     # A later reader of the study must learn where its row "deck" departs from the deck.
     write_file(path, text + "".join(f"! Load case deck: {note}\n" for note in case_notes))
@@ -296,8 +296,8 @@ def _operation(settings: Mapping[str, str]) -> dict[str, Any]:
     holds_power = int(mode) % 2 == 1
     return {
         "rated_power": float(f"{float(settings['VS_RtTq']) * generator_speed:.5g}"),
-        "rated_speed": _rounded(generator_speed / gear_ratio, _RPM),
-        "minimum_speed": _rounded(float(settings.get("VS_MinOMSpd", 0.0)) / gear_ratio, _RPM)
+        "rated_speed": _rounded(generator_speed / gear_ratio, RPM),
+        "minimum_speed": _rounded(float(settings.get("VS_MinOMSpd", 0.0)) / gear_ratio, RPM)
         or None,
         "fine_pitch": _rounded(float(settings.get("PC_FinePit", 0.0)), _DEGREE),
         "torque_law": "constant_power" if holds_power else "constant_torque",
@@ -344,30 +344,13 @@ def _operating_speeds(deck: Deck, rotor: Mapping[str, Any]) -> list[float]:
 def _rating(deck: Deck) -> tuple[dict[str, Any], list[str]]:
     """Return the rated power [W] and speed [rad/s] of the rotor by name, and a note on the source.
 
-    They follow from the deck's controller or from ServoDyn's inputs, and are None if implausible.
+    They are None if the deck does not tell them.
     """
-    structure = deck.elastodyn.structure
-    if deck.library_controller is not None:
-        law = deck.library_controller.controller.torque
-        speed, torque, source = law.rated_speed, law.rated_torque, "the deck's controller"
-    elif deck.servodyn is not None:
-        servo = read_input(deck.servodyn.path)
-        speed = servo.number("VS_RtGnSp", 0.0) * _RPM / structure.drivetrain.gear_ratio
-        torque = servo.number("VS_RtTq", 0.0) * structure.drivetrain.gear_ratio
-        source = "ServoDyn's VS_RtTq and VS_RtGnSp"
-    else:
-        speed, torque, source = 0.0, 0.0, ""
-    # Inputs that a deck does not use often hold placeholders, such as 9999.9.
-    tip_speed = speed * structure.rotor.diameter / 2
-    if not (torque > 0 and _TIP_SPEEDS[0] < tip_speed < _TIP_SPEEDS[1]):
+    if (rating := deck_rating(deck)) is None:
         note = "the deck does not state its rating; give RotorPower and RatedSpeed in the study"
         return {"rated_power": None, "rated_speed": None}, [note]
-    power = torque * speed / structure.drivetrain.efficiency
-    note = (
-        f"RotorPower {power / 1e6:.4g} MW and RatedSpeed {speed / _RPM:.4g} rpm of the generic"
-        f" controller follow from {source}; check them"
-    )
-    return {"rated_power": _rounded(power, unit=1.0), "rated_speed": _rounded(speed, _RPM)}, [note]
+    power, speed = _rounded(rating.power, unit=1.0), _rounded(rating.speed, RPM)
+    return {"rated_power": power, "rated_speed": speed}, [f"{rating}; check them"]
 
 
 def _speeds_about_rated(deck: Deck, power: float | None) -> list[float]:
@@ -384,17 +367,17 @@ def _speeds_about_rated(deck: Deck, power: float | None) -> list[float]:
 
 
 def _load_case_rows(
-    deck: Deck, speeds: Sequence[float], sea: dict[str, Any], *, tabulated: bool
+    deck: Deck, speeds: Sequence[float], sea: dict[str, Any], *, at_any_wind: bool
 ) -> tuple[list[dict[str, Any]], list[str]]:
     """Return the rows of calm air, of the deck's own load case, and of every operating point.
 
     `speeds` [m/s] are those of the operating points, and `sea` holds the wave columns of the added
-    rows. `tabulated` says that linearisations give the turbine. The second result has a sentence
-    for each way in which the deck's own load case differs from its simulation.
+    rows. `at_any_wind` says that the turbine also operates at other speeds. The second result has
+    a sentence for each way in which the deck's own load case differs from its simulation.
     """
 
     def can_operate(operation: Operation) -> bool:
-        if deck.can_operate and not tabulated:
+        if at_any_wind:
             return True
         return bool(speeds) and min(speeds) <= operation.wind_speed <= max(speeds)
 

@@ -3,40 +3,108 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping
 from contextlib import suppress
+from dataclasses import dataclass, field, fields, replace
 from math import isnan
 from pathlib import Path
 from typing import Any
 
+import numpy as np
+
 from fowtio.atomic import slug, write_file
 from fowtio.errors import FormatError, FowtioError
 from fowtio.formats.deck.aerodyn import is_aerodyn, read_aerodyn
-from fowtio.formats.deck.turbine.elastodyn import ELASTODYN
 from fowtio.formats.format import Format
-from fowtio.formats.hydro.read import HYDRO_FORMATS
+from fowtio.formats.hydro.read import HYDRO_FORMATS, hydro_options
 from fowtio.formats.hydro.wamit import WAMIT_RADIATION
 from fowtio.formats.openfast.discon import DISCON
 from fowtio.formats.openfast.edit import relative_path
 from fowtio.formats.openfast.input import OPENFAST_INPUT, read_input
 from fowtio.formats.openfast.linearisation import has_free_generator
-from fowtio.formats.openfast.output import OPENFAST_OUT
+from fowtio.formats.openfast.rotor_table import ROTOR_TABLE
 from fowtio.formats.registry import recognise
-from fowtio.study.building.parts import MOORINGS, missing_inputs
+from fowtio.formats.series.read import SERIES_FORMATS
+from fowtio.study.building.model import build
+from fowtio.study.building.parts import MOORINGS, missing_inputs, study_hydro
+from fowtio.study.folder_values import (
+    FolderFiles,
+    Sourced,
+    balanced_depth,
+    coefficient_values,
+    hydrodyn_values,
+    platform_of_inputs,
+    platform_of_linearisations,
+    water_values,
+)
 from fowtio.study.from_deck import TURBULENCE, find_linearisations, linearisation_rows, paths_below
 from fowtio.study.parts import Parts
 from fowtio.study.schemas.writing import text_by_schema
-from fowtio.study.study_file import STUDY_FILE, LinearisationEntry, Study
+from fowtio.study.study_file import STUDY_FILE, LinearisationEntry, Study, load
 from fowtio.study.turbine.lin_files import LinFiles
+from model.hydro.coefficients import HydroCoefficients
+from model.hydro.evidence import depth_of_run
+from model.reuse import cached_property
 
 _SEA = {"spectrum": "jonswap", "significant_height": 2.0, "peak_period": 8.0, "heading": 0.0}
 
 
-def write_files_study(location: str | Path, folder: str | Path) -> tuple[Path, list[str]]:
+Records = Callable[[Study, Path], tuple[dict[str, Any], list[str]]]
+"""For a study and a folder, it returns the values that add the records there, and notes."""
+
+
+@dataclass
+class _Draft:
+    """The study for a folder, while its values are being collected."""
+
+    path: Path
+    title: str
+    entries: tuple[LinearisationEntry, ...]
+    notes: list[str]
+    files: dict[str, Path | None] = field(default_factory=dict)
+    values: dict[str, Sourced] = field(default_factory=dict)
+
+    @cached_property
+    def linearisations(self) -> list[LinFiles]:
+        return [LinFiles(entry) for entry in self.entries]
+
+    @property
+    def study(self) -> Study:
+        """The study with the files and values that have been found so far."""
+        values = {key: found.value for key, found in self.values.items() if key != "members"}
+        values |= self.files
+        parts = {item.name: values[item.name] for item in fields(Parts) if item.name in values}
+        options = {k.removeprefix("hydro_"): v for k, v in values.items() if k.startswith("hydro_")}
+        return Study(
+            path=self.path,
+            title=self.title,
+            hydro=self.files.get("hydro"),
+            hydro_options=options,
+            parts=Parts(**parts),
+            linearisations=self.entries,
+        )
+
+    def missing(self) -> dict[str, str]:
+        """Return a message by name for each input that the study still lacks."""
+        problems = missing_inputs(self.study, self.linearisations)
+        return {problem.text.split()[0]: problem.text for problem in problems}
+
+    def coefficients(self) -> HydroCoefficients | None:
+        """Return the hydrodynamic coefficients; None if they cannot be read yet."""
+        with suppress(FormatError):
+            if self.files.get("hydro"):
+                return study_hydro(self.study, None)
+        return None
+
+
+def write_files_study(
+    location: str | Path, folder: str | Path, records: Records | None = None
+) -> tuple[Path, list[str]]:
     """Write a study into a folder for the files in `location`; return it with notes.
 
-    Files are recognised by their content and are not copied. Values that they do not give are
-    written as UNKNOWN.
+    Files are recognised by their content and are not copied. The study names the source of each
+    value, and values that no file gives are written as UNKNOWN. `records` adds the load cases and
+    references of time series.
 
     Raises
     ------
@@ -46,58 +114,48 @@ def write_files_study(location: str | Path, folder: str | Path) -> tuple[Path, l
     location, path = Path(location), Path(folder) / "study.fowt"
     if path.exists():
         raise FowtioError(f"{path} exists; name another folder")
-
     entries, notes = find_linearisations(location, unknown=True)
-    formats = dict(_formats(location))
-    files = [LinFiles(entry) for entry in entries]
-    hydro = _chosen("HydroFile", formats, (WAMIT_RADIATION, *HYDRO_FORMATS), notes)
-    part_files = {"mooring": _chosen("MooringFile", formats, MOORINGS, notes)}
-    if not (entries or hydro or part_files["mooring"]):
+    draft = _Draft(
+        path, f"Floating turbine from the folder {location.resolve().name}", entries, notes
+    )
+    files = FolderFiles(dict(_formats(location)))
+    _add_floater(draft, files)
+    if not (entries or any(draft.files.values())):
         expected = "a folder with linearisation (.lin), mooring or coefficient files"
         raise FormatError(location, None, expected, "none")
+    _add_turbine(draft, files)
+    if list(draft.missing()) == ["WtrDpth"]:
+        _add_estimated_depth(draft)
 
-    def missing() -> dict[str, str]:
-        """Return a message by name for each input that the files chosen so far leave open."""
-        parts = Parts(mooring=part_files["mooring"], elastodyn=part_files.get("elastodyn"))
-        study = Study(path=path, title="", hydro=hydro, parts=parts, linearisations=entries)
-        return {problem.text.split()[0]: problem.text for problem in missing_inputs(study, files)}
+    needed = draft.missing()
+    names = {item.key: item.name for item in STUDY_FILE.items().values()}
+    notes += [f"{names[key]}: from {found.source}" for key, found in draft.values.items()]
+    notes.append("the load cases wind_* have Hs 2 m and Tp 8 s; change them")
+    if not draft.values.keys() & {"members", "members_file", "damping", "quadratic_damping"}:
+        notes.append(
+            "the platform has no viscous damping yet; give table DRAG MEMBERS, AddBQuad or AddBLin"
+        )
+    write_file(path, _study_text(draft, needed))
 
-    # ElastoDyn's file is named only if AeroDyn's needs it or the turbine is otherwise incomplete.
-    inputs = (file for file, kind in formats.items() if kind is OPENFAST_INPUT)
-    aerodyn = [file for file in inputs if is_aerodyn(read_input(file))]
-    needed = missing()
-    if aerodyn or needed.keys() & {"EDFile", "TowerHt", "LINEARISATIONS"}:
-        part_files["elastodyn"] = _chosen("EDFile", formats, (ELASTODYN,), notes)
-        needed = missing()
-    part_files["aerodyn"] = _blade_data(aerodyn, part_files.get("elastodyn"), notes)
-
-    # A controller can act only on linearisations whose generator is free.
-    in_wind = [entry.files[0] for entry in entries if entry.wind_speed != 0]
-    if in_wind and all(map(has_free_generator, in_wind)):
-        part_files["controller"] = _chosen("ControllerFile", formats, (DISCON,), notes)
-    values = {
-        k: relative_path(v, path.parent) for k, v in (part_files | {"hydro": hydro}).items() if v
-    }
-
-    # These inputs are written without a value, for the user to fill in.
-    optional = ["AddCLin", "AddBLin", "AddBQuad"]
-    if hydro is None:
-        optional += ["WtrDpth", "HydroVolume"]
-        notes.append("give WtrDpth and HydroVolume too, unless the HydroFile states them")
-    if "controller" in part_files.keys() - values.keys():  # it was looked for, but not found
-        optional.append("ControllerFile")
-        notes.append("the generator is free; to close the loop, name a DISCON.IN as ControllerFile")
-    write_file(
-        path, _study_text(location.resolve().name, values, entries, needed, optional, path.parent)
-    )
-
-    notes.append("all load cases have Hs 2 m and Tp 8 s; change them")
-    notes.append(
-        "the platform has no viscous damping yet; give table DRAG MEMBERS, AddBQuad or AddBLin"
-    )
-    if records := [file for file, kind in formats.items() if kind is OPENFAST_OUT]:
-        notes.append(f"to validate against records such as {records[0]}, add table REFERENCES")
+    series = files.paths(*SERIES_FORMATS)
+    if series and records and is_complete(path):
+        try:
+            of_records, record_notes = records(load(path), location)
+        except FowtioError as error:
+            notes.append(f"the records are not added: {error}")
+        else:
+            write_file(path, _study_text(draft, needed, of_records))
+            notes += record_notes
+    elif series:
+        notes.append(
+            f"to compare the complete study with the records: fowtio validate {path} {location}"
+        )
     return path, [*notes, *needed.values()]
+
+
+def is_complete(study: Path) -> bool:
+    """Return whether a study file has no value UNKNOWN."""
+    return "UNKNOWN " not in study.read_text("utf-8")
 
 
 def _formats(location: Path) -> Iterator[tuple[Path, Format]]:
@@ -107,17 +165,102 @@ def _formats(location: Path) -> Iterator[tuple[Path, Format]]:
                 yield path, recognise(path)
 
 
-def _chosen(
-    name: str, formats: Mapping[Path, Format], wanted: Collection[Format], notes: list[str]
-) -> Path | None:
-    """Return the file for the study's input `name`, or None if there is none of a `wanted` format.
+def _add_floater(draft: _Draft, files: FolderFiles) -> None:
+    """Choose the coefficients and the moorings, and add the water, the platform and its drag."""
+    hydrodyn = files.hydrodyn()
+    coefficient_files = files.paths(WAMIT_RADIATION, *HYDRO_FORMATS)
+    # The files that HydroDyn names come first, even if they were copied to another folder.
+    named = hydrodyn.coefficients.name.lower() if hydrodyn and hydrodyn.coefficients else ""
+    coefficient_files.sort(key=lambda path: path.stem.lower() != named)
+    hydro = draft.files["hydro"] = _chosen("HydroFile", coefficient_files, files, draft.notes)
+    draft.files["mooring"] = _chosen("MooringFile", files.paths(*MOORINGS), files, draft.notes)
 
-    `formats` has the format of every file found. Earlier `wanted` formats are preferred, and
-    WAMIT's files are named by their common stem. A note on the choice is appended to `notes`.
+    draft.values |= water_values(files, hydrodyn)
+    water = {key: found.value for key, found in draft.values.items()}
+    if hydrodyn is not None:
+        draft.values |= hydrodyn_values(hydrodyn, water)
+        if hydro is not None:
+            draft.values |= coefficient_values(hydrodyn, hydro_options(hydro))
+        if len(hydrodyn.files) > 1 or hydrodyn.yaw or len(hydrodyn.quadratic_motion) > 6:
+            draft.notes.append(
+                f"{hydrodyn.path.name} has several or rotated bodies, which only a deck describes"
+                " in full; use fowtio init --deck"
+            )
+
+    elastodyn = files.elastodyn()
+    platform = platform_of_inputs(files, elastodyn, hydrodyn, water) if elastodyn else None
+    coefficients = draft.coefficients()
+    displaced = coefficients.density * (coefficients.volume or 0.0) if coefficients else 0.0
+    # The deck that linearises a turbine alone has a platform of almost no mass.
+    if coefficients is not None and (platform is None or platform.value.mass < 0.01 * displaced):
+        platform = platform_of_linearisations(draft.linearisations, coefficients)
+    if platform is not None:
+        for name in ("mass", "centre", "inertia"):
+            value = getattr(platform.value, name)
+            draft.values[f"platform_{name}"] = Sourced(_significant(value), platform.source)
+
+
+def _significant(values: Any) -> Any:
+    """Round a number or an array to seven digits of its largest magnitude."""
+    return np.round(values, 6 - int(np.log10(np.abs(values).max() + 1))) + 0.0
+
+
+def _add_turbine(draft: _Draft, files: FolderFiles) -> None:
+    """Choose those files of structure, blades, rotor table and controller that are of use."""
+    notes, elastodyn = draft.notes, files.elastodyn()
+    aerodyn = [file for file in files.paths(OPENFAST_INPUT) if is_aerodyn(read_input(file))]
+    # ElastoDyn's file is named only if AeroDyn's needs it or the turbine is otherwise incomplete.
+    is_incomplete = draft.missing().keys() & {"EDFile", "TowerHt", "LINEARISATIONS"}
+    if elastodyn is not None and (aerodyn or is_incomplete):
+        draft.files["elastodyn"] = elastodyn.path
+        notes.append(f"EDFile: {elastodyn.path}, the structure of the turbine")
+    elif elastodyn is not None and not any(entry.deck for entry in draft.entries):
+        sensor = elastodyn.vector("NcIMUxn", "NcIMUyn", "NcIMUzn")
+        draft.values["accelerometer"] = Sourced(sensor, elastodyn.path.name)
+    draft.files["aerodyn"] = _blade_data(aerodyn, draft.files.get("elastodyn"), notes)
+
+    # A controller can act only on linearisations whose generator is free.
+    in_wind = [entry.files[0] for entry in draft.entries if entry.wind_speed != 0]
+    if in_wind and all(map(has_free_generator, in_wind)):
+        draft.files["controller"] = _chosen("ControllerFile", files.paths(DISCON), files, notes)
+        if draft.files["controller"] is None:
+            notes.append(
+                "the generator is free; to close the loop, name a DISCON.IN as ControllerFile"
+            )
+    elif in_wind and draft.files["aerodyn"] is None:
+        draft.files["thrust_table"] = _chosen("ThrustTable", files.paths(ROTOR_TABLE), files, notes)
+
+
+def _add_estimated_depth(draft: _Draft) -> None:
+    """Add the water depth if the coefficients and the balance of the floater agree on it."""
+    coefficients, mooring = draft.coefficients(), draft.files["mooring"]
+    of_waves = depth_of_run(coefficients) if coefficients else None
+    if of_waves is None or mooring is None:
+        return
+    study = draft.study
+    calm = tuple(entry for entry in draft.entries if entry.wind_speed == 0) or draft.entries
+    trial = replace(study, parts=replace(study.parts, depth=of_waves), linearisations=calm)
+    depth = None
+    with suppress(FowtioError):
+        depth = balanced_depth(build(trial), mooring)
+    if depth is None:
+        draft.notes.append(
+            f"the excitation in long waves suggests a depth of about {of_waves:.0f} m"
+        )
+    else:
+        source = (
+            "the balance of weight, buoyancy and moorings, because no file states it; the"
+            f" excitation in long waves gives {of_waves:.0f} m"
+        )
+        draft.values["depth"] = Sourced(float(f"{depth:.4g}"), source)
+
+
+def _chosen(name: str, paths: list[Path], files: FolderFiles, notes: list[str]) -> Path | None:
+    """Return the first of some files for the study's input `name`, and note the choice.
+
+    WAMIT's files are named by their common stem.
     """
-    paths = [
-        path for kind in wanted for path, file_format in formats.items() if file_format is kind
-    ]
+    formats = files.formats
     if not paths:
         return None
     others = f"; not used: {', '.join(map(str, paths[1:]))}" if paths[1:] else ""
@@ -142,23 +285,28 @@ def _blade_data(paths: list[Path], elastodyn: Path | None, notes: list[str]) -> 
 
 
 def _study_text(
-    title: str,
-    part_files: Mapping[str, Path],
-    entries: tuple[LinearisationEntry, ...],
-    needed: Collection[str],
-    optional: Collection[str],
-    folder: Path,
+    draft: _Draft, needed: Collection[str], of_records: Mapping[str, Any] | None = None
 ) -> str:
-    """Return the text of a study in `folder`, with a load case for each linearisation.
+    """Return the text of a study with a load case for each linearisation, and those of records.
 
-    The inputs that are named in `needed` are written as UNKNOWN, and those in `optional` as
-    DEFAULT.
+    The inputs that are named in `needed` are written as UNKNOWN.
     """
+    folder, entries = draft.path.parent, draft.entries
+    # These inputs are written as DEFAULT unless a value was found, for the user to fill in.
+    optional = ["AddCLin", "AddBLin", "AddBQuad"]
+    if draft.files["hydro"] is None:
+        optional += ["WtrDpth", "HydroVolume"]
+    if "controller" in draft.files:  # it was looked for
+        optional.append("ControllerFile")
     keys = {item.name: item.key for item in STUDY_FILE.items().values()}
-    names = [name for name in (*needed, *optional) if name in keys]
-    # These inputs get the value None, which is written as "DEFAULT", unless a file was found.
-    values: dict[str, Any] = {**dict.fromkeys(keys[name] for name in names), **part_files}
-    values |= {"members": [], "linearisations": linearisation_rows(entries, folder)}
+    values: dict[str, Any] = {keys[name]: None for name in (*needed, *optional) if name in keys}
+    if "members_file" not in draft.values:
+        values["members"] = []
+    found = {key: found.value for key, found in draft.values.items()}
+    for key, value in (found | draft.files).items():
+        if value is not None:
+            values[key] = relative_path(value, folder) if isinstance(value, Path) else value
+    values["linearisations"] = linearisation_rows(entries, folder)
     # Without linearisations, there is one load case in calm air.
     winds = [(_name(entry), entry.wind_speed) for entry in entries] or [("0", 0.0)]
     values["cases"] = [
@@ -166,8 +314,15 @@ def _study_text(
         | {"turbulence": TURBULENCE if speed else None}
         for name, speed in winds
     ]
-    text = text_by_schema(STUDY_FILE, f"Floating turbine from the folder {title}", values)
+    if of_records:
+        values |= {**of_records, "cases": [*values["cases"], *of_records["cases"]]}
+    text = text_by_schema(STUDY_FILE, draft.title, values)
 
+    # The source of a value follows its description, in a line `value  Name  - description`.
+    sources = {name: draft.values[key].source for name, key in keys.items() if key in draft.values}
+    if sources:
+        line = rf"(?m)^.* ({'|'.join(sources)}) +- .*"
+        text = re.sub(line, lambda match: f"{match[0]}; from {sources[match[1]]}", text)
     # UNKNOWN replaces a wind speed of NaN, at the start of a row or after a load case's name.
     text = re.sub(r"(?m)^((?:wind_\S+ +)?)nan {1,5}", r"\1UNKNOWN ", text)
     # It also replaces DEFAULT in the lines `"DEFAULT"  Name  - ...` of the needed inputs.

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from fowtio.formats.deck.deck import Deck
+from fowtio.formats.deck.fast7_input import is_fast7
 from fowtio.formats.deck.turbine.servodyn import ServoDyn
 from fowtio.formats.openfast.input import read_input
 
@@ -43,6 +44,11 @@ def _controller_obstacle(deck: Deck) -> str:
         return f"CompServo is 0 in {deck.path.name}, so there is no controller."
     source = read_input(servodyn.path)
     pitch, torque = source.integer("PCMode", 0), source.integer("VSContrl", 0)
+    if is_fast7(source) and (pitch or torque > 1):
+        return (
+            f"With PCMode {pitch} and VSContrl {torque}, FAST v7 calls a library or a routine that"
+            " was compiled with it, and fowtio cannot read either."
+        )
     if _LIBRARY not in (pitch, torque):
         return (
             f"PCMode is {pitch} and VSContrl is {torque} in {servodyn.path.name}, so no supported "

@@ -9,6 +9,8 @@ from typing import Any
 
 import numpy as np
 
+from fowtio.formats.deck.deck import read_deck
+from fowtio.study.rating import deck_rating
 from fowtio.study.schemas.kinds import FILE, FLAG, LENGTH, TEXT, Kind, choice, number, numbers
 from fowtio.study.schemas.schema import Contents, TableSchema, Value, entries, entry, label
 from model.conventions import PLATFORM_DOFS
@@ -152,6 +154,9 @@ class Parts:
     damping: np.ndarray | None = entry("AddBLin", MATRIX, "additional linear damping", None)
     quadratic_damping: np.ndarray | None = entry(
         "AddBQuad", MATRIX, "additional quadratic damping", None
+    )
+    members_file: Path | None = entry(
+        "MembersFile", FILE, "HydroDyn file whose members to use, for a study without a deck", None
     )
     tower_tube: np.ndarray | None = entry(
         "TowerBsTube", _TUBE, "diameter and wall thickness of the tower base, for fatigue", None
@@ -332,6 +337,7 @@ class RotorEntry:
     platform_feedback: float | None = entry(
         "FloatGain", _GAIN, "blade pitch per velocity of the nacelle; RotorTable: 0", None
     )
+    rating_source: str = ""  # of rated values that the study leaves to its deck
 
     @property
     def schedule(self) -> RotorSchedule:
@@ -347,12 +353,20 @@ def rotor_entry(contents: Contents, *, generic: bool = False) -> RotorEntry | No
     """Return the rotor table and rated values that a study gives; None if it needs neither.
 
     `generic` says that the generic controller needs the rated values even without a RotorTable (the
-    key "path"). Missing values are noted as problems in `contents`, the parsed study file.
+    key "path"). It takes those of the deck in place of missing ones. Values that remain missing are
+    noted as problems in `contents`, the parsed study file.
     """
     if contents["path"] is None and not generic:
         return None
+    rated = [value for value in ROTOR if value.key in ("rated_power", "rated_speed")]
+    missing = [v for v in rated if contents[v.key] is None and contents.is_valid(v.key)]
+    can_ask_deck = missing and generic and contents["deck"]
+    if can_ask_deck and (rating := deck_rating(read_deck(contents["deck"]))):
+        of_deck = {"rated_power": rating.power, "rated_speed": rating.speed}
+        taken = {value.key: of_deck[value.key] for value in missing}
+        return contents.make(RotorEntry, rating_source=rating.source, **taken)
     needed_by = "GenericController" if generic else "RotorTable"
-    for value in (v for v in ROTOR if v.key in ("rated_power", "rated_speed")):
-        if contents[value.key] is None and contents.is_valid(value.key):
-            contents.problem(value.key, f"{value.name} is missing; the {needed_by} needs it")
+    for value in missing:
+        text = f"{value.name} is missing; the {needed_by} needs the {value.description}"
+        contents.problem(value.key, text)
     return contents.make(RotorEntry)

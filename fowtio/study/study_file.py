@@ -626,7 +626,7 @@ def load(path: str | Path) -> Study:
     if (centre := contents["centre_of_buoyancy"]) is not None and len(centre) != 2:
         text = f'HydroCOB has {len(centre)} values; expected two, as "x y"'
         contents.problem("centre_of_buoyancy", text)
-    _check_turbine_sources(contents, rotor)
+    _check_sources(contents, rotor)
     contents.raise_problems()
 
     additional = contents["hydro_additional"] or ""
@@ -657,8 +657,11 @@ def load(path: str | Path) -> Study:
     )
 
 
-def _check_turbine_sources(contents: Contents, rotor: RotorEntry | None) -> None:
-    """Note a problem if two inputs both give the blades, or both give the controller."""
+def _check_sources(contents: Contents, rotor: RotorEntry | None) -> None:
+    """Note a problem if two inputs both give the members, the blades or the controller."""
+    if contents["members_file"] and (contents["deck"] or contents["members"]):
+        text = "MembersFile excludes Deck and table DRAG MEMBERS, which give members too"
+        contents.problem("members_file", text)
     if contents["aerodyn"] and contents["deck"]:
         text = "Deck and AeroFile both give the blades; name the file in the deck instead"
         contents.problem("aerodyn", text)

@@ -476,6 +476,32 @@ def excitation_error(hydro: HydroCoefficients, heading: float, weights: NDArray)
     return np.sqrt(error_variance / np.maximum(force_variance, floor))
 
 
+def extrapolation_error(hydro: HydroCoefficients, heading: float) -> NDArray:
+    """Estimate the relative error (6,) of the excitation above the data, at a heading [rad].
+
+    The upper third of the frequencies is extrapolated from the others. The result is twice the
+    relative RMS error of those amplitudes, because the error grows beyond that range. It is at
+    most 1.
+    """
+    known = hydro.omega < hydro.omega[-1] / 1.5
+    if hydro.excitation is None or known.sum() < 3:
+        return np.ones(6)
+    shortened = replace(
+        hydro,
+        omega=hydro.omega[known],
+        added_mass=hydro.added_mass[known],
+        radiation_damping=hydro.radiation_damping[known],
+        excitation=hydro.excitation[:, known],
+    )
+    omega = hydro.omega[~known]
+    true, extrapolated = (
+        np.abs(excitation_at(data, omega, heading)) for data in (hydro, shortened)
+    )
+    size = np.linalg.norm(extrapolated, axis=0)
+    error = np.linalg.norm(extrapolated - true, axis=0)
+    return np.minimum(2 * error / np.maximum(size, 1e-300), 1.0)
+
+
 def _at_heading(hydro: HydroCoefficients, heading: NDArray) -> NDArray:
     """Return the excitation (..., frequencies, 6) at headings of any shape."""
     grid, values = hydro.completed_excitation

@@ -24,6 +24,7 @@ _TILT = slice(_ROLL, _PITCH + 1)
 _ACCURACY = 0.015  # metacentric height per length scale, for the error of panels
 _SAME_HULL = 0.05  # of volume and waterplane area; braces may be missing from members or panels
 _SUBMERGED = 0.1  # of the length scale; the added mass of the reference hulls acts below 0.3
+_FEELS_SEABED = 0.85  # tanh kh, below which an error of k changes the depth by at most threefold
 _LONG_WAVES = 0.5  # of the frequency scale; 0.32 rad/s for OC4
 
 
@@ -193,6 +194,24 @@ def from_long_waves(hydro: HydroCoefficients) -> BuoyancyEstimate | None:
     stated = np.diag(hydrostatics)[_TILT]
     tilt = np.where(np.isnan(tilt), stated + np.nanmean(tilt - stated), tilt)
     return BuoyancyEstimate(WAVES, heave, tilt, error, _flotation(hydrostatics))
+
+
+def depth_of_run(hydro: HydroCoefficients) -> float | None:
+    """Estimate the water depth [m] for which the excitation was computed.
+
+    The force X1 = i k g (ρ V + A11) of the longest wave gives its wavenumber k, and ω² = g k tanh kh
+    the depth h. The result is None if even that wave is too short to feel the seabed.
+    """
+    if hydro.heading is None or not hydro.volume:
+        return None
+    heading = hydro.heading[np.abs(np.cos(hydro.heading)).argmax()]
+    omega = hydro.omega[0]
+    (force,) = excitation_at(hydro, [omega], heading)[:, _SURGE].imag
+    mass = hydro.density * hydro.volume + hydro.added_mass[0, _SURGE, _SURGE]
+    k = force / (hydro.gravity * mass * np.cos(heading))
+    if not k * hydro.gravity > omega**2 / _FEELS_SEABED:
+        return None
+    return float(np.arctanh(omega**2 / (hydro.gravity * k)) / k)
 
 
 def weight_of(mass: NDArray, gravity: float) -> NDArray:

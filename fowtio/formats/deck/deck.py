@@ -12,8 +12,16 @@ import numpy as np
 from fowtio.errors import FormatError, Problem
 from fowtio.formats.deck.aerodyn import SOUND_SPEED, air_density_of, read_aerodyn
 from fowtio.formats.deck.coverage.entries import Entry, input_coverage, omissions
+from fowtio.formats.deck.fast7_input import inflow_input, is_fast7, read_module
+from fowtio.formats.deck.fast7_platform import read_platform_water
 from fowtio.formats.deck.hydrodyn import HYDRODYN, HydroDyn, read_hydrodyn
-from fowtio.formats.deck.inflowwind import INFLOWWIND, HubWind, InflowWind, read_inflowwind
+from fowtio.formats.deck.inflowwind import (
+    INFLOWWIND,
+    HubWind,
+    InflowWind,
+    inflow_of,
+    read_inflowwind,
+)
 from fowtio.formats.deck.layouts import ELASTODYN_MAIN, PRIMARY, TOWER
 from fowtio.formats.deck.masses import from_origin, with_controls
 from fowtio.formats.deck.seastate import SEASTATE, DeckSea, deck_sea, on_current, read_seastate
@@ -22,6 +30,7 @@ from fowtio.formats.deck.turbine.condition import Condition, read_condition
 from fowtio.formats.deck.turbine.elastodyn import ELASTODYN, ElastoDyn, read_elastodyn
 from fowtio.formats.deck.turbine.servodyn import SERVODYN, ServoDyn, read_servodyn
 from fowtio.formats.format import Format
+from fowtio.formats.mooring.fast7 import platform_mooring, read_platform_lines
 from fowtio.formats.mooring.feamooring import feamooring_mooring, read_feamooring
 from fowtio.formats.mooring.map import map_mooring, read_map
 from fowtio.formats.mooring.moordyn import moordyn_mooring, read_moordyn
@@ -121,10 +130,15 @@ class Deck:
             input_coverage("main", self.path, record, has_controller=self.has_controller)
         )
 
+    @property
+    def is_fast7(self) -> bool:
+        """Whether the deck is of FAST v7, whose primary file is that of ElastoDyn too."""
+        return is_fast7(read_input(self.path))
+
     @cached_property
     def condition(self) -> Condition:
         """The state of rotor, generator and nacelle."""
-        elastodyn = read_input(self.elastodyn.path, ELASTODYN_MAIN)
+        elastodyn = read_module(self.elastodyn.path, ELASTODYN_MAIN)
         return read_condition(elastodyn, self.servodyn, self.duration)
 
     @cached_property
@@ -158,7 +172,7 @@ class Deck:
 
     def read_aerodynamics(self) -> Aerodynamics:
         """Return the blade sections, wake model and tower drag; raise FormatError."""
-        primary = read_input(self.path)
+        primary = read_module(self.path, PRIMARY)
         sound_speed = primary.number("SpdSound", SOUND_SPEED)
         return read_aerodyn(primary.file("AeroFile"), self.elastodyn.path, sound_speed)
 
@@ -267,7 +281,7 @@ class _Errors:
 
 
 def read_deck(path: str | Path) -> Deck:
-    """Return an OpenFAST deck of FAST 8.08 to OpenFAST 5 with the files that the model needs.
+    """Return a floating deck of FAST v7 to OpenFAST 5 with the files that the model needs.
 
     AeroDyn's files need not be there. Hydrodynamic coefficients are read by
     `fowtio.formats.deck.hydro.deck_hydro`, because a study may name others.
@@ -292,7 +306,7 @@ def read_deck(path: str | Path) -> Deck:
     >>> deck = fowtio.read_deck("my_study/input/oc4.fst")
     """
     path = Path(path)
-    primary = read_input(path, PRIMARY)
+    primary = read_module(path, PRIMARY)
     if not primary.has("EDFile"):
         raise FormatError(path, None, "an OpenFAST primary file (.fst) with EDFile", "none")
     _refuse_modules(primary)
@@ -304,7 +318,7 @@ def read_deck(path: str | Path) -> Deck:
     hydrodyn, sea = errors.get(lambda: _water_modules(primary), (None, None))
     depth, density = errors.get(lambda: _water(primary, sea), (np.inf, 1025.0))
     servodyn = errors.get(lambda: _servodyn(primary))
-    inflow = errors.get(lambda: _inflow(primary))
+    inflow = errors.get(lambda: deck_inflow(primary))
     subdyn = errors.get(lambda: _substructure(primary))
     water = None if errors.collected else {"depth": depth, "gravity": gravity, "density": density}
     mooring, mooring_path = errors.get(lambda: _mooring(primary, water), (None, None))
@@ -322,7 +336,7 @@ def read_deck(path: str | Path) -> Deck:
         hydrodyn = _with_diffraction(hydrodyn, sea)
         sea = on_current(sea, depth, gravity)
         hydrodyn = _with_water_level(hydrodyn, primary, sea, density, gravity)
-        carried, hydrodyn = _carried_masses(hydrodyn, density, gravity, notes)
+        carried, hydrodyn = carried_masses(hydrodyn, density, gravity, notes)
 
     # The platform is one rigid body with the masses of ElastoDyn, HydroDyn and SubDyn.
     hull = subdyn and _with_masses(subdyn.hull, elastodyn.structure.platform, carried)
@@ -378,7 +392,7 @@ def read_deck_sea(path: Path) -> DeckSea:
     FormatError
         The file with the waves cannot be read.
     """
-    primary = read_input(path, PRIMARY)
+    primary = read_module(path, PRIMARY)
     if primary.integer("CompSeaSt", 0) == 1:
         sea = read_seastate(primary.file("SeaStFile"))
     else:
@@ -395,15 +409,18 @@ def read_deck_sea(path: Path) -> DeckSea:
 
 def read_deck_condition(path: Path) -> Condition:
     """Return `Deck.condition` from the files of ElastoDyn and ServoDyn; raise FormatError."""
-    primary = read_input(path, PRIMARY)
-    elastodyn = read_input(primary.file("EDFile"), ELASTODYN_MAIN)
+    primary = read_module(path, PRIMARY)
+    elastodyn = read_module(primary.file("EDFile"), ELASTODYN_MAIN)
     servodyn = read_servodyn(primary.file("ServoFile")) if primary.integer("CompServo", 0) else None
     return read_condition(elastodyn, servodyn, primary.number("TMax", 0.0))
 
 
 def _misplaced(primary: Path, elastodyn: Path, tower: Path) -> Iterator[Problem]:
     """Check the order in the files whose input names OpenFAST ignores."""
-    for path, layout in ((primary, PRIMARY), (elastodyn, ELASTODYN_MAIN), (tower, TOWER)):
+    layouts = {primary: PRIMARY, elastodyn: ELASTODYN_MAIN, tower: TOWER}
+    for path, layout in layouts.items():
+        if is_fast7(read_input(path)):
+            continue
         if pairs := misplaced(source := read_input(path, layout), layout):
             listed = ", ".join(f"{name} as {other}" for name, other in pairs)
             text = f"OpenFAST reads by position and takes {listed}. fowtio follows the names."
@@ -442,7 +459,7 @@ def _turbine(primary: InputFile) -> tuple[float, ElastoDyn]:
     Gravity is in the primary file, or before OpenFAST 3 in ElastoDyn's.
     """
     path = primary.file("EDFile")
-    source = primary if primary.has("Gravity") else read_input(path, ELASTODYN_MAIN)
+    source = primary if primary.has("Gravity") else read_module(path, ELASTODYN_MAIN)
     gravity = source.positive("Gravity")
     beamdyn_files = []
     if primary.integer("CompElast", 1) == 2:  # BeamDyn models the blades
@@ -451,9 +468,13 @@ def _turbine(primary: InputFile) -> tuple[float, ElastoDyn]:
     return gravity, read_elastodyn(path, gravity, beamdyn_files, of_deck=True)
 
 
-def _inflow(primary: InputFile) -> InflowWind | None:
+def deck_inflow(primary: InputFile) -> InflowWind | None:
+    """Return the wind of a primary file, or None; raise FormatError."""
     if primary.integer("CompInflow", 0) != 1:
         return None
+    if is_fast7(primary):
+        wind = inflow_input(primary)
+        return None if wind is None else inflow_of(wind)
     return read_inflowwind(primary.file("InflowFile"))
 
 
@@ -471,6 +492,8 @@ def _water_modules(primary: InputFile) -> tuple[HydroDyn | None, DeckSea | None]
     """Return HydroDyn and the sea, of SeaState's file or (up to OpenFAST 3) of HydroDyn's."""
     if primary.integer("CompHydro", 0) == 0:
         return None, None
+    if is_fast7(primary):
+        return read_platform_water(primary.file("HydroFile"))
     hydrodyn = read_hydrodyn(primary.file("HydroFile"))
     if hydrodyn.input.has("WaveMod"):
         return hydrodyn, deck_sea(hydrodyn.input)
@@ -502,7 +525,7 @@ def _with_water_level(
     return replace(hydrodyn, preload=hydrodyn.preload + lift)
 
 
-def _carried_masses(
+def carried_masses(
     hydrodyn: HydroDyn, density: float, gravity: float, notes: list[Problem]
 ) -> tuple[list[RigidBody], HydroDyn]:
     """Return slices of marine growth and ballast as rigid bodies, and the adjusted HydroDyn.
@@ -559,6 +582,9 @@ def _mooring(
     `water` has depth, gravity and density. It is None after an error in another file; the mooring
     file is then only parsed for errors, and the system is None.
     """
+    if is_fast7(primary):
+        lines = read_platform_lines(primary.file("HydroFile"))
+        return (platform_mooring(lines, **water), lines.path) if lines and water else (None, None)
     kind = primary.integer("CompMooring", 0)
     if kind == 0:
         return None, None
@@ -595,7 +621,9 @@ def _describe(deck: Deck) -> list[tuple[str, str]]:
 
 OPENFAST_DECK = Format(
     name="OpenFAST deck (.fst)",
-    recognises=gives("EDFile", "CompElast"),
+    recognises=lambda path, head: any(
+        gives(*names)(path, head) for names in (("EDFile", "CompElast"), ("ADAMSPrep", "NumBl"))
+    ),
     read=read_deck,
     describe=_describe,
     problems=lambda deck: [str(note) for note in deck.notes],

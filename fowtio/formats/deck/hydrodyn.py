@@ -197,7 +197,7 @@ def _files(deck: InputFile) -> tuple[PotentialFile, ...]:
         raise deck.error("PotFile", f"{count} names for PotFile", given_names)
     return tuple(
         PotentialFile(
-            coefficients=_stem(deck, unquote(stem)),
+            coefficients=coefficient_stem(deck, unquote(stem)),
             length_scale=length,
             bodies=group,
             # With NBodyMod 2, wave phases and headings refer to the body, not to the origin.
@@ -214,7 +214,7 @@ def _each(deck: InputFile, name: str, count: int) -> np.ndarray:
     return deck.array(name, 1, count)[0]
 
 
-def _stem(deck: InputFile, text: str) -> Path:
+def coefficient_stem(deck: InputFile, text: str) -> Path:
     """Return the root name of coefficient files as it is on disk."""
     text = text.replace("\\", "/")
     radiation = find_file(deck.path.parent, f"{text}.1")

@@ -69,7 +69,11 @@ class InflowWind:
 
 def read_inflowwind(path: str | Path) -> InflowWind:
     """Read an InflowWind file of any version; raise FormatError."""
-    source = with_distinct_names(read_input(path, INFLOW))
+    return inflow_of(with_distinct_names(read_input(path, INFLOW)))
+
+
+def inflow_of(source: InputFile) -> InflowWind:
+    """Return the wind of a file with the inputs of InflowWind in OpenFAST 5; raise FormatError."""
     known = ", ".join(f"{k} ({name})" for k, (name, _) in _KINDS.items())
     kind = source.choice("WindType", _KINDS, f"a WindType of {known}")
     field = _field_path(source) if kind in (_TURBSIM, _BLADED) else None

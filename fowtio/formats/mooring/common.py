@@ -8,6 +8,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
+from typing import Any
 
 import numpy as np
 
@@ -91,6 +92,41 @@ def possible_system(path: Path) -> Iterator[None]:
         yield
     except ValueError as error:
         raise FormatError(path, expected="a possible mooring system", hint=str(error)) from None
+
+
+def radial_system(path: Path, column: Mapping[str, np.ndarray], **fields: Any) -> MooringSystem:
+    """Return single lines between ends that are given by radius, angle and depth, as in FAST.
+
+    `column` has the values of the lines by the names of FAST v7 and FEAMooring: those of the ends,
+    LUnstrLen and LMassDen. `fields` are the other ones of `MooringSystem`.
+
+    Raises
+    ------
+    FormatError
+        The values do not describe a possible mooring system.
+    """
+
+    def ends(radius: str, angle: str, below: str) -> np.ndarray:
+        """Return positions (lines, 3) from the inputs that give their cylindrical coordinates."""
+        turn = np.radians(column[angle])
+        along = column[radius]
+        return np.stack([along * np.cos(turn), along * np.sin(turn), -column[below]], axis=1)
+
+    anchors = ends("LRadAnch", "LAngAnch", "LDpthAnch")
+    fairleads = ends("LRadFair", "LAngFair", "LDrftFair")
+    count = len(anchors)
+    with possible_system(path):
+        return MooringSystem(
+            point_names=tuple(str(k + 1) for k in range(2 * count)),
+            point_kind=("fixed",) * count + ("vessel",) * count,
+            position=np.concatenate([anchors, fairleads]),
+            line_names=tuple(str(k + 1) for k in range(count)),
+            end_a=np.arange(count),
+            end_b=np.arange(count) + count,
+            length=column["LUnstrLen"],
+            mass_per_length=column["LMassDen"],
+            **fields,
+        )
 
 
 def read_sections(

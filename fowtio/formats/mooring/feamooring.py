@@ -14,7 +14,7 @@ import numpy as np
 
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format, head_lines
-from fowtio.formats.mooring.common import possible_system
+from fowtio.formats.mooring.common import radial_system
 from fowtio.formats.openfast.input import is_rule, tokens
 from fowtio.formats.recording import name_values, take
 from fowtio.formats.text import is_number, number, read_lines
@@ -95,34 +95,17 @@ def feamooring_mooring(
         The values do not describe a possible mooring system.
     """
     column = {name: np.array([line[name] for line in file.lines]) for name in _NAMES}
-    count = len(file.lines)
-
-    def ends(radius: str, angle: str, below: str) -> np.ndarray:
-        """Return positions (lines, 3) from the inputs that give their cylindrical coordinates."""
-        turn = np.radians(column[angle])
-        along = column[radius]
-        return np.stack([along * np.cos(turn), along * np.sin(turn), -column[below]], axis=1)
-
-    anchors = ends("LRadAnch", "LAngAnch", "LDpthAnch")
-    fairleads = ends("LRadFair", "LAngFair", "LDrftFair")
-    with possible_system(file.path):
-        return MooringSystem(
-            point_names=tuple(str(k + 1) for k in range(2 * count)),
-            point_kind=("fixed",) * count + ("vessel",) * count,
-            position=np.concatenate([anchors, fairleads]),
-            line_names=tuple(str(k + 1) for k in range(count)),
-            end_a=np.arange(count),
-            end_b=np.arange(count) + count,
-            length=column["LUnstrLen"],
-            mass_per_length=column["LMassDen"],
-            # LDMassDen is the displaced mass per length.
-            diameter=np.sqrt(4 / np.pi * column["LDMassDen"] / density),
-            axial_stiffness=column["LEAStiff"],
-            seabed_friction=np.zeros(count),
-            depth=depth,
-            gravity=gravity,
-            density=density,
-        )
+    return radial_system(
+        file.path,
+        column,
+        # LDMassDen is the displaced mass per length.
+        diameter=np.sqrt(4 / np.pi * column["LDMassDen"] / density),
+        axial_stiffness=column["LEAStiff"],
+        seabed_friction=np.zeros(len(file.lines)),
+        depth=depth,
+        gravity=gravity,
+        density=density,
+    )
 
 
 def _describe(file: FeaMooringFile) -> list[tuple[str, str]]:

@@ -18,7 +18,12 @@ import numpy as np
 
 from fowtio.errors import FormatError, Problem
 from fowtio.formats.format import Format, head_lines
-from fowtio.formats.openfast.syntax import included_lines, usual_form, without_epilogue
+from fowtio.formats.openfast.syntax import (
+    heading_length,
+    included_lines,
+    usual_form,
+    without_epilogue,
+)
 from fowtio.formats.recording import Cells, name_values, take
 from fowtio.formats.text import find_file, number, numbers
 from model.reuse import shared_results
@@ -91,8 +96,9 @@ class InputFile:
 
     @property
     def title(self) -> str:
-        """The second line of the file."""
-        return self.lines[1].strip() if len(self.lines) > 1 else ""
+        """The second line of the file; in FAST v7, the third."""
+        index = 1 if heading_length(self.lines) == 2 else 2
+        return self.lines[index].strip() if len(self.lines) > index else ""
 
     def has(self, name: str) -> bool:
         """Return whether the file gives a value under this name."""
@@ -376,9 +382,10 @@ def input_of_lines(path: Path, lines: list[str], layout: str = "") -> InputFile:
     """Parse the lines of an input file into its values by name; `layout` is as in `read_input`."""
     source = InputFile(path, lines)
     rows = []  # line number, tokens, and values with their name
+    # A title follows the first line, if that is a line of dashes.
+    heading = heading_length(lines) if lines and is_rule(lines[0]) else 0
     for i, line in enumerate(without_epilogue(lines), start=1):
-        # The second line is the title, if the first is a line of dashes.
-        if is_rule(line) or (i == 2 and is_rule(source.lines[0])):
+        if is_rule(line) or i <= heading:
             continue
         parts = tokens(line)
         named = named_value(parts)

@@ -11,6 +11,7 @@ from fowtio.formats.text import find_file, read_lines
 from model.reuse import shared_results
 
 CHANNEL_LIST = re.compile(r"\s*(OutList|[-=].*(CHANNELS|OutList))", re.IGNORECASE)
+_FAST7_BANNER = re.compile(r"-+ FAST (INPUT|PLATFORM|TOWER|INDIVIDUAL BLADE) FILE")
 _INCLUDE = re.compile(r"""\s*@\s*("[^"]*"|'[^']*'|\S+)(?:\s+(\d+)(?:-(\d+))?\b)?""")
 _NUMBER = r"[-+]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eEdD][-+]?\d+|[-+]\d+)?"
 _LEADING_NUMBERS = re.compile(rf"(?:[\s,;]*(?:\d{{1,3}}\*)?{_NUMBER}(?![^\s,;!]))+;?")
@@ -71,6 +72,13 @@ def usual_form(line: str) -> str:
     # "Name value" becomes "value Name".
     swapped = _NAME_FIRST.match(line)
     return f"{swapped[2]}   {swapped[1]}{line[swapped.end() :]}" if swapped else line
+
+
+def heading_length(lines: Sequence[str]) -> int:
+    """Return the number of lines that head a file: 2, or in FAST v7 all above the first section."""
+    if len(lines) < 2 or not _FAST7_BANNER.match(lines[1]):
+        return 2
+    return next((k for k in range(2, len(lines)) if lines[k].startswith("---")), 2)
 
 
 def ends_channels(line: str) -> bool:

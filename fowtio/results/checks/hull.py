@@ -68,6 +68,8 @@ def _quadratic_damping(model: Model) -> Iterator[Finding]:
 def _tapered_members(model: Model, hydrodyn: HydroDyn) -> Iterator[Finding]:
     """Report tapered members that meet two defects of HydroDyn, which fowtio does not reproduce."""
     members = hydrodyn.members
+    if not hydrodyn.input.has("NMembers"):  # FAST v7 has one cylinder
+        return
 
     # The first defect concerns the loads on submerged ends, from drag or from strip theory.
     wet_joints = (joint for joint in members.joints if joint.position[2] <= 0)

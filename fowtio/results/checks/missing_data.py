@@ -16,8 +16,10 @@ from fowtio.analysis.validity import waterplane_area
 from fowtio.report.quantities import compared_channels
 from fowtio.results.checks.registry import Finding, check
 from model.conventions import PLATFORM_DOFS
+from model.dynamics.dofs import reindex
 from model.environment.sea import moments, wave_spectrum
 from model.frequencies import integration_weights
+from model.hydro.coefficients import excitation_at, extrapolation_error
 from model.hydro.qtf import QTF
 from model.hydro.scales import largest_of_kind
 
@@ -47,11 +49,11 @@ def _data_cover_resonances(model: Model, point: OperatingPoint) -> Iterator[Find
 
 @check("loads", "data_range", _EXTEND)
 def _data_cover_response(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
-    """Report the channel whose DEL depends most on waves outside the hydrodynamic data.
+    """Report the channel whose DEL depends most on the excitation outside the hydrodynamic data.
 
-    The excitation is extrapolated there, so all of that response is in doubt. A resonance can make
-    it large even if those waves have little energy. The DEL of a narrow band is proportional to
-    σ ν^(1/m), with the rate ν = √(m₂ / m₀) of its cycles and the Wöhler exponent m.
+    A resonance can make that response large even if those waves have little energy. The DEL of a
+    narrow band is proportional to σ ν^(1/m), with the rate ν = √(m₂ / m₀) of its cycles and the
+    Wöhler exponent m.
     """
     hydro, omega, outputs = model.hydro, item.omega, item.point.outputs
     outside = (omega < hydro.omega[0]) | (omega > hydro.omega[-1])
@@ -61,20 +63,39 @@ def _data_cover_response(model: Model, item: LoadCaseResult) -> Iterator[Finding
     known = item.statistics.select(outputs.names)
     channels = compared_channels(outputs.names, outputs.units, known.std)
     gain = np.abs(item.channels.to_wave[:, :, channels]) ** 2
-    doubtful = moments(np.einsum("hn,hnc->cn", waves, gain), omega, (0, 2))
+    extrapolated = np.einsum("hn,hnc->cn", waves, gain)
     total = moments(item.spectra[:, channels].T, omega, (0, 2))
-    variance_left, rate_variance_left = np.clip(1 - doubtful / total, 1e-12, 1.0).T
-    rate_left = np.sqrt(rate_variance_left / variance_left)
-    change = 1 - np.sqrt(variance_left) * rate_left ** (1 / known.exponent[channels])
-    if np.nanmax(change, initial=0.0) > ALERT_TOLERANCE:
-        worst = np.nanargmax(change)
+
+    def change_without(spectra: np.ndarray) -> np.ndarray:
+        left = np.clip(1 - moments(spectra, omega, (0, 2)) / total, 1e-12, 1.0)
+        rate = np.sqrt(left[:, 1] / left[:, 0])
+        return np.nan_to_num(1 - np.sqrt(left[:, 0]) * rate ** (1 / known.exponent[channels]))
+
+    if change_without(extrapolated).max(initial=0.0) <= ALERT_TOLERANCE:
+        return
+    change = change_without(extrapolated * (1 - (1 - _excitation_error(model, item)) ** 2))
+    if change.max() > ALERT_TOLERANCE:
         yield (
-            change[worst],
+            change.max(),
             f"The hydrodynamic coefficients reach from {hydro.omega[0]:.3g} to"
-            f" {hydro.omega[-1]:.3g} rad/s. The extrapolated excitation outside that range causes"
-            f" {100 * change[worst]:.0f} % of the DEL of {outputs.names[channels[worst]]} in"
-            f" {item.case.name!r}.",
+            f" {hydro.omega[-1]:.3g} rad/s. Outside that range the excitation is extrapolated, so"
+            f" the DEL of {outputs.names[channels[change.argmax()]]} in {item.case.name!r} is"
+            f" uncertain by an estimated {100 * change.max():.0f} %.",
         )
+
+
+def _excitation_error(model: Model, item: LoadCaseResult) -> np.ndarray:
+    """Return the relative error (frequencies,) of the extrapolated excitation, at most 1.
+
+    Above the data, the error of each load counts with its share in the work of the waves.
+    """
+    hydro, omega, response = model.hydro, item.omega, item.response
+    main = response.excitation.wave_spectrum.sum(axis=1).argmax()
+    heading = response.excitation.heading[main]
+    motion = reindex(response.to_wave[main], response.dofs, PLATFORM_DOFS, 1)
+    work = np.abs(excitation_at(hydro, omega, heading) * motion)
+    error = work @ extrapolation_error(hydro, heading) / np.maximum(work.sum(axis=1), 1e-300)
+    return np.where(omega > hydro.omega[-1], error, 1.0)
 
 
 @check("case", "drift_heading", "Compute the second-order forces for this heading too.")

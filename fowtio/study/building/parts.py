@@ -11,9 +11,11 @@ from typing import Any
 from fowtio.errors import FormatError, Problem
 from fowtio.formats.deck.deck import Deck, read_deck
 from fowtio.formats.deck.hydro import deck_hydro, file_hydro
+from fowtio.formats.deck.hydrodyn import read_hydrodyn
 from fowtio.formats.deck.turbine.elastodyn import read_elastodyn
 from fowtio.formats.format import Format
 from fowtio.formats.hydro.read import hydro_options, read_hydro
+from fowtio.formats.mooring.fast7 import FAST7_PLATFORM, platform_mooring
 from fowtio.formats.mooring.feamooring import FEAMOORING, feamooring_mooring
 from fowtio.formats.mooring.map import MAP, map_mooring
 from fowtio.formats.mooring.moordyn import MOORDYN, moordyn_mooring
@@ -28,7 +30,8 @@ from fowtio.study.turbine.structure import (
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.force import ConstantMatrices
 from model.dynamics.rigid_body import RigidBody
-from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
+from model.hydro.coefficients import HydroCoefficients, infinite_added_mass, with_members
+from model.hydro.strip.inertia import inertia_elements
 from model.hydro.strip.members import Members
 from model.mooring.system import MooringSystem
 
@@ -36,6 +39,7 @@ MOORINGS: dict[Format, Callable[..., MooringSystem]] = {
     MAP: map_mooring,
     MOORDYN: moordyn_mooring,
     FEAMOORING: feamooring_mooring,
+    FAST7_PLATFORM: platform_mooring,
 }
 
 
@@ -70,10 +74,9 @@ def missing_inputs(study: Study, files: Sequence[LinFiles]) -> Iterator[Problem]
     has_structure = parts.elastodyn or any(entry.deck for entry in study.linearisations)
     if parts.aerodyn and not has_structure:
         text = (
-            "EDFile is missing: AeroFile needs the structure of blades and tower. The primary file"
-            " of FAST v7 is not read; copy its values into ElastoDyn's files, such as those that"
-            " fowtio init writes"
+            "EDFile is missing: AeroFile needs the structure of blades and tower; name ElastoDyn's"
         )
+        text += " file, or the primary file of FAST v7"
         yield Problem(text, study.path)
     yield from missing_turbine_inputs(study, files)
 
@@ -88,7 +91,9 @@ def study_hydro(study: Study, deck: Deck | None) -> HydroCoefficients:
     if deck is not None:
         return deck_hydro(deck, study.hydro, **study.hydro_options)
     assert study.hydro is not None  # see missing_inputs
-    return file_hydro(study.hydro, study_water(study), study.hydro_options)
+    hydro = file_hydro(study.hydro, study_water(study), study.hydro_options)
+    strip_theory = inertia_elements(study_members(study, deck), hydro.density, hydro.gravity)
+    return hydro if strip_theory is None else with_members(hydro, strip_theory)
 
 
 def study_mooring(
@@ -115,8 +120,14 @@ def mooring_format(path: Path) -> Format:
 
 
 def study_members(study: Study, deck: Deck | None) -> Members:
-    """Return the members that cause drag."""
-    return study.parts.members or deck_members(deck)
+    """Return the members of the hull; raise FormatError for a MembersFile that cannot be used."""
+    if study.parts.members_file is None:
+        return study.parts.members or deck_members(deck)
+    hydrodyn = read_hydrodyn(study.parts.members_file)
+    if any(member.diffracts for member in hydrodyn.members.segments):
+        hint = "Their diameter MCFD is an input of SeaState, so name the Deck instead"
+        raise FormatError(hydrodyn.path, None, "members without the keyword MCF", "others", hint)
+    return hydrodyn.members
 
 
 def deck_members(deck: Deck | None) -> Members:

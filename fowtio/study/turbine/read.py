@@ -21,6 +21,7 @@ from fowtio.formats.openfast.discon import read_discon, read_parameters
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.rotor_table import read_rotor_table
 from fowtio.study.obstacles import why_no_operation
+from fowtio.study.rating import Rating
 from fowtio.study.study_file import Study
 from fowtio.study.turbine.blade_data import dynamic_inflow, held_turbine, with_blade_data
 from fowtio.study.turbine.generic import generic_controller
@@ -117,6 +118,8 @@ def with_turbine(
             controller, targets = generic_controller(model, controlled, study.rotor)
             controller = with_generator(controller, deck.servodyn if deck else None)
             notes.append(targets)
+            if source := study.rotor.rating_source:
+                notes.append(str(Rating(study.rotor.rated_power, study.rotor.rated_speed, source)))
         elif frees_generator:
             controller = controlled.tuned(model, controller)
     if study.parts.controller and rotor_table:

@@ -13,10 +13,10 @@ import numpy as np
 
 from fowtio.analysis.model import Model
 from fowtio.errors import FormatError, FowtioError, ModelError
-from fowtio.formats.deck.deck import read_deck_condition, read_deck_sea
-from fowtio.formats.deck.inflowwind import HubWind, read_inflowwind
+from fowtio.formats.deck.deck import deck_inflow, read_deck_condition, read_deck_sea
+from fowtio.formats.deck.fast7_input import read_module
+from fowtio.formats.deck.inflowwind import HubWind
 from fowtio.formats.deck.layouts import ELASTODYN_MAIN, PRIMARY
-from fowtio.formats.openfast.input import read_input
 from fowtio.validation.inference.conditions import (
     CHANNELS,
     INPUT_FILES,
@@ -153,12 +153,14 @@ def _with_wind(conditions: RecordConditions, primary: Path, model: Model) -> Rec
     ModelError is raised if the recorded wind contradicts the deck. If the wind file cannot be read,
     the recorded wind is extrapolated to the hub instead.
     """
-    main = read_input(primary, PRIMARY)
+    main = read_module(primary, PRIMARY)
     recorded = conditions.wind
     is_recorded = conditions.origins["wind"] == CHANNELS  # and not merely assumed
     hub, field = HubWind(), None
     if main.integer("CompInflow") and main.integer("CompAero"):
-        inflow = read_inflowwind(main.file("InflowFile"))
+        inflow = deck_inflow(main)
+        if inflow is None:
+            raise ModelError(f"{primary.name} names no wind that can be read")
         hub_height = model.structure.hub_height
         height = inflow.input.number("WindVziList", hub_height)  # of InflowWind's wind output
         if is_recorded and height > 0 and not isclose(height, hub_height, rel_tol=_AT_HUB):
@@ -271,7 +273,7 @@ def _with_switches(conditions: RecordConditions, primary: Path, model: Model) ->
 
 
 def _switches(primary: Path) -> dict[str, int | bool]:
-    main = read_input(primary, PRIMARY)
-    elastodyn = read_input(main.file("EDFile"), ELASTODYN_MAIN)
+    main = read_module(primary, PRIMARY)
+    elastodyn = read_module(main.file("EDFile"), ELASTODYN_MAIN)
     modules = {name: main.integer(name, 0) for name in _MODULES}
     return modules | {name: elastodyn.flag(name, False) for name in _DOFS}

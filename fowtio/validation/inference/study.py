@@ -12,6 +12,7 @@ from typing import Any
 
 import numpy as np
 
+from fowtio.alerts import first_few
 from fowtio.analysis.load_case import Operation
 from fowtio.analysis.load_case_points import steady_case
 from fowtio.analysis.model import Model
@@ -150,6 +151,36 @@ def infer_study(
     FowtioError
         The model cannot be built, or no record can be used.
     """
+    cases, not_compared = _inferred_cases(original, paths, discard)
+    text = _study_text(original, _study_values(cases, folder, tolerance), folder)
+    path = _write_beside_edits(folder, f"{original.path.stem}_records", text)
+    return InferredStudy(load(path), tuple(cases), tuple(not_compared))
+
+
+def record_values(study: Study, location: Path) -> tuple[dict[str, Any], list[str]]:
+    """Return the load cases and references of the records below a folder, by the keys of a study.
+
+    The second result has a note on each load case and on each record that is left out.
+
+    Raises
+    ------
+    FowtioError
+        The model cannot be built, or no record can be used.
+    """
+    cases, not_compared = _inferred_cases(study, [location], discard=None)
+    notes = []
+    for case in cases:
+        names = first_few(record.file.name for record in case.records)
+        assumed = f"; assumed: {', '.join(case.assumptions.values())}" if case.assumptions else ""
+        notes.append(f"{case.name}: {case.kind} in {names}{assumed}")
+    notes += [f"left out: {record}" for record in not_compared]
+    return _study_values(cases, study.path.parent, Reference.tolerance), notes
+
+
+def _inferred_cases(
+    original: Study, paths: Sequence[str | Path], discard: float | None
+) -> tuple[list[InferredCase], list[NotCompared]]:
+    """Return the load cases of the records among some paths, and the records that are unusable."""
     original.require_one_floater()
     files = find_records(paths)
     model = build(replace(original, cases=(steady_case(0.0),)))
@@ -168,11 +199,7 @@ def infer_study(
             not_compared.append(NotCompared((file,), error))
     if not usable:
         raise ModelError("\n".join(["no record can be compared.", *map(str, not_compared)]))
-
-    cases = _cases(list(usable.values()))
-    text = _study_text(original, cases, folder, tolerance)
-    path = _write_beside_edits(folder, f"{original.path.stem}_records", text)
-    return InferredStudy(load(path), tuple(cases), tuple(not_compared))
+    return _cases(list(usable.values())), not_compared
 
 
 def _conditions(file: Path, study: Study, model: Model, discard: float | None) -> RecordConditions:
@@ -278,10 +305,8 @@ def _rounded(value: float | np.floating) -> float:
     return float(f"{value:.4g}")
 
 
-def _study_text(
-    original: Study, cases: Sequence[InferredCase], folder: Path, tolerance: float
-) -> str:
-    """Return the text of a study in `folder` with the original model and the inferred cases."""
+def _study_values(cases: Sequence[InferredCase], folder: Path, tolerance: float) -> dict[str, Any]:
+    """Return the load cases and references of a study in `folder`, by their keys."""
     # A record with a `released` channel is a free decay. A sea with a `band` is white noise.
     stationary = [case for case in cases if not case.records[0].released]
     decays = [case.records[0] for case in cases if case.records[0].released]
@@ -297,7 +322,11 @@ def _study_text(
             {"channel": decay.released, "file": relative_path(decay.file, folder)}
             for decay in decays
         ]
+    return values
 
+
+def _study_text(original: Study, values: dict[str, Any], folder: Path) -> str:
+    """Return the text of a study in `folder` with the original model and the `_study_values`."""
     if original.path == original.deck:  # a deck alone, without a study file to edit
         values["deck"] = relative_path(original.path, folder)
         return text_by_schema(STUDY_FILE, original.title, values)

@@ -25,6 +25,7 @@ from fowtio.formats.deck.coverage.rules import (
     input_table,
     key,
 )
+from fowtio.formats.deck.fast7_input import is_fast7
 from fowtio.formats.deck.turbine.elastodyn import blade_mass
 from fowtio.formats.format import Format
 from fowtio.formats.mooring.feamooring import FEAMOORING
@@ -180,20 +181,31 @@ class _Deck:
         """
         if module == "aerodyn" and is_aerodyn14(read_input(path)):
             module = "aerodyn14"
+        elif module in ("main", "elastodyn") and is_fast7(read_input(path)):
+            module = "fast7"
         if (module, path) in self.files:
             return
         names = self.record.names[path] if self.record else {}
         file = self.files[module, path] = _File(self, module, path, file_items(module, path, names))
 
-        # The wave inputs of an old HydroDyn file are judged by the rules of SeaState.
+        # Old files hold the inputs of several modules, each of which is judged by its own rules.
+        parts = [file]
+        shares = input_table(module).shares
+        own_names = input_table(module).by_name
         if module == "hydrodyn" and "wavemod" in file.values:  # before OpenFAST 4
-            seastate_rules = input_table("seastate").by_name
-            wave_inputs = [item for item in file.items if key(item.name) in seastate_rules]
-            self.files["seastate", path] = _File(self, "seastate", path, wave_inputs)
-            file.items = [item for item in file.items if key(item.name) not in seastate_rules]
+            shares, own_names = ("seastate",), {}
+        for other in shares:
+            other_names = input_table(other).by_name.keys() - own_names.keys()
+            items = [item for item in file.items if key(item.name) in other_names]
+            file.items = [item for item in file.items if key(item.name) not in other_names]
+            parts.append(self.files.setdefault((other, path), _File(self, other, path, items)))
+        for part in parts:
+            self._open_named_files(part)
 
-        # Follow the inputs that name further files. `rule.opens` is the module of such a file.
-        file_inputs = {key(name) for r in input_table(module).rules if r.opens for name in r.names}
+    def _open_named_files(self, file: _File) -> None:
+        """Follow the inputs that name further files. `rule.opens` is the module of such a file."""
+        rules = input_table(file.module).rules
+        file_inputs = {key(name) for rule in rules if rule.opens for name in rule.names}
         for item in (item for item in file.items if key(item.name) in file_inputs):
             rule = next(file.rules(item))
             if rule and rule.opens:

@@ -18,6 +18,7 @@ from fowtio.formats.openfast.input import is_comment, is_rule, named_value, read
 from fowtio.formats.openfast.syntax import (
     CHANNEL_LIST,
     ends_channels,
+    heading_length,
     included_lines,
     usual_form,
     without_epilogue,
@@ -57,7 +58,7 @@ def file_items(module: str, path: Path, names: Mapping[int, Sequence[str]]) -> l
         return [Item(name, values, line) for line, values, name in entries]
     if module == "aerofoil":  # up to the first polar; AFTabMod accounts for the others
         return list(_named_items(header_lines(included_lines(path)), names, first=1))
-    # The inputs of the other files begin in line 3, below a heading and a title.
+    # The inputs of the other files begin below a heading and a title.
     lines = without_epilogue(included_lines(path))
     if module == "aerodyn14":  # its table has no line of units by which to recognise it
         source = read_input(path)
@@ -66,7 +67,7 @@ def file_items(module: str, path: Path, names: Mapping[int, Sequence[str]]) -> l
         for line in table.numbers_of_lines:
             items += _cells(table.columns, tokens(lines[line - 1]), line)
         return items
-    return list(_named_items(lines, names, first=3))
+    return list(_named_items(lines, names, first=heading_length(lines) + 1))
 
 
 def _named_items(

@@ -1,6 +1,7 @@
 """The tables of inputs in `tables/`, one for each kind of file.
 
-A table has a `title`, a default `part` and `rows`. The first row that names an input and whose
+A table has a `title`, a default `part` and `rows`. It may list in `shares` other tables that judge
+the inputs which it does not name. The first row that names an input and whose
 condition holds gives its state; if there is none, the input is inactive. The keys of a row are:
 
 used, no_effect or not_modelled
@@ -132,6 +133,7 @@ class RuleTable:
     title: str
     part: str
     rules: tuple[Rule, ...]
+    shares: tuple[str, ...] = ()
 
     @cached_property
     def by_name(self) -> dict[str, list[Rule]]:
@@ -160,7 +162,7 @@ def input_table(module: str) -> RuleTable:
     text = (_FOLDER / f"{module}.yaml").read_text(encoding="utf-8")
     data = yaml.load(text, getattr(yaml, "CSafeLoader", yaml.SafeLoader))
     rules = tuple(_rule({"part": data["part"]} | r) for r in data["rows"])
-    return RuleTable(data["title"], data["part"], rules)
+    return RuleTable(data["title"], data["part"], rules, tuple(data.get("shares", ())))
 
 
 def _rule(row: dict[str, Any]) -> Rule:

@@ -9,6 +9,7 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.errors import FormatError, Problem
+from fowtio.formats.deck.fast7_input import read_module
 from fowtio.formats.deck.layouts import BLADE, ELASTODYN_MAIN, TOWER
 from fowtio.formats.deck.turbine.condition import locked_azimuth
 from fowtio.formats.format import Format
@@ -102,7 +103,7 @@ def read_elastodyn(
     FormatError
         A file is missing, or an input is missing or out of range.
     """
-    deck = read_input(path, ELASTODYN_MAIN)
+    deck = read_module(path, ELASTODYN_MAIN)
     notes = list(deck.notes)
     blades = deck.integer("NumBl")
     if not 1 <= blades <= 3:
@@ -125,7 +126,7 @@ def read_elastodyn(
         tower=_tower(deck, tower, notes),
         nacelle=_nacelle(deck),
         rotor=_rotor(deck, blade_files, bool(beams), notes),
-        platform=_platform(deck),
+        platform=platform_body(deck),
         accelerometer=deck.vector("NcIMUxn", "NcIMUyn", "NcIMUzn"),
         gravity=gravity,
         reference_point=np.array([deck.number(f"PtfmRef{c}t", 0.0) for c in "xyz"]),
@@ -399,7 +400,8 @@ def _beam_mass(path: Path, x: np.ndarray, notes: list[Problem]) -> np.ndarray:
     return np.interp(x, [rows[k][0] for k in starts], [rows[k + mass_row][0] for k in starts])
 
 
-def _platform(deck: InputFile) -> RigidBody:
+def platform_body(deck: InputFile) -> RigidBody:
+    """Return the platform of ElastoDyn's main file; raise FormatError."""
     inertia = np.diag(deck.vector("PtfmRIner", "PtfmPIner", "PtfmYIner"))
     for name, (i, j) in {"PtfmXYIner": (0, 1), "PtfmYZIner": (1, 2), "PtfmXZIner": (0, 2)}.items():
         inertia[i, j] = inertia[j, i] = deck.number(name, 0.0)

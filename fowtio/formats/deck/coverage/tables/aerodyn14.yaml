@@ -7,6 +7,11 @@ rows:
   text: Each aerofoil has one polar for all Reynolds numbers.
 - used: AirDens Rho
   when: CompAero
+- used: WindFile HH
+  when: ADAMSPrep
+  optional: true
+  part: condition
+  text: It gives the wind of a FAST v7 deck.
 - not_modelled: WindFile
   part: condition
   text: The wind of this file is missing. Give the wind in the load cases of a study.

@@ -16,6 +16,14 @@ rows:
   part: aerodynamics
   text: The controller is neither a readable ROSCO file nor the NREL 5 MW baseline, or its rotor data
     are missing. Its effect on thrust and on surge and pitch damping is missing.
+- &routine
+  not_modelled: PCMode
+  when: ADAMSPrep and x
+  code: no_controller
+  part: aerodynamics
+  text: The controller of FAST v7 is a library or a routine, which cannot be read. Its effect on thrust
+    and on surge and pitch damping is missing. A study can use the generic one (GenericController).
+- {<<: *routine, not_modelled: VSContrl, when: ADAMSPrep and x > 1}
 - not_modelled: VSContrl
   when: x == 0 and PCMode == 5 and TimGenOn < TMax
   text: The library controls both blade pitch and generator torque.
