@@ -41,6 +41,10 @@ _DEGREE = np.pi / 180
 _CUT_IN, _CUT_OUT = 4.0, 25.0  # m/s, of the wind speeds at which a rated one is looked for
 _SETTING = re.compile(r"^\s*(.+?)\s*!\s*(\w+)")  # a line of ROSCO's file: value ! Name - meaning
 _WIND = (WIND_SPEED, re.compile(r"horizontal hub-height wind speed\s+\(m/s\)\s+(\S+)\s+op"))
+_SPEED = r"(\d{1,2}(?:[.p]\d+)?)"
+_NAMED_SPEED = re.compile(
+    rf"(?<![a-z\d])(?:(?:u|ws|wsp|wind)[_-]?{_SPEED}(?![a-z\d])|{_SPEED}_?mps)", re.IGNORECASE
+)
 _CONTROLLER_KEPT = (
     "the linearisation files near the deck give only the wind speeds of the load cases; to use"
     " them in place of the deck's rotor and controller, add --files with their folder"
@@ -161,12 +165,16 @@ def find_linearisations(
 
     The .lin files of all azimuths of one run make one entry. If several runs have the same wind
     speed, the one whose folder has the most sibling folders with runs is taken. With `unknown`,
-    files that state no wind speed come last, with NaN; otherwise they are left out.
+    files with no wind speed in header or name come last, with NaN; otherwise they are left out.
     """
     entries: list[LinearisationEntry] = []
     notes = []
     for pattern, files in _runs_by_preference(location).items():
         speed = _header_speed(files[0])
+        origin = ""
+        if speed is None:
+            speed = _named_speed(files[0])
+            origin = "; only its name tells the wind speed, so check it"
         if speed is None and unknown:
             entries.append(LinearisationEntry(wind_speed=np.nan, files=files))
             notes.append(f"{pattern}: its header has no wind speed; give it in both tables")
@@ -181,7 +189,7 @@ def find_linearisations(
             entries.append(LinearisationEntry(wind_speed=speed, files=files, deck=deck))
             count = f"{len(files)} files" if len(files) > 1 else "1 file"
             made = f", made by {deck.name}" if deck else ""
-            notes.append(f"linearisation at {speed:g} m/s: {count} {pattern}{made}")
+            notes.append(f"linearisation at {speed:g} m/s: {count} {pattern}{made}{origin}")
     order = np.argsort([entry.wind_speed for entry in entries], kind="stable")
     return tuple(entries[k] for k in order), notes
 
@@ -243,13 +251,25 @@ def _deck_of(pattern: Path, location: Path) -> Path | None:
         return None
 
 
+def _named_speed(file: Path) -> float | None:
+    """Return the wind speed in the name of a file or its folder, as in U18, ws11p4 or 8mps."""
+    for name in (root_name(file), file.parent.name):
+        if match := _NAMED_SPEED.search(name):
+            return float((match[1] or match[2]).lower().replace("p", "."))
+    return None
+
+
 def _header_speed(file: Path) -> float | None:
     """Return the wind speed in a header; without one, zero if the rotor stands still."""
     with file.open("rb") as stream:
         head = stream.read(20_000).decode("latin-1")
     if match := next((m for pattern in _WIND if (m := pattern.search(head))), None):
         return float(match[1])
-    return 0.0 if re.search(r"(Rotor Speed:|RotSpeed +\(rad/s\)) +-?0\.00\d*\s", head) else None
+    return (
+        0.0
+        if re.search(r"(Rotor Speed:|RotSpeed +\(rad/s\)) +-?0\.00\d*(E\+00)?\s", head)
+        else None
+    )
 
 
 # --- rotor performance table ----------------------------------------------------------------------

@@ -15,6 +15,7 @@ import numpy as np
 from fowtio.atomic import slug, write_file
 from fowtio.errors import FormatError, FowtioError
 from fowtio.formats.deck.aerodyn import is_aerodyn, read_aerodyn
+from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.format import Format
 from fowtio.formats.hydro.read import HYDRO_FORMATS, hydro_options
 from fowtio.formats.hydro.wamit import WAMIT_RADIATION
@@ -86,7 +87,11 @@ class _Draft:
 
     def missing(self) -> dict[str, str]:
         """Return a message by name for each input that the study still lacks."""
-        problems = missing_inputs(self.study, self.linearisations)
+        study = self.study
+        stiffness = study.parts.stiffness
+        if stiffness is not None and not stiffness[0, 0]:  # a yaw spring is no mooring
+            study = replace(study, parts=replace(study.parts, stiffness=None))
+        problems = missing_inputs(study, self.linearisations)
         return {problem.text.split()[0]: problem.text for problem in problems}
 
     def coefficients(self) -> HydroCoefficients | None:
@@ -159,10 +164,18 @@ def is_complete(study: Path) -> bool:
 
 
 def _formats(location: Path) -> Iterator[tuple[Path, Format]]:
-    for path in paths_below(location, "*"):
-        if path.suffix != ".lin":
-            with suppress(FormatError):
-                yield path, recognise(path)
+    """Yield the files below a folder with their formats, then those that its top decks name."""
+    paths = [path for path in paths_below(location, "*") if path.suffix != ".lin"]
+    known = {path.resolve() for path in paths}
+    for primary in location.glob("*.fst"):
+        with suppress(FormatError):
+            deck = read_deck(primary)
+            stem = deck.hydrodyn.coefficients if deck.hydrodyn else None
+            named = [*deck.files, deck.aerodyn, stem and stem.with_name(f"{stem.name}.1")]
+            paths += [path for path in named if path and path.resolve() not in known]
+    for path in dict.fromkeys(paths):
+        with suppress(FormatError):
+            yield path, recognise(path)
 
 
 def _add_floater(draft: _Draft, files: FolderFiles) -> None:

@@ -199,8 +199,8 @@ def from_long_waves(hydro: HydroCoefficients) -> BuoyancyEstimate | None:
 def depth_of_run(hydro: HydroCoefficients) -> float | None:
     """Estimate the water depth [m] for which the excitation was computed.
 
-    The force X1 = i k g (ρ V + A11) of the longest wave gives its wavenumber k, and ω² = g k tanh kh
-    the depth h. The result is None if even that wave is too short to feel the seabed.
+    The force X1 = i k g (ρ V + A11) of the longest wave gives its wavenumber k, and then
+    ω² = g k tanh kh the depth h. The result is None if that wave is too short to feel the seabed.
     """
     if hydro.heading is None or not hydro.volume:
         return None

@@ -120,7 +120,9 @@ def _inputs(source: Source, record: Recording) -> tuple[Entry, ...]:
             "main", deck.path, record, has_controller=deck.has_controller, of_study=of_study
         )
     elif parts.elastodyn:
-        entries = input_coverage("elastodyn", parts.elastodyn, record, of_study=of_study)
+        in_file = input_coverage("elastodyn", parts.elastodyn, record, of_study=of_study)
+        # The primary file of FAST v7 has further inputs, which EDFile does not stand for.
+        entries = tuple(entry for entry in in_file if entry.module.startswith("elastodyn"))
     if parts.aerodyn:
         entries += input_coverage("aerodyn", parts.aerodyn, record)
     entries += tuple(e for e in _of_linearised_decks(source, record) if e not in entries)

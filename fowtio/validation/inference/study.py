@@ -312,7 +312,7 @@ def _study_values(cases: Sequence[InferredCase], folder: Path, tolerance: float)
     decays = [case.records[0] for case in cases if case.records[0].released]
     band = next((case.sea.band for case in stationary if case.sea.band), None)
     rows = [_sea_columns(case, band, folder) | _wind_columns(case) for case in stationary]
-    values: dict[str, Any] = {"cases": rows or [{"name": "still_water", "spectrum": "still"}]}
+    values: dict[str, Any] = {"cases": rows}
     if band:
         values["noise_low"], values["noise_high"] = map(_rounded, band)
     if stationary:
@@ -327,6 +327,7 @@ def _study_values(cases: Sequence[InferredCase], folder: Path, tolerance: float)
 
 def _study_text(original: Study, values: dict[str, Any], folder: Path) -> str:
     """Return the text of a study in `folder` with the original model and the `_study_values`."""
+    values = values | {"cases": values["cases"] or [{"name": "still_water", "spectrum": "still"}]}
     if original.path == original.deck:  # a deck alone, without a study file to edit
         values["deck"] = relative_path(original.path, folder)
         return text_by_schema(STUDY_FILE, original.title, values)
