@@ -72,6 +72,7 @@ nav:
   - How-to guides:
       - Read other tools' files:
           - Studies without a deck: how-to/single_files.md
+          - Decks of FAST v7: how-to/fast7.md
           - Operating turbine: how-to/power_production.md
           - Linearisation, MBC and Campbell diagram: how-to/linearise.md
           - Ropes, networks and power cables: how-to/moorings.md

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 import numpy as np
 from scipy.optimize import brentq
@@ -34,7 +34,6 @@ from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
 from model.hydro.evidence import buoyancy_force
 from model.mooring.system import mooring_state
 
-T = TypeVar("T")
 _WATER = {"depth": "WtrDpth", "density": "WtrDens", "gravity": "Gravity"}
 _SAME_DEPTH = 0.1  # relative; panels change the wavenumber by 2 %, and so the depth by 4 %
 
@@ -56,7 +55,7 @@ class FolderFiles:
         """Return the files of some formats, in the order of these."""
         return [path for kind in kinds for path, found in self.formats.items() if found is kind]
 
-    def read(self, kind: Format, read: Callable[[Path], T] | None = None) -> Iterator[T]:
+    def read(self, kind: Format, read: Callable[[Path], Any] | None = None) -> Iterator[Any]:
         """Yield the contents of the readable files of a format, by its own or another reader."""
         for path in self.paths(kind):
             with suppress(FormatError):

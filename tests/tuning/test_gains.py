@@ -66,7 +66,14 @@ def test_a_gain_in_python_is_the_same_gain_in_the_file(model, oc4_folder, tmp_pa
 
 
 @pytest.mark.parametrize("notch", [0, 1, 2])
-@pytest.mark.parametrize(("high_pass", "mode"), [("", 1), ("0.01042 ! F_FlHighPassFreq\n", 2)])
+@pytest.mark.parametrize(
+    ("high_pass", "mode"),
+    [
+        ("", 1),
+        ("0.01042 ! F_FlHighPassFreq\n", 1),  # Fl_Mode 2 came after this input
+        ("0.01042 ! F_FlHighPassFreq\n0.20944 ! F_WECornerFreq\n", 2),
+    ],
+)
 def test_the_feedback_is_switched_on_as_early_versions_require(
     oc4_folder, tmp_path, notch, high_pass, mode
 ):
@@ -79,7 +86,7 @@ def test_the_feedback_is_switched_on_as_early_versions_require(
     text += "0 0.25 ! F_NotchBetaNumDen\n0 ! Fl_Mode\n0 1 ! F_FlCornerFreq\n0 ! Fl_Kp\n"
     given, tuned = tmp_path / "given.IN", tmp_path / "tuned.IN"
     given.write_text(text, encoding="utf-8")
-    assert has_floating_feedback(given) == (notch != 1 or mode == 2)
+    assert has_floating_feedback(given) == (notch != 1 or bool(high_pass))
     tuned.write_bytes(with_gains(given, {"Fl_Kp": -6.0, "F_FlCornerFreq": [0.2, 1]}))
 
     file = parameters_of_lines(tuned, tuned.read_text(encoding="utf-8").splitlines())

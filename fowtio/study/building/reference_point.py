@@ -36,6 +36,10 @@ def reference_point_alerts(
     if waves is None or not geometries:
         yield from _without_geometry(model, study, deck)
         return
+    # A stiffness that agrees with the excitation refers to the same point, and is more accurate.
+    heave, *tilt = np.diag(np.asarray(model.hydro.hydrostatic_stiffness))[2:5]
+    if np.abs(tilt - waves.tilt).max() <= waves.error:
+        waves = waves._replace(heave=heave, tilt=np.array(tilt))
     for geometry in geometries:
         if misfit := reference_misfit(model.hydro, geometry, waves):
             yield _misfit_alert(model, study, deck, geometry, misfit)
