@@ -27,7 +27,15 @@ from validation.tools.spelling import (
 VARIANTS = {variant.name: variant for variant in spellings()}
 ANSWERS = stored_answers()
 DELIBERATE = "fowtio refuses this"  # as the message of such a refusal says
-REFUSED_KINDS = set()
+REFUSALS = {
+    # A further column may mean that the file is another kind of WAMIT table.
+    *(f"hydro/oc4.{suffix}: row: further number" for suffix in ("1", "3", "hst")),
+    # HydroDyn stops at these rows without a message, and loses the rest of the matrix.
+    "hydro/oc4.hst: row: comment above",
+    "hydro/oc4.hst: row: attached comment",
+    "MoorDyn.dat: rhoW: slash",  # MoorDyn ignores the line without a message
+    "MAP.dat: line type: repeated",  # it is ambiguous
+}
 
 
 def numbers_in(value):
@@ -54,6 +62,10 @@ def values_of(primary, file):
     return list(numbers_in(parts))
 
 
+def reported(primary):
+    return [entry.name for entry in read_deck(primary).not_modelled]
+
+
 @pytest.fixture(scope="module")
 def fowtio_answer(tmp_path_factory):
     """Return a function that gives fowtio's answer to a variant, and the message of a refusal."""
@@ -64,9 +76,13 @@ def fowtio_answer(tmp_path_factory):
     def answer(variant):
         if variant.file not in unchanged:
             unchanged[variant.file] = values_of(folder / variant.primary, variant.file)
+        reported_before = ANSWERS[variant.name] == OTHER and reported(folder / variant.primary)
         try:
             with respelt(folder, variant) as primary:
                 values = values_of(primary, variant.file)
+                # A further cell can be an input that fowtio does not model, and then reports.
+                if ANSWERS[variant.name] == OTHER and reported(primary) != reported_before:
+                    return OTHER, ""
         except FormatError as error:
             return REFUSED, str(error)
         if values == unchanged[variant.file]:
@@ -88,11 +104,12 @@ def test_every_variant_has_an_answer_of_openfast():
 @pytest.mark.parametrize("name", VARIANTS)
 def test_a_spelling_means_what_it_means_to_openfast(fowtio_answer, name):
     answer, message = fowtio_answer(VARIANTS[name])
-    if ANSWERS[name] == REFUSED:
+    if name in REFUSALS:
+        assert ANSWERS[name] != REFUSED
+        assert answer == REFUSED
+        assert DELIBERATE in message
+    elif ANSWERS[name] == REFUSED:
         # fowtio reads by names, for the sake of other versions. It must then find the same values.
         assert answer in (REFUSED, SAME)
-    elif name.rpartition(": ")[2] in REFUSED_KINDS and answer == REFUSED:
-        assert DELIBERATE in message
     else:
         assert (answer, message) == (ANSWERS[name], "")
-        assert answer != OTHER

@@ -1,11 +1,14 @@
 """Variants of the OC4 deck that differ only in spelling, and what OpenFAST makes of each.
 
-Usage: python -m validation.tools.spelling
+Usage: python -m validation.tools.spelling [TEXT]
 
 The command runs every variant for two time steps in OpenFAST, and stores the answers in `ANSWERS`.
-tests/formats/test_spelling.py compares fowtio with them. An answer is SAME if all outputs equal
-those of the unchanged deck, ALTERED if they equal those of the deck with the second value that the
-variant contains, OTHER for any other outputs, and REFUSED if OpenFAST stops.
+With TEXT, it renews only the variants whose names contain that. tests/formats/test_spelling.py
+compares fowtio with the answers.
+
+An answer is SAME if all outputs equal those of the unchanged deck, ALTERED if they equal those of
+the deck with the second value that the variant contains, OTHER for any other outputs, and REFUSED
+if OpenFAST stops.
 """
 
 from __future__ import annotations
@@ -148,7 +151,7 @@ _NUMBERS = (
     ("HydroDyn.dat", "PtfmVol0"),
     ("SeaState.dat", "WaveHs"),
     ("InflowWind.dat", "HWindSpeed"),
-    ("MoorDyn.dat", "kBot"),
+    ("MoorDyn.dat", "rhoW"),
 )
 _TABLES = (  # file, heading, a row
     (_TOWER, "HtFract", r"^ *0\.1000 "),
@@ -219,6 +222,11 @@ def write_deck(folder: Path) -> None:
     }
     for name, values in changes.items():
         (folder / name).write_text(set_values((folder / name).read_text("utf-8"), values), "utf-8")
+    lines_file = folder / "MoorDyn.dat"  # fowtio uses none of its options, so it gets another
+    text = re.sub(
+        r"(?m)^(?=.* kBot )", "1040  rhoW  - water density\n", lines_file.read_text("utf-8")
+    )
+    lines_file.write_text(text, "utf-8")
     # The Jacobian of all members takes most of OpenFAST's time, so only the main column remains.
     hydrodyn = (folder / "HydroDyn.dat").read_text("utf-8")
     lines = hydrodyn.splitlines()
@@ -301,7 +309,12 @@ def main() -> None:
         unchanged = {name: _outputs(folder / name) for name in (PRIMARY, MOORDYN_PRIMARY)}
         if not all(unchanged.values()):
             sys.exit("OpenFAST does not run the unchanged deck")
-        rows = [(v.name, openfast_answer(folder, v, unchanged[v.primary])) for v in spellings()]
+        chosen = "".join(sys.argv[1:2])
+        kept = {k: v for k, v in stored_answers().items() if chosen not in k} if chosen else {}
+        rows = [
+            (v.name, kept.get(v.name) or openfast_answer(folder, v, unchanged[v.primary]))
+            for v in spellings()
+        ]
     with ANSWERS.open("w", encoding="utf-8", newline="") as file:
         csv.writer(file, lineterminator="\n").writerows([("variant", "openfast"), *rows])
     print(f"{len(rows)} answers of OpenFAST are in {ANSWERS}")

@@ -46,6 +46,10 @@ from model.hydro.repair import magnitude
 SUFFIXES = (".1", ".2", ".3", ".hst")
 FREQUENCIES = ("period", "omega", "hertz", "wavenumber", "deep_wavenumber", "wavelength")
 _HAMS_STEMS = {".1": "AmssDamp", ".3": "ExcForce", ".hst": "Hydrostat"}
+_STRICTER = (
+    "HydroDyn ignores further columns, and may stop reading at a faulty row without a message;"
+    " fowtio refuses this"
+)
 _NUMERIC = re.compile(r"[-+]?\.?\d")  # the start of a number
 _MAX_BODIES = 100  # a larger mode number is corrupt
 _ROTATIONS = np.array([0, 0, 0, 1, 1, 1])
@@ -529,7 +533,13 @@ def wamit_table(
         return coefficient_table(path, lines[start:], start + 1, widths, what, gaps=gaps)
     except FormatError:  # comments are rare, and looking for them is slow
         rows = [_without_comment(line, min(widths)) for line in lines[start:]]
+    try:
         return coefficient_table(path, rows, start + 1, widths, what, gaps=gaps)
+    except FormatError as error:
+        if error.line is None:
+            raise
+        hint = ". ".join(filter(None, (error.hint, _STRICTER)))
+        raise FormatError(path, error.line, error.expected, error.found, hint) from None
 
 
 def _without_comment(line: str, width: int) -> str:

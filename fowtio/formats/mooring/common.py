@@ -81,7 +81,8 @@ class MooringFile:
         for line, row in reversed(self.rows[section]):
             if (times := count[row[0].lower()]) > 1:
                 expected = f"every entry of the section of {section} once"
-                raise FormatError(self.path, line, expected, f"{row[0]} {times} times")
+                hint = "OpenFAST may take the first; fowtio refuses this, because it is ambiguous"
+                raise FormatError(self.path, line, expected, f"{row[0]} {times} times", hint)
         return names
 
 

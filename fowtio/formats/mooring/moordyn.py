@@ -33,6 +33,7 @@ from fowtio.formats.mooring.common import (
 )
 from fowtio.formats.mooring.moordyn_points import Points, read_points
 from fowtio.formats.openfast.input import tokens
+from fowtio.formats.openfast.syntax import usual_form
 from fowtio.formats.text import find_file, is_number, number, number_at, read_lines
 from model.mooring.network import LineDynamics, MooringSystem, usual_dynamics
 from model.mooring.rope import StrainCurve
@@ -113,7 +114,10 @@ def read_moordyn(path: str | Path) -> MooringFile:
         if len(parts) < 2:
             raise FormatError(path, i, "an option: value, name", text)
         value, option = parts[:2]
-        options[option.lower()] = (i, value.strip("\"'"))
+        if is_number(value.removesuffix("/")) and value.endswith("/"):
+            hint = "MoorDyn ignores such an option without a message; fowtio refuses this"
+            raise FormatError(path, i, "a value without a slash", text, hint)
+        options[option.lower()] = (i, usual_form(value).strip("\"' "))
     sections.pop("outputs", None)
 
     # The remaining sections are tables, whose columns are named by their position.

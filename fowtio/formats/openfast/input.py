@@ -21,6 +21,7 @@ from fowtio.formats.format import Format, head_lines
 from fowtio.formats.openfast.syntax import (
     heading_length,
     included_lines,
+    logical,
     usual_form,
     without_epilogue,
 )
@@ -32,7 +33,7 @@ TOKEN = re.compile(r'"[^"]*"|\'[^\']*\'|[^\s,]+')
 _NAME = re.compile(r"[A-Za-z_][\w]*(\([\w, ]+\))?%?")
 # a value of stars, as Fortran writes one too long for its field
 _OVERFLOW = re.compile(r"\*+\s+[A-Za-z_][\w()]*\s+-\s")
-_TRUE, _FALSE = {"true", "t", ".true.", ".t."}, {"false", "f", ".false.", ".f."}
+_FLAGS = {"true", "t", ".true.", ".t.", "false", "f", ".false.", ".f."}
 _NAMED = re.compile(r"""\s*(?:"[^"]*"|'[^']*'|\S+)\s+([A-Za-z_][\w()]*)\s+-""")
 _MISSING = object()
 
@@ -253,7 +254,9 @@ class InputFile:
         below = enumerate([*self.lines[first:], *["end of file"] * rows], first + 1)
         filled = [(i, text) for i, text in below if text.strip() and not is_comment(text)]
         lines = [(first, self.lines[first - 1]), *filled[: rows - 1]]
-        matrix += [plain_numbers(" ".join(tokens(line)[:columns])) for _, line in lines[1:]]
+        matrix += [
+            plain_numbers(" ".join(tokens(line.split("!")[0])[:columns])) for _, line in lines[1:]
+        ]
         for k, (row, (i, line)) in enumerate(zip(matrix, lines, strict=True), start=1):
             if len(row) != columns:
                 raise FormatError(self.path, i, f"{columns} numbers (row {k} of {name})", line)
@@ -281,6 +284,10 @@ class InputFile:
         if count:
             rows = self.integer(count)
         start = self.line(count) if count else heading_index(self.lines, header)
+        if start is None and columns:
+            # OpenFAST finds a table by its position. The only table of a file needs no known name.
+            units = [i for i, line in enumerate(self.lines) if line.lstrip().startswith("(")]
+            start = units[0] - 1 if len(units) == 1 else None
         if start is None:
             raise FormatError(
                 self.path, expected=f"a table whose first column is {header}", found="none"
@@ -503,7 +510,7 @@ def _input_values(rows: list[tuple], expected: set[str]) -> list[tuple[int, list
         described = after_name[:1] in (["-"], ["–"])  # a description follows, unlike in a table
         before_comment = list(takewhile(lambda part: part[0] not in "!#%([", parts))
         alone = len(before_comment) == 1 and (
-            _is_number(before_comment[0]) or before_comment[0].lower() in _TRUE | _FALSE
+            _is_number(before_comment[0]) or before_comment[0].lower() in _FLAGS
         )
         if i > 2 and value and (described or alone or name.lower() in expected):
             values.append((i, value, name))
@@ -522,7 +529,7 @@ def named_value(parts: list[str]) -> tuple[list[str], str] | None:
         return [], parts[0]  # a name without a value
     # The name is the first later token that is not a quoted text, a number or a flag.
     for i, part in enumerate(parts[1:], start=1):
-        if part[0] in "\"'" or _is_number(part) or (part.lower() in _TRUE | _FALSE and i < 4):
+        if part[0] in "\"'" or _is_number(part) or (part.lower() in _FLAGS and i < 4):
             continue
         return (parts[:i], part) if _NAME.fullmatch(part) else None
     return None
@@ -593,9 +600,9 @@ def _is_number(text: str) -> bool:
 
 
 def _flag(text: str) -> bool:
-    if text.lower() not in _TRUE | _FALSE:
+    if (flag := logical(text)) is None:
         raise ValueError(text)
-    return text.lower() in _TRUE
+    return flag
 
 
 def names_in(head: bytes) -> set[str]:

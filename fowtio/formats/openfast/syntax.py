@@ -7,15 +7,16 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from fowtio.errors import FormatError
-from fowtio.formats.text import find_file, read_lines
+from fowtio.formats.text import find_file, is_number, read_lines
 from model.reuse import shared_results
 
 CHANNEL_LIST = re.compile(r"\s*(OutList|[-=].*(CHANNELS|OutList))", re.IGNORECASE)
 _FAST7_BANNER = re.compile(r"-+ FAST (INPUT|PLATFORM|TOWER|INDIVIDUAL BLADE) FILE")
+_COLUMN_NAMES = re.compile(r"\s*[A-Za-z][^\s,!]*(?:[\s,]+[A-Za-z][^\s,!]*){2,}\s*")
 _INCLUDE = re.compile(r"""\s*@\s*("[^"]*"|'[^']*'|\S+)(?:\s+(\d+)(?:-(\d+))?\b)?""")
 _NUMBER = r"[-+]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eEdD][-+]?\d+|[-+]\d+)?"
-_LEADING_NUMBERS = re.compile(rf"(?:[\s,;]*(?:\d{{1,3}}\*)?{_NUMBER}(?![^\s,;!]))+;?")
-_LIST_DIRECTED = re.compile(r"[\d.][*;+-]")
+_LEADING_NUMBERS = re.compile(rf"(?:[\s,;]*(?:\d{{1,3}}\*)?{_NUMBER}(?![^\s,;!/]))+(?:;|/(?!\S))?")
+_LIST_DIRECTED = re.compile(r"[\d.][*;/+-]")
 _KEYWORD = r"(?:true|false|t|f|default)\b"
 _NAME_FIRST = re.compile(
     rf"""^\s*(?!{_KEYWORD}|OutList|END\b)([a-z][\w()]*)\s+({_NUMBER}|{_KEYWORD}|"[^"]*")"""
@@ -50,6 +51,23 @@ def included_lines(path: Path, parents: tuple[Path, ...] = ()) -> list[str]:
         first = int(first_text or 1)
         last = int(last_text) if last_text else None
         lines += included_lines(other, parents)[first - 1 : last]
+    return _with_usual_headings(lines)
+
+
+def _with_usual_headings(lines: list[str]) -> list[str]:
+    """Return lines whose tables have no commas between their names, and units in parentheses.
+
+    OpenFAST skips these two lines of a table, whatever they contain.
+    """
+    for k, names in enumerate(lines[:-2]):
+        if not _COLUMN_NAMES.fullmatch(names):
+            continue
+        units, row = lines[k + 1].strip(), lines[k + 2].replace(",", " ").split()
+        if not units or units.startswith(("!", "#", "%", "---", "===")):
+            continue
+        if sum(map(is_number, row)) >= 3 and not any(map(is_number, units.split())):
+            lines[k] = names.replace(",", " ")
+            lines[k + 1] = lines[k + 1] if units[0] in "([" else f"({units})"
     return lines
 
 
@@ -58,11 +76,12 @@ def included_lines(path: Path, parents: tuple[Path, ...] = ()) -> list[str]:
 def usual_form(line: str) -> str:
     """Return a line with plain numbers, the value before the name, and units in parentheses.
 
-    Fortran also reads repeat counts (6*0), semicolons and exponents without a letter (2.4+5).
+    Fortran also reads repeat counts (6*0), semicolons, a slash that ends the values, and exponents
+    without a letter (2.4+5).
     """
     if _LIST_DIRECTED.search(line) and (values := _LEADING_NUMBERS.match(line)):
         # 2.4+5 becomes 2.4E+5, and then 3*0 becomes 0 0 0.
-        text = re.sub(r"(?<=[\d.])(?=[-+])", "E", values[0].replace(";", " "))
+        text = re.sub(r"(?<=[\d.])(?=[-+])", "E", values[0].replace(";", " ").rstrip("/"))
         text = re.sub(r"(\d+)\*([^\s,]+)", lambda m: " ".join([m[2]] * int(m[1])), text)
         line = text + line[values.end() :]
     if line.lstrip().startswith("["):  # a line of units
@@ -72,6 +91,11 @@ def usual_form(line: str) -> str:
     # "Name value" becomes "value Name".
     swapped = _NAME_FIRST.match(line)
     return f"{swapped[2]}   {swapped[1]}{line[swapped.end() :]}" if swapped else line
+
+
+def logical(text: str) -> bool | None:
+    """Return the flag that Fortran reads from a word, by its first letter; None for no flag."""
+    return {"t": True, "f": False}.get(text.removeprefix(".")[:1].lower())
 
 
 def heading_length(lines: Sequence[str]) -> int:

@@ -34,6 +34,7 @@ from fowtio.formats.mooring.moordyn import MOORDYN
 from fowtio.formats.mooring.moordyn_points import attachment_kind
 from fowtio.formats.openfast.discon import DISCON
 from fowtio.formats.openfast.input import read_input, unquote
+from fowtio.formats.openfast.syntax import logical
 from fowtio.formats.recording import Recording
 from fowtio.formats.text import find_file, find_file_or_beside, number, read_bytes
 from model.reuse import cached_property
@@ -47,7 +48,7 @@ SINGLE_FILES = {
 }
 FUNCTIONS = {"abs": abs, "any": any, "min": min, "str": str}
 _INACTIVE = "It is inactive with the other inputs of this deck."
-_FLAGS = {"true": 1.0, "t": 1.0, "false": 0.0, "f": 0.0}
+_FLAG = re.compile(r"\.?(t(r(ue?)?)?|f(a(l(se?)?)?)?)\.?")  # other words may be names or options
 
 
 class Entry(NamedTuple):
@@ -415,4 +416,6 @@ def _value(texts: Sequence[str]) -> float | str:
     with suppress(ValueError):
         return max((number(unquote(text)) for text in texts), key=abs)
     text = unquote(texts[0]).lower()
-    return 1.0 if re.fullmatch(r"1p[-\d.]+", text) else _FLAGS.get(text.strip("."), text)  # WaveMod
+    if re.fullmatch(r"1p[-\d.]+", text):  # WaveMod
+        return 1.0
+    return float(bool(logical(text))) if _FLAG.fullmatch(text) else text
