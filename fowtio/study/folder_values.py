@@ -11,7 +11,7 @@ import numpy as np
 from scipy.optimize import brentq
 
 from fowtio.analysis.model import Model
-from fowtio.errors import FormatError
+from fowtio.errors import FormatError, FowtioError
 from fowtio.formats.deck.deck import OPENFAST_DECK, carried_masses
 from fowtio.formats.deck.fast7_input import is_fast7, read_module
 from fowtio.formats.deck.fast7_platform import read_platform_water
@@ -65,10 +65,22 @@ class FolderFiles:
         """Return the hydrodynamics of the floater.
 
         The decks that linearise a turbine alone have a HydroDyn file that displaces no water.
+
+        Raises
+        ------
+        FowtioError
+            The files describe several floaters, whose parts must not be mixed.
         """
         of_fast7 = (hydrodyn for hydrodyn, _ in self.read(FAST7_PLATFORM, read_platform_water))
         candidates = [*self.read(HYDRODYN), *of_fast7]
-        return max(candidates, key=lambda h: (round(h.volume), bool(h.members.names)), default=None)
+        best = max(candidates, key=lambda h: (round(h.volume), bool(h.members.names)), default=None)
+        for other in candidates:
+            if best is not None and 0.01 * best.volume < other.volume < 0.95 * best.volume:
+                raise FowtioError(
+                    f"{best.path} displaces {best.volume:g} m³, but {other.path} {other.volume:g} m³."
+                    " Name a folder that holds the files of one floater only."
+                )
+        return best
 
     def elastodyn(self) -> InputFile | None:
         """Return the ElastoDyn file, or primary file of FAST v7, with the heaviest platform."""
@@ -142,7 +154,7 @@ def coefficient_values(hydrodyn: HydroDyn, options: Sequence[str]) -> dict[str, 
             values["hydro_point"] = Sourced(points, f"PtfmRefxt to PtfmRefzt in {name}")
         if len(points) > 1:
             values["hydro_body"] = Sourced("all", f"NBody in {name}")
-        if hydrodyn.centre_of_buoyancy.any():
+        if hydrodyn.input.has("PtfmCOBxt"):
             centre = tuple(hydrodyn.centre_of_buoyancy)
             values["centre_of_buoyancy"] = Sourced(centre, f"PtfmCOBxt and PtfmCOByt in {name}")
     return values

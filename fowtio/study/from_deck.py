@@ -90,7 +90,7 @@ def write_deck_study(
     FormatError
         The deck cannot be read.
     FowtioError
-        The study file exists.
+        The study file exists, or the generic controller lacks the blade data.
     """
     parsed_deck, folder = read_deck(deck), Path(folder)
     path = folder / f"{parsed_deck.path.stem}.fowt"
@@ -118,6 +118,8 @@ def write_deck_study(
     rotor_values, notes = _rotor_values(parsed_deck)
     values: dict[str, Any] = {"deck": relative_path(parsed_deck.path, folder)}
     if generic_controller:
+        if cause := parsed_deck.blade_error:
+            raise FowtioError(f"--generic-controller needs the blade data of AeroDyn: {cause}")
         rating, notes = _rating(parsed_deck)
         values |= rating | {"generic_controller": True, "torque_law": "constant_torque"}
         speeds = speeds or _speeds_about_rated(parsed_deck, rating["rated_power"])
@@ -429,7 +431,11 @@ def _sea_columns(deck: Deck) -> tuple[dict[str, Any], dict[str, Any], list[str]]
         notes.append(
             "no exciting forces beside the radiation data (.3): still water in all load cases"
         )
-    elif sea is None or sea.kind not in ("jonswap", "white_noise", "pierson_moskowitz"):
+    elif (
+        sea is None
+        or sea.regular
+        or sea.kind not in ("jonswap", "white_noise", "pierson_moskowitz")
+    ):
         sea = SeaState(kind="jonswap", significant_height=2.0, peak_period=8.0)
         notes.append("the deck has no wave spectrum: Hs 2 m and Tp 8 s in the added load cases")
 

@@ -12,10 +12,13 @@ from typing import Any
 
 import numpy as np
 
+from fowtio.alerts import first_few
 from fowtio.atomic import slug, write_file
 from fowtio.errors import FormatError, FowtioError
 from fowtio.formats.deck.aerodyn import is_aerodyn, read_aerodyn
-from fowtio.formats.deck.deck import read_deck
+from fowtio.formats.deck.deck import OPENFAST_DECK, read_deck
+from fowtio.formats.deck.turbine.elastodyn import read_elastodyn
+from fowtio.formats.deck.turbine.servodyn import SERVODYN
 from fowtio.formats.format import Format
 from fowtio.formats.hydro.read import HYDRO_FORMATS, hydro_options
 from fowtio.formats.hydro.wamit import WAMIT_RADIATION
@@ -114,7 +117,7 @@ def write_files_study(
     Raises
     ------
     FowtioError
-        The study exists, or no file is of use.
+        The study exists, no file is of use, or the files are those of several floaters.
     """
     location, path = Path(location), Path(folder) / "study.fowt"
     if path.exists():
@@ -135,6 +138,7 @@ def write_files_study(
     needed = draft.missing()
     names = {item.key: item.name for item in STUDY_FILE.items().values()}
     notes += [f"{names[key]}: from {found.source}" for key, found in draft.values.items()]
+    notes += _omissions(draft, files, location)
     notes.append("the load cases wind_* have Hs 2 m and Tp 8 s; change them")
     if not draft.values.keys() & {"members", "members_file", "damping", "quadratic_damping"}:
         notes.append(
@@ -156,6 +160,22 @@ def write_files_study(
             f"to compare the complete study with the records: fowtio validate {path} {location}"
         )
     return path, [*notes, *needed.values()]
+
+
+def _omissions(draft: _Draft, files: FolderFiles, location: Path) -> Iterator[str]:
+    """Yield a note on each part in the files of a folder that its study lacks."""
+    dampers = {control.path.name for servo in files.read(SERVODYN) for control in servo.controls}
+    if dampers:
+        yield f"the masses and dampers of {first_few(sorted(dampers))} are missing; they need a deck"
+    if (controllers := files.paths(DISCON)) and not draft.files.get("controller"):
+        yield f"the controller {controllers[0]} is not used without linearisations with a free generator"
+    if path := draft.files.get("elastodyn"):
+        try:
+            read_elastodyn(path)
+        except FormatError as error:
+            yield f"the study cannot run until EDFile can be read: {error}"
+    if decks := [path for path in files.paths(OPENFAST_DECK) if path.parent == location]:
+        yield f"for all parts and switches of {decks[0].name}, use fowtio init --deck instead"
 
 
 def is_complete(study: Path) -> bool:

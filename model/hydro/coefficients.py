@@ -32,6 +32,7 @@ from model.reuse import cached_property
 LOW_FREQUENCY = ("hold", "hydrostatic")
 _BUOYANCY_ALONE = HydroContents()
 _FADE = 1 / 30  # of the highest frequency, within which the slope of the excitation fades beyond it
+_FEW_HEADINGS = 4  # more are interpolated as they are
 _ROUND = 1e-6  # added inertia in yaw over that in roll; panels leave 1e-12 to 1e-8
 _REFINED_STEP = 0.02  # of the frequency scale; 0.013 rad/s for OC4
 
@@ -152,13 +153,9 @@ class HydroCoefficients:
         """
         if self.heading is None or self.excitation is None:
             raise ValueError("these hydrodynamic coefficients hold no excitation")
-        # Only a body of revolution about the z axis moves no water in yaw. The sway shows that the
-        # run has computed the lateral motions at all.
-        _, sway, _, roll, _, yaw = np.abs(np.einsum("nii->ni", self.added_mass)).max(axis=0)
-        if len(self.heading) == 1 and sway and yaw < _ROUND * roll:
+        if len(self.heading) <= _FEW_HEADINGS and _is_body_of_revolution(self):
             angles = np.radians(np.arange(0, 360, 30))
-            turned = [self.excitation[0] @ turn_about_z(angle).T for angle in angles]
-            return self.heading + angles, np.array(turned)
+            return self.heading[0] + angles, _turned(self.excitation[0], angles)
         return completed_by_symmetry(self.heading, self.excitation)
 
     @property
@@ -175,6 +172,22 @@ class HydroCoefficients:
     def frequency_scale(self) -> float:
         """Froude frequency sqrt(g / L) of the length scale [rad/s]; 0.64 rad/s for OC4."""
         return float(np.sqrt(self.gravity / self.length_scale))
+
+
+def _turned(forces: NDArray, angles: NDArray) -> NDArray:
+    """Return forces (frequencies, 6) rotated about z by each of some angles [rad]."""
+    return np.array([forces @ turn_about_z(angle).T for angle in angles])
+
+
+def _is_body_of_revolution(hydro: HydroCoefficients) -> bool:
+    """Return whether a hull moves no water in yaw, and its excitation turns with the heading."""
+    assert hydro.heading is not None
+    assert hydro.excitation is not None
+    _, sway, _, roll, _, yaw = np.abs(np.einsum("nii->ni", hydro.added_mass)).max(axis=0)
+    turned = _turned(hydro.excitation[0], hydro.heading - hydro.heading[0])
+    error, size = (np.abs(x).max(axis=(0, 1)) for x in (turned - hydro.excitation, turned))
+    # The sway shows that the run has computed the lateral motions at all.
+    return bool(sway and yaw < _ROUND * roll and np.all(error <= 0.01 * largest_of_kind(size)))
 
 
 def infinite_added_mass(hydro: HydroCoefficients) -> NDArray:

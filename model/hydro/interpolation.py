@@ -83,9 +83,12 @@ def completed_by_symmetry(grid: NDArray, values: NDArray) -> tuple[NDArray, NDAr
         to_plane = turn_about_z(grid[end])
         others = slice(-2, None, -1) if end else slice(None, 0, -1)
         images = values[others] @ (to_plane @ MIRROR_XZ @ to_plane.T)
-        grid = np.append(grid, 2 * grid[end] - grid[others])
-        order = np.argsort(grid)
-        grid, values = _each_direction_once(grid[order], np.concatenate([values, images])[order])
+        both = np.append(grid, 2 * grid[end] - grid[others])
+        order = np.argsort(both)
+        more = _each_direction_once(both[order], np.concatenate([values, images])[order])
+        if len(more[0]) <= len(grid):  # two opposite headings are their own images
+            break
+        grid, values = more
     return grid, values
 
 

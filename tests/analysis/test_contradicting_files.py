@@ -129,6 +129,24 @@ def test_the_drift_of_waves_beyond_the_file_is_estimated(study, tmp_path):
     assert 0.5 < estimate / (whole - mean_surge(short)) < 2  # it knows only the waterplane area
 
 
+def test_a_band_that_is_missing_inside_the_data(study, tmp_path):
+    model = study(drift_file(tmp_path, lambda *periods: not any(6 < t < 10 for t in periods)))
+    assert any("no data near" in alert.message for alert in alerts(model, "drift_range"))
+    hydro, kept = model.hydro, np.abs(model.hydro.omega - 0.7) > 0.27
+    names = ("omega", "added_mass", "radiation_damping")
+    tables = {name: getattr(hydro, name)[kept] for name in names}
+    holed = replace(model, hydro=replace(hydro, excitation=hydro.excitation[:, kept], **tables))
+    assert [alert.severity for alert in alerts(holed, "data_range")] == [WARNING]
+
+
+def test_zeros_for_missing_pairs_are_filled_too(study, tmp_path):
+    absent = study(drift_file(tmp_path, lambda first, second: first == second)).drift
+    rows = [row.split() for row in (INPUT / "second_order.12d").read_text().splitlines()]
+    blanked = (row if row[0] == row[1] else [*row[:5], "0 0 0 0"] for row in rows)
+    (tmp_path / "part.12d").write_text("\n".join(map(" ".join, blanked)))
+    assert study(f'{DECK}"part.12d" DriftFile').drift.transfer == pytest.approx(absent.transfer)
+
+
 def test_triangles_that_contradict_each_other(study):
     model = study(f'{DECK}"{INPUT / "second_order.12d"}" DriftFile')
     assert not alerts(model, "drift_symmetry")
@@ -187,6 +205,11 @@ def test_an_asymmetric_hull_is_not_mirrored():
     headings = np.radians([0, 90, 180])
     forces = np.ones((3, 4, 6))
     assert len(completed_by_symmetry(headings, forces)[0]) == 3
+
+
+def test_opposite_headings_are_their_own_images():
+    forces = np.array([[1, 0, 1, 0, 1, 0], [-1, 0, 1, 0, -1, 0]])
+    assert len(completed_by_symmetry(np.radians([0, 180]), forces)[0]) == 2
 
 
 def test_one_heading_suffices_only_for_a_body_of_revolution(oc4):

@@ -7,6 +7,7 @@ import numpy as np
 import pytest
 
 import fowtio
+from fowtio.errors import FowtioError
 from fowtio.resources import case_folder
 from fowtio.study.from_files import write_files_study
 
@@ -40,6 +41,14 @@ def test_a_depth_that_the_balance_contradicts_is_asked_for(tmp_path):
     elastodyn.write_text(re.sub(r"\S+(?= +PtfmMass )", "1.3e7", elastodyn.read_text()))
     path, _ = write_files_study(folder, tmp_path)
     assert re.findall(r"UNKNOWN +(\w+)", path.read_text()) == ["WtrDpth"]
+
+
+def test_two_floaters_are_not_mixed(tmp_path):
+    folder = folder_of(tmp_path, OC4)
+    shutil.copy(SPAR / "input/HydroDyn.dat", folder / "spar.dat")
+    with pytest.raises(FowtioError, match="one floater"):
+        write_files_study(folder, tmp_path)
+    assert not (tmp_path / "study.fowt").exists()
 
 
 def test_the_platform_follows_from_a_linearisation(tmp_path):

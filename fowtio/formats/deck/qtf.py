@@ -253,6 +253,10 @@ def _per_body(path: Path, force: np.ndarray, sums: bool, **grid: Any) -> list[QT
         expected = "forces of equal headings and equal periods for every period"
         raise FormatError(path, None, expected, "fewer", "Is the file complete?")
     is_missing = np.isnan(force)
+    if is_full_qtf and not sums:  # some programs write zeros for the pairs that they omit
+        has_mean = mean.any(axis=-1)
+        is_blank = has_mean[:, :, None] & has_mean[:, None] & ~force.any(axis=-1)
+        is_missing |= is_blank[..., None]
     filled = is_missing.any(axis=(0, -1)) if is_missing.any() else None
     if filled is not None and sums:
         lacking = f"{100 * filled.mean():.0f} % fewer"

@@ -69,8 +69,9 @@ def _balance(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     rise = abs(net_force / heave_stiffness)
     rank: str | float = rise / draft(model)
     if abs(fraction) > _LARGE_IMBALANCE:
-        rank = ERROR if abs(fraction) > _GROSS_IMBALANCE else WARNING
-    yield rank, f"{text} by {rise:.2g} m."
+        submerges_tower = fraction < 0 and 0 < model.tower.base_height < rise
+        rank = ERROR if abs(fraction) > _GROSS_IMBALANCE or submerges_tower else WARNING
+    yield rank, f"{text} by {rise:.2g} m. The model keeps the waterplane of the design draft."
 
 
 def _heave_at_rest(point: OperatingPoint) -> tuple[float, float]:

@@ -22,6 +22,7 @@ from model.frequencies import integration_weights
 from model.hydro.coefficients import excitation_at, extrapolation_error
 from model.hydro.qtf import QTF
 from model.hydro.scales import largest_of_kind
+from model.loads.channels import ROTOR_CHANNELS
 
 _EXTEND = "Compute the coefficients for these frequencies too."
 _EXTEND_QTF = "Extend the file, and check that its first columns are periods in seconds."
@@ -56,12 +57,14 @@ def _data_cover_response(model: Model, item: LoadCaseResult) -> Iterator[Finding
     Wöhler exponent m.
     """
     hydro, omega, outputs = model.hydro, item.omega, item.point.outputs
-    outside = (omega < hydro.omega[0]) | (omega > hydro.omega[-1])
+    in_gap = _in_gaps(model, hydro.omega, omega)
+    outside = (omega < hydro.omega[0]) | (omega > hydro.omega[-1]) | in_gap
     waves = item.response.excitation.wave_spectrum * outside  # (headings, frequencies)
     if not (waves.any() and hydro.radiation_damping.any()):  # members need no table
         return
     known = item.statistics.select(outputs.names)
-    channels = compared_channels(outputs.names, outputs.units, known.std)
+    compared = compared_channels(outputs.names, outputs.units, known.std)
+    channels = [k for k in compared if outputs.names[k] not in ROTOR_CHANNELS]
     gain = np.abs(item.channels.to_wave[:, :, channels]) ** 2
     extrapolated = np.einsum("hn,hnc->cn", waves, gain)
     total = moments(item.spectra[:, channels].T, omega, (0, 2))
@@ -75,13 +78,23 @@ def _data_cover_response(model: Model, item: LoadCaseResult) -> Iterator[Finding
         return
     change = change_without(extrapolated * (1 - (1 - _excitation_error(model, item)) ** 2))
     if change.max() > ALERT_TOLERANCE:
+        gap = f", with a gap near {np.median(omega[in_gap]):.2g} rad/s" if in_gap.any() else ""
         yield (
             change.max(),
             f"The hydrodynamic coefficients reach from {hydro.omega[0]:.3g} to"
-            f" {hydro.omega[-1]:.3g} rad/s. Outside that range the excitation is extrapolated, so"
-            f" the DEL of {outputs.names[channels[change.argmax()]]} in {item.case.name!r} is"
-            f" uncertain by an estimated {100 * change.max():.0f} %.",
+            f" {hydro.omega[-1]:.3g} rad/s{gap}. The excitation of other frequencies is estimated,"
+            f" so the DEL of {outputs.names[channels[change.argmax()]]} in {item.case.name!r} is"
+            f" uncertain by about {100 * change.max():.0f} %.",
         )
+
+
+def _in_gaps(model: Model, data: np.ndarray, omega: np.ndarray) -> np.ndarray:
+    """Return which frequencies lie between two of the `data` [rad/s] that are too far apart.
+
+    The waves that the columns of a hull scatter interfere within half of its frequency scale.
+    """
+    is_wide = (np.diff(data) > model.hydro.frequency_scale / 2) & (data[1:] > 1.4 * data[:-1])
+    return np.concatenate([[False], is_wide, [False]])[np.searchsorted(data, omega)]
 
 
 def _excitation_error(model: Model, item: LoadCaseResult) -> np.ndarray:
@@ -159,6 +172,28 @@ def _drift_covers_waves(model: Model, item: LoadCaseResult) -> Iterator[Finding]
             f" rad/s, and other waves cause no drift. In {item.case.name!r}, the mean offset lacks"
             f" an estimated {offset:.2g} m, and the slow drift is too small.",
         )
+
+
+@check("case", "drift_range", "Compute the second-order forces for these waves too.")
+def _drift_has_no_gap(model: Model, case: LoadCase) -> Iterator[Finding]:
+    """Report waves between distant periods of the drift forces, and a missing horizontal force.
+
+    The drift is proportional to the variance of the waves.
+    """
+    drift, omega = model.drift, _WAVES * model.hydro.frequency_scale
+    variances = _variances(case, omega)
+    if drift is None or not variances.any():
+        return
+    in_gap = _in_gaps(model, drift.omega, omega)
+    if (share := variances[in_gap].sum() / variances.sum()) > ALERT_TOLERANCE:
+        yield (
+            share,
+            f"The second-order forces have no data near {np.median(omega[in_gap]):.2g} rad/s. They"
+            f" are interpolated for {100 * share:.0f} % of the variance of the waves in {case.name!r}.",
+        )
+    for k, direction in enumerate((np.cos(drift.heading), np.sin(drift.heading))):
+        if np.abs(direction).max() > 0.1 and not drift.mean[..., k].any():
+            yield f"The second-order forces have no mean drift in {PLATFORM_DOFS[k]}."
 
 
 @check("case", "drift_range", _EXTEND_QTF)

@@ -216,7 +216,8 @@ def _conditions(file: Path, study: Study, model: Model, discard: float | None) -
         conditions = with_inputs(conditions, primary, model)
 
     # The remarks, if there are any, say why the input files were not used.
-    usual_remedy = "Put the input files of the run beside it, or give its load case in a study"
+    usual_remedy = f"Put the input files of the run beside it, with {file.stem}.fst as the primary"
+    usual_remedy += " file, or give its load case in a study"
     remedy = " ".join(conditions.remarks) or usual_remedy
     if conditions.sea is None:
         raise ModelError(f"its waves are unknown without the channel Wave1Elev. {remedy}")

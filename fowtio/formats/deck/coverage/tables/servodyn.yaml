@@ -21,8 +21,8 @@ rows:
   when: ADAMSPrep and x
   code: no_controller
   part: aerodynamics
-  text: The controller of FAST v7 is a library or a routine, which cannot be read. Its effect on thrust
-    and on surge and pitch damping is missing. A study can use the generic one (GenericController).
+  text: The controller of FAST v7 is a library or a routine, which cannot be read. The turbine cannot
+    operate, so the deck's wind is omitted. A study can use the generic controller (GenericController).
 - {<<: *routine, not_modelled: VSContrl, when: ADAMSPrep and x > 1}
 - not_modelled: VSContrl
   when: x == 0 and PCMode == 5 and TimGenOn < TMax
