@@ -77,8 +77,8 @@ class FolderFiles:
         for other in candidates:
             if best is not None and 0.01 * best.volume < other.volume < 0.95 * best.volume:
                 raise FowtioError(
-                    f"{best.path} displaces {best.volume:g} m³, but {other.path} {other.volume:g} m³."
-                    " Name a folder that holds the files of one floater only."
+                    f"{best.path} displaces {best.volume:g} m³, but {other.path}"
+                    f" {other.volume:g} m³. Name a folder that holds the files of one floater only."
                 )
         return best
 

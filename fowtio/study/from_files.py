@@ -166,9 +166,9 @@ def _omissions(draft: _Draft, files: FolderFiles, location: Path) -> Iterator[st
     """Yield a note on each part in the files of a folder that its study lacks."""
     dampers = {control.path.name for servo in files.read(SERVODYN) for control in servo.controls}
     if dampers:
-        yield f"the masses and dampers of {first_few(sorted(dampers))} are missing; they need a deck"
+        yield f"the dampers of {first_few(sorted(dampers))} and their masses need a deck"
     if (controllers := files.paths(DISCON)) and not draft.files.get("controller"):
-        yield f"the controller {controllers[0]} is not used without linearisations with a free generator"
+        yield f"{controllers[0]} is not used, because no linearisations have a free generator"
     if path := draft.files.get("elastodyn"):
         try:
             read_elastodyn(path)

@@ -21,6 +21,7 @@ from model.hydro.interpolation import (
     at_heading,
     completed_by_symmetry,
     heading_error,
+    is_full_turn,
     wave_phase,
     within_headings,
 )
@@ -153,10 +154,12 @@ class HydroCoefficients:
         """
         if self.heading is None or self.excitation is None:
             raise ValueError("these hydrodynamic coefficients hold no excitation")
-        if len(self.heading) <= _FEW_HEADINGS and _is_body_of_revolution(self):
+        grid, values = completed_by_symmetry(self.heading, self.excitation)
+        is_sparse = len(self.heading) <= _FEW_HEADINGS or not is_full_turn(grid)
+        if is_sparse and _is_body_of_revolution(self):
             angles = np.radians(np.arange(0, 360, 30))
             return self.heading[0] + angles, _turned(self.excitation[0], angles)
-        return completed_by_symmetry(self.heading, self.excitation)
+        return grid, values
 
     @property
     def length_scale(self) -> float:
@@ -481,7 +484,7 @@ def excitation_error(hydro: HydroCoefficients, heading: float, weights: NDArray)
     It is the RMS error over the largest RMS force at any heading, in a sea that has the variances
     `weights` (frequencies,) at the frequencies of the data.
     """
-    grid, values = hydro.completed_excitation
+    grid, values = _excitation_for(hydro, np.asarray(heading))
     centred = values / _centre_phase(hydro, grid)  # this is what `_at_heading` interpolates
     error_variance = weights @ heading_error(grid, centred, heading) ** 2
     force_variance = (weights @ np.abs(values) ** 2).max(axis=0)
@@ -515,9 +518,22 @@ def extrapolation_error(hydro: HydroCoefficients, heading: float) -> NDArray:
     return np.minimum(2 * error / np.maximum(size, 1e-300), 1.0)
 
 
+def _excitation_for(hydro: HydroCoefficients, heading: NDArray) -> tuple[NDArray, NDArray]:
+    """Return the headings [rad] and the excitation from which to interpolate to some headings.
+
+    Mirror images improve the interpolation within the data only if they complete a full turn.
+    """
+    grid, values = hydro.completed_excitation
+    assert hydro.heading is not None
+    assert hydro.excitation is not None
+    if is_full_turn(grid) or not within_headings(hydro.heading, heading).all():
+        return grid, values
+    return hydro.heading, hydro.excitation
+
+
 def _at_heading(hydro: HydroCoefficients, heading: NDArray) -> NDArray:
     """Return the excitation (..., frequencies, 6) at headings of any shape."""
-    grid, values = hydro.completed_excitation
+    grid, values = _excitation_for(hydro, heading)
     covered = within_headings(grid, heading)
     if not np.all(covered):
         raise ValueError(

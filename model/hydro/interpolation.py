@@ -31,14 +31,14 @@ def wave_phase(point: ArrayLike, heading: ArrayLike, wavenumber: NDArray) -> NDA
     return np.exp(-1j * np.multiply.outer(x * np.cos(heading) + y * np.sin(heading), wavenumber))
 
 
-def _is_full_turn(grid: NDArray) -> bool:
+def is_full_turn(grid: NDArray) -> bool:
     """Whether the gap that is left of a full turn is no wider than the widest step."""
     return len(grid) > 2 and grid[0] + 2 * np.pi - grid[-1] <= np.diff(grid).max() + _ROUNDED
 
 
 def within_headings(grid: NDArray, heading: NDArray) -> NDArray:
     """Return whether headings (...) lie within a grid of headings (grid,) [rad]."""
-    return (_into_turn(heading, grid[0]) <= grid[-1] + _SAME) | _is_full_turn(grid)
+    return (_into_turn(heading, grid[0]) <= grid[-1] + _SAME) | is_full_turn(grid)
 
 
 def at_heading(grid: NDArray, values: NDArray, heading: NDArray) -> NDArray:
@@ -72,11 +72,18 @@ def completed_by_symmetry(grid: NDArray, values: NDArray) -> tuple[NDArray, NDAr
     peak = largest_of_kind(np.abs(values).reshape(-1, 6).max(axis=0, initial=0.0))
     lateral = slice(1, None, 2)  # sway, roll and yaw in the axes of the waves
 
-    def is_plane_of_symmetry(end: int) -> bool:
-        across = (values[end] @ turn_about_z(grid[end]))[..., lateral]
-        return bool(np.all(np.abs(across) <= _SYMMETRIC * peak[lateral]))
+    def has_lateral_load(k: int) -> bool:
+        across = (values[k] @ turn_about_z(grid[k]))[..., lateral]
+        return bool(np.any(np.abs(across) > _SYMMETRIC * peak[lateral]))
 
-    while len(grid) > 1 and not _is_full_turn(grid):
+    def is_plane_of_symmetry(end: int) -> bool:
+        # Data without lateral loads at any heading prove nothing. The usual plane is then assumed.
+        is_usual = abs(np.sin(grid[end])) < _ROUNDED
+        return not has_lateral_load(end) and (
+            is_usual or any(map(has_lateral_load, range(len(grid))))
+        )
+
+    while len(grid) > 1 and not is_full_turn(grid):
         end = next(filter(is_plane_of_symmetry, (-1, 0)), None)
         if end is None:
             break
@@ -107,7 +114,7 @@ def _weights(grid: NDArray, heading: NDArray) -> tuple[NDArray, NDArray]:
     """
     angle = _into_turn(heading, grid[0])
     count = len(grid)
-    periodic = _is_full_turn(grid) or angle.max() > grid[-1] + _SAME
+    periodic = is_full_turn(grid) or angle.max() > grid[-1] + _SAME
 
     candidates = _spline_weights(grid, angle, periodic=bool(periodic))
 

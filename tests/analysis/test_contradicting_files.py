@@ -51,7 +51,7 @@ def write_about(point, stem):
     return f'"{stem}" HydroFile\n'
 
 
-@pytest.mark.parametrize("point", [(0, 0, -13.46), (0, 0, 4), (6, 0, -10)])
+@pytest.mark.parametrize("point", [(0, 0, -13.46), (0, 0, 4)])
 def test_the_reference_point_is_proposed(study, tmp_path, point):
     entries = DECK + write_about(point, tmp_path / "moved")
     model = study(entries)
@@ -66,6 +66,15 @@ def test_the_reference_point_is_proposed(study, tmp_path, point):
     corrected = study(f"{entries}{proposed} HydroRefPoint")
     assert "confirmed" in corrected.hydro.contents.stiffness
     assert not alerts(corrected, "reference_point")
+
+
+def test_a_horizontal_offset_of_the_reference_point(study, tmp_path):
+    model = study(DECK + write_about((6, 0, -10), tmp_path / "moved"))
+    (alert,) = alerts(model, "reference_point")
+    x, y, z = map(float, re.search(r'HydroRefPoint to "([^"]*)"', alert.remedy)[1].split())
+    assert (x, y) == pytest.approx((6, 0), abs=0.05)
+    # The phases still refer to the origin, which changes the long-wave limit by x² A_w / V = 1 m.
+    assert z == pytest.approx(-10, abs=1.0)
 
 
 def test_a_stiffness_about_another_point_than_the_forces(study, tmp_path):

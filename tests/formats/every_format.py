@@ -67,6 +67,7 @@ def _texts(folder: Path) -> dict[str, Path]:
         "SERVODYN": servodyn_text(),
         "SUBDYN": subdyn_text([(0, 0, -10), (0, 0, 10)], [(1, 2, 1)], [(7850, 6.0, 0.05)]),
         "FEAMOORING": feamooring_text([(1e9, 100, 10, 150, 30, 0, 200, 30, 0, 50)]),
+        "FAST7_PLATFORM": "FltngPtfmLd  PtfmLdMod - loads\n0  NumLines - lines\nLRadAnch\n(m)\n",
         "MOORDYN": V2,
         "MOORDYN 1": V1,
         "ROTOR_TABLE": rotor_text(),

@@ -145,7 +145,7 @@ def test_words_for_a_fairlead(tmp_path, word):
         (V1, "3     Vessel", "1     Vessel", 16, "every entry of the section of points once"),
         (V1, "(kg)  (m^3) (N)", "(kg)  (m^3) (kN)", 15, "newtons"),
         (V1, "120.5", "NaN", 8, "a number"),
-        (V1, "(-)    (m)    (kg/m)", "-    (m)    (kg/m)", 7, "units"),
+        (V1, "(-)    (m)    (kg/m)", "1    (m)    (kg/m)", 7, "units"),
         (V2, "coupled    30", "pinned    30", 14, "Pinned rods and bodies"),
         (V2, "1.0e8   -1.0", "1e8|0.9e8  4e9|1e6", 7, "above the static one"),
         (V2, "1.0e8   -1.0", "1e8  4e9|1e6", 7, "BA_s|BA_d"),

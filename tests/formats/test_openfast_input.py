@@ -94,7 +94,7 @@ def check(error, line, *parts):
     [
         ("12.5D0", "12.5X0", lambda s: s.number("Length"), 4, "12.5X0"),
         ("12.5D0", "NaN", lambda s: s.number("Length"), 4, "NaN"),
-        ("False   Echo", "Fals   Echo", lambda s: s.flag("Echo"), 3, "True or False"),
+        ("False   Echo", "No   Echo", lambda s: s.flag("Echo"), 3, "True or False"),
         ("  2   NRows", "2.5   NRows", lambda s: s.table("NRows"), 10, "whole number"),
         ("  2   NRows", "  3   NRows", lambda s: s.table("NRows"), 16, "2 rows"),
         ("  2   NRows", "  1   NRows", lambda s: s.table("NRows"), 15, "after 1 rows"),

@@ -109,7 +109,7 @@ def test_aqwa_forces_about_the_origin(fst, tmp_path):
     values[..., 0] = 100 * (np.arange(9).reshape(3, 3) + 1j)
     path = put(tmp_path / "body.QTF", qtf_text(values, (0.0, 90.0), (0.4, 0.6, 0.8)))
     assert np.allclose(read_aqwa_qtf(path).difference, values)
-    with pytest.raises(FormatError, match=r"listing body\.LIS"):
+    with pytest.raises(FormatError, match=r"body\.LIS or body\.AH1"):
         file_forces(path, synthetic(), "full", {}, None)[0]
     put(tmp_path / "body.LIS", lis_text(synthetic(), centre=(0.0, 0.0, -8.0)))
     drift = file_forces(path, synthetic(), "full", {}, None)[0]

@@ -584,7 +584,7 @@ def test_a_heading_without_data_is_refused(symmetric):
         system.hydro, heading=system.hydro.heading[6:8], excitation=system.hydro.excitation[6:8]
     )
     with pytest.raises(
-        ValueError, match=r"heading 90.0 deg lies outside the excitation data \(0.0 to 30.0 deg\)"
+        ValueError, match=r"heading 90.0 deg lies outside the excitation data \(-30.0 to 30.0 deg\)"
     ):
         solve(replace(system, hydro=hydro), mean, calm(OMEGA, [np.pi / 2]))
 

@@ -143,11 +143,11 @@ def test_headings():
     """
     mean = np.zeros((2, len(DATA), 6))
     mean[0, :, 0], mean[1, :, 0] = 1.0, 3.0
-    of = drift(mean, heading=(0.0, 1.0))
-    assert of.kernel(0.5).mean == pytest.approx(2.0)
+    of = drift(mean, heading=(0.1, 1.1))  # no plane of symmetry
+    assert of.kernel(0.6).mean == pytest.approx(2.0)
     assert of.covers(0.3)
     assert not of.covers(-np.pi / 2)
-    beyond = of.kernel(-np.pi / 2)
+    beyond = of.kernel(0.1 - np.pi / 2)
     assert beyond.dofs.tolist() == [1]
     assert beyond.mean == pytest.approx(-1.0)
 

@@ -14,8 +14,8 @@ if OpenFAST stops.
 from __future__ import annotations
 
 import csv
+import io
 import re
-import shutil
 import subprocess
 import sys
 from collections.abc import Callable, Iterator, Mapping
@@ -24,6 +24,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import NamedTuple
 
+from fowtio.atomic import copy_path, remove_file, write_file
 from fowtio.formats.openfast.edit import set_table, set_values
 from fowtio.openfast.runs import find_program
 from fowtio.resources import case_folder
@@ -212,7 +213,9 @@ def _heavier(line: str) -> str:
 
 def write_deck(folder: Path) -> None:
     """Write the operating OC4 turbine for two time steps, with MAP++ and with MoorDyn."""
-    shutil.copytree(case_folder("oc4_deepcwind") / "input", folder, dirs_exist_ok=True)
+    source = case_folder("oc4_deepcwind") / "input"
+    for path in source.iterdir():
+        copy_path(path, folder / path.name)
     short_run = {"TMax": "0.1", "DT_Out": "0.05", "OutFileFmt": "1", "SumPrint": "False"}
     changes = {
         PRIMARY: short_run | {"CompServo": "0"},
@@ -220,24 +223,21 @@ def write_deck(folder: Path) -> None:
         "HydroDyn.dat": {"RdtnTMax": "5"},
         "MoorDyn.dat": {"TmaxIC": "0"},
     }
-    for name, values in changes.items():
-        (folder / name).write_text(set_values((folder / name).read_text("utf-8"), values), "utf-8")
-    lines_file = folder / "MoorDyn.dat"  # fowtio uses none of its options, so it gets another
-    text = re.sub(
-        r"(?m)^(?=.* kBot )", "1040  rhoW  - water density\n", lines_file.read_text("utf-8")
-    )
-    lines_file.write_text(text, "utf-8")
+    texts = {name: set_values((source / name).read_text("utf-8"), v) for name, v in changes.items()}
+    moordyn = {"CompMooring": "3", "MooringFile": '"MoorDyn.dat"'}
+    texts[MOORDYN_PRIMARY] = set_values(texts[PRIMARY], moordyn)
+
+    # fowtio uses none of the options in MoorDyn's file, so that gets another one.
+    density = "1040  rhoW  - water density\n"
+    texts["MoorDyn.dat"] = re.sub(r"(?m)^(?=.* kBot )", density, texts["MoorDyn.dat"])
     # The Jacobian of all members takes most of OpenFAST's time, so only the main column remains.
-    hydrodyn = (folder / "HydroDyn.dat").read_text("utf-8")
-    lines = hydrodyn.splitlines()
+    lines = texts["HydroDyn.dat"].splitlines()
     for count, kept in (("NJoints", 2), ("NMembers", 1)):
         first_row = next(k for k, line in enumerate(lines) if f" {count} " in line) + 3
-        hydrodyn = set_table(hydrodyn, count, lines[first_row : first_row + kept])
-    (folder / "HydroDyn.dat").write_text(hydrodyn, "utf-8")
-    moordyn = {"CompMooring": "3", "MooringFile": '"MoorDyn.dat"'}
-    (folder / MOORDYN_PRIMARY).write_text(
-        set_values((folder / PRIMARY).read_text("utf-8"), moordyn)
-    )
+        rows = lines[first_row : first_row + kept]
+        texts["HydroDyn.dat"] = set_table(texts["HydroDyn.dat"], count, rows)
+    for name, text in texts.items():
+        write_file(folder / name, text)
 
 
 @contextmanager
@@ -254,23 +254,23 @@ def respelt(folder: Path, variant: Spelling, respell: Respell | None = None) -> 
         text = text[:start] + respell(text[start:end]) + text[end:]
     else:
         text = respell(text)
-    path.write_bytes(text.encode("utf-8"))
+    write_file(path, text.encode("utf-8"))
     try:
         yield folder / variant.primary
     finally:
-        path.write_bytes(original)
+        write_file(path, original)
 
 
 def stored_answers() -> dict[str, str]:
     """Return OpenFAST's answer by the name of each variant."""
-    with ANSWERS.open(encoding="utf-8", newline="") as file:
-        return {row["variant"]: row["openfast"] for row in csv.DictReader(file)}
+    rows = csv.DictReader(ANSWERS.read_text("utf-8").splitlines())
+    return {row["variant"]: row["openfast"] for row in rows}
 
 
 def _outputs(primary: Path) -> list[str] | None:
     """Return the rows that OpenFAST writes for a deck; None if it stops."""
     output = primary.with_suffix(".out")
-    output.unlink(missing_ok=True)
+    remove_file(output.parent, output.name)
     command = [str(find_program(None)), primary.name]
     options: dict = {
         "stdin": subprocess.DEVNULL,
@@ -315,8 +315,9 @@ def main() -> None:
             (v.name, kept.get(v.name) or openfast_answer(folder, v, unchanged[v.primary]))
             for v in spellings()
         ]
-    with ANSWERS.open("w", encoding="utf-8", newline="") as file:
-        csv.writer(file, lineterminator="\n").writerows([("variant", "openfast"), *rows])
+    table = io.StringIO()
+    csv.writer(table, lineterminator="\n").writerows([("variant", "openfast"), *rows])
+    write_file(ANSWERS, table.getvalue())
     print(f"{len(rows)} answers of OpenFAST are in {ANSWERS}")
 
 

@@ -254,7 +254,7 @@ def _per_body(path: Path, force: np.ndarray, sums: bool, **grid: Any) -> list[QT
         raise FormatError(path, None, expected, "fewer", "Is the file complete?")
     is_missing = np.isnan(force)
     if is_full_qtf and not sums:  # some programs write zeros for the pairs that they omit
-        has_mean = mean.any(axis=-1)
+        has_mean = np.abs(mean).max(axis=-1) > 0
         is_blank = has_mean[:, :, None] & has_mean[:, None] & ~force.any(axis=-1)
         is_missing |= is_blank[..., None]
     filled = is_missing.any(axis=(0, -1)) if is_missing.any() else None

@@ -189,7 +189,8 @@ def _drift_has_no_gap(model: Model, case: LoadCase) -> Iterator[Finding]:
         yield (
             share,
             f"The second-order forces have no data near {np.median(omega[in_gap]):.2g} rad/s. They"
-            f" are interpolated for {100 * share:.0f} % of the variance of the waves in {case.name!r}.",
+            f" are interpolated for {100 * share:.0f} % of the variance of the waves in"
+            f" {case.name!r}.",
         )
     for k, direction in enumerate((np.cos(drift.heading), np.sin(drift.heading))):
         if np.abs(direction).max() > 0.1 and not drift.mean[..., k].any():

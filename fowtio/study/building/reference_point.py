@@ -105,7 +105,7 @@ def _without_geometry(model: Model, study: Study, deck: Deck | None) -> Iterator
             " a hull acts well below still water. The coefficients seem to refer to a lower point."
         )
         entry = _entry(study, deck, np.array([0.0, 0.0, model.platform.centre[2]]))
-        remedy = f"Look up the point of each file. If all refer to the platform's centre of mass, {entry}."
+        remedy = f"Look up the point of each file. If it is PtfmCM for all, {entry}."
         yield Alert(severity=WARNING, code=_CODE, message=text, remedy=remedy)
 
 
