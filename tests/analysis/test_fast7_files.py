@@ -138,9 +138,9 @@ def test_a_missing_wind_input_is_a_warning(change):
     assert [a.severity for a in alerts if "Disturbnc 1" in a.remedy] == ["warning"]
 
 
-def test_a_gross_imbalance_is_an_error_in_every_wind():
+def test_a_large_imbalance_is_one_warning_for_every_wind():
     case = study("turbine", 9, 18)
     light = replace(case, parts=replace(case.parts, platform_mass=6.9e6))  # 7 % of the buoyancy
     (alert,) = (a for a in operating_point_alerts(assemble_study(light)) if a.code == "balance")
-    assert (alert.severity, alert.states) == ("error", ("U9", "U18"))
-    assert re.findall(r"\d+", alert.message) == ["7"]
+    assert (alert.severity, alert.states) == ("warning", ("U9", "U18"))
+    assert re.findall(r"(\d+) %", alert.message) == ["7"]

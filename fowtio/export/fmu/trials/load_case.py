@@ -91,7 +91,8 @@ def _judged(records: LoadCaseRecords, hours: int) -> Finding:
     """Return the verdict on some hours, or on more if a statistic fails in these."""
     thorough = records.bench.thorough
     failed, undecided, explanations = _unexplained(records, hours)
-    if failed:  # a few hours with rare events give a poor estimate of the sampling error
+    # A few hours with rare events give a poor estimate of the sampling error.
+    if failed or undecided:
         hours = MORE_SEEDS if thorough else SEEDS
         failed, undecided, explanations = _unexplained(records, hours)
 
@@ -107,8 +108,8 @@ def _judged(records: LoadCaseRecords, hours: int) -> Finding:
     sentences += explanations
     if undecided:
         sentences.append(
-            f"There is no verdict on {listed(undecided)}, because the further records scatter too"
-            " much to show whether the FMU or fowtio run is wrong."
+            f"There is no verdict on {listed(undecided)}, because the further records do not"
+            " show whether the FMU or fowtio run is wrong."
         )
     if records.resonant:
         names = ", ".join(records.resonant)
@@ -168,9 +169,9 @@ def _remaining(
 
 
 def _is_resolved(suspect: ChannelError, others: Sequence[ChannelError]) -> bool:
-    """Return whether another measurement is precise enough to show an error of this size."""
+    """Return whether another measurement has a smaller error, and could show one of this size."""
     return any(
-        STANDARD_ERRORS * other.standard_error < abs(suspect.error)
+        max(STANDARD_ERRORS * other.standard_error, abs(other.error)) < abs(suspect.error)
         for other in others
         if (other.channel, other.statistic) == (suspect.channel, suspect.statistic)
     )
