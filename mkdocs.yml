@@ -72,7 +72,6 @@ nav:
   - How-to guides:
       - Read other tools' files:
           - Studies without a deck: how-to/single_files.md
-          - Decks of FAST v7: how-to/fast7.md
           - Operating turbine: how-to/power_production.md
           - Linearisation, MBC and Campbell diagram: how-to/linearise.md
           - Ropes, networks and power cables: how-to/moorings.md
@@ -119,6 +118,7 @@ nav:
       - Deck geometry and condition: reference/deck_geometry.md
       - Coefficient files: reference/coefficient_files.md
       - Linearisation files: reference/linearisation_files.md
+      - Decks of FAST v7: reference/fast7_decks.md
       - Files for validation and calibration: reference/record_files.md
       - Members, waves and current: reference/strip_theory.md
       - Decks run in OpenFAST: reference/openfast_runs.md
