@@ -35,7 +35,8 @@ COUPLING = "rosco_and_moordyn"
 LONG_PAGES = ("couple", "optimisation", "state_space")
 # Regular expressions for commands. All other commands of the pages run in continuous integration.
 NOT_RUN = (
-    r"FILE|SOURCE|HOST:PORT",  # placeholders
+    r"FILE|FOLDER|SOURCE|HOST:PORT",  # placeholders
+    r"Test24",  # a third-party deck, which tests/formats/test_fast7_deck.py runs
     r"\b(published|members|basin|c4)\.fowt",  # measurements that are not bundled
     r"^optimise",  # many minutes
     r"operating\.fowt --site|results/site/",  # hundreds of closed-loop load cases, or their results
