@@ -53,9 +53,9 @@ def test_the_means_are_checked_in_still_water(model):
 
 @pytest.mark.extended
 def test_both_ends_of_a_range_are_checked_for_error_alerts(model):
-    """Lines of 790 and 800 m pull the floater down."""
-    found = fowtio.sweep(model, [CALM], {"mooring.length": [790.0, 800.0, 850.0, 930.0]}, COARSE)
-    assert (found["reason"].values[:2] != "").all()
+    """Lines of 740 and 750 m pull the floater down by more than a quarter of its buoyancy."""
+    found = fowtio.sweep(model, [CALM], {"mooring.length": [740.0, 750.0, 850.0, 930.0]}, COARSE)
+    assert all("sinks" in reason for reason in found["reason"].values[:2].ravel())
 
 
 def test_each_parameter_is_a_dimension(model):
