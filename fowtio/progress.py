@@ -63,6 +63,17 @@ def prefixed(label: str) -> Iterator[None]:
         _prefix.reset(token)
 
 
+@contextmanager
+def silenced() -> Iterator[None]:
+    """Drop the steps and notices that are logged within a `with` block."""
+    level = log.level
+    log.setLevel(logging.ERROR)
+    try:
+        yield
+    finally:
+        log.setLevel(level)
+
+
 class ProgressBar:
     """Counts finished work, and estimates the time left from the rate since its creation."""
 

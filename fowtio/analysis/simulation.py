@@ -23,7 +23,14 @@ from model import fourier
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.dofs import reindex
 from model.dynamics.force import Force
-from model.dynamics.harmonic_balance import InitialPosition, PeriodicResponse, solve_periodic
+from model.dynamics.harmonic_balance import (
+    PULL_DURATION,
+    InitialPosition,
+    InitialState,
+    LeadIn,
+    PeriodicResponse,
+    solve_periodic,
+)
 from model.dynamics.periodic_record import PeriodicRecord
 from model.environment.wind_field import WindField
 from model.hydro.drag.forces import DriftDamping, MeanDrag, ThirdOrderDrag
@@ -84,6 +91,9 @@ class Realisation:
     release : mapping of str to float, optional
         The platform starts at rest, at these offsets from its equilibrium [m, rad]. The last
         `PULL_DURATION` of the instants bring it there, and must be discarded.
+    lead_in : mapping of str to (instants,) array, optional
+        Platform channels at the first instants, about their means at the others [m, rad]. The
+        platform starts in the state from which it follows them best.
     """
 
     count: int
@@ -97,6 +107,7 @@ class Realisation:
     disk_wind_std: float | None = None
     azimuth: np.ndarray | None = None
     release: Mapping[str, float] | None = None
+    lead_in: Mapping[str, np.ndarray] | None = None
 
 
 def simulate_channels(result: LoadCaseResult, given: Realisation) -> dict[str, np.ndarray]:
@@ -104,8 +115,8 @@ def simulate_channels(result: LoadCaseResult, given: Realisation) -> dict[str, n
 
     They include Wave1Elev, and RotorWind about its mean. `given` holds the time steps and any known
     waves and wind; the rest is random. The response is periodic. Unless the given waves and wind
-    repeat, its beginning is therefore the response to their end, and must be discarded as a
-    transient is.
+    repeat or an initial state is given, its beginning is therefore the response to their end, and
+    must be discarded as a transient is.
 
     Raises
     ------
@@ -125,7 +136,7 @@ def simulate_channels(result: LoadCaseResult, given: Realisation) -> dict[str, n
             record,
             # The results of each force in the frequency-domain solution of this load case
             results=result.response.forces,
-            start=None if given.release is None else _initial_position(result, given.release),
+            start=_initial_state(result, given),
             report=lambda text: log.info(
                 f"simulating {result.case.name}, seed {given.seed}: {text}"
             ),
@@ -166,6 +177,21 @@ def _unknowns(result: LoadCaseResult) -> tuple[str, ...]:
     return dofs if result.point.controlled is None else (*dofs, WIND_CORRECTION)
 
 
+def _initial_state(result: LoadCaseResult, given: Realisation) -> InitialState | None:
+    """Return the state in which the platform starts; None for that of the periodic response."""
+    if given.release is not None:
+        return _initial_position(result, given.release)
+    if not given.lead_in:
+        return None
+    position = result.point.outputs.select(list(given.lead_in)).position
+    return LeadIn(
+        rows=reindex(position, result.point.system.dofs, _unknowns(result)),
+        values=np.column_stack(list(given.lead_in.values())),
+        step=given.step,
+        end=(given.count - 1) * given.step,
+    )
+
+
 def _initial_position(result: LoadCaseResult, offsets: Mapping[str, float]) -> InitialPosition:
     """Return the initial condition of a free decay, from `offsets` [m, rad] by platform motion.
 
@@ -191,12 +217,19 @@ def _initial_position(result: LoadCaseResult, offsets: Mapping[str, float]) -> I
 def _samples_per_period(result: LoadCaseResult, given: Realisation) -> int:
     """Return the number of time steps after which the simulation repeats.
 
-    `given` holds the known waves and wind at `given.count` time steps. If the given waves and wind
-    repeat, it is their period. Otherwise a transition is appended, in which they return to their
-    beginning.
+    It is the period of the given waves and wind, if they repeat. Otherwise a transition is
+    appended, in which they return to their beginning, and the platform to any initial state.
     """
     time_scale = result.model.time_scale
-    shortest = round(SHORTEST_PERIOD * time_scale / given.step)
+    if given.lead_in:
+        return given.count + round((_TRANSITION + PULL_DURATION) * time_scale / given.step)
+    transition = round(_TRANSITION * time_scale / given.step)
+    return repeat_period(result, given) or given.count + transition
+
+
+def repeat_period(result: LoadCaseResult, given: Realisation) -> int | None:
+    """Return the time steps after which the given waves and wind repeat; None if they do not."""
+    shortest = round(SHORTEST_PERIOD * result.model.time_scale / given.step)
     # A free decay needs no transition: its last steps pull the platform back to the release.
     if given.release is not None:
         return max(given.count, shortest)
@@ -221,9 +254,7 @@ def _samples_per_period(result: LoadCaseResult, given: Realisation) -> int:
         candidates = candidates[np.abs(series[candidates] - series[0]) <= tolerance]
         repeats = [np.abs(series[k:] - series[:-k]).max() <= tolerance for k in candidates]
         candidates = candidates[np.array(repeats, dtype=bool)]
-    if len(candidates):
-        return candidates[0]
-    return given.count + round(_TRANSITION * time_scale / given.step)
+    return int(candidates[0]) if len(candidates) else None
 
 
 def _amplitudes(series: np.ndarray, samples: int, count: int) -> np.ndarray:
@@ -322,7 +353,8 @@ def _wind(
     azimuth: np.ndarray | float = rng.uniform(0, 2 * np.pi)
     if given.azimuth is not None:
         # By the last period, the rotor has left its initial state.
-        period_time, period_azimuth = _last_period(np.unwrap(given.azimuth), given, samples)
+        turning = _continued(np.unwrap(given.azimuth), samples)
+        period_time, period_azimuth = _last_period(turning, given.step, samples)
         azimuth = np.interp(record.time(WIND_STEP), period_time, period_azimuth)
 
     # `of_turbine` converts the static equilibrium to the turbine's own degrees of freedom.
@@ -347,17 +379,28 @@ def _wind(
     return WindOfInputs(turbine, record, azimuth, given.disk_wind_std, spectra, inputs)
 
 
-def _last_period(
-    series: np.ndarray, given: Realisation, samples: int
-) -> tuple[np.ndarray, np.ndarray]:
+def _continued(azimuth: np.ndarray, samples: int) -> np.ndarray:
+    """Continue an unwrapped azimuth [rad] to a period of `samples` steps, if it is shorter.
+
+    The rotor keeps about its mean speed, and ends the period in its initial position.
+    """
+    gap = samples - len(azimuth)
+    if gap <= 0:
+        return azimuth
+    per_step = (azimuth[-1] - azimuth[0]) / (len(azimuth) - 1)
+    end = azimuth[0] + 2 * np.pi * round(per_step * samples / (2 * np.pi))
+    return np.concatenate([azimuth, np.linspace(azimuth[-1], end, gap + 2)[1:-1]])
+
+
+def _last_period(series: np.ndarray, step: float, samples: int) -> tuple[np.ndarray, np.ndarray]:
     """Return ascending times [s] within a period, and the last values that a series has at them.
 
-    The series has the time steps of `given`, and the period is `samples` steps long.
+    The series has the time `step` [s], and the period is `samples` steps long.
     """
-    last = np.arange(max(given.count - samples, 0), given.count)
+    last = np.arange(max(len(series) - samples, 0), len(series))
     step_in_period = last % samples
     order = np.argsort(step_in_period)
-    return step_in_period[order] * given.step, series[last[order]]
+    return step_in_period[order] * step, series[last[order]]
 
 
 def _forces(result: LoadCaseResult, wind: RecordedWind) -> list[Force]:

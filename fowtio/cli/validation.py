@@ -121,6 +121,9 @@ def validate(
             help="also solve wave records with quadratic drag; default: only without RECORDS",
         ),
     ] = None,
+    causes: Annotated[
+        bool, option("solve a failing load case again with one setting changed at a time")
+    ] = True,
     figures: FIGURES = True,
     images: IMAGES = False,
     pdf: PDF = False,
@@ -153,11 +156,14 @@ def validate(
             discard=discard,
             tolerance=tolerance / 100,
             quadratic_drag=quadratic_drag,
+            causes=causes,
             jobs=jobs,
         )
     else:
         refuse_options(context, "discard tolerance", "a study gives it in table REFERENCES")
-        validation = validate_study(load(model), quadratic_drag=quadratic_drag, jobs=jobs)
+        validation = validate_study(
+            load(model), quadratic_drag=quadratic_drag, causes=causes, jobs=jobs
+        )
     document = validation_document(validation, strict=strict)
     return write_document(document, folder, figures=figures, images=images, pdf=pdf)
 

@@ -179,7 +179,7 @@ _NFREQ = number(whole=True, minimum=MINIMUM_COUNTS["frequency_count"], maximum=2
 _DRAG, _LOW, _SPECTRUM = choice(DRAG_MODELS), choice(LOW_FREQUENCY), choice(WIND_SPECTRA)
 _AVERAGING, _INPUTS = choice(("rotor", "point")), choice(("rotor", "blades"))
 _DRIFT, _LINES = choice((*DRIFT_USES, "members")), choice(("deck", "dynamic", "quasi_static"))
-_SURFACE = choice(SURFACE_DRAG)
+_SURFACE, _SWITCH = choice(SURFACE_DRAG), choice(("deck", "yes", "no"))
 _LOGO = Kind(
     expected="an existing PNG, JPEG or SVG image", read=_read_logo, write=FILE.write, path=True
 )
@@ -235,6 +235,9 @@ class Options:
         _LINES,
         "dynamic or quasi-static mooring; deck: dynamic with a MoorDyn file",
         "deck",
+    )
+    tower_drag: str = entry(
+        "TowerDrag", _SWITCH, "wind loads on the tower of AeroDyn's file; deck: as TwrAero", "deck"
     )
     hull_modes: int | None = entry(
         "HullModes",

@@ -25,7 +25,7 @@ from fowtio.formats.series.read import SeriesSource
 from fowtio.formats.series.spectra import is_frequency_table
 from fowtio.formats.timeseries import TimeSeries
 from fowtio.progress import Progress, entry_point, log
-from fowtio.results.checks import loads_alerts, operating_point_alerts
+from fowtio.results.checks import loads_alerts
 from fowtio.study.references import Reference
 from fowtio.validation.criteria import mean_error
 from fowtio.validation.evaluation import (
@@ -60,6 +60,7 @@ from fowtio.validation.replay.responses import (
     respond_with_quadratic_drag,
     wind_of_thrust,
 )
+from fowtio.validation.replay.start import LEAD_IN, after_lead_in
 from fowtio.validation.replay.transfer import EXCITED, TransferModel, slowest_period, transfer_model
 from fowtio.validation.results import (
     MEAN,
@@ -90,8 +91,6 @@ from model.timeseries.errors import (
 from model.timeseries.estimation import FEWEST, Estimate, choose_segment, estimate
 from model.timeseries.reconstruct import correlation
 
-TRANSIENT = 200.0  # s, at least, of a simulation in a turbulent wind
-SETTLING = 8  # periods, in which a free decay with 5 % of critical damping falls to 8 %
 STILL_WATER = 0.05  # m, σ of the noise of a wave probe: 1 mm at 1:50
 SHORTEST_SEGMENT = 50.0  # s, five wave periods
 MIN_DAMPING = 0.02  # damping ratio that drag gives a resonance at least
@@ -166,10 +165,7 @@ def validate(
             validation, channels=tuple(unable_to_pass(c, reason) for c in validation.channels)
         )
     validation = _reconciled(validation)
-    model_alerts = concerning(operating_point_alerts(operating_points), [reference.case])
-    validation = replace(
-        validation, differences=differences(validation, prediction, [*model_alerts, *alerts])
-    )
+    validation = replace(validation, differences=differences(validation, prediction))
     return replace(
         validation, alerts=(*validation.alerts, *alerts), tables=channel_tables(validation)
     )
@@ -229,7 +225,7 @@ def _compare_records(
     omega = regular_frequency(prediction, records)
     if omega:
         return _compare_regular(prediction, reference, records, omega)
-    needed_duration = FEWEST * _shortest_segment(prediction, records)  # for Welch's method
+    needed_duration = _needed_duration(prediction, records)
     if lacks_waves:
         text = (
             "without the wave elevation there are no RAOs and no replay, and sea state, signs and"
@@ -296,14 +292,15 @@ def _compare_regular(
     )
 
 
-def _shortest_segment(prediction: LoadCaseResult, records: Records) -> float:
-    """Return the minimum length [s] of the segments for Welch's spectral estimate."""
-    shortest = SHORTEST_SEGMENT * records.time_scale
+def _needed_duration(prediction: LoadCaseResult, records: Records) -> float:
+    """Return the time [s] that spectra and a replay need after the discarded transient."""
+    for_spectra = FEWEST * SHORTEST_SEGMENT * records.time_scale  # by Welch's method
     point = prediction.point
     if point.controlled is None and not np.any(prediction.response.excitation.wind_spectrum):
-        return shortest
-    # The wind drives the slowest mode, and a closed-loop replay is started with it.
-    return max(shortest, slowest_period(point.modes, records.names))
+        return for_spectra
+    # The wind drives the slowest mode, of which σ needs two periods after the lead-in.
+    lacking_lead_in = max(LEAD_IN * records.time_scale - records.start * records.step, 0.0)
+    return max(for_spectra, 2 * slowest_period(point.modes, records.names)) + lacking_lead_in
 
 
 def _lacks_waves(prediction: LoadCaseResult, records: Records) -> bool:
@@ -332,7 +329,7 @@ def _compare_spectra(
     # `winds` is the wind of each record and the name of its source, or None if it is unknown.
     winds = recorded_winds(point, records, fields)
 
-    stationary = _without_transient(records, point.modes) if winds else records
+    stationary = after_lead_in(point, records) if winds else records
     segment = _segment(point.modes, stationary)
     model = transfer_model(prediction, records.names, segment, records.step)
     log.info("estimating spectra")
@@ -371,14 +368,6 @@ def _with_slow_drift(linear: Replay, simulated: Replay) -> Replay:
         from_reference=simulated.from_reference,
         spectrum=simulated.spectrum,
     )
-
-
-def _without_transient(records: Records, modes: Modes) -> Records:
-    """Return records without the time in which surge remembers its unknown initial state."""
-    memory = min(SETTLING * slowest_period(modes, ["PtfmSurge"]), records.duration / 4)
-    seconds = max(TRANSIENT * records.time_scale, memory)
-    start = min(round(seconds / records.step), min(map(len, records.waves)) // 2)
-    return replace(records, start=max(records.start, start))
 
 
 def _field_of_deck(deck: Deck, records: Records, heading: float) -> tuple[Path, ...]:
@@ -838,7 +827,8 @@ def _input_error(
     """
     if series is None:
         return NAN
-    recorded = np.sqrt(np.mean([s.var() for s in records.cut(series)]))
+    parts = records.cut(series)
+    recorded = np.sqrt(np.average([s.var() for s in parts], weights=list(map(len, parts))))
     return float(model.std(spectrum) / recorded - 1) if recorded > 0 else NAN
 
 

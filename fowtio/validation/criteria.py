@@ -61,6 +61,11 @@ class Check:
         """The quantity as reports name it."""
         return _LABELS.get(self.quantity, self.quantity)
 
+    @property
+    def key(self) -> tuple[str, str, str]:
+        """What identifies the same check in the comparison of another model."""
+        return self.stage, self.channel, self.quantity
+
     @reported
     def verdict(self) -> str:
         """PASS, INCONCLUSIVE, FAIL or NOT_EVALUATED."""

@@ -54,26 +54,87 @@ class NotCompared:
 
 
 @dataclass(frozen=True, kw_only=True)
-class ExplainedDifference:
-    """The worst check of a channel that exceeds its tolerance, with the evidence on its cause.
+class LocatedDifference:
+    """The worst check of a channel that exceeds its tolerance, and where its difference lies.
 
     Attributes
     ----------
     band : (float, float) or None
         The narrowest range of frequencies with two thirds of the difference [Hz].
-    ranges : frozenset of str
-        Whether it is static, or lies below, at or above the wave frequencies.
     evidence : str
         What the spectra and the replay show.
-    omissions : tuple of str
-        What the model leaves out that affects this channel at these frequencies.
     """
 
     check: Check
     band: tuple[float, float] | None = quantity("Hz")
-    ranges: frozenset[str] = internal()
     evidence: str
-    omissions: tuple[str, ...]
+
+
+@dataclass(frozen=True, kw_only=True)
+class Improvement:
+    """A failed check that a change mends, with the model's value `before` and `after` it.
+
+    For an RAO the values are its errors, and `reference` is zero.
+    """
+
+    check: Check
+    unit: str
+    reference: float = quantity(_UNIT)
+    before: float = quantity(_UNIT)
+    after: float = quantity(_UNIT)
+
+
+@dataclass(frozen=True, kw_only=True)
+class Cause:
+    """A change of the study with which a load case was compared again, and fails fewer checks.
+
+    Attributes
+    ----------
+    subject : str
+        What was changed, such as "line dynamics".
+    setting : str
+        The line of the study that makes the change, or the cells of the row in LOAD CASES.
+    failed_before, failed_after : int
+        The numbers of failed checks.
+    fitted : bool
+        Whether the value in `setting` was chosen to fit the records.
+    doubt : str
+        Why the change is not established as the cause; empty if it is.
+    improvements : tuple of Improvement
+        The checks that no longer fail and whose difference is at most half, the worst first.
+    """
+
+    subject: str
+    setting: str
+    failed_before: int
+    failed_after: int
+    fitted: bool
+    doubt: str
+    improvements: tuple[Improvement, ...]
+
+    @reported
+    def established(self) -> bool:
+        """Whether this change, and no other that was tried, removes most of the difference."""
+        return not self.doubt
+
+
+@dataclass(frozen=True, kw_only=True)
+class CauseSearch:
+    """The result of the experiments with a failing load case.
+
+    Attributes
+    ----------
+    causes : tuple of Cause
+        The changes that help, the best first.
+    tried : tuple of str
+        The subjects of all changes that were solved.
+    unsolved : tuple of str
+        The settings with which the model could not be built or solved.
+    """
+
+    causes: tuple[Cause, ...]
+    tried: tuple[str, ...]
+    unsolved: tuple[str, ...]
 
 
 def verdict_of(cases: Sequence[Case]) -> str:
@@ -290,8 +351,10 @@ class Validation:
         Reference period of the predicted extremes [s].
     alerts : tuple of Alert
         Errors and warnings about the predicted response.
-    differences : tuple of ExplainedDifference
+    differences : tuple of LocatedDifference
         The channels beyond their tolerances.
+    search : CauseSearch or None
+        The experiments with a failing load case; None if none were made.
     tables : tuple of Table
         Errors by channel, those of the RAOs first.
     """
@@ -313,7 +376,8 @@ class Validation:
     findings: tuple[ChannelFinding, ...]
     prediction_duration: float
     alerts: tuple[Alert, ...] = ()
-    differences: tuple[ExplainedDifference, ...] = ()
+    differences: tuple[LocatedDifference, ...] = ()
+    search: CauseSearch | None = None
     tables: tuple[Table, ...] = ()
 
     __repr__ = brief_repr
@@ -336,6 +400,11 @@ class Validation:
     def checks(self) -> tuple[Check, ...]:
         """The checks of all channels."""
         return tuple(check for c in (*self.channels, *self.constant) for check in c.checks)
+
+    @property
+    def causes(self) -> tuple[Cause, ...]:
+        """The changes of the study that were found to help, the best first."""
+        return self.search.causes if self.search else ()
 
     @property
     def evidence(self) -> Case:

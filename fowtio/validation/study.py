@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 from math import inf
@@ -27,9 +27,9 @@ from fowtio.results.checks import operating_point_alerts
 from fowtio.study.building.model import build
 from fowtio.study.references import CALIBRATION, VALIDATION, DecayReference, Reference
 from fowtio.study.study_file import Study, load
+from fowtio.validation.causes.search import with_causes
 from fowtio.validation.comparison import validate
 from fowtio.validation.decay import DecayComparison, compare_decay
-from fowtio.validation.explanation import with_assumptions
 from fowtio.validation.inference.study import InferredCase, infer_study
 from fowtio.validation.reference.records import check_recorded_sea
 from fowtio.validation.replay.responses import ReplayError
@@ -122,6 +122,7 @@ def validate_records(
     discard: float | None = None,
     tolerance: float = Reference.tolerance,
     quadratic_drag: bool = False,
+    causes: bool = True,
     jobs: int = 1,
     progress: Progress | None = None,
 ) -> StudyValidation:
@@ -144,6 +145,8 @@ def validate_records(
         Allowed relative error of RAO, mean and σ.
     quadratic_drag : bool
         Also solve every wave record with quadratic drag.
+    causes : bool
+        Solve a failing load case again with each uncertain condition and switchable part changed.
     jobs : int
         Number of processes that compare load cases.
     progress : callable, optional
@@ -167,25 +170,31 @@ def validate_records(
     """
     paths = [records] if isinstance(records, str | Path) else records
     inferred = infer_study(load(model), paths, Path(folder), discard=discard, tolerance=tolerance)
-    validation = validate_study(inferred.study, quadratic_drag=quadratic_drag, jobs=jobs)
-
-    # Conditions that had to be assumed are possible causes of the differences.
-    cases = {case.name: case for case in inferred.cases}
-    comparisons = []
-    for comparison in validation.comparisons:
-        case = cases[comparison.case]
-        is_parked = case.records[0].parked is not None
-        comparisons.append(with_assumptions(comparison, case.assumptions, is_parked))
+    validation = validate_study(
+        inferred.study,
+        quadratic_drag=quadratic_drag,
+        causes=causes,
+        known={case.name: case.known for case in inferred.cases},
+        jobs=jobs,
+    )
     return replace(
         validation,
-        comparisons=tuple(comparisons),
         not_compared=(*inferred.not_compared, *validation.not_compared),
         inferred=inferred.cases,
     )
 
 
-def validate_study(study: Study, *, quadratic_drag: bool = True, jobs: int = 1) -> StudyValidation:
+def validate_study(
+    study: Study,
+    *,
+    quadratic_drag: bool = True,
+    causes: bool = True,
+    known: Mapping[str, Collection[str]] | None = None,
+    jobs: int = 1,
+) -> StudyValidation:
     """Compare a study with all references that it names; see `validate_records`.
+
+    `known` names, by load case, the conditions that the search for causes must not vary.
 
     Raises
     ------
@@ -220,7 +229,9 @@ def validate_study(study: Study, *, quadratic_drag: bool = True, jobs: int = 1) 
     tasks += [(operating_points, decay) for decay in decays]
     sizes = [len(row.files) for _, row in tasks]
     with workers(min(jobs, max(len(tasks), 1))) as run:
-        compare = partial(_compare_row, quadratic_drag=quadratic_drag)
+        compare = partial(
+            _compare_row, quadratic_drag=quadratic_drag, causes=causes, known=known or {}
+        )
         for row_outcomes in run(compare, tasks, message="%d of %d records compared", sizes=sizes):
             outcomes += row_outcomes
 
@@ -250,7 +261,10 @@ def _assembled(study: Study) -> tuple[OperatingPoints, dict[str, FowtioError]]:
 
 
 def _compare_row(
-    task: tuple[OperatingPoints, Reference | DecayReference], quadratic_drag: bool
+    task: tuple[OperatingPoints, Reference | DecayReference],
+    quadratic_drag: bool,
+    causes: bool,
+    known: Mapping[str, Collection[str]],
 ) -> list[Outcome]:
     """Compare the model with one reference or decay test, omitting seeds that cause an error."""
     operating_points, row = task
@@ -259,7 +273,7 @@ def _compare_row(
             return [compare_decay(operating_points, row)]
         check_recorded_sea(operating_points.model, operating_points.named_case(row.case), row)
         require_plausible(operating_point_alerts(operating_points))
-        return [validate(operating_points, row, quadratic_drag=quadratic_drag)]
+        comparison = validate(operating_points, row, quadratic_drag=quadratic_drag)
     except FowtioError as error:
         seed = _faulty_seed(error, row.files)
         if seed is None or isinstance(row, DecayReference) or len(row.files) == 1:
@@ -267,7 +281,11 @@ def _compare_row(
         # Try again without the faulty seed.
         files, fields = (paths[:seed] + paths[seed + 1 :] for paths in (row.files, row.wind_fields))
         others = operating_points, replace(row, files=files, wind_fields=fields)
-        return [NotCompared((row.files[seed],), error), *_compare_row(others, quadratic_drag)]
+        outcomes = _compare_row(others, quadratic_drag, causes, known)
+        return [NotCompared((row.files[seed],), error), *outcomes]
+    if causes:
+        comparison = with_causes(operating_points, comparison, known.get(row.case, ()))
+    return [comparison]
 
 
 def _faulty_seed(error: FowtioError, files: tuple[Path, ...]) -> int | None:

@@ -29,6 +29,7 @@ from model.dynamics.dofs import Dofs, reindex
 from model.dynamics.force import Force, LinearTerms, NonlinearForce, with_static_stiffness
 from model.dynamics.motion import as_real
 from model.dynamics.periodic_record import PeriodicRecord
+from model.interpolation import interpolate
 
 TOLERANCES = (3e-2, 3e-3)  # of the two passes: last correction of each motion over its size
 MAX_ITERATIONS = 250  # in each pass; ten suffice, unless a motion is both large and lightly damped
@@ -39,7 +40,7 @@ _DEPTH = 150  # earlier iterations that Anderson's method combines
 _MIXING = 0.5  # share of the remaining correction that is applied
 _PASS_MIXING = 1.0
 _PATIENCE = 6  # passes within which Anderson's method must halve the correction
-PULL_DURATION = 120.0  # s at full scale, at the end of a period that has an `InitialPosition`
+PULL_DURATION = 120.0  # s at full scale, at the end of a period that has an `InitialState`
 _PULL_RISE = PULL_DURATION / 12  # s; before that duration, the pull is below 0.02 % of its peak
 _TRIAL_DAMPING = 0.05  # of critical; about that of drag in a decay test
 _TRIAL_DECAYS = 8.0  # time constants of that damping in one period, at most
@@ -51,6 +52,63 @@ class InitialPosition:
 
     rows: NDArray
     values: NDArray
+
+    @property
+    def target(self) -> NDArray:
+        """The required result of `measured`."""
+        return np.concatenate([self.values, np.zeros_like(self.values)])
+
+    def measured(self, motion: NDArray, record: PeriodicRecord) -> NDArray:
+        """Return the positions and velocities (2 k,) of a motion (harmonics, dofs) at time zero."""
+        position = motion.real.sum(axis=0) - motion[0].real / 2  # harmonic 0 is twice the mean
+        velocity = record.rate(motion).real.sum(axis=0)
+        return np.concatenate([self.rows @ position, self.rows @ velocity])
+
+
+@dataclass(frozen=True, eq=False)
+class LeadIn:
+    """The motion starts in the state from which it best follows the beginning of a record.
+
+    A position and a velocity at one instant would not do. The velocity is mostly due to the waves,
+    so a small error in it would start a large slow oscillation.
+
+    Attributes
+    ----------
+    rows : (k, dofs) array
+        The combinations of the motion that were recorded.
+    values : (instants, k) array
+        Their values from time zero, about their means between the lead-in and `end`. An error of
+        the model's mean position then starts no oscillation either.
+    step, end : float
+        Time step and end of the record [s].
+    """
+
+    rows: NDArray
+    values: NDArray
+    step: float
+    end: float
+
+    @property
+    def target(self) -> NDArray:
+        """The result of `measured` that is approached by least squares."""
+        return self._weighted(self.values)
+
+    def measured(self, motion: NDArray, record: PeriodicRecord) -> NDArray:
+        """Return what corresponds to `values` in a motion (harmonics, dofs), as a vector."""
+        time = record.time()
+        series = record.series(motion @ self.rows.T)
+        instants = self.step * np.arange(len(self.values))
+        mean = series[(time > instants[-1]) & (time <= self.end)].mean(axis=0)
+        return self._weighted(interpolate(instants, time, series) - mean)
+
+    def _weighted(self, values: NDArray) -> NDArray:
+        # The first instants count least, because the rotor of the record starts in its own state.
+        ramp = np.linspace(0.0, 1.0, len(values))[:, None]
+        size = np.sqrt(np.mean(self.values**2, axis=0))
+        return (ramp * values / size).ravel()
+
+
+InitialState = InitialPosition | LeadIn
 
 
 @dataclass(frozen=True, eq=False)
@@ -74,7 +132,7 @@ def solve_periodic(
     position: NDArray,
     record: PeriodicRecord,
     results: Mapping[str, Any],
-    start: InitialPosition | None = None,
+    start: InitialState | None = None,
     report: Callable[[str], object] = lambda text: None,
 ) -> PeriodicResponse:
     """Return the periodic response of forces to a record, by harmonic balance.
@@ -95,7 +153,7 @@ def solve_periodic(
         One period of the waves.
     results : mapping
         The `Solution.forces` in the sea state of the record; see `Force.in_time`.
-    start : InitialPosition, optional
+    start : InitialPosition or LeadIn, optional
         Further forces bring the motion there in the last `PULL_DURATION` of the period.
     report : callable, optional
         Receives a line of text on the progress of each iteration.
@@ -106,7 +164,8 @@ def solve_periodic(
         The iteration does not converge, or a force has no value at the motion.
     """
     terms, nonlinear = _split_forces(forces, dofs, position, record, results)
-    if start is not None:  # a free decay converges only with some damping in the linear terms
+    is_decay = isinstance(start, InitialPosition)
+    if start and is_decay:  # it converges only with some damping in the linear terms
         trial = _TrialDamping(batch.take(terms, 0), start, record)
         nonlinear[trial] = dofs
         terms += trial.linear_part
@@ -117,7 +176,7 @@ def solve_periodic(
         """Sum the weak or the other residuals at the motion x, and keep them for the channels."""
         total = np.zeros_like(x)
         for part, force_dofs in nonlinear.items():
-            is_weak = part.weak and (start is None or not part.damps)
+            is_weak = part.weak and not (is_decay and part.damps)
             if is_weak == weak:
                 residuals[part] = _residual(part, reindex(x, dofs, force_dofs))
                 total += reindex(residuals[part][:, : len(force_dofs)], force_dofs, dofs)
@@ -249,7 +308,7 @@ class _TrialDamping(NonlinearForce):
     that never decays, whose drag is so large that it diverges.
     """
 
-    def __init__(self, terms: LinearTerms, start: InitialPosition, record: PeriodicRecord) -> None:
+    def __init__(self, terms: LinearTerms, start: InitialState, record: PeriodicRecord) -> None:
         """Choose a diagonal damping for the DOFs that the initial position prescribes.
 
         The damping only helps a free decay to converge. It is added to the linear terms, and
@@ -271,11 +330,11 @@ class _TrialDamping(NonlinearForce):
 
 
 def _pull_to_start(
-    start: InitialPosition, receptance: NDArray, record: PeriodicRecord
+    start: InitialState, receptance: NDArray, record: PeriodicRecord
 ) -> Callable[[NDArray], NDArray]:
-    """Return a function that corrects a motion (harmonics, dofs) to rest at `start` at time zero.
+    """Return a function that corrects a motion (harmonics, dofs) to begin in the state `start`.
 
-    `start` prescribes the values of the combinations `start.rows` (combinations, dofs) of the DOFs.
+    `start` concerns the combinations `start.rows` (combinations, dofs) of the DOFs.
     Before time zero, the forces exp(t / τ) and t exp(t / τ) act along each. Their phases differ at
     every frequency, so together they can give any mode any position and velocity.
     """
@@ -286,14 +345,12 @@ def _pull_to_start(
     shapes = (taper * exponential, taper * exponential**2)
     responses = np.dstack([shape[:, None, None] * along_rows for shape in shapes])
 
-    def state_at_zero(motion: NDArray) -> NDArray:
-        position = motion.real.sum(axis=0) - motion[0].real / 2  # harmonic 0 is twice the mean
-        velocity = record.rate(motion).real.sum(axis=0)
-        return np.concatenate([start.rows @ position, start.rows @ velocity])
-
-    motion_per_state = responses @ np.linalg.inv(state_at_zero(responses))
-    target_state = np.concatenate([start.values, np.zeros_like(start.values)])
-    return lambda motion: motion + motion_per_state @ (target_state - state_at_zero(motion))
+    measured = np.column_stack([start.measured(x, record) for x in responses.transpose(2, 0, 1)])
+    # Forces and moments differ by orders of magnitude, so the columns are scaled for the inverse.
+    size = np.linalg.norm(measured, axis=0)
+    pull_per_error = np.linalg.pinv(measured / size) / size[:, None]
+    target = start.target
+    return lambda x: x + responses @ (pull_per_error @ (target - start.measured(x, record)))
 
 
 def _fixed_point(

@@ -91,6 +91,11 @@ def _tower_influence(source: InputFile) -> TowerInfluence | None:
     return TowerInfluence(tower=_tower(source), potential=potential, shadow=shadow)
 
 
+def read_tower_drag(path: Path) -> TowerDrag:
+    """Return the tower in a file of AeroDyn 15, whatever TwrAero says; raise FormatError."""
+    return _tower(read_input(path))
+
+
 def _tower(source: InputFile) -> TowerDrag:
     tower = source.table("NumTwrNds")
     return TowerDrag(

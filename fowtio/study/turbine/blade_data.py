@@ -12,7 +12,12 @@ from fowtio.analysis.model import Model
 from fowtio.analysis.turbine.held import HeldTurbine
 from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.errors import CaseError, FormatError, Problem
-from fowtio.formats.deck.aerodyn import air_density_of, dynamic_inflow_of, read_aerodyn
+from fowtio.formats.deck.aerodyn import (
+    air_density_of,
+    dynamic_inflow_of,
+    read_aerodyn,
+    read_tower_drag,
+)
 from fowtio.formats.deck.deck import Deck
 from fowtio.formats.openfast.input import read_input
 from fowtio.study.study_file import Study
@@ -50,6 +55,27 @@ def with_blade_data(
         shear=shear,
     )
     return model, notes
+
+
+def with_tower_drag(model: Model, study: Study, deck: Deck | None) -> Model:
+    """Return a model with the wind loads on the tower that TowerDrag selects.
+
+    Raises
+    ------
+    CaseError, FormatError
+        The study gives no blade data, or AeroDyn's file has no tower.
+    """
+    wanted = study.options.tower_drag
+    if wanted == "deck":
+        return model
+    path = deck.aerodyn if deck else study.parts.aerodyn
+    if model.aerodynamics is None or path is None:
+        text = (
+            f"TowerDrag {wanted} needs AeroDyn's files; name a Deck with them, or an AeroFile"
+        )
+        raise CaseError([Problem(text, study.path)])
+    tower = read_tower_drag(path) if wanted == "yes" else None
+    return replace(model, aerodynamics=replace(model.aerodynamics, tower=tower))
 
 
 def _linearised_shear(study: Study, files: Sequence[LinFiles]) -> tuple[float, list[str | Alert]]:

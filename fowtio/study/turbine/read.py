@@ -23,7 +23,12 @@ from fowtio.formats.openfast.rotor_table import read_rotor_table
 from fowtio.study.obstacles import why_no_operation
 from fowtio.study.rating import Rating
 from fowtio.study.study_file import Study
-from fowtio.study.turbine.blade_data import dynamic_inflow, held_turbine, with_blade_data
+from fowtio.study.turbine.blade_data import (
+    dynamic_inflow,
+    held_turbine,
+    with_blade_data,
+    with_tower_drag,
+)
 from fowtio.study.turbine.generic import generic_controller
 from fowtio.study.turbine.lin_deck import (
     deck_alerts,
@@ -58,6 +63,7 @@ def with_turbine(
     if study.rotor and study.rotor.path:
         study.require_deck("a RotorTable")
     model, notes = with_blade_data(model, study, deck, known, files)
+    model = with_tower_drag(model, study, deck)
     controller, rotor_table = _controller(study, deck)
     closed_loop = isinstance(controller, RotorController) or study.parts.generic_controller
     # `points` has the turbine's matrices at each wind speed of the files, and `rotors` the

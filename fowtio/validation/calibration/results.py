@@ -126,7 +126,7 @@ class Calibration:
     @cached_property
     def validation(self) -> StudyValidation:
         """The calibrated model against all references; calibration cases do not count."""
-        return validate_study(self.study, quadratic_drag=False)
+        return validate_study(self.study, quadratic_drag=False, causes=False)
 
     @property
     def fitted_cases(self) -> list[Case]:

@@ -30,6 +30,7 @@ from fowtio.study.schemas.writing import EditedFile, text_by_schema
 from fowtio.study.study_file import STUDY_FILE, Study, load
 from fowtio.validation.inference.conditions import (
     ASSUMED,
+    INPUT_FILES,
     IRREGULAR,
     REGULAR,
     STILL,
@@ -111,6 +112,11 @@ class InferredCase:
     def assumptions(self) -> dict[str, str]:
         """What was assumed, by the name of the condition."""
         return {n: _ASSUMPTIONS[n] for n, origin in self.origins.items() if origin == ASSUMED}
+
+    @property
+    def known(self) -> frozenset[str]:
+        """The conditions that are neither assumed nor estimated from the channels."""
+        return frozenset(n for n, origin in self.origins.items() if origin == INPUT_FILES)
 
     @property
     def remarks(self) -> tuple[str, ...]:

@@ -19,6 +19,7 @@ from fowtio.validation.reference.sample_statistics import (
     pooled_statistics,
     sample_statistics,
 )
+from fowtio.validation.replay.start import from_recorded_state, initial_state_text
 from fowtio.validation.replay.transfer import MEMORY, TransferModel
 from model import fourier
 from model.hydro.convolution import convolved_radiation
@@ -220,10 +221,11 @@ def replay_simulated(
         What the wind was taken from; empty if it is unknown.
     """
     azimuths = records.rotor.get("Azimuth", [None] * len(winds))
-    simulated = [
-        _simulated(model.prediction, records, k, azimuth=azimuths[k], **wind)
+    realisations = [
+        _realisation(model.prediction, records, k, azimuth=azimuths[k], **wind)
         for k, wind in enumerate(winds)
     ]
+    simulated = [_simulated(model.prediction, given, len(winds)) for given in realisations]
     series = [_compared(one, records) for one in simulated]
     by_record = tuple(sample_statistics(one, records.step, model.names) for one in series)
     means = [
@@ -248,6 +250,7 @@ def replay_simulated(
             "the wave elevation",
             *([f"the wind, from {source}"] if source else []),
             *(["the azimuth of the rotor"] if "Azimuth" in records.rotor else []),
+            *dict.fromkeys(initial_state_text(given) for given in realisations if given.lead_in),
         ),
         statistics_by_record=by_record,
         random_fraction=np.minimum(ratio(random_variance, statistics.std**2), 1.0),
@@ -259,17 +262,20 @@ def replay_simulated(
     )
 
 
-def _simulated(
-    result: LoadCaseResult, records: Records, k: int, **wind: Any
-) -> dict[str, np.ndarray]:
-    """Simulate all channels in the waves of record k; `wind` holds attributes of `Realisation`."""
-    log.info(f"simulating record {k + 1} of {len(records.waves)}")
+def _realisation(result: LoadCaseResult, records: Records, k: int, **wind: Any) -> Realisation:
+    """Return what the replay takes from record k; `wind` holds attributes of `Realisation`."""
     waves = records.waves[k]
-    realisation = Realisation(count=len(waves), step=records.step, seed=k, elevation=waves, **wind)
+    given = Realisation(count=len(waves), step=records.step, seed=k, elevation=waves, **wind)
+    return from_recorded_state(result, given, records, k)
+
+
+def _simulated(result: LoadCaseResult, given: Realisation, count: int) -> dict[str, np.ndarray]:
+    """Simulate all channels in the `_realisation` of one of `count` records."""
+    log.info(f"simulating record {given.seed + 1} of {count}")
     try:
-        return simulate_channels(result, realisation)
+        return simulate_channels(result, given)
     except ModelError as error:
-        raise ReplayError(f"the simulation of the model fails: {error}", k) from error
+        raise ReplayError(f"the simulation of the model fails: {error}", given.seed) from error
 
 
 def _compared(series: Mapping[str, np.ndarray], records: Records) -> np.ndarray:
@@ -379,11 +385,11 @@ def respond_with_quadratic_drag(
     if radiation_memory is not None:
         system = replace(system, hydro=convolved_radiation(system.hydro, *radiation_memory))
         variants["memory"] = replace(result, point=replace(model.point, system=system))
+    count = len(records.waves)
+    realisations = [_realisation(result, records, k) for k in range(count)]
     responses = {}
     for name, variant in variants.items():
-        series = [
-            _compared(_simulated(variant, records, k), records) for k in range(len(records.waves))
-        ]
+        series = [_compared(_simulated(variant, given, count), records) for given in realisations]
         spectra = estimate(records.cut_waves, series, records.step, model.segment)
         responses[name] = RecordsResponse(std=spectra.std, rao=spectra.energy_rao, series=series)
     return responses

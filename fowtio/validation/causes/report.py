@@ -1,0 +1,109 @@
+"""What a report says about the causes of failed comparisons."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from fowtio.alerts import FAIL, first_few
+from fowtio.report.quantities import display_unit
+from fowtio.report.table import Table, columns
+from fowtio.validation.criteria import RAO, Check
+from fowtio.validation.results import Cause, Improvement, Validation
+
+UNEXPLAINED = "unexplained"
+METHOD = (
+    "A failing load case is solved again with one condition or part of the model changed at a time."
+    " The changes whose prediction comes closer to the records are then compared with them in full."
+    " A change is established as the cause if it removes most failed checks, at least halves their"
+    " differences, and no other change does so. The verdict remains that of the model as given."
+)
+
+
+def _searched(comparisons: Sequence[Validation]) -> list[Validation]:
+    return [comparison for comparison in comparisons if comparison.search is not None]
+
+
+def causes_table(comparisons: Sequence[Validation]) -> Table | None:
+    """Return each change that helps, and each case that none explains; None without a search."""
+    rows = []
+    for comparison in _searched(comparisons):
+        for cause in comparison.causes:
+            counts = f"{cause.failed_before} → {cause.failed_after}"
+            largest = _improvement(cause.improvements[0])
+            finding = _finding(cause)
+            rows.append((comparison.title, cause.subject, finding, counts, largest, cause.setting))
+        if not comparison.causes:
+            failed = sum(check.verdict == FAIL for check in comparison.checks)
+            rows.append((comparison.title, "–", UNEXPLAINED, str(failed), "–", "–"))
+    if not rows:
+        return None
+    note = "The verdict is that of the model as given, without these changes."
+    headings = columns(
+        "Case | Change of | Finding | Failed checks",
+        "Largest difference that it removes | Line of the study",
+    )
+    title = "Causes found by experiment"
+    return Table(name="causes", title=title, columns=headings, rows=tuple(rows), note=note)
+
+
+def _finding(cause: Cause) -> str:
+    if not cause.established:
+        return f"helps, but is not established, because {cause.doubt}"
+    return "cause; the value is fitted, so confirm it" if cause.fitted else "cause"
+
+
+def _improvement(improvement: Improvement) -> str:
+    """Give the model's value in a check before and after a change, with that of the reference."""
+    check = improvement.check
+    if check.stage == RAO:
+        before, after = 100 * improvement.before, 100 * improvement.after
+        return f"RAO error of {check.channel}: {before:.0f} → {after:.0f} %"
+    unit, factor = display_unit(improvement.unit)
+    before, after, reference = (
+        factor * value for value in (improvement.before, improvement.after, improvement.reference)
+    )
+    values = f"{before:z.3g} → {after:z.3g} {unit} (reference: {reference:z.3g})".replace("-", "−")
+    return f"{check.label} of {check.channel}: {values}"
+
+
+def tried(comparisons: Sequence[Validation]) -> list[str]:
+    """Return a sentence on all that was tried for each failing load case."""
+    sentences = []
+    for comparison in _searched(comparisons):
+        assert comparison.search is not None
+        text = f"{comparison.title}: {', '.join(comparison.search.tried) or 'nothing'}."
+        if unsolved := comparison.search.unsolved:
+            text += f" The model has no solution with: {'; '.join(unsolved)}."
+        sentences.append(text)
+    return sentences
+
+
+def cause_of(comparison: Validation, check: Check) -> str:
+    """Return the changes that mend one failed check, for a table cell."""
+    if comparison.search is None:
+        return "not sought"
+    subjects = [
+        cause.subject if cause.established else f"possibly {cause.subject}"
+        for cause in comparison.causes
+        if any(improvement.check.key == check.key for improvement in cause.improvements)
+    ]
+    return "; ".join(subjects) or UNEXPLAINED
+
+
+def summary(comparisons: Sequence[Validation]) -> str:
+    """Return in a few sentences what the search has found; empty without a search."""
+    cases_by_subject: dict[str, list[str]] = {}
+    unexplained = []
+    for comparison in _searched(comparisons):
+        established = [cause.subject for cause in comparison.causes if cause.established]
+        for subject in established:
+            cases_by_subject.setdefault(subject, []).append(comparison.title)
+        if not established:
+            unexplained.append(comparison.title)
+    sentences = [
+        f"A change of the {subject} removes most of the failures in {first_few(titles)}."
+        for subject, titles in cases_by_subject.items()
+    ]
+    if unexplained:
+        sentences.append(f"No cause was established for {first_few(unexplained)}.")
+    return " ".join(sentences)

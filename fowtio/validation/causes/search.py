@@ -1,0 +1,281 @@
+"""The search: all changes are screened by a fast prediction, and the best are compared in full.
+
+Only a full comparison with the records can name a cause.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import dataclass, field, replace
+from typing import NamedTuple
+
+import numpy as np
+
+from fowtio.alerts import FAIL
+from fowtio.analysis.analyse import solve_cases
+from fowtio.analysis.load_case_points import OperatingPoints, assemble_model
+from fowtio.analysis.model import Model
+from fowtio.analysis.results import LoadCaseResult
+from fowtio.errors import FowtioError
+from fowtio.progress import log, silenced
+from fowtio.study.building.model import build
+from fowtio.validation.causes.changes import Change, Condition, conditions, other_states, switches
+from fowtio.validation.causes.misfit import Misfit, misfit_of
+from fowtio.validation.comparison import validate
+from fowtio.validation.results import Cause, CauseSearch, Improvement, Validation
+from model.dynamics.settings import MINIMUM_COUNTS, Settings
+
+_REFINEMENTS = 3  # secant steps for the value of a condition
+_MOST_COMPARED = 3  # changes that are compared in full
+_SMALLEST_GAIN = 0.5  # of the misfit; a check adds 0.7 to it when it just fails
+_RIVAL_GAIN = 0.5  # of the gain of a better change
+_ESTABLISHED = 0.5  # share of the failed checks that a switch must remove
+_ESTABLISHED_FITTED = 0.75  # the same for a fitted value, which can imitate another cause
+
+
+class _Screened(NamedTuple):
+    """A change with the values (checks,) that the model is expected to have after it."""
+
+    change: Change
+    values: np.ndarray
+
+
+class _Compared(NamedTuple):
+    """A change with the result of its full comparison, and which checks (checks,) it mends."""
+
+    change: Change
+    values: np.ndarray
+    removed: np.ndarray
+    added: int
+    failed: int
+
+
+def with_causes(
+    points: OperatingPoints, comparison: Validation, known: Collection[str] = ()
+) -> Validation:
+    """Return a comparison with the `search` for the causes of its failed checks, if it has any.
+
+    `points` has the model, which must have been built from a study, and the compared load case.
+    The conditions that are `known` from the input of the runs are not varied.
+    """
+    failed = sum(check.verdict == FAIL for check in comparison.checks)
+    if not failed:
+        return comparison
+    experiments = _Experiments(points, comparison)
+    screened = experiments.screen_all(known)
+    compared = list(experiments.compare_best(screened))
+    misfit = experiments.misfit
+    helpful = [c for c in compared if _helps(c, misfit, failed)]
+    helpful.sort(key=lambda c: (misfit.of(c.values), c.failed))
+    # Of several settings of one subject, such as two sets of DOFs, the best is reported.
+    best = {c.change.subject: c for c in reversed(helpful)}
+    helpful = [c for c in helpful if best[c.change.subject] is c]
+    causes = tuple(_cause(c, helpful, misfit, comparison, failed) for c in helpful)
+    subjects = dict.fromkeys(s.change.subject for s in screened)
+    unsolved = dict.fromkeys(experiments.unsolved)
+    search = CauseSearch(causes=causes, tried=tuple(subjects), unsolved=tuple(unsolved))
+    return replace(comparison, search=search)
+
+
+@dataclass(eq=False)
+class _Experiments:
+    """Solves changed copies of the load case of a comparison, and notes those without solution."""
+
+    points: OperatingPoints
+    comparison: Validation
+    unsolved: list[str] = field(default_factory=list)
+    models: dict[Change, Model] = field(default_factory=dict)
+
+    def __post_init__(self) -> None:
+        # The screening needs only differences, in which the same few wind records cancel.
+        self.settings = replace(
+            self.points.settings,
+            realisations=2 * MINIMUM_COUNTS["realisations"],
+            del_method="dirlik",
+            standard_errors=False,
+        )
+        case = self.points.named_case(self.comparison.case)
+        self.unchanged = self._solved(Change(subject="", setting="", case=case))
+        self.misfit = misfit_of(self.comparison, self.unchanged)
+        self.before = self.misfit.predicted(self.unchanged)
+
+    def _assembled(self, change: Change, settings: Settings) -> OperatingPoints:
+        if change.study is not None and change not in self.models:
+            self.models[change] = build(replace(change.study, cases=(change.case,)))
+        return assemble_model(self.models.get(change, self.points.model), [change.case], settings)
+
+    def _solved(self, change: Change) -> LoadCaseResult:
+        with silenced():
+            return solve_cases(self._assembled(change, self.settings))[0]
+
+    def _shift(self, change: Change) -> np.ndarray | None:
+        """Return by how much a change moves the model's values (checks,); None if it fails."""
+        log.info(f"seeking the cause in {self.comparison.case}: {change.subject}")
+        try:
+            shift = self.misfit.predicted(self._solved(change)) - self.before
+        except FowtioError:
+            self.unsolved.append(change.setting)
+            return None
+        if change.subject == "turbulence":
+            shift *= self.misfit.follows_turbulence
+        return np.nan_to_num(shift)
+
+    def screen_all(self, known: Collection[str]) -> list[_Screened]:
+        """Return each switch, and the best value of each condition, with the expected values."""
+        # An infinite error of σ marks a channel that moves only in the model.
+        constant = [c.name for c in self.comparison.constant if np.isinf(c.prediction.std_error)]
+        screened = []
+        for change in (
+            *switches(self.unchanged, constant),
+            *other_states(self.unchanged.case, known),
+        ):
+            if (shift := self._shift(change)) is not None:
+                screened.append(_Screened(change, self.misfit.expected(self.before, shift)))
+        for condition in conditions(self.unchanged, known):
+            if tried := self._fitted(condition):
+                screened.append(min(tried, key=lambda s: float(self.misfit.of(s.values))))
+        return screened
+
+    def _fitted(self, condition: Condition) -> list[_Screened]:
+        """Seek the value of a condition with the least misfit, by Broyden's secant method."""
+        misfit, coordinates = self.misfit, condition.coordinates
+        units = np.eye(coordinates.shape[1])
+        probes = [int(np.linalg.norm(coordinates - unit, axis=1).argmin()) for unit in units]
+        shifts = {k: s for k in probes if (s := self._shift(condition.changes[k])) is not None}
+        if len(shifts) < len(probes):
+            return []
+
+        slopes = np.linalg.pinv(coordinates[probes]) @ np.array(list(shifts.values()))
+        position, shift = np.zeros(len(units)), np.zeros_like(self.before)
+        for _ in range(_REFINEMENTS):
+            values = misfit.expected(self.before, shift + (coordinates - position) @ slopes)
+            best = int(misfit.of(values).argmin())
+            if best in shifts or not _promises(values[best], misfit):
+                break
+            if (solved := self._shift(condition.changes[best])) is None:
+                break
+            step = coordinates[best] - position
+            slopes = slopes + np.outer(step, solved - shift - step @ slopes) / (step @ step)
+            position, shift, shifts[best] = coordinates[best], solved, solved
+        return [
+            _Screened(condition.changes[k], misfit.expected(self.before, shift))
+            for k, shift in shifts.items()
+        ]
+
+    def compare_best(self, screened: Sequence[_Screened]) -> Iterator[_Compared]:
+        """Yield the full comparisons of the most promising changes.
+
+        A change is left out if one that was compared mends the same checks much better.
+        """
+        misfit = self.misfit
+        promising = [s for s in screened if _promises(s.values, misfit)]
+        promising.sort(key=lambda s: float(misfit.of(s.values)))
+        compared: list[_Compared] = []
+        for change, values in promising:
+            is_outdone = any(
+                _gain(values, misfit) < _RIVAL_GAIN * _gain(other.values, misfit)
+                and not (_mended(values, misfit) & ~other.removed).any()
+                for other in compared
+            )
+            if len(compared) == _MOST_COMPARED or is_outdone:
+                continue
+            if result := self._compared(change):
+                compared.append(result)
+                yield result
+
+    def _compared(self, change: Change) -> _Compared | None:
+        """Compare the changed model with the records; None if that fails or finds new faults."""
+        log.info(f"comparing {self.comparison.case} with {change.setting}")
+        original, misfit = self.comparison, self.misfit
+        try:
+            with silenced():
+                points = self._assembled(change, self.points.settings)
+                after = validate(points, original.reference, quadratic_drag=False)
+        except FowtioError:
+            self.unsolved.append(change.setting)
+            return None
+        # A check that has merely vanished, as with a replay that does not converge, is not mended.
+        lost_replay = {c.stage for c in original.checks} - {c.stage for c in after.checks}
+        if lost_replay or (after.evidence.has_errors and not original.evidence.has_errors):
+            return None
+
+        failing = {check.key for check in after.checks if check.verdict == FAIL}
+        failed_before = {check.key for check in original.checks if check.verdict == FAIL}
+        values = misfit.values_in(after)
+        no_longer_fails = np.array([check.key not in failing for check in misfit.checks])
+        removed = _mended(values, misfit) & no_longer_fails
+        return _Compared(change, values, removed, len(failing - failed_before), len(failing))
+
+
+def _gain(values: np.ndarray, misfit: Misfit) -> float:
+    return float(misfit.of(misfit.model) - misfit.of(values))
+
+
+def _mended(values: np.ndarray, misfit: Misfit) -> np.ndarray:
+    """Return the failed checks (checks,) whose difference other values reduce by half or more.
+
+    A check that merely slips below its limit shows nothing about the cause of its difference.
+    """
+    return misfit.fails & (misfit.relative(values) <= misfit.relative(misfit.model) / 2)
+
+
+def _promises(values: np.ndarray, misfit: Misfit) -> bool:
+    """Whether the estimated values after a change are worth a closer look."""
+    closer = misfit.relative(values) < 0.7 * misfit.relative(misfit.model)
+    return _gain(values, misfit) > _SMALLEST_GAIN and bool((closer & misfit.fails).any())
+
+
+def _helps(compared: _Compared, misfit: Misfit, failed: int) -> bool:
+    """Whether a change removes clearly more failures than it adds, and lowers the misfit."""
+    fewer_failures = compared.failed < failed and compared.removed.sum() > 2 * compared.added
+    return bool(fewer_failures) and _gain(compared.values, misfit) > _SMALLEST_GAIN
+
+
+def _cause(
+    compared: _Compared,
+    helpful: Sequence[_Compared],
+    misfit: Misfit,
+    comparison: Validation,
+    failed: int,
+) -> Cause:
+    """Return a change that helps as a cause, with the reason if it is not established."""
+    units = {c.name: c.unit for c in (*comparison.channels, *comparison.constant)}
+    worst_first = np.argsort(-misfit.relative(misfit.model))
+    improvements = tuple(
+        Improvement(
+            check=misfit.checks[k],
+            unit=units[misfit.checks[k].channel],
+            reference=float(misfit.reference[k]),
+            before=float(misfit.model[k]),
+            after=float(compared.values[k]),
+        )
+        for k in worst_first
+        if compared.removed[k]
+    )
+    return Cause(
+        subject=compared.change.subject,
+        setting=compared.change.setting,
+        failed_before=failed,
+        failed_after=compared.failed,
+        fitted=bool(compared.change.fitted),
+        doubt=_doubt(compared, helpful, misfit, failed),
+        improvements=improvements,
+    )
+
+
+def _doubt(compared: _Compared, helpful: Sequence[_Compared], misfit: Misfit, failed: int) -> str:
+    """Return why a change that helps is not established as the cause; empty if it is."""
+    change, removed = compared.change, compared.removed
+    needed = _ESTABLISHED_FITTED if change.fitted else _ESTABLISHED
+    if failed - compared.failed < needed * failed or removed.sum() < _ESTABLISHED * failed:
+        return "it leaves too many checks failing"
+    # With as many free numbers as mended channels, a fit succeeds whatever the cause is.
+    channels = {check.channel for check, ok in zip(misfit.checks, removed, strict=True) if ok}
+    if len(channels) <= change.fitted:
+        return "a fitted value can mend so few channels by chance"
+    for other in helpful:
+        mends_the_same = (other.removed & removed).sum() >= _ESTABLISHED * removed.sum()
+        is_comparable = _gain(other.values, misfit) > 0.8 * _gain(compared.values, misfit)
+        if other is not compared and mends_the_same and is_comparable:
+            return f"a change of the {other.change.subject} helps as much"
+    return ""
