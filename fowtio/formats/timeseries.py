@@ -4,11 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
+from itertools import compress
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
 import numpy as np
 
+from fowtio.alerts import first_few
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format
 from model.describe import brief_repr
@@ -42,6 +44,8 @@ class TimeSeries:
         Missing values of a table, which `data` interpolates linearly.
     notes : tuple of str
         What the reader omitted or assumed.
+    invalid : tuple of str
+        Channels of the file that are left out, because they contain NaN or infinity.
     """
 
     time: np.ndarray
@@ -53,6 +57,7 @@ class TimeSeries:
     trailing_bytes: int = 0
     gaps: tuple[Gap, ...] = ()
     notes: tuple[str, ...] = ()
+    invalid: tuple[str, ...] = ()
 
     __repr__ = brief_repr
 
@@ -114,6 +119,10 @@ class TimeSeries:
 
     def _index(self, name: str) -> int:
         lower = [n.lower() for n in self.names]
+        if name.lower() in map(str.lower, self.invalid):
+            hint = "Was the simulation unstable? A study can exclude the channel in table CHANNELS"
+            found = f"NaN or infinity in {name}"
+            raise FormatError(self.source, expected="finite numbers", found=found, hint=hint)
         if name.lower() not in lower:
             raise FormatError(
                 self.source, expected=f"a channel {name}", found=", ".join(self.names[:12]) + " ..."
@@ -131,6 +140,8 @@ def checked_series(
 ) -> TimeSeries:
     """Return a time series after the checks that all formats share.
 
+    A channel with NaN or infinity is left out, so that it is an error only for those who need it.
+
     Parameters
     ----------
     time : (n,) array
@@ -141,36 +152,40 @@ def checked_series(
     Raises
     ------
     FormatError
-        Time does not ascend, a value is not finite, or a name stands for two different channels.
+        Time does not ascend, no channel is finite, or a name stands for two different channels.
     """
-    for k in np.flatnonzero(np.diff(time) <= 0):
+    for k in np.flatnonzero(~(np.diff(time) > 0)):
         raise FormatError(
             path, expected="time that ascends", found=f"{time[k + 1]:g} s after {time[k]:g} s"
         )
-    for column in np.flatnonzero(~np.isfinite(data).all(axis=0)).tolist():
-        raise FormatError(
-            path, expected="finite numbers", found=f"NaN or infinity in {names[column]}"
-        )
     # A name may occur twice, regardless of case, only if both columns have the same values.
-    lower = [name.lower() for name in names]
-    if len(set(lower)) < len(lower):
-        repeated = next(k for k, name in enumerate(lower) if name in lower[:k])
-        original = lower.index(lower[repeated])
-        if not np.array_equal(data[:, original], data[:, repeated]):
-            raise FormatError(
-                path,
-                expected="channels of different names",
-                found=f"{names[repeated]} twice with different values",
-            )
+    first_columns: dict[str, int] = {}
+    for column, name in enumerate(names):
+        first = first_columns.setdefault(name.lower(), column)
+        if first != column and not np.array_equal(data[:, first], data[:, column], equal_nan=True):
+            found = f"{name} twice with different values"
+            raise FormatError(path, expected="channels of different names", found=found)
+
+    is_finite = np.isfinite(data).all(axis=0)
+    invalid = tuple(compress(names, ~is_finite))
+    notes: tuple[str, ...] = ()
+    if invalid:
+        if not is_finite.any():
+            found = f"NaN or infinity in {invalid[0]}"
+            raise FormatError(path, expected="finite numbers", found=found)
+        data = data[:, is_finite]
+        notes = (f"channels with NaN or infinity are omitted: {first_few(invalid)}",)
     for array in (time, data):
         array.setflags(write=False)
     return TimeSeries(
         time=time,
         data=data,
-        names=tuple(names),
-        units=tuple(units),
+        names=tuple(compress(names, is_finite)),
+        units=tuple(compress(units, is_finite)),
         description=description,
         source=str(path),
+        notes=notes,
+        invalid=invalid,
     )
 
 

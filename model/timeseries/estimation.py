@@ -40,7 +40,7 @@ class Estimate:
     segment : float
         Length of the segments [s].
     std, mean : (channels,) array
-        Standard deviations and means of the outputs over all records.
+        Standard deviations and means of the outputs over all records, weighted by their lengths.
     scatter : (channels,) array
         Standard deviation of `std` from record to record, relative.
     """
@@ -188,7 +188,8 @@ def estimate(
     # The statistics (records, channels) in the time domain. One record alone has no scatter.
     stds = np.array([y.std(axis=0) for y in outputs])
     means = np.array([y.mean(axis=0) for y in outputs])
-    pooled = np.sqrt((stds**2).mean(axis=0))
+    lengths = [len(y) for y in outputs]
+    pooled = np.sqrt(np.average(stds**2, axis=0, weights=lengths))
     with np.errstate(divide="ignore", invalid="ignore"):
         scatter = (
             stds.std(axis=0, ddof=1) / pooled if len(stds) > 1 else np.full(stds.shape[1], np.nan)
@@ -202,7 +203,7 @@ def estimate(
         segment=segment,
         std=pooled,
         scatter=scatter,
-        mean=means.mean(axis=0),
+        mean=np.average(means, axis=0, weights=lengths),
     )
 
 

@@ -44,6 +44,11 @@ def displacement_by(rotation: np.ndarray, point: Sequence[float]) -> np.ndarray:
     return Rotation.from_rotvec(rotation).apply(point) - point
 
 
+def in_inertial_axes(tilted: np.ndarray, angles: np.ndarray) -> np.ndarray:
+    """Convert vectors (t, 3) from the axes of a body with roll, pitch and yaw (t, 3) [rad]."""
+    return Rotation.from_euler("xyz", angles).apply(tilted)
+
+
 def at_origin(
     elevation: np.ndarray, step: float, probe: Sequence[float], waves: Propagation
 ) -> np.ndarray:
@@ -78,10 +83,11 @@ def wave_spectrum(records: Sequence[np.ndarray], step: float) -> tuple[np.ndarra
     length = min(length, *map(len, records))
     options = {"nperseg": length, "noverlap": 3 * length // 4}
     estimates = (scipy.signal.welch(record, **options) for record in records)
-    density = np.mean([psd for _, psd in estimates], axis=0)
+    weights = [len(record) for record in records]
+    density = np.average([psd for _, psd in estimates], axis=0, weights=weights)
     omega = fourier.harmonics(length, step)
     d_omega = omega[1]
-    density *= np.mean([r.var() for r in records]) / (density.sum() * d_omega)
+    density *= np.average([r.var() for r in records], weights=weights) / (density.sum() * d_omega)
 
     first = np.flatnonzero(density > 1e-2 * density.max())[0]
     last = np.flatnonzero(density > 1e-4 * density.max())[-1]

@@ -22,6 +22,7 @@ _FEWEST_WAVES = 4
 _SMOOTH = 0.03  # IEC's turbulence has more than 0.1
 _KAIMAL_LENGTH = 340.2  # m, of the longitudinal turbulence above a height of 60 m
 _FASTEST_TURBULENCE = 2.0  # Hz, about what remains after the interpolation in a wind field
+_NOMINAL_ROUNDING = 0.001  # relative
 _SAME_CLASS = 0.05  # the standard error of σ of one hour at 12 m/s; classes are 14 % apart
 _HEADINGS = np.radians(np.arange(-175.0, 181.0, 5.0))
 _OBLIQUE = np.radians(7.5)  # the mean yaw and the heel in wind turn the motions by less
@@ -93,22 +94,29 @@ def is_smooth(wind: NDArray, step: float) -> bool:
     return not len(roughness) or bool(np.quantile(roughness, 0.25) <= _SMOOTH * wind.std())
 
 
-def turbulence_class(speed: float, std: float, duration: float) -> str | None:
+def sampled_fraction(speed: float, duration: float) -> float:
+    """Return the expected σ of a wind at a speed [m/s] in a duration [s], over its whole σ."""
+    # The Kaimal spectrum has the fraction (1 + 6 f L / U)^(-2/3) of its variance above f.
+    hertz = np.array([0.5 / duration, _FASTEST_TURBULENCE])
+    above_slowest, above_fastest = (1 + 6 * hertz * _KAIMAL_LENGTH / speed) ** (-2 / 3)
+    return float(np.sqrt(above_slowest - above_fastest))
+
+
+def turbulence_class(speed: float, std: float, duration: float | None) -> str | None:
     """Return the class of IEC's normal turbulence model that a recorded wind has, if any.
 
     `speed` and `std` [m/s] are those of records of a duration [s]. A record lacks the slowest and
     fastest part of the Kaimal spectrum, unless its wind field was scaled to make up for that.
+    Without a duration, `std` is a nominal value, which must be that of the class.
     """
-    # The Kaimal spectrum has the fraction (1 + 6 f L / U)^(-2/3) of its variance above f.
-    hertz = np.array([0.5 / duration, _FASTEST_TURBULENCE])
-    above_slowest, above_fastest = (1 + 6 * hertz * _KAIMAL_LENGTH / speed) ** (-2 / 3)
-    whole_std = std / np.sqrt(above_slowest - above_fastest)
+    whole_std = std if duration is None else std / sampled_fraction(speed, duration)
+    allowed = _NOMINAL_ROUNDING if duration is None else _SAME_CLASS
     errors = {}  # the smaller error counts, because the wind field may or may not be scaled
     for name in ("A+", "A", "B", "C"):
         nominal = turbulence_sigma(name, "NTM", speed)
         errors[name] = min(abs(std / nominal - 1), abs(whole_std / nominal - 1))
     nearest = min(errors, key=errors.__getitem__)
-    return nearest if errors[nearest] < _SAME_CLASS else None
+    return nearest if errors[nearest] < allowed else None
 
 
 def wave_heading(

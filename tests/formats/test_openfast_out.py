@@ -85,8 +85,6 @@ def test_damaged_binary_headers(tmp_path):
         (6, "<i", 0, "counts"),
         (2, "<i", 2000, "values of"),
         (18, "<d", np.nan, "finite"),
-        (26, "<f", 0.0, "slopes"),
-        (26, "<f", np.nan, "slopes"),
         (18, "<d", -0.05, "ascends"),
         (50, "<i", -5, "values of"),
     ):
@@ -96,11 +94,22 @@ def test_damaged_binary_headers(tmp_path):
             read(tmp_path, bytes(bad))
 
 
+@pytest.mark.parametrize("slope", [0.0, np.nan, np.inf])
+def test_a_channel_without_a_valid_scale_is_left_out(tmp_path, slope):
+    content = bytearray(outb_bytes(TIME, DATA, NAMES, UNITS, 2))
+    whole = read(tmp_path, bytes(content))
+    struct.pack_into("<f", content, 26, slope)
+    series = read(tmp_path, bytes(content))
+    assert (series.invalid, series.names) == (whole.names[:1], whole.names[1:])
+    np.testing.assert_array_equal(series.data, whole.data[:, 1:])
+
+
 def test_nan_in_doubles_names_the_channel(tmp_path):
     data = DATA.copy()
     data[17, 1] = np.nan
-    with pytest.raises(FormatError, match="TwrBsMyt"):
-        read(tmp_path, outb_bytes(TIME, data, NAMES, UNITS, 3))
+    series = read(tmp_path, outb_bytes(TIME, data, NAMES, UNITS, 3))
+    with pytest.raises(FormatError, match="NaN or infinity in TwrBsMyt"):
+        series.channel("TwrBsMyt")
 
 
 def text(delimiter="\t", units=True, title=True):
@@ -138,7 +147,7 @@ def test_text_in_other_dress(tmp_path, dress):
     np.testing.assert_array_equal(read(tmp_path, body).data, read(tmp_path, plain).data)
 
 
-@pytest.mark.parametrize("bad", ["NaN", "*********", "1.5E", "1 2"])
+@pytest.mark.parametrize("bad", ["none", "1.5E", "1 2"])
 def test_text_names_the_bad_line(tmp_path, bad):
     lines = text().split("\n")
     lines[30] = lines[30].rsplit("\t", 1)[0] + "\t" + bad

@@ -65,7 +65,7 @@ def test_a_folder_gives_each_run_once(oc4_folder, tmp_path):
     (tmp_path / "b").mkdir()
     shutil.copy(oc4_folder / "reference/decay_heave.outb", tmp_path / "a.outb")
     fowtio.convert(tmp_path / "a.outb", tmp_path / "a.out")
-    for name in ("a.MD.out", "a.MD.Line1.out", "b/run.out"):
+    for name in ("a.MD.out", "a.MD.Line1.out", "a.SEA.out", "a.ADsk.out", "a.BD2.out", "b/run.out"):
         shutil.copy(tmp_path / "a.out", tmp_path / name)
     (tmp_path / "slurm-7.out").write_text("OpenFAST terminated normally.\n")
     assert find_records([tmp_path, tmp_path / "*.outb"]) == [

@@ -30,6 +30,11 @@ class HubWind:
     ----------
     speed, std : float
         Mean and standard deviation [m/s].
+    nominal_speed : float or None
+        The mean speed for which a turbulent wind was made, at its own reference height [m/s].
+    grid_std, grid_duration : float
+        σ over all points [m/s] and the whole time [s] of a wind field. It exceeds `std` if the hub
+        lies between grid points, because interpolation averages the turbulence.
     heading : float
         Direction of propagation, counter-clockwise from +x [rad].
     shear : float
@@ -42,6 +47,9 @@ class HubWind:
 
     speed: float = 0.0
     std: float = 0.0
+    nominal_speed: float | None = None
+    grid_std: float = 0.0
+    grid_duration: float = 0.0
     heading: float = 0.0
     shear: float = 0.0
     omitted: tuple[str, ...] = ()
@@ -148,10 +156,14 @@ def _of_field(source: InputFile, height: float, duration: float) -> HubWind:
     # The direction of the mean wind is rounded to 0.1 degrees.
     angle = float(np.radians(np.degrees(np.arctan2(v.mean(), u.mean())).round(1)))
     along = u * np.cos(angle) + v * np.sin(angle)
+    along_in_grid = field.velocity[..., :2] @ np.array([np.cos(angle), np.sin(angle)], np.float32)
     # `grid` keeps the geometry of the field, with only its first time step.
     return HubWind(
         speed=float(along.mean()),
         std=float(along.std()),
+        nominal_speed=field.mean_speed,
+        grid_std=float(np.sqrt(along_in_grid.var(axis=0, dtype=float).mean())),
+        grid_duration=float(np.ptp(field.time)),
         heading=_heading(source) + angle,
         shear=_shear(field),
         grid=replace(field, time=field.time[:1], velocity=field.velocity[:1].copy()),
@@ -192,7 +204,13 @@ def _hawc(source: InputFile, height: float, duration: float) -> HubWind:
             centre *= source.number("SFx")
         speed += float(centre.mean())
         std = float(centre.std())
-    return HubWind(speed=speed, std=std, heading=_heading(source), shear=shear)
+    return HubWind(
+        speed=speed,
+        std=std,
+        nominal_speed=source.number("URef"),
+        heading=_heading(source),
+        shear=shear,
+    )
 
 
 def _user(source: InputFile, height: float, duration: float) -> HubWind:
@@ -211,6 +229,7 @@ def _bladed_native(source: InputFile, height: float, duration: float) -> HubWind
     return HubWind(
         speed=speed * (height / reference) ** shear,
         std=intensity * speed,
+        nominal_speed=speed,
         heading=0.0 - direction,
         shear=shear,
         omitted=("upflow",) if abs(upflow) > _NEGLIGIBLE else (),

@@ -8,6 +8,7 @@ Source of the binary layout: WrBinFAST in the NWTC Library's documentation (litt
 
 from __future__ import annotations
 
+import re
 import struct
 from dataclasses import replace
 from pathlib import Path
@@ -23,6 +24,7 @@ from fowtio.formats.text import number_table, numbers, read_bytes, read_lines
 from fowtio.formats.timeseries import TimeSeries, checked_series, series_format
 
 SHORT_NAME = 10  # characters of a name and unit in FileFmtID 1 to 3
+_INVALID = re.compile(r"[-+]?(nan|inf|infinity)|\*+", re.IGNORECASE)  # as Fortran writes them
 _LOW, _RANGE = -32768, 65535  # of 16-bit integers
 _WITH_TIME, _WITHOUT_TIME, _UNCOMPRESSED, _LONG_NAMES = 1, 2, 3, 4
 
@@ -110,7 +112,7 @@ def _read_binary(path: Path, content: bytes) -> TimeSeries:
     else:
         time_start, time_step = buffer.finite_pair("first time and time step")
     if file_id != _UNCOMPRESSED:
-        with np.errstate(invalid="ignore"):  # NaN is refused below
+        with np.errstate(invalid="ignore"):  # a channel with NaN is left out below
             slope = buffer.take("<f4", channels, "channel slopes").astype(float)
             offset = buffer.take("<f4", channels, "channel offsets").astype(float)
 
@@ -126,13 +128,9 @@ def _read_binary(path: Path, content: bytes) -> TimeSeries:
     if file_id != _WITH_TIME:  # only now is the number of samples known to fit the file
         time = time_start + time_step * np.arange(samples)
     if file_id != _UNCOMPRESSED:
-        if np.any(slope == 0) or not np.all(np.isfinite([slope, offset])):
-            raise FormatError(
-                path,
-                expected="finite channel slopes other than zero and offsets",
-                found="zero, NaN or infinity",
-            )
-        data = (packed - offset) / slope
+        # A channel with NaN or infinity has no valid scale.
+        is_scaled = np.isfinite([slope, offset]).all(axis=0) & (slope != 0)
+        data = (packed - offset) / np.where(is_scaled, slope, np.nan)
     else:
         data = packed.astype(float)
     series = checked_series(path, time, data, names[1:], units[1:], description)
@@ -162,12 +160,26 @@ def _read_text(path: Path) -> TimeSeries:
 
     while not lines[-1].strip() or "was closed on" in lines[-1]:  # HydroDyn's closing line
         lines.pop()
-    table, _ = number_table(path, lines[first:], first + 1, (len(names),), "a row of time series")
+    rows, invalid_columns = _without_invalid_numbers(lines[first:])
+    table, _ = number_table(path, rows, first + 1, (len(names),), "a row of time series")
     if not table.size:
         raise FormatError(path, first, expected="rows of numbers", found="none")
+    table[:, [k for k in invalid_columns if k < len(names)]] = np.nan
     return checked_series(
         path, table[:, 0], table[:, 1:], names[1:], units[1:], " ".join(lines[:head]).strip()
     )
+
+
+def _without_invalid_numbers(lines: list[str]) -> tuple[list[str], set[int]]:
+    """Return lines with zeros for NaN, infinity and overflows, and the columns that had these."""
+    rows, columns = list(lines), set()
+    for row, line in enumerate(lines):
+        if "n" in line or "N" in line or "*" in line:  # much faster than the pattern
+            cells = line.split()
+            invalid = {k for k, cell in enumerate(cells) if _INVALID.fullmatch(cell)}
+            rows[row] = " ".join("0" if k in invalid else cell for k, cell in enumerate(cells))
+            columns |= invalid
+    return rows, columns
 
 
 def _columns(line: str) -> list[str]:

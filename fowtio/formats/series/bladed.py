@@ -58,7 +58,7 @@ def read_bladed(path: str | Path) -> TimeSeries:
     )
     omitted = ", ".join(file.name for file in headers if file not in groups)
     note = f"output groups without this time axis are omitted: {omitted}"
-    return replace(series, notes=(note,)) if omitted else series
+    return replace(series, notes=(*series.notes, note)) if omitted else series
 
 
 def bladed_files(path: Path) -> list[Path]:

@@ -17,9 +17,9 @@ WIND_Y = "Wind1VelY"
 ROTOR_WIND = "RotorWind"  # of `fowtio simulate`: the rotor-effective wind speed less its mean
 ERROR, NOTE = "error", "note"
 _ALIASES = {
-    "PtfmSurge": r"PtfmTDx[it]?|(?:B1|PRP)Surge|Surge",
-    "PtfmSway": r"PtfmTDy[it]?|(?:B1|PRP)Sway|Sway",
-    "PtfmHeave": r"PtfmTDz[it]?|(?:B1|PRP)Heave|Heave",
+    "PtfmSurge": r"PtfmTDxi?|(?:B1|PRP)Surge|Surge",
+    "PtfmSway": r"PtfmTDyi?|(?:B1|PRP)Sway|Sway",
+    "PtfmHeave": r"PtfmTDzi?|(?:B1|PRP)Heave|Heave",
     "PtfmRoll": r"PtfmRDxi?|(?:B1|PRP)Roll|Roll",
     "PtfmPitch": r"PtfmRDyi?|(?:B1|PRP)Pitch|Pitch",
     "PtfmYaw": r"PtfmRDzi?|(?:B1|PRP)Yaw|Yaw",
@@ -130,10 +130,12 @@ def file_channels(
     Raises
     ------
     FormatError
-        With all channels whose unit is missing, unknown or of another dimension.
+        With all channels whose unit is missing, unknown or of another dimension, or for a wanted
+        channel with NaN or infinity.
     """
     # OpenFAST gives the unit INVALID to a channel that it cannot compute.
     present = [n for n, u in zip(series.names, series.units, strict=True) if u != "INVALID"]
+    present += series.invalid  # the series raises an error if one of these is wanted
     channels, findings, problems = {}, [], []
     for name, unit in units.items():
         if (column := find_channel(name, present, given)) is None:

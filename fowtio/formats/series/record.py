@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path, PureWindowsPath
 from typing import TYPE_CHECKING
@@ -22,19 +22,29 @@ from fowtio.formats.series.channels import (
     ChannelName,
     FileChannel,
     file_channels,
+    find_channel,
 )
 from fowtio.formats.series.hawc2 import HAWC2, hawc2_files
 from fowtio.formats.timeseries import Gap, TimeSeries
 from fowtio.formats.units import channel_unit, froude_factor
 from model.conventions import PLATFORM_DOFS
 from model.loads.channels import MOTION_CHANNELS, ROTOR_CHANNELS
-from model.timeseries.measurement import GAP, Propagation, at_origin, displacement_by, resample
+from model.timeseries.measurement import (
+    GAP,
+    Propagation,
+    at_origin,
+    displacement_by,
+    in_inertial_axes,
+    resample,
+)
 
 if TYPE_CHECKING:
     from fowtio.formats.series.read import SeriesSource
 
 PLATFORM = dict(MOTION_CHANNELS[dof] for dof in PLATFORM_DOFS)
 NEVER_ZEROED = (*ROTOR_CHANNELS, "RtAeroMxh", WIND, WIND_Y)
+# ElastoDyn's translations along the tilted axes of the platform, which mix surge, sway and heave
+_TILTED = {"PtfmSurge": "PtfmTDxt", "PtfmSway": "PtfmTDyt", "PtfmHeave": "PtfmTDzt"}
 ZEROED, MEAN_REMOVED = "zeroed", "mean"
 MIN_SAMPLES = 100  # for statistics
 MAX_GAPS = 0.02  # of the duration; interpolating that much lowers σ by up to 1 %
@@ -144,7 +154,9 @@ def read_record(
     rotation_units = dict(list(PLATFORM.items())[3:])
     needs_transfer = any(recording.sensor) and any(name in units for name in translations)
     needed_units = {**rotation_units, **units} if needs_transfer else units
-    origins, findings = file_channels(series, needed_units, recording.channels)
+    series, findings = _with_inertial_translations(series, needed_units, recording.channels)
+    origins, channel_findings = file_channels(series, needed_units, recording.channels)
+    findings += channel_findings
 
     # From here on, values and times are in SI units at full scale.
     scale, ratio = recording.scale, recording.density_ratio
@@ -210,6 +222,49 @@ def _read(source: SeriesSource, recording: RecordSetup) -> TimeSeries:
     unit = channel_unit(row.unit) if row.unit else None
     seconds = (row.factor or 1.0) * unit[1] if unit else row.factor
     return read_timeseries(source, sheet=recording.sheet, time=row.name, seconds=seconds)
+
+
+def _with_inertial_translations(
+    series: TimeSeries, wanted: Mapping[str, str], given: Sequence[ChannelName]
+) -> tuple[TimeSeries, list[ChannelFinding]]:
+    """Add the wanted translations that a series has only along tilted axes, or note why it cannot.
+
+    `given` is the study's table CHANNELS, whose rows take precedence.
+    """
+    assigned = {row.channel.lower() for row in given}
+    lacking = [
+        name
+        for name, tilted in _TILTED.items()
+        if name in wanted
+        and name.lower() not in assigned
+        and not find_channel(name, (*series.names, *series.invalid), given)
+        and find_channel(tilted, series.names, given)
+    ]
+    if not lacking:
+        return series, []
+
+    units = {_TILTED.get(name, name): unit for name, unit in PLATFORM.items()}
+    columns, _ = file_channels(series, units, given)
+    if missing := [name for name in units if name not in columns]:
+        text = (
+            "it is not compared, because {} is along a tilted axis of the platform, and the"
+            f" conversion needs {', '.join(missing)}"
+        )
+        return series, [ChannelFinding(NOTE, name, text.format(_TILTED[name])) for name in lacking]
+
+    motions = np.column_stack([series.channel(c.name) * c.factor for c in columns.values()])
+    inertial = dict(zip(_TILTED, in_inertial_axes(motions[:, :3], motions[:, 3:]).T, strict=True))
+    sources = {column.name for column in columns.values()}
+    gaps = [g._replace(channel=n) for n in lacking for g in series.gaps if g.channel in sources]
+    series = replace(
+        series,
+        data=np.column_stack([series.data, *(inertial[name] for name in lacking)]),
+        names=(*series.names, *lacking),
+        units=(*series.units, *["m"] * len(lacking)),
+        gaps=(*series.gaps, *gaps),
+    )
+    text = "it is converted from PtfmTDxt, PtfmTDyt and PtfmTDzt with the rotations of the platform"
+    return series, [ChannelFinding(NOTE, name, text) for name in lacking]
 
 
 def _inside(source: str, time: np.ndarray, window: tuple | None, setting: str) -> np.ndarray:

@@ -18,7 +18,8 @@ from fowtio.formats.series.columns import Columns, first_rows, read_columns
 from fowtio.formats.series.record import RecordSetup
 from fowtio.formats.units import channel_unit, frequency_unit, froude_factor
 
-_ABSCISSA = re.compile(r"(wave[ _]?)?(f|freq\w*\.?|omega|period\w*)", re.IGNORECASE)
+_ANGULAR = r"omega|ω|(angular|circular)[ _]?freq\w*\.?"
+_ABSCISSA = re.compile(rf"(wave[ _]?)?(f|freq\w*\.?|period\w*|{_ANGULAR})", re.IGNORECASE)
 _SUFFIX = re.compile(r"([ _](rao|psd|spectrum|amplitude|amp|magnitude))+$", re.IGNORECASE)
 _PSD = re.compile(r"(.+?)(?:\^?2|²)[ *·]*(/ ?Hz|s/rad|/ ?\(?rad/s\)?)", re.IGNORECASE)
 _RAO = re.compile(r"(.+)/ ?(m|cm|mm|ft)")
@@ -156,6 +157,10 @@ def _frequencies(table: Columns) -> tuple[np.ndarray, np.ndarray]:
     abscissa, unit = table.values[:, 0], table.units[0]
     rows = np.flatnonzero(abscissa > 0)
     factor = frequency_unit(unit)  # None for periods
+    # Radians have no dimension, so only the name tells whether 1/s means Hz or rad/s.
+    is_angular = re.search(_ANGULAR, table.names[0], re.IGNORECASE)
+    if factor and is_angular and "hz" not in unit.lower():
+        factor = 1.0
     if factor is None and channel_unit(unit) != ("time", 1.0):
         expected = f"the unit Hz, rad/s or s for {table.names[0]}"
         raise FormatError(table.source, expected=expected, found=unit or "none")

@@ -61,7 +61,7 @@ def table_series(table: Columns, time: str = "", seconds: float = 0.0) -> TimeSe
             y[marked] = np.nan
     gaps = [gap for name, y in zip(names, data.T, strict=True) for gap in _fill(name, times, y)]
     series = checked_series(table.source, times, data, names, units, table.description)
-    return replace(series, gaps=tuple(gaps), notes=tuple(notes))
+    return replace(series, gaps=tuple(gaps), notes=(*notes, *series.notes))
 
 
 def _default_time_column(table: Columns) -> int:

@@ -201,6 +201,10 @@ def _simulate(run: RunInput, trim: Trim, program: Path) -> dict[str, np.ndarray]
             f"the simulation diverged, see {output}. Try a smaller step with --set DT=VALUE."
         )
     series = read_timeseries(output)
+    if series.invalid:
+        raise ModelError(
+            f"the simulation gave NaN or infinity in {series.invalid[0]}, see {output}."
+        )
     return {"Time": series.time, **dict(zip(series.names, series.data.T, strict=True))}
 
 

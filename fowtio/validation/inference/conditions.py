@@ -8,14 +8,21 @@ from math import isclose, remainder, tau
 from pathlib import Path
 
 from model.environment.current import Current
+from model.timeseries.recognition import sampled_fraction
 from model.turbine.aero.aerodynamics import Parked
 
 STILL, REGULAR, WHITE_NOISE, IRREGULAR = "still", "regular", "white_noise", "irregular"
 INPUT_FILES, CHANNELS, ASSUMED = "input files", "channels", "assumed"
+TURBSIM_SUMMARY, TURBSIM_INPUT, WIND_FIELD = "TurbSim summary", "TurbSim input", "wind field"
+# The origins of the turbulence, from the best evidence to the worst
+TURBULENCE_ORIGINS = (TURBSIM_SUMMARY, TURBSIM_INPUT, WIND_FIELD, INPUT_FILES, CHANNELS)
 
 _ANGLE = 0.03  # rad; closer directions are one condition
 _ROUNDING = 0.01  # relative difference of quantities that do not scatter
-_MEAN_WIND_SCATTER = 0.7  # m/s, of the means of seeds; bins of wind speed are 1 or 2 m/s apart
+_NOMINAL_ROUNDING = 0.002  # relative difference of the wind speeds that input files state
+_MEAN_WIND_SCATTER = 0.3  # m/s, of the means of seeds; 11, 11.4 and 12 m/s are usual load cases
+_PARTIAL_MEAN = 0.12  # relative; a record may cover only a part of its wind field
+_GRID_SCATTER = 0.1  # relative, of σ over a whole field; IEC classes differ by 12 to 17 %
 _INTENSITY_SCATTER = 0.3  # relative, between seeds of ten minutes
 
 
@@ -65,6 +72,10 @@ class WindOfRecord:
     ----------
     speed, std : float
         Mean and σ [m/s].
+    nominal_speed : float or None
+        The mean speed for which a turbulent wind was made, if its files state it [m/s].
+    duration : float or None
+        The time over which σ was measured [s]; None for a nominal σ.
     excess : float
         By which the mean after the transient exceeds that of the whole record [m/s]. The latter is
         closer to the wind speed for which the seed was made.
@@ -73,6 +84,8 @@ class WindOfRecord:
     """
 
     speed: float = 0.0
+    nominal_speed: float | None = None
+    duration: float | None = None
     excess: float = 0.0
     std: float = 0.0
     heading: float = 0.0
@@ -81,15 +94,34 @@ class WindOfRecord:
 
     def is_like(self, other: WindOfRecord) -> bool:
         """Whether the winds of two records differ by no more than seeds of one condition do."""
-        scatter = _MEAN_WIND_SCATTER if self.std else 0.0
-        # Less `excess`, these are the means of the whole records, including their transients.
-        speeds = self.speed - self.excess, other.speed - other.excess
+        if self.nominal_speed and other.nominal_speed:
+            same_speed = isclose(self.nominal_speed, other.nominal_speed, rel_tol=_NOMINAL_ROUNDING)
+        else:
+            scatter = _MEAN_WIND_SCATTER if self.std else 0.0
+            # Less `excess`, these are the means of the whole records, including their transients.
+            speeds = self.speed - self.excess, other.speed - other.excess
+            same_speed = isclose(*speeds, rel_tol=_ROUNDING, abs_tol=scatter)
+        is_sampled = self.duration or other.duration
         return (
-            isclose(*speeds, rel_tol=_ROUNDING, abs_tol=scatter)
-            and isclose(self.std, other.std, rel_tol=_INTENSITY_SCATTER)
+            same_speed
+            and isclose(
+                self.std, other.std, rel_tol=_INTENSITY_SCATTER if is_sampled else _ROUNDING
+            )
             and _same_direction(self.heading, other.heading)
             and isclose(self.shear or 0.0, other.shear or 0.0, abs_tol=_ROUNDING)
         )
+
+    def mean_scatter(self, speed: float) -> float:
+        """Return by how much this recorded wind can differ from the `speed` of its field [m/s]."""
+        return _PARTIAL_MEAN * speed + self.std / 2
+
+    def can_have_std(self, std: float) -> bool:
+        """Whether this measured wind can be a sample of one with a standard deviation [m/s]."""
+        if not (self.std and self.duration):
+            return std <= _ROUNDING * self.speed
+        scatter = _GRID_SCATTER if self.field else _INTENSITY_SCATTER
+        lowest = sampled_fraction(self.speed, self.duration) - scatter
+        return lowest * std <= self.std <= (1 + scatter) * std
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -113,7 +145,8 @@ class RecordConditions:
     discard, duration : float
         The initial transient, and the length of the record with it [s].
     origins : mapping
-        INPUT_FILES, CHANNELS or ASSUMED, by the name of each condition.
+        INPUT_FILES, CHANNELS or ASSUMED, by the name of each condition. That of the turbulence is
+        one of TURBULENCE_ORIGINS.
     remarks : tuple of str
         Sentences on input files that were not used, or that differ from the model.
     excitation, response : str

@@ -14,7 +14,13 @@ from fowtio.formats.text import find_paths
 # These name a whole record even if they are damaged. HAWC2 and Bladed have further files beside.
 _RECORD_SUFFIXES = (".outb", ".sel", ".$pj")
 _AMBIGUOUS_SUFFIXES = (".out", ".csv", ".tsv", ".xlsx", ".nc")  # WAMIT also writes .out files
-_OF_MODULE = re.compile(r"(\.(AD|BD\d|HD|IfW|MAP|MD|SD|SeaSt|SrvD|UA)(\..+)?|^Line\d+)\.out$")
+# A module adds its abbreviation to the name of the run, often with the number of a rotor, blade,
+# line or rod, as in main.SEA.out, main.BD2.out and main.MD.Line1.out.
+_MODULES = (
+    "AA|AD|ADsk|BD|ED|ExtInfw|ExtLd|ExtPtfm|FEAM|HD|IceD|IceF|IfW|MAP|MD|Orca|SD|SEA|SeaSt|SED|SlD"
+    "|SrvD|UA"
+)
+_OF_MODULE = re.compile(rf"(\.({_MODULES})\d*([._].+)?|^(Line|Rod|Body)\d+)\.out$")
 
 
 def find_records(paths: Sequence[str | Path]) -> list[Path]:

@@ -64,10 +64,8 @@ def channel_conditions(record: Record, model: Model, discard: float | None) -> R
     Raises
     ------
     ModelError
-        The record is too short, has invalid numbers, or is not stationary.
+        The record is too short, or is not stationary.
     """
-    if not all(np.isfinite(values).all() for values in record.values.values()):
-        raise ModelError("it contains invalid numbers, as after a numerical instability")
     start, end = record.time[[0, -1]]
     if discard is None:
         discard = default_discard(record, model.time_scale)
@@ -171,7 +169,11 @@ def _infer_wind(channels: Channels, record: Record, origins: dict[str, str]) -> 
     # so the result also keeps the `excess` of the mean after the transient over it.
     whole = record.values[WIND] + 1j * record.values.get(WIND_Y, 0.0)
     excess = along.mean() - abs(whole.mean())
-    return WindOfRecord(speed=along.mean(), excess=excess, std=along.std(), heading=heading)
+    origins["turbulence"] = CHANNELS
+    duration = len(along) * record.step
+    return WindOfRecord(
+        speed=along.mean(), excess=excess, std=along.std(), duration=duration, heading=heading
+    )
 
 
 def _infer_sea(

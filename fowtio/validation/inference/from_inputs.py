@@ -24,16 +24,17 @@ from fowtio.validation.inference.conditions import (
     REGULAR,
     STILL,
     WHITE_NOISE,
+    WIND_FIELD,
     RecordConditions,
     SeaOfRecord,
     WindOfRecord,
 )
+from fowtio.validation.inference.from_turbsim import with_turbsim
 from model.environment.current import Current
 from model.environment.sea import SeaState, wave_spectrum
 from model.turbine.aero.aerodynamics import Parked
 
 _SEA_MISMATCH = 0.1  # relative, at least; second-order waves and cut-offs change a sea by less
-_WIND_MISMATCH = 0.12  # relative; a record may cover only a part of its wind field
 _HEADING_MISMATCH = np.radians(25.0)  # a floater in a cross wind yaws by less
 _AT_HUB = 0.03  # of the hub height; the mean wind speed then differs by 0.5 %
 _MODULES = ("CompElast", "CompSub", "CompMooring")
@@ -151,39 +152,57 @@ def _with_wind(conditions: RecordConditions, primary: Path, model: Model) -> Rec
     """Return the conditions with the hub wind of the deck `primary`.
 
     ModelError is raised if the recorded wind contradicts the deck. If the wind file cannot be read,
-    the recorded wind is extrapolated to the hub instead.
+    TurbSim's files give the wind, or else the recorded wind is extrapolated to the hub.
     """
     main = read_module(primary, PRIMARY)
-    recorded = conditions.wind
     is_recorded = conditions.origins["wind"] == CHANNELS  # and not merely assumed
-    hub, field = HubWind(), None
-    if main.integer("CompInflow") and main.integer("CompAero"):
-        inflow = deck_inflow(main)
-        if inflow is None:
-            raise ModelError(f"{primary.name} names no wind that can be read")
-        hub_height = model.structure.hub_height
-        height = inflow.input.number("WindVziList", hub_height)  # of InflowWind's wind output
-        if is_recorded and height > 0 and not isclose(height, hub_height, rel_tol=_AT_HUB):
-            conditions = replace(conditions, wind_height=height)  # it was not recorded at the hub
-        height_ratio = hub_height / (conditions.wind_height or hub_height)
-        try:
-            hub, field = inflow.at_hub(hub_height, main.number("TMax")), inflow.field
-        except FormatError:  # wind files are large, and often deleted
-            if not (recorded and is_recorded):
-                raise
-            at_hub = replace(recorded, speed=recorded.speed * height_ratio**model.shear)
-            return _with_direction(conditions, at_hub, inflow.heading)
-        if recorded and is_recorded:
-            _require_same_wind(recorded, hub, height_ratio, inflow.path)
-    elif recorded and recorded.speed and not main.integer("CompInflow"):
-        raise ModelError(f"{primary.name} has no wind, but the record has {recorded.speed:.3g} m/s")
+    recorded = conditions.wind if is_recorded else None
+    if not (main.integer("CompInflow") and main.integer("CompAero")):
+        if recorded and recorded.speed and not main.integer("CompInflow"):
+            speed = f"{recorded.speed:.3g} m/s"
+            raise ModelError(f"{primary.name} has no wind, but the record has {speed}")
+        return _with_hub_wind(conditions, HubWind(), None)
 
+    inflow = deck_inflow(main)
+    if inflow is None:
+        raise ModelError(f"{primary.name} names no wind that can be read")
+    hub_height = model.structure.hub_height
+    height = inflow.input.number("WindVziList", hub_height)  # of InflowWind's wind output
+    if is_recorded and height > 0 and not isclose(height, hub_height, rel_tol=_AT_HUB):
+        conditions = replace(conditions, wind_height=height)  # it was not recorded at the hub
+    height_ratio = hub_height / (conditions.wind_height or hub_height)
+    try:
+        hub = inflow.at_hub(hub_height, main.number("TMax"))
+    except FormatError:  # wind files are large, and often deleted
+        if recorded:
+            at_hub = replace(recorded, speed=recorded.speed * height_ratio**model.shear)
+            conditions = _with_direction(conditions, at_hub, inflow.heading)
+        conditions = with_turbsim(conditions, hub_height, inflow)
+        if not recorded and conditions.origins["wind"] != INPUT_FILES:
+            raise
+        return conditions
+    if recorded:
+        _require_same_wind(recorded, hub, height_ratio, inflow.path)
+    return with_turbsim(_with_hub_wind(conditions, hub, inflow.field), hub_height, inflow)
+
+
+def _with_hub_wind(
+    conditions: RecordConditions, hub: HubWind, field: Path | None
+) -> RecordConditions:
+    """Return the conditions with the wind of an InflowWind file, and of the `field` it names."""
     wind = WindOfRecord(
-        speed=hub.speed, std=hub.std, heading=hub.heading, shear=hub.shear, field=field
+        speed=hub.speed,
+        nominal_speed=hub.nominal_speed,
+        std=hub.grid_std or hub.std,
+        duration=hub.grid_duration or conditions.duration,
+        heading=hub.heading,
+        shear=hub.shear,
+        field=field,
     )
+    origins = {**conditions.origins, "turbulence": WIND_FIELD if field else INPUT_FILES}
     # `released` names the channel of a free decay. A record in wind does not count as one.
     released = "" if wind.speed else conditions.released
-    conditions = replace(conditions, wind=wind, released=released)
+    conditions = replace(conditions, wind=wind, released=released, origins=origins)
     return _mark_from_inputs(conditions, "wind", "wind direction", "wind shear")
 
 
@@ -197,9 +216,8 @@ def _require_same_wind(
     """
     expected_x = hub.speed / height_ratio**hub.shear * np.cos(hub.heading)
     recorded_x = recorded.speed * np.cos(recorded.heading)
-    allowed = _WIND_MISMATCH * hub.speed + recorded.std / 2
-    only_record_varies = recorded.std and not hub.std
-    if not isclose(expected_x, recorded_x, abs_tol=allowed) or only_record_varies:
+    has_mean = abs(recorded_x - expected_x) <= recorded.mean_scatter(hub.speed)
+    if not (has_mean and recorded.can_have_std(hub.std)):
         raise ModelError(
             f"{file.name} gives {hub.speed:.3g} m/s with σ = {hub.std:.2g} m/s, but"
             f" the record has {recorded.speed:.3g} and {recorded.std:.2g} m/s"

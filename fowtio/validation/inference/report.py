@@ -9,7 +9,7 @@ import numpy as np
 from fowtio.alerts import first_few
 from fowtio.report.quantities import unique_labels
 from fowtio.report.table import Table, table_of, transposed
-from fowtio.validation.inference.conditions import CHANNELS, INPUT_FILES, REGULAR, STILL
+from fowtio.validation.inference.conditions import ASSUMED, CHANNELS, INPUT_FILES, REGULAR, STILL
 from fowtio.validation.inference.study import InferredCase
 
 
@@ -25,7 +25,7 @@ def conditions_table(cases: Sequence[InferredCase]) -> Table | None:
         }
         for case in cases
     ]
-    note = "T50 is the period that halves the variance of the waves, about 0.9 Tp."
+    note = "Half of the wave energy lies above the median period, which is about 0.9 Tp."
     if not rows:
         return None
     return table_of("conditions", "Conditions of the records", transposed(rows), note)
@@ -36,7 +36,7 @@ def _waves(case: InferredCase) -> str:
     sea = case.sea
     if sea.kind == STILL:
         return case.kind
-    size = f"Hs {sea.height:.3g} m, T50 {sea.period:.3g} s"
+    size = f"Hs {sea.height:.3g} m, median period {sea.period:.3g} s"
     if sea.kind == REGULAR:
         # The stored height is 4 σ, which is √2 times the height of a regular wave.
         size = f"H {sea.height / np.sqrt(2):.3g} m, T {sea.period:.3g} s"
@@ -74,8 +74,8 @@ def origins_table(cases: Sequence[InferredCase]) -> Table | None:
         {
             "Case": case.name,
             "Files": first_few(labels[record.file] for record in case.records),
-            "Read from input files": _from(case, INPUT_FILES),
-            "Inferred from channels": _from(case, CHANNELS),
+            "Read from input files": _from_files(case),
+            "Inferred from channels": _from_channels(case),
             "Assumed": ", ".join(case.assumptions.values()) or "–",
         }
         for case in cases
@@ -83,8 +83,18 @@ def origins_table(cases: Sequence[InferredCase]) -> Table | None:
     return table_of("origins", "Origins of the conditions", transposed(rows))
 
 
-def _from(case: InferredCase, wanted: str) -> str:
-    return ", ".join(name for name, origin in case.origins.items() if origin == wanted) or "–"
+def _from_files(case: InferredCase) -> str:
+    """List the conditions from files; the turbulence says from which kind of file."""
+    names = [
+        name if origin == INPUT_FILES else f"{name} ({origin})"
+        for name, origin in case.origins.items()
+        if origin not in (CHANNELS, ASSUMED)
+    ]
+    return ", ".join(names) or "–"
+
+
+def _from_channels(case: InferredCase) -> str:
+    return ", ".join(name for name, origin in case.origins.items() if origin == CHANNELS) or "–"
 
 
 def remarks(cases: Sequence[InferredCase]) -> list[str]:
@@ -117,5 +127,6 @@ def conditions_data(case: InferredCase) -> dict:
         "wind_heading": case.wind.heading,
         "rotor": _rotor(case),
         "origins": case.origins,
+        "assumptions": case.assumptions,
         "remarks": case.remarks,
     }

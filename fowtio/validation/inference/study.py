@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from itertools import count, product, takewhile
+from itertools import count, product
 from math import remainder, tau
 from pathlib import Path
 from typing import Any
@@ -16,7 +15,7 @@ from fowtio.alerts import first_few
 from fowtio.analysis.load_case import Operation
 from fowtio.analysis.load_case_points import steady_case
 from fowtio.analysis.model import Model
-from fowtio.atomic import path_inside, slug, write_file
+from fowtio.atomic import path_inside, write_file
 from fowtio.errors import FowtioError, ModelError
 from fowtio.formats.openfast.edit import relative_path
 from fowtio.formats.series.record import RecordSetup, read_record
@@ -30,9 +29,11 @@ from fowtio.study.schemas.writing import EditedFile, text_by_schema
 from fowtio.study.study_file import STUDY_FILE, Study, load
 from fowtio.validation.inference.conditions import (
     ASSUMED,
+    CHANNELS,
     IRREGULAR,
     REGULAR,
     STILL,
+    TURBULENCE_ORIGINS,
     WHITE_NOISE,
     RecordConditions,
     SeaOfRecord,
@@ -41,6 +42,8 @@ from fowtio.validation.inference.conditions import (
 from fowtio.validation.inference.files import find_records, primary_file
 from fowtio.validation.inference.from_channels import TELLING_CHANNELS, channel_conditions
 from fowtio.validation.inference.from_inputs import with_inputs
+from fowtio.validation.inference.from_turbsim import with_turbsim
+from fowtio.validation.inference.names import case_names, common_start
 from fowtio.validation.results import NotCompared
 from model.timeseries.recognition import turbulence_class
 
@@ -50,12 +53,14 @@ _ASSUMPTIONS = {
     "wave spreading": "long-crested waves",
     "current": "the current of the model",
     "wind": "no wind",
+    "turbulence": "the turbulence of the hub channel (probably too low)",
     "wind direction": "wind along x",
     "wind shear": "the wind shear of the model",
     "yaw error": "no yaw error",
     "rotor state": "the state of the rotor",
     "blade pitch": "the pitch of the parked blades",
 }
+_OF_WIND = ("wind", "turbulence", "wind direction", "wind shear")
 _SEA_NAMES = {
     STILL: "still water",
     REGULAR: "regular waves",
@@ -81,11 +86,11 @@ class InferredCase:
 
     @property
     def turbulence(self) -> str | float | None:
-        """The IEC class that fits an operating turbine's wind, or else the recorded intensity."""
+        """The IEC class that fits an operating turbine's wind, or else the intensity."""
         wind, first = self.wind, self.records[0]
         if not wind.std:
             return None
-        iec_class = turbulence_class(wind.speed, wind.std, first.duration - first.discard)
+        iec_class = turbulence_class(wind.speed, wind.std, wind.duration)
         return iec_class if iec_class and first.parked is None else _rounded(wind.std / wind.speed)
 
     @property
@@ -102,15 +107,23 @@ class InferredCase:
             without_effect += ["wave heading", "wave spreading"]
         if not self.wind.speed:
             without_effect += ["wind direction", "wind shear", "yaw error", "rotor state"]
+        if not self.wind.std:
+            without_effect.append("turbulence")
         if self.records[0].parked is None or self.records[0].released:
             without_effect.append("blade pitch")
-        known = self.records[0].origins
+        of_wind = _with_best_wind(self.records)[0].origins
+        known = {**self.records[0].origins, **{n: of_wind[n] for n in _OF_WIND if n in of_wind}}
         return {n: known[n] for n in _ASSUMPTIONS if n in known and n not in without_effect}
 
     @property
     def assumptions(self) -> dict[str, str]:
         """What was assumed, by the name of the condition."""
-        return {n: _ASSUMPTIONS[n] for n, origin in self.origins.items() if origin == ASSUMED}
+        # InflowWind interpolates the hub channel between grid points, which lowers its σ.
+        return {
+            name: _ASSUMPTIONS[name]
+            for name, origin in self.origins.items()
+            if origin == ASSUMED or (name, origin) == ("turbulence", CHANNELS)
+        }
 
     @property
     def remarks(self) -> tuple[str, ...]:
@@ -214,6 +227,8 @@ def _conditions(file: Path, study: Study, model: Model, discard: float | None) -
     primary = primary_file(file)
     if primary:
         conditions = with_inputs(conditions, primary, model)
+    else:
+        conditions = with_turbsim(conditions, model.structure.hub_height)
 
     # The remarks, if there are any, say why the input files were not used.
     usual_remedy = f"Put the input files of the run beside it, with {file.stem}.fst as the primary"
@@ -242,14 +257,9 @@ def _cases(records: Sequence[RecordConditions]) -> list[InferredCase]:
     groups = _merged(groups, share=1.0)
     groups = _merged(groups, share=0.6)
     cases = sorted(map(_case, groups), key=lambda c: (c.wind.speed, c.sea.period, c.sea.height))
-
-    # Number the load cases that would have the same name.
-    uses = Counter[str]()
-    for k, case in enumerate(cases):
-        uses[case.name] += 1
-        if uses[case.name] > 1:
-            cases[k] = replace(case, name=f"{case.name}_no{uses[case.name]}")
-    return cases
+    files = [[record.file for record in case.records] for case in cases]
+    names = case_names(files, [case.name for case in cases])
+    return [replace(case, name=name) for case, name in zip(cases, names, strict=True)]
 
 
 def _merged(groups: list[list[RecordConditions]], share: float) -> list[list[RecordConditions]]:
@@ -272,14 +282,15 @@ def _merged(groups: list[list[RecordConditions]], share: float) -> list[list[Rec
 
 
 def _case(records: Sequence[RecordConditions]) -> InferredCase:
-    """Combine the seeds of one condition into a load case, named after its mean wind or sea."""
+    """Combine the seeds of one condition into a load case, with a name that describes it."""
     seas = [record.sea for record in records if record.sea]
-    winds = [record.wind for record in records if record.wind]
-    sea = replace(seas[0], height=_root_mean_square([sea.height for sea in seas]))
+    sea = replace(seas[0], height=np.sqrt(_mean([sea.height**2 for sea in seas], records)))
+    best = _with_best_wind(records)
+    winds = [record.wind for record in best if record.wind]
     wind = replace(
         winds[0],
-        speed=_rounded(np.mean([wind.speed for wind in winds])),
-        std=_root_mean_square([wind.std for wind in winds]),
+        speed=_rounded(_mean([wind.speed for wind in winds], best)),
+        std=np.sqrt(_mean([wind.std**2 for wind in winds], best)),
     )
 
     parked = records[0].parked
@@ -295,11 +306,19 @@ def _case(records: Sequence[RecordConditions]) -> InferredCase:
         name = f"waves Hs{sea.height:.2g}"
     else:
         name = _SEA_NAMES[sea.kind]
-    return InferredCase(slug(name), tuple(records), sea, wind)
+    return InferredCase(name, tuple(records), sea, wind)
 
 
-def _root_mean_square(values: Sequence[float]) -> float:
-    return float(np.sqrt(np.mean(np.square(values))))
+def _with_best_wind(records: Sequence[RecordConditions]) -> list[RecordConditions]:
+    """Return the seeds that have the best evidence of the turbulence."""
+    origins = [record.origins.get("turbulence", CHANNELS) for record in records]
+    best = min(origins, key=TURBULENCE_ORIGINS.index)
+    return [record for record, origin in zip(records, origins, strict=True) if origin == best]
+
+
+def _mean(values: Sequence[float], records: Sequence[RecordConditions]) -> float:
+    """Return the mean of one value for each seed, weighted by the time after its transient."""
+    return float(np.average(values, weights=[r.duration - r.discard for r in records]))
 
 
 def _rounded(value: float | np.floating) -> float:
@@ -405,19 +424,14 @@ def _reference_row(case: InferredCase, folder: Path, tolerance: float) -> dict[s
 def _file_list(files: Sequence[Path], folder: Path) -> tuple[Path, ...]:
     """Return the files relative to `folder`, as one pattern with * if it matches no other files."""
     names = [file.resolve().as_posix() for file in files]
-    start = _common_start(names)
+    start = "".join(common_start(names))
     # The common end is the common start of the reversed remainders.
-    end = _common_start([name[len(start) :][::-1] for name in names])[::-1]
+    end = "".join(common_start([name[len(start) :][::-1] for name in names]))[::-1]
     pattern = f"{start}*{end}"
     if len(files) > 1 and [path.as_posix() for path in find_paths(".", pattern)] == names:
         parent, _, beginning = start.rpartition("/")
         return (relative_path(Path(f"{parent}/"), folder) / f"{beginning}*{end}",)
     return tuple(relative_path(file, folder) for file in files)
-
-
-def _common_start(texts: Sequence[str]) -> str:
-    shared = takewhile(lambda letters: len(set(letters)) == 1, zip(*texts, strict=False))
-    return "".join(letters[0] for letters in shared)
 
 
 def _write_beside_edits(folder: Path, stem: str, text: str) -> Path:
