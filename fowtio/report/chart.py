@@ -10,7 +10,7 @@ from __future__ import annotations
 import math
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
-from itertools import accumulate
+from itertools import accumulate, chain
 from typing import Any, Literal, NamedTuple, TypedDict
 
 import numpy as np
@@ -22,15 +22,15 @@ BLUE, ORANGE, GREEN = "#0072B2", "#D55E00", "#009E73"
 PURPLE, AMBER, SKY = "#CC79A7", "#E69F00", "#56B4E9"
 COLOURS = (BLUE, ORANGE, GREEN, PURPLE, AMBER, SKY)
 INK, GREY, PALE, GRID, SEABED = "#222222", "#8A8F98", "#D3D6DB", "#E6E8EB", "#8C6D46"
-SOLID, DASHED, DOTTED = "", "5 3", "1.5 2.5"
-_DASHES = (SOLID, DASHED, "7 3 1.5 3", DOTTED)
+SOLID, DASHED, DASH_DOTTED, DOTTED = "", "5 3", "7 3 1.5 3", "1.5 2.5"
+_DASHES = (SOLID, DASHED, DASH_DOTTED, DOTTED)
 Marker = Literal["circle", "square", "diamond", "triangle"]
 
 SMALL, HALF, FULL = 256.0, 372.0, 770.0  # panel widths
 FONT_SIZE, TITLE_SIZE, LINE_HEIGHT = 10.0, 11.5, 12.0
 _LEFT, _RIGHT, _TOP, BOTTOM = 40.0, 8.0, 23.0, 32.0  # minimum margins of a panel
 _PLOT_GAP, _PANEL_GAP = 9.0, 12.0
-_LETTER = 6.0  # mean width of a character
+_LETTER, _DIGIT = 6.0, 6.4  # mean width of a character, and width of a digit
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -67,8 +67,27 @@ class Axis:
             return self.low * (self.high / self.low) ** position
         return self.low + position * (self.high - self.low)
 
-    def ticks(self, count: int) -> list[tuple[float, str]]:
-        """Return values and texts of about `count` ticks."""
+    def ticks(self, count: int, length: float | None = None) -> list[tuple[float, str]]:
+        """Return values and texts of about `count` ticks.
+
+        A horizontal axis of the given `length` [px] has fewer if their texts would collide.
+        """
+        ticks = self._round_ticks(count)
+        if length is None:
+            return ticks
+        # Rounder values are tried first. Omitting ticks also helps if the step is fixed.
+        rounder = (self._round_ticks(fewer) for fewer in range(count - 1, 2, -1))
+        thinned = (ticks[::stride] for stride in range(2, len(ticks) + 1))
+        return next(t for t in chain([ticks], rounder, thinned) if self._are_apart(t, length))
+
+    def _are_apart(self, ticks: Sequence[tuple[float, str]], length: float) -> bool:
+        """Return whether the texts of ticks on an axis of `length` [px] leave a space between."""
+        half_widths = np.array([_DIGIT * len(text) / 2 for _, text in ticks])
+        centres = length * self.position([value for value, _ in ticks])
+        centres = np.minimum(centres, length + _RIGHT - half_widths)  # texts stay in the panel
+        return bool(np.all(np.diff(centres) >= half_widths[:-1] + half_widths[1:] + _DIGIT))
+
+    def _round_ticks(self, count: int) -> list[tuple[float, str]]:
         if self.log and self.high / self.low > 5:
             return self._log_ticks(count)
         return self._linear_ticks(count)
@@ -373,6 +392,17 @@ def log_axis(values: ArrayLike, decades: float = 3.5, headroom: float = 1.6) -> 
     """Return a logarithmic y axis with some decades below the largest value."""
     top = float(np.nanmax(values, initial=0.0)) or 1.0
     return Axis(low=top * 10**-decades, high=top * headroom, log=True)
+
+
+def magnitude_axis(values: ArrayLike) -> Axis:
+    """Return a y axis for an RAO: logarithmic if a resonance would flatten the wave band."""
+    values = np.asarray(values, dtype=float)
+    positive = values[np.isfinite(values) & (values > 0)]
+    if not positive.size or positive.max() < 6 * np.median(positive):
+        return linear_axis(values, margin=0.15)
+    # The narrow notches at which an RAO vanishes may leave the plot.
+    lowest = np.quantile(positive, 0.05) / 2
+    return log_axis(positive, decades=min(math.log10(positive.max() / lowest), 4.0))
 
 
 def linear_axis(

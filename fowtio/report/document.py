@@ -84,6 +84,8 @@ class HeatMap:
         In their order; those without a cell are omitted.
     legend : mapping
         The meaning of each level of `Shade`.
+    remarks : mapping
+        A line of text below some groups of rows.
     """
 
     title: str
@@ -91,6 +93,7 @@ class HeatMap:
     cells: Mapping[tuple[str, str, str], Shade]
     columns: Sequence[str]
     legend: Mapping[str, str]
+    remarks: Mapping[str, str] = field(default_factory=dict)
 
 
 Block = str | Table | Rows | Bullets | Verbatim | Figures | HeatMap | None
@@ -105,12 +108,14 @@ class Section:
     """A section of a report, omitted if it has no content.
 
     The supplementary tables of `fold` are collapsed, and are printed only if the reader opens them.
-    Assumptions and limits therefore belong in `content`.
+    Assumptions and limits therefore belong in `content`. A section that is not `printed` appears
+    only on the screen.
     """
 
     title: str
     content: Sequence[Block]
     fold: Sequence[Table | None] = ()
+    printed: bool = True
 
 
 @dataclass(frozen=True, kw_only=True)

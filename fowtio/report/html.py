@@ -105,7 +105,7 @@ def to_html(document: Document, pictures: Mapping[str, Picture], files: Mapping[
     ]
     if cover.for_client:
         main = [*document.sections, _provenance(cover)]
-        sections = page.sections([*main, Section(_FOR_ANALYST, notes)])
+        sections = page.sections([*main, Section(_FOR_ANALYST, notes, printed=False)])
     else:
         main = [_without(assumptions, section) for section in document.sections]
         sections = page.sections([*main, Section("Notes", notes), _provenance(cover)])
@@ -124,7 +124,6 @@ def to_html(document: Document, pictures: Mapping[str, Picture], files: Mapping[
         portrait=portrait,
         tables=tables,
         notes=len(sections) - 1 if refers_to_notes else None,  # the number of that section
-        not_printed=_FOR_ANALYST,
         sections=sections,
         downloads={f: _DATA[Path(f).suffix] for f in files if Path(f).suffix in _DATA},
         explorer=EXPLORER if EXPLORER in files else "",
@@ -176,7 +175,12 @@ class _Page:
     def sections(self, sections: Iterable[Section]) -> list[dict]:
         """Return title, markup and supplementary tables of the sections that have content."""
         return [
-            {"title": section.title, "html": html, **self._fold(section)}
+            {
+                "title": section.title,
+                "html": html,
+                "printed": section.printed,
+                **self._fold(section),
+            }
             for section in sections
             if (html := self.blocks(section.content))
         ]
@@ -241,7 +245,7 @@ class _Page:
                     groups.setdefault(group, {}).setdefault(row, {})[column] = cell
             parts.append((part_columns, groups))
         template = self._environment.get_template("heat_map.html.j2")
-        html = template.render(parts=parts, legend=heat.legend, signs=SIGNS)
+        html = template.render(parts=parts, legend=heat.legend, remarks=heat.remarks, signs=SIGNS)
         return Picture(name="", group="", title=heat.title, caption=heat.caption, html=html)
 
 

@@ -251,13 +251,14 @@ def _svg(figure: Figure, name: str) -> str:
 class _Ticks(Locator):
     """The ticks of a chart's axis, which follow the limits if a user changes them."""
 
-    def __init__(self, target: FigureAxis, source: Axis, count: int) -> None:
-        self._target, self._source, self._count = target, source, count
+    def __init__(self, target: FigureAxis, source: Axis, count: int, length: float | None) -> None:
+        self._target, self._source, self._count, self._length = target, source, count, length
 
     def _ticks(self) -> dict[float, str]:
         low, high = sorted(self._target.get_view_interval())
         log = self._target.get_scale() == "log"
-        return dict(replace(self._source, low=low, high=high, log=log).ticks(self._count))
+        shown = replace(self._source, low=low, high=high, log=log)
+        return dict(shown.ticks(self._count, self._length))
 
     def __call__(self) -> list[float]:
         return list(self._ticks())
@@ -277,11 +278,11 @@ def _set_scales(ax: Axes, panel: Panel, plot: Plot) -> None:
 def _draw_axes(ax: Axes, panel: Panel, plot: Plot) -> None:
     """Set the scales, ticks, title and labels of one plot of a panel, as in its SVG image."""
     _set_scales(ax, panel, plot)
-    for figure_axis, chart_axis, count in (
-        (ax.xaxis, panel.x, panel.tick_count),
-        (ax.yaxis, plot.y, plot.tick_count),
+    for figure_axis, chart_axis, count, length in (
+        (ax.xaxis, panel.x, panel.tick_count, panel.plot_width),
+        (ax.yaxis, plot.y, plot.tick_count, None),
     ):
-        ticks = _Ticks(figure_axis, chart_axis, count)
+        ticks = _Ticks(figure_axis, chart_axis, count, length)
         figure_axis.set_major_locator(ticks)
         figure_axis.set_major_formatter(FuncFormatter(ticks.text))
         figure_axis.set_minor_locator(NullLocator())

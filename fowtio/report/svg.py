@@ -100,7 +100,7 @@ def _axes(panel: Panel, plot: Plot, top: float) -> str:
     left, width = panel.left, panel.plot_width
     is_lowest = plot is panel.plots[-1]  # only this plot has texts on its x axis
     lines, texts = [], []
-    for value, text in panel.x.ticks(panel.tick_count):
+    for value, text in panel.x.ticks(panel.tick_count, width):
         x = left + width * float(panel.x.position(value))
         lines.append(f"M{x:.1f} {top:g}l0 {plot.height:g}")
         if is_lowest:

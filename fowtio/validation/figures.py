@@ -1,4 +1,8 @@
-"""Figures of comparisons with time series: RAOs, spectra, histories, decay tests."""
+"""Figures of comparisons with time series: RAOs, spectra, histories, decay tests.
+
+In all figures of a validation, the reference is black or grey, and the model is blue. The replay
+is a wide light line, on which the reference remains visible; other results of the model are darker.
+"""
 
 from __future__ import annotations
 
@@ -10,17 +14,16 @@ from scipy.stats import chi2
 
 from fowtio.atomic import slug
 from fowtio.report.chart import (
-    AMBER,
     BLUE,
+    DASH_DOTTED,
     DASHED,
     DOTTED,
     FULL,
-    GREEN,
     GREY,
     HALF,
     INK,
-    ORANGE,
     PHASE,
+    SKY,
     Axis,
     Chart,
     Curve,
@@ -29,6 +32,7 @@ from fowtio.report.chart import (
     frequency_axis,
     linear_axis,
     log_axis,
+    magnitude_axis,
     single_panel,
     without_jumps,
 )
@@ -145,7 +149,8 @@ def _table_figure(comparison: TableValidation) -> Drawing:
                 marker="circle",
             ),
         ]
-        y = linear_axis([0, model.max(), values.max() * factor])
+        axis = magnitude_axis if name in table.raos else linear_axis
+        y = axis(np.concatenate([model, values * factor]))
         return single_panel(
             f"{panel_label(name)} [{unit}]", curves, _hertz(table_hertz), y, width=HALF
         )
@@ -221,23 +226,23 @@ def _magnitude(
     curves = [Curve(x=f, y=high, low=low, label="reference, 95 %", colour=GREY)]
     shown = [  # label, RAOs, colour, dash, line width
         ("model, unsmoothed", raos.unsmoothed, BLUE, DOTTED, 0.8),
-        ("model", raos.magnitude, BLUE, "", 2.2),
+        ("model", raos.magnitude, SKY, "", 2.8),
     ]
     # The model may also have been run in the recorded waves with these further effects.
-    for name, text, colour in (
-        ("quadratic_drag", "quadratic drag", AMBER),
-        ("memory", "and HydroDyn's memory", ORANGE),
+    for name, text, dash in (
+        ("quadratic_drag", "quadratic drag", DASHED),
+        ("memory", "and HydroDyn's memory", DASH_DOTTED),
     ):
         if name in replay.responses and (rao := replay.responses[name].rao) is not None:
-            shown.append((text, rao, colour, DASHED, 1.0))
+            shown.append((text, rao, BLUE, dash, 1.0))
     shown.append(("reference", estimate.energy_rao, INK, "", 1.0))
     curves += [
         Curve(x=f, y=rao[inside, k] * factor, label=text, colour=colour, dash=dash, width=width)
         for text, rao, colour, dash, width in shown
     ]
     # The sharp peaks of the unsmoothed RAO may leave the plot.
-    top = max(np.nanmax(c.y) for c in curves if c.label != "model, unsmoothed")
-    return Plot(curves=curves, y=Axis(low=0.0, high=1.15 * top), height=150)
+    smoothed = np.concatenate([c.y for c in curves if c.label != "model, unsmoothed"])
+    return Plot(curves=curves, y=magnitude_axis(smoothed), height=150)
 
 
 def _phase_and_coherence(
@@ -267,7 +272,7 @@ def _phase_and_coherence(
 
     def pair(model: np.ndarray, reference: np.ndarray) -> list[Curve]:
         return [
-            Curve(x=hertz, y=model, label="model", width=2.0),
+            Curve(x=hertz, y=model, label="model", colour=SKY, width=2.4),
             Curve(x=hertz, y=reference, label="reference", colour=INK, width=1.0),
         ]
 
@@ -327,14 +332,14 @@ def _spectrum(comparison: SpectralValidation, inside: np.ndarray, k: int, factor
     low, high = reference * n / chi2.ppf(0.975, n), reference * n / chi2.ppf(0.025, n)
     curves = [
         Curve(x=f, y=high, low=low, label="reference, 95 %", colour=GREY),
-        Curve(x=f, y=predicted, label="prediction", colour=AMBER, dash=DOTTED, width=1.2),
-        Curve(x=f, y=model, label="replay"),
-        Curve(x=f, y=waves, label="replay, waves alone", colour=GREEN, dash=DASHED, width=1.0),
+        Curve(x=f, y=model, label="replay", colour=SKY, width=2.8),
+        Curve(x=f, y=predicted, label="prediction", dash=DASHED, width=1.2),
+        Curve(x=f, y=waves, label="replay, waves alone", dash=DOTTED, width=1.0),
         Curve(x=f, y=reference, label="reference", colour=INK, width=1.0),
     ]
     if comparison.kind == WAVES:
         # The replay has its own figure of RAOs, so one line replaces the three of the model.
-        curves[1:4] = [Curve(x=f, y=predicted, label="prediction", width=2.0)]
+        curves[1:4] = [Curve(x=f, y=predicted, label="prediction", dash=DASHED, width=2.0)]
     y = log_axis(reference, decades=5.5, headroom=30)
     return Plot(
         curves=curves,
@@ -351,24 +356,17 @@ def _history_figure(comparison: SpectralValidation, names: Sequence[str]) -> Dra
     in_window = histories.time < histories.time[0] + window
     time = histories.time[in_window]
     x = Axis(low=time[0], high=time[0] + window, label="Time [s]")
-    shown = [
-        ("reference", histories.reference, INK, ""),
-        ("replay", histories.replayed, ORANGE, DASHED),
+    shown = [  # label, values, colour, line width
+        ("replay", histories.replayed, SKY, 2.0),
+        ("reference", histories.reference, INK, 0.7),
     ]
 
     def panel(k: int, unit: str, factor: float) -> Panel:
         channel = comparison.channels[k]
         correlation = channel.correlation_same_waves
         curves = [
-            Curve(
-                x=time,
-                y=values[in_window, k] * factor,
-                label=text,
-                colour=colour,
-                dash=dash,
-                width=1,
-            )
-            for text, values, colour, dash in shown
+            Curve(x=time, y=values[in_window, k] * factor, label=text, colour=colour, width=width)
+            for text, values, colour, width in shown
         ]
         title = f"{panel_label(channel.name)} [{unit}], correlation {correlation:.3f}"
         return single_panel(title, curves, x, width=FULL, height=96)

@@ -8,14 +8,15 @@ import numpy as np
 
 from fowtio.atomic import slug
 from fowtio.report.chart import (
-    AMBER,
     INK,
+    SKY,
     Chart,
     Curve,
     Panel,
     frequency_axis,
     linear_axis,
     log_axis,
+    magnitude_axis,
     single_panel,
 )
 from fowtio.report.drawing import Drawing
@@ -72,14 +73,14 @@ def overlay(comparison: SpectralValidation, program: str) -> Drawing:
         name=overlay_name(comparison),
         group="overlays",
         title=f"{'RAOs' if has_raos else 'Spectra'} in load case {comparison.title}",
-        caption=f"The model is driven by the recorded {inputs}.",
+        caption=f"This is the replay: the model is driven by the recorded {inputs}.",
         figure=Chart(panels=[panel(comparison, k, program) for k in shown], columns=_COLUMNS),
     )
 
 
 def _lines(x: np.ndarray, model: np.ndarray, reference: np.ndarray, program: str) -> list[Curve]:
     return [
-        Curve(x=x, y=model, label=MODEL, colour=AMBER, width=2.6),
+        Curve(x=x, y=model, label=MODEL, colour=SKY, width=3.0),
         Curve(x=x, y=reference, label=program, colour=INK, width=1.0),
     ]
 
@@ -96,9 +97,10 @@ def _rao_panel(comparison: SpectralValidation, k: int, program: str) -> Panel:
     inside = estimate.frequency == estimate.frequency.clip(*comparison.band)
     hertz = estimate.frequency[inside]
     model = factor * comparison.replay.rao.magnitude[inside, k]
-    curves = _lines(hertz, model, factor * estimate.energy_rao[inside, k], program)
+    reference = factor * estimate.energy_rao[inside, k]
+    axes = frequency_axis(hertz[0], hertz[-1]), magnitude_axis([model, reference])
     title = f"{panel_label(channel.name)} [{unit}/m]"
-    return single_panel(title, curves, frequency_axis(hertz[0], hertz[-1]), height=_HEIGHT)
+    return single_panel(title, _lines(hertz, model, reference, program), *axes, height=_HEIGHT)
 
 
 def _spectrum_panel(comparison: SpectralValidation, k: int, program: str) -> Panel:

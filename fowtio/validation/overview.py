@@ -4,19 +4,27 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
-from math import isfinite, isnan
+from math import isfinite
 
 from fowtio.alerts import ATTENTION, FAIL, FAILED, INCONCLUSIVE, PASS
 from fowtio.report.document import HeatMap, Shade
 from fowtio.report.table import Table, columns
 from fowtio.study.references import CALIBRATION
-from fowtio.validation.criteria import DECAY, NOT_EVALUATED, PREDICTION, RAO, REPLAY, Check
+from fowtio.validation.criteria import DECAY, NOT_EVALUATED, RAO, Check
+from fowtio.validation.differences import (
+    Compared,
+    case_remark,
+    decisive,
+    difference_text,
+    percent,
+    relative_difference,
+)
 from fowtio.validation.figures import error_text
 from fowtio.validation.results import Case
 
-_STAGES = {RAO: "RAOs", DECAY: "decay tests"}
-_GROUPS = {RAO: "waves", PREDICTION: "prediction", REPLAY: "replay", DECAY: "decay"}
-_ROWS = ("rao", "mean", "std", "equivalent", "same_waves", "period", "damping")
+STAGE_NAMES = {RAO: "RAOs", DECAY: "decay tests"}
+_VERDICT_LEVELS = {FAIL: FAILED, INCONCLUSIVE: ATTENTION, PASS: "low"}  # the worst comes first
+_CHANNELS, _CASES, _LINES = 6, 30, 32  # of the overview, so that the first page holds it
 _LEGEND = {
     "low": "pass, up to ⅓ of the tolerance",
     "medium": "up to ⅔",
@@ -42,63 +50,92 @@ def heat_map(cases: Sequence[Case], stage: str) -> HeatMap:
         if check.stage == stage and not check.negligible
     }
     return HeatMap(
-        title=f"Errors of the {_STAGES.get(stage, stage)} in per cent",
+        title=f"Errors of the {STAGE_NAMES.get(stage, stage)} in per cent",
         caption="A plus sign means that the model value is above the reference. A cell is empty if"
-        " the quantity is negligible or is not compared.",
+        " the quantity is negligible or is not compared. A mean near zero can have a large"
+        " relative error.",
         cells=cells,
         columns=labels if stage == DECAY else list(dict.fromkeys(c.channel for c in checks)),
         legend=_LEGEND,
     )
 
 
-def main_heat_map(cases: Sequence[Case], channels: Sequence[str]) -> HeatMap:
-    """Return the errors of some channels for the first page; of several cases, the worst."""
-    # Each cell (stage, quantity, channel) keeps its worst check and the title of that case.
-    worst_by_cell: dict[tuple[str, str, str], tuple[Check, str]] = {}
-    for stage, group in _GROUPS.items():
-        checks = ((c, case.title) for case in cases for c in case.checks if c.stage == stage)
-        for check, title in sorted(checks, key=lambda pair: _ROWS.index(pair[0].quantity)):
-            if check.negligible or (check.channel not in channels and stage != DECAY):
-                continue
-            key = group, check.label, check.channel
-            if key not in worst_by_cell or _badness(check) > _badness(worst_by_cell[key][0]):
-                worst_by_cell[key] = check, title
+def case_overview(comparisons: Sequence[Compared], channels: Sequence[str]) -> HeatMap:
+    """Return the table of the first page, with one row for each case.
 
-    cells = {}
-    for key, (check, title) in worst_by_cell.items():
-        shade = _shade(check)
-        cells[key] = replace(shade, tip=f"{title}, {shade.tip}")
-    scope = f"Each cell shows the worst of {len(cases)} cases. " if len(cases) > 1 else ""
+    Of very many cases, those with the worst verdicts keep their rows and their remarks.
+    """
+    worst_first = sorted(comparisons, key=lambda c: list(_VERDICT_LEVELS).index(c.verdict))
+    shown = [c for c in comparisons if c in worst_first[:_CASES]]
+    # A remark may need two lines.
+    remarked = worst_first[: (_LINES - len(shown)) // 2]
+    main = list(channels[:_CHANNELS])
+    # Decay tests of several channels in one file have the same title.
+    titles = [_name(comparison.evidence) for comparison in comparisons]
+    names = {
+        comparison: f"{title} ({titles[: k + 1].count(title)})" if title in titles[:k] else title
+        for k, (comparison, title) in enumerate(zip(comparisons, titles, strict=True))
+    }
+
+    caption = (
+        "Each cell gives the worst check of a channel in per cent, with a plus sign if fowtio is"
+        " above the reference. A difference of means is shown relative to the channel's largest"
+        " value, but is judged relative to the mean. A line below a case gives its largest"
+        " difference with that verdict. The replay is shown only where its verdict is worse."
+    )
+    if len(shown) < len(comparisons):
+        caption += f" These are the {len(shown)} worst of {len(comparisons)} cases."
+    if len(remarked) < len(comparisons):
+        caption += " The table “Verdicts by case” has that line for every case."
     return HeatMap(
-        title="Errors of the main channels in per cent",
-        caption=f"{scope}A plus sign means that fowtio is above the reference. The prediction uses"
-        " only the load case, and the replay what the records tell of waves and wind.",
-        cells=cells,
-        columns=list(dict.fromkeys([*channels, *(channel for *_, channel in cells)])),
-        legend=_LEGEND,
+        title="Results by case",
+        caption=caption,
+        cells={
+            (names[comparison], "", column): cell
+            for comparison in shown
+            for column, cell in _case_cells(comparison, main).items()
+        },
+        columns=["Verdict", "Checks passed", *main],
+        legend={level: meaning for level, meaning in _LEGEND.items() if level},
+        remarks={names[comparison]: case_remark(comparison) for comparison in remarked},
     )
 
 
-def _badness(check: Check) -> tuple[bool, bool, float]:
-    size = 0.0 if isnan(check.error) else abs(check.error)
-    return check.verdict == FAIL, check.verdict != NOT_EVALUATED, size
+def _case_cells(comparison: Compared, channels: Sequence[str]) -> dict[str, Shade]:
+    """Return the cells of one case in the overview, by column."""
+    evaluated = [check for check in comparison.checks if check.verdict != NOT_EVALUATED]
+    passed = sum(check.verdict == PASS for check in evaluated)
+    cells = {
+        "Verdict": Shade(comparison.verdict, _VERDICT_LEVELS[comparison.verdict]),
+        "Checks passed": Shade(f"{passed} of {len(evaluated)}"),
+    }
+    for channel in channels:
+        if check := decisive(comparison, (c for c in evaluated if c.channel == channel)):
+            relative = relative_difference(comparison, check)
+            size = percent(relative, signed=check.stage != RAO) if isfinite(relative) else ""
+            label = "σ" if check.quantity == "same_waves" else check.label
+            tip = difference_text(comparison, check)
+            cells[channel] = replace(_shade(check), text=f"{label} {size}", tip=tip)
+    return cells
 
 
 def tolerances(cases: Sequence[Case]) -> Table | None:
-    """Return the tolerances by case and quantity, None if nothing is evaluated."""
-    # The channels are grouped by (case, quantity) and by tolerance, as keys of an ordered set.
-    channels: dict[tuple[str, str], dict[float, dict[str, None]]] = {}
+    """Return the tolerances by quantity, None if nothing is evaluated."""
+    # Cases with the same quantity, tolerance and channels share a row.
+    names: dict[tuple[str, float, str], list[str]] = {}
     for case in cases:
+        # The channels are grouped by quantity and by tolerance, as keys of an ordered set.
+        channels: dict[str, dict[float | None, dict[str, None]]] = {}
         for check in case.checks:
-            if check.tolerance is not None and not check.negligible:
-                by_tolerance = channels.setdefault((_name(case), check.label), {})
+            if not check.negligible:
+                by_tolerance = channels.setdefault(check.label, {})
                 by_tolerance.setdefault(check.tolerance, {})[check.channel] = None
-    rows = tuple(
-        (*key, 100 * tolerance, ", ".join(by_tolerance[tolerance]))
-        for key, by_tolerance in channels.items()
-        for tolerance in sorted(by_tolerance)
-    )
-    headings = columns("Case | Quantity | Tolerance [%:.1f] | Channels")
+        for label, by_tolerance in channels.items():
+            for tolerance in sorted(t for t in by_tolerance if t is not None):
+                listed = ", ".join(by_tolerance[tolerance]) if len(by_tolerance) > 1 else "all"
+                names.setdefault((label, 100 * tolerance, listed), []).append(_name(case))
+    rows = tuple((", ".join(titles), *row) for row, titles in names.items())
+    headings = columns("Cases | Quantity | Tolerance [%:.1f] | Channels")
     return (
         Table(name="tolerances", title="Tolerances", columns=headings, rows=rows) if rows else None
     )

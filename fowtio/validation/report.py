@@ -14,7 +14,17 @@ from fowtio import __version__
 from fowtio.alerts import FAIL, INCONCLUSIVE, first_few, notes_of, with_count
 from fowtio.atomic import slug
 from fowtio.formats.csv_file import write_csv
-from fowtio.report.document import Block, Bullets, Cover, Document, Figures, Rows, Section, Sheet
+from fowtio.report.document import (
+    Block,
+    Bullets,
+    Cover,
+    Document,
+    Figures,
+    HeatMap,
+    Rows,
+    Section,
+    Sheet,
+)
 from fowtio.report.drawing import Drawing
 from fowtio.report.provenance import input_table
 from fowtio.report.table import Table, columns
@@ -27,14 +37,17 @@ from fowtio.study.references import CALIBRATION, VALIDATION
 from fowtio.study.study_file import Study
 from fowtio.validation import overlays, tables
 from fowtio.validation.criteria import DECAY, PREDICTION, RAO, REPLAY, Check, largest
+from fowtio.validation.differences import Compared, difference_text
 from fowtio.validation.figures import drawings
 from fowtio.validation.inference import report as inferred
-from fowtio.validation.overview import heat_map, main_heat_map, tolerances
+from fowtio.validation.overview import case_overview, heat_map, tolerances
 from fowtio.validation.results import Case, SpectralValidation, Validation, as_flag
 from fowtio.validation.statements import (
     CRITERIA,
     METHOD,
+    PREDICTION_AND_REPLAY,
     brief_verdict,
+    compared,
     headline,
     limits,
     reference_program,
@@ -61,6 +74,12 @@ MEANING = {
     "interval": "95 % interval of prediction.std_error that the length of the records allows",
 }
 _DETAILED_CASES = 8  # have figures of all channels; a report with more would be too large to send
+_CASES_BESIDE_FIGURE = 5  # with more, the first page has no room for a figure
+_NOT_PRINTED = (
+    "The PDF omits the sections on the single load cases, which give the errors, RAOs, spectra and"
+    " time histories of all channels. They are in the HTML version of this report, and their"
+    " numbers are in the workbook."
+)
 _SIGNATURES = Table(
     name="signatures",
     title="Signatures",
@@ -77,7 +96,7 @@ def validation_document(study: StudyValidation, *, strict: bool = False) -> Docu
     # Cases to which coefficients were fitted get a verdict of their own.
     fitted = study.cases(CALIBRATION)
     cases = study.cases() + fitted
-    verdicts = [brief_verdict(study), *([headline(fitted, CALIBRATION)] if fitted else [])]
+    verdicts = [brief_verdict(study), *([headline(study, CALIBRATION)] if fitted else [])]
     deck = f", OpenFAST deck {source.deck.path.name}" if source.deck else ""
     return Document(
         name="validation",
@@ -88,10 +107,7 @@ def validation_document(study: StudyValidation, *, strict: bool = False) -> Docu
             commission=source.study.commission,
             lead=_lead(study),
             verdicts=verdicts,
-            portrait=Figures(names=[_portrait(study)]),
-            tables=[
-                main_heat_map(study.cases() or fitted, overlays.main_channels(study.comparisons))
-            ],
+            tables=[_overview(study), Figures(names=[_portrait(study)])],
             one_page=True,
             inputs=inputs,
             command=repeat_command(study.operating_points, "validate", "validation"),
@@ -102,7 +118,8 @@ def validation_document(study: StudyValidation, *, strict: bool = False) -> Docu
             inferred.assumptions(study.inferred) or None,
             Bullets("", inferred.remarks(study.inferred)),
             tables.findings(cases),
-            tables.summary(cases),
+            PREDICTION_AND_REPLAY,
+            tables.summary(_all_compared(study)),
             _largest_difference(study),
             *(f"{v.title}. {v.reason}" for v in verdicts[::-1]),
         ],
@@ -127,6 +144,15 @@ def _validation_first(study: StudyValidation) -> list[Validation]:
     return sorted(study.comparisons, key=lambda c: c.reference.use == CALIBRATION)
 
 
+def _all_compared(study: StudyValidation) -> list[Compared]:
+    return [*compared(study, VALIDATION), *compared(study, CALIBRATION)]
+
+
+def _overview(study: StudyValidation) -> HeatMap:
+    channels = [*overlays.main_channels(study.comparisons), *(d.channel for d in study.decays)]
+    return case_overview(_all_compared(study), list(dict.fromkeys(channels)))
+
+
 def _title(validation: StudyValidation, study: Study) -> str:
     title, program = study.title or study.path.stem, reference_program(validation)
     is_file_name = study.deck is not None and title == study.deck.stem
@@ -149,7 +175,7 @@ def _lead(study: StudyValidation) -> str:
     assumed = dict.fromkeys(name for case in study.inferred for name in case.assumptions)
     if assumed:
         sentences.append(f"Section 1 lists what had to be assumed: {', '.join(assumed)}.")
-    return " ".join(sentences)
+    return " ".join([*sentences, PREDICTION_AND_REPLAY])
 
 
 def _spectral(study: StudyValidation) -> list[SpectralValidation]:
@@ -157,7 +183,9 @@ def _spectral(study: StudyValidation) -> list[SpectralValidation]:
 
 
 def _portrait(study: StudyValidation) -> str:
-    """Return the name of the first figure: that of the load case with the longest records."""
+    """Return the name of the cover's figure, that of the longest records; empty without room."""
+    if len(study.evidence) > _CASES_BESIDE_FIGURE:
+        return ""
     if spectral := _spectral(study):
         validating = [c for c in spectral if c.reference.use == VALIDATION] or spectral
         return overlays.overlay_name(max(validating, key=lambda c: len(c.files) * c.duration))
@@ -177,7 +205,7 @@ def _largest_difference(study: StudyValidation) -> str | None:
     """Explain the largest failing error in words, preferring main channels; None if none fails."""
     main = overlays.main_channels(study.comparisons)
     case_of_failure = {
-        d: c.title for c in study.comparisons for d in c.differences if d.check.verdict == FAIL
+        d: c for c in study.comparisons for d in c.differences if d.check.verdict == FAIL
     }
     if not case_of_failure:
         return None
@@ -186,7 +214,7 @@ def _largest_difference(study: StudyValidation) -> str | None:
     )
     check = worst_failure.check
     case = case_of_failure[worst_failure]
-    error = f"{check.channel} fails in {case}: {tables.staged_error(check)}."
+    error = f"{check.channel} fails in {case.title}: {difference_text(case, check)}."
     return " ".join([error, worst_failure.evidence, *worst_failure.omissions])
 
 
@@ -213,12 +241,8 @@ def _sections(study: StudyValidation, cases: Sequence[Case]) -> list[Section]:
         Bullets("Assumptions", assumptions(study.operating_points)),
         Bullets("Notes on the input", notes_of(operating_point_alerts(study.operating_points))),
     ]
-    portrait = _portrait(study)  # the figure on the cover is not repeated
-    raos: list[Block] = []
-    if portrait != overlays.IN_REGULAR_WAVES:
-        raos.append(Figures(names=[overlays.IN_REGULAR_WAVES]))
-    for comparison in comparisons:
-        raos += [tables.rao_table(comparison), Figures(group=f"RAOs {comparison.title}")]
+    figures = [*map(overlays.overlay_name, _spectral(study)), overlays.IN_REGULAR_WAVES]
+    figures = [name for name in figures if name != _portrait(study)]  # the cover has that one
     conditions: list[Block] = [
         inferred.conditions_table(study.inferred),
         inferred.origins_table(study.inferred),
@@ -228,17 +252,18 @@ def _sections(study: StudyValidation, cases: Sequence[Case]) -> list[Section]:
 
     return [
         Section("Conditions of the records", conditions),
-        Section("Statistics over the wind speed", [Figures(names=[overlays.OVER_WIND])]),
-        Section(
-            "Errors of all channels",
-            [headline(study.cases()).reason, tables.summary(cases), *heat_maps],
-        ),
         Section(
             "Differences and their causes",
             [tables.differences(comparisons, FAIL) or "No channel of a load case fails."],
             fold=[tables.differences(comparisons, INCONCLUSIVE)],
         ),
-        Section("Response amplitude operators", raos),
+        Section(
+            "Errors of all channels",
+            [headline(study).reason, tables.summary(_all_compared(study)), *heat_maps],
+        ),
+        Section("RAOs and spectra of the main channels", [Figures(names=figures)]),
+        Section("Statistics over the wind speed", [Figures(names=[overlays.OVER_WIND])]),
+        Section("Decay tests", (tables.decay_table(decays), Figures(group="decays"))),
         Section("Model", model),
         Section(
             "Acceptance criteria",
@@ -250,10 +275,10 @@ def _sections(study: StudyValidation, cases: Sequence[Case]) -> list[Section]:
             "Reference data",
             [tables.findings(cases) or "No fault was found in the reference data."],
         ),
-        *(_case_section(study, comparison) for comparison in comparisons),
-        Section("Decay tests", (tables.decay_table(decays), Figures(group="decays"))),
         Section("Method", (Bullets("", METHOD), settings)),
         Section("Review", [_SIGNATURES]),
+        Section("Details by case", [_NOT_PRINTED] if comparisons else []),
+        *(_case_section(study, comparison) for comparison in comparisons),
     ]
 
 
@@ -271,24 +296,22 @@ def _conditions(study: StudyValidation, comparison: Validation) -> str:
 
 
 def _case_section(study: StudyValidation, comparison: Validation) -> Section:
-    """Return the section of one load case, without the cover figure and the table of RAOs."""
+    """Return the section with the details of one load case, which is not printed."""
     conditions = ("Conditions", _conditions(study, comparison))
-    # The overlay shows model and reference together. `_portrait` names the figure on the cover.
-    overlay = overlays.overlay_name(comparison)
     content: list[Block] = [
         Rows("Reference data", [conditions, *tables.provenance(comparison)]),
-        None if overlay == _portrait(study) else Figures(names=[overlay]),
-        *(table for table in comparison.tables if table.name != "validation_rao"),
+        *comparison.tables,
+        Figures(group=f"RAOs {comparison.title}"),
         Figures(group=f"validation {comparison.title}"),
     ]
     title = f"{comparison.heading}: {comparison.verdict}"
-    return Section(title, content, fold=tables.details(comparison))
+    return Section(title, content, fold=tables.details(comparison), printed=False)
 
 
 def _sheets(study: StudyValidation, cases: Sequence[Case], inputs: Sequence[Path]) -> list[Sheet]:
     """Return the sheets of the workbook, each as its title and its contents."""
     sheets: list[Sheet] = [
-        ("Overview", [tables.summary(cases)]),
+        ("Overview", [tables.summary(_all_compared(study))]),
         ("Checks", [tables.all_checks(cases)]),
         ("Differences", [tables.differences(study.comparisons, v) for v in (FAIL, INCONCLUSIVE)]),
         (
@@ -329,7 +352,7 @@ def _data(study: StudyValidation) -> dict:
         "channels": references[0]["channels"] if references else {},
         "verdict": study.verdict,
         "passed": as_flag(study.verdict),
-        "headline": headline(study.cases()).reason,
+        "headline": headline(study).reason,
         "largest_errors": {
             quantity: {"case": title, "channel": check.channel, "error": check.error}
             for quantity, (title, check) in _largest_errors(study.cases()).items()

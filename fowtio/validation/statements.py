@@ -10,19 +10,11 @@ from textwrap import shorten
 from fowtio.alerts import FAIL, INCONCLUSIVE, PASS, VERDICTS, Verdict, first_few, with_count
 from fowtio.report.quantities import SECONDARY
 from fowtio.study.references import CALIBRATION, DEL_ALLOWANCE, VALIDATION
-from fowtio.validation.criteria import (
-    DECAY,
-    NOT_EVALUATED,
-    PREDICTION,
-    RAO,
-    RESOLUTION,
-    SMALL_DIFFERENCE,
-    WIDEST,
-    largest,
-)
-from fowtio.validation.figures import error_text
+from fowtio.validation.criteria import NOT_EVALUATED, RAO, RESOLUTION, SMALL_DIFFERENCE, WIDEST
+from fowtio.validation.differences import Compared, difference_text, importance, why_inconclusive
+from fowtio.validation.overview import STAGE_NAMES
 from fowtio.validation.reference.records import LIMIT
-from fowtio.validation.results import MEAN, REGULAR, SPECTRA, TABLE, Case, Validation, verdict_of
+from fowtio.validation.results import MEAN, REGULAR, SPECTRA, TABLE, Validation, verdict_of
 from fowtio.validation.study import StudyValidation
 
 _PROGRAM = re.compile(
@@ -30,6 +22,10 @@ _PROGRAM = re.compile(
     r"(?:(?: \(?(?:OpenFAST-)?v?|, compiled .*? at commit v)(\d+(?:\.\d+)+))?"
 )
 COLOURS = {verdict: result for result, verdict in VERDICTS.items()}
+PREDICTION_AND_REPLAY = (
+    "The prediction is what fowtio computes from the load case alone. The replay drives the same"
+    " model with the recorded waves and wind, which removes most of the chance differences."
+)
 CRITERIA = (
     (
         "Each check compares one quantity of one channel: the response amplitude operator (RAO),"
@@ -93,8 +89,15 @@ METHOD = (
 )
 
 
-def headline(cases: Sequence[Case], use: str = VALIDATION) -> Verdict:
+def compared(study: StudyValidation, use: str = VALIDATION) -> list[Compared]:
+    """Return the load cases and decay tests of validation or of calibration."""
+    everything: list[Compared] = [*study.comparisons, *study.decays]
+    return [comparison for comparison in everything if comparison.evidence.use == use]
+
+
+def headline(study: StudyValidation, use: str = VALIDATION) -> Verdict:
     """Return the verdict on the validation cases or the calibration cases, with its reasons."""
+    cases = study.cases(use)
     verdict = verdict_of(cases)
     checks = [check for case in cases for check in case.checks]
     count = Counter(check.verdict for check in checks)
@@ -106,7 +109,7 @@ def headline(cases: Sequence[Case], use: str = VALIDATION) -> Verdict:
     faulty = [case.title for case in cases if case.has_errors]
     if faulty:
         parts.append(f"The reference data have errors: {'; '.join(faulty)}.")
-    parts += _largest_errors(cases)
+    parts += _largest_differences(compared(study, use))
     for kind in (INCONCLUSIVE, NOT_EVALUATED):
         reasons = Counter(c.reason for c in checks if c.verdict == kind)
         if reasons:
@@ -116,16 +119,20 @@ def headline(cases: Sequence[Case], use: str = VALIDATION) -> Verdict:
     return Verdict(result=COLOURS[verdict], title=f"{title}: {verdict}", reason=" ".join(parts))
 
 
-def _largest_errors(cases: Sequence[Case]) -> Iterator[str]:
-    """Yield a sentence on the largest error of the RAOs, and one on that of the prediction."""
-    checks = [check for case in cases for check in case.checks]
-    for subject, stages in (("RAOs", (RAO,)), ("prediction", (PREDICTION, DECAY))):
-        if check := largest(c for c in checks if c.stage in stages):
-            case = next(case for case in cases if check in case.checks)
-            status = check.reason if check.verdict == NOT_EVALUATED else check.verdict
+def _largest_differences(comparisons: Sequence[Compared]) -> Iterator[str]:
+    """Yield a sentence on the most important difference of a statistic, and one on the RAOs."""
+    relevant = [(c, check) for c in comparisons for check in c.checks if not check.negligible]
+    statistics = [(c, check) for c, check in relevant if check.stage != RAO]
+    raos = [(c, check) for c, check in relevant if check.stage == RAO]
+    kinds = {FAIL: "failing ", INCONCLUSIVE: "inconclusive "}
+    for candidates in (statistics, raos):
+        if candidates:
+            comparison, check = max(candidates, key=lambda pair: importance(*pair))
+            subject = STAGE_NAMES.get(check.stage, check.stage)
+            excluded = ", but the study excludes it" if check.tolerance is None else ""
             yield (
-                f"The largest error of the {subject} is {error_text(check)} %"
-                f" ({check.label} of {check.channel} in {case.title}; {status})."
+                f"The largest {kinds.get(check.verdict, '')}difference of the {subject} is in"
+                f" {comparison.evidence.title}: {difference_text(comparison, check)}{excluded}."
             )
 
 
@@ -136,17 +143,19 @@ def brief_verdict(study: StudyValidation) -> Verdict:
     count = Counter(check.verdict for check in checks)
     parts = [f"Of {len(checks)} checks, {count[PASS]} are within their tolerances."]
     if not cases:
-        parts = [headline(cases).reason]
-    if count[INCONCLUSIVE]:
-        parts.append(f"The records leave {with_count(count[INCONCLUSIVE], 'check')} undecided.")
+        parts = [headline(study).reason]
     if failed := Counter(check.channel for check in checks if check.verdict == FAIL):
         channels = first_few(name for name, _ in failed.most_common())
         parts.append(f"The comparison fails in {with_count(count[FAIL], 'check')}, of {channels}.")
+    inconclusive = Counter(why_inconclusive(c) for c in checks if c.verdict == INCONCLUSIVE)
+    for reason, n in inconclusive.items():
+        verb = "is" if n == 1 else "are"
+        parts.append(f"{with_count(n, 'check')} {verb} inconclusive, because {reason}.")
     if wrong := [case.title for case in cases if case.has_errors]:
         parts.append(f"The reference data have errors in {first_few(wrong)}.")
     if left_out := sum(len(records.files) for records in study.not_compared):
         parts.append(f"{with_count(left_out, 'record')} could not be compared.")
-    parts += _largest_errors(cases)
+    parts += _largest_differences(compared(study))
     title = f"Validation: {study.verdict}"
     return Verdict(result=COLOURS[study.verdict], title=title, reason=" ".join(parts))
 

@@ -13,9 +13,9 @@ from fowtio.formats.series.record import file_name
 from fowtio.report.quantities import channel_label, display_unit
 from fowtio.report.table import Table, columns, table_of, transposed
 from fowtio.report.workbook import Numbers
-from fowtio.validation.criteria import DECAY, PREDICTION, RAO, REPLAY, Check, largest, worst
+from fowtio.validation.criteria import PREDICTION, RAO, REPLAY, worst
 from fowtio.validation.decay import DecayComparison
-from fowtio.validation.figures import error_text
+from fowtio.validation.differences import Compared, case_remark, difference_text
 from fowtio.validation.replay.record_checks import HINT
 from fowtio.validation.results import (
     MEAN,
@@ -31,30 +31,24 @@ from fowtio.validation.results import (
 _COUNTED = "The initial transient of the replay, at least one surge period, is omitted."
 
 
-def summary(cases: Sequence[Case]) -> Table:
-    """Return the verdict and the largest error of each case."""
-    occurring = {check.verdict for case in cases for check in case.checks}
+def summary(comparisons: Sequence[Compared]) -> Table:
+    """Return the verdict and the largest difference of each case."""
+    occurring = {check.verdict for comparison in comparisons for check in comparison.checks}
     verdicts = (PASS, INCONCLUSIVE, FAIL) if INCONCLUSIVE in occurring else (PASS, FAIL)
-    present = {check.stage for case in cases for check in case.checks}
-    groups = {"RAO": {RAO}, "prediction": {PREDICTION, DECAY}, "replay": {REPLAY}}
-    groups = {name: stages for name, stages in groups.items() if stages & present}
 
     rows = []
-    for case in cases:
+    for comparison in comparisons:
+        case = comparison.evidence
         counts = [float(sum(c.verdict == v for c in case.checks)) for v in verdicts]
-        errors = []
-        for stages in groups.values():
-            check = largest(c for c in case.checks if c.stage in stages)
-            errors.append(f"{error_text(check)} %, {check.label} {check.channel}" if check else "–")
         verdict = verdict_of([case])
         if case.has_errors:
             verdict += " (reference data)"
-        rows.append((case.title, case.use, verdict, *counts, *errors))
+        rows.append((case.title, case.use, verdict, *counts, case_remark(comparison)))
 
     headings = columns(
         "Case | Use | Verdict",
         *(f"{verdict.capitalize()} [:.0f]" for verdict in verdicts),
-        *(f"Largest error, {name}" for name in groups),
+        "Largest difference",
     )
     return Table(
         name="verdicts_by_case",
@@ -244,7 +238,7 @@ def differences(comparisons: Sequence[Validation], verdict: str) -> Table | None
         {
             "Case": comparison.title,
             "Channel": difference.check.channel,
-            "Error": staged_error(difference.check),
+            "Error": difference_text(comparison, difference.check),
             "Evidence": difference.evidence,
             "Known omissions and assumptions": " ".join(difference.omissions) or "None is known.",
         }
@@ -259,14 +253,6 @@ def differences(comparisons: Sequence[Validation], verdict: str) -> Table | None
     )
     note = "An omission explains a difference only if the reference includes that effect."
     return table_of(f"differences_{verdict}", title, transposed(rows), note)
-
-
-def staged_error(check: Check) -> str:
-    """Return the error of a check with its quantity and stage."""
-    if not np.isfinite(check.error):
-        return f"{check.label} of the reference is zero"
-    stage = "" if check.stage == RAO else f", {check.stage}"
-    return f"{error_text(check, 0)} % ({check.label}{stage})"
 
 
 def provenance(comparison: Validation) -> list[tuple[str, str]]:

@@ -64,13 +64,16 @@ function drawPanel(panel) {
     const { box } = plot, last = number === panel.plots.length - 1;
     const visible = plot.paths.filter((c) => !c.mark).flatMap((c) => c.points.filter((p) => p && part(x, convert(panel, p[0])) >= 0 && part(x, convert(panel, p[0])) <= 1).map((p) => p[1]));
     const y = (plot.shown = limits(plot.y, visible, panel.linear, panel.changed));
-    let lines = "", texts = "";
+    let lines = "", texts = "", taken = -Infinity;  // the right end of the last text on the x axis
     const text = (a, b, words, anchor) => { texts += `<text x="${a}" y="${b}" text-anchor="${anchor}" fill="var(--c-222222)">${words}</text>`; };
     for (const v of ticksOf(x, Math.max(6, Math.floor(box.width / 80)))) {
       const across = box.x + box.width * part(x, v);
       lines += `M${across} ${box.y}v${box.height}`;
       const words = digits(v, 4), right = panel.svg.viewBox.baseVal.width, edge = across > right - 3 * words.length;
-      if (last) text(edge ? right : across, box.y + box.height + 13, words, edge ? "end" : "middle");
+      const length = 6.4 * words.length, start = edge ? right - length : across - length / 2;
+      if (!last || start < taken + 6) continue;
+      text(start, box.y + box.height + 13, words, "start");
+      taken = start + length;
     }
     for (const v of plot.y.high === 190 ? [-180, 0, 180] : ticksOf(y, box.height > 90 ? Math.max(5, Math.floor(box.height / 45)) : 2)) {
       const up = box.y + box.height * (1 - part(y, v));

@@ -1,6 +1,7 @@
 """Charts hold the data that they were given."""
 
 import re
+from itertools import pairwise
 from xml.etree import ElementTree
 
 import numpy as np
@@ -15,6 +16,7 @@ from fowtio.report.chart import (
     Plot,
     bars,
     frequency_axis,
+    magnitude_axis,
     single_panel,
 )
 from fowtio.report.plot import chart_figure, save_figure
@@ -71,6 +73,30 @@ def test_names_from_input_files_are_drawn_literally(tmp_path):
     texts = [text.text for text in ElementTree.fromstring(chart_svg(chart)).iter(f"{SVG}text")]
     assert texts.count(name) == 3  # title, legend and axis
     save_figure(chart, tmp_path / "a.png")  # matplotlib would reject the name as a formula
+
+
+@pytest.mark.parametrize("width", [140.0, 256.0, 372.0])
+def test_the_texts_of_ticks_do_not_collide(width):
+    """Their boxes are measured by matplotlib, and the SVG image has the same ticks."""
+    bands = [(0.05, 0.19), (0.04, 0.2), (0.0051, 0.0249), (0.005, 0.14), (1e-4, 10), (0.1, 0.101)]
+    curve = Curve(x=np.array([0.01, 1.0]), y=np.ones(2))
+    chart = Chart(
+        panels=[single_panel("", [curve], frequency_axis(*b), width=width) for b in bands]
+    )
+    svg = chart_svg(chart).split('<svg class="panel"')[1:]
+    for ax, panel in zip(chart_figure(chart).axes, svg, strict=True):
+        texts = ax.get_xticklabels()
+        boxes = [text.get_window_extent() for text in texts]
+        assert len(texts) >= 2
+        assert all(left.x1 + 2 < right.x0 for left, right in pairwise(boxes))
+        centred = re.findall(r'y="161.0"[^>]*>([^<]*)', panel)  # the row below the plot
+        assert centred == [text.get_text() for text in texts]
+
+
+def test_the_wave_band_is_visible_beside_a_resonance():
+    wave_band = np.linspace(0.2, 1.0, 50)
+    assert not magnitude_axis(wave_band).log
+    assert np.ptp(magnitude_axis([40.0, 0.0, np.nan, *wave_band]).position(wave_band)) > 0.2
 
 
 def test_ticks_follow_the_limits_that_a_user_sets():

@@ -14,6 +14,7 @@ from fowtio.errors import FormatError, ModelError
 from fowtio.report.serialise import plain
 from fowtio.study.references import Reference, Tolerance
 from fowtio.validation.criteria import Check, negligible, small_difference
+from fowtio.validation.differences import percent
 from fowtio.validation.reference.records import reference_records
 from fowtio.validation.report import validation_document
 from fowtio.validation.study import StudyValidation, validate_study
@@ -116,11 +117,12 @@ def test_headline_table_json_and_exit_status_agree(results, frame, factor, rows,
     assert headline.title == f"Validation: {verdict}"
     assert document.passed == (verdict != "fail")
     assert validation_document(found, strict=True).passed == (verdict == "pass")
-    errors = [e for q in ("mean", "σ", "DEL") for e in table.column(f"{q} error") if e]
-    assert f"{max(map(abs, errors)):.1f} %" in headline.reason
+    if verdict == "pass":
+        errors = [e for q in ("σ", "DEL") for e in table.column(f"{q} error") if e]
+        assert f"{percent(max(map(abs, errors)) / 100)} %" in headline.reason
     if verdict == "fail":
         assert table.column("Verdict")[-1] == "fail: mean"
-        assert "−25.0 %" in headline.reason
+        assert re.search(r"mean of T\[2\] is 1.1\d\d kN instead of 1.4\d\d kN", headline.reason)
 
 
 @pytest.mark.parametrize(

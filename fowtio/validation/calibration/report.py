@@ -16,7 +16,7 @@ from fowtio.validation.calibration.observations import MODEL_ERROR
 from fowtio.validation.calibration.results import UPPER_LIMIT, Calibration
 from fowtio.validation.report import validation_document
 from fowtio.validation.results import as_flag
-from fowtio.validation.statements import COLOURS, headline
+from fowtio.validation.statements import COLOURS, PREDICTION_AND_REPLAY, headline
 from fowtio.validation.tables import findings
 
 METHOD = (
@@ -46,7 +46,7 @@ def calibration_document(result: Calibration, path: Path) -> Document:
     validation = validation_document(result.validation)
     study_text = result.study_text(path.parent)
     assert validation.cover is not None
-    verdicts = [_fit_verdict(result), headline(result.validation.cases())]
+    verdicts = [_fit_verdict(result), headline(result.validation)]
     coefficients = _coefficients(result)
     changes = _changes(result)
     cases = "; ".join(case.title for case in result.fitted_cases)
@@ -58,7 +58,7 @@ def calibration_document(result: Calibration, path: Path) -> Document:
         cover=replace(
             validation.cover,
             kind="Calibration report",
-            lead=f"{lead} The calibrated study is {path.name}.",
+            lead=f"{lead} The calibrated study is {path.name}. {PREDICTION_AND_REPLAY}",
             verdicts=verdicts,
             tables=[coefficients, *validation.cover.tables],
             command=" ".join([f'fowtio calibrate "{result.study.path.name}"', *result.arguments]),
