@@ -36,8 +36,9 @@ from fowtio.results.tables import assumptions, conditions_label
 from fowtio.study.references import CALIBRATION, VALIDATION
 from fowtio.study.study_file import Study
 from fowtio.validation import overlays, tables
+from fowtio.validation.causes import report as causes
 from fowtio.validation.criteria import DECAY, PREDICTION, RAO, REPLAY, Check, largest
-from fowtio.validation.differences import Compared, difference_text
+from fowtio.validation.differences import Compared
 from fowtio.validation.figures import drawings
 from fowtio.validation.inference import report as inferred
 from fowtio.validation.overview import case_overview, heat_map, tolerances
@@ -66,6 +67,10 @@ MEANING = {
     "replay": (
         "the model with the inputs that replay_takes_from_reference lists; std_error, mean_error"
         " and the other statistics directly under a channel are those of the replay"
+    ),
+    "causes": (
+        "changes of the study with which a failing load case fails fewer checks, the best first;"
+        " only an established one is stated as the cause"
     ),
     "in_each_record": "the replay of each file",
     "interval_in_records": (
@@ -120,7 +125,7 @@ def validation_document(study: StudyValidation, *, strict: bool = False) -> Docu
             tables.findings(cases),
             PREDICTION_AND_REPLAY,
             tables.summary(_all_compared(study)),
-            _largest_difference(study),
+            causes.causes_table(study.comparisons),
             *(f"{v.title}. {v.reason}" for v in verdicts[::-1]),
         ],
         sections=_sections(study, cases),
@@ -201,23 +206,6 @@ def _drawings(study: StudyValidation) -> Iterator[Drawing]:
     yield from drawings(worst_first[:_DETAILED_CASES], study.decays)
 
 
-def _largest_difference(study: StudyValidation) -> str | None:
-    """Explain the largest failing error in words, preferring main channels; None if none fails."""
-    main = overlays.main_channels(study.comparisons)
-    case_of_failure = {
-        d: c for c in study.comparisons for d in c.differences if d.check.verdict == FAIL
-    }
-    if not case_of_failure:
-        return None
-    worst_failure = max(
-        case_of_failure, key=lambda d: (d.check.channel in main, abs(d.check.error))
-    )
-    check = worst_failure.check
-    case = case_of_failure[worst_failure]
-    error = f"{check.channel} fails in {case.title}: {difference_text(case, check)}."
-    return " ".join([error, worst_failure.evidence, *worst_failure.omissions])
-
-
 def _largest_errors(cases: Sequence[Case]) -> dict[str, tuple[str, Check]]:
     """Case and check with the largest error of the RAOs and the prediction, by quantity."""
     titles = {c: case.title for case in cases for c in case.checks if c.stage != REPLAY}
@@ -254,7 +242,11 @@ def _sections(study: StudyValidation, cases: Sequence[Case]) -> list[Section]:
         Section("Conditions of the records", conditions),
         Section(
             "Differences and their causes",
-            [tables.differences(comparisons, FAIL) or "No channel of a load case fails."],
+            [
+                causes.causes_table(comparisons),
+                Bullets("What was tried", causes.tried(comparisons)),
+                tables.differences(comparisons, FAIL) or "No channel of a load case fails.",
+            ],
             fold=[tables.differences(comparisons, INCONCLUSIVE)],
         ),
         Section(
@@ -275,7 +267,7 @@ def _sections(study: StudyValidation, cases: Sequence[Case]) -> list[Section]:
             "Reference data",
             [tables.findings(cases) or "No fault was found in the reference data."],
         ),
-        Section("Method", (Bullets("", METHOD), settings)),
+        Section("Method", (Bullets("", [*METHOD, causes.METHOD]), settings)),
         Section("Review", [_SIGNATURES]),
         Section("Details by case", [_NOT_PRINTED] if comparisons else []),
         *(_case_section(study, comparison) for comparison in comparisons),
@@ -313,6 +305,7 @@ def _sheets(study: StudyValidation, cases: Sequence[Case], inputs: Sequence[Path
     sheets: list[Sheet] = [
         ("Overview", [tables.summary(_all_compared(study))]),
         ("Checks", [tables.all_checks(cases)]),
+        ("Causes", [causes.causes_table(study.comparisons)]),
         ("Differences", [tables.differences(study.comparisons, v) for v in (FAIL, INCONCLUSIVE)]),
         (
             "Conditions",
@@ -386,6 +379,8 @@ def _reference(comparison: Validation) -> dict:
         "channels_missing": comparison.missing,
         "findings": comparison.findings,
         "differences": comparison.differences,
+        "causes": comparison.causes,
+        "changes_tried": comparison.search.tried if comparison.search else (),
         "prediction_duration": comparison.prediction_duration,
         "replay_takes_from_reference": spectral.replay.from_reference if spectral else (),
         "averages": spectral and spectral.estimate.averages,

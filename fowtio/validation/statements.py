@@ -10,6 +10,7 @@ from textwrap import shorten
 from fowtio.alerts import FAIL, INCONCLUSIVE, PASS, VERDICTS, Verdict, first_few, with_count
 from fowtio.report.quantities import SECONDARY
 from fowtio.study.references import CALIBRATION, DEL_ALLOWANCE, VALIDATION
+from fowtio.validation.causes import report as causes
 from fowtio.validation.criteria import NOT_EVALUATED, RAO, RESOLUTION, SMALL_DIFFERENCE, WIDEST
 from fowtio.validation.differences import Compared, difference_text, importance, why_inconclusive
 from fowtio.validation.overview import STAGE_NAMES
@@ -65,7 +66,9 @@ METHOD = (
     (
         "The replay drives the model with the recorded waves and, if possible, the rotor-effective"
         " wind speed. This removes most of the sampling error, but also the error of the wave and"
-        " turbulence models, so it does not state the accuracy of fowtio run."
+        " turbulence models, so it does not state the accuracy of fowtio run. If the records do not"
+        " repeat, the replay starts in the state of the platform that their lead-in shows. The"
+        " section of each load case lists all that its replay takes from the records."
     ),
     (
         "DELs of time series are computed by rainflow counting, and DELs of spectra by counting a"
@@ -156,6 +159,7 @@ def brief_verdict(study: StudyValidation) -> Verdict:
     if left_out := sum(len(records.files) for records in study.not_compared):
         parts.append(f"{with_count(left_out, 'record')} could not be compared.")
     parts += _largest_differences(compared(study))
+    parts += causes.summary(study.comparisons)
     title = f"Validation: {study.verdict}"
     return Verdict(result=COLOURS[study.verdict], title=title, reason=" ".join(parts))
 

@@ -13,6 +13,7 @@ from fowtio.formats.series.record import file_name
 from fowtio.report.quantities import channel_label, display_unit
 from fowtio.report.table import Table, columns, table_of, transposed
 from fowtio.report.workbook import Numbers
+from fowtio.validation.causes.report import cause_of
 from fowtio.validation.criteria import PREDICTION, RAO, REPLAY, worst
 from fowtio.validation.decay import DecayComparison
 from fowtio.validation.differences import Compared, case_remark, difference_text
@@ -28,7 +29,7 @@ from fowtio.validation.results import (
     verdict_of,
 )
 
-_COUNTED = "The initial transient of the replay, at least one surge period, is omitted."
+_COUNTED = "The lead-in of the replay is omitted."
 
 
 def summary(comparisons: Sequence[Compared]) -> Table:
@@ -233,14 +234,14 @@ def findings(cases: Sequence[Case]) -> Table | None:
 
 
 def differences(comparisons: Sequence[Validation], verdict: str) -> Table | None:
-    """Tabulate and explain the channels whose worst verdict is `verdict`: FAIL or INCONCLUSIVE."""
+    """Tabulate the channels whose worst verdict is `verdict`: FAIL or INCONCLUSIVE."""
     rows = [
         {
             "Case": comparison.title,
             "Channel": difference.check.channel,
             "Error": difference_text(comparison, difference.check),
             "Evidence": difference.evidence,
-            "Known omissions and assumptions": " ".join(difference.omissions) or "None is known.",
+            **({"Cause": cause_of(comparison, difference.check)} if verdict == FAIL else {}),
         }
         for comparison in comparisons
         for difference in comparison.differences
@@ -251,8 +252,7 @@ def differences(comparisons: Sequence[Validation], verdict: str) -> Table | None
     title = (
         "Channels that fail" if verdict == FAIL else "Differences within the sampling uncertainty"
     )
-    note = "An omission explains a difference only if the reference includes that effect."
-    return table_of(f"differences_{verdict}", title, transposed(rows), note)
+    return table_of(f"differences_{verdict}", title, transposed(rows))
 
 
 def provenance(comparison: Validation) -> list[tuple[str, str]]:

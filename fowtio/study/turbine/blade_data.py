@@ -70,9 +70,7 @@ def with_tower_drag(model: Model, study: Study, deck: Deck | None) -> Model:
         return model
     path = deck.aerodyn if deck else study.parts.aerodyn
     if model.aerodynamics is None or path is None:
-        text = (
-            f"TowerDrag {wanted} needs AeroDyn's files; name a Deck with them, or an AeroFile"
-        )
+        text = f"TowerDrag {wanted} needs AeroDyn's files; name a Deck with them, or an AeroFile"
         raise CaseError([Problem(text, study.path)])
     tower = read_tower_drag(path) if wanted == "yes" else None
     return replace(model, aerodynamics=replace(model.aerodynamics, tower=tower))

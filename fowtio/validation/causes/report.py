@@ -90,8 +90,8 @@ def cause_of(comparison: Validation, check: Check) -> str:
     return "; ".join(subjects) or UNEXPLAINED
 
 
-def summary(comparisons: Sequence[Validation]) -> str:
-    """Return in a few sentences what the search has found; empty without a search."""
+def summary(comparisons: Sequence[Validation]) -> list[str]:
+    """Return a few sentences on what the search has found; none without a search."""
     cases_by_subject: dict[str, list[str]] = {}
     unexplained = []
     for comparison in _searched(comparisons):
@@ -106,4 +106,4 @@ def summary(comparisons: Sequence[Validation]) -> str:
     ]
     if unexplained:
         sentences.append(f"No cause was established for {first_few(unexplained)}.")
-    return " ".join(sentences)
+    return sentences

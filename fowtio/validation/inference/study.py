@@ -128,7 +128,9 @@ class InferredCase:
     @property
     def known(self) -> frozenset[str]:
         """The conditions that are neither assumed nor estimated from the channels."""
-        return frozenset(n for n, origin in self.origins.items() if origin not in (ASSUMED, CHANNELS))
+        return frozenset(
+            n for n, origin in self.origins.items() if origin not in (ASSUMED, CHANNELS)
+        )
 
     @property
     def remarks(self) -> tuple[str, ...]:
