@@ -42,6 +42,7 @@ _PASS_MIXING = 1.0
 _PATIENCE = 6  # passes within which Anderson's method must halve the correction
 PULL_DURATION = 120.0  # s at full scale, at the end of a period that has an `InitialState`
 _PULL_RISE = PULL_DURATION / 12  # s; before that duration, the pull is below 0.02 % of its peak
+_EFFORT = 0.03  # weight of the motion during the pull, beside the errors in a lead-in
 _TRIAL_DAMPING = 0.05  # of critical; about that of drag in a decay test
 _TRIAL_DECAYS = 8.0  # time constants of that damping in one period, at most
 
@@ -63,6 +64,10 @@ class InitialPosition:
         position = motion.real.sum(axis=0) - motion[0].real / 2  # harmonic 0 is twice the mean
         velocity = record.rate(motion).real.sum(axis=0)
         return np.concatenate([self.rows @ position, self.rows @ velocity])
+
+    def effort(self, pull: NDArray, record: PeriodicRecord) -> NDArray:
+        """Return an empty vector, because the position is reached by any pull that it needs."""
+        return np.zeros(0)
 
 
 @dataclass(frozen=True, eq=False)
@@ -101,11 +106,24 @@ class LeadIn:
         mean = series[(time > instants[-1]) & (time <= self.end)].mean(axis=0)
         return self._weighted(interpolate(instants, time, series) - mean)
 
+    def effort(self, pull: NDArray, record: PeriodicRecord) -> NDArray:
+        """Return the motion that a pull (harmonics, dofs) causes before time zero, as a vector.
+
+        The least squares keep it small as well. A well-damped motion soon forgets its initial
+        state, so it would need a pull that takes the rotor far from its operating point.
+        """
+        time = record.time()
+        before = record.series(pull @ self.rows.T)[time > time[-1] - PULL_DURATION]
+        return _EFFORT * np.sqrt(time[1] / self.step) * (before / self._size).ravel()
+
+    @property
+    def _size(self) -> NDArray:
+        return np.sqrt(np.mean(self.values**2, axis=0))
+
     def _weighted(self, values: NDArray) -> NDArray:
         # The first instants count least, because the rotor of the record starts in its own state.
         ramp = np.linspace(0.0, 1.0, len(values))[:, None]
-        size = np.sqrt(np.mean(self.values**2, axis=0))
-        return (ramp * values / size).ravel()
+        return (ramp * values / self._size).ravel()
 
 
 InitialState = InitialPosition | LeadIn
@@ -345,10 +363,13 @@ def _pull_to_start(
     shapes = (taper * exponential, taper * exponential**2)
     responses = np.dstack([shape[:, None, None] * along_rows for shape in shapes])
 
-    measured = np.column_stack([start.measured(x, record) for x in responses.transpose(2, 0, 1)])
+    pulls = responses.transpose(2, 0, 1)
+    measured = np.column_stack([start.measured(pull, record) for pull in pulls])
+    efforts = np.column_stack([start.effort(pull, record) for pull in pulls])
     # Forces and moments differ by orders of magnitude, so the columns are scaled for the inverse.
     size = np.linalg.norm(measured, axis=0)
-    pull_per_error = np.linalg.pinv(measured / size) / size[:, None]
+    inverse = np.linalg.pinv(np.vstack([measured, efforts]) / size) / size[:, None]
+    pull_per_error = inverse[:, : len(measured)]
     target = start.target
     return lambda x: x + responses @ (pull_per_error @ (target - start.measured(x, record)))
 

@@ -62,11 +62,14 @@ class Condition:
     ----------
     coordinates : (changes, k) array
         The distance of each value from the present one, in a measure in which the response is
-        nearly linear. The values nearest to the unit vectors are tried first.
+        nearly linear.
+    probes : (k, k) array
+        The values that are nearest to these coordinates are tried first.
     """
 
     changes: tuple[Change, ...]
     coordinates: np.ndarray
+    probes: np.ndarray
 
 
 def switches(result: LoadCaseResult, constant: Collection[str]) -> Iterator[Change]:
@@ -208,7 +211,8 @@ def _scalar(
     """
     values = values[~np.isclose(values, present)].round(6) + 0.0  # the sum turns −0 into 0
     changes = (_in_row(subject, f"{column} {value:g}", case_with(value)) for value in values)
-    return Condition(changes=tuple(changes), coordinates=(values[:, None] - present) / probe)
+    distances = values[:, None] - present
+    return Condition(changes=tuple(changes), coordinates=distances, probes=np.array([[probe]]))
 
 
 def _wave_heading(case: LoadCase, degrees: np.ndarray) -> Condition:
@@ -282,11 +286,14 @@ def _turbulence(result: LoadCaseResult) -> Condition:
         for text, value in values.items()
     )
     distances = np.array([[intensity(value) - present] for value in values.values()])
-    return Condition(changes=tuple(changes), coordinates=distances / 0.03)
+    return Condition(changes=tuple(changes), coordinates=distances, probes=np.array([[0.03]]))
 
 
 def _current(result: LoadCaseResult) -> Condition:
-    """Return currents of any direction; their coordinates are those of the drag, |U| U."""
+    """Return currents of any direction.
+
+    Their coordinates are the drag |U| U, which moves the floater, and the speed, which damps it.
+    """
     case, model = result.case, result.model
     unit = model.time_scale  # by Froude scaling, speeds change as times do
     changes = [_in_row("current", f"Current {STILL}", replace(case, current=Current()), fitted=0)]
@@ -298,12 +305,20 @@ def _current(result: LoadCaseResult) -> Condition:
         cells = f"Current {speed:g}, CurrentDir {degrees}"
         changes.append(_in_row("current", cells, replace(case, current=current), fitted=2))
 
-    def drag(current: Current | None) -> np.ndarray:
-        velocity = current_velocity(current or Current(), 0.0)[:2] / (0.5 * unit)
-        return np.linalg.norm(velocity) * velocity
+    def coordinates(velocity: np.ndarray) -> np.ndarray:
+        speed = np.linalg.norm(velocity)
+        return np.array([*(speed * velocity), speed])
 
-    distances = np.array([drag(change.case.current) for change in changes])
-    distances -= drag(case.current or model.current)
+    def of_current(current: Current | None) -> np.ndarray:
+        return coordinates(current_velocity(current or Current(), 0.0)[:2] / unit)
+
+    present = of_current(case.current or model.current)
+    distances = np.array([of_current(change.case.current) for change in changes]) - present
+    # The probes have another speed than the present current, or they could not tell its effect.
+    probe_speed = 0.5 if abs(present[2] - 0.5) > 0.2 else 1.0
+    angles = np.radians([0, 120, -120])
+    velocities = probe_speed * np.column_stack([np.cos(angles), np.sin(angles)])
+    probes = np.array([coordinates(velocity) for velocity in velocities]) - present
     differs = np.abs(distances).max(axis=1) > 1e-6
     changes = [change for change, keep in zip(changes, differs, strict=True) if keep]
-    return Condition(changes=tuple(changes), coordinates=distances[differs])
+    return Condition(changes=tuple(changes), coordinates=distances[differs], probes=probes)

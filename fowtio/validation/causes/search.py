@@ -139,14 +139,13 @@ class _Experiments:
     def _fitted(self, condition: Condition) -> list[_Screened]:
         """Seek the value of a condition with the least misfit, by Broyden's secant method."""
         misfit, coordinates = self.misfit, condition.coordinates
-        units = np.eye(coordinates.shape[1])
-        probes = [int(np.linalg.norm(coordinates - unit, axis=1).argmin()) for unit in units]
+        probes = [int(np.linalg.norm(coordinates - p, axis=1).argmin()) for p in condition.probes]
         shifts = {k: s for k in probes if (s := self._shift(condition.changes[k])) is not None}
         if len(shifts) < len(probes):
             return []
 
         slopes = np.linalg.pinv(coordinates[probes]) @ np.array(list(shifts.values()))
-        position, shift = np.zeros(len(units)), np.zeros_like(self.before)
+        position, shift = np.zeros(len(probes)), np.zeros_like(self.before)
         for _ in range(_REFINEMENTS):
             values = misfit.expected(self.before, shift + (coordinates - position) @ slopes)
             best = int(misfit.of(values).argmin())
