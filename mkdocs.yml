@@ -148,6 +148,7 @@ nav:
       - Events: validation/event_validation.md
       - Elastic hull: validation/hull_validation.md
       - One input at a time: validation/differential.md
+      - Planted causes: validation/causes.md
       - Hydrodynamics and mooring: validation/validation_examples.md
       - Ropes, cables and shared moorings: validation/mooring_validation.md
       - Turbine and controller: validation/turbine_validation.md

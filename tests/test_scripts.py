@@ -170,6 +170,7 @@ SHORT_FORMS = [
         writes=["docs/figures/campbell.png"],
     ),
     ShortForm("compare network", "network # # #"),
+    ShortForm("planted_causes oc4_rigid_tower", "flexibility of the tower, established"),
     ShortForm(
         "compare --moordyn network",
         "network # # #",

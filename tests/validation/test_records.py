@@ -276,16 +276,6 @@ def test_short_decays_with_odd_names(inferred_from, oc4_folder, tmp_path):
     assert "Rename it" in str(inferred.not_compared[0])
 
 
-@pytest.mark.extended
-def test_an_assumed_shear_explains_a_mean_also_in_the_edited_study(oc4_folder, tmp_path):
-    doubled = {"TwrBsMyt": lambda moment: moment + moment.mean()}
-    record = write_part(oc4_folder / "reference/parked_0.outb", tmp_path / "a.outb", **doubled)
-    deck = fowtio.load(oc4_folder / "input/operating.fst")
-    (comparison,) = validate_study(infer_study(deck, [record], tmp_path).study).comparisons
-    (moment,) = (d for d in comparison.differences if d.check.channel == "TwrBsMyt")
-    assert moment.omissions == ("A wind shear exponent of 0 was assumed (Shear).",)
-
-
 def test_one_minute_is_inconclusive(oc4_folder, tmp_path):
     record = write_part(oc4_folder / "reference/op18.outb", tmp_path / "a.outb", 1000, 1060)
     validation = fowtio.validate_records(oc4_folder / "input/operating.fst", record, tmp_path)
@@ -316,7 +306,8 @@ def test_quasi_static_lines_explain_the_tension_and_a_damaged_record_stops_nothi
     assert not [finding for finding in storm["findings"] if finding["severity"] == "error"]
     (tension,) = (d for d in storm["differences"] if d["check"]["channel"] == "T[2]")
     assert tension["band"][0] < 1.1 / 13 < tension["band"][1] < 0.2  # around the peak of the waves
-    assert any("quasi-static" in text for text in tension["omissions"])
+    assert "below the wave frequencies" not in tension["evidence"]
+    assert storm["causes"][0]["setting"].split() == ["dynamic", "LineDynamics"]
     first_page = (tmp_path / "out/validation.html").read_text("utf-8").split("</section>")[0]
     for part in ("OpenFAST 5.0.0", "Validation: fail", "RAOs in load case", 'class="heat'):
         assert part in first_page

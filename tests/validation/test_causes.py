@@ -1,0 +1,92 @@
+"""The search for causes. Each model differs in a known way from a record of OpenFAST."""
+
+import json
+import shutil
+from dataclasses import replace
+
+import pytest
+
+import fowtio
+from fowtio.errors import CaseError
+from fowtio.formats.openfast.edit import set_values
+from fowtio.validation.causes import search
+from fowtio.validation.causes.report import summary
+from fowtio.validation.study import validate_study
+
+STUDY = """--- FOWTIO STUDY FILE ---
+OC4 in a storm
+"input/moordyn.fst"  Deck
+7  DOFs
+{line}
+END
+"""
+
+
+@pytest.fixture
+def storm(oc4_folder, tmp_path):
+    """A record with MoorDyn and without second-order forces, and a writer of studies for it."""
+    shutil.copytree(oc4_folder / "input", tmp_path / "input")
+
+    def study_with(line):
+        (tmp_path / "storm.fowt").write_text(STUDY.format(line=line), "utf-8")
+        return tmp_path / "storm.fowt"
+
+    return oc4_folder / "reference/storm_moordyn.outb", study_with
+
+
+def failures(comparison):
+    return sum(check.verdict == "fail" for check in comparison.checks)
+
+
+@pytest.mark.extended
+def test_the_line_of_the_study_does_what_the_report_says(cli, storm, tmp_path):
+    record, study_with = storm
+    drift = '"input/second_order.12d"  DriftFile'
+    options = "--discard", "0", "--no-figures", "--json", "-o", tmp_path / "out"
+    result = cli("validate", study_with(drift), record, *options)
+    data = json.loads(result.out)
+    cause = data["references"][0]["causes"][0]
+    assert (result.code, data["verdict"]) == (3, "fail")  # that of the model as given
+    assert (cause["subject"], cause["established"]) == ("second-order wave forces", True)
+    first_page = (tmp_path / "out/validation.html").read_text("utf-8").split("</section>")[0]
+    assert "second-order wave forces" in first_page
+
+    mended = study_with(f"{drift}\n{cause['setting']}")
+    validation = fowtio.validate_records(mended, record, tmp_path, discard=0.0, causes=False)
+    assert failures(validation.comparisons[0]) == cause["failed_after"] < cause["failed_before"]
+
+
+@pytest.mark.extended
+def test_a_wrong_mass_is_unexplained(storm, tmp_path):
+    record, study_with = storm
+    structure = tmp_path / "input/ElastoDyn.dat"
+    structure.write_text(set_values(structure.read_text("utf-8"), {"PtfmMass": "1.4e7"}), "utf-8")
+    (comparison,) = fowtio.validate_records(study_with(""), record, tmp_path).comparisons
+    assert failures(comparison)
+    assert not any(cause.established for cause in comparison.causes)
+    assert {"current", "line dynamics"} <= set(comparison.search.tried)
+    assert summary([comparison]) == [f"No cause was established for {comparison.title}."]
+
+
+def test_a_case_that_does_not_fail_costs_no_experiment(oc4_folder, monkeypatch):
+    monkeypatch.setattr(search, "_Experiments", None)
+    study = fowtio.load(oc4_folder / "oc4_moordyn.fowt")
+    study = replace(study, references=study.references[:1], decays=())
+    (comparison,) = validate_study(study, quadratic_drag=False).comparisons
+    assert (failures(comparison), comparison.search) == (0, None)
+
+
+@pytest.mark.parametrize(("in_deck", "option"), [("True", "no"), ("False", "yes")])
+def test_tower_drag_overrides_the_deck(in_deck, option, oc4_folder, tmp_path):
+    folder = shutil.copytree(oc4_folder / "input", tmp_path / "input")
+    aerodyn = folder / "AeroDyn.dat"
+    aerodyn.write_text(set_values(aerodyn.read_text("utf-8"), {"TwrAero": in_deck}), "utf-8")
+    study = fowtio.load(folder / "operating.fst")
+    study = replace(study, options=replace(study.options, tower_drag=option))
+    assert (fowtio.build(study).aerodynamics.tower is not None) == (option == "yes")
+
+
+def test_tower_drag_needs_aerodyn(oc4_folder):
+    study = fowtio.load(oc4_folder / "input/moordyn.fst")
+    with pytest.raises(CaseError, match="TowerDrag yes needs AeroDyn"):
+        fowtio.build(replace(study, options=replace(study.options, tower_drag="yes")))

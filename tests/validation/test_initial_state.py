@@ -1,0 +1,77 @@
+"""A replay that starts in the state of its record."""
+
+from dataclasses import replace
+
+import numpy as np
+import pytest
+
+import fowtio
+from fowtio.formats.openfast.output import write_outb
+from model.dynamics.force import ConstantMatrices, Force, LinearTerms
+from model.dynamics.harmonic_balance import LeadIn, solve_periodic
+from model.dynamics.periodic_record import PeriodicRecord
+from validation.scripts.planted_causes import agreeing_study
+
+STEP, END = 0.25, 800.0
+
+
+class CalmWater(Force):
+    """The engine expects a force that depends on the frequency."""
+
+    name = "water"
+    dofs = ("surge",)
+
+    def in_time(self, record, position, result):
+        zero = np.zeros((len(record.grid.omega), 1, 1))
+        return LinearTerms(dynamic_stiffness=zero, excitation=zero)
+
+
+def started_like(recorded, omega, damping_ratio):
+    """Return times and motion of an oscillator whose lead-in is that of a function of time."""
+    time = np.arange(0.0, END, STEP)
+    values = recorded(time)
+    lead_in = values[time < 100] - values[time >= 100].mean()
+    start = LeadIn(rows=np.eye(1), values=lead_in[:, None], step=STEP, end=END)
+    record = PeriodicRecord(1200.0, np.zeros(1), np.zeros((600, 1), complex))
+    damping, stiffness = [[2 * damping_ratio * omega]], [[omega**2]]
+    mode = ConstantMatrices("mode", ("surge",), mass=[[1.0]], damping=damping, stiffness=stiffness)
+    solved = solve_periodic([mode, CalmWater()], ("surge",), np.zeros(1), record, {}, start)
+    return record.time(), record.series(solved.motion)[:, 0]
+
+
+@pytest.mark.parametrize("offset", [0.0, 7.0])
+def test_a_free_decay_is_continued_whatever_the_mean_of_the_record(offset):
+    omega, ratio = 0.06, 0.04
+
+    def decay(time):
+        return 3 * np.exp(-ratio * omega * time) * np.cos(omega * np.sqrt(1 - ratio**2) * time + 1)
+
+    time, motion = started_like(lambda t: offset + decay(t), omega, ratio)
+    compared = (time > 100) & (time < END)
+    # The weight of the pull lowers the amplitude by a few parts in a thousand.
+    assert motion[compared] == pytest.approx(decay(time[compared]), abs=0.03)
+
+
+def test_a_well_damped_motion_gets_no_large_pull():
+    """It cannot follow this record, and must not be forced to."""
+    _, motion = started_like(lambda t: np.sin(0.05 * t), omega=0.2, damping_ratio=0.7)
+    assert np.abs(motion).max() < 5
+
+
+@pytest.mark.extended
+def test_a_part_of_a_record_of_openfast_is_followed_from_100_s(tmp_path):
+    """The part does not repeat, and begins with the floater in motion."""
+    study = agreeing_study("spar_5mw_high", tmp_path)
+    (reference,) = study.references
+    whole = fowtio.read_timeseries(reference.files[0])
+    first = whole.time < whole.time[0] + 450
+    part = replace(whole, time=whole.time[first], data=whole.data[first])
+    files = (write_outb(part, tmp_path / "part.outb"),)
+    reference = replace(reference, files=files, discard=100.0)
+    comparison = fowtio.validate(fowtio.build(study), reference, quadratic_drag=False)
+
+    assert "the initial state of PtfmSurge" in comparison.replay.from_reference[-1]
+    channels = {channel.name: channel for channel in comparison.channels}
+    for name in ("PtfmSurge", "PtfmSway", "PtfmRoll", "T[1]"):
+        assert abs(channels[name].std_error) < 0.05  # the limit of the paired scorecard
+        assert channels[name].correlation_same_waves > 0.98
