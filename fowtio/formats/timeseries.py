@@ -6,11 +6,11 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from itertools import compress
 from pathlib import Path
+from textwrap import shorten
 from typing import TYPE_CHECKING, NamedTuple
 
 import numpy as np
 
-from fowtio.alerts import first_few
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format
 from model.describe import brief_repr
@@ -174,7 +174,8 @@ def checked_series(
             found = f"NaN or infinity in {invalid[0]}"
             raise FormatError(path, expected="finite numbers", found=found)
         data = data[:, is_finite]
-        notes = (f"channels with NaN or infinity are omitted: {first_few(invalid)}",)
+        names = shorten(", ".join(invalid), 120, placeholder=" …")
+        notes = (f"channels with NaN or infinity are omitted: {names}",)
     for array in (time, data):
         array.setflags(write=False)
     return TimeSeries(

@@ -245,9 +245,9 @@ def _sections(study: StudyValidation, cases: Sequence[Case]) -> list[Section]:
             [
                 causes.causes_table(comparisons),
                 Bullets("What was tried", causes.tried(comparisons)),
-                tables.differences(comparisons, FAIL) or "No channel of a load case fails.",
+                causes.differences_table(comparisons, FAIL) or "No channel of a load case fails.",
             ],
-            fold=[tables.differences(comparisons, INCONCLUSIVE)],
+            fold=[causes.differences_table(comparisons, INCONCLUSIVE)],
         ),
         Section(
             "Errors of all channels",
@@ -306,7 +306,10 @@ def _sheets(study: StudyValidation, cases: Sequence[Case], inputs: Sequence[Path
         ("Overview", [tables.summary(_all_compared(study))]),
         ("Checks", [tables.all_checks(cases)]),
         ("Causes", [causes.causes_table(study.comparisons)]),
-        ("Differences", [tables.differences(study.comparisons, v) for v in (FAIL, INCONCLUSIVE)]),
+        (
+            "Differences",
+            [causes.differences_table(study.comparisons, v) for v in (FAIL, INCONCLUSIVE)],
+        ),
         (
             "Conditions",
             [inferred.conditions_table(study.inferred), inferred.origins_table(study.inferred)],

@@ -13,10 +13,9 @@ from fowtio.formats.series.record import file_name
 from fowtio.report.quantities import channel_label, display_unit
 from fowtio.report.table import Table, columns, table_of, transposed
 from fowtio.report.workbook import Numbers
-from fowtio.validation.causes.report import cause_of
 from fowtio.validation.criteria import PREDICTION, RAO, REPLAY, worst
 from fowtio.validation.decay import DecayComparison
-from fowtio.validation.differences import Compared, case_remark, difference_text
+from fowtio.validation.differences import Compared, case_remark
 from fowtio.validation.replay.record_checks import HINT
 from fowtio.validation.results import (
     MEAN,
@@ -231,28 +230,6 @@ def findings(cases: Sequence[Case]) -> Table | None:
     if not rows:
         return None
     return Table(name="findings", title=heading, columns=headings, rows=tuple(rows))
-
-
-def differences(comparisons: Sequence[Validation], verdict: str) -> Table | None:
-    """Tabulate the channels whose worst verdict is `verdict`: FAIL or INCONCLUSIVE."""
-    rows = [
-        {
-            "Case": comparison.title,
-            "Channel": difference.check.channel,
-            "Error": difference_text(comparison, difference.check),
-            "Evidence": difference.evidence,
-            **({"Cause": cause_of(comparison, difference.check)} if verdict == FAIL else {}),
-        }
-        for comparison in comparisons
-        for difference in comparison.differences
-        if difference.check.verdict == verdict
-    ]
-    if not rows:
-        return None
-    title = (
-        "Channels that fail" if verdict == FAIL else "Differences within the sampling uncertainty"
-    )
-    return table_of(f"differences_{verdict}", title, transposed(rows))
 
 
 def provenance(comparison: Validation) -> list[tuple[str, str]]:

@@ -6,8 +6,9 @@ from collections.abc import Sequence
 
 from fowtio.alerts import FAIL, first_few
 from fowtio.report.quantities import display_unit
-from fowtio.report.table import Table, columns
+from fowtio.report.table import Table, columns, table_of, transposed
 from fowtio.validation.criteria import RAO, Check
+from fowtio.validation.differences import difference_text
 from fowtio.validation.results import Cause, Improvement, Validation
 
 UNEXPLAINED = "unexplained"
@@ -78,7 +79,29 @@ def tried(comparisons: Sequence[Validation]) -> list[str]:
     return sentences
 
 
-def cause_of(comparison: Validation, check: Check) -> str:
+def differences_table(comparisons: Sequence[Validation], verdict: str) -> Table | None:
+    """Tabulate the channels whose worst verdict is `verdict`: FAIL or INCONCLUSIVE."""
+    rows = [
+        {
+            "Case": comparison.title,
+            "Channel": difference.check.channel,
+            "Error": difference_text(comparison, difference.check),
+            "Evidence": difference.evidence,
+            **({"Cause": _cause_of(comparison, difference.check)} if verdict == FAIL else {}),
+        }
+        for comparison in comparisons
+        for difference in comparison.differences
+        if difference.check.verdict == verdict
+    ]
+    if not rows:
+        return None
+    title = (
+        "Channels that fail" if verdict == FAIL else "Differences within the sampling uncertainty"
+    )
+    return table_of(f"differences_{verdict}", title, transposed(rows))
+
+
+def _cause_of(comparison: Validation, check: Check) -> str:
     """Return the changes that mend one failed check, for a table cell."""
     if comparison.search is None:
         return "not sought"
