@@ -174,8 +174,8 @@ def checked_series(
             found = f"NaN or infinity in {invalid[0]}"
             raise FormatError(path, expected="finite numbers", found=found)
         data = data[:, is_finite]
-        names = shorten(", ".join(invalid), 120, placeholder=" …")
-        notes = (f"channels with NaN or infinity are omitted: {names}",)
+        listed = shorten(", ".join(invalid), 120, placeholder=" …")
+        notes = (f"channels with NaN or infinity are omitted: {listed}",)
     for array in (time, data):
         array.setflags(write=False)
     return TimeSeries(
