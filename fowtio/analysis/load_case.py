@@ -94,7 +94,7 @@ class LoadCase:
     hours : float
         Time for which the load case occurs in a year [h].
     safety : float
-        Partial safety factor on the extremes; 0 for a load case that counts for fatigue only.
+        Partial safety factor on the extremes; 0 for a fatigue load case.
     design_case : str
         Design load case of IEC 61400-3-2 that the load case belongs to; "/" joins several.
     repeated_lines : tuple of int

@@ -81,7 +81,8 @@ STANDARD = {
 SHUTDOWNS = ("2.3", "4.2", "5.1")
 AVAILABLE = ("1.1", "1.2", "1.3", "1.6", *SHUTDOWNS, "6.1", "6.2", "6.3", "6.4")
 
-_EXTREME_INTENSITY = 0.11  # of the turbulent extreme wind, IEC 61400-1, 6.3.3.2
+_TEN_MINUTE_INTENSITY = 0.11  # of the turbulent extreme wind, IEC 61400-1, 6.3.3.2
+_HOURLY_INTENSITY = 0.12  # the same about an hourly mean; source 3 of docs/reference/load_tables.md
 _CLASS_B = 0.14  # its reference intensity
 _HOURLY = 0.95  # hourly mean of the extreme wind over its mean of ten minutes
 _ONE_YEAR = 0.8  # extreme wind of one year over that of 50 years, IEC 61400-1, 6.3.3.2
@@ -224,7 +225,8 @@ def _load_case(site: Site, design_case: str, state: Sequence[float], **values: A
     speed, height, period = map(float, state)
     period = max(period, 1.001 * shortest_period(height))  # fits also give seas that would break
     sea = SeaState(significant_height=height, peak_period=period, gamma=site.gamma)
-    return LoadCase(name=design_case, design_case=design_case, wind_speed=speed, sea=sea, **values)
+    wind = {"wind_speed": speed, "shear": site.shear}
+    return LoadCase(name=design_case, design_case=design_case, sea=sea, **(wind | values))
 
 
 def _current(*speeds: float | None) -> Current | None:
@@ -338,6 +340,7 @@ def _parked(site: Site, return_period: float) -> Iterator[LoadCase]:
     storm_levels = sorted(
         {site.lowest_water or site.low_tide, site.highest_water or site.high_tide}
     )
+    is_hourly = site.state_duration > 0.5  # otherwise its means are those of ten minutes
     for design_case, years, yaw_errors, current, levels, safety in (
         ("6.1", return_period, _SMALL, extreme_current, storm_levels, NORMAL),
         ("6.2", return_period, _ALL_ROUND, extreme_current, storm_levels, ABNORMAL),
@@ -345,9 +348,9 @@ def _parked(site: Site, return_period: float) -> Iterator[LoadCase]:
     ):
         _, speed = hub_wind_range(site, years)
         if site.wind_class:
-            # The class gives the 50-year mean of ten minutes, which is converted to an hourly one.
+            # The class gives the 50-year mean of ten minutes.
             fraction = _ONE_YEAR if years == 1 else 1.0
-            speed = fraction * _HOURLY * REFERENCE_SPEED[_wind_class(site)]
+            speed = fraction * (_HOURLY if is_hourly else 1.0) * REFERENCE_SPEED[_wind_class(site)]
         _, height, period = highest_sea(site.model, site_reliability_index(site, years))
         state = speed, height, period
         for yaw_error, level in product(yaw_errors, levels):
@@ -355,7 +358,7 @@ def _parked(site: Site, return_period: float) -> Iterator[LoadCase]:
                 site,
                 design_case,
                 state,
-                turbulence=_EXTREME_INTENSITY,
+                turbulence=_HOURLY_INTENSITY if is_hourly else _TEN_MINUTE_INTENSITY,
                 parked=Parked(yaw_error=float(yaw_error), idling=True),
                 current=current,
                 water_level=level,

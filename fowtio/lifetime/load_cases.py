@@ -25,6 +25,11 @@ SHUTDOWN_SEEDS = 6
 UNKNOWN_IN_SHUTDOWN = {"PtfmYaw", "TwrBsMzt", "YawBrMzp", "RootMxb1", *NOT_FEATHERED}
 
 
+def for_extremes(case: LoadCase) -> LoadCase:
+    """Return a load case with the factor of its extremes; a fatigue one has that of `NORMAL`."""
+    return case if case.safety else replace(case, safety=NORMAL)
+
+
 def site_settings(
     settings: Settings, site: Site, *, gives_duration: bool
 ) -> tuple[Settings, tuple[Alert, ...]]:

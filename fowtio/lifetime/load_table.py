@@ -70,6 +70,11 @@ class LoadTable:
         """The load cases with a result, followed by those that failed."""
         return [*self.cases, *(failure.case for failure in self.failed)]
 
+    @property
+    def has_design_cases(self) -> bool:
+        """Whether a load case has a safety factor. All load cases then count for the extremes."""
+        return any(case.safety for case in self.cases)
+
     @cached_property
     def year(self) -> float:
         """Hours of a year, or of all load cases if they have more."""
@@ -143,6 +148,15 @@ class LoadTable:
             statistics.nonlinearity[:, [channel]],
         )
         return dels[:, ::step]
+
+    def with_loads_at_extremes(self, case: LoadCase, row: Row) -> LoadTable:
+        """Return the table with a load case's contemporaneous loads and mooring extremes."""
+        moorings, index = list(self.moorings), self.cases.index(case)
+        if row.moorings:
+            moorings[index] = replace(moorings[index], extremes=row.moorings.extremes)
+        added = {case: row.contemporaneous} if row.contemporaneous else {}
+        contemporaneous = {**self.contemporaneous, **added}
+        return replace(self, moorings=tuple(moorings), contemporaneous=contemporaneous)
 
     def take(self, keep: Callable[[LoadCase], bool]) -> LoadTable:
         """Return a table with only those solved load cases for which `keep` is true."""

@@ -258,7 +258,7 @@ _LOAD_CASE = (
         "Safety",
         "safety",
         number(minimum=0),
-        "partial safety factor on extremes; 0: fatigue only",
+        "partial safety factor on extremes; 0: a fatigue load case",
         1.0,
     ),
     Value("DLC", "design_case", TEXT, "design load case that the row belongs to", ""),

@@ -265,9 +265,9 @@ def _residual(force: NonlinearForce, motion: NDArray) -> NDArray:
         return force.residual(motion)
     except ValueError as error:
         raise ValueError(
-            "the motion grows beyond the range of a force, as it does if a mode of the floater or "
-            f"the blades is unstable. The force reports: {error}"
-        ) from None
+            "the simulation diverges: the motion grows beyond the range of a force, as it does if a"
+            " mode of the floater or the blades is unstable"
+        ) from error
 
 
 def _split_forces(

@@ -166,7 +166,7 @@ def test_times_and_zones(tmp_path, form, zone, shift):
 
 def test_day_and_month_that_can_be_read_both_ways(tmp_path):
     times = pd.date_range("2020-03-04", periods=N, freq="h").strftime("%d/%m/%Y %H:%M")
-    with pytest.raises(FormatError, match="day_first"):
+    with pytest.raises(FormatError, match="year first"):
         read(tmp_path, frame(time=times))
     assert read(tmp_path, frame(time=times), day_first=True).time[0] == np.datetime64("2020-03-04")
     assert read(tmp_path, frame(time=times), day_first=False).time[0] == np.datetime64("2020-04-03")

@@ -82,5 +82,5 @@ def test_a_force_without_a_value_is_not_blamed_for_the_motion(monkeypatch):
         raise ValueError("the line cannot reach")
 
     monkeypatch.setattr(Stall, "residual", out_of_range)
-    with pytest.raises(ValueError, match=r"motion grows.*unstable.*the line cannot reach"):
+    with pytest.raises(ValueError, match=r"motion grows.*unstable$"):
         periodic_solution()

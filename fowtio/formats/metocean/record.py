@@ -210,6 +210,7 @@ def read_metocean(
     time_zone: str = "UTC",
     day_first: bool | None = None,
     sentinels: tuple[float, ...] = SENTINELS,
+    needs_time: bool = True,
 ) -> Metocean:
     """Return a metocean record with a report of everything doubtful in it.
 
@@ -237,6 +238,9 @@ def read_metocean(
     sentinels : tuple of float
         Numbers that stand for missing values; those within the plausible range of a quantity are
         kept.
+    needs_time : bool
+        If false, a table without times is read too. Its rows get consecutive hours from 1970, and
+        the `step` of its report is zero.
 
     Raises
     ------
@@ -258,7 +262,10 @@ def read_metocean(
         wind_height,
         faults.notes,
     )
-    time = times(path, table, given_headings.get("time"), time_zone, day_first, faults.notes)
+    has_time = needs_time or "time" in given_headings or time_headings or any(map(is_time, table))
+    time = np.arange(len(table)).astype("datetime64[h]").astype("datetime64[ns]")
+    if has_time:
+        time = times(path, table, given_headings.get("time"), time_zone, day_first, faults.notes)
 
     # Convert each column to SI, with NaN for doubtful values.
     values, column_report = {}, []
@@ -299,7 +306,8 @@ def read_metocean(
     taken = {*time_headings, *given_headings.values()}
     unknown = (h for h in table if h and h not in taken and not is_time(h) and not quantities_of(h))
     unused = tuple(h for h in unknown if split_heading(h)[0] not in _PLACE)
-    return replace(record, report=replace(record.report, unused=unused))
+    step = record.report.step if has_time else 0.0
+    return replace(record, report=replace(record.report, unused=unused, step=step))
 
 
 def _assumed_sense(quantity: str, heading: str, notes: list[str]) -> str:
@@ -375,12 +383,11 @@ def _headings_by_quantity(
                 f"{matching[0]}: taken as the {QUANTITIES[quantity].what}, of {candidates}"
             )
         if len(matching) > 1:
-            hint = f"Keep one, or choose it in Python: columns={{{quantity!r}: {matching[0]!r}}}"
             raise FormatError(
                 path,
                 expected=f"one column of {QUANTITIES[quantity].what}",
                 found=", ".join(matching),
-                hint=hint,
+                hint="Keep one, and remove or rename the others",
             )
         if matching and matching[0] not in chosen.values():
             chosen[quantity] = matching[0]
@@ -389,7 +396,7 @@ def _headings_by_quantity(
             path,
             expected="columns of wind or waves",
             found=", ".join(headings),
-            hint="Name them with columns={...}",
+            hint="Give them headings such as Wind speed, Hs and Tp",
         )
     return chosen
 
@@ -424,7 +431,7 @@ def _unit(path: Path, quantity: str, heading: str, stated_unit: str) -> tuple[st
             path,
             expected=f"a unit of {quantity}: {', '.join(factors)}",
             found=unit,
-            hint="Write it in brackets after the heading, or give it in Python with units={...}",
+            hint="Write it in brackets after the heading",
         )
     return unit, factors[unit]
 

@@ -302,7 +302,7 @@ def _stamps_of_time_columns(
             path,
             expected="a column of time",
             found=", ".join(table),
-            hint="Name it with columns={'time': ...}",
+            hint="Give the column of dates the heading Time",
         )
 
     clock_headings = [
@@ -426,6 +426,6 @@ def _day_and_month(path: Path, text: pd.Series, day_first: bool | None) -> pd.Se
                 path,
                 expected="unambiguous dates",
                 found=text.iloc[0],
-                hint="Say day_first=True or False",
+                hint="Write them with the year first, as in 2020-02-01",
             )
     return pd.to_datetime(text, dayfirst=day_first, errors="coerce", format="mixed")

@@ -30,6 +30,13 @@ _UNKNOWN_DEPENDENCE = Alert(
     " distribution may be too low.",
     remedy="Set WindClass in the site file, or use a record with wind.",
 )
+_ONE_HOUR = Alert(
+    severity=WARNING,
+    code="site_duration",
+    message="The record has no time step. Each row is taken as a sea state of one hour; with longer"
+    " states, the values of a return period are somewhat lower.",
+    remedy="Add a column Time, or change StateDuration in the site file.",
+)
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -66,6 +73,7 @@ class RecordFit:
             *fit_alerts(self.fit.model, self.states, self.state_duration, return_period),
             *length_alerts(self.years, return_period),
             *self.assumptions,
+            *(() if self.record.report.step else (_ONE_HOUR,)),
         )
 
 

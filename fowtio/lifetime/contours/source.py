@@ -68,7 +68,8 @@ def open_site(
             found=str(name),
             hint=f"Sites: {', '.join(shipped_files(SITE_FILE.suffix))}",
         )
-    record = read_metocean(path, wind_height=wind_height or hub_height or Site.wind_height)
+    height = wind_height or hub_height or Site.wind_height
+    record = read_metocean(path, wind_height=height, needs_time=False)
     _require_waves(record)
     missing = [
         f"--{key.replace('_', '-')}" for key in ("hub_height", "depth") if key not in options
@@ -93,7 +94,7 @@ def pair_record(name: str | Path) -> tuple[Metocean, tuple[str, str]] | None:
     path = Path(name)
     if not path.is_file() or path.suffix.lower() == SITE_FILE.suffix:
         return None
-    record = read_metocean(path)
+    record = read_metocean(path, needs_time=False)
     _require_waves(record)
     names = measured_variables(record)
     if len(names) != 2:

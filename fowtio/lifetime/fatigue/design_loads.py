@@ -8,7 +8,7 @@ from typing import NamedTuple
 import numpy as np
 
 from fowtio.analysis.load_case import LoadCase
-from fowtio.lifetime.load_cases import EXTRAPOLATED, UNKNOWN_IN_SHUTDOWN, is_extrapolated
+from fowtio.lifetime.load_cases import EXTRAPOLATED, NORMAL, UNKNOWN_IN_SHUTDOWN, is_extrapolated
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.moorings.checks import design_tension, intact_factors
 from fowtio.lifetime.moorings.settings import MooringSettings
@@ -181,15 +181,20 @@ def _ranges_by_dlc(
 ) -> dict[str, dict[str, _Range]]:
     """Return the factored maximum and minimum by DLC and channel.
 
-    Load cases with a safety factor of 0 can enter only through the extrapolation of DLC 1.1.
+    Without design load cases, there is only the extrapolation of DLC 1.1.
     """
-    dlcs = dict.fromkeys(case.design_case for case in loads.cases if case.safety > 0)
+    dlcs = dict.fromkeys(map(_dlc_of, loads.cases if loads.has_design_cases else ()))
     ranges = {dlc: _ranges(loads, dlc, mooring_factors) for dlc in dlcs}
     extrapolated = _extrapolated(loads.take(is_extrapolated), return_period)
     if extrapolated:
         ranges = {EXTRAPOLATED: {}} | ranges  # puts DLC 1.1 first
         ranges[EXTRAPOLATED] |= extrapolated
     return ranges
+
+
+def _dlc_of(case: LoadCase) -> str:
+    """Return the DLC of a load case's own extremes; that of "1.1/1.2" without a factor is 1.2."""
+    return case.design_case if case.safety else case.design_cases[-1]
 
 
 def _envelope(
@@ -262,11 +267,12 @@ def _ranges(
 ) -> dict[str, _Range]:
     """Return the maximum and minimum of each channel in one DLC, times the partial safety factors.
 
-    Motions get no factor. `mooring_factors` apply to the mean and the dynamic part of a tension.
+    Fatigue load cases get the factor of normal design situations, and motions get none.
+    `mooring_factors` apply to the mean and the dynamic part of a tension.
     """
-    loads = table.take(lambda case: case.design_case == design_case and case.safety > 0)
+    loads = table.take(lambda case: _dlc_of(case) == design_case)
     statistics, cases = loads.statistics, loads.cases
-    safety = np.array([case.safety for case in cases])
+    safety = np.array([case.safety or NORMAL for case in cases])
     tension_factors = np.transpose([intact_factors(factor, mooring_factors) for factor in safety])
     shuts_down = np.array([case.shutdown is not None for case in cases])
     max_and_min = np.array([statistics.maximum, statistics.minimum])

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 
 from fowtio.analysis.load_case import LoadCase
 from fowtio.lifetime.fatigue.design_loads import EXTRAPOLATION_FACTOR, DesignLoads, Extreme
+from fowtio.lifetime.load_cases import EXTRAPOLATED, for_extremes
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.moorings.checks import design_tension, intact_factors
 from fowtio.lifetime.sections import section_channels
@@ -84,7 +85,7 @@ def _tension_factors(
 ) -> tuple[float, float]:
     """Return the safety factors on mean and dynamic tension at a `MAXIMUM` or `MINIMUM`."""
     if side == MAXIMUM:
-        return intact_factors(case.safety, mooring_factors)
+        return intact_factors(for_extremes(case).safety, mooring_factors)
     return 1.0, 1.0  # a factor on the smallest tension would hide a line that becomes slack
 
 
@@ -93,8 +94,9 @@ def _section_factor(loads: LoadTable, channel: str, extreme: Extreme) -> float:
     if _is_load(loads, channel):
         return extreme.safety
     # A deflection has no factor itself, so the loads that accompany it get that of the load case.
-    # A load case with the factor 0 has extremes only through the extrapolation of DLC 1.1.
-    return extreme.case.safety or EXTRAPOLATION_FACTOR
+    if extreme.design_case == EXTRAPOLATED:
+        return extreme.case.safety or EXTRAPOLATION_FACTOR
+    return for_extremes(extreme.case).safety
 
 
 def _factored_loads(loads: LoadTable, values: dict[str, float], safety: float) -> dict[str, float]:

@@ -119,7 +119,7 @@ def assumption_alerts(study: LifetimeLoads) -> Iterator[Alert]:
         remedy = "Set DOFs to 7 or more, and FreqMax above the tower mode."
         yield Alert(severity=WARNING, code="fatigue_assumption", message=text, remedy=remedy)
     if study.has_verdict and (unused := [c for c in cases if not c.hours and not c.safety]):
-        text = f"Neither fatigue nor extremes include {listed_cases(unused)}."
+        text = f"The fatigue omits {listed_cases(unused)}, with neither Hours nor Safety."
         remedy = "Give Hours or Safety, or remove the rows."
         yield Alert(severity=WARNING, code="fatigue_assumption", message=text, remedy=remedy)
 

@@ -7,6 +7,7 @@ from decimal import ROUND_DOWN, Context
 
 import numpy as np
 
+from fowtio.lifetime.load_cases import for_extremes
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.results.report.members import MemberCheck, strength_checks
 from model.hull.stress import POINTS
@@ -64,9 +65,9 @@ def member_fatigue(
     stresses, hull = loads.members, loads.model.hull
     if stresses is None or hull is None:
         return None
-    safety = np.array([[case.safety] for case in loads.cases])
+    safety = np.array([[for_extremes(case).safety] for case in loads.cases])
     # If no load case has a safety factor, all of them count without one.
-    design_stress = stresses.largest * (safety if safety.any() else 1.0)
+    design_stress = stresses.largest * (safety if loads.has_design_cases else 1.0)
 
     checks, damages = [], []
     for k, check in enumerate(strength_checks(hull.frame, design_stress, loads.cases, strength)):

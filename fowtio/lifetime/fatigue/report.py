@@ -12,6 +12,7 @@ from fowtio.lifetime.fatigue import tables
 from fowtio.lifetime.fatigue.basis import total_hours, turbulence_summary
 from fowtio.lifetime.fatigue.by_wind_speed import WindStatistics
 from fowtio.lifetime.fatigue.design_loads import DesignLoads
+from fowtio.lifetime.fatigue.fatigue_extremes import missing_design_cases
 from fowtio.lifetime.fatigue.governing import governing_cases
 from fowtio.lifetime.fatigue.members import fatigue_life
 from fowtio.lifetime.fatigue.plan import (
@@ -48,8 +49,9 @@ _LIMITS = (
     "The verdict covers only the criteria of its table. The strength of tower and blades, and"
     " the fatigue of blades, are not evaluated. Of a hull, only the tubes of an elastic frame are,"
     " without buckling and without the hoop stress of the water pressure.",
-    "Extremes are those of the load cases that have a safety factor, which is not applied to"
-    " motions. The air gap refers to the undisturbed linear wave, without run-up.",
+    "Extremes are the largest of all solved load cases, in which fatigue load cases have the safety"
+    " factor of normal operation. No factor is applied to motions. The air gap refers to the"
+    " undisturbed linear wave, without run-up.",
 )
 _METHOD = (
     "The loads are those of a coupled model in the frequency domain, which is linearised in each"
@@ -97,7 +99,11 @@ def fatigue_document(study: FatigueStudy, files: Sequence[Path] = ()) -> Documen
         count_text += f" solved of {study.interpolation.rows}"
     if study.hindcast is not None:
         count_text += f", with the record {study.hindcast.record.path.name}"
-    scope = scope_sentence(_coverage(study))
+    missing = (alert.message for alert in missing_design_cases(study.loads, study.design))
+    scope = " ".join([scope_sentence(_coverage(study)), *missing])
+    # The row of the frequency margin gives the tower's frequency in operation, if there is any.
+    has_tower_frequency = bool(study.criteria["Frequency margin"].where)
+    periods = tables.period_table(study.operating_point, with_tower=not has_tower_frequency)
     return Document(
         name="loads",
         title=(source.title or source.path.stem) + (f" · {study.site.title}" if study.site else ""),
@@ -106,7 +112,7 @@ def fatigue_document(study: FatigueStudy, files: Sequence[Path] = ()) -> Documen
             origin=f"Study {source.path.name}, {count_text}",
             commission=source.commission,
             verdicts=[study.verdict],
-            tables=[scope, sheets["Verdict"], Figures(["system"]), sheets["Natural periods"]],
+            tables=[scope, sheets["Verdict"], Figures(["system"]), periods],
             one_page=True,
             for_client=True,
             inputs=[*_input_files(study), *files],
@@ -190,7 +196,10 @@ def _sections(
     production = [Figures(["power_curve"]), sheets.get("Production"), Figures(["over_wind_speed"])]
     return [
         Section("Design load cases", [*map(sheets.get, ("Site", "DLCs", "Failed load cases"))]),
-        Section("Design loads", [sheets["Design loads"], sheets.get("Long-term extremes")]),
+        Section(
+            "Design loads",
+            [*map(sheets.get, ("Lower bounds", "Design loads", "Long-term extremes"))],
+        ),
         Section("Extreme and contemporaneous loads", extremes and [_CONTEMPORANEOUS, *extremes]),
         Section("Simulated extremes", [sheets.get("Simulated extremes")]),
         Section("Power production", [_energy_sentence(study), *production]),
@@ -252,6 +261,11 @@ def _json_data(study: FatigueStudy, notes: Sequence[str]) -> dict:
         "mooring_factor": study.settings.mooring_factor,
         "verdict": study.verdict,
         "criteria": [_criterion(row) for row in study.criteria.values()],
+        "lower_bounds": [
+            {"deficit": b.deficit.name, "extremes": b.extremes, "damages": b.damages}
+            | {"load_cases": [case.name for case in b.cases], "command": b.command}
+            for b in study.lower_bounds
+        ],
         "curve": study.curve.name,
         "states": len(study.loads.cases),
         "failed": [
@@ -411,8 +425,10 @@ def _tables(study: FatigueStudy, assumed: Sequence[str]) -> dict[str, Table]:
         "Verdict": verdict_table(study.criteria.values(), load_case_label),
         "Natural periods": tables.period_table(study.operating_point),
         "DLCs": coverage_table(_coverage(study)),
-        "Design loads": tables.design_table(study.design),
+        "Design loads": tables.design_table(study.design, study.lower_bounds),
     }
+    if study.lower_bounds:
+        sheets["Lower bounds"] = tables.deficit_table(study.lower_bounds)
     if any(study.design.design_cases):
         sheets["Extremes"] = tables.extremes_table(study.design)
     if study.simulated:

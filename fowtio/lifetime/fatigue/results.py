@@ -17,6 +17,7 @@ from fowtio.analysis.operating_point import OperatingPoint, solve_operating_poin
 from fowtio.errors import ModelError
 from fowtio.lifetime.fatigue.basis import basis_alerts, total_hours
 from fowtio.lifetime.fatigue.by_wind_speed import WindStatistics, wind_statistics
+from fowtio.lifetime.fatigue.deficits import LowerBounds, lower_bounds
 from fowtio.lifetime.fatigue.design_loads import DesignLoads
 from fowtio.lifetime.fatigue.extreme_table import SectionExtreme, section_extremes
 from fowtio.lifetime.fatigue.members import MemberFatigue, member_fatigue
@@ -253,6 +254,12 @@ class LifetimeLoads:
     def extreme_table(self) -> tuple[SectionExtreme, ...]:
         """Maximum and minimum of each section load, with the contemporaneous loads."""
         return tuple(section_extremes(self.loads, self.design, self.settings.uls_factors))
+
+    @cached_property
+    def lower_bounds(self) -> tuple[LowerBounds, ...]:
+        """The known deficits of the model, with the results that each can make too low."""
+        simulated = bool(self.settings.simulations)
+        return tuple(lower_bounds(self.loads, self.design, simulated=simulated))
 
     @cached_property
     def by_wind_speed(self) -> WindStatistics | None:

@@ -9,8 +9,9 @@ from typing import NamedTuple
 from fowtio.alerts import WARNING, Alert
 from fowtio.analysis.load_case import LoadCase
 from fowtio.errors import ModelError
+from fowtio.lifetime.fatigue.deficits import FAILED_SIMULATION, cases_to_simulate
 from fowtio.lifetime.fatigue.design_loads import DesignLoads
-from fowtio.lifetime.load_cases import EXTRAPOLATED
+from fowtio.lifetime.load_cases import EXTRAPOLATED, for_extremes
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.streaming import Work, solve_rows
 from model.turbine.structure.kinematics import BLADE_CHANNELS
@@ -28,7 +29,7 @@ class SimulatedExtreme(NamedTuple):
 def with_simulations(
     loads: LoadTable, design: DesignLoads, count: int, ropes: Sequence[int], work: Work | None
 ) -> tuple[LoadTable, dict[str, SimulatedExtreme]]:
-    """Simulate each load case that governs an extreme in `count` nonlinear records.
+    """Simulate the load cases that govern an extreme or have a deficit, in `count` records.
 
     The first result is the table, in which each extreme is the larger of the linear and the
     simulated one. The second holds both values by channel. `ropes` are the indices of the fibre
@@ -48,21 +49,20 @@ def with_simulations(
         if not (extreme.design_case == EXTRAPOLATED and name in BLADE_CHANNELS)
         if extreme.case.shutdown is None
     }
-    cases = list(dict.fromkeys(governing.values()))
-    rows = solve_rows(loads.model, cases, loads.settings, ropes, work, simulations=count)
+    cases = list(dict.fromkeys([*governing.values(), *cases_to_simulate(loads)]))
+    factored = list(map(for_extremes, cases))
+    rows = solve_rows(loads.model, factored, loads.settings, ropes, work, simulations=count)
 
     linear = loads.statistics
-    moorings = list(loads.moorings)
     alerts = loads.alerts
     extremes = {}
     # These are the distances (load cases, channels) of maximum and minimum from the mean.
     above, below = linear.extreme.copy(), linear.extreme_below.copy()
-    contemporaneous = dict(loads.contemporaneous)
     for case, row in zip(cases, rows, strict=True):
         if row.statistics is None or row.simulated is None:
             alert = Alert(
                 severity=WARNING,
-                code="failed_simulation",
+                code=FAILED_SIMULATION,
                 message=f"The extremes stay linear, because {row.failure}.",
                 remedy="Simulate the load case with fowtio openfast.",
                 states=(case.name,),
@@ -74,10 +74,7 @@ def with_simulations(
         index = loads.cases.index(case)
         larger = row.statistics.select(linear.names)
         above[index], below[index] = larger.extreme, larger.extreme_below
-        if row.moorings:
-            moorings[index] = row.moorings
-        if row.contemporaneous:
-            contemporaneous[case] = row.contemporaneous
+        loads = loads.with_loads_at_extremes(case, row)
         nonlinear = row.simulated.select(linear.names)
         for k, name in enumerate(linear.names):
             if governing.get(name) is case:
@@ -86,5 +83,4 @@ def with_simulations(
                 )
 
     statistics = replace(linear, extreme=above, extreme_below=below)
-    loads = replace(loads, statistics=statistics, moorings=tuple(moorings), alerts=alerts)
-    return replace(loads, contemporaneous=contemporaneous), extremes
+    return replace(loads, statistics=statistics, alerts=alerts), extremes

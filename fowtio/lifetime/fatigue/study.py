@@ -18,6 +18,7 @@ from fowtio.lifetime.contours.record_fit import record_alerts
 from fowtio.lifetime.design_cases import site_load_cases
 from fowtio.lifetime.fatigue.basis import basis_alerts
 from fowtio.lifetime.fatigue.design_loads import design_loads
+from fowtio.lifetime.fatigue.fatigue_extremes import missing_design_cases, with_loads_at_extremes
 from fowtio.lifetime.fatigue.governing import assumption_alerts, lifetime_alerts, merged_notes
 from fowtio.lifetime.fatigue.results import FatigueSettings, LifetimeLoads, LineFatigue
 from fowtio.lifetime.fatigue.simulated import SimulatedExtreme, with_simulations
@@ -34,6 +35,7 @@ from fowtio.lifetime.interpolation.results import Interpolation, Sampler, is_lon
 from fowtio.lifetime.load_cases import (
     FATIGUE,
     FATIGUE_PARKED,
+    for_extremes,
     load_case_label,
     site_settings,
     within_turbine_data,
@@ -82,6 +84,7 @@ class FatigueStudy(LifetimeLoads):
     def alerts(self) -> tuple[Alert, ...]:
         """What is wrong or doubtful in the table and its load cases, errors first."""
         design_alerts = [*self.objections, *assumption_alerts(self), *lifetime_alerts(self)]
+        design_alerts += missing_design_cases(self.loads, self.design)
         return tuple(by_severity([*self.loads.failure_alerts, *design_alerts]))
 
     @cached_property
@@ -205,6 +208,8 @@ def fatigue_study(
         loads, simulated = with_simulations(
             loads, design_loads_of(loads), settings.simulations, ropes, work
         )
+    design = design_loads_of(loads)
+    loads = with_loads_at_extremes(loads, design, ropes, work)
 
     log.info("damage")
     section, curve, factor, angles, tower = tower_fatigue(loads, settings)
@@ -221,7 +226,7 @@ def fatigue_study(
         return_period=return_period,
         settings=settings,
         loads=loads,
-        design=design_loads_of(loads),
+        design=design,
         simulated=simulated,
         section=section,
         curve=curve,
@@ -475,9 +480,10 @@ def _mooring_checks(
 ) -> MooringChecks | None:
     """Return the strength checks of the moorings, intact and on request with each line broken.
 
-    Only load cases with a safety factor have extremes. `ropes` are the indices of the fibre ropes.
+    They cover the load cases with a safety factor, and the others that govern a tension or the
+    offset. `ropes` are the indices of the fibre ropes.
     """
-    by_case = dict(zip(loads.cases, loads.moorings, strict=False))
+    by_case = dict(zip(map(for_extremes, loads.cases), loads.moorings, strict=False))
     extremes = {case: mooring.extremes for case, mooring in by_case.items() if mooring.extremes}
     if not (extremes and strengths and loads.model.mooring):
         if settings.broken_lines != "none":

@@ -10,8 +10,9 @@ import numpy as np
 
 from fowtio.alerts import Alert, with_count
 from fowtio.analysis.operating_point import OperatingPoint
-from fowtio.lifetime.fatigue.basis import total_hours, turbulence_summary
+from fowtio.lifetime.fatigue.basis import listed_cases, total_hours, turbulence_summary
 from fowtio.lifetime.fatigue.by_wind_speed import WindStatistics
+from fowtio.lifetime.fatigue.deficits import LowerBounds
 from fowtio.lifetime.fatigue.design_loads import DesignLoads
 from fowtio.lifetime.fatigue.extreme_table import SectionExtreme
 from fowtio.lifetime.fatigue.members import fatigue_life, two_digits
@@ -19,7 +20,7 @@ from fowtio.lifetime.fatigue.plan import condition_columns
 from fowtio.lifetime.fatigue.results import LifetimeLoads
 from fowtio.lifetime.fatigue.ultimate import UltimateLoads
 from fowtio.lifetime.isolines import hub_wind_range, site_reliability_index
-from fowtio.lifetime.load_cases import EXTRAPOLATED, conditions_label
+from fowtio.lifetime.load_cases import EXTRAPOLATED, NORMAL, conditions_label
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.moorings.checks import worst_by_line
 from fowtio.lifetime.moorings.report import factor_rows
@@ -108,12 +109,12 @@ def site_table(site: Site, return_period: float) -> Table:
     return Table(name="site", title="Site", columns=headings, rows=tuple(rows), note=note)
 
 
-def period_table(point: OperatingPoint) -> Table:
-    """Return the natural periods of the platform and of the tower in one row."""
+def period_table(point: OperatingPoint, *, with_tower: bool = True) -> Table:
+    """Return the natural periods of the platform, and on request of the tower, in one row."""
     omega = dict(zip(point.modes.names, point.modes.frequency.tolist(), strict=True))
     periods = {  # a motion without stiffness has no period
         f"{dof_label(name)} [s]": 2 * np.pi / omega[name] if omega[name] > 1e-6 else None
-        for name in (*PLATFORM_DOFS, "tower_fa1", "tower_ss1")
+        for name in (*PLATFORM_DOFS, *(("tower_fa1", "tower_ss1") if with_tower else ()))
         if name in omega
     }
     return Table(
@@ -194,9 +195,32 @@ def failure_table(loads: LoadTable) -> Table:
     return table_of("failed", "Failed load cases", cells, loads.doubt())
 
 
-def design_table(design: DesignLoads) -> Table:
-    """Return DEL, design extreme and governing load case of every channel."""
+def deficit_table(bounds: Sequence[LowerBounds]) -> Table:
+    """Return what each known deficit of the model can make too low, and what settles it."""
+    cells: dict[str, list] = {
+        "Deficit": [bound.deficit.name for bound in bounds],
+        "In": [listed_cases(bound.cases) for bound in bounds],
+        "Extremes of": [", ".join(bound.extremes) or None for bound in bounds],
+        "Fatigue of": [", ".join(bound.damages) or None for bound in bounds],
+        "Size": [bound.deficit.size for bound in bounds],
+        "Settled by": [bound.command for bound in bounds],
+    }
+    note = "No criterion that depends on these results can pass."
+    return table_of("lower_bounds", "Results that are lower bounds", cells, note)
 
+
+def _bound_remark(channel: str, bounds: Sequence[LowerBounds]) -> str | None:
+    """Return which results of a channel are lower bounds; None if none is."""
+    results = {
+        "extreme": any(channel in bound.extremes for bound in bounds),
+        "DEL": any(channel in bound.damages for bound in bounds),
+    }
+    marked = ", ".join(compress(results, results.values()))
+    return f"▲ {marked}" if marked else None
+
+
+def design_table(design: DesignLoads, bounds: Sequence[LowerBounds] = ()) -> Table:
+    """Return DEL, design extreme and governing load case of every channel, and any `bounds`."""
     units, factors = _display_units(design.units)
     is_load = np.isin(design.units, LOAD_UNITS)
     cells: dict[str, Iterable] = {
@@ -222,6 +246,8 @@ def design_table(design: DesignLoads) -> Table:
             " partial safety factor; the blade in DLC 1.1 has the value exceeded once in the"
             " return period."
         )
+    if bounds:
+        cells["Lower bound"] = [_bound_remark(name, bounds) for name in design.channels]
     table = table_of("design", "Design loads", cells, note)
     if design.design_cases:
         return table
@@ -318,6 +344,7 @@ def extremes_table(design: DesignLoads) -> Table:
         heading = f"DLC {name}" if name else "Other load cases"
         cells[f"{heading} [{ROW}]"] = [value or None for value in extremes]
     note = "Loads with the partial safety factors. DLC 1.1 of a site is for the blade only."
+    note += f" Fatigue load cases have the factor {NORMAL:g}."
     return table_of("extremes", "Extremes by design load case", cells, note)
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 
 import numpy as np
@@ -14,6 +14,7 @@ from fowtio.analysis.resonance import controlled_speeds, tower_margin
 from fowtio.analysis.turbine.selection import underestimated_channels
 from fowtio.errors import ModelError
 from fowtio.lifetime.fatigue.basis import FAILED_CASES, extremes_doubt
+from fowtio.lifetime.fatigue.deficits import LowerBounds
 from fowtio.lifetime.fatigue.members import MemberFatigue, fatigue_life, two_digits
 from fowtio.lifetime.fatigue.results import LifetimeLoads
 from fowtio.lifetime.load_cases import produces_power, within_turbine_data
@@ -23,7 +24,7 @@ from fowtio.report.quantities import display_unit
 from fowtio.report.table import Table, table_of
 from fowtio.results.report.members import MemberCheck
 from model.loads.lifetime import Damage
-from model.loads.resultants import HEEL, NACELLE_ACCELERATION, OFFSET
+from model.loads.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET
 
 NO_LIMIT = "no limit"
 NO_BLADE_DATA = "no blade data"
@@ -79,33 +80,47 @@ def design_criteria(study: LifetimeLoads) -> Iterator[Criterion]:
     if study.strengths:  # of the mooring lines
         yield _line_fatigue(study)
 
-    severe = _for_extremes(study.loads)
+    loads = study.loads
+    severe = loads.take(lambda case: case.safety > 0) if loads.has_design_cases else loads
     doubt = extremes_doubt(severe)  # why no criterion of extremes can pass, or empty
+
+    def doubt_of(channel: str) -> str:
+        return doubt or _lower_bound(b for b in study.lower_bounds if channel in b.extremes)
+
     if study.members is not None:
         yield from _members(study, study.members, doubt)
     if study.moorings is not None:
-        yield from _moorings(study.moorings, doubt)
+        yield from _moorings(study.moorings, doubt_of(study.strengths[0].channel))
     elif study.strengths:
         yield Criterion(name="Line tension", doubt=doubt)
 
-    yield _motion("Offset", OFFSET, limits.offset_limit, study.loads, doubt)
-    heel = _motion("Heel", HEEL, limits.heel_limit, study.loads, doubt)
-    if study.loads.model.tower_in_subdyn:
-        heel = replace(heel, where=f"of the tower at {study.loads.model.tower.base_height:g} m")
+    yield _motion("Offset", OFFSET, limits.offset_limit, loads, doubt_of(OFFSET))
+    heel = _motion("Heel", HEEL, limits.heel_limit, loads, doubt_of(HEEL))
+    if loads.model.tower_in_subdyn:
+        heel = replace(heel, where=f"of the tower at {loads.model.tower.base_height:g} m")
     yield heel
-    nacelle_limit = limits.acceleration_limit
-    nacelle_doubt = doubt or (NO_BLADE_DATA if _lacks_rotor_loads(severe) else "")
+    nacelle_doubt = doubt_of(NACELLE_ACCELERATION)
+    nacelle_doubt = nacelle_doubt or (NO_BLADE_DATA if _lacks_rotor_loads(severe) else "")
     yield _motion(
-        "Nacelle acceleration", NACELLE_ACCELERATION, nacelle_limit, study.loads, nacelle_doubt
+        "Nacelle acceleration",
+        NACELLE_ACCELERATION,
+        limits.acceleration_limit,
+        loads,
+        nacelle_doubt,
     )
-    yield _air_gap(limits.air_gap_limit, severe, doubt)
-    yield _frequency_margin(study.loads, limits.frequency_margin)
+    yield _air_gap(limits.air_gap_limit, loads, doubt)
+    yield _frequency_margin(loads, limits.frequency_margin)
 
 
-def _for_extremes(loads: LoadTable) -> LoadTable:
-    """Return the load cases with a safety factor, or else all that were solved."""
-    severe = loads.take(lambda case: case.safety > 0)
-    return severe if severe.cases else loads
+def _lower_bound(bounds: Iterable[LowerBounds], subject: str = "lower bound") -> str:
+    """Return the doubt of a value that some deficits can make too low; empty without any."""
+    names = ", ".join(bound.deficit.name for bound in bounds)
+    return names and f"{subject}: {names}"
+
+
+def _damage_doubt(study: LifetimeLoads, channel: str) -> str:
+    """Return the doubt of a life if the damage of a channel can be too low; empty otherwise."""
+    return _lower_bound((b for b in study.lower_bounds if channel in b.damages), "upper bound")
 
 
 def design_verdict(criteria: Collection[Criterion]) -> Verdict:
@@ -229,7 +244,7 @@ def _tower_fatigue(study: LifetimeLoads) -> Criterion:
         return replace(row, doubt="no tower resonance")
     if not row.doubt and _lacks_rotor_loads(study.loads.take(lambda case: case.hours > 0)):
         return replace(row, doubt=NO_BLADE_DATA)
-    return row
+    return replace(row, doubt=row.doubt or _damage_doubt(study, BASE_MOMENT))
 
 
 def _lacks_rotor_loads(loads: LoadTable) -> bool:
@@ -249,7 +264,7 @@ def _line_fatigue(study: LifetimeLoads) -> Criterion:
         return Criterion(name=name, doubt="no fatigue curve")
     worst = min(study.lines, key=lambda x: fatigue_life(x.damage, x.line.fatigue_factor))
     row = _life(name, study, worst.damage, worst.line.fatigue_factor)
-    doubt = row.doubt
+    doubt = row.doubt or _damage_doubt(study, worst.line.channel)
     if any(line.curve is None for line in study.strengths):
         doubt = "no fatigue curve"
     elif any(line.fatigue_assumed for line in study.strengths):
@@ -362,19 +377,14 @@ def _motion(
 ) -> Criterion:
     """Compare the largest expected maximum of a motion, such as the heel, with its limit.
 
-    The load cases with a safety factor decide, if there are any. `doubt` is a reason why the
-    criterion cannot pass, or empty.
+    `doubt` is a reason why the criterion cannot pass, or empty.
     """
-    severe = _for_extremes(table)
-    if not severe.cases or channel not in severe.statistics.names:
+    if channel not in table.statistics.names:
         return Criterion(name=name, doubt=doubt or "not modelled")
-    k = severe.statistics.index(channel)
-    largest = np.abs(severe.statistics.largest[:, k])
-    # A pass is in doubt if a load case without a safety factor exceeds the limit.
-    if limit and largest.max() <= limit < np.abs(table.statistics.largest[:, k]).max():
-        doubt = "exceeded in a fatigue load case"
-    row = Criterion(name=name, unit=severe.statistics.units[k], limit=limit, doubt=doubt)
-    return _below(row, float(largest.max()), severe.cases[largest.argmax()])
+    k = table.statistics.index(channel)
+    largest = np.abs(table.statistics.largest[:, k])
+    row = Criterion(name=name, unit=table.statistics.units[k], limit=limit, doubt=doubt)
+    return _below(row, float(largest.max()), table.cases[largest.argmax()])
 
 
 def _air_gap(limit: float | None, loads: LoadTable, doubt: str) -> Criterion:

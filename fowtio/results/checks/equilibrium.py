@@ -254,7 +254,8 @@ def _rotor_damping(model: Model, point: OperatingPoint) -> Iterator[Finding]:
         if ratio < 0:
             yield (
                 f"A blade at an azimuth of {azimuth:.0f}° vibrates in stalled flow: its damping is "
-                f"{100 * ratio:.2g} % of critical ({where}). The loads omit this instability."
+                f"{100 * ratio:.2g} % of critical ({where}). The loads omit this instability, so "
+                "those of the blade and the yaw bearing can be several times the stated ones."
             )
 
 

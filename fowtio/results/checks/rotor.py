@@ -186,8 +186,9 @@ def _stall_in_gusts(model: Model, point: OperatingPoint) -> Iterator[Finding]:
     if (share := point.system.linear_turbine.stalled_share) > _STALLED:
         yield (
             f"Gusts stall a blade, so that its damping is negative for {100 * share:.0f} % of the "
-            f"time ({point.label.lower()}). The DEL and the extremes of the edgewise moment "
-            "RootMxb1 can be too low by a quarter or more in the frequency domain."
+            f"time ({point.label.lower()}). If it vibrates, the edgewise moment RootMxb1, the "
+            "moments at the yaw bearing and the acceleration of the nacelle can be several times "
+            "the stated ones."
         )
 
 
