@@ -135,7 +135,8 @@ class DecayReference(RecordSetup):
     def title(self) -> str:
         """The name of the test in reports."""
         start = f" from {self.window[0]:g} s" if self.window else ""
-        return f"decay {Path(self.file).name} {self.sheet}".rstrip() + start
+        name = f"{Path(self.file).name} {self.sheet}".rstrip() + start
+        return name if "decay" in name.lower() else f"decay {name}"
 
 
 def _vector(names: str, unit: str, words: tuple[str, ...] = ()) -> Kind:

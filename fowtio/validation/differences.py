@@ -36,7 +36,7 @@ def difference_text(comparison: Compared, check: Check) -> str:
     size = factor * float(np.nanmax(np.abs([model, reference, 0.0])))
     decimals = max(0, 2 - floor(log10(size or 1.0)))  # the larger value has three digits
     ours, theirs = (f"{number(factor * v, decimals=decimals)} {unit}" for v in (model, reference))
-    text = f"{subject} is {ours} instead of {theirs}"
+    text = f"{subject} is {ours} " + ("in both" if ours == theirs else f"instead of {theirs}")
     if check.quantity == "mean":
         share = percent(abs(relative))
         return f"{text}; the difference is {share} % of the channel's largest value"

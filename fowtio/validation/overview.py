@@ -82,6 +82,8 @@ def case_overview(comparisons: Sequence[Compared], channels: Sequence[str]) -> H
         " above the reference. A difference of means is shown relative to the channel's largest"
         " value, but is judged relative to the mean. A line below a case gives its largest"
         " difference with that verdict. The replay is shown only where its verdict is worse."
+        " σ: standard deviation; DEL: damage-equivalent load; RAO: response amplitude operator;"
+        " T[k]: tension of line k."
     )
     if len(shown) < len(comparisons):
         caption += f" These are the {len(shown)} worst of {len(comparisons)} cases."

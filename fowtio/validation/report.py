@@ -188,12 +188,16 @@ def _spectral(study: StudyValidation) -> list[SpectralValidation]:
 
 
 def _portrait(study: StudyValidation) -> str:
-    """Return the name of the cover's figure, that of the longest records; empty without room."""
+    """Return the name of the cover's figure; empty without room.
+
+    It shows the load case with the most failures, or else that with the longest records.
+    """
     if len(study.evidence) > _CASES_BESIDE_FIGURE:
         return ""
     if spectral := _spectral(study):
         validating = [c for c in spectral if c.reference.use == VALIDATION] or spectral
-        return overlays.overlay_name(max(validating, key=lambda c: len(c.files) * c.duration))
+        shown = max(validating, key=lambda c: (c.failures, len(c.files) * c.duration))
+        return overlays.overlay_name(shown)
     return overlays.IN_REGULAR_WAVES
 
 
@@ -202,7 +206,7 @@ def _drawings(study: StudyValidation) -> Iterator[Drawing]:
     yield from (overlays.overlay(comparison, program) for comparison in _spectral(study))
     yield from overlays.regular_waves(study.comparisons, program)
     yield from overlays.over_wind_speed(study, program)
-    worst_first = sorted(study.comparisons, key=lambda c: -sum(k.verdict == FAIL for k in c.checks))
+    worst_first = sorted(study.comparisons, key=lambda c: -c.failures)
     yield from drawings(worst_first[:_DETAILED_CASES], study.decays)
 
 

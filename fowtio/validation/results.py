@@ -402,6 +402,11 @@ class Validation:
         return tuple(check for c in (*self.channels, *self.constant) for check in c.checks)
 
     @property
+    def failures(self) -> int:
+        """The number of checks that fail."""
+        return sum(check.verdict == FAIL for check in self.checks)
+
+    @property
     def causes(self) -> tuple[Cause, ...]:
         """The changes of the study that were found to help, the best first."""
         return self.search.causes if self.search else ()

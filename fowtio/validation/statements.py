@@ -122,11 +122,16 @@ def headline(study: StudyValidation, use: str = VALIDATION) -> Verdict:
     return Verdict(result=COLOURS[verdict], title=f"{title}: {verdict}", reason=" ".join(parts))
 
 
-def _largest_differences(comparisons: Sequence[Compared]) -> Iterator[str]:
-    """Yield a sentence on the most important difference of a statistic, and one on the RAOs."""
+def _largest_differences(comparisons: Sequence[Compared], *, brief: bool = False) -> Iterator[str]:
+    """Yield a sentence on the most important difference of a statistic, and one on the RAOs.
+
+    With `brief`, the second is omitted if a statistic fails.
+    """
     relevant = [(c, check) for c in comparisons for check in c.checks if not check.negligible]
     statistics = [(c, check) for c, check in relevant if check.stage != RAO]
     raos = [(c, check) for c, check in relevant if check.stage == RAO]
+    if brief and any(check.verdict == FAIL for _, check in statistics):
+        raos = []
     kinds = {FAIL: "failing ", INCONCLUSIVE: "inconclusive "}
     for candidates in (statistics, raos):
         if candidates:
@@ -147,18 +152,21 @@ def brief_verdict(study: StudyValidation) -> Verdict:
     parts = [f"Of {len(checks)} checks, {count[PASS]} are within their tolerances."]
     if not cases:
         parts = [headline(study).reason]
-    if failed := Counter(check.channel for check in checks if check.verdict == FAIL):
-        channels = first_few(name for name, _ in failed.most_common())
-        parts.append(f"The comparison fails in {with_count(count[FAIL], 'check')}, of {channels}.")
-    inconclusive = Counter(why_inconclusive(c) for c in checks if c.verdict == INCONCLUSIVE)
-    for reason, n in inconclusive.items():
-        verb = "is" if n == 1 else "are"
-        parts.append(f"{with_count(n, 'check')} {verb} inconclusive, because {reason}.")
+    if count[FAIL]:  # the rows of the cases give the channels and the reasons
+        parts = [
+            f"Of {len(checks)} checks, {count[PASS]} pass, {count[FAIL]} fail and"
+            f" {count[INCONCLUSIVE]} are inconclusive."
+        ]
+    else:
+        inconclusive = Counter(why_inconclusive(c) for c in checks if c.verdict == INCONCLUSIVE)
+        for reason, n in inconclusive.items():
+            verb = "is" if n == 1 else "are"
+            parts.append(f"{with_count(n, 'check')} {verb} inconclusive, because {reason}.")
     if wrong := [case.title for case in cases if case.has_errors]:
         parts.append(f"The reference data have errors in {first_few(wrong)}.")
     if left_out := sum(len(records.files) for records in study.not_compared):
         parts.append(f"{with_count(left_out, 'record')} could not be compared.")
-    parts += _largest_differences(compared(study))
+    parts += _largest_differences(compared(study), brief=True)
     parts += causes.summary(study.comparisons)
     title = f"Validation: {study.verdict}"
     return Verdict(result=COLOURS[study.verdict], title=title, reason=" ".join(parts))

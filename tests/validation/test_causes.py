@@ -34,10 +34,6 @@ def storm(oc4_folder, tmp_path):
     return oc4_folder / "reference/storm_moordyn.outb", study_with
 
 
-def failures(comparison):
-    return sum(check.verdict == "fail" for check in comparison.checks)
-
-
 @pytest.mark.extended
 def test_the_line_of_the_study_does_what_the_report_says(cli, storm, tmp_path):
     record, study_with = storm
@@ -53,7 +49,7 @@ def test_the_line_of_the_study_does_what_the_report_says(cli, storm, tmp_path):
 
     mended = study_with(f"{drift}\n{cause['setting']}")
     validation = fowtio.validate_records(mended, record, tmp_path, discard=0.0, causes=False)
-    assert failures(validation.comparisons[0]) == cause["failed_after"] < cause["failed_before"]
+    assert validation.comparisons[0].failures == cause["failed_after"] < cause["failed_before"]
 
 
 @pytest.mark.extended
@@ -62,7 +58,7 @@ def test_a_wrong_mass_is_unexplained(storm, tmp_path):
     structure = tmp_path / "input/ElastoDyn.dat"
     structure.write_text(set_values(structure.read_text("utf-8"), {"PtfmMass": "1.4e7"}), "utf-8")
     (comparison,) = fowtio.validate_records(study_with(""), record, tmp_path).comparisons
-    assert failures(comparison)
+    assert comparison.failures
     assert not any(cause.established for cause in comparison.causes)
     assert {"current", "line dynamics"} <= set(comparison.search.tried)
     assert summary([comparison]) == [f"No cause was established for {comparison.title}."]
@@ -73,7 +69,7 @@ def test_a_case_that_does_not_fail_costs_no_experiment(oc4_folder, monkeypatch):
     study = fowtio.load(oc4_folder / "oc4_moordyn.fowt")
     study = replace(study, references=study.references[:1], decays=())
     (comparison,) = validate_study(study, quadratic_drag=False).comparisons
-    assert (failures(comparison), comparison.search) == (0, None)
+    assert (comparison.failures, comparison.search) == (0, None)
 
 
 @pytest.mark.parametrize(("in_deck", "option"), [("True", "no"), ("False", "yes")])

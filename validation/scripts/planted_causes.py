@@ -133,7 +133,7 @@ def row(planted: Planted) -> list[str]:
         comparison = with_causes(points, comparison)
         ratio = (time.process_time() - start) / (compared - start)
 
-    failed = sum(check.verdict == "fail" for check in comparison.checks)
+    failed = comparison.failures
     named = [
         f"{cause.subject}, {'established' if cause.established else 'not established'}"
         f" ({cause.setting[:40]}; {cause.failed_after} left)"

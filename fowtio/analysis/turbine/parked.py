@@ -56,7 +56,9 @@ def _at_position(
         "blade_pitch": (operation.parked or model.standstill).blade_pitch,
     }
     turbine = aeroelastic_turbine(model, operation, settings, {**position, **rotor_state})
-    note: str | Alert = "parked turbine in wind: loads of AeroDyn's polars on blades and tower"
+    has_tower_drag = model.aerodynamics is not None and model.aerodynamics.tower is not None
+    parts = "blades and tower" if has_tower_drag else "the blades, and none on the tower"
+    note: str | Alert = f"parked turbine in wind: loads of AeroDyn's polars on {parts}"
     if turbine.air is None:
         note = (
             _NO_WIND_LOADS

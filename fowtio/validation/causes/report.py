@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from fowtio.alerts import FAIL, first_few
 from fowtio.report.quantities import display_unit
 from fowtio.report.table import Table, columns, table_of, transposed
-from fowtio.validation.criteria import RAO, Check
+from fowtio.validation.criteria import RAO
 from fowtio.validation.differences import difference_text
 from fowtio.validation.results import Cause, Improvement, Validation
 
@@ -34,17 +34,21 @@ def causes_table(comparisons: Sequence[Validation]) -> Table | None:
             finding = _finding(cause)
             rows.append((comparison.title, cause.subject, finding, counts, largest, cause.setting))
         if not comparison.causes:
-            failed = sum(check.verdict == FAIL for check in comparison.checks)
-            rows.append((comparison.title, "–", UNEXPLAINED, str(failed), "–", "–"))
+            rows.append((comparison.title, "–", UNEXPLAINED, str(comparison.failures), "–", "–"))
     if not rows:
         return None
-    note = "The verdict is that of the model as given, without these changes."
+    note = (
+        "The verdict is that of the model as given, without these changes. Each was tried in its"
+        " own case only; a line outside LOAD CASES changes the other cases too."
+    )
     headings = columns(
         "Case | Change of | Finding | Failed checks",
         "Largest difference that it removes | Line of the study",
     )
     title = "Causes found by experiment"
-    return Table(name="causes", title=title, columns=headings, rows=tuple(rows), note=note)
+    return Table(
+        name="causes", title=title, columns=headings, rows=tuple(rows), note=note, whole=True
+    )
 
 
 def _finding(cause: Cause) -> str:
@@ -87,7 +91,11 @@ def differences_table(comparisons: Sequence[Validation], verdict: str) -> Table 
             "Channel": difference.check.channel,
             "Error": difference_text(comparison, difference.check),
             "Evidence": difference.evidence,
-            **({"Cause": _cause_of(comparison, difference.check)} if verdict == FAIL else {}),
+            **(
+                {"Cause": _causes_of(comparison, difference.check.channel)}
+                if verdict == FAIL
+                else {}
+            ),
         }
         for comparison in comparisons
         for difference in comparison.differences
@@ -101,32 +109,42 @@ def differences_table(comparisons: Sequence[Validation], verdict: str) -> Table 
     return table_of(f"differences_{verdict}", title, transposed(rows))
 
 
-def _cause_of(comparison: Validation, check: Check) -> str:
-    """Return the changes that mend one failed check, for a table cell."""
+def _causes_of(comparison: Validation, channel: str) -> str:
+    """Return the changes that mend failed checks of a channel, and the quantities that remain."""
     if comparison.search is None:
         return "not sought"
-    subjects = [
-        cause.subject if cause.established else f"possibly {cause.subject}"
-        for cause in comparison.causes
-        if any(improvement.check.key == check.key for improvement in cause.improvements)
-    ]
+    remaining = {c.key: c for c in comparison.checks if (c.channel, c.verdict) == (channel, FAIL)}
+    subjects = []
+    for cause in comparison.causes:
+        mended = [i.check for i in cause.improvements if i.check.channel == channel]
+        if mended:
+            subjects.append(cause.subject if cause.established else f"possibly {cause.subject}")
+        for check in mended:
+            remaining.pop(check.key, None)
+    if subjects and remaining:
+        labels = dict.fromkeys(check.label for check in remaining.values())
+        subjects.append(f"{', '.join(labels)} {UNEXPLAINED}")
     return "; ".join(subjects) or UNEXPLAINED
 
 
 def summary(comparisons: Sequence[Validation]) -> list[str]:
     """Return a few sentences on what the search has found; none without a search."""
-    cases_by_subject: dict[str, list[str]] = {}
+    by_subject: dict[str, dict[str, Cause]] = {}
     unexplained = []
     for comparison in _searched(comparisons):
-        established = [cause.subject for cause in comparison.causes if cause.established]
-        for subject in established:
-            cases_by_subject.setdefault(subject, []).append(comparison.title)
+        established = [cause for cause in comparison.causes if cause.established]
+        for cause in established:
+            by_subject.setdefault(cause.subject, {})[comparison.title] = cause
         if not established:
             unexplained.append(comparison.title)
-    sentences = [
-        f"A change of the {subject} removes most of the failures in {first_few(titles)}."
-        for subject, titles in cases_by_subject.items()
-    ]
+    sentences = []
+    for subject, by_case in by_subject.items():
+        before = sum(cause.failed_before for cause in by_case.values())
+        after = sum(cause.failed_after for cause in by_case.values())
+        sentences.append(
+            f"In {first_few(by_case)}, a change of the {subject} reduces the failures from {before}"
+            f" to {after}."
+        )
     if unexplained:
         sentences.append(f"No cause was established for {first_few(unexplained)}.")
     return sentences

@@ -58,7 +58,7 @@ def with_causes(
     `points` has the model, which must have been built from a study, and the compared load case.
     The conditions that are `known` from the input of the runs are not varied.
     """
-    failed = sum(check.verdict == FAIL for check in comparison.checks)
+    failed = comparison.failures
     if not failed:
         return comparison
     experiments = _Experiments(points, comparison)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 
 import numpy as np
 
@@ -11,6 +12,8 @@ from fowtio.report.quantities import unique_labels
 from fowtio.report.table import Table, table_of, transposed
 from fowtio.validation.inference.conditions import ASSUMED, CHANNELS, INPUT_FILES, REGULAR, STILL
 from fowtio.validation.inference.study import InferredCase
+
+_LISTED_CASES = 12  # of which the terminal omits none
 
 
 def conditions_table(cases: Sequence[InferredCase]) -> Table | None:
@@ -28,7 +31,8 @@ def conditions_table(cases: Sequence[InferredCase]) -> Table | None:
     note = "Half of the wave energy lies above the median period, which is about 0.9 Tp."
     if not rows:
         return None
-    return table_of("conditions", "Conditions of the records", transposed(rows), note)
+    table = table_of("conditions", "Conditions of the records", transposed(rows), note)
+    return replace(table, whole=len(rows) <= _LISTED_CASES)
 
 
 def _waves(case: InferredCase) -> str:
