@@ -28,6 +28,7 @@ from model.turbine.structure.tower import TOWER_MODES
 
 _COEFFICIENT_SUFFIXES = (".1", ".nc", ".ah1", ".lis")
 _DRIFT_PATTERNS = ("*.12d", "*.11d", "*.10d", "*.qtf", "*.9", "*.8")  # the most complete first
+_SEAS_OF_HS = ("jonswap", "pierson_moskowitz")
 _SPREADING = 4.0  # exponent s, usual for a wind sea (DNV-RP-C205)
 
 
@@ -187,6 +188,8 @@ def conditions(result: LoadCaseResult, known: Collection[str]) -> Iterator[Condi
         for side in (1, -1):
             headings = np.degrees(case.sea.heading) + side * np.arange(5, 95, 5)
             possible.append(_wave_heading(case, headings))
+        if case.sea.kind in _SEAS_OF_HS and "waves" not in known:
+            possible.append(_wave_height(case))
     if case.wind_speed:
         possible += [_turbulence(result), _yaw_error(case), _wind_direction(case)]
         if model.aerodynamics is not None:
@@ -222,6 +225,16 @@ def _wave_heading(case: LoadCase, degrees: np.ndarray) -> Condition:
     present = np.degrees(case.sea.heading)
     probe = np.copysign(30.0, degrees[0] - present)
     return _scalar("wave heading", "WaveDir", degrees, case_with, present=present, probe=probe)
+
+
+def _wave_height(case: LoadCase) -> Condition:
+    def case_with(value: float) -> LoadCase:
+        return replace(case, sea=replace(case.sea, significant_height=value))
+
+    present = case.sea.significant_height
+    assert present is not None
+    heights = np.array([float(f"{present * percent / 100:.3g}") for percent in range(50, 152, 2)])
+    return _scalar("wave height", "Hs", heights, case_with, present=present, probe=-0.1 * present)
 
 
 def _wind_direction(case: LoadCase) -> Condition:

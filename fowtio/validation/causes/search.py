@@ -11,12 +11,13 @@ from typing import NamedTuple
 
 import numpy as np
 
-from fowtio.alerts import FAIL
+from fowtio.alerts import FAIL, first_few
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.load_case_points import OperatingPoints, assemble_model
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.errors import FowtioError
+from fowtio.formats.series.channels import WAVE
 from fowtio.progress import log, silenced
 from fowtio.study.building.model import build
 from fowtio.validation.causes.changes import Change, Condition, conditions, other_states, switches
@@ -31,6 +32,8 @@ _SMALLEST_GAIN = 0.5  # of the misfit; a check adds 0.7 to it when it just fails
 _RIVAL_GAIN = 0.5  # of the gain of a better change
 _ESTABLISHED = 0.5  # share of the failed checks that a switch must remove
 _ESTABLISHED_FITTED = 0.75  # the same for a fitted value, which can imitate another cause
+_AT_REST = 0.002  # of the largest σ with the same unit
+_STIRRED = 5.0  # factor on σ
 
 
 class _Screened(NamedTuple):
@@ -41,13 +44,17 @@ class _Screened(NamedTuple):
 
 
 class _Compared(NamedTuple):
-    """A change with the result of its full comparison, and which checks (checks,) it mends."""
+    """A change with the result of its full comparison, and which checks (checks,) it mends.
+
+    `stirred` names the channels that it sets in motion, although they rest in the records.
+    """
 
     change: Change
     values: np.ndarray
     removed: np.ndarray
     added: int
     failed: int
+    stirred: list[str]
 
 
 def with_causes(
@@ -61,6 +68,8 @@ def with_causes(
     failed = comparison.failures
     if not failed:
         return comparison
+    if WAVE in comparison.origins:  # their height is recorded
+        known = {*known, "waves"}
     experiments = _Experiments(points, comparison)
     screened = experiments.screen_all(known)
     compared = list(experiments.compare_best(screened))
@@ -186,10 +195,11 @@ class _Experiments:
         """Compare the changed model with the records; None if that fails or finds new faults."""
         log.info(f"comparing {self.comparison.case} with {change.setting}")
         original, misfit = self.comparison, self.misfit
+        needs_drag = any(check.quantity == "same_waves" for check in original.checks)
         try:
             with silenced():
                 points = self._assembled(change, self.points.settings)
-                after = validate(points, original.reference, quadratic_drag=False)
+                after = validate(points, original.reference, quadratic_drag=needs_drag)
         except FowtioError:
             self.unsolved.append(change.setting)
             return None
@@ -203,7 +213,24 @@ class _Experiments:
         values = misfit.values_in(after)
         no_longer_fails = np.array([check.key not in failing for check in misfit.checks])
         removed = _mended(values, misfit) & no_longer_fails
-        return _Compared(change, values, removed, len(failing - failed_before), len(failing))
+        added = len(failing - failed_before)
+        return _Compared(change, values, removed, added, len(failing), _stirred(original, after))
+
+
+def _stirred(before: Validation, after: Validation) -> list[str]:
+    """Return the channels that a change moves, although they rest in the records and did before.
+
+    Their checks can be negligible, such as that of a small sway beside the surge.
+    """
+    errors = {c.name: (c.unit, c.prediction) for c in (*before.channels, *before.constant)}
+    stirred = []
+    for channel in (c for c in (*after.channels, *after.constant) if c.name in errors):
+        unit, earlier = errors[channel.name]
+        largest = max(e.std_reference for other, e in errors.values() if other == unit)
+        rest = max(earlier.std, earlier.std_reference, _AT_REST * largest)
+        if channel.prediction.std > _STIRRED * rest:
+            stirred.append(channel.name)
+    return stirred
 
 
 def _gain(values: np.ndarray, misfit: Misfit) -> float:
@@ -268,6 +295,11 @@ def _doubt(compared: _Compared, helpful: Sequence[_Compared], misfit: Misfit, fa
     needed = _ESTABLISHED_FITTED if change.fitted else _ESTABLISHED
     if failed - compared.failed < needed * failed or removed.sum() < _ESTABLISHED * failed:
         return "it leaves too many checks failing"
+    if compared.stirred:
+        return f"it moves {first_few(compared.stirred)}, unlike the records"
+    worst = np.argmax(misfit.relative(misfit.model) * misfit.fails)
+    if change.fitted and not removed[worst]:
+        return "its fitted value leaves the largest difference"
     # With as many free numbers as mended channels, a fit succeeds whatever the cause is.
     channels = {check.channel for check, ok in zip(misfit.checks, removed, strict=True) if ok}
     if len(channels) <= change.fitted:
@@ -275,6 +307,7 @@ def _doubt(compared: _Compared, helpful: Sequence[_Compared], misfit: Misfit, fa
     for other in helpful:
         mends_the_same = (other.removed & removed).sum() >= _ESTABLISHED * removed.sum()
         is_comparable = _gain(other.values, misfit) > 0.8 * _gain(compared.values, misfit)
+        is_comparable = is_comparable or (change.fitted > 0 and other.failed <= compared.failed)
         if other is not compared and mends_the_same and is_comparable:
             return f"a change of the {other.change.subject} helps as much"
     return ""
