@@ -64,7 +64,10 @@ class Misfit:
             check_values(channels[check.channel], check)[0] if check.channel in channels else 0.0
             for check in self.checks
         ]
-        return np.where(np.isnan(values), self.model, values)
+        # A check that has merely vanished, as with a replay that does not converge, is not mended.
+        stages = {check.stage for check in comparison.checks}
+        has_vanished = np.array([check.stage not in stages for check in self.checks])
+        return np.where(np.isnan(values) | has_vanished, self.model, values)
 
     def predicted(self, result: LoadCaseResult) -> np.ndarray:
         """Return the predicted statistic (checks,) behind each check; that of an RAO is σ."""

@@ -44,17 +44,14 @@ class _Screened(NamedTuple):
 
 
 class _Compared(NamedTuple):
-    """A change with the result of its full comparison, and which checks (checks,) it mends.
-
-    `stirred` names the channels that it sets in motion, although they rest in the records.
-    """
+    """A change with the result of its full comparison, and which checks (checks,) it mends."""
 
     change: Change
     values: np.ndarray
     removed: np.ndarray
     added: int
     failed: int
-    stirred: list[str]
+    objection: str
 
 
 def with_causes(
@@ -203,9 +200,7 @@ class _Experiments:
         except FowtioError:
             self.unsolved.append(change.setting)
             return None
-        # A check that has merely vanished, as with a replay that does not converge, is not mended.
-        lost_replay = {c.stage for c in original.checks} - {c.stage for c in after.checks}
-        if lost_replay or (after.evidence.has_errors and not original.evidence.has_errors):
+        if after.evidence.has_errors and not original.evidence.has_errors:
             return None
 
         failing = {check.key for check in after.checks if check.verdict == FAIL}
@@ -214,7 +209,16 @@ class _Experiments:
         no_longer_fails = np.array([check.key not in failing for check in misfit.checks])
         removed = _mended(values, misfit) & no_longer_fails
         added = len(failing - failed_before)
-        return _Compared(change, values, removed, added, len(failing), _stirred(original, after))
+        objection = _objection(original, after)
+        return _Compared(change, values, removed, added, len(failing), objection)
+
+
+def _objection(before: Validation, after: Validation) -> str:
+    """Return why a change cannot be the cause, however many checks it mends; empty if it can."""
+    if {check.stage for check in before.checks} - {check.stage for check in after.checks}:
+        return "the changed model has no replay, whose checks are therefore not counted"
+    stirred = _stirred(before, after)
+    return f"it moves {first_few(stirred)}, unlike the records" if stirred else ""
 
 
 def _stirred(before: Validation, after: Validation) -> list[str]:
@@ -292,11 +296,11 @@ def _cause(
 def _doubt(compared: _Compared, helpful: Sequence[_Compared], misfit: Misfit, failed: int) -> str:
     """Return why a change that helps is not established as the cause; empty if it is."""
     change, removed = compared.change, compared.removed
+    if compared.objection:
+        return compared.objection
     needed = _ESTABLISHED_FITTED if change.fitted else _ESTABLISHED
     if failed - compared.failed < needed * failed or removed.sum() < _ESTABLISHED * failed:
         return "it leaves too many checks failing"
-    if compared.stirred:
-        return f"it moves {first_few(compared.stirred)}, unlike the records"
     worst = np.argmax(misfit.relative(misfit.model) * misfit.fails)
     if change.fitted and not removed[worst]:
         return "its fitted value leaves the largest difference"
