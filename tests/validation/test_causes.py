@@ -1,6 +1,7 @@
 """The search for causes. Each model differs in a known way from a record of OpenFAST."""
 
 import json
+import re
 import shutil
 from dataclasses import replace
 
@@ -62,6 +63,23 @@ def test_a_wrong_mass_is_unexplained(storm, tmp_path):
     assert not any(cause.established for cause in comparison.causes)
     assert {"current", "line dynamics"} <= set(comparison.search.tried)
     assert summary([comparison]) == [f"No cause was established for {comparison.title}."]
+
+
+@pytest.mark.extended
+def test_a_current_that_only_imitates_missing_drag_is_not_established(oc4_folder, tmp_path):
+    """A cross current damps the surge, but it also makes the floater sway."""
+    for name in ("input", "linearisation"):
+        shutil.copytree(oc4_folder / name, tmp_path / name)
+    text = (oc4_folder / "oc4_files.fowt").read_text("utf-8")
+    model = re.sub(r"\b0\.6[18]\b", "0.3", text[: text.index("---------------------- LOAD CASES")])
+    (tmp_path / "low_drag.fowt").write_text(f"{model}END\n", "utf-8")
+    records = [oc4_folder / f"reference/wn7_s{seed}.outb" for seed in (1, 2)]
+    (comparison,) = fowtio.validate_records(
+        tmp_path / "low_drag.fowt", records, tmp_path, discard=2000.0, tolerance=0.05
+    ).comparisons
+    (current,) = (cause for cause in comparison.causes if cause.subject == "current")
+    assert "it moves PtfmSway" in current.doubt
+    assert not any(cause.established for cause in comparison.causes)
 
 
 def test_a_case_that_does_not_fail_costs_no_experiment(oc4_folder, monkeypatch):
