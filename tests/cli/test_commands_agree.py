@@ -99,7 +99,7 @@ def test_loads(command, study, expected):
 
 
 def test_validate(command, expected):
-    references = command("validate", "--no-figures")["references"]
+    references = command("validate", "--no-figures", "--no-causes")["references"]
     json_keys = ATTRIBUTES | {"equivalent_range": "equivalent"}
     for name, reference in zip(CASES, references, strict=True):
         found = {

@@ -45,7 +45,8 @@ def test_no_statistic_exceeds_its_design_extreme(model, design_cases):
         assert abs(extreme.value) >= np.abs(statistics.largest[:, statistics.index(name)]).max()
     offset = statistics.largest[:, statistics.index("PtfmOffset")].max()
     assert found.criteria["Offset"].value == offset
-    assert max(x.radius for x in found.moorings.extremes.values()) == pytest.approx(offset)
+    radius = max(extremes.radius for extremes in found.moorings.extremes.values())
+    assert radius == pytest.approx(offset, rel=2e-4)  # the worst direction is found within 1°
     # The rows of the table of extremes have their contemporaneous loads, whichever case governs.
     assert all(row.contemporaneous for row in found.extreme_table if row.channel not in COMPONENTS)
     warned = any(alert.code == "missing_design_case" for alert in found.alerts)

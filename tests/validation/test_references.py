@@ -210,7 +210,7 @@ def test_the_documented_basin_study(tmp_path):
     (tmp_path / "raw.fowt").write_text(re.search(r"-+ FOWTIO STUDY.*?\nEND", page, re.DOTALL)[0])
     for name in ("deck", "model_scale.csv"):
         (tmp_path / name).symlink_to(folder / name)
-    found = validate_study(fowtio.load(tmp_path / "raw.fowt"), quadratic_drag=False)
+    found = validate_study(fowtio.load(tmp_path / "raw.fowt"), quadratic_drag=False, causes=False)
     expected = [(0.504, 0.198, 0.185), (1.191, 0.655, 0.431), (1.513, 0.939, 0.480)]
     for comparison, values in zip(found.comparisons, expected, strict=True):
         std = {c.name: c.std_reference for c in comparison.channels}
