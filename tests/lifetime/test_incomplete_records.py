@@ -200,7 +200,7 @@ def test_storms_beside_a_record_give_the_extremes_and_no_damage(oc4, tmp_path):
         rows.tower.by_case.sum(axis=0), abs=0, rel=1e-6
     )
     assert both.criteria["Heel"].value == pytest.approx(storm.criteria["Heel"].value)
-    assert [case.name for case in both.moorings.extremes] == ["storm"]
+    assert both.criteria["Line tension"].case.name == "storm"
 
 
 @pytest.mark.reference("metocean")

@@ -80,15 +80,15 @@ def test_equivalent_loads_of_the_life_weigh_the_hours(study):
 
 def test_extremes_carry_their_safety_factor_and_case(study):
     design, loads = study.design, study.loads
-    assert design.design_cases == ("1.3", "6.1")
+    assert design.design_cases == ("1.2", "1.3", "6.1")
     k, surge = loads.statistics.index("TwrBsMyt"), loads.statistics.index("PtfmSurge")
-    assert design.extreme[0, k] == pytest.approx(1.35 * loads.statistics.largest[2, k])
+    assert design.extreme[1, k] == pytest.approx(1.35 * loads.statistics.largest[2, k])
     # no load: no factor
-    assert design.extreme[0, surge] == pytest.approx(loads.statistics.largest[2, surge])
+    assert design.extreme[1, surge] == pytest.approx(loads.statistics.largest[2, surge])
     for line in map(loads.statistics.index, ("T[1]", "T_a[1]")):
         mean, rest = loads.statistics.mean[2, line], loads.statistics.extreme[2, line]
-        assert design.extreme[0, line] == pytest.approx(1.3 * mean + 1.75 * rest)
-    assert design.cases[0][k].name == "gusts"
+        assert design.extreme[1, line] == pytest.approx(1.3 * mean + 1.75 * rest)
+    assert design.cases[1][k].name == "gusts"
     governing = design.governing[k]
     assert abs(design.extreme[governing, k]) == np.abs(design.extreme[:, k]).max()
 
@@ -200,7 +200,7 @@ def test_a_warning_on_a_negligible_part_of_the_damage_is_a_note(study, hours, se
     rows = [0, *range(len(loads.cases))]
     first, copy = (replace(loads.cases[0], name=n, hours=h) for n, h in (("a", hours), ("b", 9000)))
     alert = Alert(severity="warning", code="test", message="", states=("a",))
-    cases = (first, copy, *loads.cases[1:])
+    cases = (copy, first, *loads.cases[1:])
     loads = replace(
         loads, cases=cases, statistics=loads.statistics.take(rows), alerts=(alert,), moorings=()
     )

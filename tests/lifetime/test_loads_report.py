@@ -187,8 +187,10 @@ def test_the_table_of_extremes_has_the_design_loads(lifetime):
     assert ends["YawBrFxp", "minimum"] == pytest.approx(1.35 * storm["YawBrFxp"].expected_minimum)
     assert ends["T[1]", "minimum"] == pytest.approx(storm["T[1]"].expected_minimum)
     # The weight hardly varies, so it shows the factor on the contemporaneous loads.
-    others = next(row for row in rows if row["channel"] == "TwrBsMzt")["contemporaneous"]
-    assert others["TwrBsFzt"] == pytest.approx(1.35 * storm["TwrBsFzt"].mean, rel=0.02)
+    torsion = next(row for row in rows if row["channel"] == "TwrBsMzt")
+    index = [case.name for case in lifetime.loads.cases].index(torsion["case"])
+    weight = lifetime.loads.statistics["TwrBsFzt"].mean[index]
+    assert torsion["contemporaneous"]["TwrBsFzt"] == pytest.approx(1.35 * weight, rel=0.02)
 
 
 @pytest.mark.extended
@@ -249,7 +251,8 @@ def test_a_label_alone_analyses_no_dlc():
 
 
 @pytest.mark.extended
-def test_a_limit_that_a_fatigue_load_case_exceeds_cannot_pass(lifetime):
-    settings = replace(lifetime.settings, heel_limit=1.001 * lifetime.criteria["Heel"].value)
-    assert lifetime.loads.statistics["PtfmHeel"].expected_maximum.max() > settings.heel_limit
-    assert replace(lifetime, settings=settings).criteria["Heel"].result == "attention"
+def test_a_limit_that_a_fatigue_load_case_exceeds_fails(lifetime):
+    _, in_operation, in_storm = lifetime.loads.statistics["PtfmHeel"].expected_maximum
+    settings = replace(lifetime.settings, heel_limit=(in_operation + in_storm) / 2)
+    assert in_operation > in_storm
+    assert replace(lifetime, settings=settings).criteria["Heel"].result == "failed"

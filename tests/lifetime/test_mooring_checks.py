@@ -220,7 +220,7 @@ def test_the_command_checks_broken_lines(cli, oc4_folder, tmp_path):
     assert found["lines"]["2"]["source"] == "certificate"
     report = (tmp_path / "out" / "loads.html").read_text("utf-8")
     assert "transient after the failure is left out" in report
-    first, upwind, _ = found["broken_line"]
+    first, upwind, _ = (row for row in found["broken_line"] if row["load_case"] == "rated")
     assert (upwind["broken"], upwind["position"][0] > 700) == ("line 2", True)
     rows = {row["name"]: row for row in json.loads(done.out)["criteria"]}
     tension, offset = rows["Tension with a broken line"], rows["Offset with a broken line"]
