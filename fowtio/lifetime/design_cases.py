@@ -225,8 +225,14 @@ def _load_case(site: Site, design_case: str, state: Sequence[float], **values: A
     speed, height, period = map(float, state)
     period = max(period, 1.001 * shortest_period(height))  # fits also give seas that would break
     sea = SeaState(significant_height=height, peak_period=period, gamma=site.gamma)
-    wind = {"wind_speed": speed, "shear": site.shear}
-    return LoadCase(name=design_case, design_case=design_case, sea=sea, **(wind | values))
+    return LoadCase(
+        name=design_case,
+        design_case=design_case,
+        wind_speed=speed,
+        shear=site.shear,
+        sea=sea,
+        **values,
+    )
 
 
 def _current(*speeds: float | None) -> Current | None:
