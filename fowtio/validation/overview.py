@@ -88,7 +88,7 @@ def case_overview(comparisons: Sequence[Compared], channels: Sequence[str]) -> H
     if len(shown) < len(comparisons):
         caption += f" These are the {len(shown)} worst of {len(comparisons)} cases."
     if len(remarked) < len(comparisons):
-        caption += " The table “Verdicts by case” has that line for every case."
+        caption += " The table of the verdicts by case has that line for every case."
     return HeatMap(
         title="Results by case",
         caption=caption,

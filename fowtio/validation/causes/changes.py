@@ -33,7 +33,7 @@ _SPREADING = 4.0  # exponent s, usual for a wind sea (DNV-RP-C205)
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class Change:
+class StudyChange:
     """One change of a study.
 
     Attributes
@@ -56,7 +56,7 @@ class Change:
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class Condition:
+class VariedCondition:
     """A condition that can take many round values, each of which is one of the `changes`.
 
     Attributes
@@ -68,12 +68,12 @@ class Condition:
         The values that are nearest to these coordinates are tried first.
     """
 
-    changes: tuple[Change, ...]
+    changes: tuple[StudyChange, ...]
     coordinates: np.ndarray
     probes: np.ndarray
 
 
-def switches(result: LoadCaseResult, constant: Collection[str]) -> Iterator[Change]:
+def switches(result: LoadCaseResult, constant: Collection[str]) -> Iterator[StudyChange]:
     """Yield the changes that switch one part of the model of a solved load case on or off.
 
     `constant` names the channels that do not vary in the reference.
@@ -82,9 +82,9 @@ def switches(result: LoadCaseResult, constant: Collection[str]) -> Iterator[Chan
     assert model.source is not None
     study = model.source.study
 
-    def switch(subject: str, name: str, text: str) -> Change:
+    def switch(subject: str, name: str, text: str) -> StudyChange:
         line = f'"{text}"  {name}' if " " in text else f"{text}  {name}"
-        return Change(subject=subject, setting=line, case=case, study=_with(study, name, text))
+        return StudyChange(subject=subject, setting=line, case=case, study=_with(study, name, text))
 
     if np.any(result.response.excitation.wave_spectrum):
         subject = "second-order wave forces"
@@ -162,7 +162,7 @@ def _other_dofs(
             yield subject, [dof for dof in possible if dof in dofs]
 
 
-def other_states(case: LoadCase, known: Collection[str]) -> Iterator[Change]:
+def other_states(case: LoadCase, known: Collection[str]) -> Iterator[StudyChange]:
     """Yield the other spreading of the waves and states of the rotor, unless they are `known`."""
     if "wave spreading" not in known and not (case.sea.regular or case.sea.kind == "still"):
         spreading = None if case.sea.spreading else _SPREADING
@@ -175,11 +175,11 @@ def other_states(case: LoadCase, known: Collection[str]) -> Iterator[Change]:
         yield _in_row("rotor state", cells, replace(case, parked=parked), fitted=0)
 
 
-def _in_row(subject: str, cells: str, case: LoadCase, fitted: int = 1) -> Change:
-    return Change(subject=subject, setting=f"{cells} in LOAD CASES", case=case, fitted=fitted)
+def _in_row(subject: str, cells: str, case: LoadCase, fitted: int = 1) -> StudyChange:
+    return StudyChange(subject=subject, setting=f"{cells} in LOAD CASES", case=case, fitted=fitted)
 
 
-def conditions(result: LoadCaseResult, known: Collection[str]) -> Iterator[Condition]:
+def conditions(result: LoadCaseResult, known: Collection[str]) -> Iterator[VariedCondition]:
     """Yield the conditions of a solved load case that can vary, except for the `known` ones."""
     case, model = result.case, result.model
     possible = [_current(result)]
@@ -207,7 +207,7 @@ def _scalar(
     *,
     present: float,
     probe: float,
-) -> Condition:
+) -> VariedCondition:
     """Return a condition of one column of LOAD CASES, which is first changed by `probe`.
 
     `values`, `present` and `probe` have the unit of the column.
@@ -215,10 +215,12 @@ def _scalar(
     values = values[~np.isclose(values, present)].round(6) + 0.0  # the sum turns −0 into 0
     changes = (_in_row(subject, f"{column} {value:g}", case_with(value)) for value in values)
     distances = values[:, None] - present
-    return Condition(changes=tuple(changes), coordinates=distances, probes=np.array([[probe]]))
+    return VariedCondition(
+        changes=tuple(changes), coordinates=distances, probes=np.array([[probe]])
+    )
 
 
-def _wave_heading(case: LoadCase, degrees: np.ndarray) -> Condition:
+def _wave_heading(case: LoadCase, degrees: np.ndarray) -> VariedCondition:
     def case_with(value: float) -> LoadCase:
         return replace(case, sea=replace(case.sea, heading=remainder(np.radians(value), tau)))
 
@@ -227,7 +229,7 @@ def _wave_heading(case: LoadCase, degrees: np.ndarray) -> Condition:
     return _scalar("wave heading", "WaveDir", degrees, case_with, present=present, probe=probe)
 
 
-def _wave_height(case: LoadCase) -> Condition:
+def _wave_height(case: LoadCase) -> VariedCondition:
     def case_with(value: float) -> LoadCase:
         return replace(case, sea=replace(case.sea, significant_height=value))
 
@@ -237,7 +239,7 @@ def _wave_height(case: LoadCase) -> Condition:
     return _scalar("wave height", "Hs", heights, case_with, present=present, probe=-0.1 * present)
 
 
-def _wind_direction(case: LoadCase) -> Condition:
+def _wind_direction(case: LoadCase) -> VariedCondition:
     def case_with(value: float) -> LoadCase:
         return replace(case, wind_heading=np.radians(value))
 
@@ -246,7 +248,7 @@ def _wind_direction(case: LoadCase) -> Condition:
     return _scalar("wind direction", "WindDir", degrees, case_with, present=present, probe=10.0)
 
 
-def _yaw_error(case: LoadCase) -> Condition:
+def _yaw_error(case: LoadCase) -> VariedCondition:
     def case_with(value: float) -> LoadCase:
         if case.parked is None:
             return replace(case, yaw_error=np.radians(value))
@@ -258,7 +260,7 @@ def _yaw_error(case: LoadCase) -> Condition:
     return _scalar("yaw error", "YawError", degrees, case_with, present=present, probe=probe)
 
 
-def _shear(case: LoadCase, present: float) -> Condition:
+def _shear(case: LoadCase, present: float) -> VariedCondition:
     def case_with(value: float) -> LoadCase:
         return replace(case, shear=value)
 
@@ -267,7 +269,7 @@ def _shear(case: LoadCase, present: float) -> Condition:
     return _scalar("wind shear", "Shear", exponents, case_with, present=present, probe=probe)
 
 
-def _blade_pitch(case: LoadCase, parked: Parked) -> Condition:
+def _blade_pitch(case: LoadCase, parked: Parked) -> VariedCondition:
     def case_with(value: float) -> LoadCase:
         return replace(case, parked=replace(parked, blade_pitch=np.radians(value)))
 
@@ -277,7 +279,7 @@ def _blade_pitch(case: LoadCase, parked: Parked) -> Condition:
     return _scalar("blade pitch", "BladePitch", degrees, case_with, present=present, probe=probe)
 
 
-def _turbulence(result: LoadCaseResult) -> Condition:
+def _turbulence(result: LoadCaseResult) -> VariedCondition:
     """Return whole per cent of intensity, but within their range the classes of IEC 61400-1."""
     case = result.case
 
@@ -299,10 +301,10 @@ def _turbulence(result: LoadCaseResult) -> Condition:
         for text, value in values.items()
     )
     distances = np.array([[intensity(value) - present] for value in values.values()])
-    return Condition(changes=tuple(changes), coordinates=distances, probes=np.array([[0.03]]))
+    return VariedCondition(changes=tuple(changes), coordinates=distances, probes=np.array([[0.03]]))
 
 
-def _current(result: LoadCaseResult) -> Condition:
+def _current(result: LoadCaseResult) -> VariedCondition:
     """Return currents of any direction.
 
     Their coordinates are the drag |U| U, which moves the floater, and the speed, which damps it.
@@ -334,4 +336,4 @@ def _current(result: LoadCaseResult) -> Condition:
     probes = np.array([coordinates(velocity) for velocity in velocities]) - present
     differs = np.abs(distances).max(axis=1) > 1e-6
     changes = [change for change, keep in zip(changes, differs, strict=True) if keep]
-    return Condition(changes=tuple(changes), coordinates=distances[differs], probes=probes)
+    return VariedCondition(changes=tuple(changes), coordinates=distances[differs], probes=probes)

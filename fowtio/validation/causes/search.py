@@ -20,7 +20,13 @@ from fowtio.errors import FowtioError
 from fowtio.formats.series.channels import WAVE
 from fowtio.progress import log, silenced
 from fowtio.study.building.model import build
-from fowtio.validation.causes.changes import Change, Condition, conditions, other_states, switches
+from fowtio.validation.causes.changes import (
+    StudyChange,
+    VariedCondition,
+    conditions,
+    other_states,
+    switches,
+)
 from fowtio.validation.causes.misfit import Misfit, misfit_of
 from fowtio.validation.comparison import validate
 from fowtio.validation.results import Cause, CauseSearch, Improvement, Validation
@@ -39,14 +45,14 @@ _STIRRED = 5.0  # factor on σ
 class _Screened(NamedTuple):
     """A change with the values (checks,) that the model is expected to have after it."""
 
-    change: Change
+    change: StudyChange
     values: np.ndarray
 
 
 class _Compared(NamedTuple):
     """A change with the result of its full comparison, and which checks (checks,) it mends."""
 
-    change: Change
+    change: StudyChange
     values: np.ndarray
     removed: np.ndarray
     added: int
@@ -90,7 +96,7 @@ class _Experiments:
     points: OperatingPoints
     comparison: Validation
     unsolved: list[str] = field(default_factory=list)
-    models: dict[Change, Model] = field(default_factory=dict)
+    models: dict[StudyChange, Model] = field(default_factory=dict)
 
     def __post_init__(self) -> None:
         # The screening needs only differences, in which the same few wind records cancel.
@@ -101,20 +107,20 @@ class _Experiments:
             standard_errors=False,
         )
         case = self.points.named_case(self.comparison.case)
-        self.unchanged = self._solved(Change(subject="", setting="", case=case))
+        self.unchanged = self._solved(StudyChange(subject="", setting="", case=case))
         self.misfit = misfit_of(self.comparison, self.unchanged)
         self.before = self.misfit.predicted(self.unchanged)
 
-    def _assembled(self, change: Change, settings: Settings) -> OperatingPoints:
+    def _assembled(self, change: StudyChange, settings: Settings) -> OperatingPoints:
         if change.study is not None and change not in self.models:
             self.models[change] = build(replace(change.study, cases=(change.case,)))
         return assemble_model(self.models.get(change, self.points.model), [change.case], settings)
 
-    def _solved(self, change: Change) -> LoadCaseResult:
+    def _solved(self, change: StudyChange) -> LoadCaseResult:
         with silenced():
             return solve_cases(self._assembled(change, self.settings))[0]
 
-    def _shift(self, change: Change) -> np.ndarray | None:
+    def _shift(self, change: StudyChange) -> np.ndarray | None:
         """Return by how much a change moves the model's values (checks,); None if it fails."""
         log.info(f"seeking the cause in {self.comparison.case}: {change.subject}")
         try:
@@ -142,7 +148,7 @@ class _Experiments:
                 screened.append(min(tried, key=lambda s: float(self.misfit.of(s.values))))
         return screened
 
-    def _fitted(self, condition: Condition) -> list[_Screened]:
+    def _fitted(self, condition: VariedCondition) -> list[_Screened]:
         """Seek the value of a condition with the least misfit, by Broyden's secant method."""
         misfit, coordinates = self.misfit, condition.coordinates
         probes = [int(np.linalg.norm(coordinates - p, axis=1).argmin()) for p in condition.probes]
@@ -188,7 +194,7 @@ class _Experiments:
                 compared.append(result)
                 yield result
 
-    def _compared(self, change: Change) -> _Compared | None:
+    def _compared(self, change: StudyChange) -> _Compared | None:
         """Compare the changed model with the records; None if that fails or finds new faults."""
         log.info(f"comparing {self.comparison.case} with {change.setting}")
         original, misfit = self.comparison, self.misfit
