@@ -43,14 +43,23 @@ trace.log.addHandler(_TracePrinter())
 
 
 @contextmanager
-def traced() -> Iterator[None]:
-    """Log the details of iterations (level DEBUG) within a `with` block."""
-    level = log.level
-    log.setLevel(logging.DEBUG)
+def _at_level(level: int) -> Iterator[None]:
+    previous = log.level
+    log.setLevel(level)
     try:
         yield
     finally:
-        log.setLevel(level)
+        log.setLevel(previous)
+
+
+def traced() -> AbstractContextManager[None]:
+    """Log the details of iterations (level DEBUG) within a `with` block."""
+    return _at_level(logging.DEBUG)
+
+
+def silenced() -> AbstractContextManager[None]:
+    """Drop the steps and notices that are logged within a `with` block."""
+    return _at_level(logging.ERROR)
 
 
 @contextmanager
@@ -61,17 +70,6 @@ def prefixed(label: str) -> Iterator[None]:
         yield
     finally:
         _prefix.reset(token)
-
-
-@contextmanager
-def silenced() -> Iterator[None]:
-    """Drop the steps and notices that are logged within a `with` block."""
-    level = log.level
-    log.setLevel(logging.ERROR)
-    try:
-        yield
-    finally:
-        log.setLevel(level)
 
 
 class ProgressBar:

@@ -32,7 +32,6 @@ def test_the_written_controller_has_the_reported_margin_and_loads(cli, study, tm
     assert not (tmp_path / "again" / "DISCON.IN").exists()
 
 
-@pytest.mark.slow
 def test_the_search_lowers_the_del_within_its_limits(cli, study, tmp_path):
     limits = "--margin", 0.3, "--overspeed", 1.19
     data = json.loads(cli("tune", study, *ONE_CASE, *limits, "--json", "-o", tmp_path).out)
@@ -44,7 +43,6 @@ def test_the_search_lowers_the_del_within_its_limits(cli, study, tmp_path):
     assert "Tower fatigue against overspeed" in (tmp_path / "tuning.html").read_text()
 
 
-@pytest.mark.slow
 def test_an_impossible_limit_is_named(cli, study, tmp_path, monkeypatch):
     monkeypatch.setattr("fowtio.design.tuning.tune._TRIALS", 6)
     result = cli("tune", study, *ONE_CASE, "--overspeed", 1.01, "--no-figures", "-o", tmp_path)

@@ -10,6 +10,9 @@ import pytest
 import fowtio
 from fowtio.errors import CaseError
 from fowtio.formats.openfast.edit import set_values
+from fowtio.formats.openfast.output import write_outb
+from fowtio.study.building.operating_points import assemble_study
+from fowtio.study.references import Reference
 from fowtio.validation.causes import search
 from fowtio.validation.causes.report import summary
 from fowtio.validation.study import validate_study
@@ -80,6 +83,22 @@ def test_a_current_that_only_imitates_missing_drag_is_not_established(oc4_folder
     (current,) = (cause for cause in comparison.causes if cause.subject == "current")
     assert "it moves PtfmSway" in current.doubt
     assert not any(cause.established for cause in comparison.causes)
+
+
+@pytest.mark.extended
+def test_a_wrong_wave_height_is_not_taken_for_another_heading(oc4_folder, tmp_path):
+    """The record has Hs 9 m in head seas. Without its elevation, oblique waves fit it too."""
+    sea = fowtio.SeaState(significant_height=10.5, peak_period=13.0, gamma=3.3)
+    case = fowtio.LoadCase(name="storm", wind_speed=0.0, turbulence=None, sea=sea)
+    points = assemble_study(fowtio.load(oc4_folder / "oc4_files.fowt"), cases=[case])
+    whole = fowtio.read_timeseries(oc4_folder / "reference/storm_moordyn.outb")
+    names = "PtfmSurge", "PtfmHeave", "PtfmPitch", "TwrBsMyt", "TTDspFA"
+    kept = [whole.names.index(name) for name in names]
+    units = tuple(whole.units[k] for k in kept)
+    record = replace(whole, data=whole.data[:, kept], names=names, units=units)
+    reference = Reference(case="storm", files=(write_outb(record, tmp_path / "a.outb"),), discard=0)
+    comparison = search.with_causes(points, fowtio.validate(points, reference))
+    assert [cause.subject for cause in comparison.causes if cause.established] == ["wave height"]
 
 
 def test_a_case_that_does_not_fail_costs_no_experiment(oc4_folder, monkeypatch):

@@ -120,6 +120,8 @@ def test_headline_table_json_and_exit_status_agree(results, frame, factor, rows,
     if verdict == "pass":
         errors = [e for q in ("σ", "DEL") for e in table.column(f"{q} error") if e]
         assert f"{percent(max(map(abs, errors)) / 100)} %" in headline.reason
+    if verdict == "inconclusive":
+        assert re.search(r"inconclusive difference .* \d.* instead of .*\d %", headline.reason)
     if verdict == "fail":
         assert table.column("Verdict")[-1] == "fail: mean"
         assert re.search(r"mean of T\[2\] is 1.1\d\d kN instead of 1.4\d\d kN", headline.reason)

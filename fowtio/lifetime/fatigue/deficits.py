@@ -1,6 +1,6 @@
 """Known deficits of the model that can make a design load or a damage too low.
 
-Each is recognised by the code of its warning. The sizes are those of docs/reference/alerts.md.
+Each is recognised by the code of its warning. docs/reference/design_criteria.md lists them.
 """
 
 from __future__ import annotations

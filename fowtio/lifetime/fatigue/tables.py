@@ -205,7 +205,7 @@ def deficit_table(bounds: Sequence[LowerBounds]) -> Table:
         "Size": [bound.deficit.size for bound in bounds],
         "Settled by": [bound.command for bound in bounds],
     }
-    note = "No criterion that depends on these results can pass."
+    note = "The criteria of these channels cannot pass."
     return table_of("lower_bounds", "Results that are lower bounds", cells, note)
 
 

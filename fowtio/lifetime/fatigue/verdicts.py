@@ -237,7 +237,8 @@ def _tower_fatigue(study: LifetimeLoads) -> Criterion:
     if study.loads.model.tower_in_subdyn and study.has_verdict:
         if study.members and study.members.tower:
             weakest_tube, tube_damage = study.members.tower
-            return _tube_life(name, study, weakest_tube, tube_damage)
+            row = _tube_life(name, study, weakest_tube, tube_damage)
+            return replace(row, doubt=row.doubt or _damage_doubt(study, BASE_MOMENT))
         return Criterion(name=name, doubt=IN_SUBDYN)  # no tube was checked, so there is no life
     row = _life(name, study, study.tower, study.settings.design_factor)
     if not row.doubt and study.missing_resonance:
