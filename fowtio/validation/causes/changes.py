@@ -186,7 +186,7 @@ def conditions(result: LoadCaseResult, known: Collection[str]) -> Iterator[Varie
     if np.any(result.response.excitation.wave_spectrum):
         # The statistics change alike on both sides of a plane of symmetry, so each side is tried.
         for side in (1, -1):
-            headings = np.degrees(case.sea.heading) + side * np.arange(5, 95, 5)
+            headings = round(np.degrees(case.sea.heading)) + side * np.arange(5, 95, 5)
             possible.append(_wave_heading(case, headings))
         if case.sea.kind in _SEAS_OF_HS and "waves" not in known:
             possible.append(_wave_height(case))

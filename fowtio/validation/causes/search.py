@@ -222,7 +222,7 @@ class _Experiments:
 def _objection(before: Validation, after: Validation) -> str:
     """Return why a change cannot be the cause, however many checks it mends; empty if it can."""
     if {check.stage for check in before.checks} - {check.stage for check in after.checks}:
-        return "the changed model has no replay, whose checks are therefore not counted"
+        return "the checks of the RAOs or of the replay are not possible with it"
     stirred = _stirred(before, after)
     return f"it moves {first_few(stirred)}, unlike the records" if stirred else ""
 

@@ -142,7 +142,7 @@ def replay_waves(model: TransferModel, records: Records, reference: Estimate) ->
     # The response spectrum is RAO² times the recorded wave spectrum.
     wave_spectrum = _whole_wave_spectrum(records, model.segment)
     usable = (frequency >= model.band[0] / 3) & np.isfinite(smoothed).all(axis=1)
-    spectrum = np.where(usable[:, None], np.nan_to_num(smoothed) ** 2 * wave_spectrum[:, None], 0.0)
+    spectrum = np.where(usable[:, None], smoothed, 0.0) ** 2 * wave_spectrum[:, None]
     # The RAOs include the incoherent response only where the waves have energy; this is the rest.
     outside_variance = (model.incoherent - model.incoherent_in_waves).sum(axis=0) * model.spacing
 
