@@ -317,7 +317,7 @@ class Model:
             yield f"air_density is {self.air_density:g} kg/m³; it must not be negative"
         if len(set(self.dofs)) < len(self.dofs):
             yield f"dofs is {self.dofs}; name each degree of freedom once"
-        if self.equivalent_structure and self.options.extras.tower_sections:
+        if self.equivalent_structure and self.options.extras.section_heights:
             yield f"TowerSections needs the tower's mass distribution; {NAME_ELASTODYN}"
         needs_controller = any(turbine.uses_controller for turbine in self.turbines)
         if self.controller is not None and not needs_controller:

@@ -43,7 +43,7 @@ from model.loads.channels import (
     channel_transfer,
     join_outputs,
 )
-from model.loads.resultants import COMPONENTS
+from model.loads.resultants import components
 from model.loads.statistics import Statistics
 from model.mooring.line_force import DynamicMooring
 from model.system.response import system_forces
@@ -489,7 +489,7 @@ def simulated_statistics(result: LoadCaseResult, count: int) -> Statistics:
         given = Realisation(count=round(linear.duration / step), step=step, seed=seed)
         series = simulate_channels(result, given)
         for name in linear.cross_moments:  # a resultant is the magnitude of two channels
-            x, y = (series.get(part, 0.0) for part in COMPONENTS[name])
+            x, y = (series.get(part, 0.0) for part in components(name))
             series[name] = np.hypot(x, y)
         ranges.append([(series[name].min(), series[name].max()) for name in linear.names])
     lowest, highest = np.mean(ranges, axis=0).T

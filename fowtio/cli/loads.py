@@ -177,7 +177,10 @@ def loads(
         float | None, option("wall thickness of the tower base [m]; default: of the deck")
     ] = None,
     concentration: Annotated[
-        float | None, option("stress concentration factor; default: of a girth weld")
+        float | None, option("stress concentration factor of the tower; default: of a girth weld")
+    ] = None,
+    tower_strength: Annotated[
+        float | None, option("design strength of the tower [MPa]; default: yield of S355 / 1.1")
     ] = None,
     member_concentration: Annotated[
         float | None, option("stress concentration factor at the ends of the hull's members")
@@ -267,6 +270,7 @@ def loads(
         mooring_factor=mooring_factor,
         section=tower_section(diameter, wall),
         concentration=concentration,
+        tower_strength=tower_strength and 1e6 * tower_strength,
         member_concentration=member_concentration,
         member_strength=FatigueSettings.member_strength
         if member_strength is None

@@ -53,6 +53,7 @@ _CHANNELS = {  # label, short label
     "YawBrMxp": ("Yaw-bearing roll moment", "Yaw bearing x"),
     "YawBrMyp": ("Yaw-bearing tilt moment", "Yaw bearing y"),
     "YawBrMzp": ("Yaw-bearing yaw moment", "Yaw bearing z"),
+    "YawBrMxyp": ("Yaw-bearing bending moment", "Bearing moment"),
     "NcIMUTAxys": ("Nacelle acceleration", "Nacelle acc."),
     "TwrBsFxyt": ("Tower-base shear", "Base shear"),
     "TwrBsMxyt": ("Tower-base moment", "Base moment"),
@@ -76,7 +77,7 @@ DEL_NOTE = (
     f"{BLADE_EXPONENT:g} for blades and {STEEL_EXPONENT:g} otherwise."
 )
 WORST_DIRECTION = (
-    "For resultants (offset, heel, and accelerations and tower-base loads without a named"
+    "For resultants (offset, heel, and accelerations and tower loads without a named"
     " direction), the mean is a vector magnitude. All other values refer to the worst horizontal"
     " direction."
 )
@@ -95,7 +96,7 @@ _TENSION = re.compile(r"T\[(\d+)\]")
 _ANCHOR_TENSION = re.compile(r"T_a\[(\d+)\]")
 _BLADE_DOF = re.compile(r"^(flap|edge)(\d)_.+")
 _MEMBER_LOADS = ("shear x", "shear y", "axial force", "moment x", "moment y", "torsion")
-_SECTION = re.compile(r"Twr([FM][xyz])@(.+)m")
+_SECTION = re.compile(r"Twr([FM][xyz]|Mxy)@(.+)m")
 
 
 def display_unit(unit: str) -> tuple[str, float]:

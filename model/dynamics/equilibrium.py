@@ -25,6 +25,10 @@ class NoEquilibrium(ValueError):
     """The static forces do not balance."""
 
 
+class FreeDrift(NoEquilibrium):
+    """Nothing holds a body against its mean load."""
+
+
 def static_terms(
     forces: Sequence[Force], dofs: Dofs, position: np.ndarray
 ) -> tuple[np.ndarray, np.ndarray]:
@@ -122,7 +126,7 @@ def drift(
 
     Raises
     ------
-    NoEquilibrium
+    FreeDrift
         A body drifts free. The message names it.
 
     References
@@ -160,7 +164,7 @@ def drift(
     if not horizontal[dof] or radius[case] < MAX_DRIFT_RADIUS:
         return position  # Newton's method converges from here, or reports the residual
     body, _, motion = dofs[dof].rpartition(".")
-    raise NoEquilibrium(
+    raise FreeDrift(
         f"no mean offset: {body or 'the platform'} drifts free; nothing holds the mean load of "
         f"{residual[case, dof]:.3g} in {motion}, which has reached {position[case, dof]:.4g} "
         "(SI units)"

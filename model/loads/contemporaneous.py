@@ -19,7 +19,7 @@ from model.conventions import even_angles, unit_vector
 from model.frequencies import integration_weights
 from model.loads.channels import LinearOutputs, channel_output_matrix, channel_transfer
 from model.loads.periodic import MIN_AZIMUTHS, Harmonics
-from model.loads.resultants import COMPONENTS
+from model.loads.resultants import components
 from model.loads.statistics import Statistics
 from model.system.response import Response
 
@@ -58,8 +58,8 @@ class Contemporaneous:
         by_name = dict(zip(self.names, values.tolist(), strict=True))
 
         # A resultant has no slope. Off the extreme, it is at least the magnitude of its components.
-        for vector in by_name.keys() & COMPONENTS.keys():
-            x, y = (by_name.get(component, 0.0) for component in COMPONENTS[vector])
+        for vector in filter(components, self.names):
+            x, y = (by_name.get(component, 0.0) for component in components(vector))
             if not np.isclose(level, self.values[side, k, k]):
                 by_name[vector] = max(by_name[vector], float(np.hypot(x, y)))
         return by_name
@@ -123,7 +123,7 @@ def expected_contemporaneous(
     # Each extreme is that of a combination x = a · y: one channel, or the projection of a vector.
     combinations = np.eye(len(names), count)
     component_pairs = {
-        k: list(map(names.index, COMPONENTS[names[k]])) for k in range(count, len(names))
+        k: list(map(names.index, components(names[k]))) for k in range(count, len(names))
     }
     for k, pair in component_pairs.items():
         pair_covariance = mean_covariance[np.ix_(pair, pair)]
@@ -245,7 +245,7 @@ def _within(values: NDArray, levels: NDArray) -> NDArray:
 
 
 def _series(record: Mapping[str, NDArray], name: str) -> NDArray:
-    if name not in COMPONENTS:
+    if not components(name):
         return record[name]
-    x, y = (record.get(component, 0.0) for component in COMPONENTS[name])
+    x, y = (record.get(component, 0.0) for component in components(name))
     return np.hypot(x, y)

@@ -303,6 +303,11 @@ class TubeSection:
             )
 
     @property
+    def area(self) -> float:
+        """Area of the wall [m²]."""
+        return np.pi * (self.diameter - self.thickness) * self.thickness
+
+    @property
     def second_moment(self) -> float:
         """Second moment of area about a diameter [m⁴]."""
         return float(np.pi / 64 * (self.diameter**4 - (self.diameter - 2 * self.thickness) ** 4))
@@ -329,8 +334,12 @@ def stress_matrix(section: TubeSection, angles: np.ndarray) -> np.ndarray:
         Per moment about x and y, which the part above exerts on the part below [1/m³]. Tension is
         positive.
     """
-    angles = np.asarray(angles, dtype=float)
-    return np.stack([np.sin(angles), -np.cos(angles)], axis=-1) / section.modulus
+    return bending_directions(angles) / section.modulus
+
+
+def bending_directions(angles: np.ndarray) -> np.ndarray:
+    """Return the `stress_matrix` (points, 2) of a tube with a section modulus of 1 m³."""
+    return np.stack([np.sin(angles), -np.cos(angles)], axis=-1)
 
 
 def moments_around(rows: np.ndarray, cross: np.ndarray) -> np.ndarray:

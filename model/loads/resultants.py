@@ -13,6 +13,9 @@ Theory: docs/theory/theory.md#statistics
 
 from __future__ import annotations
 
+import re
+from collections.abc import Sequence
+
 import numpy as np
 from numpy.typing import ArrayLike
 
@@ -32,15 +35,38 @@ COMPONENTS = {
     BASE_SHEAR: ("TwrBsFxt", "TwrBsFyt"),
     BASE_MOMENT: ("TwrBsMxt", "TwrBsMyt"),
 }
+TOP_MOMENT = "YawBrMxyp"
+_SECTION_MOMENT = re.compile(r"TwrMy(@.+m)")
 COUNTED_DIRECTIONS = 4  # of rainflow counts, over half a turn
 _SAMPLED = (0, 90, 45, 120, 150)  # deg; the first two are the components
 _SEARCHED = range(0, 180, 2)  # deg; misses a maximum by at most 1 - cos 1° = 0.015 %
 
 
+def section_moment(height: float) -> str:
+    """Return the name of the resultant bending moment at a height [m] of the tower."""
+    return f"TwrMxy@{height:g}m"
+
+
+def components(name: str) -> tuple[str, ...]:
+    """Return the channels of a vector's x and y components; none for any other channel."""
+    if name == TOP_MOMENT or name.startswith("TwrMxy@"):
+        return name.replace("Mxy", "Mx"), name.replace("Mxy", "My")
+    return COMPONENTS.get(name, ())
+
+
+def vectors_among(channels: Sequence[str]) -> list[str]:
+    """Return the names of the vectors that have a component among the channels.
+
+    The bending moments of tower sections are vectors too, and with them that of the yaw bearing.
+    """
+    vectors = [name for name, pair in COMPONENTS.items() if set(channels).intersection(pair)]
+    sections = [f"TwrMxy{found[1]}" for found in map(_SECTION_MOMENT.fullmatch, channels) if found]
+    return [*vectors, *sections, TOP_MOMENT] if sections else vectors
+
+
 def resultant_names(outputs: LinearOutputs) -> list[str]:
-    """Return the names of the vectors that have a component among the channels."""
-    channels = set(outputs.names if outputs.resultants else ())
-    return [name for name, pair in COMPONENTS.items() if channels.intersection(pair)]
+    """Return the vectors whose statistics accompany those of the channels."""
+    return vectors_among(outputs.names) if outputs.resultants else []
 
 
 def with_projections(outputs: LinearOutputs) -> LinearOutputs:
@@ -51,9 +77,9 @@ def with_projections(outputs: LinearOutputs) -> LinearOutputs:
     """
     parts = [outputs]
     for vector in resultant_names(outputs):
-        present = [c for c in COMPONENTS[vector] if c in outputs.names]
+        present = [c for c in components(vector) if c in outputs.names]
         directions = _monomials(_SAMPLED, order=1)  # cos θ and sin θ
-        weights = directions[:, np.isin(COMPONENTS[vector], present)]
+        weights = directions[:, np.isin(components(vector), present)]
         parts += [
             combined(outputs, present, row, name)
             for name, row in zip(projection_names(vector), weights, strict=True)
@@ -71,10 +97,10 @@ def projection_matrix(outputs: LinearOutputs) -> np.ndarray:
     names = np.array(outputs.names)
     rows = list(np.eye(len(names)))
     for vector in resultant_names(outputs):
-        components = np.array(COMPONENTS[vector])[:, None] == names  # selects x and y
+        selection = np.array(components(vector))[:, None] == names  # of x and y
         directions = _monomials(_SAMPLED, order=1)  # cos θ and sin θ
         projections = zip(projection_names(vector), directions, strict=True)
-        rows += [row @ components for name, row in projections if name not in outputs.names]
+        rows += [row @ selection for name, row in projections if name not in outputs.names]
     return np.array(rows)
 
 
@@ -157,7 +183,7 @@ def directional_moments(cross_moments: np.ndarray) -> np.ndarray:
 
 def projection_names(vector: str) -> list[str]:
     """Return the channel names of a vector's five projections, its components first."""
-    return [*COMPONENTS[vector], *(f"{vector} at {angle} deg" for angle in _SAMPLED[2:])]
+    return [*components(vector), *(f"{vector} at {angle} deg" for angle in _SAMPLED[2:])]
 
 
 @shared_results(128)

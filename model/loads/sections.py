@@ -15,6 +15,7 @@ from model.loads.channels import LinearOutputs, force_outputs, join_outputs, mak
 from model.mooring.channels import anchor_channels
 from model.mooring.system import MooringState, tension_names
 from model.system.assemble import MeanPosition, System
+from model.turbine.structure.kinematics import section_names
 from model.turbine.structure.turbine import TurbineStructure
 
 
@@ -26,6 +27,8 @@ class ExtraOutputs:
     ----------
     tower_sections : tuple of float
         Heights above still water of sections to give shear and moment for [m].
+    tower_moments : tuple of float
+        Heights of further sections, which give only their bending moments [m].
     all_components : bool
         The forces of yaw bearing and blade root, and the deflections of the blade tip.
     modal_tower_loads : bool
@@ -35,10 +38,16 @@ class ExtraOutputs:
     """
 
     tower_sections: tuple[float, ...] = ()
+    tower_moments: tuple[float, ...] = ()
     all_components: bool = False
     modal_tower_loads: bool = False
     anchor_tensions: bool = True
     air_gap_points: tuple[tuple[float, float, float], ...] = ()
+
+    @property
+    def section_heights(self) -> tuple[float, ...]:
+        """Heights of all tower sections [m]."""
+        return tuple(dict.fromkeys([*self.tower_sections, *self.tower_moments]))
 
 
 def with_extras(
@@ -51,7 +60,12 @@ def with_extras(
     """Append the requested modal tower loads, anchor tensions and relative wave elevations.
 
     The tower sections of `extras` are not added here, because they are channels of the turbine.
+    Of those in `tower_moments`, all loads but the bending moments are removed.
     """
+    unwanted = set(section_names(extras.tower_moments)) - set(section_names(extras.tower_sections))
+    unwanted = {name for name in unwanted if not name.startswith(("TwrMx", "TwrMy"))}
+    if unwanted:
+        outputs = outputs.select([name for name in outputs.names if name not in unwanted])
     parts = [outputs]
     if (
         structure is not None

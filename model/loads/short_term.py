@@ -9,7 +9,7 @@ import numpy as np
 import scipy
 
 from model.loads.extremes import Values, nonlinear_amplitude, peak_factor
-from model.loads.resultants import COMPONENTS
+from model.loads.resultants import components
 from model.loads.statistics import Statistics
 
 _LEVELS = np.linspace(-6.0, 6.0, 241)  # standard deviations along the minor axis
@@ -34,14 +34,14 @@ def vector_parameters(statistics: Statistics, name: str) -> np.ndarray:
     of the angle from the major axis to the mean. None depends on the choice of the x axis. A
     component that the statistics lack is zero.
     """
-    components = [
+    means = [
         statistics.mean[..., statistics.index(channel)]
         if channel in statistics.names
         else 0 * statistics.mean[..., 0]
-        for channel in COMPONENTS[name]
+        for channel in components(name)
     ]
-    mean = np.stack(components, axis=-1)
-    size = np.hypot(*components)
+    mean = np.stack(means, axis=-1)
+    size = np.hypot(*means)
 
     # The principal axes are the eigenvectors of the covariance, which is the moment m0.
     variance, axes = np.linalg.eigh(statistics.cross_moments[name][..., 0, :, :])

@@ -340,7 +340,7 @@ def equilibrium(system: System) -> MeanPosition:
             hint = ""
             if system.user_forces:
                 hint = " Does static of each added force return K = -df/dx?"
-            raise ValueError(
+            raise type(error)(
                 f"{error}; can the moorings hold the mean force, and does the buoyancy carry "
                 f"the weight?{hint}"
             ) from None

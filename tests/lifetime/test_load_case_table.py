@@ -20,7 +20,8 @@ from fowtio.lifetime.fatigue.design_loads import design_loads
 from fowtio.lifetime.fatigue.governing import merged_alerts
 from fowtio.lifetime.fatigue.report import fatigue_document
 from fowtio.lifetime.fatigue.results import FatigueSettings
-from fowtio.lifetime.fatigue.study import fatigue_study, tower_fatigue
+from fowtio.lifetime.fatigue.study import fatigue_study
+from fowtio.lifetime.fatigue.tower import base_station
 from fowtio.lifetime.fatigue.tables import design_table
 from fowtio.lifetime.interpolation.results import Interpolation
 from fowtio.lifetime.load_cases import conditions_label, dominant_sea, total_height
@@ -204,8 +205,8 @@ def test_a_warning_on_a_negligible_part_of_the_damage_is_a_note(study, hours, se
     loads = replace(
         loads, cases=cases, statistics=loads.statistics.take(rows), alerts=(alert,), moorings=()
     )
-    tower = tower_fatigue(loads, study.settings).damage
-    found = replace(study, loads=loads, design=design_loads(loads), tower=tower, lines=())
+    stations = (base_station(loads, study.settings),)
+    found = replace(study, loads=loads, design=design_loads(loads), stations=stations, lines=())
     assert [a.severity for a in found.alerts if a.code == "test"] == [severity]
 
 

@@ -9,7 +9,7 @@ import fowtio
 from fowtio.analysis.load_case import LoadCase
 from fowtio.lifetime.fatigue.design_loads import design_loads
 from fowtio.lifetime.fatigue.results import FatigueSettings
-from fowtio.lifetime.fatigue.study import tower_fatigue
+from fowtio.lifetime.fatigue.tower import base_station
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.results.checks import loads_alerts
 from fowtio.results.tables import summary
@@ -131,7 +131,7 @@ def test_harmonics_reach_resultants_and_lifetime_loads(results, loads):
     assert design_loads(table).equivalent_range == pytest.approx(
         found.equivalent_range, rel=1e-5
     )  # float32
-    tower = tower_fatigue(table, FatigueSettings())
+    tower = base_station(table, FatigueSettings())
     seconds = table.probability[0] * tower.damage.years * SECONDS_PER_YEAR
     at_1_hz = tower.damage.equivalent_range.max() * (tower.damage.cycles / seconds) ** (1 / 3)
     # Curve D has the slope 3, for which Rayleigh ranges scaled at the slope 4 are 7.5 % low.

@@ -47,9 +47,10 @@ def spectral_errors(study: LifetimeLoads, hours: int = 5) -> pd.DataFrame:
 
     The reference is the rainflow count of Gaussian histories of the given duration.
     """
-    point = np.argmax(study.tower.total)
-    row = stress_matrix(study.section, study.angles)[point]
-    damage = study.tower.by_case[:, point]
+    base = study.stations[0]
+    point = np.argmax(base.damage.total)
+    row = stress_matrix(base.section, study.angles)[point]
+    damage = base.damage.by_case[:, point]
     worst = [study.loads.cases[k] for k in np.argsort(damage)[::-1][:MAX_CASES] if damage[k] > 0]
     cases = within_turbine_data(study.loads.model, worst)[0]
     rng = np.random.default_rng(1)

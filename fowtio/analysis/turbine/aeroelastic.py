@@ -63,7 +63,7 @@ def aeroelastic_turbine(
         (*model.tower_modes, *rotor_dofs),
         operation.wind_heading,
         rotor_azimuths(model.rotor.blades, locked_azimuth),
-        extras.tower_sections,
+        extras.section_heights,
         blade_channels=_blade_channels(model, rotor_dofs),
     )
     coordinates = np.array([position.get(name, 0.0) for name in COORDINATES])

@@ -101,7 +101,7 @@ def mounted_on_floater(model: Model, operation: Operation, point: TurbinePoint) 
     linear_turbine = MatrixTurbine(
         turbine,
         structure,
-        extras.tower_sections,
+        extras.section_heights,
         tower=not model.equivalent_structure,
         all_components=extras.all_components,
     )

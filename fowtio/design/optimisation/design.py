@@ -16,7 +16,8 @@ from fowtio.analysis.variants import analyse_designs, can_batch
 from fowtio.design.floater.turbine import read_turbine
 from fowtio.errors import FowtioError
 from fowtio.lifetime.fatigue.results import FatigueSettings
-from fowtio.lifetime.fatigue.study import tower_fatigue, tower_section
+from fowtio.lifetime.fatigue.study import tower_section
+from fowtio.lifetime.fatigue.tower import base_station
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.moorings.line_loads import mooring_loads
 from fowtio.study.optimisation import OptimisationStudy
@@ -205,7 +206,7 @@ class Design:
 
     def damage(self) -> float:
         """Return the fatigue damage at the worst point of the tower base, as `loads` does."""
-        return float(tower_fatigue(self.loads, fatigue_settings(self.study)).damage.total.max())
+        return float(base_station(self.loads, fatigue_settings(self.study)).damage.total.max())
 
     def energy_cost(self) -> float:
         """Return the levelised cost of energy, with the power curve of steady operation."""

@@ -260,7 +260,7 @@ def load_case_table(result: OptimisationResult, findings: Findings) -> Table | N
         rows.append((text, load_unit, *values, percent(values[-1], values[0])))
     if all(study.has_verdict for study in studies):
         years = [fatigue_life(study.tower, study.settings.design_factor) for study in studies]
-        rows.append(("Tower base, fatigue life", "years", *years, percent(years[-1], years[0])))
+        rows.append(("Tower, fatigue life", "years", *years, percent(years[-1], years[0])))
     heads = columns(
         "Quantity | Unit",
         *(f"{d.label} [{ROW}]" for d in findings.designs),

@@ -14,16 +14,14 @@ from fowtio.alerts import WARNING
 from fowtio.analysis.load_case import LoadCase
 from fowtio.lifetime.fatigue.design_loads import DesignLoads
 from fowtio.lifetime.load_table import LoadTable
-from model.loads.resultants import BASE_MOMENT, COMPONENTS, HEEL, NACELLE_ACCELERATION, OFFSET
+from model.loads.resultants import COMPONENTS, HEEL, NACELLE_ACCELERATION, OFFSET
 from model.mooring.channels import is_tension
-from model.turbine.structure.kinematics import ACCELERATIONS, section_names
+from model.turbine.structure.kinematics import ACCELERATIONS
 
 FAILED_SIMULATION = "failed_simulation"
 SIMULATE, OPENFAST = "fowtio loads --simulate 6", "fowtio openfast"
 MINOR_DAMAGE = 0.1  # share of a damage that load cases with a deficit may have
 
-_TOWER = {*section_names(()), BASE_MOMENT}  # the loads at its base and at the yaw bearing
-_YAW_BEARING = set(section_names(())[6:])
 _NACELLE = {*ACCELERATIONS, NACELLE_ACCELERATION}
 _EDGEWISE = {"RootMxb1", "RootFyb1", "IPDefl1"}
 _MOTIONS = {OFFSET, HEEL, *COMPONENTS[OFFSET], *COMPONENTS[HEEL], "PtfmYaw"}
@@ -62,12 +60,21 @@ def _is_line(channel: str) -> bool:
     return bool(is_tension([channel]))
 
 
+def _is_tower(channel: str) -> bool:
+    return channel.startswith(("Twr", "YawBr"))
+
+
+def _is_tower_top(channel: str) -> bool:
+    """Return whether a channel is a load of the yaw bearing or of a section above the base."""
+    return _is_tower(channel) and not channel.startswith("TwrBs")
+
+
 DEFICITS = (
     Deficit(
         name="blades stall",
         codes=("blade_stall", "edgewise"),
-        in_extreme=lambda channel: channel in _EDGEWISE | _YAW_BEARING | _NACELLE,
-        in_damage=lambda channel: channel in _EDGEWISE | _TOWER,
+        in_extreme=lambda channel: channel in _EDGEWISE | _NACELLE or _is_tower_top(channel),
+        in_damage=lambda channel: channel in _EDGEWISE or _is_tower(channel),
         size="If a blade vibrates, these loads can be several times the stated ones.",
     ),
     Deficit(
@@ -89,13 +96,15 @@ DEFICITS = (
         name="tower resonance",
         codes=("tower_resonance",),
         in_extreme=lambda channel: False,
-        in_damage=lambda channel: channel in _TOWER,
+        in_damage=_is_tower,
         size="The DELs can be a quarter too low.",
     ),
     Deficit(
         name="large motions",
         codes=("large_motion",),
-        in_extreme=lambda channel: channel in _MOTIONS or _is_line(channel),
+        in_extreme=lambda channel: (
+            channel in _MOTIONS or _is_line(channel) or channel.startswith("RelElev")
+        ),
         in_damage=_is_line,
         size="The motions are beyond the range in which the model was validated.",
     ),

@@ -9,6 +9,7 @@ from itertools import compress
 import numpy as np
 
 from fowtio.lifetime.fatigue.by_wind_speed import WindStatistics, wind_classes
+from fowtio.lifetime.fatigue.members import fatigue_life
 from fowtio.lifetime.fatigue.results import LifetimeLoads, LineFatigue
 from fowtio.lifetime.hindcast.report import hindcast_drawing
 from fowtio.lifetime.load_cases import total_height
@@ -55,12 +56,75 @@ def drawings(study: LifetimeLoads) -> Iterator[Drawing]:
         yield _damage_by_condition(study)
     if study.by_wind_speed and len(study.by_wind_speed.wind_speed) > 1:
         yield from _over_wind_speed(study, study.by_wind_speed)
+    if len(study.stations) > 1:
+        yield _along_tower(study)
     if study.has_tower_damage:
         yield _damage_around(study)
+    if study.has_verdict:
+        yield _load_spectra(study)
     if study.has_verdict and study.lines:
         yield _damage_along(study.lines)
     if study.moorings is not None:
         yield watch_circle(study.moorings)
+
+
+def _along_tower(study: LifetimeLoads) -> Drawing:
+    """Draw wall thickness, stress utilisation and fatigue life over the height of the tower."""
+    stations, settings = study.stations, study.settings
+    height = np.array([station.height for station in stations])
+    y = linear_axis(height, zero=False, margin=0.02)
+
+    def panel(title: str, values: Sequence[float], x: Axis, limit: float | None = None) -> Panel:
+        curve = Curve(x=np.array(values), y=height)
+        curves = [curve, replace(curve, marker="circle", width=3.5, label="Station")]
+        if limit is not None:
+            ends = np.array([y.low, y.high])
+            curves.append(Curve(x=np.full(2, limit), y=ends, colour=INK, width=1.2, label="Limit"))
+        return single_panel(title, curves, x, y, height=230)
+
+    wall = [1e3 * station.section.thickness for station in stations]
+    stress = [station.stress_utilisation for station in stations]
+    panels = [
+        panel("Height [m]", wall, linear_axis(wall, label="Wall thickness [mm]")),
+        panel("Height [m]", stress, linear_axis([*stress, 1], label="Stress over strength"), 1.0),
+    ]
+    if study.has_verdict:
+        lives = [fatigue_life(station.damage, settings.design_factor) for station in stations]
+        low, high = min(*lives, settings.years) / 2, 2 * max(*lives, settings.years)
+        x = Axis(low=low, high=high, log=True, label="Fatigue life [years]")
+        panels.append(panel("Height [m]", lives, x, settings.years))
+    return Drawing(
+        name="along_tower",
+        group="fatigue",
+        title="Stress and fatigue life along the tower",
+        caption="The worst point of each station, with the safety factors. Buckling, flanges and "
+        "the further stress concentration at a step in the wall are not checked.",
+        figure=Chart(panels=panels, columns=len(panels)),
+    )
+
+
+def _load_spectra(study: LifetimeLoads) -> Drawing:
+    """Draw the ranges of the main loads over the number of cycles that exceed them."""
+    matrices, statistics = study.markov_matrices, study.loads.statistics
+    lines = [line.line.channel for line in study.lines if line.line.channel in matrices]
+    names = [*study.loads.model.base_moment_channels, "YawBrMyp", "RootMyb1", "RootMxb1"]
+    names += sorted(lines, key=lambda name: matrices[name].range_edges[-1])[-1:]
+    panels = []
+    for name in filter(matrices.__contains__, names):
+        matrix = matrices[name]
+        unit, factor = display_unit(statistics.units[statistics.index(name)])
+        occurs = matrix.exceedance >= 1
+        curve = Curve(x=matrix.exceedance[occurs], y=factor * matrix.range_edges[:-1][occurs])
+        x = Axis(low=1.0, high=2 * max(matrix.exceedance[0], 10), log=True, label="Cycles")
+        panels.append(single_panel(f"{channel_label(name)} [{unit}]", [curve], x))
+    return Drawing(
+        name="load_spectra",
+        group="fatigue",
+        title="Load spectra",
+        caption=f"The range that a number of cycles exceed in {study.settings.years:g} years, "
+        "without safety factors. The workbook has the spectra and Markov matrices of all sections.",
+        figure=Chart(panels=panels, columns=3),
+    )
 
 
 def _damage_along(lines: Sequence[LineFatigue]) -> Drawing:
@@ -99,7 +163,9 @@ def _damage_by_condition(study: LifetimeLoads) -> Drawing:
     # Each entry is the damage by load case; `.worst` indexes the most damaged point of a part.
     damage = {"Tower": of_channel[tower_channel]}
     if study.has_tower_damage:
-        damage = {"Tower base": study.tower.by_case[:, study.worst]}
+        damage = {
+            f"Tower at {study.weakest_station.height:.0f} m": study.tower.by_case[:, study.worst]
+        }
     if "RootMyb1" in of_channel:
         damage["Blade root, flapwise"] = of_channel["RootMyb1"]
     if study.lines:
@@ -187,7 +253,7 @@ def _over_wind_speed(study: LifetimeLoads, table: WindStatistics) -> Iterator[Dr
 
 
 def _damage_around(study: LifetimeLoads) -> Drawing:
-    """Draw the damage times the design fatigue factor around the tower base, over a full turn."""
+    """Draw the damage times the design fatigue factor around the weakest station of the tower."""
     angle = np.degrees([*study.angles, study.angles[0] + 2 * np.pi])
     damage = study.tower.total * study.settings.design_factor
     curve = Curve(x=angle, y=np.append(damage, damage[0]))
@@ -196,7 +262,7 @@ def _damage_around(study: LifetimeLoads) -> Drawing:
     return Drawing(
         name="damage_around",
         group="fatigue",
-        title="Damage around the tower base",
+        title=f"Damage around the tower, {study.weakest_station.label}",
         caption="Damage times the design fatigue factor, which is the utilisation.",
         figure=Chart(panels=[panel]),
     )

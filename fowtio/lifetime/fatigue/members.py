@@ -40,6 +40,7 @@ def member_fatigue(
     probability: np.ndarray,
     *,
     detail: str,
+    environment: str,
     concentration: float,
     strength: float,
     years: float,
@@ -47,14 +48,14 @@ def member_fatigue(
 ) -> MemberFatigue | None:
     """Check stress and fatigue at the ends of the hull's tubular members; None without any.
 
-    Members below still water have the S-N curve for seawater with cathodic protection.
-
     Parameters
     ----------
     probability : (load cases,) array
         Fractions of the life in the load cases; all zero to omit the fatigue.
     detail : str
         Class of the welds in DNV-RP-C203.
+    environment : str
+        That of the S-N curve. With "air", members below still water have cathodic protection.
     concentration : float
         Hot-spot stress over nominal stress, in fatigue.
     strength : float
@@ -72,7 +73,9 @@ def member_fatigue(
     checks, damages = [], []
     for k, check in enumerate(strength_checks(hull.frame, design_stress, loads.cases, strength)):
         is_submerged = check.position[2] < 0
-        curve = sn_curve(detail, "seawater" if is_submerged else "air")
+        curve = sn_curve(
+            detail, "seawater" if is_submerged and environment == "air" else environment
+        )
         points_of_end = np.s_[:, k * POINTS : (k + 1) * POINTS]
         damage = lifetime_damage(
             stresses.moments[points_of_end],

@@ -23,6 +23,7 @@ from fowtio.lifetime.fatigue.plan import (
     scope_sentence,
 )
 from fowtio.lifetime.fatigue.study import FatigueStudy
+from fowtio.lifetime.fatigue.tower import TowerStation
 from fowtio.lifetime.fatigue.ultimate import UltimateLoads
 from fowtio.lifetime.fatigue.verdicts import Criterion, verdict_table
 from fowtio.lifetime.hindcast.report import hindcast_data, hindcast_tables
@@ -46,9 +47,11 @@ _SUMMARY = (("Design loads", "Main loads"), ("Simulated extremes", "Without safe
 _LIMITS = (
     "The damage adds up linearly (Palmgren-Miner). Cycles due to the change of the mean load from"
     " one load case to the next are not counted.",
-    "The verdict covers only the criteria of its table. The strength of tower and blades, and"
-    " the fatigue of blades, are not evaluated. Of a hull, only the tubes of an elastic frame are,"
-    " without buckling and without the hoop stress of the water pressure.",
+    "The verdict covers only the criteria of its table. The tower is checked for yielding and for"
+    " the fatigue of its girth welds, but not for buckling, nor at flanges and openings. A step in"
+    " the wall has no stress concentration of its own. Blades are not checked. Of a hull, only the"
+    " tubes of an elastic frame are, without buckling and without the hoop stress of the water"
+    " pressure.",
     "Extremes are the largest of all solved load cases, in which fatigue load cases have the safety"
     " factor of normal operation. No factor is applied to motions. The air gap refers to the"
     " undisturbed linear wave, without run-up.",
@@ -92,6 +95,9 @@ def fatigue_document(study: FatigueStudy, files: Sequence[Path] = ()) -> Documen
     extremes = list(tables.section_tables(study.extreme_table, study.design))
     workbook = [(name, [table]) for name, table in sheets.items()]
     workbook.insert(list(sheets).index("Design loads") + 1, ("Contemporaneous loads", extremes))
+    if study.markov_matrices:
+        spectra, matrices = tables.cycle_tables(study)
+        workbook[-2:-2] = [("Load spectra", [spectra]), ("Markov matrices", matrices)]
 
     notes = [*notes_of(study.alerts), *study.notes]
     count_text = f"{len(study.loads.cases)} load cases"
@@ -203,7 +209,8 @@ def _sections(
         Section("Extreme and contemporaneous loads", extremes and [_CONTEMPORANEOUS, *extremes]),
         Section("Simulated extremes", [sheets.get("Simulated extremes")]),
         Section("Power production", [_energy_sentence(study), *production]),
-        Section("Fatigue", [Figures(["design", "hindcast_damage", "damage_around"])]),
+        Section("Fatigue", [Figures(["design", "hindcast_damage", "load_spectra"])]),
+        Section("Tower", [Figures(["along_tower", "damage_around"]), sheets.get("Tower")]),
         Section("Elastic hull", [Figures(group="members"), sheets.get("Members")]),
         Section("Moorings", [*mooring_tables, Figures(["line_damage", "watch_circle"])]),
         Section(
@@ -257,6 +264,7 @@ def _json_data(study: FatigueStudy, notes: Sequence[str]) -> dict:
         "site": study.site.path if study.site else None,
         "settings": study.loads.settings,
         "life_years": study.tower.years,
+        "equivalent_cycles": study.seconds.sum(),
         "design_factor": study.settings.design_factor,
         "mooring_factor": study.settings.mooring_factor,
         "verdict": study.verdict,
@@ -341,6 +349,9 @@ _UNITS = {
     "worst_angle": "rad",
     "diameter": "m",
     "wall": "m",
+    "height": "m",
+    "stress": "Pa",
+    "strength": "Pa",
     "total_hours": "h",
     "return_period": "years",
     "ultimate": "that of each channel",
@@ -373,7 +384,7 @@ def _ultimate(ultimate: UltimateLoads) -> dict:
 
 
 def _tower(study: FatigueStudy) -> dict:
-    """Return the fatigue around the tower base as JSON data; results are None without a verdict."""
+    """Return the tower's weakest station and all others as JSON data; no life without a verdict."""
     tower, worst = study.tower, study.worst
     results = {
         "damage": tower.total,
@@ -383,6 +394,7 @@ def _tower(study: FatigueStudy) -> dict:
         "fatigue_life_years": fatigue_life(tower, study.settings.design_factor),
     }
     return {
+        "height": study.weakest_station.height,
         "angle": study.angles,
         **(results if study.has_tower_damage else dict.fromkeys(results)),
         "slope": tower.power,
@@ -390,6 +402,22 @@ def _tower(study: FatigueStudy) -> dict:
         "diameter": study.section.diameter,
         "wall": study.section.thickness,
         "factor": study.factor,
+        "stations": [
+            _station(study, station) for station in study.stations if study.has_tower_stress
+        ],
+    }
+
+
+def _station(study: FatigueStudy, station: TowerStation) -> dict:
+    life = fatigue_life(station.damage, study.settings.design_factor)
+    return {
+        "height": station.height,
+        "diameter": station.section.diameter,
+        "wall": station.section.thickness,
+        "stress": station.stress,
+        "strength": station.strength,
+        "load_case": station.case.name,
+        "fatigue_life_years": life if study.has_verdict else None,
     }
 
 
@@ -425,7 +453,9 @@ def _tables(study: FatigueStudy, assumed: Sequence[str]) -> dict[str, Table]:
         "Verdict": verdict_table(study.criteria.values(), load_case_label),
         "Natural periods": tables.period_table(study.operating_point),
         "DLCs": coverage_table(_coverage(study)),
-        "Design loads": tables.design_table(study.design, study.lower_bounds),
+        "Design loads": tables.design_table(
+            study.design, study.lower_bounds, tables.lifetime_del_note(study)
+        ),
     }
     if study.lower_bounds:
         sheets["Lower bounds"] = tables.deficit_table(study.lower_bounds)
@@ -439,6 +469,8 @@ def _tables(study: FatigueStudy, assumed: Sequence[str]) -> dict[str, Table]:
     if study.site is not None:
         sheets["Site"] = tables.site_table(study.site, study.return_period)
     sheets["Basis"] = tables.basis_table(study)
+    if study.has_tower_stress:
+        sheets["Tower"] = tables.tower_table(study)
     if study.strengths:
         sheets["Mooring lines"] = tables.line_table(study)
     if study.members is not None:

@@ -22,6 +22,7 @@ from fowtio.lifetime.fatigue.design_loads import DesignLoads
 from fowtio.lifetime.fatigue.extreme_table import SectionExtreme, section_extremes
 from fowtio.lifetime.fatigue.members import MemberFatigue, member_fatigue
 from fowtio.lifetime.fatigue.simulated import SimulatedExtreme
+from fowtio.lifetime.fatigue.tower import TowerStation
 from fowtio.lifetime.fatigue.ultimate import UltimateLoads
 from fowtio.lifetime.hindcast.results import HindcastLoads
 from fowtio.lifetime.interpolation.results import Interpolation
@@ -30,17 +31,27 @@ from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.moorings.checks import MooringChecks
 from fowtio.lifetime.moorings.settings import MooringSettings, require_positive
 from fowtio.lifetime.moorings.strength import LineStrength
+from fowtio.lifetime.sections import section_channels
+from fowtio.report.quantities import LOAD_UNITS
 from fowtio.study.site import Site
+from model.conventions import even_angles
 from model.describe import brief_repr
 from model.hull.stress import YIELD_STRENGTH
-from model.loads.fatigue import RAINFLOW, RANGE_METHODS, TubeSection
+from model.loads.fatigue import RAINFLOW, RANGE_METHODS, SECONDS_PER_YEAR, TubeSection
 from model.loads.lifetime import Damage
+from model.loads.markov import MarkovMatrix, markov_matrix
+from model.loads.resultants import components
 from model.loads.sn_curves import SNCurve, sn_curve
 from model.reuse import cached_property
 from model.turbine.structure.resonance import REQUIRED_MARGIN
 
 # Several times the largest that are built; larger values are in mm or cm and give false passes
 MAX_TOWER_DIAMETER, MAX_WALL = 50.0, 1.0  # m
+MAX_STRENGTH = 2e9  # Pa, more than that of any structural steel
+_POSITIVE = (
+    *("design_factor", "concentration", "tower_strength"),
+    *("member_concentration", "member_strength"),
+)
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -60,9 +71,11 @@ class FatigueSettings(MooringSettings):
     design_factor, mooring_factor, rope_factor : float
         Design fatigue factors of tower, steel lines and fibre ropes; they multiply the damage.
     section : TubeSection, or None
-        Tower base; None: the tube of the mass and stiffness of the model's tower.
+        Tower base; None: the steel tube of the mass and stiffness of the model's tower.
     concentration : float, or None
         Stress concentration; None: a girth weld ([1], eq. 8.8) as wide as the wall is thick.
+    tower_strength : float, or None
+        Design strength of the tower [Pa]; None: the yield strength of S355 at its wall, over 1.1.
     member_concentration : float, or None
         That at the ends of the hull's members. None takes 1, and their fatigue then cannot pass.
     member_strength : float
@@ -104,6 +117,7 @@ class FatigueSettings(MooringSettings):
     design_factor: float = 3.0
     section: TubeSection | None = None
     concentration: float | None = None
+    tower_strength: float | None = None
     member_concentration: float | None = None
     member_strength: float = YIELD_STRENGTH / 1.15
     points: int = 36
@@ -120,7 +134,7 @@ class FatigueSettings(MooringSettings):
         if self.simulations < 0:
             raise ModelError(f"the number of simulations is {self.simulations}, expected 0 or more")
         require_positive("life", self.years)
-        for name in ("design_factor", "concentration", "member_concentration", "member_strength"):
+        for name in _POSITIVE:
             require_positive(name, getattr(self, name))
         for label, size, limit in (
             ("tower diameter", self.section and self.section.diameter, MAX_TOWER_DIAMETER),
@@ -128,6 +142,11 @@ class FatigueSettings(MooringSettings):
         ):
             if size and size > limit:
                 raise ModelError(f"the {label} is {size:g} m; give it in metres, up to {limit:g}")
+        strength = max(self.tower_strength or 0.0, self.member_strength)
+        if strength > MAX_STRENGTH:
+            raise ModelError(
+                f"a strength is {strength / 1e6:g} MPa; expected at most {MAX_STRENGTH / 1e6:g} MPa"
+            )
         try:
             sn_curve(self.detail, self.environment)  # raises for an unknown curve
         except ValueError as error:
@@ -167,14 +186,8 @@ class LifetimeLoads:
         With the hub height of the deck; None for load cases of a table.
     return_period : float
         Return period of the extremes [years].
-    section : TubeSection
-        Tower base.
-    factor : float
-        On stress, by concentration and thickness.
-    angles : (p,) array
-        Points around the tower base [rad], from the platform's +x axis.
-    tower : Damage
-        Damage there in the given load cases. It is that of a lifetime only if `has_verdict`.
+    stations : tuple of TowerStation
+        Fatigue and stress of the tower from its base upwards; see `weakest_station`.
     strengths : tuple of LineStrength
         Strength of each mooring line; power cables are left out.
     lines : tuple of LineFatigue
@@ -198,11 +211,7 @@ class LifetimeLoads:
     settings: FatigueSettings
     loads: LoadTable
     design: DesignLoads
-    section: TubeSection
-    curve: SNCurve
-    factor: float
-    angles: np.ndarray
-    tower: Damage
+    stations: tuple[TowerStation, ...]
     strengths: tuple[LineStrength, ...]
     lines: tuple[LineFatigue, ...]
     moorings: MooringChecks | None
@@ -215,10 +224,57 @@ class LifetimeLoads:
 
     __repr__ = brief_repr
 
+    @cached_property
+    def weakest_station(self) -> TowerStation:
+        """The station of the tower with the largest fatigue damage."""
+        return max(self.stations, key=lambda station: station.damage.total.max())
+
+    @property
+    def tower(self) -> Damage:
+        """Damage around the `weakest_station`. It is that of a lifetime only if `has_verdict`."""
+        return self.weakest_station.damage
+
+    @property
+    def section(self) -> TubeSection:
+        """The tube of the `weakest_station`."""
+        return self.weakest_station.section
+
+    @property
+    def factor(self) -> float:
+        """The factor on the stress of the `weakest_station`, for concentration and thickness."""
+        return self.weakest_station.factor
+
+    @property
+    def curve(self) -> SNCurve:
+        """The S-N curve of the tower."""
+        return sn_curve(self.settings.detail, self.settings.environment)
+
+    @property
+    def angles(self) -> np.ndarray:
+        """The points (points,) around a station [rad], from the platform's +x axis."""
+        return even_angles(self.settings.points)
+
     @property
     def worst(self) -> int:
-        """Index of the point with the largest damage."""
+        """Index of the point of `tower` with the largest damage."""
         return int(np.argmax(self.tower.total))
+
+    @property
+    def seconds(self) -> np.ndarray:
+        """The time (load cases,) that each load case lasts in the design life [s]."""
+        return self.loads.probability * self.settings.years * SECONDS_PER_YEAR
+
+    @cached_property
+    def markov_matrices(self) -> dict[str, MarkovMatrix]:
+        """The cycles in the design life of each load of the `extreme_table` that has any."""
+        statistics = self.loads.statistics
+        units = dict(zip(statistics.names, statistics.units, strict=True))
+        sections = section_channels(self.loads.model, statistics.names).values()
+        loads = [n for names in sections for n in names if units[n] in LOAD_UNITS]
+        matrices = {
+            n: markov_matrix(statistics, n, self.seconds) for n in loads if not components(n)
+        }
+        return {name: matrix for name, matrix in matrices.items() if matrix is not None}
 
     @cached_property
     def objections(self) -> tuple[Alert, ...]:
@@ -232,8 +288,13 @@ class LifetimeLoads:
 
     @property
     def has_tower_damage(self) -> bool:
-        """Whether `tower` is the lifetime damage at the real base; see `Model.tower_in_subdyn`."""
-        return self.has_verdict and not self.loads.model.tower_in_subdyn
+        """Whether `tower` is the lifetime damage of a real section; see `has_stations`."""
+        return self.has_verdict and self.has_tower_stress
+
+    @property
+    def has_tower_stress(self) -> bool:
+        """Whether the `stations` are real sections, and not a stub on a tower in SubDyn."""
+        return len(self.stations) > 1 or not self.loads.model.tower_in_subdyn
 
     @cached_property
     def members(self) -> MemberFatigue | None:
@@ -244,6 +305,7 @@ class LifetimeLoads:
             self.loads,
             self.loads.probability * self.has_verdict,
             detail=settings.detail,
+            environment=settings.environment,
             concentration=settings.member_concentration or 1.0,
             strength=settings.member_strength,
             years=settings.years,

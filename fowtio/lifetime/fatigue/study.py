@@ -1,11 +1,10 @@
-"""Loads of a lifetime: fatigue of the tower base and the moorings, design loads of all channels."""
+"""Loads of a lifetime: fatigue of the tower and the moorings, design loads of all channels."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial
-from typing import NamedTuple
 
 import numpy as np
 
@@ -22,6 +21,13 @@ from fowtio.lifetime.fatigue.fatigue_extremes import missing_design_cases, with_
 from fowtio.lifetime.fatigue.governing import assumption_alerts, lifetime_alerts, merged_notes
 from fowtio.lifetime.fatigue.results import FatigueSettings, LifetimeLoads, LineFatigue
 from fowtio.lifetime.fatigue.simulated import SimulatedExtreme, with_simulations
+from fowtio.lifetime.fatigue.tower import (
+    TowerStation,
+    base_station,
+    has_stations,
+    part_fatigue,
+    tower_stations,
+)
 from fowtio.lifetime.fatigue.ultimate import ultimate_loads
 from fowtio.lifetime.fatigue.verdicts import (
     Criterion,
@@ -52,24 +58,18 @@ from fowtio.study.building.model import build
 from fowtio.study.load_case_table import LoadCases
 from fowtio.study.site import Site
 from fowtio.study.study_file import Study
-from model.conventions import even_angles
 from model.dynamics.settings import Settings
-from model.loads.fatigue import RAINFLOW, TubeSection, moments_around, stress_matrix
-from model.loads.lifetime import Damage, lifetime_damage
-from model.loads.resultants import BASE_MOMENT, directional_factors
-from model.loads.sn_curves import SNCurve, sn_curve, thickness_factor, weld_concentration
+from model.loads.fatigue import RAINFLOW, TubeSection
+from model.loads.tower_profile import STEEL_MODULUS, TOWER_DENSITY, inner_sections
 from model.reuse import cached_property
-from model.turbine.structure.tower import Tower
-
-STEEL_MODULUS = 210e9  # Pa
-TOWER_DENSITY = 8500.0  # kg/m³, with paint and bolts, as in the towers of NREL and DTU
 
 
 class FatigueStudy(LifetimeLoads):
     """Loads of a lifetime with their alerts and the design verdict.
 
     `loads` has the statistics of every load case, and `design` the lifetime DELs and extremes.
-    `tower` and `lines` have the fatigue damage, and `moorings` the checks of strength.
+    `stations` has fatigue and stress along the tower, `lines` the fatigue of the mooring lines, and
+    `moorings` their checks of strength.
     `fowtio.lifetime.fatigue.results.LifetimeLoads` describes all attributes.
     """
 
@@ -212,9 +212,9 @@ def fatigue_study(
     loads = with_loads_at_extremes(loads, design, ropes, work)
 
     log.info("damage")
-    section, curve, factor, angles, tower = tower_fatigue(loads, settings)
-    if settings.section is None and not model.tower_in_subdyn:
-        alerts += (Alert(severity=INFO, code="assumption", message=_section_note(section)),)
+    stations = tower_stations(loads, settings)
+    if has_stations(model):
+        alerts += (Alert(severity=INFO, code="assumption", message=_tube_note(stations, settings)),)
     # The long-term method takes the fatigue load cases, and the contour method the severe seas.
     life = loads.take(lambda case: case.design_cases[-1] in (FATIGUE, FATIGUE_PARKED))
     severe = loads.take(lambda case: case.design_case == "1.6")
@@ -228,11 +228,7 @@ def fatigue_study(
         loads=loads,
         design=design,
         simulated=simulated,
-        section=section,
-        curve=curve,
-        factor=factor,
-        angles=angles,
-        tower=tower,
+        stations=stations,
         strengths=strengths,
         lines=tuple(_line_fatigue(loads, strengths, settings)),
         moorings=_mooring_checks(loads, strengths, settings, ropes),
@@ -260,10 +256,15 @@ def _with_section(settings: FatigueSettings, model: Model) -> FatigueSettings:
 def _with_design_channels(model: Model, settings: FatigueSettings) -> Model:
     """Return the model with the further output channels that the design checks need.
 
-    They are all components of the section loads, the anchor tensions, and the air gap if it has a
-    limit.
+    They are all components of the section loads, the moments along the tower, the anchor tensions,
+    and the air gap if it has a limit.
     """
-    extras = replace(model.options.extras, all_components=True, anchor_tensions=True)
+    extras = replace(
+        model.options.extras,
+        tower_moments=inner_sections(model.tower) if has_stations(model) else (),
+        all_components=True,
+        anchor_tensions=True,
+    )
     # The tower base stands for the deck of the platform, unless it is the top of a tower in SubDyn.
     if settings.air_gap_limit and not extras.air_gap_points and not model.tower_in_subdyn:
         x, y, _ = model.reference_point.tolist()
@@ -317,51 +318,6 @@ def _analyse(
     return table, None, alerts
 
 
-class TowerFatigue(NamedTuple):
-    """Fatigue around the tower base; see the attributes of `FatigueStudy`."""
-
-    section: TubeSection
-    curve: SNCurve
-    factor: float
-    angles: np.ndarray
-    damage: Damage
-
-
-def tower_fatigue(loads: LoadTable, settings: FatigueSettings) -> TowerFatigue:
-    """Return the fatigue damage at points around the tower base, over the design life.
-
-    `loads.tower` (load cases, 4 orders, 2, 2) has the cross-spectral moments of the bending moments
-    about x and y, which give the spectral moments of the stress at each point.
-    """
-    if BASE_MOMENT not in loads.statistics.names or not loads.tower.any():
-        raise ModelError("no tower-base moments; the model has no turbine")
-    section = settings.section or equal_tube(loads.model.tower)
-    curve = sn_curve(settings.detail, settings.environment)
-    concentration = settings.concentration
-    if concentration is None:
-        # A girth weld that is as wide as the wall is thick.
-        concentration = weld_concentration(section.thickness, section.diameter, section.thickness)
-    factor = concentration * thickness_factor(curve, section.thickness)
-
-    angles = even_angles(settings.points)
-    stress_per_moment = stress_matrix(section, angles)
-    statistics = loads.statistics
-    damage = _damage(
-        moments_around(stress_per_moment, loads.tower),
-        loads,
-        curve,
-        factor,
-        settings,
-        nonlinearity=statistics.nonlinearity[:, [statistics.index(BASE_MOMENT)]],
-        # The ratio of the rainflow-counted DEL to Dirlik's is known in four directions of the
-        # moment (`vector_factors`), and is interpolated to the points.
-        range_factor=directional_factors(
-            stress_per_moment, loads.tower, statistics.vector_factors[BASE_MOMENT]
-        ),
-    )
-    return TowerFatigue(section, curve, factor, angles, damage)
-
-
 def part_damage(
     loads: LoadTable, strengths: Sequence[LineStrength], settings: FatigueSettings
 ) -> dict[str, np.ndarray]:
@@ -369,19 +325,11 @@ def part_damage(
 
     Opposite points of the tower have the same damage, so only half of them are included.
     """
-    tower = tower_fatigue(loads, settings).damage.by_case
+    tower = base_station(loads, settings).damage.by_case
     lines = _line_fatigue(loads, strengths, settings)
     return {"Tower base": tower[:, : (settings.points + 1) // 2]} | {
         f"Line {fatigue.line.name}": fatigue.damage.by_case for fatigue in lines
     }
-
-
-def equal_tube(tower: Tower) -> TubeSection:
-    """Steel tube of the mass and bending stiffness of a tower's base."""
-    area = tower.mass_density[0] / TOWER_DENSITY
-    middle = 2 * float(np.sqrt(2 * tower.stiffness_fa[0] / STEEL_MODULUS / area))
-    wall = area / (np.pi * middle)
-    return TubeSection(diameter=middle + wall, thickness=wall)
 
 
 def tower_section(diameter: float | None, wall: float | None) -> TubeSection | None:
@@ -402,40 +350,18 @@ def tower_section(diameter: float | None, wall: float | None) -> TubeSection | N
         raise ModelError(str(error)) from None
 
 
-def _section_note(section: TubeSection) -> str:
+def _tube_note(stations: Sequence[TowerStation], settings: FatigueSettings) -> str:
+    """Return how the tubes of the tower were found."""
+    base = stations[0].section
+    size = f"{base.diameter:.3g} m by {1e3 * base.thickness:.3g} mm"
+    if settings.section is not None:
+        return (
+            f"The tower base is the given tube of {size}. Above it, area and second moment change"
+            " in proportion to the mass and stiffness of the model's tower."
+        )
     return (
-        f"The tower base is taken as a tube of {section.diameter:.3g} m by "
-        f"{1e3 * section.thickness:.3g} mm, with the mass and "
-        f"stiffness of the model's tower and steel of {STEEL_MODULUS / 1e9:g} GPa and "
-        f"{TOWER_DENSITY:g} kg/m³."
-    )
-
-
-def _damage(
-    moments: np.ndarray,
-    loads: LoadTable,
-    curve: SNCurve,
-    factor: float,
-    settings: FatigueSettings,
-    nonlinearity: np.ndarray,
-    range_factor: np.ndarray,
-) -> Damage:
-    """Return the lifetime damage from the spectral moments of a stress, which `factor` scales.
-
-    `moments` is (load cases, points, 4 orders). `nonlinearity` is the power with which the stress
-    grows with a Gaussian amplitude, 1 if it is linear. The method "rainflow" is Dirlik's, with the
-    ranges scaled by `range_factor` to the counted DEL.
-    """
-    is_rainflow = settings.method == RAINFLOW
-    return lifetime_damage(
-        moments,
-        loads.probability,
-        curve,
-        factor=factor,
-        years=settings.years,
-        method="dirlik" if is_rainflow else settings.method,
-        nonlinearity=nonlinearity,
-        range_factor=range_factor if is_rainflow else 1.0,
+        f"The tower base is taken as a tube of {size}. Every station has the mass and stiffness of"
+        f" the model's tower, and steel of {STEEL_MODULUS / 1e9:g} GPa and {TOWER_DENSITY:g} kg/m³."
     )
 
 
@@ -459,7 +385,7 @@ def _line_fatigue(
         if line.curve is not None:
             k = line.index
             stress_moments = moments[:, k] / line.area**2
-            damage = _damage(
+            damage = part_fatigue(
                 stress_moments,
                 loads,
                 line.curve,

@@ -62,8 +62,8 @@ def basis_table(study: LifetimeLoads) -> Table:
         ("Wöhler exponents", slopes),
         (
             "Section",
-            f"{section.diameter:.3f} m by {1e3 * section.thickness:.1f} mm, modulus "
-            f"{section.modulus:.3f} m³",
+            f"{study.weakest_station.label}, {section.diameter:.3f} m by"
+            f" {1e3 * section.thickness:.1f} mm, modulus {section.modulus:.3f} m³",
         ),
         ("Stress factor", f"{study.factor:.3f}, for stress concentration and thickness"),
         ("Design fatigue factor of the tower", f"{study.settings.design_factor:g}"),
@@ -176,11 +176,81 @@ def case_table(study: LifetimeLoads) -> Table:
     if study.has_tower_damage:
         cells["Damage [:.3e]"] = study.tower.by_case[:, study.worst]
     note = f"Tower-base moment. {WORST_DIRECTION} {del_note(loads.settings)}"
+    if study.has_tower_damage:
+        note += f" The damage is that of the weakest station ({study.weakest_station.label})."
     if any(case.more_seas for case in cases):
         note += " Hs is that of all seas together; Tp and heading are those of the highest sea."
     if study.interpolation is not None:
         note += " These are the solved rows; their hours are weights that stand for all rows."
     return table_of("states", "Load cases", cells, note)
+
+
+def tower_table(study: LifetimeLoads) -> Table:
+    """Return tube, stress and fatigue life of every station of the tower, from the top down."""
+    stations, settings = study.stations[::-1], study.settings
+    cells: dict[str, list] = {
+        "Height [m:.2f]": [station.height for station in stations],
+        "Diameter [m:.2f]": [station.section.diameter for station in stations],
+        "Wall [mm]": [1e3 * station.section.thickness for station in stations],
+        "Stress [MPa:.0f]": [station.stress * MEGA for station in stations],
+        "Strength [MPa:.0f]": [station.strength * MEGA for station in stations],
+        "Stress over strength [:.2f]": [station.stress_utilisation for station in stations],
+        "Governing load case": [station.case.name for station in stations],
+    }
+    if study.has_verdict:
+        lives = [fatigue_life(station.damage, settings.design_factor) for station in stations]
+        cells["Factor on ranges [:.2f]"] = [station.factor for station in stations]
+        cells["Fatigue life [years]"] = list(map(two_digits, lives))
+    note = (
+        "The stress is the nominal von Mises stress under the largest bending moment, axial force"
+        " and torsion of a load case together. Stress and life include their safety factors."
+    )
+    return table_of("tower", "Stations of the tower", cells, note)
+
+
+def lifetime_del_note(study: LifetimeLoads) -> str:
+    """Return the definition of a lifetime DEL, with its number of cycles and the life."""
+    cycles = f"{study.seconds.sum():.3e}"
+    return (
+        f"A lifetime DEL is the range of {cycles} cycles, one in each second of the listed hours in"
+        f" {study.settings.years:g} years. For N cycles and the Wöhler exponent m, multiply it by"
+        f" ({cycles} / N)^(1/m)."
+    )
+
+
+def cycle_tables(study: LifetimeLoads) -> tuple[Table, list[Table]]:
+    """Return the load spectra of all section loads as one table, and their Markov matrices."""
+    units = dict(zip(study.design.channels, map(display_unit, study.design.units), strict=True))
+    note = (
+        f"Full cycles in {study.settings.years:g} years, without safety factors. The equivalent"
+        " range does the mean damage of the cycles in its bin."
+    )
+    spectra, matrices = [], []
+    for name, matrix in study.markov_matrices.items():
+        unit, factor = units[name]
+        bins = {
+            "Range from": factor * matrix.range_edges[:-1],
+            "Range to": factor * matrix.range_edges[1:],
+            "Equivalent range": factor * matrix.ranges,
+        }
+        for k, cycles in enumerate(matrix.cycles.sum(axis=1)):
+            spectra.append(
+                {"Channel": name, "Unit": unit, "Wöhler exponent": matrix.exponent}
+                | {f"{heading} [{ROW}]": values[k] for heading, values in bins.items()}
+                | {
+                    "Cycles [:.3e]": cycles,
+                    "Cycles from this range up [:.3e]": matrix.exceedance[k],
+                }
+            )
+        # The headings must differ, also for a load that hardly varies.
+        decimals = max(int(2 - np.log10(factor * np.diff(matrix.mean_edges)[0])), 0)
+        cells = {f"{heading} [{unit}]": values for heading, values in bins.items()} | {
+            f"Mean {factor * mean:.{decimals}f} [:.3e]": cycles
+            for mean, cycles in zip(matrix.means, matrix.cycles.T, strict=True)
+        }
+        title = f"{name}: {channel_label(name)} in {unit}, Wöhler exponent {matrix.exponent:g}"
+        matrices.append(table_of("markov", title, cells, note))
+    return table_of("load_spectra", "Load spectra", transposed(spectra), note), matrices
 
 
 def failure_table(loads: LoadTable) -> Table:
@@ -219,7 +289,9 @@ def _bound_remark(channel: str, bounds: Sequence[LowerBounds]) -> str | None:
     return f"▲ {marked}" if marked else None
 
 
-def design_table(design: DesignLoads, bounds: Sequence[LowerBounds] = ()) -> Table:
+def design_table(
+    design: DesignLoads, bounds: Sequence[LowerBounds] = (), del_definition: str = DEL_NOTE
+) -> Table:
     """Return DEL, design extreme and governing load case of every channel, and any `bounds`."""
     units, factors = _display_units(design.units)
     is_load = np.isin(design.units, LOAD_UNITS)
@@ -228,10 +300,14 @@ def design_table(design: DesignLoads, bounds: Sequence[LowerBounds] = ()) -> Tab
         "Quantity": map(channel_label, design.channels),
         "Unit": units,
     }
+    note = "Resultants refer to their worst horizontal direction."
     if np.any(design.equivalent_range):
         dels = design.equivalent_range * factors
         cells["Lifetime DEL"] = [x if load else None for x, load in zip(dels, is_load, strict=True)]
-    note = f"Resultants refer to their worst horizontal direction. {DEL_NOTE}"
+        cells["m [:.0f]"] = [
+            m if load else None for m, load in zip(design.exponent, is_load, strict=True)
+        ]
+        note += f" {del_definition}"
     if design.design_cases:
         # A channel without an extreme has None, which leaves its cells empty.
         extremes = list(map(design.governing_extremes.get, design.channels))

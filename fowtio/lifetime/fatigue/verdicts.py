@@ -17,6 +17,7 @@ from fowtio.lifetime.fatigue.basis import FAILED_CASES, extremes_doubt
 from fowtio.lifetime.fatigue.deficits import LowerBounds
 from fowtio.lifetime.fatigue.members import MemberFatigue, fatigue_life, two_digits
 from fowtio.lifetime.fatigue.results import LifetimeLoads
+from fowtio.lifetime.fatigue.tower import tower_resultants
 from fowtio.lifetime.load_cases import produces_power, within_turbine_data
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.moorings.checks import INTACT, LineLoad, MooringChecks
@@ -24,12 +25,14 @@ from fowtio.report.quantities import display_unit
 from fowtio.report.table import Table, table_of
 from fowtio.results.report.members import MemberCheck
 from model.loads.lifetime import Damage
-from model.loads.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET
+from model.loads.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET, TOP_MOMENT
 
 NO_LIMIT = "no limit"
+LOWER_BOUND = "lower bound"
 NO_BLADE_DATA = "no blade data"
 ASSUMED = "strength assumed"
 IN_SUBDYN = "tower in SubDyn"
+BASE_ONLY = "base only"
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -76,10 +79,6 @@ class Criterion:
 def design_criteria(study: LifetimeLoads) -> Iterator[Criterion]:
     """Yield the criteria of fatigue, mooring strength, motions and resonance."""
     limits = study.settings
-    yield _tower_fatigue(study)
-    if study.strengths:  # of the mooring lines
-        yield _line_fatigue(study)
-
     loads = study.loads
     severe = loads.take(lambda case: case.safety > 0) if loads.has_design_cases else loads
     doubt = extremes_doubt(severe)  # why no criterion of extremes can pass, or empty
@@ -87,40 +86,48 @@ def design_criteria(study: LifetimeLoads) -> Iterator[Criterion]:
     def doubt_of(channel: str) -> str:
         return doubt or _lower_bound(b for b in study.lower_bounds if channel in b.extremes)
 
+    yield _tower_fatigue(study)
+    if study.has_tower_stress or not (study.members and study.members.tower):
+        yield _tower_stress(study, doubt_of(TOP_MOMENT), severe)
+    if study.strengths:  # of the mooring lines
+        yield _line_fatigue(study)
     if study.members is not None:
-        yield from _members(study, study.members, doubt)
+        # The loads of the lines and of the rotor pass through the members.
+        of_members = doubt or _lower_bound(b for b in study.lower_bounds if b.extremes)
+        yield from _members(study, study.members, of_members)
     if study.moorings is not None:
         yield from _moorings(study.moorings, doubt_of(study.strengths[0].channel))
     elif study.strengths:
         yield Criterion(name="Line tension", doubt=doubt)
 
-    yield _motion("Offset", OFFSET, limits.offset_limit, loads, doubt_of(OFFSET))
-    heel = _motion("Heel", HEEL, limits.heel_limit, loads, doubt_of(HEEL))
-    if loads.model.tower_in_subdyn:
-        heel = replace(heel, where=f"of the tower at {loads.model.tower.base_height:g} m")
-    yield heel
+    model = loads.model
+    offset = Criterion(name="Offset", limit=limits.offset_limit, where="of the reference point")
+    yield _motion(offset, OFFSET, loads, doubt_of(OFFSET))
+    body = f"tower at {model.tower.base_height:g} m" if model.tower_in_subdyn else "platform"
+    heel = Criterion(name="Heel", limit=limits.heel_limit, where=f"of the {body}")
+    yield _motion(heel, HEEL, loads, doubt_of(HEEL))
     nacelle_doubt = doubt_of(NACELLE_ACCELERATION)
     nacelle_doubt = nacelle_doubt or (NO_BLADE_DATA if _lacks_rotor_loads(severe) else "")
-    yield _motion(
-        "Nacelle acceleration",
-        NACELLE_ACCELERATION,
-        limits.acceleration_limit,
-        loads,
-        nacelle_doubt,
+    acceleration = Criterion(
+        name="Nacelle acceleration",
+        limit=limits.acceleration_limit,
+        where=f"at {model.tower.top_height + model.accelerometer[2]:.1f} m",
     )
-    yield _air_gap(limits.air_gap_limit, loads, doubt)
+    yield _motion(acceleration, NACELLE_ACCELERATION, loads, nacelle_doubt)
+    yield _air_gap(limits.air_gap_limit, loads, doubt_of("RelElev1"))
     yield _frequency_margin(loads, limits.frequency_margin)
 
 
-def _lower_bound(bounds: Iterable[LowerBounds], subject: str = "lower bound") -> str:
+def _lower_bound(bounds: Iterable[LowerBounds], subject: str = LOWER_BOUND) -> str:
     """Return the doubt of a value that some deficits can make too low; empty without any."""
     names = ", ".join(bound.deficit.name for bound in bounds)
     return names and f"{subject}: {names}"
 
 
-def _damage_doubt(study: LifetimeLoads, channel: str) -> str:
-    """Return the doubt of a life if the damage of a channel can be too low; empty otherwise."""
-    return _lower_bound((b for b in study.lower_bounds if channel in b.damages), "upper bound")
+def _damage_doubt(study: LifetimeLoads, *channels: str) -> str:
+    """Return the doubt of a life if the damage of any channel can be too low; empty otherwise."""
+    bounds = (bound for bound in study.lower_bounds if set(channels) & set(bound.damages))
+    return _lower_bound(bounds, "upper bound")
 
 
 def design_verdict(criteria: Collection[Criterion]) -> Verdict:
@@ -136,7 +143,8 @@ def design_verdict(criteria: Collection[Criterion]) -> Verdict:
     doubts: dict[str, list[str]] = {}
     for row in criteria:
         if row.doubt:
-            doubts.setdefault(row.doubt, []).append(row.name.lower())
+            doubt = NO_LIMIT if row.doubt.startswith(NO_LIMIT) else row.doubt
+            doubts.setdefault(doubt, []).append(row.name.lower())
     # The limits of the motions are the user's choice, so a design can pass without them.
     unlimited = doubts.pop(NO_LIMIT, [])
     if doubts:
@@ -164,7 +172,10 @@ def verdict_table(criteria: Collection[Criterion], label: Callable[[LoadCase], s
         "Governing load case": [label(row.case) if row.case else "" for row in criteria],
         "Verdict": [row.remark for row in criteria],
     }
-    note = "Lives and tensions include their safety factors. ▲: the criterion cannot be judged."
+    note = (
+        "Lives, stresses and tensions include their safety factors. Buckling and flanges of the"
+        " tower are not checked. ▲: the criterion cannot be judged."
+    )
     return replace(table_of("criteria", "Design verdict", cells, note), whole=True)
 
 
@@ -228,24 +239,52 @@ def _life(name: str, study: LifetimeLoads, damage: Damage, factor: float) -> Cri
 
 
 def _tower_fatigue(study: LifetimeLoads) -> Criterion:
-    """Return the criterion of the tower's life: at its base, or at its weakest tube in SubDyn.
+    """Return the criterion of the tower's life at its weakest station, or tube in SubDyn.
 
     `study.has_verdict` says that the load cases represent a lifetime. The `doubt` of a criterion
     is a reason why the computed life is not reliable, and prevents the criterion from passing.
     """
     name = "Tower fatigue life"
-    if study.loads.model.tower_in_subdyn and study.has_verdict:
-        if study.members and study.members.tower:
-            weakest_tube, tube_damage = study.members.tower
-            row = _tube_life(name, study, weakest_tube, tube_damage)
-            return replace(row, doubt=row.doubt or _damage_doubt(study, BASE_MOMENT))
-        return Criterion(name=name, doubt=IN_SUBDYN)  # no tube was checked, so there is no life
     row = _life(name, study, study.tower, study.settings.design_factor)
-    if not row.doubt and study.missing_resonance:
-        return replace(row, doubt="no tower resonance")
-    if not row.doubt and _lacks_rotor_loads(study.loads.take(lambda case: case.hours > 0)):
-        return replace(row, doubt=NO_BLADE_DATA)
-    return replace(row, doubt=row.doubt or _damage_doubt(study, BASE_MOMENT))
+    if not study.has_verdict:
+        return row
+    doubts = (
+        row.doubt,
+        "no tower resonance" if study.missing_resonance else "",
+        NO_BLADE_DATA if _lacks_rotor_loads(study.loads.take(lambda case: case.hours > 0)) else "",
+        _unevaluated_part(study),
+    )
+    row = replace(row, where=study.weakest_station.label, doubt=next(filter(None, doubts), ""))
+    if study.loads.model.tower_in_subdyn and study.members and study.members.tower:
+        tube = _tube_life(name, study, *study.members.tower)
+        rows = [tube, row] if study.has_tower_stress else [tube]
+        row = replace(max(rows, key=lambda part: part.utilisation or 0.0), doubt=tube.doubt)
+    elif not study.has_tower_stress:
+        return Criterion(name=name, doubt=IN_SUBDYN)
+    return replace(
+        row, doubt=row.doubt or _damage_doubt(study, *tower_resultants(study.loads.model))
+    )
+
+
+def _unevaluated_part(study: LifetimeLoads) -> str:
+    """Return the doubt that a part of the tower is not evaluated; empty if all of it is."""
+    if study.loads.model.tower_in_subdyn:
+        return "" if study.members and study.members.tower else IN_SUBDYN
+    return "" if len(study.stations) > 1 else BASE_ONLY
+
+
+def _tower_stress(study: LifetimeLoads, doubt: str, severe: LoadTable) -> Criterion:
+    """Compare the stress at the most utilised station of the tower with its strength.
+
+    `doubt` is a reason why the criterion cannot pass, or empty. `severe` has the design load cases.
+    """
+    name = "Tower stress"
+    if not study.has_tower_stress:
+        return Criterion(name=name, doubt=IN_SUBDYN)
+    worst = max(study.stations, key=lambda station: station.stress_utilisation)
+    doubt = doubt or (NO_BLADE_DATA if _lacks_rotor_loads(severe) else _unevaluated_part(study))
+    row = Criterion(name=name, unit="Pa", limit=worst.strength, where=worst.label, doubt=doubt)
+    return _below(row, worst.stress, worst.case)
 
 
 def _lacks_rotor_loads(loads: LoadTable) -> bool:
@@ -270,7 +309,8 @@ def _line_fatigue(study: LifetimeLoads) -> Criterion:
         doubt = "no fatigue curve"
     elif any(line.fatigue_assumed for line in study.strengths):
         doubt = ASSUMED
-    return replace(row, where=f"line {worst.line.name}", doubt=doubt)
+    where = f"line {worst.line.name}, {worst.distance[worst.worst]:.0f} m from end A"
+    return replace(row, where=where, doubt=doubt)
 
 
 def _tube_life(name: str, study: LifetimeLoads, check: MemberCheck, damage: Damage) -> Criterion:
@@ -286,7 +326,8 @@ def _members(study: LifetimeLoads, members: MemberFatigue, doubt: str) -> Iterat
 
     `doubt` is a reason why criteria of extremes cannot pass, or empty.
     """
-    yield _tube_life("Member fatigue life", study, members.weakest, members.damage)
+    life = _tube_life("Member fatigue life", study, members.weakest, members.damage)
+    yield replace(life, doubt=life.doubt or _damage_doubt(study, BASE_MOMENT))
     worst = max(members.checks, key=lambda c: c.stress)
     strength = study.settings.member_strength
     row = Criterion(
@@ -312,7 +353,7 @@ def _strength(name: str, loads: Sequence[LineLoad], doubt: str) -> Criterion:
         limit=worst.capacity,
         utilisation=worst.utilisation,
         case=worst.case,
-        where=f"line {worst.line.name}",
+        where=f"line {worst.line.name}, end {'AB'[worst.end]}",
         doubt=doubt,
     )
 
@@ -369,22 +410,21 @@ def _moorings(checks: MooringChecks, doubt: str) -> Iterator[Criterion]:
 def _below(row: Criterion, value: float, case: LoadCase) -> Criterion:
     """Return a criterion with a value that must not exceed its limit."""
     if row.limit is None:
-        return replace(row, value=value, case=case, doubt=NO_LIMIT)
+        doubt = f"{NO_LIMIT}, {LOWER_BOUND}" if row.doubt.startswith(LOWER_BOUND) else NO_LIMIT
+        return replace(row, value=value, case=case, doubt=doubt)
     return replace(row, value=value, case=case, utilisation=value / row.limit)
 
 
-def _motion(
-    name: str, channel: str, limit: float | None, table: LoadTable, doubt: str
-) -> Criterion:
+def _motion(row: Criterion, channel: str, table: LoadTable, doubt: str) -> Criterion:
     """Compare the largest expected maximum of a motion, such as the heel, with its limit.
 
     `doubt` is a reason why the criterion cannot pass, or empty.
     """
     if channel not in table.statistics.names:
-        return Criterion(name=name, doubt=doubt or "not modelled")
+        return Criterion(name=row.name, doubt=doubt or "not modelled")
     k = table.statistics.index(channel)
     largest = np.abs(table.statistics.largest[:, k])
-    row = Criterion(name=name, unit=table.statistics.units[k], limit=limit, doubt=doubt)
+    row = replace(row, unit=table.statistics.units[k], doubt=doubt)
     return _below(row, float(largest.max()), table.cases[largest.argmax()])
 
 

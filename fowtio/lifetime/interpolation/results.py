@@ -11,6 +11,7 @@ import numpy as np
 from fowtio.alerts import INFO, WARNING, Alert, require_plausible
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
+from fowtio.lifetime.fatigue.tower import tower_resultants
 from fowtio.lifetime.interpolation.population import Population, table_population
 from fowtio.lifetime.interpolation.sampling import FIRST_ROWS, Measure, Measures, SolvedRows
 from fowtio.lifetime.load_cases import EXTRAPOLATED
@@ -137,7 +138,8 @@ class Sampler:
         text = f"{solved} of {total} rows are solved, and the others are interpolated."
         alerts = (*self._alerts(text, checked_errors, sample.unsolvable), *alerts)
         # The damage of a structural part varies as its DEL to the power of the S-N slope.
-        del_error = max(errors.get(part, 0.0) for part in self.damage(table))
+        parts = [*self.damage(table), *tower_resultants(self.model)[1:]]
+        del_error = max(errors.get(part, 0.0) for part in parts)
         damage_error = (1 + del_error) ** _SLOPE - 1
         return table, Interpolation(
             rows=total, solved=solved, errors=errors, damage_error=damage_error, alerts=alerts

@@ -29,6 +29,7 @@ from model.loads.resultants import (
     OFFSET,
     directional_spectra,
     projection_names,
+    vectors_among,
 )
 from model.loads.statistics import stack
 
@@ -279,7 +280,7 @@ def _linear_response(
 
 def _vectors(names: list[str]) -> dict[str, list[int]]:
     """Return the indices in `names` of each horizontal vector's channels at 0°, 90° and 45°."""
-    projections = {vector: projection_names(vector)[:3] for vector in COMPONENTS}
+    projections = {vector: projection_names(vector)[:3] for vector in vectors_among(names)}
     return {
         v: list(map(names.index, parts))
         for v, parts in projections.items()

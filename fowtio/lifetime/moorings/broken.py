@@ -24,6 +24,7 @@ from fowtio.lifetime.moorings.line_loads import MooringExtremes, MooringLoads, m
 from fowtio.progress import prefixed
 from fowtio.results.checks import all_alerts
 from model.conventions import attitude
+from model.dynamics.equilibrium import FreeDrift
 from model.dynamics.settings import Settings
 from model.environment.current import Current
 from model.hydro.coefficients import headings_cover
@@ -218,11 +219,16 @@ def _alerts(result: LoadCaseResult) -> list[Alert]:
     return [replace(a, states=(result.case.name,)) for a in alerts if a.severity != INFO]
 
 
+def _drifts_free(error: BaseException | None) -> bool:
+    """Return whether an error, or one that it reports, is the drift of an unrestrained floater."""
+    return error is not None and (isinstance(error, FreeDrift) or _drifts_free(error.__context__))
+
+
 def _no_result(case: LoadCase, error: Exception) -> Alert:
     """Return the alert for a load case that has failed; a drifting floater is an error."""
     reason = " ".join(str(error).split()).rstrip(".")
     return Alert(
-        severity=ERROR if "drifts free" in reason else WARNING,
+        severity=ERROR if _drifts_free(error) else WARNING,
         code="broken_line",
         message=f"load case {case.name!r} has no result ({reason}).",
         remedy="Simulate it in the time domain.",

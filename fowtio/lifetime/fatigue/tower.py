@@ -1,0 +1,235 @@
+"""Fatigue and yielding at every station of the tower."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+import numpy as np
+import scipy
+
+from fowtio.analysis.load_case import LoadCase
+from fowtio.analysis.model import Model
+from fowtio.errors import ModelError
+from fowtio.lifetime.load_cases import for_extremes
+from fowtio.lifetime.load_table import LoadTable
+from model.conventions import even_angles
+from model.loads.fatigue import (
+    RAINFLOW,
+    STEEL_EXPONENT,
+    TubeSection,
+    bending_directions,
+    damage_equivalent_load,
+    moments_around,
+    range_distribution,
+)
+from model.loads.lifetime import Damage, lifetime_damage
+from model.loads.resultants import BASE_MOMENT, TOP_MOMENT, directional_factors, section_moment
+from model.loads.sn_curves import SNCurve, sn_curve, thickness_factor, weld_concentration
+from model.loads.tower_profile import (
+    equal_tube,
+    equivalent_stress,
+    evaluated_stations,
+    interpolated_loads,
+    largest_moments,
+    yield_strength,
+)
+
+if TYPE_CHECKING:
+    from fowtio.lifetime.fatigue.results import FatigueSettings
+
+MATERIAL_FACTOR = 1.1  # IEC 61400-1, 7.6.2
+_STUB = 0.2  # of the height of the top; a shorter tower on one in SubDyn only carries the nacelle
+_STEP = 1e-3  # of the length; stations this close are the two sides of a step in the wall
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class TowerStation:
+    """Fatigue and yielding of one cross-section of the tower.
+
+    Attributes
+    ----------
+    height : float
+        Above still water [m].
+    label : str
+        Names the station in reports, such as "above the step at 54.0 m".
+    factor : float
+        On the stress ranges, for concentration and thickness.
+    damage : Damage
+        At points around the section, evenly spaced from the platform's +x axis.
+    stress, strength : float
+        Largest von Mises stress with its safety factor, and the design strength [Pa].
+    case : LoadCase
+        The load case of that stress.
+    """
+
+    height: float
+    label: str
+    section: TubeSection
+    factor: float
+    damage: Damage
+    stress: float
+    strength: float
+    case: LoadCase
+
+    @property
+    def stress_utilisation(self) -> float:
+        """The stress over the strength."""
+        return self.stress / self.strength
+
+
+def has_stations(model: Model) -> bool:
+    """Return whether the model knows the mass and stiffness of a real tower over its height."""
+    is_stub = model.tower_in_subdyn and model.tower.length < _STUB * model.tower.top_height
+    return not (model.equivalent_structure or is_stub)
+
+
+def tower_resultants(model: Model) -> list[str]:
+    """Return the channels of the bending moments from which the stations are evaluated."""
+    heights = model.options.extras.tower_moments
+    return [BASE_MOMENT, *map(section_moment, heights), TOP_MOMENT] if heights else [BASE_MOMENT]
+
+
+def tower_stations(loads: LoadTable, settings: FatigueSettings) -> tuple[TowerStation, ...]:
+    """Evaluate the stations of the tower from its base upwards.
+
+    Only the base is evaluated if the model lacks `ExtraOutputs.tower_moments`.
+
+    Raises
+    ------
+    ModelError
+        The model has no turbine.
+    """
+    tower, heights = loads.model.tower, loads.model.options.extras.tower_moments
+    if not heights:
+        return (base_station(loads, settings),)
+    moments = tower_resultants(loads.model)
+    known = np.array([0.0, *((np.array(heights) - tower.base_height) / tower.length), 1.0])
+    return tuple(_stations(loads, settings, moments, known, evaluated_stations(tower)))
+
+
+def base_station(loads: LoadTable, settings: FatigueSettings) -> TowerStation:
+    """Evaluate the tower base; raise ModelError if the model has no turbine."""
+    return _stations(loads, settings, [BASE_MOMENT], np.zeros(1), np.zeros(1))[0]
+
+
+def _stations(
+    loads: LoadTable,
+    settings: FatigueSettings,
+    moments: Sequence[str],
+    known: np.ndarray,
+    wanted: np.ndarray,
+) -> list[TowerStation]:
+    """Evaluate the `wanted` stations from the resultant `moments` at the `known` ones.
+
+    Both are fractions of the tower's length. A station has the distribution of cycles of the
+    nearest section, scaled to its own DEL.
+    """
+    statistics, tower = loads.statistics, loads.model.tower
+    if BASE_MOMENT not in statistics.names or not loads.tower.any():
+        raise ModelError("no tower-base moments; the model has no turbine")
+    curve = sn_curve(settings.detail, settings.environment)
+    directions = bending_directions(even_angles(settings.points))
+    nonlinearity = statistics.nonlinearity[:, [statistics.index(BASE_MOMENT)]]
+
+    # These have the axes (sections, load cases, points).
+    cross_moments = np.array([statistics.cross_moments[name] for name in moments])
+    spectral_moments = moments_around(directions, cross_moments)
+    counted_factors = np.array([statistics.vector_factors[name] for name in moments])
+    range_factors = directional_factors(directions, cross_moments, counted_factors)
+    ranges = range_distribution(spectral_moments, nonlinearity=nonlinearity)
+    dels = range_factors * damage_equivalent_load(ranges, STEEL_EXPONENT)
+    station_dels = interpolated_loads(known, dels, wanted)
+
+    # These have the axes (stations, load cases).
+    bending = largest_moments(statistics, moments, known, wanted)
+    axial_force, torsion = _axial_loads(loads, wanted)
+    safety = [for_extremes(case).safety if loads.has_design_cases else 1.0 for case in loads.cases]
+
+    stations = []
+    for k, label in enumerate(_labels(loads.model, wanted)):
+        tube = equal_tube(tower, wanted[k], settings.section)
+        nearest = np.abs(known - wanted[k]).argmin()
+        scale = station_dels[k] / np.where(dels[nearest] > 0, dels[nearest], np.inf) / tube.modulus
+        # By default a girth weld that is as wide as the wall is thick.
+        weld = weld_concentration(tube.thickness, tube.diameter, tube.thickness)
+        factor = (settings.concentration or weld) * thickness_factor(curve, tube.thickness)
+        stress_moments = spectral_moments[nearest] * scale[..., None] ** 2
+        damage = part_fatigue(
+            stress_moments, loads, curve, factor, settings, nonlinearity, range_factors[nearest]
+        )
+        stress = safety * equivalent_stress(tube, bending[k], axial_force[k], torsion[k])
+        station = TowerStation(
+            height=float(tower.base_height + wanted[k] * tower.length),
+            label=label,
+            section=tube,
+            factor=factor,
+            damage=damage,
+            stress=float(stress.max()),
+            strength=settings.tower_strength or yield_strength(tube.thickness) / MATERIAL_FACTOR,
+            case=loads.cases[stress.argmax()],
+        )
+        stations.append(station)
+    return stations
+
+
+def _axial_loads(loads: LoadTable, wanted: np.ndarray) -> np.ndarray:
+    """Return the largest magnitudes of axial force and torsion (2, stations, load cases).
+
+    They change from the base to the yaw bearing in proportion to the mass that lies below.
+    """
+    statistics, tower = loads.statistics, loads.model.tower
+
+    def largest(*names: str) -> np.ndarray:
+        return np.abs(statistics.select(names).largest).T[:, None]
+
+    at_base = largest("TwrBsFzt", "TwrBsMzt")
+    if not wanted.any():
+        return at_base
+    mass_density = np.interp(wanted, tower.station, tower.mass_density)
+    mass_below = scipy.integrate.cumulative_trapezoid(mass_density, wanted, initial=0.0)[:, None]
+    return at_base + (largest("YawBrFzp", "YawBrMzp") - at_base) * mass_below / mass_below[-1]
+
+
+def _labels(model: Model, stations: np.ndarray) -> list[str]:
+    """Return the names of stations, which are fractions of the tower's length."""
+    is_step = np.diff(stations) < _STEP
+    labels = []
+    for station, step_below, step_above in zip(
+        stations, [False, *is_step], [*is_step, False], strict=True
+    ):
+        side = "above the step " if step_below else "below the step " if step_above else ""
+        labels.append(f"{side}at {model.tower.base_height + station * model.tower.length:.1f} m")
+    labels[-1] = f"top {labels[-1]}"
+    if not model.tower_in_subdyn:
+        labels[0] = f"base at {model.tower.base_height:.1f} m"
+    return labels
+
+
+def part_fatigue(
+    moments: np.ndarray,
+    loads: LoadTable,
+    curve: SNCurve,
+    factor: float,
+    settings: FatigueSettings,
+    nonlinearity: np.ndarray,
+    range_factor: np.ndarray,
+) -> Damage:
+    """Return the lifetime damage from the spectral moments of a stress, which `factor` scales.
+
+    `moments` is (load cases, points, 4 orders). `nonlinearity` is the power with which the stress
+    grows with a Gaussian amplitude, 1 if it is linear. The method "rainflow" is Dirlik's, with the
+    ranges scaled by `range_factor` to the counted DEL.
+    """
+    is_rainflow = settings.method == RAINFLOW
+    return lifetime_damage(
+        moments,
+        loads.probability,
+        curve,
+        factor=factor,
+        years=settings.years,
+        method="dirlik" if is_rainflow else settings.method,
+        nonlinearity=nonlinearity,
+        range_factor=range_factor if is_rainflow else 1.0,
+    )
