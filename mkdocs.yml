@@ -155,6 +155,7 @@ nav:
       - Controller tuning: validation/tuning.md
       - The FMU: validation/export_validation.md
       - Coefficients against WAMIT: validation/coefficient_validation.md
+      - Lifetime loads against HAWC2: validation/hawc2.md
       - Basin tests: validation/basin.md
       - Source thesis: validation/source_results.md
       - RAFT and MoorPy: validation/peers.md

@@ -291,6 +291,12 @@ SHORT_FORMS = [
     ),
     ShortForm("fmu_against_openfast", "curtailment: TwrBsMyt # % # %"),
     ShortForm(
+        "hawc2 aligned",
+        "TwrBsMyt # # #",
+        {"CONDITIONS": "CONDITIONS[3:4]"},
+        reference="reference/iea22_hawc2",
+    ),
+    ShortForm(
         "idling_stability out",
         "Without the edgewise ... TTDspSS, (#, #) Hz: [#]",
         {"AEROFOILS": {"steady": "0"}, "DURATION": 2.0, "WINDOW": 2.0},
@@ -357,6 +363,14 @@ SHORT_FORMS = [
         "largest power coefficient #",
         writes=["rotor.txt"],
     ),
+    ShortForm(
+        "shallow_water out",
+        "twice the segments ... del # ... run against simulate ... T[1] # # #",
+        {"FLOATERS": ["semi_5mw"], "PERIOD": 20.0, "TRANSIENT": 0.0, "DURATION": 100.0}
+        | {"MESH_PERIOD": 12.0, "MESH_TRANSIENT": 0.0},
+        writes=["validation/shallow_water/semi_5mw/record.nc"],
+        openfast=True,
+    ),
     ShortForm("source_results surge", "200 m # # # #", {"DEPTHS": [200.0]}),
     ShortForm(
         "source_results tower", "table31 # # # # #", {"MOMENTS": "{'table31': MOMENTS['table31']}"}
@@ -374,6 +388,13 @@ SHORT_FORMS = [
         "TTDspFA σ # %, correlation #",
         {"SETTLED": 10.0},
         prepare=records_of_sum_forces,
+        openfast=True,
+    ),
+    ShortForm(
+        "tower_sections out",
+        "TwrMy@53.82m # # # # ... TwrMxy@30m # #",
+        {"PERIOD": 20.0, "TRANSIENT": 0.0},
+        writes=["validation/iea15_semi/reference/tower_gauges.nc"],
         openfast=True,
     ),
     ShortForm(

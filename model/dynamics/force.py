@@ -220,6 +220,13 @@ class NonlinearForce:
         """
         raise NotImplementedError(f"{type(self).__name__} needs a method residual(motion)")
 
+    def final_channels(self, motion: np.ndarray) -> dict[str, np.ndarray]:
+        """Return better residuals (harmonics,) for some of the `names`, in the converged motion.
+
+        This suits a model that takes too long for an iteration, and hardly changes the force.
+        """
+        return {}
+
 
 def relative_change(old: np.ndarray, new: np.ndarray) -> np.ndarray:
     """Return the largest change (cases,) of values (cases, ...) relative to the largest value."""

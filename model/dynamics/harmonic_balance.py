@@ -238,11 +238,14 @@ def solve_periodic(
             name="outer harmonic balance",
         )
 
-    return PeriodicResponse(motion, _channel_residuals(residuals, nonlinear))
+    return PeriodicResponse(motion, _channel_residuals(residuals, nonlinear, motion, dofs))
 
 
 def _channel_residuals(
-    residuals: Mapping[NonlinearForce, NDArray], force_dofs: Mapping[NonlinearForce, Dofs]
+    residuals: Mapping[NonlinearForce, NDArray],
+    force_dofs: Mapping[NonlinearForce, Dofs],
+    motion: NDArray,
+    dofs: Dofs,
 ) -> dict[str, Any]:
     """Return the amplitudes (frequencies,) that all nonlinear forces add to each output channel.
 
@@ -251,8 +254,9 @@ def _channel_residuals(
     channels: dict[str, Any] = {}
     for force, residual in residuals.items():
         channel_columns = residual.T[len(force_dofs[force]) :]
+        final = force.final_channels(reindex(motion, dofs, force_dofs[force]))
         for name, added in zip(force.names, channel_columns, strict=True):
-            channels[name] = channels.get(name, 0.0) + added
+            channels[name] = channels.get(name, 0.0) + final.get(name, added)
     return channels
 
 

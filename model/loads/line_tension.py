@@ -20,6 +20,7 @@ from model.loads.extremes import peak_factor, upcrossing_rate
 from model.mooring.coupling import lines_and_shapes
 from model.mooring.dynamic import at_frequencies
 from model.mooring.line_model import axial_stiffness, mesh_response
+from model.mooring.lumped_mass import shape_effect
 from model.mooring.mesh import ELEMENTS, Mesh
 from model.mooring.network import MooringSystem
 from model.mooring.system import MooringState
@@ -112,6 +113,18 @@ def tension_along(
     transfer = np.einsum("legn,grn->lern", per_drive, _drives(response, per_drive.shape[-2]))
     spectra = _cross_spectra(per_drive[:, :, None], response)  # a 1 × 1 matrix at each station
     return transfer, spectra[:, :, 0, 0]
+
+
+def shape_effects(system: MooringSystem, state: MooringState, response: Response) -> np.ndarray:
+    """Return the `shape_effect` (legs,) of a response with dynamic lines about their `state`."""
+    assert response.lines is not None
+    dynamic, _ = response.lines.tension  # at the fairleads, (lines, drives, grid)
+    static = np.zeros_like(dynamic)
+    static[:, :6] = state.tension_gradient[..., None]
+    parts = np.stack([static, dynamic, static + dynamic])[:, :, None]
+    spectra = _cross_spectra(_on_grid(parts, response.lines.omega, response), response)
+    variance = spectra[:, :, 0, 0] @ integration_weights(response.excitation.omega)
+    return shape_effect(system, state, *np.sqrt(np.maximum(variance, 0.0)))
 
 
 def cable_loads(

@@ -8,6 +8,9 @@ the horizontal tension H, a motion of the fairlead lifts a shallow catenary from
 proportion to √H, and a transverse load adds a tension in proportion to H. The dynamic tension thus
 grows as H^(3/2), and so does the static stiffness, whose instantaneous value therefore scales it.
 
+Where the shape changes much, as in shallow water, that scaling fails. The tensions of such a leg
+come from `model.mooring.lumped_mass` instead.
+
 Theory: docs/theory/theory.md#moorings
 """
 
@@ -23,12 +26,14 @@ from model.dynamics.periodic_record import PeriodicRecord
 from model.interpolation import interpolate
 from model.mooring.coupling import Legs, PlatformLines
 from model.mooring.dynamic import LineResponse, at_frequencies
-from model.mooring.system import MooringSystem, mooring_state, tension_names
+from model.mooring.lumped_mass import LumpedLeg, can_be_integrated, shape_effect
+from model.mooring.system import MooringSystem, mooring_forces, mooring_state, tension_names
 
 _STEP = 0.5  # s at full scale; the drag of faster motions stays linear
 _RELAXATION = 0.4  # the slope of the drag at four standard deviations is five times the linear one
 _TOLERANCE = 0.01  # last change of the residual drag over its size
 _MAX_ITERATIONS = 100
+_LARGE_SHAPE_EFFECT = 0.07  # above this `shape_effect`, a leg is integrated in time
 _STIFFNESS_LEVELS = 13  # over the range of the motion
 # An empirical bound. A line that comes taut stretches instead of changing its shape, so its dynamic
 # tension no longer grows with its stiffness.
@@ -97,6 +102,47 @@ class QuadraticLineDrag(NonlinearForce):
         shape_tension = self._tension_of_changing_shape(motion, drag_tension)
         return np.hstack([force, drag_tension + shape_tension])
 
+    def final_channels(self, motion: NDArray) -> dict[str, NDArray]:
+        """Return the tensions that the linear lines lack, for legs that change their shape much."""
+        record, system, mean_shape = self.record, self.system, self.mean_shape
+        line_count = len(system.line_names)
+        displacement = record.series(motion) - self.drift
+        dynamic = self._linear_tension(motion)
+        of_shape = displacement @ mean_shape.tension_gradient.T
+        of_motion = record.series(dynamic)[:, :line_count]
+        effects = shape_effect(
+            system, mean_shape, *np.std([of_shape, of_motion, of_shape + of_motion], axis=1)
+        )
+        changing = [
+            lines
+            for (lines, points), effect in zip(system.legs, effects, strict=True)
+            if effect > _LARGE_SHAPE_EFFECT and can_be_integrated(system, lines, points)
+        ]
+        if not changing:
+            return {}
+
+        static = mooring_forces(system, mean_shape.offset + displacement, mean_shape)
+        static_tension = np.stack([static.fairlead_tension, static.anchor_tension], axis=1)
+        legs = (LumpedLeg(system, lines, static) for lines in changing)
+        residuals = {}
+        for leg in (leg for leg in legs if leg.is_affordable(record)):
+            beyond_static = leg.tensions(record) - static_tension[..., leg.lines]
+            columns = np.r_[leg.lines, line_count + leg.lines]
+            added = record.amplitudes(beyond_static.reshape(len(beyond_static), -1))
+            added -= dynamic[:, columns]
+            added[0] = 0.0  # the mean tensions must still balance the mean loads on the platform
+            residuals |= zip([self.names[k] for k in columns], added.T, strict=True)
+        return residuals
+
+    def _linear_tension(self, motion: NDArray) -> NDArray:
+        """Return the dynamic tension (harmonics, tensions) of the linearised lines."""
+        record = self.record
+        tension = np.zeros((len(motion), len(self.names)), complex) + self.wave_tension
+        for band in record.bands():
+            transfer = record.at_harmonics(self.tension_per_motion, band)
+            tension[band] += (transfer @ motion[band, :, None])[..., 0]
+        return tension
+
     def _tension_of_changing_shape(self, motion: NDArray, drag_tension: NDArray) -> NDArray:
         """Return the tension (harmonics, tensions) that the changing shape of catenaries adds.
 
@@ -106,10 +152,7 @@ class QuadraticLineDrag(NonlinearForce):
         tension plus `drag_tension`, the part that the nonlinearity of the line drag causes.
         """
         record = self.record
-        dynamic = drag_tension + self.wave_tension
-        for band in record.bands():
-            transfer = record.at_harmonics(self.tension_per_motion, band)
-            dynamic[band] += (transfer @ motion[band, :, None])[..., 0]
+        dynamic = drag_tension + self._linear_tension(motion)
 
         # In each leg (a set of connected lines), the line that lies most on the seabed sets the
         # `ratio` k(t) / k_mean (times, lines). Suspended legs are not scaled.

@@ -21,8 +21,8 @@ from fowtio.lifetime.fatigue.governing import merged_alerts
 from fowtio.lifetime.fatigue.report import fatigue_document
 from fowtio.lifetime.fatigue.results import FatigueSettings
 from fowtio.lifetime.fatigue.study import fatigue_study
-from fowtio.lifetime.fatigue.tower import base_station
 from fowtio.lifetime.fatigue.tables import design_table
+from fowtio.lifetime.fatigue.tower import base_station
 from fowtio.lifetime.interpolation.results import Interpolation
 from fowtio.lifetime.load_cases import conditions_label, dominant_sea, total_height
 from fowtio.lifetime.load_table import Failure, load_table

@@ -2,9 +2,9 @@
 
     python -m validation.scripts.shallow_water [FOLDER]
 
-With a folder, OpenFAST first runs there and renews the records in validation/shallow_water, which
-takes more than an hour. `simulate` has the waves and the wind of these records. They are too short
-for statistics, so `run` is compared with three hours of `simulate`.
+`simulate` has the waves and the wind of the records in validation/shallow_water. They are too short
+for statistics, so `run` is compared with three hours of `simulate`. With a folder, MoorDyn's driver
+first checks the mesh there, and OpenFAST renews the records, which takes about an hour.
 """
 
 from __future__ import annotations
@@ -12,47 +12,70 @@ from __future__ import annotations
 import sys
 from pathlib import Path
 
+import numpy as np
 import pandas as pd
 
-from fowtio.atomic import write_file
-from fowtio.formats.openfast.edit import set_values
-from fowtio.openfast.input_files import MAIN
+import fowtio
 from fowtio.study.study_file import Study
+from validation.moorings import driver
 from validation.tools import short_records
 from validation.tools.scorecard.records import read_record, write_record
 
 FOLDER = Path(__file__).parents[1] / "shallow_water"
-CASES = ("semi_5mw/rated", "semi_5mw/oblique", "semi_15mw/storm", "semi_15mw/rated")
-TENSIONS = ["FairTen1", "FairTen2", "FairTen3", "AnchTen1"]  # line 1 is the most loaded
+FLOATERS = ("semi_5mw", "semi_15mw")
+TENSIONS = {"FAIRTEN1": "T[1]", "FAIRTEN2": "T[2]", "FAIRTEN3": "T[3]", "ANCHTEN1": "T_a[1]"}
 MOTIONS = ["PtfmSurge", "PtfmSway", "PtfmHeave", "PtfmRoll", "PtfmPitch", "PtfmYaw"]
-SEGMENTS = 160  # of a line in the decks
-COARSER = 80
-PERIOD, TRANSIENT = 600.0, 300.0  # s
+PERIOD, TRANSIENT = 600.0, 300.0  # s, of OpenFAST
+MESH_PERIOD, MESH_TRANSIENT = 80.0, 30.0  # s, of MoorDyn's driver
 DURATION = 10800.0  # s, of the record that `run` is compared with
-_TIME_STEP = 0.0005  # s, of MoorDyn in the decks
 
 
-def study_of(name: str) -> Study:
-    """Return the study of one of the `CASES`."""
-    floater, case = name.split("/")
-    return short_records.with_one_case(FOLDER / floater / "study.fowt", case)
+def study_of(floater: str) -> Study:
+    """Return the study of one of the `FLOATERS`. Its line 1 is the most loaded."""
+    return fowtio.load(FOLDER / floater / "study.fowt")
 
 
-def record_path(name: str, segments: int = SEGMENTS) -> Path:
-    """Return the file of the record with a number of segments per line."""
-    return FOLDER / f"{name}_{segments}.nc"
-
-
-def renew_record(name: str, segments: int, folder: Path) -> None:
+def renew_record(floater: str, folder: Path) -> None:
     """Run OpenFAST below a folder, and store the period after the transient."""
-    study = study_of(name)
-    run = short_records.write_run(study, folder / f"{name}_{segments}", PERIOD, TRANSIENT)
-    lines = (study.path.parent / "MoorDyn.dat").read_text("utf-8")
-    lines = lines.replace(f" {SEGMENTS} ", f" {segments} ")
-    write_file(
-        run / "MoorDyn.dat", set_values(lines, {"dtM": f"{_TIME_STEP * SEGMENTS / segments}"})
+    run = short_records.write_run(study_of(floater), folder / floater, PERIOD, TRANSIENT)
+    record = short_records.last_period(run, PERIOD, [*MOTIONS, *TENSIONS])
+    write_record(record, FOLDER / floater / "record.nc")
+
+
+def mesh_change(floater: str, folder: Path) -> pd.Series:
+    """Return the relative change of MoorDyn's tension T[1] with twice the segments."""
+    figures = []
+    for factor in (1, 2):
+        run = folder / f"{floater}_mesh{factor}"
+        common = {"period": MESH_PERIOD, "transient": MESH_TRANSIENT, "lines": [1]}
+        depth = fowtio.build(study_of(floater)).depth
+        steps = {"time_step": 0.001 / factor, "coupling_step": 0.005}
+        path = FOLDER / floater / "MoorDyn.dat"
+        driver.simulate(path, run, depth=depth, segments=factor, **steps, **common)
+        figures.append(np.array(driver.statistics(run, **common)["1"]["T"]))
+    return pd.Series(figures[1] / figures[0] - 1, ["mean", "std", "del", "maximum"])
+
+
+def simulate_against_openfast(floater: str) -> pd.DataFrame:
+    """Return the errors of `simulate` in a stored record; those of extremes refer to the mean."""
+    record = read_record(FOLDER / floater / "record.nc")
+    channels = ["PtfmSurge", "PtfmPitch", *TENSIONS.values()]
+    recorded = record.to_pandas().reset_index().rename(columns=TENSIONS)[channels]
+    simulated = short_records.replay(study_of(floater), record)[channels]
+    return short_records.replay_errors(simulated, recorded).assign(
+        minimum=(simulated.min() - recorded.min()) / recorded.mean(),
+        maximum=(simulated.max() - recorded.max()) / recorded.mean(),
     )
-    main = (run / MAIN).read_text("utf-8")
-    write_file(run / MAIN, set_values(main, {"MooringFile": '"MoorDyn.dat"'}))
-    channels = [*MOTIONS, *(tension.upper() for tension in TENSIONS)]
-    write_record(short_records.last_period(run, PERIOD, channels), record_path(name, segments))
+
+
+if __name__ == "__main__":
+    for name in FLOATERS:
+        if len(sys.argv) > 1:
+            print(f"\n{name}, change of T[1] with twice the segments [%]")
+            print((100 * mesh_change(name, Path(sys.argv[1]))).round(1).to_string())
+            renew_record(name, Path(sys.argv[1]))
+        print(f"\n{name}, simulate against OpenFAST [%]")
+        print((100 * simulate_against_openfast(name)).round(1))
+        print(f"\n{name}, run against simulate [%]")
+        errors = short_records.run_errors(study_of(name), list(TENSIONS.values()), DURATION)
+        print((100 * errors).round(1))

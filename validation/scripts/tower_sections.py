@@ -2,7 +2,7 @@
 
     python -m validation.scripts.tower_sections [FOLDER]
 
-With a folder, OpenFAST first runs there and renews the record, which takes a quarter of an hour.
+With a folder, OpenFAST first runs there and renews the record, which takes 20 minutes.
 `simulate` has the waves and the wind of this record. The script then measures the interpolation of
 the moments to the stations of the tower, against sections at those heights.
 """
@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import sys
 from pathlib import Path
+from tempfile import TemporaryDirectory
 
 import numpy as np
 import pandas as pd
@@ -20,19 +21,18 @@ from fowtio.atomic import write_file
 from fowtio.formats.openfast.edit import set_channels, set_values
 from fowtio.lifetime.fatigue.tower import tower_resultants
 from fowtio.lifetime.load_table import LoadTable
-from fowtio.openfast.input_files import MAIN
 from fowtio.study.study_file import Study
 from model.loads.resultants import section_moment
 from model.loads.sections import ExtraOutputs
 from model.loads.tower_profile import interpolated_loads, largest_moments
 from validation.tools import short_records
-from validation.tools.scorecard.paired import TIME_STEP
+from validation.tools.scorecard.paired import paired_cases
 from validation.tools.scorecard.records import read_record, write_record
 
 VALIDATION = Path(__file__).parents[1]
 SEMI = VALIDATION / "scorecard" / "semi_15mw" / "study.fowt"
 RECORD = VALIDATION / "iea15_semi" / "reference" / "tower_gauges.nc"
-CASE = "low"  # operating at 10 m/s, in waves from 60° to the side
+CASE = "semi_15mw_low"  # operating at 10 m/s, in waves from 60° to the side
 # ElastoDyn's nodes are the centres of 15 equal elements between 15 and 144.386 m.
 HEIGHTS = {node: round(15 + (node - 0.5) * 129.386 / 15, 2) for node in (5, 10, 14)}  # m
 GAUGES = {
@@ -40,31 +40,31 @@ GAUGES = {
     for gauge, height in enumerate(HEIGHTS.values(), 1)
     for axis in "yx"
 }
-PERIOD, TRANSIENT = 300.0, 300.0  # s
+PERIOD, TRANSIENT = 600.0, 300.0  # s
 BETWEEN = (30.0, 54.0, 80.0, 93.0, 119.0, 138.0)  # m, heights at which the moments are interpolated
 
 
-def gauged_study() -> Study:
-    """Return the scorecard's 15 MW semisubmersible with sections at the gauges."""
+def gauged_study(folder: Path) -> Study:
+    """Return the study of a paired record, whose deck is written to a folder, with sections."""
+    ((_, study, case),) = paired_cases(folder, only=CASE)
     sections = ExtraOutputs(tower_sections=tuple(HEIGHTS.values()))
-    return short_records.with_one_case(SEMI, CASE, sections)
+    return short_records.with_one_case(study.path, case.name, sections)
 
 
 def renew_record(folder: Path) -> None:
     """Run OpenFAST below a folder, and store the period after the transient."""
-    run = short_records.write_run(gauged_study(), folder, PERIOD, TRANSIENT)
+    run = short_records.write_run(gauged_study(folder), folder / "run", PERIOD, TRANSIENT)
     gauges = {"NTwGages": f"{len(HEIGHTS)}", "TwrGagNd": ",".join(map(str, HEIGHTS))}
     text = set_values((run / "ED.dat").read_text("utf-8"), gauges)
     write_file(run / "ED.dat", set_channels(text, ["Azimuth", *GAUGES]))
-    # The deck's step of 0.05 s detunes the lightly damped side-side mode.
-    write_file(run / MAIN, set_values((run / MAIN).read_text("utf-8"), {"DT": f"{TIME_STEP}"}))
     write_record(short_records.last_period(run, PERIOD, list(GAUGES)), RECORD)
 
 
 def simulate_against_openfast() -> pd.DataFrame:
     """Return the errors of `simulate` in the stored record, and the correlations with it."""
     record = read_record(RECORD)
-    simulated = short_records.replay(gauged_study(), record)[list(GAUGES.values())]
+    with TemporaryDirectory() as folder:
+        simulated = short_records.replay(gauged_study(Path(folder)), record)[list(GAUGES.values())]
     recorded = record.to_pandas().reset_index()[list(GAUGES)].rename(columns=GAUGES)
     return short_records.replay_errors(simulated, recorded)
 

@@ -19,7 +19,7 @@ from model.turbine.control.tangent import CONTROLS
 
 _LISTED = 4  # channels in one alert
 _NEUTRAL = 1e-3 * DRIFT  # 1/s; rounding moves the poles of unrestrained motions this far from zero
-_STEADY = "Use steady_wind=True (--steady-wind) for the exact linearisation of the controller."
+_STEADY = "Use --steady-wind for the exact linearisation of the controller."
 
 
 def check_alerts(check: ResponseCheck, result: LoadCaseResult) -> Iterator[Alert]:

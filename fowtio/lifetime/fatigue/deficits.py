@@ -85,6 +85,13 @@ DEFICITS = (
         size="The tensions can be a third too low.",
     ),
     Deficit(
+        name="a line changes its shape",
+        codes=("line_shape",),
+        in_extreme=lambda channel: False,
+        in_damage=_is_line,
+        size="The DELs can be a fifth too low.",
+    ),
+    Deficit(
         name="a line goes slack",
         codes=("slack_line",),
         in_extreme=_is_line,

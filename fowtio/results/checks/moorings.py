@@ -6,12 +6,13 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 
 import numpy as np
 
-from fowtio.alerts import INFO
+from fowtio.alerts import INFO, WARNING_EFFECT
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.results.checks.hull import basin_scale, cube_side, member_draft
 from fowtio.results.checks.registry import Finding, check
+from model.loads.line_tension import shape_effects
 from model.mooring.spans import omitted_tension, solve_spans
 from model.mooring.system import (
     MooringState,
@@ -306,6 +307,26 @@ def _uneven_seabed(mooring: MooringSystem, state: MooringState, where: str) -> I
             error[k] / mooring.depth,
             f"Line {mooring.line_names[k]} lies on a straight seabed between its ends, from which "
             f"the bathymetry differs by {error[k]:.3g} m ({where}).",
+        )
+
+
+@check("loads", "line_shape", "Simulate the load case with fowtio simulate.")
+def _changing_shape(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+    """Report a dynamic catenary whose shape changes so much that its DEL is too low.
+
+    In the shallow-water validation, the deficit is about as large as the `shape_effect`.
+    """
+    mooring = item.point.system.mooring
+    if mooring is None or item.mooring is None or item.response.lines is None:
+        return
+    effects = shape_effects(mooring, item.mooring, item.response)
+    lines, _ = mooring.legs[effects.argmax()]
+    if effects.max() > WARNING_EFFECT:
+        yield (
+            effects.max(),
+            f"The shape of line {_listed(mooring.line_names, lines)} changes much in"
+            f" {item.case.name!r}, as it does in shallow water. The DEL of its tension can be a"
+            " fifth too low.",
         )
 
 
