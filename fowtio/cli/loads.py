@@ -241,7 +241,7 @@ def loads(
     from fowtio.lifetime.design_cases import BinWidths
     from fowtio.lifetime.fatigue.plan import write_plan
     from fowtio.lifetime.fatigue.report import fatigue_document
-    from fowtio.lifetime.fatigue.results import FatigueSettings
+    from fowtio.lifetime.fatigue.settings import FatigueSettings
     from fowtio.lifetime.fatigue.study import fatigue_study, tower_section
     from fowtio.lifetime.handover import hand_over, with_handover
     from fowtio.lifetime.moorings.settings import read_line_strength

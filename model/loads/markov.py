@@ -1,9 +1,9 @@
 """Markov matrices: the numbers of rainflow cycles by range and mean, from statistics.
 
-A Gaussian load has Dirlik's ranges, whose last part holds the large cycles. The mean of a small cycle
-scatters with the variance σ² (1 - γ²), where γ is the irregularity (Benasciutti and Tovo, Int. J.
-Fatigue 27, 2005). That variance is taken to fall with the probability that a Rayleigh amplitude
-exceeds that of the cycle, so that the largest cycles are centred on the mean of the load.
+A Gaussian load has Dirlik's ranges, whose last part holds the large cycles. The mean of a small
+cycle scatters with the variance σ² (1 - γ²), where γ is the irregularity (Benasciutti and Tovo,
+Int. J. Fatigue 27, 2005). That variance is taken to fall with the probability that a Rayleigh
+amplitude exceeds that of the cycle, so that the largest cycles are centred on the mean of the load.
 
 A rotor harmonic, such as the weight of a blade, makes the large cycles more alike. They are given
 the frequency of the harmonics and the scatter of Rice's distribution, in proportion to its share of
@@ -140,12 +140,21 @@ def _mean_distribution(load: Statistics, ranges: np.ndarray) -> tuple[np.ndarray
     """
     m0, _, m2, m4 = np.moveaxis(load.moments, -1, 0)  # each is (load cases, 1)
     widest = np.sqrt(np.maximum(m0 - m2**2 / m4, _LEAST_VARIANCE * m0))
-    lowest, highest = load.mean - _MEAN_REACH * widest, load.mean + _MEAN_REACH * widest
+    lowest = np.maximum(load.mean - _MEAN_REACH * widest, load.minimum)
+    highest = np.minimum(load.mean + _MEAN_REACH * widest, load.maximum)
     edges = np.linspace(lowest.min(), highest.max(), MEAN_BINS + 1)
 
     of_small = np.exp(-((ranges / 2) ** 2) / (2 * m0))
     of_large = of_small * (1 - _harmonic_share(load))  # a harmonic does not ride on itself
     fraction = np.maximum(np.stack([of_small, of_large], axis=1), _LEAST_VARIANCE)
     scatter = widest[..., None] * np.sqrt(fraction)
-    distance = np.r_[-np.inf, edges[1:-1], np.inf] - load.mean
-    return edges, np.diff(scipy.special.ndtr(distance[:, None, None] / scatter[..., None]))
+    distance = (np.r_[-np.inf, edges[1:-1], np.inf] - load.mean)[:, None, None]
+    below_edge = scipy.special.ndtr(distance / scatter[..., None])
+
+    # No mean is so far out that it takes its cycle beyond the extremes of the load case.
+    room_above, room_below = (
+        np.maximum(extreme - ranges / 2, 0.0)[:, None, :, None]
+        for extreme in (load.extreme, load.extreme_below)
+    )
+    below_edge = np.where(distance > room_above, 1.0, below_edge * (distance >= -room_below))
+    return edges, np.diff(below_edge)

@@ -47,7 +47,8 @@ class ExtraOutputs:
     @property
     def section_heights(self) -> tuple[float, ...]:
         """Heights of all tower sections [m]."""
-        return tuple(dict.fromkeys([*self.tower_sections, *self.tower_moments]))
+        named = {f"{height:g}" for height in self.tower_sections}  # as in the names of channels
+        return (*self.tower_sections, *(h for h in self.tower_moments if f"{h:g}" not in named))
 
 
 def with_extras(

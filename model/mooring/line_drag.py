@@ -124,7 +124,7 @@ class QuadraticLineDrag(NonlinearForce):
         static = mooring_forces(system, mean_shape.offset + displacement, mean_shape)
         static_tension = np.stack([static.fairlead_tension, static.anchor_tension], axis=1)
         legs = (LumpedLeg(system, lines, static) for lines in changing)
-        residuals = {}
+        residuals: dict[str, NDArray] = {}
         for leg in (leg for leg in legs if leg.is_affordable(record)):
             beyond_static = leg.tensions(record) - static_tension[..., leg.lines]
             columns = np.r_[leg.lines, line_count + leg.lines]

@@ -29,20 +29,20 @@ from model.environment.current import current_velocity
 from model.mooring.spans import solve_spans
 from model.mooring.system import MooringForces, MooringSystem
 
-ELEMENTS = 16  # of the part of a leg that leaves the seabed; 24 change a DEL by 1 %
+ELEMENTS = 24  # of the part of a leg that leaves the seabed; 32 change a DEL by 0.4 %
 _RESTING_ELEMENTS = 3  # of the part of a line that stays on it
 _LIFT_MARGIN = 1.2  # inertia and drag lift more of a line than its static shape does
 _WINDOW, _LEAD_IN = 30.0, 20.0  # s at full scale
 _DAMPING_RATIO = 0.3  # of the highest axial mode; at wave frequencies it is below 0.1 %
 _COURANT = 0.65  # the limit of stability with that damping is 0.74
 _SLACK = 0.02  # horizontal over whole tension, below which a line only hangs from its fairlead
-_SHORTEST_STEP = 1e-3  # s at full scale; a leg that needs a shorter one takes too long
+_SHORTEST_STEP = 2.5e-4  # s at full scale; a leg that needs a shorter one takes too long
 
 
 def shape_effect(
     system: MooringSystem, mean: MooringForces, static: NDArray, dynamic: NDArray, total: NDArray
 ) -> NDArray:
-    """Return for each of the `legs` the relative change of its tension that its moving shape causes.
+    """Return for each of the `legs` the relative effect of its moving shape on its tension.
 
     The shape of a catenary changes with the σ of its `static` tension over the mean horizontal
     tension. It modulates the `dynamic` tension, whose σ is a part of the `total` one. All three are
@@ -189,7 +189,8 @@ class LumpedLeg:
 
     def _stop_at_seabed(self, position: NDArray, velocity: NDArray, step: float) -> None:
         """Limit the downward velocities, so that no node passes the seabed in a time step [s]."""
-        np.maximum(velocity[2], np.minimum(-self.system.depth - position[2], 0) / step, velocity[2])
+        clearance = np.maximum(position[2] + self.system.depth, 0.0)
+        velocity[2] = np.maximum(velocity[2], -clearance / step)
 
     def _weight_to_ends(self, position: NDArray) -> NDArray:
         """Return what half an element adds to the tensions (windows, 2, lines) at the ends."""

@@ -15,7 +15,7 @@ from fowtio.cli import app
 from fowtio.errors import CheckError, ModelError
 from fowtio.lifetime.contours.worst_state import find_worst_state
 from fowtio.lifetime.design_cases import site_load_cases
-from fowtio.lifetime.fatigue.results import FatigueSettings
+from fowtio.lifetime.fatigue.settings import FatigueSettings
 from fowtio.lifetime.fatigue.study import fatigue_study, tower_section
 from fowtio.lifetime.isolines import site_isolines
 from fowtio.lifetime.load_cases import site_settings

@@ -19,7 +19,7 @@ from fowtio.errors import CaseError, ModelError
 from fowtio.lifetime.fatigue.design_loads import design_loads
 from fowtio.lifetime.fatigue.governing import merged_alerts
 from fowtio.lifetime.fatigue.report import fatigue_document
-from fowtio.lifetime.fatigue.results import FatigueSettings
+from fowtio.lifetime.fatigue.settings import FatigueSettings
 from fowtio.lifetime.fatigue.study import fatigue_study
 from fowtio.lifetime.fatigue.tables import design_table
 from fowtio.lifetime.fatigue.tower import base_station

@@ -8,7 +8,7 @@ import pytest
 import fowtio
 from fowtio.analysis.load_case import LoadCase
 from fowtio.lifetime.fatigue.design_loads import design_loads
-from fowtio.lifetime.fatigue.results import FatigueSettings
+from fowtio.lifetime.fatigue.settings import FatigueSettings
 from fowtio.lifetime.fatigue.tower import base_station
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.results.checks import loads_alerts

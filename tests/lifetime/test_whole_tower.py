@@ -98,6 +98,15 @@ def test_a_tower_that_is_known_at_its_base_only_cannot_pass(stepped):
     assert (row.result, row.doubt) == (ATTENTION, "base only")
 
 
+@pytest.mark.parametrize(("quantity", "factor"), [("mass_density", 3.0), ("stiffness_ss", 0.5)])
+def test_a_tower_that_is_no_steel_tube_cannot_pass(stepped, quantity, factor):
+    model = stepped.loads.model
+    tower = replace(model.tower, **{quantity: factor * getattr(model.tower, quantity)})
+    loads = replace(stepped.loads, model=replace(model, tower=tower), alerts=())
+    found = replace(stepped, loads=loads, stations=tower_stations(loads, stepped.settings))
+    assert found.criteria["Tower stress"].doubt == "not a steel tube"
+
+
 def test_a_given_base_sets_the_material_of_all_stations(stepped):
     """A base with half the wall has the same mass only if the material is twice as dense."""
     tower = stepped.loads.model.tower
@@ -152,6 +161,7 @@ def test_a_markov_matrix_is_that_of_a_rainflow_count(weight):
     for exponent in (4, 6, 14):
         ratio = matrix.cycles.sum(axis=1) @ matrix.ranges**exponent / (ranges**exponent).sum()
         assert ratio ** (1 / exponent) == pytest.approx(1, abs=0.1)
+    assert load.minimum < matrix.means.min() < matrix.means.max() < load.maximum
     # Goodman's correction, with a strength of twice the largest load, tests the means.
     strength = 2 * series.max()
     corrected = matrix.ranges[:, None] / (1 - matrix.means / strength)

@@ -14,7 +14,8 @@ import pandas as pd
 
 import fowtio
 from fowtio.analysis.results import LoadCaseResult
-from fowtio.lifetime.fatigue.results import FatigueSettings, LifetimeLoads
+from fowtio.lifetime.fatigue.results import LifetimeLoads
+from fowtio.lifetime.fatigue.settings import FatigueSettings
 from fowtio.lifetime.load_cases import within_turbine_data
 from fowtio.results.rainflow import rainflow_del
 from model.loads.channels import channel_response, response_spectra

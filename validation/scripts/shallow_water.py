@@ -3,7 +3,7 @@
     python -m validation.scripts.shallow_water [FOLDER]
 
 `simulate` has the waves and the wind of the records in validation/shallow_water. They are too short
-for statistics, so `run` is compared with three hours of `simulate`. With a folder, MoorDyn's driver
+for statistics, so `run` is compared with two hours of `simulate`. With a folder, MoorDyn's driver
 first checks the mesh there, and OpenFAST renews the records, which takes about an hour.
 """
 
@@ -27,7 +27,7 @@ TENSIONS = {"FAIRTEN1": "T[1]", "FAIRTEN2": "T[2]", "FAIRTEN3": "T[3]", "ANCHTEN
 MOTIONS = ["PtfmSurge", "PtfmSway", "PtfmHeave", "PtfmRoll", "PtfmPitch", "PtfmYaw"]
 PERIOD, TRANSIENT = 600.0, 300.0  # s, of OpenFAST
 MESH_PERIOD, MESH_TRANSIENT = 80.0, 30.0  # s, of MoorDyn's driver
-DURATION = 10800.0  # s, of the record that `run` is compared with
+DURATION = 7200.0  # s, of the record that `run` is compared with
 
 
 def study_of(floater: str) -> Study:

@@ -41,6 +41,8 @@ def with_one_case(path: Path, name: str, extras: ExtraOutputs | None = None) -> 
 def write_wind(model: fowtio.Model, case: LoadCase, period: float, folder: Path) -> Path:
     """Write the wind field of a load case with a period [s]. It is the same on every machine."""
     wind = turbulent_wind(case, model.structure, model.options)
+    assert wind is not None
+    assert case.shear is not None
     y, z = field_axes(model.structure, Plan.clearance)
     field = veers_field(wind, y, z, shear=case.shear, period=period, seed=1)
     return write_turbsim(field, folder / WIND_FIELD)

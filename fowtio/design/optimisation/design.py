@@ -15,7 +15,7 @@ from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.variants import analyse_designs, can_batch
 from fowtio.design.floater.turbine import read_turbine
 from fowtio.errors import FowtioError
-from fowtio.lifetime.fatigue.results import FatigueSettings
+from fowtio.lifetime.fatigue.settings import FatigueSettings
 from fowtio.lifetime.fatigue.study import tower_section
 from fowtio.lifetime.fatigue.tower import base_station
 from fowtio.lifetime.load_table import LoadTable

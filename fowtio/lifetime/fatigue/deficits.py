@@ -65,8 +65,8 @@ def _is_tower(channel: str) -> bool:
 
 
 def _is_tower_top(channel: str) -> bool:
-    """Return whether a channel is a load of the yaw bearing or of a section above the base."""
-    return _is_tower(channel) and not channel.startswith("TwrBs")
+    """Return whether a channel is a load of the tower above its base, or the torsion."""
+    return channel == "TwrBsMzt" or (_is_tower(channel) and not channel.startswith("TwrBs"))
 
 
 DEFICITS = (
@@ -86,7 +86,7 @@ DEFICITS = (
     ),
     Deficit(
         name="a line changes its shape",
-        codes=("line_shape",),
+        codes=("line_shape", "fixed_line_shape"),
         in_extreme=lambda channel: False,
         in_damage=_is_line,
         size="The DELs can be a fifth too low.",

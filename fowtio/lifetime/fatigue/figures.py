@@ -33,7 +33,7 @@ from fowtio.report.chart import (
     single_panel,
 )
 from fowtio.report.drawing import Drawing
-from fowtio.report.quantities import channel_label, display_unit
+from fowtio.report.quantities import channel_label, display_unit, panel_label
 from fowtio.results.scene.drawing import draw_scene
 from fowtio.results.scene.of_model import model_scene
 from fowtio.results.tables import tower_moments
@@ -41,6 +41,7 @@ from model.loads.resultants import BASE_MOMENT
 from model.mooring.channels import upper_tensions
 
 _WIND_SPEED = "Wind speed at the hub [m/s]"
+_HEIGHT = "Height above still water [m]"
 _OVER_WIND = (
     *("RotSpeed", "BldPitch1", "RtAeroFxh", "PtfmSurge", "PtfmPitch", "NcIMUTAxs"),
     *("OoPDefl1", "RootMyb1", "RootMxb1"),
@@ -85,14 +86,14 @@ def _along_tower(study: LifetimeLoads) -> Drawing:
     wall = [1e3 * station.section.thickness for station in stations]
     stress = [station.stress_utilisation for station in stations]
     panels = [
-        panel("Height [m]", wall, linear_axis(wall, label="Wall thickness [mm]")),
-        panel("Height [m]", stress, linear_axis([*stress, 1], label="Stress over strength"), 1.0),
+        panel(_HEIGHT, wall, linear_axis(wall, label="Wall thickness [mm]")),
+        panel(_HEIGHT, stress, linear_axis([*stress, 1], label="Stress over strength"), 1.0),
     ]
     if study.has_verdict:
         lives = [fatigue_life(station.damage, settings.design_factor) for station in stations]
         low, high = min(*lives, settings.years) / 2, 2 * max(*lives, settings.years)
         x = Axis(low=low, high=high, log=True, label="Fatigue life [years]")
-        panels.append(panel("Height [m]", lives, x, settings.years))
+        panels.append(panel(_HEIGHT, lives, x, settings.years))
     return Drawing(
         name="along_tower",
         group="fatigue",
@@ -116,13 +117,13 @@ def _load_spectra(study: LifetimeLoads) -> Drawing:
         occurs = matrix.exceedance >= 1
         curve = Curve(x=matrix.exceedance[occurs], y=factor * matrix.range_edges[:-1][occurs])
         x = Axis(low=1.0, high=2 * max(matrix.exceedance[0], 10), log=True, label="Cycles")
-        panels.append(single_panel(f"{channel_label(name)} [{unit}]", [curve], x))
+        panels.append(single_panel(f"{panel_label(name)}, range [{unit}]", [curve], x))
     return Drawing(
         name="load_spectra",
         group="fatigue",
         title="Load spectra",
         caption=f"The range that a number of cycles exceed in {study.settings.years:g} years, "
-        "without safety factors. The workbook has the spectra and Markov matrices of all sections.",
+        "without safety factors. The workbook has further loads, and their Markov matrices.",
         figure=Chart(panels=panels, columns=3),
     )
 
@@ -176,8 +177,8 @@ def _damage_by_condition(study: LifetimeLoads) -> Drawing:
     speeds = wind_classes([case.wind_speed for case in cases])
     heights = np.floor([total_height(case) or 0.0 for case in cases]) + 0.5
     panels = [
-        _shares(f"{part} [%]", label, classes, by_case[hours > 0], hours[hours > 0])
-        for label, classes in ((_WIND_SPEED, speeds), ("Hs [m]", heights))
+        _shares(f"{part} [%]", label, classes, width, by_case[hours > 0], hours[hours > 0])
+        for label, classes, width in ((_WIND_SPEED, speeds, 2.0), ("Hs [m]", heights, 1.0))
         for part, by_case in damage.items()
     ]
     return Drawing(
@@ -191,14 +192,14 @@ def _damage_by_condition(study: LifetimeLoads) -> Drawing:
 
 
 def _shares(
-    title: str, label: str, classes: np.ndarray, damage: np.ndarray, hours: np.ndarray
+    title: str, label: str, classes: np.ndarray, width: float, damage: np.ndarray, hours: np.ndarray
 ) -> Panel:
     """Draw the share of each class in the damage and in the time.
 
-    For every load case, `classes` holds the centre of its class, such as a wind speed.
+    For every load case, `classes` holds the centre of its class, which has at most the `width`.
     """
     centres, index = np.unique(classes, return_inverse=True)
-    spacing = np.diff(centres).min(initial=2.0)
+    spacing = np.diff(centres).min(initial=width)
     of_damage, of_time = (100 * np.bincount(index, x) / (x.sum() or 1.0) for x in (damage, hours))
     curves = [
         bars(centres, of_damage, 0.85 * spacing, "Damage", BLUE),
@@ -258,7 +259,7 @@ def _damage_around(study: LifetimeLoads) -> Drawing:
     damage = study.tower.total * study.settings.design_factor
     curve = Curve(x=angle, y=np.append(damage, damage[0]))
     x = Axis(low=-8.0, high=368.0, step=90.0, label="Angle from +x towards +y [deg]")
-    panel = single_panel(f"Damage in {study.tower.years:g} years", [curve], x, width=FULL)
+    panel = single_panel(f"Utilisation in {study.tower.years:g} years", [curve], x, width=FULL)
     return Drawing(
         name="damage_around",
         group="fatigue",

@@ -19,7 +19,8 @@ from fowtio.lifetime.fatigue.basis import basis_alerts
 from fowtio.lifetime.fatigue.design_loads import design_loads
 from fowtio.lifetime.fatigue.fatigue_extremes import missing_design_cases, with_loads_at_extremes
 from fowtio.lifetime.fatigue.governing import assumption_alerts, lifetime_alerts, merged_notes
-from fowtio.lifetime.fatigue.results import FatigueSettings, LifetimeLoads, LineFatigue
+from fowtio.lifetime.fatigue.results import LifetimeLoads, LineFatigue
+from fowtio.lifetime.fatigue.settings import FatigueSettings
 from fowtio.lifetime.fatigue.simulated import SimulatedExtreme, with_simulations
 from fowtio.lifetime.fatigue.tower import (
     TowerStation,

@@ -59,7 +59,7 @@ def basis_table(study: LifetimeLoads) -> Table:
     rows: tuple[tuple[str, str], ...] = (
         ("Duration of a load case", f"{study.loads.settings.duration:g} s, for the extremes"),
         ("S–N curve", curve.name),
-        ("Wöhler exponents", slopes),
+        ("Slopes of the S–N curve", slopes),
         (
             "Section",
             f"{study.weakest_station.label}, {section.diameter:.3f} m by"
@@ -177,7 +177,10 @@ def case_table(study: LifetimeLoads) -> Table:
         cells["Damage [:.3e]"] = study.tower.by_case[:, study.worst]
     note = f"Tower-base moment. {WORST_DIRECTION} {del_note(loads.settings)}"
     if study.has_tower_damage:
-        note += f" The damage is that of the weakest station ({study.weakest_station.label})."
+        note += (
+            f" The damage is that of the weakest station ({study.weakest_station.label}), without"
+            " the design fatigue factor."
+        )
     if any(case.more_seas for case in cases):
         note += " Hs is that of all seas together; Tp and heading are those of the highest sea."
     if study.interpolation is not None:
@@ -195,15 +198,17 @@ def tower_table(study: LifetimeLoads) -> Table:
         "Stress [MPa:.0f]": [station.stress * MEGA for station in stations],
         "Strength [MPa:.0f]": [station.strength * MEGA for station in stations],
         "Stress over strength [:.2f]": [station.stress_utilisation for station in stations],
-        "Governing load case": [station.case.name for station in stations],
+        "Load case of the stress": [station.case.name for station in stations],
     }
     if study.has_verdict:
         lives = [fatigue_life(station.damage, settings.design_factor) for station in stations]
-        cells["Factor on ranges [:.2f]"] = [station.factor for station in stations]
+        cells["Stress factor in fatigue [:.2f]"] = [station.factor for station in stations]
         cells["Fatigue life [years]"] = list(map(two_digits, lives))
     note = (
-        "The stress is the nominal von Mises stress under the largest bending moment, axial force"
-        " and torsion of a load case together. Stress and life include their safety factors."
+        "The tubes are derived from the mass and stiffness of the model. The stress is the nominal"
+        " von Mises stress under the largest bending moment, axial force and torsion of a load case"
+        " together. The stress factor is that of weld and thickness. Stress and life include their"
+        " safety factors."
     )
     return table_of("tower", "Stations of the tower", cells, note)
 
@@ -223,7 +228,7 @@ def cycle_tables(study: LifetimeLoads) -> tuple[Table, list[Table]]:
     units = dict(zip(study.design.channels, map(display_unit, study.design.units), strict=True))
     note = (
         f"Full cycles in {study.settings.years:g} years, without safety factors. The equivalent"
-        " range does the mean damage of the cycles in its bin."
+        f" range does the mean damage of the cycles in its bin. {lifetime_del_note(study)}"
     )
     spectra, matrices = [], []
     for name, matrix in study.markov_matrices.items():
@@ -248,7 +253,10 @@ def cycle_tables(study: LifetimeLoads) -> tuple[Table, list[Table]]:
             f"Mean {factor * mean:.{decimals}f} [:.3e]": cycles
             for mean, cycles in zip(matrix.means, matrix.cycles.T, strict=True)
         }
-        title = f"{name}: {channel_label(name)} in {unit}, Wöhler exponent {matrix.exponent:g}"
+        title = (
+            f"{name}: {channel_label(name)} in {unit}, cycles in {study.settings.years:g} years,"
+            f" Wöhler exponent {matrix.exponent:g}"
+        )
         matrices.append(table_of("markov", title, cells, note))
     return table_of("load_spectra", "Load spectra", transposed(spectra), note), matrices
 

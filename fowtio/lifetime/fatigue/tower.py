@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 import numpy as np
 import scipy
@@ -12,6 +11,7 @@ import scipy
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.errors import ModelError
+from fowtio.lifetime.fatigue.settings import FatigueSettings
 from fowtio.lifetime.load_cases import for_extremes
 from fowtio.lifetime.load_table import LoadTable
 from model.conventions import even_angles
@@ -35,12 +35,12 @@ from model.loads.tower_profile import (
     largest_moments,
     yield_strength,
 )
-
-if TYPE_CHECKING:
-    from fowtio.lifetime.fatigue.results import FatigueSettings
+from model.turbine.structure.tower import Tower
 
 MATERIAL_FACTOR = 1.1  # IEC 61400-1, 7.6.2
 _STUB = 0.2  # of the height of the top; a shorter tower on one in SubDyn only carries the nacelle
+_STOCKIEST, _MOST_SLENDER = 90, 600  # diameter over wall; the reference towers have 200 to 400
+_ROUNDNESS = 0.2  # relative difference of the two bending stiffnesses
 _STEP = 1e-3  # of the length; stations this close are the two sides of a step in the wall
 
 
@@ -83,6 +83,17 @@ def has_stations(model: Model) -> bool:
     """Return whether the model knows the mass and stiffness of a real tower over its height."""
     is_stub = model.tower_in_subdyn and model.tower.length < _STUB * model.tower.top_height
     return not (model.equivalent_structure or is_stub)
+
+
+def is_steel_tube(stations: Sequence[TowerStation], tower: Tower, *, is_given: bool) -> bool:
+    """Return whether a tower can be circular and of steel; its base may be a given tube.
+
+    The mass and stiffness of concrete, or of a basin model, give other proportions than steel.
+    """
+    if not np.allclose(tower.stiffness_ss, tower.stiffness_fa, rtol=_ROUNDNESS, atol=0.0):
+        return False
+    slenderness = np.median([s.section.diameter / s.section.thickness for s in stations])
+    return is_given or bool(_STOCKIEST < slenderness < _MOST_SLENDER)
 
 
 def tower_resultants(model: Model) -> list[str]:
@@ -159,7 +170,7 @@ def _stations(
         damage = part_fatigue(
             stress_moments, loads, curve, factor, settings, nonlinearity, range_factors[nearest]
         )
-        stress = safety * equivalent_stress(tube, bending[k], axial_force[k], torsion[k])
+        stress = equivalent_stress(tube, bending[k], axial_force[k], torsion[k]) * safety
         station = TowerStation(
             height=float(tower.base_height + wanted[k] * tower.length),
             label=label,

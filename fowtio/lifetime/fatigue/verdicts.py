@@ -17,7 +17,7 @@ from fowtio.lifetime.fatigue.basis import FAILED_CASES, extremes_doubt
 from fowtio.lifetime.fatigue.deficits import LowerBounds
 from fowtio.lifetime.fatigue.members import MemberFatigue, fatigue_life, two_digits
 from fowtio.lifetime.fatigue.results import LifetimeLoads
-from fowtio.lifetime.fatigue.tower import tower_resultants
+from fowtio.lifetime.fatigue.tower import is_steel_tube, tower_resultants
 from fowtio.lifetime.load_cases import produces_power, within_turbine_data
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.moorings.checks import INTACT, LineLoad, MooringChecks
@@ -258,7 +258,9 @@ def _tower_fatigue(study: LifetimeLoads) -> Criterion:
     if study.loads.model.tower_in_subdyn and study.members and study.members.tower:
         tube = _tube_life(name, study, *study.members.tower)
         rows = [tube, row] if study.has_tower_stress else [tube]
-        row = replace(max(rows, key=lambda part: part.utilisation or 0.0), doubt=tube.doubt)
+        row = replace(
+            max(rows, key=lambda part: part.utilisation or 0.0), doubt=tube.doubt or row.doubt
+        )
     elif not study.has_tower_stress:
         return Criterion(name=name, doubt=IN_SUBDYN)
     return replace(
@@ -267,7 +269,11 @@ def _tower_fatigue(study: LifetimeLoads) -> Criterion:
 
 
 def _unevaluated_part(study: LifetimeLoads) -> str:
-    """Return the doubt that a part of the tower is not evaluated; empty if all of it is."""
+    """Return the doubt that a part of the tower cannot be evaluated; empty if all of it can."""
+    is_given = study.settings.section is not None
+    tower = study.loads.model.tower
+    if study.has_tower_stress and not is_steel_tube(study.stations, tower, is_given=is_given):
+        return "not a steel tube"
     if study.loads.model.tower_in_subdyn:
         return "" if study.members and study.members.tower else IN_SUBDYN
     return "" if len(study.stations) > 1 else BASE_ONLY

@@ -13,6 +13,7 @@ from fowtio.analysis.results import LoadCaseResult
 from fowtio.results.checks.hull import basin_scale, cube_side, member_draft
 from fowtio.results.checks.registry import Finding, check
 from model.loads.line_tension import shape_effects
+from model.mooring.lumped_mass import can_be_integrated
 from model.mooring.spans import omitted_tension, solve_spans
 from model.mooring.system import (
     MooringState,
@@ -312,14 +313,26 @@ def _uneven_seabed(mooring: MooringSystem, state: MooringState, where: str) -> I
 
 @check("loads", "line_shape", "Simulate the load case with fowtio simulate.")
 def _changing_shape(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
-    """Report a dynamic catenary whose shape changes so much that its DEL is too low.
+    yield from _shape_findings(item, integrated=True)
 
-    In the shallow-water validation, the deficit is about as large as the `shape_effect`.
+
+@check("loads", "fixed_line_shape", "Simulate the load case with fowtio openfast.")
+def _changing_shape_in_any_command(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+    yield from _shape_findings(item, integrated=False)
+
+
+def _shape_findings(item: LoadCaseResult, *, integrated: bool) -> Iterator[Finding]:
+    """Report the dynamic catenary whose shape changes most, if that makes its DEL too low.
+
+    It is one of the legs that a simulation has `integrated` in time, or one of the others.
     """
     mooring = item.point.system.mooring
-    if mooring is None or item.mooring is None or item.response.lines is None:
+    if mooring is None or item.response.lines is None:
         return
-    effects = shape_effects(mooring, item.mooring, item.response)
+    is_wanted = [can_be_integrated(mooring, *leg) == integrated for leg in mooring.legs]
+    if not any(is_wanted) or item.mooring is None:
+        return
+    effects = shape_effects(mooring, item.mooring, item.response) * is_wanted
     lines, _ = mooring.legs[effects.argmax()]
     if effects.max() > WARNING_EFFECT:
         yield (

@@ -1,0 +1,127 @@
+"""Settings of the analysis of a lifetime.
+
+References
+----------
+[1] The doctoral thesis from which the method comes; see docs/validation/source_results.md.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from fowtio.errors import ModelError
+from fowtio.lifetime.moorings.settings import MooringSettings, require_positive
+from model.hull.stress import YIELD_STRENGTH
+from model.loads.fatigue import RAINFLOW, RANGE_METHODS, TubeSection
+from model.loads.sn_curves import sn_curve
+from model.turbine.structure.resonance import REQUIRED_MARGIN
+
+# Several times the largest that are built; larger values are in mm or cm and give false passes
+MAX_TOWER_DIAMETER, MAX_WALL = 50.0, 1.0  # m
+MAX_STRENGTH = 2e9  # Pa, more than that of any structural steel
+_POSITIVE = (
+    *("design_factor", "concentration", "tower_strength"),
+    *("member_concentration", "member_strength"),
+)
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class FatigueSettings(MooringSettings):
+    """Settings of the fatigue analysis, the mooring checks and the design verdict.
+
+    Attributes
+    ----------
+    offset_limit, heel_limit, acceleration_limit, air_gap_limit, broken_offset_limit : float or None
+        Limits of the design verdict [m, rad, m/s², m, m]; None: that of the study, if it has one.
+    frequency_margin : float
+        Required margin of the tower modes to 1P and blade passing, as a fraction; 0 is no limit.
+    detail, environment : str
+        S-N curve of DNV-RP-C203.
+    years : float
+        Design life.
+    design_factor, mooring_factor, rope_factor : float
+        Design fatigue factors of tower, steel lines and fibre ropes; they multiply the damage.
+    section : TubeSection, or None
+        Tower base; None: the steel tube of the mass and stiffness of the model's tower.
+    concentration : float, or None
+        Stress concentration; None: a girth weld ([1], eq. 8.8) as wide as the wall is thick.
+    tower_strength : float, or None
+        Design strength of the tower [Pa]; None: the yield strength of S355 at its wall, over 1.1.
+    member_concentration : float, or None
+        That at the ends of the hull's members. None takes 1, and their fatigue then cannot pass.
+    member_strength : float
+        Design strength of their steel [Pa]; by default 355 MPa over a material factor of 1.15.
+    points : int
+        Around the tower.
+    method : str
+        "rainflow" scales Dirlik's ranges to the counted DEL of each load case; with the
+        `Settings.del_method` "dirlik" it is Dirlik's method. The methods of
+        `model.loads.fatigue.range_distribution` take harmonics as Gaussian.
+    tolerance : float
+        Bound of the relative error of the lifetime DELs of a hindcast or a long table, whose rows
+        are interpolated; 0 solves every row.
+    simulations : int
+        Number of nonlinear records of each load case that governs an extreme. The design extreme is
+        then the larger of the linear one and their mean.
+    mooring, mooring_diameter : str, float or None
+        Component and nominal diameter [m] of all lines; None: assumed from the mooring file.
+    line_strength : tuple of LineSpecification
+        The strength of single lines, which takes precedence.
+    uls_factors, als_factors : (float, float)
+        Partial safety factors on mean and dynamic tension, intact and with a broken line.
+    capacity_factor : float
+        Characteristic strength of a line over its minimum breaking load.
+    broken_lines : {"none", "governing", "all"}
+        The load cases that are repeated without each line: those with the largest design or mean
+        tension of a line, or all with a safety factor.
+
+    Raises
+    ------
+    ModelError
+        A number is not positive, a dimension is not in metres, or a name is not known.
+    """
+
+    frequency_margin: float = REQUIRED_MARGIN
+    detail: str = "D"
+    environment: str = "air"
+    years: float = 25.0
+    design_factor: float = 3.0
+    section: TubeSection | None = None
+    concentration: float | None = None
+    tower_strength: float | None = None
+    member_concentration: float | None = None
+    member_strength: float = YIELD_STRENGTH / 1.15
+    points: int = 36
+    method: str = RAINFLOW
+    tolerance: float = 0.01
+    simulations: int = 0
+
+    def __post_init__(self) -> None:
+        """Raise ModelError for a number out of range, or an unknown S-N curve or method."""
+        super().__post_init__()
+        for label, value in (("tolerance", self.tolerance), ("margin", self.frequency_margin)):
+            if not 0 <= value < 1:
+                raise ModelError(f"the {label} is {100 * value:g} %, expected 0 to 100 %")
+        if self.simulations < 0:
+            raise ModelError(f"the number of simulations is {self.simulations}, expected 0 or more")
+        require_positive("life", self.years)
+        for name in _POSITIVE:
+            require_positive(name, getattr(self, name))
+        for label, size, limit in (
+            ("tower diameter", self.section and self.section.diameter, MAX_TOWER_DIAMETER),
+            ("tower wall", self.section and self.section.thickness, MAX_WALL),
+        ):
+            if size and size > limit:
+                raise ModelError(f"the {label} is {size:g} m; give it in metres, up to {limit:g}")
+        strength = max(self.tower_strength or 0.0, self.member_strength)
+        if strength > MAX_STRENGTH:
+            raise ModelError(
+                f"a strength is {strength / 1e6:g} MPa; expected at most {MAX_STRENGTH / 1e6:g} MPa"
+            )
+        try:
+            sn_curve(self.detail, self.environment)  # raises for an unknown curve
+        except ValueError as error:
+            raise ModelError(str(error)) from None
+        known = (RAINFLOW, *RANGE_METHODS)
+        if self.method not in known:
+            raise ModelError(f"unknown method {self.method!r}; use one of {', '.join(known)}")
