@@ -46,6 +46,7 @@ def test_the_tensions_are_moordyn_s_in_the_motion_of_openfast(semi):
     assert tension.min(axis=0) == pytest.approx(expected.min(axis=0), abs=0.03 * expected.mean())
 
 
+@pytest.mark.extended
 def test_a_long_wave_loads_a_line_as_a_current_of_its_velocity_does(semi):
     """In a wave much longer than the depth, the water moves at u = η √(g / h) at all heights."""
     record, speed = still_water(600.0), 1.5
@@ -55,11 +56,13 @@ def test_a_long_wave_loads_a_line_as_a_current_of_its_velocity_does(semi):
     static = mooring_forces(system, np.zeros((len(record.time()), 6)))
     in_wave = LumpedLeg(system, FIRST_LEG, static).tensions(record)[:, 0, 0]
     system = replace(system, current=Current(depth_independent=speed))
-    in_current = LumpedLeg(system, FIRST_LEG, static).tensions(record)[:, 0, 0]
+    calm = still_water(30.0)
+    static = mooring_forces(system, np.zeros((len(calm.time()), 6)))
+    in_current = LumpedLeg(system, FIRST_LEG, static).tensions(calm)[:, 0, 0]
     # The crest passes the line near time zero, and the water rests a quarter of a period later.
     at_crest, at_rest = np.r_[-80:80], np.r_[520:680]
     unloaded = in_wave[at_rest].mean()
-    change = in_current[at_crest].mean() - unloaded
+    change = in_current.mean() - unloaded
     assert abs(change) > 500.0  # N
     assert in_wave[at_crest].mean() - unloaded == pytest.approx(change, rel=0.1)
 

@@ -44,15 +44,16 @@ YEARS, CYCLES = 25.0, 1e7
 
 @dataclass(frozen=True)
 class Assumptions:
-    """What the variants change: the yaw errors [deg] with their shares, and the wind directions."""
+    """What the variants change: yaw errors [deg] with their shares, and the tower's damping."""
 
     yaw_errors: tuple[tuple[float, float], ...] = ((0.0, 1.0),)
-    wave_headings: tuple[float, ...] = (0.0,)
+    side_side_damping: float = 1.0  # factor on that of the deck
 
 
 VARIANTS = {
     "aligned": Assumptions(),
     "yawed": Assumptions(yaw_errors=((-10.0, 0.25), (0.0, 0.5), (10.0, 0.25))),
+    "undamped": Assumptions(side_side_damping=0.1),
 }
 
 
@@ -60,22 +61,15 @@ def load_cases(assumed: Assumptions) -> list[fowtio.LoadCase]:
     """Return DLC 1.2 in class B and a Rayleigh distribution of the wind speed."""
     wind = scipy.stats.rayleigh(scale=MEAN_WIND * np.sqrt(2 / np.pi))
     cases = []
-    for (speed, height, period), (yaw_error, share), heading in product(
-        CONDITIONS, assumed.yaw_errors, assumed.wave_headings
-    ):
+    for (speed, height, period), (yaw_error, share) in product(CONDITIONS, assumed.yaw_errors):
         low, high = wind.cdf(np.clip([speed - 1.5, speed + 1.5], CUT_IN, CUT_OUT))
         case = fowtio.LoadCase(
-            name=f"{speed:g} m/s, yaw error {yaw_error:g}, waves {heading:g}",
+            name=f"{speed:g} m/s, yaw error {yaw_error:g}",
             wind_speed=speed,
             turbulence="B",
             yaw_error=np.radians(yaw_error),
-            sea=fowtio.SeaState(
-                significant_height=height,
-                peak_period=period,
-                gamma=1.0,
-                heading=np.radians(heading),
-            ),
-            hours=(high - low) * share / len(assumed.wave_headings) * HOURS_PER_YEAR,
+            sea=fowtio.SeaState(significant_height=height, peak_period=period, gamma=1.0),
+            hours=(high - low) * share * HOURS_PER_YEAR,
             safety=0.0,
         )
         cases.append(case)
@@ -91,7 +85,10 @@ def hawc2_dels() -> pd.Series:
 def fowtio_dels(assumed: Assumptions) -> pd.Series:
     """Return the lifetime DELs [MN m] of `fowtio loads` by channel, for `CYCLES` cycles."""
     settings = fowtio.FatigueSettings(years=YEARS)
-    study = fowtio.fatigue_study(fowtio.load(DECK), cases=load_cases(assumed), settings=settings)
+    model = fowtio.build(DECK)
+    damping = model.tower.damping_ratio * np.repeat([1.0, assumed.side_side_damping], 2)
+    model = model.with_value("tower.damping_ratio", damping)
+    study = fowtio.fatigue_study(model, cases=load_cases(assumed), settings=settings)
     design = study.design
     dels = design.equivalent_range * (study.seconds.sum() / CYCLES) ** (1 / design.exponent)
     return pd.Series(dels / 1e6, design.channels)[list(SENSORS)]
