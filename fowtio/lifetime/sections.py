@@ -18,7 +18,7 @@ from model.loads.contemporaneous import (
     channel_covariance,
     expected_contemporaneous,
 )
-from model.loads.resultants import BASE_MOMENT, BASE_SHEAR, COMPONENTS
+from model.loads.resultants import BASE_MOMENT, BASE_SHEAR, COMPONENTS, TOP_MOMENT, section_moment
 from model.loads.statistics import statistics
 from model.mooring.system import tension_names
 from model.turbine.structure.channels import turning_channels
@@ -49,6 +49,12 @@ def section_channels(model: Model, available: Collection[str]) -> dict[str, tupl
         for section, channels in sections.items()
     }
     return {section: channels for section, channels in present.items() if channels}
+
+
+def tower_resultants(model: Model) -> list[str]:
+    """Return the channels of the bending moments from which the stations are evaluated."""
+    heights = model.options.extras.tower_moments
+    return [BASE_MOMENT, *map(section_moment, heights), TOP_MOMENT] if heights else [BASE_MOMENT]
 
 
 def contemporaneous_loads(result: LoadCaseResult) -> Contemporaneous:

@@ -19,8 +19,8 @@ import pandas as pd
 import fowtio
 from fowtio.atomic import write_file
 from fowtio.formats.openfast.edit import set_channels, set_values
-from fowtio.lifetime.fatigue.tower import tower_resultants
 from fowtio.lifetime.load_table import LoadTable
+from fowtio.lifetime.sections import tower_resultants
 from fowtio.study.study_file import Study
 from model.loads.resultants import section_moment
 from model.loads.sections import ExtraOutputs

@@ -14,6 +14,7 @@ from fowtio.errors import ModelError
 from fowtio.lifetime.fatigue.settings import FatigueSettings
 from fowtio.lifetime.load_cases import for_extremes
 from fowtio.lifetime.load_table import LoadTable
+from fowtio.lifetime.sections import tower_resultants
 from model.conventions import even_angles
 from model.loads.fatigue import (
     RAINFLOW,
@@ -25,7 +26,7 @@ from model.loads.fatigue import (
     range_distribution,
 )
 from model.loads.lifetime import Damage, lifetime_damage
-from model.loads.resultants import BASE_MOMENT, TOP_MOMENT, directional_factors, section_moment
+from model.loads.resultants import BASE_MOMENT, directional_factors
 from model.loads.sn_curves import SNCurve, sn_curve, thickness_factor, weld_concentration
 from model.loads.tower_profile import (
     equal_tube,
@@ -94,12 +95,6 @@ def is_steel_tube(stations: Sequence[TowerStation], tower: Tower, *, is_given: b
         return False
     slenderness = np.median([s.section.diameter / s.section.thickness for s in stations])
     return is_given or bool(_STOCKIEST < slenderness < _MOST_SLENDER)
-
-
-def tower_resultants(model: Model) -> list[str]:
-    """Return the channels of the bending moments from which the stations are evaluated."""
-    heights = model.options.extras.tower_moments
-    return [BASE_MOMENT, *map(section_moment, heights), TOP_MOMENT] if heights else [BASE_MOMENT]
 
 
 def tower_stations(loads: LoadTable, settings: FatigueSettings) -> tuple[TowerStation, ...]:

@@ -17,10 +17,11 @@ from fowtio.lifetime.fatigue.basis import FAILED_CASES, extremes_doubt
 from fowtio.lifetime.fatigue.deficits import LowerBounds
 from fowtio.lifetime.fatigue.members import MemberFatigue, fatigue_life, two_digits
 from fowtio.lifetime.fatigue.results import LifetimeLoads
-from fowtio.lifetime.fatigue.tower import is_steel_tube, tower_resultants
+from fowtio.lifetime.fatigue.tower import is_steel_tube
 from fowtio.lifetime.load_cases import produces_power, within_turbine_data
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.moorings.checks import INTACT, LineLoad, MooringChecks
+from fowtio.lifetime.sections import tower_resultants
 from fowtio.report.quantities import display_unit
 from fowtio.report.table import Table, table_of
 from fowtio.results.report.members import MemberCheck

@@ -11,11 +11,11 @@ import numpy as np
 from fowtio.alerts import INFO, WARNING, Alert, require_plausible
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
-from fowtio.lifetime.fatigue.tower import tower_resultants
 from fowtio.lifetime.interpolation.population import Population, table_population
 from fowtio.lifetime.interpolation.sampling import FIRST_ROWS, Measure, Measures, SolvedRows
 from fowtio.lifetime.load_cases import EXTRAPOLATED
 from fowtio.lifetime.load_table import LoadTable, table_of_rows
+from fowtio.lifetime.sections import tower_resultants
 from fowtio.lifetime.streaming import Row, Work, solve_rows
 from fowtio.progress import prefixed
 from fowtio.report.quantities import LOAD_UNITS
