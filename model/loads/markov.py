@@ -14,6 +14,7 @@ Theory: docs/reference/design_criteria.md#markov-matrices
 
 from __future__ import annotations
 
+import math
 from dataclasses import dataclass, replace
 
 import numpy as np
@@ -76,7 +77,7 @@ def markov_matrix(statistics: Statistics, channel: str, seconds: np.ndarray) -> 
     cycles = seconds[counts, None] * ranges.rate * ranges.weight[:, 0]
     scale, shape = np.maximum(ranges.scale[:, 0], 1e-30 * ranges.scale.max()), ranges.shape[:, 0]
 
-    largest = scale * np.log(np.maximum(cycles / _RAREST, np.e)) ** (1 / shape)
+    largest = scale * np.log(np.maximum(cycles / _RAREST, math.e)) ** (1 / shape)
     range_edges = np.linspace(0.0, largest.max(), RANGE_BINS + 1)
     with np.errstate(over="ignore"):
         reduced = (np.append(range_edges[:-1], np.inf) / scale[..., None]) ** shape[..., None]
