@@ -27,6 +27,7 @@ One operating case and one storm, with settings that are not the defaults
 7 Seed
 True StandardErrors
 True AllComponents - which fowtio loads always computes
+41 64.3 79.8 TowerSections - and these too
 -----
 2 NStates
 Name WindSpeed Turbulence Hs Tp WaveDir Turbine DLC Hours

@@ -349,4 +349,4 @@ def test_the_command_writes_report_workbook_and_json(oc4_folder, tmp_path):
     assert document["tower"]["worst_damage"] == max(document["tower"]["damage"])
     assert set(document["moorings"]["damage"]) == {"T[1]", "T[2]", "T[3]"}
     names = {p.name for p in tmp_path.rglob("*")}
-    assert {"loads.html", "loads.xlsx", "design.png", "damage_around.png"} <= names
+    assert {"loads.html", "loads.xlsx", "design.png", "tower.png"} <= names

@@ -116,7 +116,8 @@ def test_the_headlines_have_the_rotor_loads_and_each_line_once(study):
 def test_every_channel_has_a_label_and_is_in_the_manual(study):
     text = (Path(__file__).parents[2] / "docs/reference/channels.md").read_text("utf-8")
     for name in study.design.channels:
-        assert f"`{name.replace('[3]', '[1]')}`" in text
+        example = re.sub("@.+", "@50m", name.replace("[3]", "[1]"))
+        assert f"`{example}`" in text
         assert channel_label(name) != name
     assert channel_label("TwrMz@42.5m") == "Tower torsion at 42.5 m"
 
@@ -256,7 +257,7 @@ def test_the_design_passes_only_if_every_criterion_is_judged_and_met(linear, stu
     found = fatigue_study(
         replace(linear, limits=limits), cases=study.loads.cases, settings=settings
     )
-    assert [row.result for row in found.criteria.values()] == 8 * ["passed"]
+    assert [row.result for row in found.criteria.values()] == 9 * ["passed"]
     assert found.verdict.result == "passed"
     offset, gap = found.criteria["Offset"], found.criteria["Air gap"]
     extremes = found.loads.statistics.select(["PtfmOffset", "RelElev1"]).maximum[2:].max(axis=0)
@@ -273,7 +274,7 @@ def test_the_design_passes_only_if_every_criterion_is_judged_and_met(linear, stu
     assert "offset" in unlimited.verdict.reason
     failure = Failure(replace(found.loads.cases[-1], name="yawed"), "unstable")
     wrong = replace(found, loads=replace(found.loads, failed=(failure,)))
-    assert [row.result for row in wrong.criteria.values()][2:7] == 5 * ["attention"]
+    assert [row.result for row in wrong.criteria.values()][2:8] == 6 * ["attention"]
     with pytest.raises(ModelError, match="heel limit is 0"):
         FatigueSettings(heel_limit=0.0)
 
@@ -288,7 +289,9 @@ def with_states(study, **changes):
     ("changes", "stated"), [({"hours": 0.5}, "1 h"), ({"turbulence": None}, "none in 2 load cases")]
 )
 def test_no_output_has_a_life_without_a_verdict(study, changes, stated, tmp_path, capsys):
-    wrong = with_states(study, **changes)
+    # The tower is made to yield, because its stress can pass without a lifetime.
+    weak = tuple(replace(station, strength=1e6) for station in study.stations)
+    wrong = replace(with_states(study, **changes), stations=weak)
     write_document(fatigue_document(wrong), tmp_path, figures=False)
     print_document(fatigue_document(wrong), details=True)
     book = str([list(sheet.values) for sheet in openpyxl.load_workbook(tmp_path / "loads.xlsx")])

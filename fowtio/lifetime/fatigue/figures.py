@@ -18,6 +18,7 @@ from fowtio.report.chart import (
     BLUE,
     DASHED,
     FULL,
+    HALF,
     INK,
     ORANGE,
     SKY,
@@ -33,7 +34,7 @@ from fowtio.report.chart import (
     single_panel,
 )
 from fowtio.report.drawing import Drawing
-from fowtio.report.quantities import channel_label, display_unit, panel_label
+from fowtio.report.quantities import channel_label, display_unit
 from fowtio.results.scene.drawing import draw_scene
 from fowtio.results.scene.of_model import model_scene
 from fowtio.results.tables import tower_moments
@@ -42,6 +43,7 @@ from model.mooring.channels import upper_tensions
 
 _WIND_SPEED = "Wind speed at the hub [m/s]"
 _HEIGHT = "Height above still water [m]"
+_TOWER_PANEL = 200  # pixels in height
 _OVER_WIND = (
     *("RotSpeed", "BldPitch1", "RtAeroFxh", "PtfmSurge", "PtfmPitch", "NcIMUTAxs"),
     *("OoPDefl1", "RootMyb1", "RootMxb1"),
@@ -57,19 +59,31 @@ def drawings(study: LifetimeLoads) -> Iterator[Drawing]:
         yield _damage_by_condition(study)
     if study.by_wind_speed and len(study.by_wind_speed.wind_speed) > 1:
         yield from _over_wind_speed(study, study.by_wind_speed)
-    if len(study.stations) > 1:
-        yield _along_tower(study)
-    if study.has_tower_damage:
-        yield _damage_around(study)
-    if study.has_verdict:
-        yield _load_spectra(study)
+    if len(study.stations) > 1 or study.has_tower_damage:
+        yield _tower(study)
     if study.has_verdict and study.lines:
         yield _damage_along(study.lines)
     if study.moorings is not None:
         yield watch_circle(study.moorings)
 
 
-def _along_tower(study: LifetimeLoads) -> Drawing:
+def _tower(study: LifetimeLoads) -> Drawing:
+    """Draw the results over the height of the tower, and around its weakest station."""
+    panels = _along_tower(study) if len(study.stations) > 1 else []
+    if study.has_tower_damage:
+        panels.append(_damage_around(study))
+    return Drawing(
+        name="tower",
+        group="fatigue",
+        title="Stress and fatigue of the tower",
+        caption="Stress and life are those of the worst point of each station, with the safety "
+        "factors. The walls are derived from mass and stiffness. Buckling, flanges and the further "
+        "stress concentration at a step in the wall are not checked.",
+        figure=Chart(panels=panels, columns=2),
+    )
+
+
+def _along_tower(study: LifetimeLoads) -> list[Panel]:
     """Draw wall thickness, stress utilisation and fatigue life over the height of the tower."""
     stations, settings = study.stations, study.settings
     height = np.array([station.height for station in stations])
@@ -81,7 +95,7 @@ def _along_tower(study: LifetimeLoads) -> Drawing:
         if limit is not None:
             ends = np.array([y.low, y.high])
             curves.append(Curve(x=np.full(2, limit), y=ends, colour=INK, width=1.2, label="Limit"))
-        return single_panel(title, curves, x, y, height=230)
+        return single_panel(title, curves, x, y, width=HALF, height=_TOWER_PANEL)
 
     wall = [1e3 * station.section.thickness for station in stations]
     stress = [station.stress_utilisation for station in stations]
@@ -94,38 +108,7 @@ def _along_tower(study: LifetimeLoads) -> Drawing:
         low, high = min(*lives, settings.years) / 2, 2 * max(*lives, settings.years)
         x = Axis(low=low, high=high, log=True, label="Fatigue life [years]")
         panels.append(panel(_HEIGHT, lives, x, settings.years))
-    return Drawing(
-        name="along_tower",
-        group="fatigue",
-        title="Stress and fatigue life along the tower",
-        caption="The worst point of each station, with the safety factors. Buckling, flanges and "
-        "the further stress concentration at a step in the wall are not checked.",
-        figure=Chart(panels=panels, columns=len(panels)),
-    )
-
-
-def _load_spectra(study: LifetimeLoads) -> Drawing:
-    """Draw the ranges of the main loads over the number of cycles that exceed them."""
-    matrices, statistics = study.markov_matrices, study.loads.statistics
-    lines = [line.line.channel for line in study.lines if line.line.channel in matrices]
-    names = [*study.loads.model.base_moment_channels, "YawBrMyp", "RootMyb1", "RootMxb1"]
-    names += sorted(lines, key=lambda name: matrices[name].range_edges[-1])[-1:]
-    panels = []
-    for name in filter(matrices.__contains__, names):
-        matrix = matrices[name]
-        unit, factor = display_unit(statistics.units[statistics.index(name)])
-        occurs = matrix.exceedance >= 1
-        curve = Curve(x=matrix.exceedance[occurs], y=factor * matrix.range_edges[:-1][occurs])
-        x = Axis(low=1.0, high=2 * max(matrix.exceedance[0], 10), log=True, label="Cycles")
-        panels.append(single_panel(f"{panel_label(name)}, range [{unit}]", [curve], x))
-    return Drawing(
-        name="load_spectra",
-        group="fatigue",
-        title="Load spectra",
-        caption=f"The range that a number of cycles exceed in {study.settings.years:g} years, "
-        "without safety factors. The workbook has further loads, and their Markov matrices.",
-        figure=Chart(panels=panels, columns=3),
-    )
+    return panels
 
 
 def _damage_along(lines: Sequence[LineFatigue]) -> Drawing:
@@ -253,17 +236,11 @@ def _over_wind_speed(study: LifetimeLoads, table: WindStatistics) -> Iterator[Dr
         )
 
 
-def _damage_around(study: LifetimeLoads) -> Drawing:
+def _damage_around(study: LifetimeLoads) -> Panel:
     """Draw the damage times the design fatigue factor around the weakest station of the tower."""
     angle = np.degrees([*study.angles, study.angles[0] + 2 * np.pi])
     damage = study.tower.total * study.settings.design_factor
     curve = Curve(x=angle, y=np.append(damage, damage[0]))
     x = Axis(low=-8.0, high=368.0, step=90.0, label="Angle from +x towards +y [deg]")
-    panel = single_panel(f"Utilisation in {study.tower.years:g} years", [curve], x, width=FULL)
-    return Drawing(
-        name="damage_around",
-        group="fatigue",
-        title=f"Damage around the tower, {study.weakest_station.label}",
-        caption="Damage times the design fatigue factor, which is the utilisation.",
-        figure=Chart(panels=[panel]),
-    )
+    title = f"Fatigue utilisation, {study.weakest_station.label}"
+    return single_panel(title, [curve], x, width=HALF, height=_TOWER_PANEL)

@@ -209,8 +209,8 @@ def _sections(
         Section("Extreme and contemporaneous loads", extremes and [_CONTEMPORANEOUS, *extremes]),
         Section("Simulated extremes", [sheets.get("Simulated extremes")]),
         Section("Power production", [_energy_sentence(study), *production]),
-        Section("Fatigue", [Figures(["design", "hindcast_damage", "load_spectra"])]),
-        Section("Tower", [Figures(["along_tower", "damage_around"]), sheets.get("Tower")]),
+        Section("Fatigue", [Figures(["design", "hindcast_damage"])]),
+        Section("Tower", [Figures(["tower"])]),
         Section("Elastic hull", [Figures(group="members"), sheets.get("Members")]),
         Section("Moorings", [*mooring_tables, Figures(["line_damage", "watch_circle"])]),
         Section(

@@ -174,13 +174,12 @@ def case_table(study: LifetimeLoads) -> Table:
         "Expected extreme [MN m:.2f]": statistics.largest[:, k] * MEGA,
     }
     if study.has_tower_damage:
-        cells["Damage [:.3e]"] = study.tower.by_case[:, study.worst]
+        base = study.stations[0].damage
+        cells["Damage at the weakest station [:.3e]"] = study.tower.by_case[:, study.worst]
+        cells["Damage [:.3e]"] = base.by_case[:, base.total.argmax()]
     note = f"Tower-base moment. {WORST_DIRECTION} {del_note(loads.settings)}"
     if study.has_tower_damage:
-        note += (
-            f" The damage is that of the weakest station ({study.weakest_station.label}), without"
-            " the design fatigue factor."
-        )
+        note += " The damages are without the design fatigue factor."
     if any(case.more_seas for case in cases):
         note += " Hs is that of all seas together; Tp and heading are those of the highest sea."
     if study.interpolation is not None:

@@ -88,10 +88,10 @@ def design_criteria(study: LifetimeLoads) -> Iterator[Criterion]:
         return doubt or _lower_bound(b for b in study.lower_bounds if channel in b.extremes)
 
     yield _tower_fatigue(study)
-    if study.has_tower_stress or not (study.members and study.members.tower):
-        yield _tower_stress(study, doubt_of(TOP_MOMENT), severe)
     if study.strengths:  # of the mooring lines
         yield _line_fatigue(study)
+    if study.has_tower_stress or not (study.members and study.members.tower):
+        yield _tower_stress(study, doubt_of(TOP_MOMENT), severe)
     if study.members is not None:
         # The loads of the lines and of the rotor pass through the members.
         of_members = doubt or _lower_bound(b for b in study.lower_bounds if b.extremes)
