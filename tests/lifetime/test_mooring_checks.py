@@ -65,7 +65,7 @@ def test_utilisation_and_verdict_follow_from_the_factors_and_the_mbl(model, stud
         own = fowtio.fatigue_study(model, cases=[SEVERE], settings=settings)
         row = own.criteria["Line tension"]
         assert own.moorings.intact[1].utilisation == pytest.approx(1 / factor)
-        assert (row.result, row.where, row.doubt) == (result, "line 2", "")
+        assert (row.result, row.where, row.doubt) == (result, "line 2, end B", "")
     assert own.design.extreme[0, own.design.channels.index("T[2]")] == pytest.approx(design)
     assert settings.source("uls_factors") == "given by the user"
     assert settings.source("als_factors").startswith("DNV-ST-0119")
@@ -100,7 +100,7 @@ def test_one_assumed_strength_prevents_a_pass(model, study):
     strengths = line_strengths(model.mooring, FatigueSettings(line_strength=(given,)))
     found = replace(study, moorings=replace(study.moorings, strengths=strengths))
     row = found.criteria["Line tension"]
-    assert (row.where, row.result, row.doubt) == ("line 2", "attention", "strength assumed")
+    assert (row.where, row.result, row.doubt) == ("line 2, end B", "attention", "strength assumed")
 
 
 def test_turbulence_as_a_fraction_allows_no_pass(model):

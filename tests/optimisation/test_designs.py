@@ -107,7 +107,7 @@ def test_the_search_equals_run_and_loads_on_the_exported_study(tmp_path, name, c
     }
     lifetime = fowtio.fatigue_study(exported, cases=study.cases[1:])
     dels = dict(zip(lifetime.design.channels, lifetime.design.equivalent_range, strict=True))
-    expected["damage"] = lifetime.tower.total.max()
+    expected["damage"] = lifetime.stations[0].damage.total.max()  # at the tower base
     expected["equivalent_moment"] = dels["TwrBsMxyt"]
     expected["equivalent_tension"] = max(v for n, v in dels.items() if n.startswith("T["))
     found = evaluate(model, designs, list(expected))

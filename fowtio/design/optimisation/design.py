@@ -205,7 +205,7 @@ class Design:
         return dict(zip(statistics.names, dels, strict=True))
 
     def damage(self) -> float:
-        """Return the fatigue damage at the worst point of the tower base, as `loads` does."""
+        """Return the fatigue damage at the worst point of the tower base, as `loads` gives it."""
         return float(base_station(self.loads, fatigue_settings(self.study)).damage.total.max())
 
     def energy_cost(self) -> float:
