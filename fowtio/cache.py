@@ -34,10 +34,13 @@ from model.values import fingerprint
 T = TypeVar("T")
 
 CACHE_VARIABLE, REUSE_VARIABLE = "FOWTIO_CACHE", "FOWTIO_REUSE"
-MAX_BYTES = 200e6  # of the stored values; about 400 closed-loop simulations
+SIZE_VARIABLE = "FOWTIO_CACHE_MB"
+MAX_BYTES = 200e6  # of the stored values, by default; about 400 closed-loop simulations
+_BETWEEN_CHECKS = 0.05  # of that limit; listing the folder takes longer than writing a value
 _PACKAGES = ("fowtio", "model")
 
 _in_memory: dict[str, dict[str, Any]] = defaultdict(dict)
+_unchecked_bytes: dict[Path, float] = {}  # by folder, written since its size was checked
 _suspended = ContextVar("suspended", default=False)
 
 
@@ -56,19 +59,22 @@ def without_reuse() -> Iterator[None]:
         _suspended.reset(token)
 
 
-def content_key(*inputs: object) -> str | None:
+def content_key(*inputs: object, labelled: bool = True) -> str | None:
     """Return the `input_key` of a value, or None if reuse is switched off."""
     switched_off = _suspended.get() or os.environ.get(REUSE_VARIABLE) == "0"
-    return None if switched_off else input_key(*inputs)
+    return None if switched_off else input_key(*inputs, labelled=labelled)
 
 
-def input_key(*inputs: object) -> str | None:
+def input_key(*inputs: object, labelled: bool = True) -> str | None:
     """Return the key of inputs and of fowtio's code.
 
     It is None if an input holds code of the user, such as a `Force`, whose changes are not seen.
+    A value that is not `labelled` holds numbers only. Its key omits the `source` of the inputs, so
+    that the copies of a deck share it.
     """
+    omitted = () if labelled else ("source",)
     try:
-        return fingerprint(_code_version(), inputs, packages=_PACKAGES).hex()[:32]
+        return fingerprint(_code_version(), inputs, packages=_PACKAGES, omitted=omitted).hex()[:32]
     except TypeError:
         return None
 
@@ -136,15 +142,32 @@ def _write(path: Path, value: object) -> None:
     structure = json.dumps(_encoded(value, arrays))
     stream = io.BytesIO()
     np.savez(stream, structure=structure.encode(), **arrays)
-    write_file(path, stream.getbuffer())
+    content = stream.getbuffer()
+    write_file(path, content)
 
-    files = {file.name: file.stat() for file in path.parent.glob("*.npz")}
+    # The first value that a process writes also starts a check.
+    limit = _size_limit()
+    _unchecked_bytes[path.parent] = _unchecked_bytes.get(path.parent, np.inf) + len(content)
+    if _unchecked_bytes[path.parent] > _BETWEEN_CHECKS * limit:
+        _unchecked_bytes[path.parent] = 0
+        _delete_oldest(path.parent, limit)
+
+
+def _size_limit() -> float:
+    """Return the bytes that the stored values may take; a variable that is no number is ignored."""
+    megabytes = os.environ.get(SIZE_VARIABLE, "")
+    return 1e6 * int(megabytes) if megabytes.isdecimal() else MAX_BYTES
+
+
+def _delete_oldest(folder: Path, limit: float) -> None:
+    with os.scandir(folder) as entries:
+        files = {entry.name: entry.stat() for entry in entries if entry.name.endswith(".npz")}
     newest_first = sorted(files, key=lambda name: -files[name].st_mtime)
     total_bytes = 0
     for name in newest_first:
         total_bytes += files[name].st_size
-        if total_bytes > MAX_BYTES:
-            remove_file(path.parent, name)
+        if total_bytes > limit:
+            remove_file(folder, name)
 
 
 def _encoded(value: object, arrays: dict[str, Any]) -> object:

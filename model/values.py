@@ -44,11 +44,13 @@ def differences(first: object, second: object, name: str = "") -> list[str]:
     return [] if np.array_equal(np.asarray(first), np.asarray(second)) else [name]
 
 
-def fingerprint(*values: object, packages: tuple[str, ...] | None = None) -> bytes:
+def fingerprint(
+    *values: object, packages: tuple[str, ...] | None = None, omitted: tuple[str, ...] = ()
+) -> bytes:
     """Return a key that is equal for equal contents, whatever the identity of the objects.
 
     With `packages`, only plain data and the dataclasses of these top-level packages are accepted.
-    Without them, any other object counts by its `repr`.
+    Without them, any other object counts by its `repr`. Fields with an `omitted` name do not count.
 
     Raises
     ------
@@ -68,7 +70,7 @@ def fingerprint(*values: object, packages: tuple[str, ...] | None = None) -> byt
                 add(item)
         elif is_dataclass(value) and (not packages or kind.__module__.split(".")[0] in packages):
             digest.update(kind.__name__.encode())
-            add([getattr(value, item.name) for item in fields(value)])
+            add([getattr(value, item.name) for item in fields(value) if item.name not in omitted])
         elif not packages or value is None or isinstance(value, _PLAIN) or _is_path(value):
             digest.update(f"{value!r},".encode())
         else:

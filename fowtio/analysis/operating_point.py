@@ -347,7 +347,11 @@ def _turbine_point(model: Model, case: LoadCase, settings: Settings) -> TurbineP
 
 
 def _key(
-    model: Model, operation: Operation, settings: Settings, without: Sequence[str] = ()
+    model: Model,
+    operation: Operation,
+    settings: Settings,
+    without: Sequence[str] = (),
+    labelled: bool = True,
 ) -> str | None:
     """Return a cache key of the arguments, ignoring the fields of the model named in `without`.
 
@@ -355,8 +359,9 @@ def _key(
     """
     if not is_aeroelastic(model, operation):
         return None
-    names = (item.name for item in fields(Model) if item.name not in ("source", *without))
-    return content_key([getattr(model, name) for name in names], operation, settings)
+    without = (*without, "source", "designed_hull")  # no result depends on these two
+    values = [getattr(model, item.name) for item in fields(Model) if item.name not in without]
+    return content_key(values, operation, settings, labelled=labelled)
 
 
 @contextmanager
@@ -378,7 +383,8 @@ def _operating_point(model: Model, case: LoadCase, settings: Settings) -> Operat
         with _as_model_error(model):
             (point,) = design_points([model], case, settings)
             _ = point.modes  # checks the static stability
-        object.__setattr__(point, "key", key)  # the dataclass is frozen
+        numbers_key = _key(model, case.operation, settings, labelled=False)
+        object.__setattr__(point, "key", numbers_key)  # the dataclass is frozen
         return point
 
     return memory_cached("operating point", key, compute, CACHED_POINTS)

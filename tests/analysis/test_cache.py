@@ -26,6 +26,7 @@ VALUE = {"a": (Harmonics(fundamental=1.0, orders=np.array([1]), amplitude=np.arr
 def folder(tmp_path, monkeypatch):
     monkeypatch.setenv(cache.CACHE_VARIABLE, str(tmp_path / "cache"))
     monkeypatch.delenv(cache.REUSE_VARIABLE, raising=False)
+    monkeypatch.delenv(cache.SIZE_VARIABLE, raising=False)
     cache.forget()
     return tmp_path / "cache" / "values"
 
@@ -53,6 +54,17 @@ def test_results_are_the_same_computed_kept_and_stored(oc4_folder, folder):
     (longer,) = solve_operating_points(model.with_value("mooring.length", 840.0), [case], SETTINGS)
     assert longer.key != point.key
     assert longer.mean_offset["surge"] > point.mean_offset["surge"]
+
+
+def test_a_copy_of_a_study_shares_its_simulations_but_names_its_own_files(tmp_path, folder):
+    stored = []
+    for name in ("first", "second"):
+        study, _ = fowtio.start_study(tmp_path / name)
+        model = fowtio.build(study.with_name("oc4_operating.fowt"))
+        (result,) = analyse(model, model.source.load_cases[-1:], SETTINGS).case_results
+        assert name in result.point.controlled.rotor.controller.source
+        stored.append(set(folder.iterdir()))
+    assert stored[0] == stored[1]
 
 
 def test_an_operating_point_is_released_without_the_garbage_collector(oc4_folder):

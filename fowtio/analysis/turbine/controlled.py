@@ -222,7 +222,7 @@ def _at_fixed_hub(
         mean_errors = (sample.means - signals.mean) / np.sqrt(len(sample.means) - 1)
         return identify(sample), signals.mean, signals.std, mean_errors, relative_std_error(sample)
 
-    key = content_key(in_wind, spectra, record_count, seed)
+    key = content_key(in_wind, spectra, record_count, seed, labelled=False)
     return disk_cached("fixed_hub", key, simulate, _WIND_CONDITIONS)
 
 

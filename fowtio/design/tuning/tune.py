@@ -21,7 +21,7 @@ from fowtio.analysis.turbine.controlled import ControlledTurbine
 from fowtio.design.tuning.load_cases import cases_to_cut_out, evenly_spread, pitching_cases
 from fowtio.errors import ModelError, require_type
 from fowtio.formats.openfast.discon import has_floating_feedback
-from fowtio.progress import Progress, entry_point, log
+from fowtio.progress import Progress, ProgressBar, entry_point, log, prefixed
 from model.blocks import Block
 from model.describe import brief_repr
 from model.loads.fatigue import STEEL_EXPONENT
@@ -337,6 +337,8 @@ def _search(evaluator: _Evaluator, limits: Tuning, critical: Sequence[LoadCase])
     omega = evaluator.generic.usual_frequency(corner)
     first_decay = evaluator.generic.usual_damping(omega) * omega
     least_decay = _LEAST_DECAY * evaluator.generic.natural_decay
+    # The check of the best trial takes about as long as one more trial.
+    bar = ProgressBar("tuning, %d of at most %d steps", 0, _TRIALS + 1)
 
     @cache
     def outcome(*changes: float) -> np.ndarray:
@@ -358,8 +360,9 @@ def _search(evaluator: _Evaluator, limits: Tuning, critical: Sequence[LoadCase])
             feedback=float(1 + feedback_change) * evaluator.usual_feedback,
             corner=float(corner * np.exp(log_corner)),
         )
-        log.info(f"tuning: trial {len(trials) + 1} of at most {_TRIALS}")
-        with suppress(ModelError):  # very unstable gains have no solution
+        progress = str(bar)
+        bar.done += 1
+        with prefixed(progress), suppress(ModelError):  # very unstable gains have no solution
             trial = _with_responses(evaluator.trial(targets), critical)
             if np.isfinite(trial.overspeed):
                 trials.append(trial)
