@@ -9,6 +9,7 @@ from fowtio.design.floater.from_hull import NewStudy as NewStudy
 from fowtio.design.floater.from_hull import new_study as new_study
 from fowtio.design.optimisation.run import OptimisationResult as OptimisationResult
 from fowtio.design.optimisation.run import optimise_study as optimise_study
+from fowtio.design.sweep import sweep as sweep
 from fowtio.design.tuning.tune import Tuning as Tuning
 from fowtio.design.tuning.tune import tune as tune
 from fowtio.errors import FowtioError as FowtioError
@@ -43,7 +44,6 @@ from fowtio.results.study_results import StudyResults as StudyResults
 from fowtio.results.study_results import analyse as analyse
 from fowtio.results.study_results import build as build
 from fowtio.results.study_results import run_study as run_study
-from fowtio.results.sweep import sweep as sweep
 from fowtio.simulation.simulate import simulate as simulate
 from fowtio.study.building.farm import build_farm as build_farm
 from fowtio.study.optimisation import OptimisationStudy as OptimisationStudy
@@ -66,5 +66,6 @@ from model.dynamics.settings import Settings as Settings
 from model.environment.current import Current as Current
 from model.environment.sea import SeaState as SeaState
 from model.turbine.aero.aerodynamics import Parked as Parked
+from model.turbine.structure.tube import TowerTube as TowerTube
 
 __version__: str

@@ -22,7 +22,7 @@ from model.environment.current import Current
 from model.hull.elastic import ElasticHull
 from model.hull.loads import HullLoads
 from model.hull.tower import base_moments
-from model.hydro.coefficients import LOW_FREQUENCY, HydroCoefficients
+from model.hydro.coefficients import LOW_FREQUENCY, HydroCoefficients, infinite_added_mass
 from model.hydro.drag.elements import DragMembers, no_drag
 from model.hydro.drag.linearisation import DRAG_MODELS
 from model.hydro.drag.surface import SurfaceDrag
@@ -30,8 +30,10 @@ from model.hydro.evidence import buoyancy_force, weight_of
 from model.hydro.member_qtf import DriftMembers
 from model.hydro.qtf import QTF
 from model.loads.sections import ExtraOutputs
-from model.mooring.system import MooringSystem
+from model.mooring.system import MooringSystem, mooring_state
 from model.reuse import cached_property, read_only
+from model.sizing.floater import reballasted
+from model.sizing.hull import Hull
 from model.turbine.aero.aerodynamics import Aerodynamics, Parked
 from model.turbine.aero.performance import RotorTable
 from model.turbine.control.controller import RotorController, rosco_gains
@@ -41,6 +43,8 @@ from model.turbine.structure.dampers import Damper
 from model.turbine.structure.elastic_base import BaseModes, TowerBase
 from model.turbine.structure.matrices import structural_matrices
 from model.turbine.structure.tower import TOWER_MODES, Tower
+from model.turbine.structure.tower_fe import tower_on_floater
+from model.turbine.structure.tube import TowerTube, material_of, tube_of, with_tube
 from model.turbine.structure.turbine import (
     Drivetrain,
     Rotor,
@@ -57,6 +61,7 @@ if TYPE_CHECKING:  # the analysis only passes the source on
 NAME_ELASTODYN = "name ElastoDyn's input file (EDFile) or a Deck in the study"
 WIND_SPECTRA = ("kaimal", "von_karman", "api")
 ALL_DOFS = ("all",)
+TUBE_VALUES = ("tower.diameter", "tower.wall")
 
 
 class TurbineModel(Protocol):
@@ -182,6 +187,8 @@ class Model:
         Physical options. Numerical options belong to `Settings`.
     forces : tuple of Force
         Additional forces written by the user.
+    designed_hull : Hull or None
+        If given, its ballast makes up for another `tower_tube`, so that draft and trim remain.
     source : Source or None
         None for a model that was written in Python.
 
@@ -231,6 +238,7 @@ class Model:
     upflow: float = 0.0
     options: ModelOptions = field(default_factory=ModelOptions)
     forces: tuple[Force, ...] = ()
+    designed_hull: Hull | None = None
     source: Source | None = None
 
     def __repr__(self) -> str:
@@ -333,7 +341,9 @@ class Model:
         Parameters
         ----------
         name : str
-            Attribute names and indices, joined by dots, or one of the `gains`.
+            Attribute names and indices, joined by dots, or one of the `gains`. "tower.diameter" and
+            "tower.wall" are those of the `tower_tube`, and "tower" also takes a `TowerTube`. Mass,
+            stiffness, mode shapes and the ballast of a `designed_hull` then follow.
         value : object
             In SI units. A number that replaces an array applies to all of its elements.
 
@@ -342,7 +352,55 @@ class Model:
         >>> model.with_value("mooring.length", 840.0)  # all lines
         >>> model.with_value("mooring.length.1", 840.0)  # the second line
         """
+        if name == "tower" and isinstance(value, TowerTube):
+            return self._with_tube(value.refined())
         return self._changed(name, lambda old: value)
+
+    def value(self, name: str) -> Any:
+        """Return the value with a name that `with_value` takes; None if there is none."""
+        if name.startswith(TUBE_VALUES):
+            return element(self.tower_tube, name.removeprefix("tower."))
+        return self.gains.get(name, element(self, name))
+
+    @property
+    def tower_tube(self) -> TowerTube:
+        """The tube with the mass and stiffness of the tower, and with the study's TowerBsTube."""
+        base = self.source.study.parts.tower_tube if self.source else None
+        if self.tower.material or base is None or self.source is None:
+            return tube_of(self.tower)
+        return tube_of(self.tower, material_of(self.source.original.tower, *base))
+
+    def _with_tube(self, tube: TowerTube, *, same_outline: bool = False) -> Model:
+        """Return a copy whose tower is a tube; one of the `same_outline` keeps its wind loads."""
+        if self.equivalent_structure or self.tower_in_subdyn:
+            raise ModelError("a tower from diameter and wall needs the whole tower in ElastoDyn")
+        if any(damper.part == "tower" for damper in self.dampers):
+            raise ModelError("a tower with a tuned mass damper cannot be replaced; change the deck")
+        tower, platform = with_tube(self.tower, tube), self.platform
+        if self.designed_hull is not None:
+            load = tower.mass - self.tower.mass
+            try:
+                platform = reballasted(self.designed_hull, platform, load, self.reference_point[:2])
+            except ValueError as error:
+                raise ModelError(f"with a tower of {tower.mass / 1e3:.0f} t, {error}") from None
+        structure = replace(self.structure, tower=tower, platform=platform)
+        tower = tower_on_floater(
+            structure, infinite_added_mass(self.hydro), self._support_stiffness
+        )
+        aerodynamics = self.aerodynamics
+        if aerodynamics is not None and not same_outline:
+            aerodynamics = aerodynamics.on_tower(self.tower, tower, tube)
+        return replace(self, tower=tower, platform=platform, aerodynamics=aerodynamics)
+
+    @property
+    def _support_stiffness(self) -> NDArray | None:
+        """The stiffness (6, 6) of buoyancy and moorings at rest; None for a fixed platform."""
+        if self.dofs != ALL_DOFS and not {"surge", "pitch"} & set(self.dofs):
+            return None
+        stiffness = np.array(self.hydro.hydrostatic_stiffness)
+        if self.mooring is not None:
+            stiffness += mooring_state(self.mooring, np.zeros(6)).stiffness
+        return stiffness + (self.additional.stiffness if self.additional else 0.0)
 
     def scaled(self, name: str, factor: ArrayLike) -> Model:
         """Return a copy with one value, named as in `with_value`, multiplied by a factor.
@@ -404,6 +462,9 @@ class Model:
         if name.startswith("source."):
             raise ModelError(f"cannot change {name}: no result depends on the source of a model")
         try:
+            if name.startswith(TUBE_VALUES):
+                tube = changed(self.tower_tube, name.removeprefix("tower."), change)
+                return self._with_tube(tube, same_outline=name.startswith("tower.wall"))
             return changed(self, name, change)
         except (TypeError, ValueError) as error:
             may_be_gain = self.gains and not hasattr(self, name.partition(".")[0])

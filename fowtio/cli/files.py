@@ -64,6 +64,7 @@ def _reader_options(arguments: dict[str, Any]) -> dict[str, Any]:
         "init hulls --example-hulls",
         "init spar --hull hulls/spar.toml --depth 320",
         "init semi --hull hulls/semi_pontoons.toml --turbine iea15mw --site sardinia",
+        "init own --hull hulls/members.toml --turbine main.fst",
     )
 )
 @presented
@@ -87,11 +88,15 @@ def init(
     generic_controller: Annotated[
         bool, typer.Option("--generic-controller", help="with --deck: replace its controller")
     ] = False,
-    hull: Annotated[Path | None, option("hull file (.toml): write a study of this hull")] = None,
+    hull: Annotated[
+        Path | None, option("hull file (.toml) or windIO file (.yaml): write a study of this hull")
+    ] = None,
     example_hulls: Annotated[
-        bool, typer.Option("--example-hulls", help="write a hull file of each family, and no study")
+        bool, typer.Option("--example-hulls", help="write a hull file of each kind, and no study")
     ] = False,
-    turbine: Annotated[str, option("on the hull: nrel5mw, dtu10mw, iea15mw, iea22mw")] = "nrel5mw",
+    turbine: Annotated[
+        str, option("on the hull: a deck (.fst), or nrel5mw, dtu10mw, iea15mw, iea22mw")
+    ] = "nrel5mw",
     depth: Annotated[
         float | None, option("water depth [m]; default: of the site, else the hull file")
     ] = None,
@@ -114,8 +119,9 @@ def init(
     The study is that of your own deck (--deck), of single files without a deck (--files), of the
     OC4 semisubmersible, or of another reference platform (--study).
 
-    From the dimensions of a hull (--hull), the command determines ballast, mooring, hydrodynamic
-    coefficients and cost, tunes the controller, and writes the study with an OpenFAST deck.
+    From the members or the dimensions of a hull (--hull), the command determines ballast, mooring,
+    hydrodynamic coefficients and cost, tunes the controller, and writes the study with an OpenFAST
+    deck. The tuning takes several minutes, and shows the time that is left.
     """
     from fowtio.design.floater.examples import start_study
     from fowtio.design.floater.from_hull import new_study

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable
+from contextlib import nullcontext, suppress
 from pathlib import Path
 from typing import Any
 
 from fowtio.alerts import with_count
-from fowtio.errors import FormatError
+from fowtio.errors import FormatError, ModelError
 from fowtio.formats.format import Inspection
 from fowtio.formats.registry import inspect
 from fowtio.formats.text import read_lines
@@ -57,6 +58,8 @@ def _kind(path: Path) -> tuple[str, Callable[[Path], Contents]] | None:
     if not path.is_file():
         return None
     suffix = path.suffix.lower()
+    if suffix in (".yaml", ".yml"):
+        return "windIO file", _hull
     if suffix in (".toml", *_MESHES):
         return "hull file" if suffix == ".toml" else "panel mesh", _hull
     kinds = {
@@ -164,6 +167,16 @@ def _hull(path: Path) -> Contents:
         if is_plan:
             plan = read_plan(path)
             return [("contents", f"plan of a coefficient database, {type(plan).__name__}")]
-    hull = read_hull(path)
-    panels = sum(len(mesh.part) for mesh in hull_meshes(hull))
-    return [("title", hull.title), ("kind", hull.kind), ("panels", f"{panels} of the solved part")]
+    file = read_hull(path)
+    rows = [("title", file.title), ("kind", file.kind)]
+    if hull := file.hull:
+        rows += [
+            ("displaced volume", f"{hull.volume:.5g} m3"),
+            ("waterplane area", f"{hull.waterplane[3, 3]:.5g} m2"),
+            ("mass without ballast", f"{hull.steel_mass / 1e3:.5g} t"),
+        ]
+    # The braces of a family are meshed only with the extra "hull".
+    with suppress(ModelError) if hull else nullcontext():
+        panels = sum(len(mesh.part) for mesh in hull_meshes(file))
+        rows.append(("panels", f"{panels} of the solved part"))
+    return rows + [("note", note) for note in file.notes]

@@ -36,13 +36,19 @@ def write_version_5(deck: Deck, folder: Path) -> Path:
     Files that OpenFAST 5 can read stay where they are. AeroDyn 14 and SubDyn are not converted.
     """
     main = read_input(deck.path, PRIMARY)
-    path = main.optional_file("AeroFile")
-    aerodyn = None if path is None else read_input(path)
-    values = _solver(main) | _environment(deck, main, aerodyn)
-    values |= _turbine_files(deck, main, aerodyn, folder) | _floater_files(deck, main, folder)
+    values = turbine_in_version_5(deck, folder) | _floater_files(deck, main, folder)
     # The bundled oc4.fst is only the template; it takes the deck's values, with adapted paths.
     write_moved(filled(form("oc4.fst"), main, values), deck.path, folder, "main.fst")
     return folder / "main.fst"
+
+
+def turbine_in_version_5(deck: Deck, folder: Path) -> dict[str, str]:
+    """Convert the modules of a deck's turbine, and return the new inputs of its main file."""
+    main = read_input(deck.path, PRIMARY)
+    path = main.optional_file("AeroFile")
+    aerodyn = None if path is None else read_input(path)
+    values = _solver(main) | _environment(deck, main, aerodyn)
+    return values | _turbine_files(deck, main, aerodyn, folder)
 
 
 def _solver(main: InputFile) -> dict[str, str]:

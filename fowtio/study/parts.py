@@ -16,6 +16,7 @@ from fowtio.study.schemas.schema import Contents, TableSchema, Value, entries, e
 from model.conventions import PLATFORM_DOFS
 from model.hydro.strip.members import FaceDrag, Joint, Members, StripMember
 from model.turbine.control.schedule import TORQUE_LAWS, RotorSchedule
+from model.turbine.structure.tube import STEEL_MODULUS, TOWER_DENSITY, TowerTube
 
 
 def vector(size: int, unit: str) -> Kind:
@@ -179,6 +180,7 @@ class Parts:
     generic_controller: bool = entry(
         "GenericController", FLAG, "derive a controller from RotorPower and RatedSpeed", False
     )
+    tower: TowerTube | None = None
     members: Members | None = None
     coefficients: tuple[Coefficient, ...] = ()
 
@@ -188,7 +190,7 @@ class Parts:
 
         TowerBsTube is left out, because only the fatigue assessment uses it.
         """
-        items: list[Value | TableSchema] = [*entries(Parts), MEMBERS]
+        items: list[Value | TableSchema] = [*entries(Parts), MEMBERS, _TOWER_STATIONS]
         if any(c.value is not None for c in self.coefficients):
             items.append(COEFFICIENTS)
         values = {label(i): getattr(self, i.key) for i in items if i.key != "tower_tube"}
@@ -256,6 +258,43 @@ def _add_joint(joints: list[Joint], joint: Joint) -> None:
         governing = max(other, joint, key=lambda j: j.drag)
         joint = replace(governing, ends=other.ends + joint.ends)
     joints.append(joint)
+
+
+_TOWER_STATIONS = TableSchema(
+    "NTowerSt",
+    "tower",
+    "TOWER",
+    (
+        Value("Elevation", "height", number("m"), "above still water, ascending; a step twice"),
+        Value("OuterDiameter", "diameter", LENGTH, "outer diameter"),
+        Value("Wall", "wall", LENGTH, "wall thickness"),
+    ),
+)
+TOWER = (
+    Value(
+        "TowerDensity", "tower_density", _DENSITY, "with flanges, bolts and paint", TOWER_DENSITY
+    ),
+    Value("TowerModulus", "tower_modulus", number("Pa", above=0), "Young's modulus", STEEL_MODULUS),
+    _TOWER_STATIONS,
+)
+"""A tower from its diameter and wall, which replaces that of ElastoDyn."""
+
+
+def read_tower(contents: Contents) -> TowerTube | None:
+    """Return the tube of table TOWER, or None if it has no rows; note problems in `contents`."""
+    if not contents["tower"] or not contents.is_valid("tower"):
+        return None
+    if contents["tower_tube"] is not None:
+        contents.problem("tower_tube", "TowerBsTube and table TOWER both give the base; remove one")
+    height, diameter, wall = (
+        np.array([row[key] for row in contents["tower"]]) for key in ("height", "diameter", "wall")
+    )
+    material = {"density": contents["tower_density"], "modulus": contents["tower_modulus"]}
+    try:
+        return TowerTube(height=height, diameter=diameter, wall=wall, **material)
+    except ValueError as error:
+        contents.problem("tower", f"table TOWER: {error}")
+        return None
 
 
 _ANGLE, _SHAPE = number("deg", minimum=-30, maximum=30), vector(5, "")

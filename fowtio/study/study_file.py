@@ -30,11 +30,13 @@ from fowtio.study.parts import (
     MATRIX,
     MEMBERS,
     ROTOR,
+    TOWER,
     Coefficient,
     Parts,
     RotorEntry,
     read_geometry,
     read_members,
+    read_tower,
     rotor_entry,
 )
 from fowtio.study.references import (
@@ -380,6 +382,9 @@ class Study:
         "hull file or mesh (GDF, Nemoh, STL), for the drawings and for HullModes",
         None,
     )
+    reballast: bool = entry(
+        "Reballast", FLAG, "the ballast of the HullFile makes up for another tower", False
+    )
     thrust_table: Path | None = entry(
         "ThrustTable", FILE, "rotor performance table for the thrust in turbulence", None
     )
@@ -559,6 +564,7 @@ STUDY_FILE = Schema(
         "MODEL": entries(Study) + ROTOR,
         "PLATFORM AND MOORING": entries(Parts),
         "COEFFICIENT FILE": _HYDRO + _HYDRO_TERMS,
+        "TOWER": TOWER,
         "DRAG MEMBERS": (MEMBERS,),
         "DAMPING AND DRAG COEFFICIENTS": (COEFFICIENTS,),
         "LINEARISATIONS": (_LINEARISATIONS,),
@@ -629,6 +635,7 @@ def load(path: str | Path) -> Study:
     if (centre := contents["centre_of_buoyancy"]) is not None and len(centre) != 2:
         text = f'HydroCOB has {len(centre)} values; expected two, as "x y"'
         contents.problem("centre_of_buoyancy", text)
+    tower = read_tower(contents)
     _check_sources(contents, rotor)
     contents.raise_problems()
 
@@ -637,7 +644,7 @@ def load(path: str | Path) -> Study:
         Study,
         path=path,
         title=contents.title,
-        parts=contents.make(Parts, members=members, coefficients=coefficients),
+        parts=contents.make(Parts, members=members, coefficients=coefficients, tower=tower),
         geometry=geometry,
         hydro_options=hydro_options,
         centre_of_buoyancy=contents["centre_of_buoyancy"],
@@ -665,6 +672,8 @@ def _check_sources(contents: Contents, rotor: RotorEntry | None) -> None:
     if contents["members_file"] and (contents["deck"] or contents["members"]):
         text = "MembersFile excludes Deck and table DRAG MEMBERS, which give members too"
         contents.problem("members_file", text)
+    if contents["reballast"] and not contents["hull"] and contents.is_valid("hull"):
+        contents.problem("reballast", "Reballast needs the HullFile from which the study was made")
     if contents["aerodyn"] and contents["deck"]:
         text = "Deck and AeroFile both give the blades; name the file in the deck instead"
         contents.problem("aerodyn", text)

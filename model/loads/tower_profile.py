@@ -18,9 +18,8 @@ from model.loads.fatigue import TubeSection
 from model.loads.resultants import components
 from model.loads.statistics import Statistics
 from model.turbine.structure.tower import Tower
+from model.turbine.structure.tube import material_of, tube_dimensions, tube_of
 
-STEEL_MODULUS = 210e9  # Pa
-TOWER_DENSITY = 8500.0  # kg/m³, with paint and bolts, as in the towers of NREL and DTU
 # Of the length. They crowd towards the top, where the moment is small and changes its cause.
 _INNER_SECTIONS = (0.4, 0.7, 0.9)
 _WIDEST_GAP = 0.125  # of the length, between two evaluated stations
@@ -46,18 +45,16 @@ def evaluated_stations(tower: Tower) -> np.ndarray:
 def equal_tube(tower: Tower, station: float = 0.0, base: TubeSection | None = None) -> TubeSection:
     """Return the tube with the mass and fore-aft stiffness of a tower at a fraction of its length.
 
-    Its material is steel. If the tube at the `base` is known, the material has the density and the
-    modulus that make this tube equal to the tower there.
+    Its material is that of the tower, or else steel. If the tube at the `base` is known, the
+    material has the density and the modulus that make this tube equal to the tower there.
     """
     if base is not None and station == 0:
         return base
-    density = tower.mass_density[0] / base.area if base else TOWER_DENSITY
-    modulus = tower.stiffness_fa[0] / base.second_moment if base else STEEL_MODULUS
-    area = np.interp(station, tower.station, tower.mass_density) / density
-    second_moment = np.interp(station, tower.station, tower.stiffness_fa) / modulus
-    middle = 2 * float(np.sqrt(2 * second_moment / area))  # the diameter of a thin wall
-    wall = min(float(area / (np.pi * middle)), middle)  # at most a solid bar
-    return TubeSection(diameter=middle + wall, thickness=wall)
+    tube = tube_of(tower, material_of(tower, base.diameter, base.thickness) if base else None)
+    area = np.interp(station, tower.station, tower.mass_density) / tube.density
+    second_moment = np.interp(station, tower.station, tower.stiffness_fa) / tube.modulus
+    diameter, wall = tube_dimensions(area, second_moment)
+    return TubeSection(diameter=float(diameter), thickness=float(wall))
 
 
 def interpolated_loads(known: np.ndarray, loads: np.ndarray, wanted: np.ndarray) -> np.ndarray:

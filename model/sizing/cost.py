@@ -143,6 +143,7 @@ def cost_items(
     lines: Mapping[str, float],
     anchor_mass: float,
     *,
+    water_ballast: float = 0.0,
     anchor: str = "drag",
     prices: Prices | None = None,
     layout: PlateLayout | None = None,
@@ -152,9 +153,11 @@ def cost_items(
     Parameters
     ----------
     plating : sequence of Plating
-        The steel surfaces of the hull.
+        The walls of the hull. Those of concrete are priced by their material alone.
     ballast, anchor_mass : float
         Total masses [kg].
+    water_ballast : float
+        The part of the ballast that is water, and costs nothing [kg]. The rest is concrete.
     lines : mapping
         Total mass [kg] of "chain", "wire" or "polyester".
     anchor : {"drag", "suction pile"}
@@ -182,11 +185,17 @@ def cost_items(
     if anchor not in anchors:
         raise ValueError(f"unknown anchor {anchor!r}; use one of {', '.join(anchors)}")
 
+    steel = [p for p in plating if not p.is_concrete]
+    bulk_materials = (
+        ("Concrete of the hull", sum(p.mass for p in plating if p.is_concrete), prices.concrete),
+        ("Concrete ballast", ballast - water_ballast, prices.concrete),
+        ("Sea water ballast", water_ballast, 0.0),
+    )
     rows = (
-        ("Steel of the hull", sum(p.mass for p in plating), "kg", prices.steel),
-        ("Concrete ballast", ballast, "kg", prices.concrete),
-        ("Welding", weld_times(plating, layout).hours, "h", prices.labour),
-        ("Paint", sum(p.area for p in plating), "m2", prices.paint),
+        ("Steel of the hull", sum(p.mass for p in steel), "kg", prices.steel),
+        *((name, mass, "kg", price) for name, mass, price in bulk_materials if mass > 1e-3),
+        ("Welding", weld_times(steel, layout).hours, "h", prices.labour),
+        ("Paint", sum(p.area for p in steel), "m2", prices.paint),
         *((f"Mooring lines ({line})", mass, "kg", materials[line]) for line, mass in lines.items()),
         (f"Anchors ({anchor})", anchor_mass, "kg", anchors[anchor]),
     )
@@ -220,7 +229,7 @@ def floater_cost(
     floater : MooredHull
         The ballasted hull with its moorings.
     sections : sequence of LineSection
-        The sections of one leg, from the anchor to the fairlead.
+        The sections of one leg, from the anchor to the fairlead, or those of all lines.
     line_kind : {"chain", "wire", "tendon", "taut", "semi_taut"}
         The kind of mooring system.
     loaded : MooringState
@@ -254,6 +263,7 @@ def floater_cost(
         floater.ballast_mass,
         by_material,
         floater.anchored.sum() * float(anchor_mass),
+        water_ballast=floater.ballast.water_mass,
         anchor=anchor,
         prices=prices,
         layout=layout,

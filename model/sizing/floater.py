@@ -12,12 +12,18 @@ import numpy as np
 from model.conventions import weight_stiffness
 from model.dynamics.rigid_body import RigidBody
 from model.mooring.system import MooringState, MooringSystem, mooring_state
-from model.sizing.hull import Hull
+from model.sizing.hull import Ballast, Hull
+
+_TRIM_TOLERANCE = 0.02  # m by which the centre of mass may lie beside where it should
+_TENDON_SLOPE = 0.2  # span over height; a steeper line is a tendon
 
 
 @dataclass(frozen=True, kw_only=True)
 class TurbineMass:
-    """Mass [kg] of tower, nacelle and rotor; z (`height`) and x (`forward`) of its centre [m]."""
+    """Mass [kg] of tower, nacelle and rotor, with its centre [m].
+
+    The centre lies at a `height` above still water, and `forward` of the tower axis along x.
+    """
 
     mass: float
     height: float
@@ -34,8 +40,6 @@ class MooredHull:
         The mooring lines at zero offset.
     body : RigidBody
         Steel and ballast, without the turbine.
-    ballast_mass, ballast_level : float
-        Mass [kg], and elevation of its surface [m].
     metacentric_height : float
         With the turbine, about the weaker horizontal axis [m].
     """
@@ -44,9 +48,19 @@ class MooredHull:
     mooring: MooringSystem
     at_rest: MooringState
     body: RigidBody
-    ballast_mass: float
-    ballast_level: float
+    ballast: Ballast
     metacentric_height: float
+
+    @property
+    def ballast_mass(self) -> float:
+        """Mass of all ballast [kg]."""
+        return sum(tank.mass for tank in self.ballast.tanks)
+
+    @property
+    def ballast_level(self) -> float:
+        """Elevation of the highest surface of any ballast [m]."""
+        filled = [tank.level for tank in self.ballast.tanks if tank.mass]
+        return max(filled, default=-self.hull.draft)
 
     @property
     def mooring_pull(self) -> float:
@@ -77,32 +91,28 @@ def float_hull(hull: Hull, turbine: TurbineMass, mooring: MooringSystem) -> Moor
     Raises
     ------
     ValueError
-        If the hull is too heavy, the ballast does not fit, or a hull without tendons is unstable.
+        If the hull is too heavy, the ballast does not fit or cannot trim it, or a hull without
+        tendons is unstable.
     """
-    # The buoyancy carries the platform, the turbine and the downward pull of the lines.
+    # The buoyancy carries the platform, the turbine and the downward pull of the lines. The same
+    # balance holds for the first moments ∫ x dm and ∫ y dm.
     rest = mooring_state(mooring, np.zeros(6))
-    mass = mooring.density * hull.volume - turbine.mass + float(rest.force[2]) / mooring.gravity
-    ballast_mass = mass - hull.steel_mass
-    if ballast_mass < 0:
-        raise ValueError(
-            f"steel and turbine exceed the displacement by {-ballast_mass / 1000.0:.0f} t; use a"
-            " larger draft, larger columns or thinner walls"
-        )
+    displaced = mooring.density * hull.volume
+    _, _, lift, roll_moment, pitch_moment, _ = rest.force / mooring.gravity
+    mass = displaced - turbine.mass + float(lift)
+    tower_axis = np.zeros(2) if hull.tower_base is None else hull.tower_base[:2]
+    moment = displaced * hull.centre_of_buoyancy[:2] + [-pitch_moment, roll_moment]
+    moment -= turbine.mass * (tower_axis + [turbine.forward, 0.0])
+    body, ballast, untrimmed = _ballasted(hull, mass, moment)
+    _require_trim(untrimmed, turbine.mass * abs(turbine.forward) + _TRIM_TOLERANCE * mass, ballast)
 
-    # The moments are ∫ p pᵀ dm with p = (x, y, z, 1). Their last column holds the first moments,
-    # and the parallel-axis theorem moves the second moments to the centre of mass.
-    level, ballast = hull.ballast(ballast_mass)
-    moments = hull.steel.sum(axis=0) + ballast
-    centre = moments[:3, 3] / mass
-    second_moments = moments[:3, :3] - mass * np.outer(centre, centre)
-    centre[0] -= turbine.mass * turbine.forward / mass  # trims the turbine's overhang
-
-    # GM = z_B + I / V - z_G, with the smaller principal moment I of the waterplane.
-    weakest = np.linalg.eigvalsh(hull.waterplane[:2, :2])[0]
-    metacentre = hull.centre_of_buoyancy[2] + weakest / hull.volume
-    centre_of_gravity = (mass * centre[2] + turbine.mass * turbine.height) / (mass + turbine.mass)
-    height = metacentre - centre_of_gravity
-    if height <= 0 and hull.family != "tlp":
+    # GM = z_B + I / V - z_G, with the smaller central principal moment I of the waterplane.
+    area, first_moments = hull.waterplane[3, 3], hull.waterplane[3, :2]
+    central = hull.waterplane[:2, :2] - np.outer(first_moments, first_moments) / area
+    metacentre = hull.centre_of_buoyancy[2] + np.linalg.eigvalsh(central)[0] / hull.volume
+    weight_moment = mass * body.centre[2] + turbine.mass * turbine.height
+    height = metacentre - weight_moment / (mass + turbine.mass)
+    if height <= 0 and not has_tendons(mooring):
         raise ValueError(
             f"the platform would capsize, its metacentric height with the turbine is {height:.2f} "
             "m; take a wider hull, denser ballast or more draft"
@@ -111,10 +121,85 @@ def float_hull(hull: Hull, turbine: TurbineMass, mooring: MooringSystem) -> Moor
         hull=hull,
         mooring=mooring,
         at_rest=rest,
-        body=RigidBody(
-            mass=mass, centre=centre, inertia=np.trace(second_moments) * np.eye(3) - second_moments
-        ),
-        ballast_mass=ballast_mass,
-        ballast_level=level,
+        body=body,
+        ballast=ballast,
         metacentric_height=float(height),
+    )
+
+
+def has_tendons(mooring: MooringSystem) -> bool:
+    """Return whether all lines are steep and stretched, as on a tension-leg platform."""
+    chord = mooring.position[mooring.end_b] - mooring.position[mooring.end_a]
+    is_steep = np.hypot(*chord[:, :2].T) < _TENDON_SLOPE * np.abs(chord[:, 2])
+    return bool((is_steep & (mooring.length < np.linalg.norm(chord, axis=1))).all())
+
+
+def reballasted(hull: Hull, platform: RigidBody, load: float, axis: np.ndarray) -> RigidBody:
+    """Return a platform with the ballast that keeps its draft and trim under a further load.
+
+    The `load` is a mass [kg] on the vertical `axis` (2,) [m]. Only the change is taken from the
+    `hull`, so that the platform keeps a centre of mass and an inertia that were given.
+
+    Raises
+    ------
+    ValueError
+        If the ballast cannot make up for the load.
+    """
+    moment = platform.mass * platform.centre[:2]
+    before, _, untrimmed = _ballasted(hull, platform.mass, moment)
+    after, ballast, remaining = _ballasted(hull, platform.mass - load, moment - load * axis)
+    _require_trim(remaining, np.hypot(*untrimmed) + _TRIM_TOLERANCE * platform.mass, ballast)
+    return RigidBody(
+        mass=after.mass,
+        centre=platform.centre + after.centre - before.centre,
+        inertia=platform.inertia + after.inertia - before.inertia,
+    )
+
+
+def _ballasted(
+    hull: Hull, mass: float, moment: np.ndarray
+) -> tuple[RigidBody, Ballast, np.ndarray]:
+    """Return the platform of a mass [kg] with the first moments (2,) [kg m], and its ballast.
+
+    The third result is the part (2,) of the moments that the tanks cannot give. The platform has it
+    nevertheless, as if its ballast were stowed off centre.
+    """
+    # The moments are ∫ p pᵀ dm with p = (x, y, z, 1). Their last row holds the first moments, and
+    # the parallel-axis theorem moves the second moments to the centre of mass.
+    lightship = hull.lightship
+    if mass < lightship[3, 3]:
+        raise ValueError(
+            "the floater sinks: steel and turbine exceed the displacement by"
+            f" {(lightship[3, 3] - mass) / 1000.0:.0f} t; use a larger draft, larger columns or"
+            " thinner walls"
+        )
+    ballast = hull.filled(mass - lightship[3, 3], moment - lightship[3, :2])
+    moments = lightship + ballast.moments
+    centre = moments[3, :3] / mass
+    second_moments = moments[:3, :3] - mass * np.outer(centre, centre)
+    inertia = np.trace(second_moments) * np.eye(3) - second_moments
+    # Rounding makes the products of inertia and the centre of a symmetric hull exactly zero.
+    body = RigidBody(
+        mass=mass,
+        centre=np.append(np.where(np.abs(moment) > 1e-5 * mass, moment / mass, 0.0), centre[2]),
+        inertia=np.where(np.abs(inertia) > 1e-6 * inertia.max(), inertia, 0.0),
+    )
+    return body, ballast, moment - moments[3, :2]
+
+
+def _require_trim(untrimmed: np.ndarray, allowed: float, ballast: Ballast) -> None:
+    """Raise ValueError if the tanks lack more of the moments (2,) than is `allowed` [kg m]."""
+    if np.hypot(*untrimmed) <= allowed:
+        return
+    azimuth = round(np.degrees(np.arctan2(untrimmed[1], untrimmed[0]))) % 360
+    states = [
+        f"{tank.member!r} is {'full' if tank.mass else 'empty'}"
+        for tank in ballast.tanks
+        if tank.is_variable and not 0 < tank.mass < 0.999 * tank.capacity
+    ]
+    raise ValueError(
+        "the variable ballast cannot trim the floater upright: it lacks a moment of"
+        f" {np.hypot(*untrimmed) / 1e3:.0f} t m towards the azimuth {azimuth} deg from +x"
+        f"{''.join(f', {state}' for state in dict.fromkeys(states))}; add ballast on that side, or"
+        " buoyancy on the other"
     )

@@ -48,10 +48,12 @@ def hull_with_frame(hull: Hull, mass: float, base_height: float) -> ElasticHull:
     Raises
     ------
     ValueError
-        The hull is a barge, or cannot hold the ballast.
+        The hull is a barge or a union of members, or cannot hold the ballast.
     """
     if hull.family == "barge":
         raise ValueError("a barge is no frame of beams")
+    if not hull.family:
+        raise ValueError("the frame of a hull of overlapping members must come from SubDyn")
 
     stations, links = _stations_and_links(hull)
     joints: dict[tuple[float, ...], int] = {}  # indices by rounded position

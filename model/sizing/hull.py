@@ -1,6 +1,7 @@
 """A hull as a set of members: its geometry, hydrostatics, steel and ballast tanks.
 
-Coordinates refer to the tower axis at still water. Members must not overlap, except for holes.
+The origin lies at still water. The properties of a `Hull` are closed forms, so its members must not
+overlap, except for holes. Those of a `model.sizing.joined_hull.JoinedHull` may.
 `model.hydro.strip.shape` defines the "moments" of a body.
 
 Theory: docs/reference/hull_design.md
@@ -16,12 +17,14 @@ import numpy as np
 from numpy.typing import NDArray
 from scipy.optimize import brentq
 
+from model.hydro.long_waves import panel_radius
 from model.hydro.strip.members import Joint, Members, StripMember
 from model.hydro.strip.shape import MemberShape, Solids, unit_stiffness
 from model.reuse import cached_property
 
 STEEL_DENSITY = 7850.0  # kg/m³
 CONCRETE_DENSITY = 2400.0  # kg/m³
+_DENSEST_WATER, _DENSEST_CONCRETE = 1100.0, 4000.0  # kg/m³; a density tells the material
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -36,6 +39,8 @@ class Member(MemberShape):
         Transverse drag coefficient Cd, and HydroDyn's AxCd at the start.
     wall : float
         Mean plate thickness, stiffeners included [m].
+    density, outfitting : float
+        Of the material of the walls [kg/m³], and a factor on the mass of the shell.
     plated : (float, float)
         Fractions of the sections at start and end that are closed by plates.
     ballast : bool
@@ -48,6 +53,8 @@ class Member(MemberShape):
     drag: float
     axial_drag: float = 0.0
     wall: float = 0.0
+    density: float = STEEL_DENSITY
+    outfitting: float = 1.0
     plated: tuple[float, float] = (1.0, 1.0)
     ballast: bool = False
     hole: bool = False
@@ -55,16 +62,47 @@ class Member(MemberShape):
 
 @dataclass(frozen=True, kw_only=True)
 class Plating:
-    """Steel surfaces of one thickness [m], with their area at mid-thickness [m²]."""
+    """Surfaces of one thickness [m] and density [kg/m³], with their area at mid-thickness [m²]."""
 
     name: str
     area: float
     thickness: float
+    density: float = STEEL_DENSITY
 
     @property
     def mass(self) -> float:
-        """Mass of the steel [kg]."""
-        return STEEL_DENSITY * self.area * self.thickness
+        """Mass of the material [kg]."""
+        return self.density * self.area * self.thickness
+
+    @property
+    def is_concrete(self) -> bool:
+        """Whether the material is concrete, and not steel."""
+        return self.density < _DENSEST_CONCRETE
+
+
+@dataclass(frozen=True, kw_only=True)
+class Tank:
+    """The ballast in a member: density [kg/m³], mass and capacity [kg], and its top [m]."""
+
+    member: str
+    density: float
+    mass: float
+    capacity: float
+    level: float
+    is_variable: bool = True
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Ballast:
+    """The ballast of a hull, with its mass moments ∫ p pᵀ dm (4, 4), p = (x, y, z, 1)."""
+
+    moments: NDArray
+    tanks: tuple[Tank, ...]
+
+    @property
+    def water_mass(self) -> float:
+        """The part of its mass that is water [kg]."""
+        return sum(tank.mass for tank in self.tanks if tank.density < _DENSEST_WATER)
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -75,6 +113,8 @@ class Hull:
     ----------
     fairleads : (lines, 3) array
         Points at which mooring lines or tendons are attached [m].
+    tower_base : (3,) array, optional
+        Where the tower stands [m]; by default on the z axis, at the height that the turbine has.
     ballast_density : float
         Density of the ballast [kg/m³], by default that of concrete.
     family : str
@@ -85,14 +125,20 @@ class Hull:
 
     members: tuple[Member, ...]
     fairleads: NDArray
+    tower_base: NDArray | None = None
     ballast_density: float = CONCRETE_DENSITY
     family: str = ""
     dimensions: Mapping[str, float] = field(default_factory=dict)
 
     @cached_property
+    def exposed_members(self) -> tuple[Member, ...]:
+        """The members as far as water can flow around them."""
+        return self.members
+
+    @cached_property
     def wetted(self) -> tuple[Member, ...]:
         """The members below still water, cut off there."""
-        return tuple(m.wetted() for m in self.members if m.start[2] < 0)
+        return tuple(m.wetted() for m in self.exposed_members if m.start[2] < 0)
 
     @property
     def columns(self) -> list[Member]:
@@ -104,6 +150,15 @@ class Hull:
         """Centre x, y and radius of each column; half the longer side of a rectangle [m]."""
         wetted = [m.wetted() for m in self.columns]
         return [(m.end[0], m.end[1], max(m.sides or m.diameters[1:]) / 2) for m in wetted]
+
+    def column_radius(self, points: NDArray) -> NDArray:
+        """Return the waterline radius [m] of the round column nearest to points (points, 3)."""
+        is_round = not any(column.sides for column in self.columns)
+        return panel_radius(points, self.waterline_circles) * is_round
+
+    def is_slender(self, member: Member) -> bool:
+        """Return whether Morison's inertia suits a member, so that a coarse mesh may omit it."""
+        return not member.upright
 
     @property
     def deck_points(self) -> NDArray:
@@ -155,32 +210,44 @@ class Hull:
     @cached_property
     def steel(self) -> NDArray:
         """Mass moments ∫ p pᵀ dm (members, 4, 4) of walls and end plates, p = (x, y, z, 1)."""
-        solids = _Solids(self.members)
-        shell = solids.moments() - solids.moments(inset=solids.wall)
-        thickness = solids.wall / solids.length  # of a plate, as a fraction of the length
-        # The fractions of the two end sections that are closed by plates.
-        start_share, end_share = np.array([m.plated for m in self.members]).T[..., None, None]
-        start_plate = start_share * solids.moments(first=0.0, last=thickness, inset=solids.wall)
-        end_plate = end_share * solids.moments(first=1.0 - thickness, last=1.0, inset=solids.wall)
-        return STEEL_DENSITY * (shell + start_plate + end_plate)
+        return structure_moments(self.members)
+
+    @property
+    def lightship(self) -> NDArray:
+        """Mass moments (4, 4) of the hull without ballast."""
+        return self.steel.sum(axis=0)
 
     @property
     def steel_mass(self) -> float:
         """Mass without ballast [kg]."""
-        return float(self.steel[:, 3, 3].sum())
+        return float(self.lightship[3, 3])
 
     @property
     def plating(self) -> tuple[Plating, ...]:
-        """The steel by part and thickness."""
-        masses: dict[tuple[str, float], float] = defaultdict(float)
+        """The walls and plates by part, thickness and material."""
+        masses: dict[tuple[str, float, float], float] = defaultdict(float)
         member_masses = self.steel[:, 3, 3].tolist()  # this moment is ∫ 1 dm
         for m, mass in zip(self.members, member_masses, strict=True):
-            masses[m.part, m.wall] += mass
+            masses[m.part, m.wall, m.density] += max(mass, 0.0)
         return tuple(
-            Plating(name=part, area=mass / (STEEL_DENSITY * wall), thickness=wall)
-            for (part, wall), mass in masses.items()
+            Plating(name=part, area=mass / (density * wall), thickness=wall, density=density)
+            for (part, wall, density), mass in masses.items()
             if wall
         )
+
+    def filled(self, mass: float, moment: NDArray) -> Ballast:
+        """Return ballast of a mass [kg] up to one level, which cannot give any trimming `moment`.
+
+        Raises
+        ------
+        ValueError
+            If the tanks are too small.
+        """
+        level, moments = self.ballast(mass)
+        tank = Tank(
+            member="", density=self.ballast_density, mass=mass, capacity=np.nan, level=level
+        )
+        return Ballast(moments=moments, tanks=(tank,))
 
     def ballast(self, mass: float) -> tuple[float, NDArray]:
         """Fill the tanks from the keel up with a mass [kg].
@@ -229,6 +296,19 @@ class Hull:
             )
         level = brentq(lambda z: filled(z)[3, 3] - mass, bottom.min(), top)
         return level, filled(level)
+
+
+def structure_moments(members: Sequence[Member]) -> NDArray:
+    """Return the mass moments (members, 4, 4) of the shells and end plates of whole members."""
+    solids = _Solids(members)
+    density, outfitting = np.array([(m.density, m.outfitting) for m in members]).T[..., None, None]
+    shell = solids.moments() - solids.moments(inset=solids.wall)
+    thickness = solids.wall / solids.length  # of a plate, as a fraction of the length
+    # The fractions of the two end sections that are closed by plates.
+    start_share, end_share = np.array([m.plated for m in members]).T[..., None, None]
+    start_plate = start_share * solids.moments(first=0.0, last=thickness, inset=solids.wall)
+    end_plate = end_share * solids.moments(first=1.0 - thickness, last=1.0, inset=solids.wall)
+    return density * (outfitting * shell + start_plate + end_plate)
 
 
 class _Solids(Solids):

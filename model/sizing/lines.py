@@ -101,8 +101,9 @@ def spread_mooring(
 ) -> MooringSystem:
     """Return one line from each fairlead (..., lines, 3) radially outwards to the seabed.
 
-    The anchor radius (...) is measured from the tower axis [m]. The `length` (...) is
-    unstretched [m]. Further keywords are `line`, `density` and `gravity` of `mooring_lines`.
+    The anchor radius (...) of the first line is measured from the z axis [m], and all lines have
+    the same span. The `length` (...) is unstretched [m]. Further keywords are `line`, `density`
+    and `gravity` of `mooring_lines`.
 
     Raises
     ------
@@ -115,11 +116,37 @@ def spread_mooring(
             f"lines of {np.min(length):g} m do not reach their anchors at a straight distance of "
             f"{straight.max():.1f} m"
         )
-    # Each anchor lies in the direction of its fairlead from the tower axis.
-    scale = np.asarray(anchor_radius)[..., None] / np.linalg.norm(fairleads[..., :2], axis=-1)
+    # Each anchor lies in the direction of its fairlead from the z axis.
+    radius = np.linalg.norm(fairleads[..., :2], axis=-1)
+    scale = (np.asarray(anchor_radius)[..., None] + (radius - radius[..., :1])) / radius
     anchors = fairleads * scale[..., None]
     anchors[..., 2] = -depth
     return mooring_lines(anchors, fairleads, length, depth=depth, **line_and_water)
+
+
+def balanced_centre(fairleads: np.ndarray) -> np.ndarray:
+    """Return the point (3,) at still water from which equal radial lines balance each other.
+
+    The directions to the fairleads (lines, 3) add up to zero at their geometric median, which
+    Weiszfeld's iteration finds.
+
+    Raises
+    ------
+    ValueError
+        If the fairleads do not surround any point.
+    """
+    points = fairleads * [1.0, 1.0, 0.0]
+    centre = points.mean(axis=0)
+    for _ in range(500):
+        weights = 1 / np.maximum(np.linalg.norm(points - centre, axis=1), 1e-9)
+        imbalance = weights @ (points - centre)
+        if np.linalg.norm(imbalance) < 1e-6 and weights.max() < 10:
+            return centre.round(9)
+        centre = centre + imbalance / weights.sum()
+    raise ValueError(
+        "no radial lines from these fairleads balance each other; place the fairleads around the"
+        " hull, or give the anchors"
+    )
 
 
 def straight_distance(
@@ -166,12 +193,12 @@ def length_for_stiffness(
 def state_under_thrust(mooring: MooringSystem, thrust: float) -> MooringState:
     """Return the mooring lines at the surge offset at which they hold a steady thrust.
 
-    The platform moves in surge only, away from the first line.
+    The platform moves in surge only.
 
     Parameters
     ----------
     mooring : MooringSystem
-        Single lines from anchors to fairleads, of which the first lies upwind.
+        The lines of one floater.
     thrust : float
         Force towards +x, zero or more [N].
 
@@ -180,11 +207,12 @@ def state_under_thrust(mooring: MooringSystem, thrust: float) -> MooringState:
     ValueError
         When the lines would stretch by more than 1 %.
     """
-    # The search ends at the offset at which the first line is straight and stretched by 1 %.
-    chord = mooring.position[mooring.end_b[0]] - mooring.position[mooring.end_a[0]]
+    # The search ends at the offset at which a line is straight and stretched by 1 %. Legs of
+    # several lines may be far more elastic.
+    along, across, height = (mooring.position[mooring.end_b] - mooring.position[mooring.end_a]).T
+    reach = np.sqrt(np.maximum((1.01 * mooring.length) ** 2 - height**2 - across**2, 0.0))
+    furthest = mooring.depth / 2 if "connect" in mooring.point_kind else (reach - along).min()
     length = mooring.length[0]
-    span_at_rest, height = np.hypot(*chord[:2]), chord[2]
-    furthest = np.sqrt(max((1.01 * length) ** 2 - height**2, 0.0)) - span_at_rest
 
     def state(offset: float) -> MooringState:
         return mooring_state(mooring, [offset, 0.0, 0.0, 0.0, 0.0, 0.0])
@@ -197,5 +225,8 @@ def state_under_thrust(mooring: MooringSystem, thrust: float) -> MooringState:
             f"lines of {length:g} m cannot hold {thrust / 1e3:.0f} kN within 1 % of stretch; "
             "lengthen or strengthen them, or move the anchors in"
         )
-    # The bracket starts 1 m upwind, so that it also encloses the offset at zero thrust.
-    return state(brentq(unbalanced, -1.0, furthest, xtol=1e-6))
+    # The bracket starts upwind, so that it also encloses the offset at zero thrust.
+    nearest = next((-x for x in (1.0, 10.0, 100.0) if unbalanced(-x) > 0), None)
+    if nearest is None:
+        raise ValueError("the lines pull the floater upwind without any equilibrium")
+    return state(brentq(unbalanced, nearest, furthest, xtol=1e-6))

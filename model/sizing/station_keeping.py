@@ -13,7 +13,7 @@ Theory: docs/how-to/hulls.md#from-dimensions-to-a-study
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
@@ -21,6 +21,7 @@ from scipy.optimize import brentq
 
 from model.mooring.system import MooringSystem, mooring_state
 from model.sizing.components import COMPONENTS
+from model.sizing.floater import has_tendons
 from model.sizing.lines import LineType, Water, mooring_lines, spread_mooring, state_under_thrust
 
 SAFETY = 1.67
@@ -43,14 +44,14 @@ class LineSection:
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class StationKeeping:
-    """Equal legs, each of one or more lines.
+    """Equal legs, each of one or more lines, or any lines that were given.
 
     Attributes
     ----------
     kind : str
         "chain", "wire", "tendon", "taut" or "semi_taut".
     sections : tuple of LineSection
-        The sections of one leg, from the anchor to the fairlead.
+        The sections of one leg, from the anchor to the fairlead; or those of all given lines.
     steady_tension : float
         Maximum tension under the steady load [N]; for tendons, their pretension.
     offset : float
@@ -71,6 +72,15 @@ class StationKeeping:
     def ends(self, kind: str) -> np.ndarray:
         """Return the positions (lines, 3) of the anchors ("fixed") or fairleads ("vessel") [m]."""
         return self.mooring.position[np.array(self.mooring.point_kind) == kind]
+
+    @property
+    def centre(self) -> np.ndarray:
+        """The mean position (2,) of the fairleads in plan [m]."""
+        return self.ends("vessel")[:, :2].mean(axis=0).round(9)
+
+    def moved(self, shift: np.ndarray) -> StationKeeping:
+        """Return the same moorings with anchors and fairleads moved by a vector (3,) [m]."""
+        return replace(self, mooring=replace(self.mooring, position=self.mooring.position + shift))
 
 
 def chain(diameter: float) -> tuple[LineType, float]:
@@ -216,6 +226,32 @@ def given_mooring(
     )
 
 
+def existing_mooring(
+    mooring: MooringSystem, sections: tuple[LineSection, ...], load: float
+) -> StationKeeping:
+    """Describe given lines, which have one section each, under a steady load [N] towards +x.
+
+    Raises
+    ------
+    ValueError
+        When the lines do not hold the load.
+    """
+    if has_tendons(mooring):
+        kind, state = "tendon", mooring_state(mooring, np.zeros(6))
+    else:
+        state = state_under_thrust(mooring, load)
+        lifts_anchor = state.anchor_vertical[np.isin(mooring.end_a, mooring.points["fixed"])] > 1
+        has_rope = any(section.kind == "polyester" for section in sections)
+        kind = ("taut" if lifts_anchor.any() else "semi_taut") if has_rope else sections[0].kind
+    return StationKeeping(
+        mooring=mooring,
+        kind=kind,
+        sections=sections,
+        steady_tension=float(state.fairlead_tension.max()),
+        offset=float(state.offset[0]),
+    )
+
+
 def _holds(mooring: MooringSystem, load: float, strength: float) -> bool:
     """Return whether lines hold a load [N] with their safety, without lifting an anchor."""
     state = state_under_thrust(mooring, load)
@@ -298,6 +334,8 @@ def tendon_mooring(
     maximum = pretension / count + DYNAMICS * change
     anchors = porches * [1.0, 1.0, 0.0] - [0.0, 0.0, depth]
     height = depth + float(porches[0, 2])
+    if np.ptp(porches[:, 2]) > 1e-3:
+        raise ValueError("the fairleads of tendons must all lie at one depth")
     for size in SIZES:
         line, strength = strand(float(size))
         if SAFETY * maximum <= strength:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial
 
@@ -12,25 +11,23 @@ from fowtio.design.bem.solution import full_circle
 from fowtio.design.bem.solver import extrapolated
 from fowtio.study.hull.meshes import panel_mesh
 from fowtio.study.hull.panels import HullMesh, whole
-from model.hydro.coefficients import HydroCoefficients
+from fowtio.study.hull.union_mesh import symmetry_of
+from model.conventions import move_force, move_matrix
+from model.environment.airy import wavenumber
+from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
 from model.hydro.far_field import far_field_damping
-from model.hydro.long_waves import (
-    SHORTEST,
-    HullFlow,
-    hull_flow,
-    panel_radius,
-    still_added_mass,
-    wave_force,
-)
+from model.hydro.interpolation import wave_phase
+from model.hydro.long_waves import SHORTEST, HullFlow, hull_flow, still_added_mass, wave_force
 from model.hydro.morison import InertiaElements, added_mass_of, wave_force_on
 from model.hydro.radiation import added_mass_of_damping, zero_added_mass_of_damping
 from model.hydro.strip.inertia import in_ideal_flow, inertia_elements
 from model.hydro.strip.members import Members
-from model.sizing.hull import Hull, Member
+from model.sizing.hull import Hull
+from model.sizing.joined_hull import JoinedHull
 
 OMEGA = np.concatenate([np.arange(2, 21) * 0.025, 0.5 + np.arange(1, 51) * 0.05])  # rad/s
 HEADING = np.radians(np.arange(0.0, 181.0, 10.0))
-_PANELS = 200  # of the coarse mesh at most
+_PANELS, _UNION_PANELS = 200, 550  # of the coarse mesh at most
 _AROUND = 12  # panels on a circle of the coarse mesh
 
 
@@ -39,10 +36,17 @@ def quick_coefficients(
 ) -> HydroCoefficients:
     """Return the coefficients of a hull in the approximation of `model.hydro.long_waves`.
 
-    They reach 3 rad/s and cover all headings. Pontoons and braces have Morison's inertia.
+    They reach 3 rad/s and cover all headings. Slender members have Morison's inertia.
     """
+    # The approximation treats heave apart from the rotations, so it refers to the hull's centre.
+    centre = (hull.centre_of_buoyancy * [1.0, 1.0, 0.0]).round(2)
+    if isinstance(hull, JoinedHull) and centre.any():
+        water = {"depth": depth, "density": density, "gravity": gravity}
+        return _about_origin(quick_coefficients(hull.moved(-centre), **water), centre, hull)
+
     meshes = _meshes(hull)
-    columns = hull.waterline_circles
+    symmetry = "none" if hull.family == "" and symmetry_of(hull.members) == "none" else "xz"
+    heading = HEADING if symmetry == "xz" else np.concatenate([-HEADING[:0:-1], HEADING])
     water = {"depth": depth, "density": density, "gravity": gravity}
 
     # The flow is solved on a coarse and a fine mesh, from which the results are extrapolated. The
@@ -55,16 +59,16 @@ def quick_coefficients(
         for mesh, deck in zip(meshes, sunk, strict=True)
     ]
     # The wave force, and the added mass at zero and at infinite frequency
-    force = extrapolated(*(_wave_force(hull, flow, columns, water) for flow in flows))
+    force = extrapolated(*(_wave_force(hull, flow, heading, water) for flow in flows))
     coarse, fine = (still_added_mass(flow, density) for flow in flows)
     zero, infinite = (extrapolated(*pair) for pair in zip(coarse, fine, strict=True))
-    if (slender := slender_elements(hull.members, density)) is not None:
-        force = force + wave_force_on(slender, OMEGA, HEADING, None, **water)
+    if (slender := slender_elements(hull, density)) is not None:
+        force = force + wave_force_on(slender, OMEGA, heading, None, **water)
         zero, infinite = (matrix + added_mass_of(slender) for matrix in (zero, infinite))
 
     # The damping follows from the excitation by Haskind's relation.
-    damping = [far_field_damping(force[:, n], "xz", w, **water) for n, w in enumerate(OMEGA)]
-    heading, force = full_circle(HEADING, force, "xz")
+    damping = [far_field_damping(force[:, n], symmetry, w, **water) for n, w in enumerate(OMEGA)]
+    heading, force = full_circle(heading, force, symmetry)
     hydro = HydroCoefficients(
         omega=OMEGA,
         added_mass=np.broadcast_to(infinite, (len(OMEGA), 6, 6)),
@@ -91,34 +95,53 @@ def quick_coefficients(
     return replace(hydro, added_mass=added_mass, added_mass_infinite=infinite)
 
 
-def _wave_force(
-    hull: Hull, flow: HullFlow, columns: Sequence[tuple[float, float, float]], water: dict
-) -> np.ndarray:
-    """Return the wave force (headings, frequencies, 6) at HEADING and OMEGA.
+def _about_origin(hydro: HydroCoefficients, centre: np.ndarray, hull: Hull) -> HydroCoefficients:
+    """Return the coefficients of a hull from those about a `centre` (3,) at still water [m]."""
+    assert hydro.heading is not None
+    assert hydro.excitation is not None
+    assert hydro.added_mass_zero is not None
+    k = wavenumber(hydro.omega, hydro.depth, hydro.gravity)
+    phase = wave_phase(centre, hydro.heading, k)[..., None]
+    return replace(
+        hydro,
+        added_mass=move_matrix(hydro.added_mass, -centre),
+        added_mass_zero=move_matrix(hydro.added_mass_zero, -centre),
+        added_mass_infinite=move_matrix(infinite_added_mass(hydro), -centre),
+        radiation_damping=move_matrix(hydro.radiation_damping, -centre),
+        excitation=phase * move_force(hydro.excitation, -centre),
+        hydrostatic_stiffness=hull.hydrostatic_stiffness(hydro.density, hydro.gravity),
+        centre_of_buoyancy=hull.centre_of_buoyancy,
+    )
+
+
+def _wave_force(hull: Hull, flow: HullFlow, heading: np.ndarray, water: dict) -> np.ndarray:
+    """Return the wave force (headings, frequencies, 6) at some headings [rad] and at OMEGA.
 
     Above the frequency limit of the long-wave approximation it falls as ω⁻³, like MacCamy and
-    Fuchs's force on a column. `columns` holds x, y and radius [m] of each waterline circle.
+    Fuchs's force on a column.
     """
-    widest = max(radius for *_, radius in columns)
+    widest = max(radius for *_, radius in hull.waterline_circles)
     # `SHORTEST` is the largest wavenumber times radius; in deep water, ω² = g k.
     omega_limit = np.sqrt(water["gravity"] * SHORTEST / widest)
     omega = OMEGA[omega_limit >= OMEGA]
-    radius = panel_radius(flow.centre, columns) * (hull.family != "barge")  # 0: no round column
-    force = wave_force(flow, omega, HEADING, radius, **water)
+    force = wave_force(flow, omega, heading, hull.column_radius(flow.centre), **water)
     decay = (omega[-1] / OMEGA[len(omega) :])[:, None] ** 3
     return np.concatenate([force, force[:, -1:] * decay], axis=1)
 
 
-def slender_elements(members: Sequence[Member], density: float) -> InertiaElements | None:
-    """Return the inertia of the wetted pontoons and braces, without their buoyancy."""
-    slender = tuple(in_ideal_flow(m) for m in members if not m.upright and m.start[2] < 0)
+def slender_elements(hull: Hull, density: float) -> InertiaElements | None:
+    """Return the inertia of the wetted slender members, without their buoyancy."""
+    wetted = (m for m in hull.exposed_members if m.start[2] < 0)
+    slender = tuple(in_ideal_flow(m) for m in wetted if hull.is_slender(m))
     longest = max((m.length for m in slender), default=0.0)
     return inertia_elements(Members(slender), density, gravity=0.0, length_scale=longest / 2)
 
 
 def _meshes(hull: Hull, omega: float = 1.0) -> list[HullMesh]:
-    """Return a coarse and a fine mesh of a hull without its pontoons and braces."""
-    mesh, size = partial(panel_mesh, hull, around=_AROUND, braces=False, omega=omega), 1.0
-    while len(whole(mesh(size=size))) > _PANELS and size < 10 * np.cbrt(hull.volume):
+    """Return a coarse and a fine mesh of a hull without its slender members."""
+    mesh = partial(panel_mesh, hull, around=_AROUND, braces=False, omega=omega)
+    # The mesh of a union has pontoons too, and is too slow to start from the finest size.
+    size, most = (1.0, _PANELS) if hull.family else (np.cbrt(hull.volume) / 10, _UNION_PANELS)
+    while len(whole(mesh(size=size))) > most and size < 10 * np.cbrt(hull.volume):
         size *= 1.25
     return [mesh(size=size, refine=k) for k in (1, 2)]

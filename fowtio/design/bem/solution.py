@@ -30,7 +30,7 @@ from model.conventions import rigid_mass, weight_stiffness
 from model.hydro.coefficients import HydroCoefficients, excitation_at
 from model.hydro.far_field import far_field_drift
 
-_FORM = 4  # of the files that hold a frequency
+_FORM = 5  # of the files that hold a frequency
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -99,6 +99,7 @@ def _description(hull: HullFile) -> str:
     text = json.dumps([_FORM, hull.kind, hull.shape, hull.bem], sort_keys=True)
     if hull.hull is not None:  # the braces depend on the height of the tower base
         text += repr([np.round(m.end, 6).tolist() for m in hull.hull.wetted])
+        text += "" if hull.shape else hull.text  # a windIO file has no `shape`
     else:
         text += hashlib.sha256((hull.path.parent / hull.shape["file"]).read_bytes()).hexdigest()
     return text

@@ -59,6 +59,10 @@ def database_coefficients(
     ModelError
         If the hull has another layout or lies outside the bounds of the database.
     """
+    if hull.family != "semi":
+        raise ModelError(
+            'the database holds hulls of the kind "semi"; solve this one with fowtio bem'
+        )
     for name, value in (layout | {"pontoon_width": 0.0}).items():
         if abs((dimension := hull.dimensions.get(name, 0.0)) - value) > 1e-6:
             raise ModelError(
@@ -99,7 +103,7 @@ def bem_coefficients(
     Pontoons and braces that are not in the mesh have Morison's inertia.
     """
     hydro = solve_hull(replace(file, hull=hull), folder, jobs=jobs).hydro
-    pontoons = slender_elements(hull.members, hydro.density)
+    pontoons = slender_elements(hull, hydro.density)
     if pontoons is not None and not file.braced:
         hydro = tabulated(with_members(hydro, pontoons))
     return with_hydrostatics(hull, hydro)

@@ -5,27 +5,35 @@ The files of the bundled example serve as the form; values and tables are replac
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
+from functools import partial
 from pathlib import Path
 from typing import Any
 
 import numpy as np
 
 from fowtio.analysis.model import Model
-from fowtio.atomic import copy_path, path_inside, write_file
+from fowtio.atomic import path_inside, write_file
 from fowtio.design.floater.model import drag_cylinders
-from fowtio.design.floater.turbine import TURBINES, read_turbine
+from fowtio.design.floater.turbine import Turbine
+from fowtio.design.floater.turbine_files import TOWER_FILE, copy_turbine
+from fowtio.formats.deck.layouts import ELASTODYN_MAIN, SERVO, TOWER
+from fowtio.formats.deck.turbine.elastodyn import STRUCTURE_FLAGS
 from fowtio.formats.hydro.wamit import write_wamit
 from fowtio.formats.mooring.map import write_map
 from fowtio.formats.mooring.moordyn import write_moordyn
 from fowtio.formats.openfast.edit import set_matrix, set_table, set_values
-from fowtio.resources import case_folder
+from fowtio.formats.openfast.input import input_of_lines
+from fowtio.formats.text import read_text
+from fowtio.openfast.forms import form
 from fowtio.study.schemas.writing import text_by_schema
 from fowtio.study.study_file import STUDY_FILE
-from model.dynamics.rigid_body import RigidBody
 from model.mooring.system import MooringSystem
 from model.sizing.hull import Hull, Member
 from model.sizing.rope_moorings import SEGMENT
+from model.turbine.control.schedule import RotorSchedule
+from model.turbine.structure.tower import Tower
+from model.turbine.structure.tube import tube_of
 
 _MAX_SEGMENTS = 20  # of a line in MoorDyn
 WHITE_NOISE = {  # the first load case of a study; 2 m²/Hz over 0.195 Hz
@@ -36,21 +44,28 @@ WHITE_NOISE = {  # the first load case of a study; 2 m²/Hz over 0.195 Hz
     "significant_height": 1.766352,
     "peak_period": None,
 }
-_TURBINE_FILES = (
-    "ElastoDyn_Blade.dat",
-    "ServoDyn.dat",
-    "DISCON.IN",
-    "rotor.txt",
-    "AeroDyn*.dat",
-    "Airfoil*.dat",
-)
-_RUNNING = "FlapDOF1 FlapDOF2 EdgeDOF GenDOF TwFADOF1 TwFADOF2 TwSSDOF1 TwSSDOF2"
+_BLADE_FLAGS = ("FlapDOF1", "FlapDOF2", "EdgeDOF")
+_OF_PLATFORM = ("Surge", "Sway", "Heave", "Roll", "Pitch", "Yaw")
+_AT_REST = ("TTDspFA", "TTDspSS", "NacYaw", "PtfmRefzt", *(f"Ptfm{name}" for name in _OF_PLATFORM))
+# The primary file of a turbine on a floater, whatever the turbine's own deck says.
+_FLOATING = {
+    **dict.fromkeys(("CompInflow", "CompServo", "CompSeaSt", "CompHydro", "CompMooring"), "1"),
+    **dict.fromkeys(("CompSub", "CompIce", "CompSoil", "MSL2SWL"), "0"),
+    **dict.fromkeys(("SubFile", "IceFile", "SoilFile"), '"unused"'),
+    "CompAero": "2",
+    "Linearize": "False",
+    "InflowFile": '"InflowWind.dat"',
+    "SeaStFile": '"SeaState.dat"',
+    "HydroFile": '"HydroDyn.dat"',
+    "MooringFile": '"MAP.dat"',
+}
+_DRIFT = 30.0  # m that the grid of the wave kinematics reaches beyond the hull
 
 
 def write_study(
     model: Model,
     hull: Hull,
-    turbine: str,
+    turbine: Turbine,
     path: Path,
     *,
     title: str,
@@ -64,12 +79,12 @@ def write_study(
     title : str
         Description of the hull, which completes the title "<turbine> on <title>".
     hull_text : str
-        Contents of the hull file, which is written beside the study as "hull.toml".
+        Contents of the hull file, which is written beside the study as "hull.toml", or under
+        the name that the `values` give as "hull".
     values : mapping
         Inputs of the study file by key. A load case in white noise is added to its "cases".
     """
-    _, turbine_title = TURBINES[turbine]
-    title = f"{turbine_title} on {title}"
+    title = f"{turbine.title} on {title}"
     deck = Path("input", f"{path.stem}.fst")
     write_deck(model, hull, turbine, path_inside(path.parent, "input") / deck.name, title)
     cases = values["cases"]
@@ -83,59 +98,80 @@ def write_study(
     }
     # The deck has cylinders in place of rectangular members, so the drawings need the hull file.
     if hull.family == "barge" or any(member.sides for member in hull.members):
-        contents["hull"] = Path("hull.toml")
+        contents.setdefault("hull", Path("hull.toml"))
+    if model.tower.material:
+        tube = tube_of(model.tower)
+        contents["tower_tube"] = np.array([tube.diameter[0], tube.wall[0]]).round(9)
+    if isinstance(rating := turbine.controller, RotorSchedule):  # the deck's is unknown
+        contents |= {"rated_power": rating.rated_power, "rated_speed": rating.rated_speed}
+        contents |= {"generic_controller": True, "torque_law": "constant_torque"}
     write_file(path, text_by_schema(STUDY_FILE, title, contents))
-    write_file(path.with_name("hull.toml"), hull_text)
+    write_file(path.parent / contents.get("hull", "hull.toml"), hull_text)
 
 
-def write_deck(model: Model, hull: Hull, turbine: str, path: Path, title: str) -> None:
+def write_deck(model: Model, hull: Hull, turbine: Turbine, path: Path, title: str) -> None:
     """Write the deck of a model of `model_of`, with the turbine in operation.
 
-    Platform, tower modes, coefficients, moorings and water are those of the model.
+    Platform, tower, coefficients, moorings and water are those of the model.
 
     Parameters
     ----------
     hull : Hull
         Gives HydroDyn's members, of which a model keeps only the drag elements.
-    turbine : str
-        A key of TURBINES. The files of its blades, aerodynamics and controller are copied.
+    turbine : Turbine
+        The files of its blades, aerodynamics and controller are copied.
     path : Path
         Primary file; the other files are written beside it.
     """
     folder = path.parent
     write_wamit(model.hydro, path_inside(folder, "hydro", path.stem))
 
-    # The turbine's files come from its bundled example, and all others from that of OC4.
-    templates = case_folder("oc4_deepcwind") / "input"
-    turbine_case, _ = TURBINES[turbine]
-    turbine_folder = case_folder(turbine_case) / "input"
-    for pattern in _TURBINE_FILES:
-        for file in turbine_folder.glob(pattern):
-            copy_path(file, folder / file.name)
-    for name in ("SeaState.dat", "InflowWind.dat"):
-        copy_path(templates / name, folder / name)
-
-    tower = (turbine_folder / "ElastoDyn_Tower.dat").read_text(encoding="utf-8")
-    write_file(folder / "ElastoDyn_Tower.dat", _with_modes(tower, model.tower.modes))
-    elastodyn = _elastodyn(
-        model.platform, turbine, (turbine_folder / "ElastoDyn.dat").read_text(encoding="utf-8")
-    )
-    write_file(folder / "ElastoDyn.dat", _titled(elastodyn, f"{title}, in operation"))
-    hydrodyn = _hydrodyn(
-        model, hull, path.stem, (templates / "HydroDyn.dat").read_text(encoding="utf-8")
-    )
+    # The files of the floater and of its environment are those of OC4, with other values.
+    main = copy_turbine(turbine, folder)
+    write_file(folder / "InflowWind.dat", form("InflowWind.dat"))
+    write_file(folder / "SeaState.dat", _seastate(hull, model.depth))
+    hydrodyn = _hydrodyn(model, hull, path.stem, form("HydroDyn.dat"))
     write_file(folder / "HydroDyn.dat", _titled(hydrodyn, f"{title}: potential flow and drag"))
+
+    def edit(name: str, change: Callable[[str], str]) -> None:
+        write_file(folder / name, change(read_text(folder / name)))
+
+    edit(TOWER_FILE, partial(_tower, model.tower))
+    edit(
+        "ElastoDyn.dat",
+        lambda text: _titled(_elastodyn(model, turbine, text), f"{title}, in operation"),
+    )
+    edit("AeroDyn.dat", partial(_aerodyn, model))
+    # The dampers of the old platform stay behind.
+    edit("ServoDyn.dat", lambda text: set_values(text, {"NumSStC": "0", "YawNeut": "0"}, SERVO))
 
     assert model.mooring is not None
     values = {
         "WtrDpth": f"{model.depth:g}",
         "WtrDens": f"{model.density:g}",
         "Gravity": f"{model.gravity:g}",
-        "EDFile": '"ElastoDyn.dat"',
         **_write_moorings(model.mooring, folder),
     }
-    main = set_values((templates / "operating.fst").read_text(encoding="utf-8"), values)
+    main = set_values(main, _FLOATING | values)
     write_file(path, _titled(main, f"{title}, with its controller, JONSWAP sea"))
+
+
+def _seastate(hull: Hull, depth: float) -> str:
+    """Return SeaState's file with a grid of the wave kinematics that encloses a hull."""
+    text = form("SeaState.dat")
+    grid = input_of_lines(Path(), text.split("\n"))
+    reach = np.abs([(m.start[:2], m.end[:2]) for m in hull.members]).max() + _DRIFT
+    width_factor = max(reach / grid.number("X_HalfWidth"), 1.0)
+    half_width = f"{width_factor * grid.number('X_HalfWidth'):.0f}"
+    grid_depth = min(max(grid.number("Z_Depth"), hull.draft + 10.0), depth)
+    values = {
+        "X_HalfWidth": half_width,
+        "Y_HalfWidth": half_width,
+        "NX": f"{width_factor * grid.number('NX'):.0f}",
+        "Z_Depth": f"{grid_depth:g}",
+        "NZ": f"{np.sqrt(grid_depth / grid.number('Z_Depth')) * grid.number('NZ'):.0f}",
+    }
+    return set_values(text, values)
 
 
 def _write_moorings(mooring: MooringSystem, folder: Path) -> dict[str, str]:
@@ -163,35 +199,69 @@ def _titled(text: str, title: str) -> str:
     return "\n".join([lines[0], title, *lines[2:]])
 
 
-def _with_modes(text: str, modes: np.ndarray) -> str:
-    """Return the text of a tower file with other mode shapes."""
+def _tower(tower: Tower, text: str) -> str:
+    """Return ElastoDyn's tower file with the mode shapes of a tower, and its tube if it has one."""
     names = ("TwFAM1Sh", "TwFAM2Sh", "TwSSM1Sh", "TwSSM2Sh")
-    return set_values(
-        text,
-        {
-            f"{name}({power})": f"{value:.9f}"
-            for name, row in zip(names, modes, strict=True)
-            for power, value in enumerate(row, start=2)
-        },
-    )
-
-
-def _elastodyn(body: RigidBody, turbine: str, text: str) -> str:
-    """Return ElastoDyn's `text` with the platform `body`, for operation at rated rotor speed.
-
-    `turbine` names a bundled turbine. The DOFs of blades, tower and generator are switched on.
-    """
-    rated = read_turbine(turbine).schedule.rotor_speed.max()
     values = {
-        "PtfmMass": _digits(body.mass),
-        "PtfmCMxt": _digits(body.centre[0]),
-        "PtfmCMzt": _digits(body.centre[2]),
-        "PtfmRIner": _digits(body.inertia[0, 0]),
-        "PtfmPIner": _digits(body.inertia[1, 1]),
-        "PtfmYIner": _digits(body.inertia[2, 2]),
-        "RotSpeed": f"{rated * 30 / np.pi:.2f}",
+        f"{name}({power})": f"{value:.9f}"
+        for name, row in zip(names, tower.modes, strict=True)
+        for power, value in enumerate(row, start=2)
     }
-    return set_values(text, values | dict.fromkeys(_RUNNING.split(), "True"))
+    if tower.material is None:
+        return set_values(text, values, TOWER)
+
+    factors = "AdjTwMa AdjFASt AdjSSSt FAStTunr(1) FAStTunr(2) SSStTunr(1) SSStTunr(2)"
+    values |= dict.fromkeys(factors.split(), "1") | {"NTwInpSt": str(len(tower.station))}
+    old_count = input_of_lines(Path(), text.split("\n"), TOWER).integer("NTwInpSt")
+    lines = set_values(text, values, TOWER).split("\n")
+    heading = next(k for k, line in enumerate(lines) if line.lower().split()[:1] == ["htfract"])
+    columns = (tower.station, tower.mass_density, tower.stiffness_fa, tower.stiffness_ss)
+    lines[1] = "Tower from diameter and wall; mode shapes on this floater"
+    lines[heading : heading + 2 + old_count] = [
+        "   HtFract       TMassDen       TwFAStif       TwSSStif",
+        "       (-)         (kg/m)        (N m^2)        (N m^2)",
+        *("{:10.8f} {:14.8E} {:14.8E} {:14.8E}".format(*row) for row in zip(*columns, strict=True)),
+    ]
+    return "\n".join(lines)
+
+
+def _aerodyn(model: Model, text: str) -> str:
+    """Return AeroDyn's `text` with the heights and the diameters of the model's tower."""
+    assert model.aerodynamics is not None
+    influence = model.aerodynamics.tower_influence
+    if (tower := model.aerodynamics.tower or (influence.tower if influence else None)) is None:
+        return text
+    rows = input_of_lines(Path(), text.split("\n")).table("NumTwrNds").rows
+    new_rows = [
+        "  ".join([f"{height:<9.7g}", f"{diameter:<9.7g}", *row[2:]])
+        for height, diameter, row in zip(tower.height, tower.diameter, rows, strict=True)
+    ]
+    return set_table(text, "NumTwrNds", new_rows)
+
+
+def _elastodyn(model: Model, turbine: Turbine, text: str) -> str:
+    """Return ElastoDyn's `text` with the model's platform and tower, at the rated rotor speed."""
+    body, tower = model.platform, model.tower
+    numbers = {
+        "PtfmMass": body.mass,
+        **dict(zip(("PtfmCMxt", "PtfmCMyt", "PtfmCMzt"), body.centre, strict=True)),
+        **dict(zip(("PtfmRIner", "PtfmPIner", "PtfmYIner"), np.diag(body.inertia), strict=True)),
+        "PtfmXYIner": body.inertia[0, 1],
+        "PtfmYZIner": body.inertia[1, 2],
+        "PtfmXZIner": body.inertia[0, 2],
+        "PtfmRefxt": model.reference_point[0],
+        "PtfmRefyt": model.reference_point[1],
+        "TowerBsHt": tower.base_height,
+        "TowerHt": tower.top_height,
+        **dict.fromkeys(_AT_REST, 0.0),
+    }
+    # The blades of a deck keep the degrees of freedom that their author has chosen.
+    flags = [*STRUCTURE_FLAGS.values(), "GenDOF", *(() if turbine.deck else _BLADE_FLAGS)]
+    values = {name: _digits(value) for name, value in numbers.items()} | dict.fromkeys(
+        flags, "True"
+    )
+    values["RotSpeed"] = f"{turbine.schedule.rotor_speed.max() * 30 / np.pi:.2f}"
+    return set_values(text, values, ELASTODYN_MAIN)
 
 
 def _hydrodyn(model: Model, hull: Hull, name: str, text: str) -> str:
@@ -204,6 +274,8 @@ def _hydrodyn(model: Model, hull: Hull, name: str, text: str) -> str:
         {
             "PotFile": f'"hydro/{name}"',
             "PtfmVol0": _digits(hydro.volume),
+            "PtfmCOBxt": _digits(round(hull.centre_of_buoyancy[0], 5) + 0.0),
+            "PtfmCOByt": _digits(round(hull.centre_of_buoyancy[1], 5) + 0.0),
             "NExctnHdg": str(len(hydro.heading) - 1),
         },
     )

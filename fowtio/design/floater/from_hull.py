@@ -1,8 +1,8 @@
-"""From the dimensions of a hull to a study: ballast, moorings, coefficients, deck."""
+"""From a hull file to a study: ballast, moorings, coefficients, deck."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
@@ -10,12 +10,14 @@ from typing import Any
 
 import numpy as np
 
+from fowtio.alerts import WARNING, Alert
 from fowtio.analysis.model import Model
 from fowtio.atomic import atomic_folder, path_inside, safe_name, write_file
 from fowtio.design.bem.quick import quick_coefficients
 from fowtio.design.bem.sources import HydroSource, bem_coefficients, database_coefficients
 from fowtio.design.floater.deck_writer import write_study
 from fowtio.design.floater.hull_moorings import (
+    can_have_legs,
     leg_length,
     leg_stiffness,
     propose_moorings,
@@ -33,7 +35,7 @@ from fowtio.study.building.model import build
 from fowtio.study.hull.file import HullFile, read_hull
 from fowtio.study.site import Site, load_site
 from fowtio.study.study_file import Options, load
-from model.conventions import weight_stiffness
+from model.conventions import point_motion, weight_stiffness
 from model.environment.metocean.bins import expected_sea
 from model.environment.metocean.contours import highest_sea, level_range, reliability_index
 from model.environment.sea import shortest_period
@@ -43,14 +45,16 @@ from model.reuse import cached_property
 from model.sizing.cost import CostItem, floater_cost
 from model.sizing.floater import MooredHull, float_hull
 from model.sizing.station_keeping import YAW_MARGIN, StationKeeping, yaw_stiffness_in_wind
-from model.turbine.structure.matrices import rotor_nacelle
-from model.turbine.structure.tower_fe import bending_modes, fit_polynomials, with_modes
+from model.turbine.control.schedule import RotorSchedule
+from model.turbine.structure.tower_fe import tower_on_floater
 from model.turbine.structure.turbine import platform_matrices
 
 COEFFICIENTS = ("quick", "bem", "database")
 APPROXIMATE = "with approximate hydrodynamic coefficients"
 """Ends the title of a study, and so that of its reports, unless a panel method gave them."""
 _MAX_HEEL = np.radians(10.0)
+_NOTABLE_OFFSET = 1.0  # m
+_LOWEST_DECK, _USUAL_DECK = 5.0, 10.0  # m; a tower with a lower base was made for land
 _MIN_CLEARANCE = 10.0  # m between keel and seabed
 RETURN_PERIOD = 50.0  # years
 _OPERATION = {"below_rated": 0.7, "rated": 1.05, "above_rated": 1.6}  # wind over rated wind
@@ -70,6 +74,10 @@ class NewStudy:
         Steady horizontal load for which the moorings are sized [N].
     tuning : tuple of str
         Notes on the gains of the controller; empty if they are those of the turbine.
+    tuning_alerts : tuple of Alert
+        Warnings if the controller is unstable or misses a limit.
+    mounting : tuple of str
+        Notes on how the turbine stands on this hull.
     """
 
     study: Path
@@ -80,6 +88,8 @@ class NewStudy:
     load: float
     source: HydroSource | None = None  # by default `quick_coefficients`
     tuning: tuple[str, ...] = ()
+    tuning_alerts: tuple[Alert, ...] = ()
+    mounting: tuple[str, ...] = ()
 
     @cached_property
     def hydro(self) -> HydroCoefficients:
@@ -91,8 +101,9 @@ class NewStudy:
     def heel(self) -> float:
         """Heel under the maximum thrust [rad]."""
         turbine, mass = self.turbine, self.turbine.mass
-        weight = weight_stiffness(mass.mass, [0.0, 0.0, mass.height], self.hull.bem["gravity"])
-        force = turbine.thrust * np.array([1.0, 0.0, 0.0, 0.0, turbine.structure.hub_height, 0.0])
+        x, y, _ = turbine.structure.reference_point
+        weight = weight_stiffness(mass.mass, [x, y, mass.height], self.hull.bem["gravity"])
+        force = turbine.thrust * point_motion([x, y, turbine.structure.hub_height])[0]
         return float(np.linalg.solve(self.platform.stiffness + weight, force)[4])
 
     @property
@@ -108,10 +119,24 @@ class NewStudy:
         return floater_cost(self.platform, moorings.sections, moorings.kind, loaded)
 
     @property
+    def alerts(self) -> tuple[Alert, ...]:
+        """Warnings that the floater, or its controller, is unstable in wind."""
+        if can_have_legs(self.hull) or not (missing := self._missing_yaw_stiffness):
+            return self.tuning_alerts
+        alert = Alert(
+            severity=WARNING,
+            code="margin",
+            message="In wind, roll and yaw may be unstable, because the given moorings lack"
+            f" {missing / 1e6:.0f} MN m/rad of yaw stiffness.",
+            remedy="Move the fairleads outwards, or raise the pretension.",
+        )
+        return (alert, *self.tuning_alerts)
+
+    @property
     def notes(self) -> tuple[str, ...]:
         """What a designer should check."""
-        notes = []
         file = self.hull
+        notes = [*file.notes, *self.mounting]
         needed_stiffness = self._missing_yaw_stiffness
         if self.heel > _MAX_HEEL:
             notes.append(
@@ -121,10 +146,22 @@ class NewStudy:
         # Without a `source` of coefficients, the quick approximation is used.
         if self.source is None:
             # The largest errors of docs/validation/coefficient_validation.md
-            error = {"barge": 26, "semi": 10}.get(file.kind, 3)
+            error = {"barge": 26, "semi": 10, "members": 26}.get(file.kind, 3)
+            scope = " on the reference hulls" if file.kind == "members" else ""
             notes.append(
                 f"the hydrodynamic coefficients are approximate: in waves longer than 9 s, the"
-                f" excitation errs by up to {error} %; use --coefficients bem for a final design"
+                f" excitation errs by up to {error} %{scope}; use --coefficients bem for a final"
+                " design"
+            )
+        if file.lines is not None and self.legs and file.mooring["delta"] is None:
+            notes.append(
+                f"the given lines leave roll and yaw unstable in wind, so bridles of"
+                f" {self.legs:g} m were added as the yaw stiffness AddCLin"
+            )
+        if abs(offset := self._offset_at_rest) > _NOTABLE_OFFSET:
+            notes.append(
+                f"the lines do not balance each other, and move the floater by about {offset:.1f} m"
+                " without any load"
             )
         # The legs of a delta connection (crowfoot) between line and hull add yaw stiffness.
         given_legs = file.mooring["delta"]
@@ -141,19 +178,21 @@ class NewStudy:
 
     def model(self, options: Options = HULL_OPTIONS) -> Model:
         """Return the model, whose tower has the mode shapes on this floater by finite elements."""
-        structure = self.turbine.structure
         # This is the yaw stiffness that the delta connections (crowfeet) of the lines add.
         legs = leg_stiffness(self.moorings, self.legs)
-        shapes = bending_modes(
-            structure.tower,
-            rotor_nacelle(structure),
-            self.hydro.gravity,
-            platform_mass=self._mass,
-            platform_stiffness=self.platform.stiffness + legs,
-        )
-        tower = with_modes(structure.tower, fit_polynomials(shapes))
+        hydro, platform = self.hydro, self.platform
+        structure = replace(self.turbine.structure, platform=platform.body, gravity=hydro.gravity)
+        buoyancy = platform.hull.hydrostatic_stiffness(hydro.density, hydro.gravity)
+        stiffness = buoyancy + platform.at_rest.stiffness + legs
+        tower = tower_on_floater(structure, infinite_added_mass(hydro), stiffness)
         turbine = replace(self.turbine, structure=replace(structure, tower=tower))
         return model_of(self.platform, self.hydro, turbine, options, legs)
+
+    @property
+    def _offset_at_rest(self) -> float:
+        """Horizontal distance by which the lines alone move the floater [m]."""
+        rest = self.platform.at_rest
+        return float(np.hypot(*np.linalg.solve(rest.stiffness[:2, :2], rest.force[:2])))
 
     @cached_property
     def _mass(self) -> np.ndarray:
@@ -181,7 +220,7 @@ def new_study(
     path: str | Path,
     folder: str | Path | None = None,
     *,
-    turbine: str = "nrel5mw",
+    turbine: str | Path = "nrel5mw",
     depth: float | None = None,
     site: str | None = None,
     coefficients: str = "quick",
@@ -190,18 +229,18 @@ def new_study(
     tune: bool = True,
     progress: Progress | None = None,
 ) -> NewStudy:
-    """Write a study of a floating turbine from the dimensions of its hull.
+    """Write a study of a floating turbine from the members or the dimensions of its hull.
 
     Parameters
     ----------
     path : path
-        Hull file.
+        Hull file (.toml), or windIO file (.yaml).
     folder : path, optional
         By default named after the hull file.
-    turbine : str
-        "nrel5mw", "dtu10mw", "iea15mw" or "iea22mw".
+    turbine : str or path
+        "nrel5mw", "dtu10mw", "iea15mw", "iea22mw", or the primary file of an OpenFAST deck.
     depth : float, optional
-        Water depth [m]; by default that of the site, else of the hull file.
+        Water depth [m]; by default that of given anchors, else of the site, else of the hull file.
     site : str, optional
         Site file, or name of one that comes with fowtio, for the load cases.
     coefficients : {"quick", "bem", "database"}
@@ -227,7 +266,7 @@ def new_study(
 
     Examples
     --------
-    >>> made = fowtio.new_study("validation/sites/barge_5mw.toml", "barge", depth=150.0)
+    >>> made = fowtio.new_study("validation/sites/barge_5mw.toml", "barge", depth=150.0, tune=False)
     """
     if coefficients not in COEFFICIENTS:
         raise ModelError(f"coefficients is {coefficients!r}; use one of {', '.join(COEFFICIENTS)}")
@@ -238,14 +277,13 @@ def new_study(
 
     site_data = None if site is None else load_site(site)
     turbine_data = read_turbine(turbine)
-    cases = initial_cases(turbine_data, site_data)
-    if depth is None and site_data is not None:
+    file = _read_for(path, turbine_data)
+    cases = initial_cases(_mounted(turbine_data, file), site_data)
+    if depth is None and site_data is not None and file.lines is None:
         depth = site_data.depth
     log.info("ballast and moorings")
     _, rated_case, *_ = cases
-    new = propose_study(
-        path, turbine_data, depth, rated_case["significant_height"], current=current
-    )
+    new = _proposal(file, turbine_data, depth, rated_case["significant_height"], current)
     new = replace(new, study=folder / new.study)
     if coefficients == "bem":
         new = replace(
@@ -259,26 +297,36 @@ def new_study(
         write_study(
             new.model(),
             new.platform.hull,
-            turbine,
+            new.turbine,
             temporary / new.study.name,
             title=new.hull.title + ("" if coefficients == "bem" else f", {APPROXIMATE}"),
-            hull_text=new.hull.path.read_text(encoding="utf-8"),
-            values={"cases": cases},
+            hull_text=file.text,
+            values={"cases": cases, "hull": Path(f"hull{file.path.suffix}"), "reballast": True},
         )
         if tune:
-            new = replace(new, tuning=_tune_controller(temporary / new.study.name))
+            notes, alerts = _tune_controller(temporary / new.study.name)
+            new = replace(new, tuning=notes, tuning_alerts=alerts)
     return new
 
 
-def _tune_controller(study: Path) -> tuple[str, ...]:
-    """Replace the gains in the DISCON.IN of a new study, and return the notes on them."""
+def _tune_controller(study: Path) -> tuple[tuple[str, ...], tuple[Alert, ...]]:
+    """Replace the gains in ROSCO's input of a new study; return the notes and the warnings.
+
+    Any other controller keeps its gains, and is only checked.
+    """
+    remedy = "The study is written. Run fowtio tune on it before you use its results in wind."
     try:
-        tuning = tuned(build(load(study)))
+        model = build(load(study))
+        path = discon_path(model)
+        tuning = tuned(model, search=path is not None)
     except FowtioError as error:  # the study itself is still of use, and its run explains more
-        return (f"the controller could not be tuned: {error}",)
-    if tuning.after and (path := discon_path(tuning.model)):
+        text = f"The controller could not be tuned: {error}"
+        return (), (Alert(severity=WARNING, code="margin", message=text, remedy=remedy),)
+    if tuning.after and path:
         write_file(path, with_gains(path, tuning.after.gains))
-    return (f"controller: {outcome(tuning)}", *(alert.message for alert in tuning_alerts(tuning)))
+    kept = "" if path else "Only ROSCO's gains can be written, so it keeps its own. "
+    alerts = (replace(alert, remedy=remedy) for alert in tuning_alerts(tuning))
+    return (f"controller: {kept}{outcome(tuning)}",), tuple(alerts)
 
 
 def propose_study(
@@ -299,13 +347,86 @@ def propose_study(
     changes : mapping, optional
         Numbers that replace those of the hull file, by names such as "draft".
     """
-    file = read_hull(path, tower_base=turbine.structure.tower.base_height, changes=changes)
-    hull = file.hull
-    depth = float(file.bem["depth"] if depth is None else depth)
-    if hull is None:
+    return _proposal(_read_for(path, turbine, changes), turbine, depth, wave_height, current)
+
+
+def _deck_height(turbine: Turbine) -> float:
+    """Return the height [m] of the tower base on a hull that does not determine it."""
+    tower = turbine.structure.tower
+    is_usual = tower.base_height >= _LOWEST_DECK and not tower.is_upper_part
+    return tower.base_height if is_usual else _USUAL_DECK
+
+
+def _read_for(
+    path: str | Path, turbine: Turbine, changes: Mapping[str, float] | None = None
+) -> HullFile:
+    """Return a hull file that can carry a turbine; raise FowtioError."""
+    file = read_hull(path, tower_base=_deck_height(turbine), changes=changes)
+    if file.hull is None:
         raise ModelError(
-            f"{path}: a mesh has no walls and ballast; describe the hull by its dimensions "
-            "(kind = spar, semi, barge or tlp)"
+            f"{path}: a mesh has no walls and ballast; describe the hull by its members or its"
+            " dimensions (kind = members, spar, semi, barge or tlp)"
+        )
+    if file.kind == "members" and file.hull.tower_base is None:
+        raise ModelError(f"{path}: the tower has no place; name its joint in the table [tower]")
+    if file.tower is None and turbine.structure.tower.is_upper_part:
+        raise ModelError(
+            f"{turbine.name}: ElastoDyn has only the upper part of the tower; give the whole tower"
+            f" in the table [tower] of {path}"
+        )
+    return file
+
+
+def _mounted(turbine: Turbine, file: HullFile) -> Turbine:
+    """Return a turbine in its place on a hull, with the tower of the file if that has one."""
+    assert file.hull is not None
+    base = file.hull.tower_base
+    return turbine.mounted(
+        np.array([0, 0, _deck_height(turbine)]) if base is None else base, file.tower
+    )
+
+
+def _mounting_notes(original: Turbine, turbine: Turbine) -> Iterator[str]:
+    """Yield what has changed between a turbine as it was read and the same one on its hull."""
+    old, new = original.structure, turbine.structure
+    if new.tower.material:
+        yield (
+            f"the tower of the hull file, of {new.tower.mass / 1e3:.0f} t, replaces that of the"
+            f" turbine, of {old.tower.mass / 1e3:.0f} t"
+        )
+    if abs(new.hub_height - old.hub_height) > 0.05:
+        yield f"the hub height changes from {old.hub_height:.1f} m to {new.hub_height:.1f} m"
+    if new.reference_point.any():
+        x, y, _ = new.reference_point
+        yield (
+            f"PtfmSurge, PtfmSway and PtfmHeave are the motions of the tower axis at x = {x:.4g} m,"
+            f" y = {y:.4g} m"
+        )
+    if isinstance(turbine.controller, RotorSchedule):
+        yield (
+            "fowtio cannot read the deck's controller, so the study has a generic one; check its"
+            " RotorPower and RatedSpeed"
+        )
+    servodyn = turbine.deck and turbine.deck.servodyn
+    if servodyn and len(servodyn.controls) > len(turbine.dampers):
+        yield "the structural controls of the deck's platform are left out"
+
+
+def _proposal(
+    file: HullFile, original: Turbine, depth: float | None, wave_height: float, current: float
+) -> NewStudy:
+    """Return the result of `propose_study` for a file that has been read."""
+    path, hull, turbine = file.path, file.hull, _mounted(original, file)
+    assert hull is not None
+    if file.lines is not None and depth is not None and abs(depth - file.bem["depth"]) > 0.01:
+        raise ModelError(
+            f"{path}: the anchors lie {file.bem['depth']:g} m deep, not {depth:g} m; leave out"
+            " --depth, or move the anchors"
+        )
+    depth = float(file.bem["depth"] if depth is None else depth)
+    if (clearance := turbine.structure.hub_height - turbine.structure.rotor.diameter / 2) <= 0:
+        raise ModelError(
+            f"{path}: the blades reach {-clearance:.1f} m into the water; raise the tower"
         )
     if depth < hull.draft + _MIN_CLEARANCE:
         raise ModelError(
@@ -336,6 +457,7 @@ def propose_study(
         platform=replace(floater, body=body),
         moorings=moorings,
         load=load,
+        mounting=tuple(_mounting_notes(original, turbine)),
     )
 
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 import numpy as np
 
 from fowtio.design.floater.turbine import Turbine
@@ -9,10 +11,12 @@ from fowtio.errors import ModelError
 from fowtio.study.hull.file import HullFile
 from model.mooring.system import mooring_state
 from model.sizing.hull import Hull
-from model.sizing.rope_moorings import PRETENSION, rope_mooring
+from model.sizing.lines import balanced_centre
+from model.sizing.rope_moorings import PRETENSION, SYSTEMS, rope_mooring
 from model.sizing.station_keeping import (
     StationKeeping,
     catenary_mooring,
+    existing_mooring,
     given_mooring,
     tendon_mooring,
 )
@@ -35,9 +39,22 @@ def water_load(file: HullFile, hull: Hull, current: float, height: float) -> flo
 
 def propose_moorings(file: HullFile, hull: Hull, turbine: Turbine, load: float) -> StationKeeping:
     """Return lines or tendons that hold a steady load [N]; raise ValueError if none do."""
-    water, fairleads, settings = file.water, hull.fairleads, file.mooring
-    _require_applicable(settings, hull)
-    if settings["system"] != "catenary":  # taut or semi-taut polyester ropes
+    if file.lines is not None:
+        system = replace(file.lines.system, **file.water)
+        return existing_mooring(system, file.lines.sections, load)
+    if not len(hull.fairleads):
+        raise ValueError("the hull has no moorings; name its fairleads")
+    _require_applicable(file.mooring, hull)
+    # The rules for the lines assume that these balance each other about the origin.
+    centre = balanced_centre(hull.fairleads)
+    return _centred_moorings(file, hull, hull.fairleads - centre, turbine, load).moved(centre)
+
+
+def _centred_moorings(
+    file: HullFile, hull: Hull, fairleads: np.ndarray, turbine: Turbine, load: float
+) -> StationKeeping:
+    water, settings = file.water, file.mooring
+    if settings["system"] in SYSTEMS:  # taut or semi-taut polyester ropes
         return rope_mooring(
             fairleads,
             load,
@@ -49,7 +66,7 @@ def propose_moorings(file: HullFile, hull: Hull, turbine: Turbine, load: float) 
             pretension=settings["rope_pretension"] or PRETENSION,
             **water,
         )
-    if hull.family == "tlp":
+    if hull.family == "tlp" or settings["system"] == "tendons":
         buoyancy = water["density"] * water["gravity"] * hull.volume
         thrust_arm = turbine.structure.hub_height - fairleads[0, 2]
         return tendon_mooring(
@@ -69,13 +86,13 @@ def propose_moorings(file: HullFile, hull: Hull, turbine: Turbine, load: float) 
 def _require_applicable(settings: dict, hull: Hull) -> None:
     """Raise ValueError for a value of [mooring] that its system would ignore."""
     system = settings["system"]
-    if hull.family == "tlp" and system != "catenary":
+    if hull.family == "tlp" and system in SYSTEMS:
         raise ValueError("a tension-leg platform has tendons; remove system from [mooring]")
     # Each entry is true if the file gives the value, but the system does not use it.
     ignored = {
         "line_length": system != "catenary" and settings["line_length"],
         "line": system != "catenary" and settings["line"] != "chain",
-        "chain_diameter": system == "catenary" and settings["chain_diameter"],
+        "chain_diameter": system not in SYSTEMS and settings["chain_diameter"],
         "rope_pretension": system != "taut" and settings["rope_pretension"],
     }
     if names := [name for name, given in ignored.items() if given]:
@@ -105,7 +122,7 @@ def leg_length(hull: HullFile, moorings: StationKeeping, stiffness: float) -> fl
         When legs would reach the seabed.
     """
     given = hull.mooring["delta"]
-    if given is not None or not stiffness:
+    if given is not None or not stiffness or not can_have_legs(hull):
         return given or 0.0
     length = 0.0
     hanging = _hanging_span(moorings)
@@ -119,6 +136,16 @@ def leg_length(hull: HullFile, moorings: StationKeeping, stiffness: float) -> fl
                 "fairlead_radius, a wider hull or a smaller offset"
             )
     return length
+
+
+def can_have_legs(hull: HullFile) -> bool:
+    """Return whether each line leads from an anchor of its own to a fairlead of its own."""
+    if hull.lines is None:
+        return True
+    system = hull.lines.system
+    return (
+        len(system.point_kind) == 2 * len(system.line_names) and "connect" not in system.point_kind
+    )
 
 
 def _hanging_span(moorings: StationKeeping) -> float:
@@ -149,8 +176,9 @@ def leg_stiffness(moorings: StationKeeping, length: float) -> np.ndarray:
     stiffness = np.zeros((6, 6))
     if not length:
         return stiffness
-    # The distances (lines,) of the anchors and of the fairleads from the tower axis
-    anchor, fairlead = (np.hypot(*moorings.ends(kind)[:, :2].T) for kind in ("fixed", "vessel"))
+    # The distances (lines,) of the anchors and of the fairleads from the centre of the fairleads
+    ends = (moorings.ends(kind)[:, :2] - moorings.centre for kind in ("fixed", "vessel"))
+    anchor, fairlead = (np.hypot(*points.T) for points in ends)
     pull = mooring_state(moorings.mooring, np.zeros(6)).fairlead_horizontal
     pull = pull.reshape(len(anchor), -1)[:, -1]  # the top section of each line
 

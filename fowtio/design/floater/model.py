@@ -1,4 +1,4 @@
-"""The `Model` of a designed floater with a bundled turbine."""
+"""The `Model` of a designed floater."""
 
 from __future__ import annotations
 
@@ -68,7 +68,7 @@ def model_of(
 
 def drag_cylinders(hull: Hull) -> list[Member]:
     """Return the members of a hull that have drag, as cylinders."""
-    return [_cylindrical(member) for member in hull.members if not member.hole]
+    return [_cylindrical(member) for member in hull.exposed_members if not member.hole]
 
 
 def _cylindrical(member: Member) -> Member:

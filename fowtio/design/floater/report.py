@@ -2,23 +2,25 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from pathlib import Path
 
 import numpy as np
 
 from fowtio.atomic import copy_path
 from fowtio.design.floater.from_hull import NewStudy
-from fowtio.design.floater.turbine import TURBINES
 from fowtio.errors import FowtioError
 from fowtio.report.document import Bullets, Document, Rows, Verbatim
 from fowtio.resources import template_folder
 from model.sizing.cost import total_cost
+from model.sizing.hull import Tank
 
-FAMILIES = ("spar", "semi", "semi_pontoons", "barge", "tlp")
+FAMILIES = ("spar", "semi", "semi_pontoons", "barge", "tlp", "members")
+_TANK_UNITS = {"density": "kg/m3", "mass": "kg", "capacity": "kg", "level": "m"}
 
 
 def write_examples(folder: Path) -> list[Path]:
-    """Write a commented hull file of every family.
+    """Write a commented hull file of every family, and one of members.
 
     Raises
     ------
@@ -41,18 +43,39 @@ def new_document(new: NewStudy) -> Document:
         "Total": total_cost(new.cost_items)
     }
     cost_rows = [(name, f"{cost / 1e6:.3f} M€") for name, cost in costs.items()]
-    _, turbine_title = TURBINES[new.turbine.name]
+    tanks = [tank for tank in new.platform.ballast.tanks if tank.member]
     return Document(
-        title=f"{turbine_title} on {new.hull.title}, {new.hull.bem['depth']:g} m",
-        summary=[rows, Rows("Cost at the default prices", cost_rows), Bullets("Notes", new.notes)],
+        title=f"{new.turbine.title} on {new.hull.title}, {new.hull.bem['depth']:g} m",
+        alerts=new.alerts,
+        summary=[
+            rows,
+            *_tank_rows(tanks),
+            Rows("Cost at the default prices", cost_rows),
+            Bullets("Notes", new.notes),
+        ],
         closing=[Verbatim(f"{new.study}\nnext: fowtio run {new.study}")],
         data={
             "study": new.study,
             **{key: value for key, _, value, _ in quantities},
             "cost": costs,
-            "units": {key: unit for key, _, _, unit in quantities} | {"cost": "EUR"},
+            "tanks": tanks,
+            "notes": new.notes,
+            "units": {key: unit for key, _, _, unit in quantities} | {"cost": "EUR"} | _TANK_UNITS,
         },
     )
+
+
+def _tank_rows(tanks: Sequence[Tank]) -> list[Rows]:
+    """Return the block that lists the ballast of each compartment; none without compartments."""
+    rows = [
+        (
+            tank.member,
+            f"{tank.mass / 1e3:.0f} t {'variable' if tank.is_variable else 'fixed'} of"
+            f" {tank.density:g} kg/m3, {100 * tank.mass / tank.capacity:.0f} % full",
+        )
+        for tank in tanks
+    ]
+    return [Rows("Ballast", rows)] if rows else []
 
 
 def _quantities(new: NewStudy) -> list[tuple[str, str, float, str]]:
@@ -60,7 +83,12 @@ def _quantities(new: NewStudy) -> list[tuple[str, str, float, str]]:
     platform, moorings = new.platform, new.moorings
     anchors = moorings.ends("fixed")
     # The main section is the top one, except that a taut rope lies between two chains.
-    main = moorings.sections[-1 if moorings.kind != "taut" else 1]
+    is_proposed = new.hull.lines is None
+    main = (
+        moorings.sections[-1 if moorings.kind != "taut" else 1]
+        if is_proposed
+        else max(moorings.sections, key=lambda section: section.length)
+    )
     line_label = {
         "chain": "chain (R4, studless)",
         "wire": "wire (spiral strand)",
@@ -68,6 +96,7 @@ def _quantities(new: NewStudy) -> list[tuple[str, str, float, str]]:
         "taut": "polyester rope, taut",
         "semi_taut": "polyester rope, semi-taut",
     }[moorings.kind]
+    line_label = line_label if is_proposed else f"nominal diameter ({main.kind})"
     chain_rows = [
         ("chain_diameter", "chain (R4, studless)", moorings.sections[0].diameter * 1e3, "mm"),
         (
@@ -84,6 +113,7 @@ def _quantities(new: NewStudy) -> list[tuple[str, str, float, str]]:
         ("ballast_level", "ballast level", platform.ballast_level, "m"),
         ("platform_mass", "platform mass", platform.body.mass / 1e3, "t"),
         ("centre_of_mass", "platform centre of mass", platform.body.centre[2], "m"),
+        ("tower_mass", "tower mass", new.turbine.structure.tower.mass / 1e3, "t"),
         ("pitch_inertia", "platform pitch inertia", platform.body.inertia[1, 1], "kg m2"),
         ("yaw_inertia", "platform yaw inertia", platform.body.inertia[2, 2], "kg m2"),
         (
@@ -98,8 +128,8 @@ def _quantities(new: NewStudy) -> list[tuple[str, str, float, str]]:
         ("lines", "number of lines", len(anchors), ""),
         ("line_diameter", line_label, main.diameter * 1e3, "mm"),
         ("line_length", "line length", main.length, "m"),
-        *(chain_rows if len(moorings.sections) > 1 else ()),
-        ("anchor_radius", "anchor radius", np.hypot(*anchors[0, :2]), "m"),
+        *(chain_rows if is_proposed and len(moorings.sections) > 1 else ()),
+        ("anchor_radius", "anchor radius", np.hypot(*anchors[0, :2] - moorings.centre), "m"),
         ("legs", "length of the bridle legs", new.legs, "m"),
         ("steady_tension", "maximum steady tension", moorings.steady_tension / 1e3, "kN"),
         ("breaking_load", "minimum breaking load", moorings.breaking_load / 1e3, "kN"),

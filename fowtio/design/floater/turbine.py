@@ -1,4 +1,4 @@
-"""The bundled turbines: structure, mass and thrust; matrices of the DTU 10 MW turbine."""
+"""A turbine for a new floater, bundled or from a deck; matrices of the DTU 10 MW turbine."""
 
 from __future__ import annotations
 
@@ -13,12 +13,17 @@ from fowtio.analysis.turbine.tabulated import TabulatedTurbine
 from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.errors import ModelError
 from fowtio.formats.deck.aerodyn import aerodynamics_of
+from fowtio.formats.deck.deck import Deck, read_deck
+from fowtio.formats.deck.masses import with_controls
 from fowtio.formats.deck.turbine.elastodyn import read_elastodyn
+from fowtio.formats.deck.turbine.servodyn import StructuralControl
 from fowtio.formats.openfast.discon import Discon, read_discon
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.rotor_table import read_rotor_table
 from fowtio.formats.turbine_table import read_turbine_table
+from fowtio.openfast.version5 import is_version_5
 from fowtio.resources import case_folder
+from fowtio.study.rating import deck_rating
 from model.conventions import PLATFORM_DOFS, TOWER_FORE_AFT
 from model.reuse import cached_property, shared_results
 from model.sizing.floater import MooredHull, TurbineMass, float_hull
@@ -34,14 +39,17 @@ from model.turbine.aero.performance import (
     rotor_performance,
 )
 from model.turbine.control.controller import RotorController
+from model.turbine.control.schedule import RotorSchedule
 from model.turbine.linearisation.table import TurbineTable, turbine_at
 from model.turbine.structure.blade import BLADE_DOFS
 from model.turbine.structure.matrices import rotor_nacelle
 from model.turbine.structure.tower import TOWER_MODES
-from model.turbine.structure.turbine import TurbineMatrices, TurbineStructure
+from model.turbine.structure.tube import TowerTube, with_tube
+from model.turbine.structure.turbine import TurbineMatrices, TurbineStructure, mounted
 
 _AIR_DENSITY = 1.225  # kg/m³
 _CONTROL_STEP = 0.05  # s; DT of an exported deck, at which OpenFAST calls the controller
+_WINDS = np.arange(6.0, 25.01, 0.1)  # m/s
 MATRICES = "turbine.json"
 TURBINES = {
     "nrel5mw": ("oc4_deepcwind", "NREL 5 MW"),
@@ -54,20 +62,20 @@ TURBINES = {
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class Turbine:
-    """A turbine that comes with fowtio.
+    """A turbine that comes with fowtio, or that of a deck.
 
     Attributes
     ----------
     name : str
-        A key of TURBINES.
-    mass : TurbineMass
-        Of tower, nacelle and rotor.
+        A key of TURBINES, or the path of the deck.
+    structure : TurbineStructure
+        Without the masses of the `dampers`.
     schedule : OperatingSchedule
         Steady operation from 6 to 25 m/s, with the controller's peak shaving.
     efficiency : float
         Electrical over aerodynamic power.
-    controller : RotorController or None
-        None for a turbine that is given by its matrices.
+    controller : RotorController, RotorSchedule or None
+        A schedule if the deck's controller is unknown. None if matrices give the turbine.
     method : TurbineModel
         Gives the equations of the turbine in operation.
     dofs : tuple of str
@@ -75,15 +83,48 @@ class Turbine:
     """
 
     name: str
+    title: str
     structure: TurbineStructure
-    mass: TurbineMass
     schedule: OperatingSchedule
     efficiency: float
     rotor: RotorPerformance
     aerodynamics: Aerodynamics
-    controller: RotorController | None
+    controller: RotorController | RotorSchedule | None
     method: TurbineModel
     dofs: tuple[str, ...] = (*PLATFORM_DOFS, *TOWER_MODES, *BLADE_DOFS)
+    deck: Deck | None = None
+
+    @property
+    def dampers(self) -> list[StructuralControl]:
+        """The structural controls in blades, nacelle and tower."""
+        controls = self.deck.servodyn.controls if self.deck and self.deck.servodyn else ()
+        return [control for control in controls if control.part != "platform"]
+
+    @cached_property
+    def mass(self) -> TurbineMass:
+        """The mass of tower, nacelle and rotor, with its centre."""
+        structure = with_controls(self.structure, self.dampers)
+        tower, top = structure.tower, rotor_nacelle(structure)
+        height = tower.base_height + tower.station * tower.length
+        moment = np.trapezoid(tower.mass_density * height, height)
+        mass = float(top.mass + tower.mass)
+        centre = (moment + top.mass * (tower.top_height + top.centre[2])) / mass
+        forward = top.mass * top.centre[0] / mass
+        return TurbineMass(mass=mass, height=float(centre), forward=float(forward))
+
+    def mounted(self, base: np.ndarray, tube: TowerTube | None = None) -> Turbine:
+        """Return the turbine with its tower base at a point (3,) [m], and with another tower."""
+        old = self.structure.tower
+        x, y, z = base.tolist()
+        if tube is None and (x, y, z) == (0, 0, old.base_height):
+            return self
+        tower = replace(old, base_height=z, top_height=z + old.length)
+        tower = with_tube(tower, tube.refined()) if tube else tower
+        return replace(
+            self,
+            structure=replace(self.structure, tower=tower, reference_point=np.array([x, y, 0.0])),
+            aerodynamics=self.aerodynamics.on_tower(old, tower, tube),
+        )
 
     @property
     def thrust(self) -> float:
@@ -102,35 +143,86 @@ class Turbine:
         columns = (schedule.wind_speed, schedule.rotor_speed, schedule.pitch)
         # The schedule has steps of 0.1 m/s.
         points = zip(*(column[::10] for column in columns), strict=True)
-        return [
-            operating_turbine(self.structure, (), rotor_derivatives(self.rotor, *map(float, point)))
-            for point in points
-        ]
+        rotors = (rotor_derivatives(self.rotor, *map(float, point)) for point in points)
+        frame = self.structure.frame()
+        return [mounted(operating_turbine(self.structure, (), rotor), frame) for rotor in rotors]
 
 
-@shared_results(128)
-def read_turbine(name: str) -> Turbine:
-    """Return a turbine that comes with fowtio.
+def read_turbine(name: str | Path) -> Turbine:
+    """Return a turbine that comes with fowtio, or that of the primary file (.fst) of a deck.
 
     Raises
     ------
     ModelError
-        For another name.
+        There is no such turbine, or the deck lacks its aerodynamics or its control.
+    FormatError
+        A file of the deck cannot be read.
     """
-    if name not in TURBINES:
-        raise ModelError(f"no turbine {name!r}; there are {', '.join(TURBINES)}")
-    case, _ = TURBINES[name]
+    if name in TURBINES:
+        return _bundled_turbine(name)
+    if not Path(name).is_file():
+        raise ModelError(
+            f"no turbine {str(name)!r}; name the primary file (.fst) of a deck, or one of"
+            f" {', '.join(TURBINES)}"
+        )
+    try:
+        return _deck_turbine(read_deck(name, floater=False))
+    except ValueError as error:
+        raise ModelError(f"{name}: {error}") from None
+
+
+def _deck_turbine(deck: Deck) -> Turbine:
+    """Return the turbine of a deck; raise ValueError if it cannot operate on a new floater."""
+    is_version_5(deck)  # raises an error for FAST v7
+    if deck.blades is None:
+        raise ValueError(
+            "a new deck needs the files of AeroDyn 15 with their blade data (AeroFile)"
+        )
+    if deck.servodyn is None:
+        raise ValueError("the turbine has no control; set CompServo to 1 and name ServoDyn's file")
+    structure = replace(deck.elastodyn.own_structure, reference_point=np.zeros(3))
+    aerodynamics = deck.read_aerodynamics()
+    rotor = aerodynamics.performance(structure.rotor, deck.air_density)
+
+    controller: RotorController | RotorSchedule
+    if (discon := deck.library_controller) and discon.controller.pitch:
+        controller, schedule = discon.controller, _schedule(discon, rotor)
+        efficiency = controller.torque.efficiency
+    elif rating := deck_rating(deck):
+        controller = RotorSchedule(rated_power=rating.power, rated_speed=rating.speed)
+        schedule = operating_schedule(
+            rotor, _WINDS, rated_power=rating.power, rated_speed=rating.speed, minimum_speed=0.0
+        )
+        efficiency = read_input(deck.servodyn.path).number("GenEff", 100.0) / 100
+    else:
+        raise ValueError(
+            "fowtio cannot read the controller, and the deck does not state its rating; name"
+            " ROSCO's input as DLL_InFile, or give VS_RtGnSp and VS_RtTq in ServoDyn's file"
+        )
+    return Turbine(
+        name=str(deck.path),
+        title=f"Turbine of {deck.path.name}",
+        structure=structure,
+        schedule=schedule,
+        efficiency=efficiency,
+        rotor=rotor,
+        aerodynamics=aerodynamics,
+        controller=controller,
+        method=ControlledTurbine(),
+        dofs=(
+            *PLATFORM_DOFS,
+            *TOWER_MODES,
+            *(d for d in deck.elastodyn.rotor_dofs if d in BLADE_DOFS),
+        ),
+        deck=deck,
+    )
+
+
+@shared_results(128)
+def _bundled_turbine(name: str) -> Turbine:
+    case, title = TURBINES[name]
     folder = case_folder(case) / "input"
     structure = read_elastodyn(folder / "ElastoDyn.dat").structure
-
-    # The mass of tower, nacelle and rotor, and the height of its centre
-    tower, top = structure.tower, rotor_nacelle(structure)
-    height = tower.base_height + tower.station * tower.length
-    tower_mass = np.trapezoid(tower.mass_density, height)
-    moment = np.trapezoid(tower.mass_density * height, height)
-    mass = float(top.mass + tower_mass)
-    centre = (moment + top.mass * (tower.top_height + top.centre[2])) / mass
-
     discon = read_discon(folder / "DISCON.IN")
     assert discon.performance_file is not None  # true of the bundled controllers
     table = read_rotor_table(discon.performance_file)
@@ -139,9 +231,7 @@ def read_turbine(name: str) -> Turbine:
     return Turbine(
         name=name,
         structure=structure,
-        mass=TurbineMass(
-            mass=mass, height=float(centre), forward=float(top.mass * top.centre[0] / mass)
-        ),
+        title=title,
         schedule=_schedule(discon, rotor),
         efficiency=discon.controller.torque.efficiency,
         rotor=rotor,
@@ -157,7 +247,7 @@ def _schedule(discon: Discon, rotor: RotorPerformance) -> OperatingSchedule:
     assert pitch is not None
     schedule = operating_schedule(
         rotor,
-        np.arange(6.0, 25.01, 0.1),
+        _WINDS,
         rated_power=torque.rated_power / torque.efficiency,
         rated_speed=torque.rated_speed,
         minimum_speed=torque.minimum_speed,

@@ -146,7 +146,7 @@ class DesignModel(ABC):
             write_study(
                 model,
                 hull,
-                self.study.turbine,
+                read_turbine(self.study.turbine),
                 temporary / study,
                 title=title,
                 hull_text=self._hull_text(dimensions, hull, title),

@@ -280,7 +280,7 @@ class _Errors:
             raise DeckError(self.collected)
 
 
-def read_deck(path: str | Path) -> Deck:
+def read_deck(path: str | Path, *, floater: bool = True) -> Deck:
     """Return a floating deck of FAST v7 to OpenFAST 5 with the files that the model needs.
 
     AeroDyn's files need not be there. Hydrodynamic coefficients are read by
@@ -290,6 +290,8 @@ def read_deck(path: str | Path) -> Deck:
     ----------
     path : path
         Primary file (.fst).
+    floater : bool
+        False reads the turbine alone, without the files of water, substructure and moorings.
 
     Returns
     -------
@@ -314,14 +316,17 @@ def read_deck(path: str | Path) -> Deck:
 
     # Every module is read even if another fails, so that the user sees all errors at once.
     errors = _Errors()
+    absent: Any = None, None
     gravity, elastodyn = errors.get(lambda: _turbine(primary), (np.nan, None))
-    hydrodyn, sea = errors.get(lambda: _water_modules(primary), (None, None))
+    hydrodyn, sea = errors.get(lambda: _water_modules(primary), absent) if floater else absent
     depth, density = errors.get(lambda: _water(primary, sea), (np.inf, 1025.0))
     servodyn = errors.get(lambda: _servodyn(primary))
     inflow = errors.get(lambda: deck_inflow(primary))
-    subdyn = errors.get(lambda: _substructure(primary))
+    subdyn = errors.get(lambda: _substructure(primary)) if floater else None
     water = None if errors.collected else {"depth": depth, "gravity": gravity, "density": density}
-    mooring, mooring_path = errors.get(lambda: _mooring(primary, water), (None, None))
+    mooring, mooring_path = (
+        errors.get(lambda: _mooring(primary, water), absent) if floater else absent
+    )
     errors.raise_all()
 
     # The masses of structural controls belong to the structure.

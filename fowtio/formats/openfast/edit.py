@@ -130,10 +130,15 @@ def moved(text: str, source: Path, target: Path) -> str:
     Its paths are rewritten so that they still lead to the same files.
     """
     target = target.resolve()
+    return with_paths(text, source, lambda path: relative_path(path, target).as_posix())
+
+
+def with_paths(text: str, folder: Path, new_path: Callable[[Path], str]) -> str:
+    """Return the text of an input file in a folder, with a new path for each file that it names."""
 
     def adapted(match: re.Match) -> str:
-        path = named_path(source, unquote(match[0].strip()), match.string)
-        return match[0] if path is None else f'"{relative_path(path, target).as_posix()}"'
+        path = named_path(folder, unquote(match[0].strip()), match.string)
+        return match[0] if path is None else f'"{new_path(path)}"'
 
     return "\n".join(_PATH.sub(adapted, line) for line in text.split("\n"))
 

@@ -61,8 +61,9 @@ from fowtio.study.site import Site
 from fowtio.study.study_file import Study
 from model.dynamics.settings import Settings
 from model.loads.fatigue import RAINFLOW, TubeSection
-from model.loads.tower_profile import STEEL_MODULUS, TOWER_DENSITY, inner_sections
+from model.loads.tower_profile import equal_tube, inner_sections
 from model.reuse import cached_property
+from model.turbine.structure.tube import STEEL_MODULUS, TOWER_DENSITY
 
 
 class FatigueStudy(LifetimeLoads):
@@ -165,11 +166,11 @@ def fatigue_study(
     model, study_cases, solver_settings = _inputs(
         build(study) if isinstance(study, Study) else study
     )
-    settings = _with_section(settings, model)
+    settings = with_section(settings, model)
     if model.source:
         limits = model.source.study.limits.given_limits | settings.given_limits
         settings = replace(settings, **limits)
-    model = _with_design_channels(model, settings)
+    model = with_design_channels(model, settings)
     if cases is None and site is None:
         cases = study_cases
     alerts_of_site = (
@@ -241,9 +242,11 @@ def fatigue_study(
     )
 
 
-def _with_section(settings: FatigueSettings, model: Model) -> FatigueSettings:
-    """Return the settings with the tower base of the study, unless they have their own."""
+def with_section(settings: FatigueSettings, model: Model) -> FatigueSettings:
+    """Return the settings with the tower base of the model or its study, unless they give one."""
     tube = model.source.study.parts.tower_tube if model.source else None
+    if settings.section is None and model.tower.material:  # it was made from diameter and wall
+        return replace(settings, section=equal_tube(model.tower))
     if settings.section is None and tube is not None:
         return replace(settings, section=tower_section(*tube))
     if settings.section is None and model.equivalent_structure:
@@ -254,7 +257,7 @@ def _with_section(settings: FatigueSettings, model: Model) -> FatigueSettings:
     return settings
 
 
-def _with_design_channels(model: Model, settings: FatigueSettings) -> Model:
+def with_design_channels(model: Model, settings: FatigueSettings) -> Model:
     """Return the model with the further output channels that the design checks need.
 
     They are all components of the section loads, the moments along the tower, the anchor tensions,

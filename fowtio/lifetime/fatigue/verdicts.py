@@ -116,7 +116,7 @@ def design_criteria(study: LifetimeLoads) -> Iterator[Criterion]:
     )
     yield _motion(acceleration, NACELLE_ACCELERATION, loads, nacelle_doubt)
     yield _air_gap(limits.air_gap_limit, loads, doubt_of("RelElev1"))
-    yield _frequency_margin(loads, limits.frequency_margin)
+    yield frequency_criterion(loads, limits.frequency_margin)
 
 
 def _lower_bound(bounds: Iterable[LowerBounds], subject: str = LOWER_BOUND) -> str:
@@ -461,7 +461,7 @@ def _air_gap(limit: float | None, loads: LoadTable, doubt: str) -> Criterion:
     return min(gaps, key=lambda gap: gap.value or 0.0, default=unknown)
 
 
-def _frequency_margin(loads: LoadTable, required: float) -> Criterion:
+def frequency_criterion(loads: LoadTable, required: float) -> Criterion:
     """Compare the margin of the tower modes to 1P and blade passing with the fraction `required`.
 
     A resonance at the highest speed fails, because the rotor stays there. At a lower speed a

@@ -15,6 +15,7 @@ from fowtio.results.scene import panels as surface
 from fowtio.study.hull.file import read_hull
 from fowtio.study.hull.meshes import hull_meshes
 from fowtio.study.hull.panels import whole
+from fowtio.study.hull.union_mesh import union_surface
 from model.hydro.strip.shape import MemberShape
 
 SAME_VOLUME = 0.05  # a coarse mesh displaces a few per cent less than the hull
@@ -69,9 +70,11 @@ def named_panels(path: Path, tower_base: float) -> np.ndarray:
     file = read_hull(path, tower_base=tower_base)
     if file.hull is None and is_mesh(mesh := path.parent / file.shape["file"]):
         return read_mesh(mesh) * file.shape.get("scale", 1.0)
-    if file.hull is not None and file.shape.get("pontoon_width"):  # the mesh lacks such pontoons
-        return member_hull(file.hull.members).panels
-    return whole(hull_meshes(file)[0])
+    if file.hull is None or file.kind == "barge":  # a moonpool is no member
+        return whole(hull_meshes(file)[0])
+    if file.kind == "members":
+        return union_surface(file.hull.members)
+    return member_hull(file.hull.members).panels
 
 
 def mesh_beside(coefficients: Path, volume: float) -> tuple[Path, np.ndarray] | None:

@@ -8,7 +8,8 @@ from dataclasses import replace
 import numpy as np
 
 from fowtio.alerts import WARNING, Alert
-from fowtio.errors import CaseError, Problem
+from fowtio.analysis.model import Model
+from fowtio.errors import CaseError, ModelError, Problem
 from fowtio.formats.deck.deck import Deck
 from fowtio.formats.deck.hydro import deck_bodies
 from fowtio.study.building.parts import deck_members, study_members
@@ -21,6 +22,7 @@ from model.sizing.frame import hull_with_frame
 from model.turbine.structure.tower import Tower
 from model.turbine.structure.turbine import TurbineStructure
 
+_SAME_HEIGHT = 0.05  # m
 _SAME_CENTRE = 0.02  # of the size of the frame
 _FEWEST_MODES = 6  # the static deflections under the tower base
 
@@ -138,6 +140,36 @@ def _of_hull_file(study: Study, structure: TurbineStructure) -> ElasticHull:
         return hull_with_frame(shape, structure.platform.mass, base)
     except ValueError as error:
         raise _error(study, f"HullModes cannot be used with {study.hull}: {error}") from None
+
+
+def with_study_tower(model: Model, study: Study) -> tuple[Model, list[str | Alert]]:
+    """Return the model with the designed hull and the tower of a study, and a note on the tower."""
+    if study.reballast and study.hull:
+        hull = read_hull(study.hull, tower_base=model.tower.base_height).hull
+        if hull is None:
+            raise _error(study, f"Reballast needs a hull with tanks, but {study.hull} is a mesh")
+        model = replace(model, designed_hull=hull)
+    if study.parts.tower is None:
+        return model, []
+    if study.deck and model.tower.is_upper_part:
+        raise _error(study, "table TOWER needs a deck with the whole tower in ElastoDyn")
+    if abs((base := study.parts.tower.height[0]) - model.tower.base_height) > _SAME_HEIGHT:
+        raise _error(
+            study,
+            f"table TOWER begins at {base:g} m, but the platform carries the tower at"
+            f" {model.tower.base_height:g} m (TowerBsHt); give elevations above still water",
+        )
+    try:
+        changed = model.with_value("tower", study.parts.tower)
+    except ModelError as error:
+        raise _error(study, f"table TOWER: {error}") from None
+    ballast = "the ballast makes up for it" if model.designed_hull else "the ballast is unchanged"
+    note = (
+        f"table TOWER gives a tower of {changed.tower.mass / 1e3:.0f} t in place of"
+        f" {model.tower.mass / 1e3:.0f} t, and a hub height of"
+        f" {changed.structure.hub_height:.1f} m; {ballast}"
+    )
+    return changed, [note]
 
 
 def _distribution_notes(hull: ElasticHull, deck: Deck | None) -> list[str | Alert]:

@@ -25,7 +25,7 @@ from fowtio.formats.deck.qtf import (
 from fowtio.formats.recording import Recording, recording
 from fowtio.progress import log
 from fowtio.study.building.coefficients import coefficient_problems, damping_fields, with_drag
-from fowtio.study.building.hull import study_hull, tower_alerts
+from fowtio.study.building.hull import study_hull, tower_alerts, with_study_tower
 from fowtio.study.building.hydrostatics import ballast_counted_once, counted_once
 from fowtio.study.building.parts import (
     deck_members,
@@ -197,9 +197,10 @@ def _read(study: Study) -> Model:
     _ = model.hull_loads
     model, turbine_notes = with_turbine(model, study, original_deck, turbine, files)
     model, qtf_notes = _with_second_order(model, study, deck)
+    model, tower_notes = with_study_tower(model, study)
     cases, case_notes = _load_cases(study, deck, model, waves=hydro.excitation is not None)
     notes = (*case_notes, *hull_notes, *mooring_notes, *turbine.notes, *turbine_notes, *qtf_notes)
-    notes = (*ballast_notes, *hydro_notes, *notes)
+    notes = (*ballast_notes, *hydro_notes, *notes, *tower_notes)
     source = Source(
         study=study,
         deck=original_deck,

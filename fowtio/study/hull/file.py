@@ -1,7 +1,7 @@
-"""Hull file (TOML): dimensions of one kind of hull, and tables of further properties.
+"""Hull file (TOML): the members of a hull or the dimensions of a family, and further tables.
 
-[platform] says what the hull is made of, [mooring] how it is held, and [bem] how its coefficients
-are solved.
+[platform] says what the hull is made of, [tower] what stands on it, [mooring] how it is held, and
+[bem] how its coefficients are solved.
 """
 
 from __future__ import annotations
@@ -18,21 +18,26 @@ import numpy as np
 from fowtio.errors import CaseError, FormatError, Problem
 from fowtio.formats.openfast.edit import relative_path
 from fowtio.formats.text import read_text
-from fowtio.study.schemas.kinds import FILE, FLAG, LENGTH, Kind, choice, nearest, number, numbers
-from fowtio.study.schemas.schema import (
-    REQUIRED,
-    Contents,
-    Schema,
-    Value,
-    check_mapping,
-    defaults_of,
-    line_of,
+from fowtio.study.hull.members import (
+    DENSITY,
+    LENGTHS,
+    PLACE,
+    PLACES,
+    SHAPE,
+    GivenLines,
+    MembersReader,
+    named,
 )
+from fowtio.study.hull.union_mesh import symmetry_of
+from fowtio.study.hull.windio import SUFFIXES, read_windio
+from fowtio.study.schemas.kinds import FILE, FLAG, LENGTH, Kind, choice, nearest, number, numbers
+from fowtio.study.schemas.schema import Contents, Schema, Value, check_mapping, defaults_of, line_of
 from model.sizing.families import barge, ring, semisubmersible, spar, tension_leg_platform
-from model.sizing.hull import Hull
-from model.sizing.lines import Water
+from model.sizing.hull import CONCRETE_DENSITY, STEEL_DENSITY, Hull
+from model.sizing.lines import Water, mooring_lines
 from model.sizing.rope_moorings import SYSTEMS
-from model.sizing.station_keeping import LINES
+from model.sizing.station_keeping import LINES, LineSection
+from model.turbine.structure.tube import TowerTube
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -51,6 +56,14 @@ class HullFile:
         Settings of the solution; headings in degrees.
     platform, mooring : dict
         Walls, ballast and drag; lines or tendons.
+    tower : TowerTube or None
+        None keeps the tower of the turbine.
+    lines : GivenLines or None
+        The mooring lines, if the file gives their anchors.
+    text : str
+        What a study keeps of the file.
+    notes : tuple of str
+        How the file was read.
     """
 
     path: Path
@@ -61,6 +74,10 @@ class HullFile:
     bem: dict[str, Any]
     platform: dict[str, Any]
     mooring: dict[str, Any]
+    tower: TowerTube | None = None
+    lines: GivenLines | None = None
+    text: str = ""
+    notes: tuple[str, ...] = ()
 
     @property
     def water(self) -> Water:
@@ -71,7 +88,7 @@ class HullFile:
 
     @property
     def braced(self) -> bool:
-        """Whether the panel mesh has pontoons and braces; it never has rectangular pontoons."""
+        """Whether the panel mesh has the slender members; that of a semi with pontoons has not."""
         return bool(self.bem["braces"]) and self.shape.get("pontoon_width") is None
 
 
@@ -82,65 +99,62 @@ def _read_profile(written: Any, folder: Path) -> np.ndarray:
     return profile
 
 
-def _named(name: str, kind: Kind, words: str, default: Any = REQUIRED) -> Value:
-    return Value(name, name, kind, words, default)
-
-
 _ZERO = number("m", minimum=0)
 _PROFILE = Kind(expected="two or more pairs [radius, elevation]", read=_read_profile, unit="m")
 _SEMI = defaults_of(
     semisubmersible,
-    _named("plate_ratio", number(minimum=1), "diameter of the heave plates over the columns'"),
-    _named("plate_height", LENGTH, "height of the heave plates"),
-    _named("central_diameter", LENGTH, "diameter of the central column"),
-    _named("column_freeboard", LENGTH, "height of the offset columns above still water"),
-    _named("central_freeboard", LENGTH, "height of the central column above still water"),
-    _named("brace_diameter", LENGTH, "diameter of pontoons and braces"),
+    named("plate_ratio", number(minimum=1), "diameter of the heave plates over the columns'"),
+    named("plate_height", LENGTH, "height of the heave plates"),
+    named("central_diameter", LENGTH, "diameter of the central column"),
+    named("column_freeboard", LENGTH, "height of the offset columns above still water"),
+    named("central_freeboard", LENGTH, "height of the central column above still water"),
+    named("brace_diameter", LENGTH, "diameter of pontoons and braces"),
 )
 _SHAPES = {
+    "members": SHAPE,
     "semi": (
-        _named("diameter", LENGTH, "diameter of the offset columns"),
-        _named("radius", LENGTH, "distance from the tower axis to the axes of the columns"),
-        _named("draft", LENGTH, "draft"),
+        named("diameter", LENGTH, "diameter of the offset columns"),
+        named("radius", LENGTH, "distance from the tower axis to the axes of the columns"),
+        named("draft", LENGTH, "draft"),
         *_SEMI,
-        _named(
+        named(
             "pontoon_width",
             LENGTH,
             "width of rectangular pontoons at the keel, in place of braces below water",
             None,
         ),
-        _named("pontoon_height", LENGTH, "their height", None),
+        named("pontoon_height", LENGTH, "their height", None),
     ),
     "spar": (
-        _named("profile", _PROFILE, "profile from still water down", None),
-        _named("diameter", LENGTH, "in place of the profile: diameter of the spar", None),
-        _named("draft", LENGTH, "draft", None),
-        _named(
+        named("profile", _PROFILE, "profile from still water down", None),
+        named("diameter", LENGTH, "in place of the profile: diameter of the spar", None),
+        named("draft", LENGTH, "draft", None),
+        named(
             "neck_diameter", LENGTH, "diameter at still water; by default that of the spar", None
         ),
-        _named("neck_depth", LENGTH, "depth to which the neck reaches", 4.0),
-        _named("taper_depth", LENGTH, "depth from which the spar has its full diameter", 12.0),
+        named("neck_depth", LENGTH, "depth to which the neck reaches", 4.0),
+        named("taper_depth", LENGTH, "depth from which the spar has its full diameter", 12.0),
     ),
     "barge": (
-        _named("length", LENGTH, "length along x"),
-        _named("width", LENGTH, "width along y"),
-        _named("draft", LENGTH, "draft"),
-        _named("moonpool", _ZERO, "side of the square moonpool in the middle", 0.0),
-        _named("moonpool_cap", _ZERO, "depth of a deck that closes the moonpool", None),
+        named("length", LENGTH, "length along x"),
+        named("width", LENGTH, "width along y"),
+        named("draft", LENGTH, "draft"),
+        named("moonpool", _ZERO, "side of the square moonpool in the middle", 0.0),
+        named("moonpool_cap", _ZERO, "depth of a deck that closes the moonpool", None),
     ),
     "tlp": (
-        _named("diameter", LENGTH, "diameter of the column"),
-        _named("draft", LENGTH, "draft"),
-        _named("pontoon_length", _ZERO, "length of the pontoons from the column", 0.0),
-        _named("pontoon_diameter", _ZERO, "diameter of the pontoons", 0.0),
-        _named(
+        named("diameter", LENGTH, "diameter of the column"),
+        named("draft", LENGTH, "draft"),
+        named("pontoon_length", _ZERO, "length of the pontoons from the column", 0.0),
+        named("pontoon_diameter", _ZERO, "diameter of the pontoons", 0.0),
+        named(
             "pontoon_depth", LENGTH, "depth of their axes; by default they end at the bottom", None
         ),
-        _named("pontoons", number(whole=True), "number of pontoons, 4", 4),
+        named("pontoons", number(whole=True), "number of pontoons, 4", 4),
     ),
     "mesh": (
-        _named("file", FILE, "mesh of the wetted hull: GDF, STL, MSH, ..."),
-        _named("scale", LENGTH, "factor on the lengths of the mesh", 1.0),
+        named("file", FILE, "mesh of the wetted hull: GDF, STL, MSH, ..."),
+        named("scale", LENGTH, "factor on the lengths of the mesh", 1.0),
     ),
 }
 HULLS = {
@@ -150,107 +164,135 @@ HULLS = {
 _SHALLOWEST = 0.15  # k h; below 0.14 Capytaine 3.0 has no Green function of finite depth
 _HEADINGS = tuple(map(float, range(0, 181, 10)))
 _BEM = (
-    _named("depth", number("m", above=0, infinite=True), "water depth", 200.0),
-    _named("density", number("kg/m3", above=0), "water density", 1025.0),
-    _named("gravity", number("m/s2", above=0), "acceleration of gravity", 9.80665),
-    _named("frequency_low", number("rad/s", above=0), "lowest frequency", 0.05),
-    _named("frequency_high", number("rad/s", above=0), "highest frequency", 3.0),
-    _named(
+    named("depth", number("m", above=0, infinite=True), "water depth", 200.0),
+    named("density", number("kg/m3", above=0), "water density", 1025.0),
+    named("gravity", number("m/s2", above=0), "acceleration of gravity", 9.80665),
+    named("frequency_low", number("rad/s", above=0), "lowest frequency", 0.05),
+    named("frequency_high", number("rad/s", above=0), "highest frequency", 3.0),
+    named(
         "frequency_count", number(whole=True, minimum=2), "number of evenly spaced frequencies", 60
     ),
-    _named("headings", replace(numbers(), unit="deg"), "directions of the waves", _HEADINGS),
-    _named("panel_size", LENGTH, "length of a panel on the coarse mesh", 4.0),
-    _named("around", number(whole=True, minimum=4), "number of panels around a column", 16),
-    _named(
+    named("headings", replace(numbers(), unit="deg"), "directions of the waves", _HEADINGS),
+    named("panel_size", LENGTH, "length of a panel on the coarse mesh", 4.0),
+    named("around", number(whole=True, minimum=4), "number of panels around a column", 16),
+    named(
         "method",
         choice(("direct", "indirect")),
         "formulation of the boundary integral equation",
         "direct",
     ),
-    _named(
+    named(
         "centre_of_mass",
         number("m"),
         "height of the centre of mass of the floater, for mean drift; by default it is held",
         None,
     ),
-    _named(
-        "gyration", replace(numbers(), unit="m"), "its radii of gyration about x, y and z", None
-    ),
-    _named("lid", FLAG, "whether a lid removes irregular frequencies", True),
-    _named("braces", FLAG, "whether the mesh has pontoons and braces", True),
+    named("gyration", replace(numbers(), unit="m"), "its radii of gyration about x, y and z", None),
+    named("lid", FLAG, "whether a lid removes irregular frequencies", True),
+    named("braces", FLAG, "whether the mesh has pontoons and braces", True),
 )
 _PLATFORM = (
-    _named("wall", LENGTH, "mean thickness of the plates, stiffeners included", 0.05),
-    _named("ballast_density", number("kg/m3", above=0), "density of the ballast", 2400.0),
-    _named(
+    named("wall", LENGTH, "mean thickness of the plates, stiffeners included", 0.05),
+    named("wall_density", DENSITY, "density of the plates; below 4000 concrete", STEEL_DENSITY),
+    named(
+        "ballast_density",
+        DENSITY,
+        "density of the ballast; by default 1025 (sea water) for members, else 2400 (concrete)",
+        None,
+    ),
+    named(
         "freeboard",
         LENGTH,
         "height of the hull above still water; by default it reaches the tower",
         None,
     ),
-    _named(
-        "centre_of_mass", number("m"), "height of the platform's centre of mass, if known", None
-    ),
-    _named(
+    named("centre_of_mass", number("m"), "height of the platform's centre of mass, if known", None),
+    named(
         "inertia",
         replace(numbers(), unit="kg m2"),
         "roll, pitch and yaw inertia of the platform about it, if known",
         None,
     ),
-    _named(
-        "drag", number(minimum=0), "drag coefficient; by default that of the kind of hull", None
-    ),
+    named("drag", number(minimum=0), "drag coefficient; by default that of the kind of hull", None),
 )
 _MOORING = (
-    _named(
+    named(
         "system",
-        choice(("catenary", *SYSTEMS)),
-        "steel lines; polyester between two chains; or polyester above a chain on the seabed",
+        choice(("catenary", *SYSTEMS, "tendons")),
+        "steel lines; polyester between two chains; polyester above a chain on the seabed; or"
+        " vertical tendons, which a tlp always has",
         "catenary",
     ),
-    _named("lines", number(whole=True, minimum=3), "number of lines, 3, or of tendons, 4", None),
-    _named("first_line", number("deg"), "direction of the first line, 180: upwind", np.pi),
-    _named("fairlead_radius", LENGTH, "distance of the fairleads from the tower axis", None),
-    _named("fairlead_depth", _ZERO, "depth of the fairleads", None),
-    _named(
+    named("fairleads", PLACES, "of a hull of members; lines repeats them around the z axis", None),
+    named("anchors", PLACES, "one for each of the fairleads, if they are given", None),
+    named("lines", number(whole=True, minimum=3), "number of lines, 3, or of tendons, 4", None),
+    named("first_line", number("deg"), "direction of the first line, 180: upwind", np.pi),
+    named("fairlead_radius", LENGTH, "distance of the fairleads from the z axis", None),
+    named("fairlead_depth", _ZERO, "depth of the fairleads", None),
+    named(
         "delta",
         _ZERO,
         "length of the two legs in which a line ends at the hull, against yaw; by default what the "
         "turbine needs in wind",
         None,
     ),
-    _named(
+    named(
         "offset", number("%", above=0), "mean offset under the greatest thrust, of the depth", 0.06
     ),
-    _named(
+    named(
         "anchor_radius",
         LENGTH,
-        "distance of the anchors from the tower axis, if they are given",
+        "distance of the anchors from the centre of the fairleads, if they are given",
         None,
     ),
-    _named("line_length", LENGTH, "length of a line; with anchor_radius, in place of offset", None),
-    _named("line", choice(LINES), "material of such lines", "chain"),
-    _named(
+    named(
+        "line_length",
+        LENGTH,
+        "length of a line; with anchor_radius or anchors, in place of offset",
+        None,
+    ),
+    named("line", choice(LINES), "material of such lines", "chain"),
+    named(
         "line_diameter",
         LENGTH,
         "nominal diameter of such lines, or of the rope; by default the smallest that holds",
         None,
     ),
-    _named(
-        "chain_diameter", LENGTH, "of the chain in legs with a rope; by default as strong", None
-    ),
-    _named(
+    named("chain_diameter", LENGTH, "of the chain in legs with a rope; by default as strong", None),
+    named(
         "rope_pretension",
         number("%", above=0, maximum=50),
         "of a taut rope, of its MBL; by default 15",
         None,
     ),
-    _named(
+    named(
         "pretension", number("%", above=0), "of all tendons, of the displaced water's weight", 0.25
     ),
 )
+_TOWER = (
+    named("joint", PLACE, "where the tower stands on a hull of members", None),
+    named(
+        "height",
+        numbers("m"),
+        "of its stations above still water, a step twice; by default it is the turbine's tower",
+        None,
+    ),
+    named("diameter", LENGTHS, "outer diameter at these stations", None),
+    named("wall", LENGTHS, "wall thickness at these stations", None),
+    *defaults_of(
+        TowerTube,
+        named("density", DENSITY, "of the material, with flanges, bolts and paint"),
+        named("modulus", number("Pa", above=0), "Young's modulus"),
+    ),
+)
+_ONLY_OF_MEMBERS = {"tower": ("joint",), "mooring": ("fairleads", "anchors")}
+_ONLY_OF_FAMILIES = {
+    "platform": ("freeboard",),
+    "mooring": ("fairlead_radius", "fairlead_depth", "first_line"),
+}
 TABLES = {
     "platform": Schema(what="table [platform]", sections={"platform": _PLATFORM}),
+    "tower": Schema(what="table [tower]", sections={"tower": _TOWER}),
     "mooring": Schema(what="table [mooring]", sections={"mooring": _MOORING}),
     "bem": Schema(what="table [bem]", sections={"bem": _BEM}),
 }
@@ -259,14 +301,14 @@ TABLES = {
 def read_hull(
     path: str | Path, *, tower_base: float = 10.0, changes: Mapping[str, float] | None = None
 ) -> HullFile:
-    """Contents of a hull file, or a mesh with default settings.
+    """Contents of a hull file, or a windIO file or a mesh with default settings.
 
     Parameters
     ----------
     path : str or Path
-        Hull file (.toml), or mesh file (.gdf, .stl, .msh, ...).
+        Hull file (.toml), windIO file (.yaml), or mesh file (.gdf, .stl, .msh, ...).
     tower_base : float
-        Elevation up to which the hull reaches unless the file gives a freeboard [m].
+        Elevation up to which the hull reaches unless the file gives a freeboard or a tower [m].
     changes : mapping, optional
         Values that replace some of its `hull_dimensions`.
 
@@ -278,6 +320,8 @@ def read_hull(
         The file does not exist or is no hull file.
     """
     path = Path(path)
+    if path.suffix.lower() in SUFFIXES:
+        return _of_windio(path)
     text, data = _text_and_data(path, changes or {})
     kind = data.pop("kind", None)
     title = data.pop("title", path.stem)
@@ -286,23 +330,135 @@ def read_hull(
 
     shape, tables = _checked_tables(path, kind, data, text)
     values = {name: dict(table.values) for name, table in tables.items()}
-    recorded_shape = {name: value for name, value in data.items() if name not in TABLES}
+    tower = _tower(tables["tower"])
+    file = HullFile(
+        path=path,
+        title=title,
+        kind=kind,
+        hull=None,
+        shape={name: value for name, value in data.items() if name not in TABLES},
+        **values | {"tower": tower},  # type: ignore[arg-type]
+        text=text,
+    )
     if kind == "mesh":
-        recorded_shape["file"] = str(relative_path(shape["file"], path.parent))
-        return HullFile(
-            path=path, title=title, kind=kind, hull=None, shape=recorded_shape, **values
+        return replace(
+            file, shape=file.shape | {"file": str(relative_path(shape["file"], path.parent))}
         )
+    if kind == "members":
+        hull, anchors = MembersReader(path, text).hull(shape.values, values)
+        return _with_members(file, hull, anchors, tables)
 
     if kind == "spar":
-        recorded_shape = {"profile": _spar_profile(shape.values).tolist()}
-        dimensions = recorded_shape
+        file = replace(file, shape={"profile": _spar_profile(shape.values).tolist()})
+        dimensions = file.shape
     else:  # only the dimensions that the file states
         dimensions = {name: value for name, value in shape.values.items() if name in shape.lines}
+    top = tower_base if tower is None else float(tower.height[0])
     try:
-        hull = _hull(kind, dimensions, values["platform"], values["mooring"], tower_base)
+        return replace(file, hull=_hull(kind, dimensions, file.platform, file.mooring, top))
     except ValueError as error:
         raise CaseError([Problem(str(error), path)]) from None
-    return HullFile(path=path, title=title, kind=kind, hull=hull, shape=recorded_shape, **values)
+
+
+def _of_windio(path: Path) -> HullFile:
+    """Return the floater of a windIO file, with the defaults of all tables."""
+    floater = read_windio(path)
+    tables = {name: check_mapping(schema, path, {}) for name, schema in TABLES.items()}
+    file = HullFile(
+        path=path,
+        title=floater.title,
+        kind="members",
+        hull=None,
+        shape={},
+        bem=tables["bem"].values | floater.water,
+        platform=tables["platform"].values,
+        mooring=tables["mooring"].values,
+        tower=floater.tower,
+        lines=floater.lines,
+        text=floater.text,
+        notes=floater.notes,
+    )
+    return _with_members(file, floater.hull, None, tables)
+
+
+def _tower(table: Contents) -> TowerTube | None:
+    """Return the tower of the table [tower], None if it has no dimensions; raise CaseError."""
+    if table.lines.keys() <= {"joint"}:
+        return None
+    for name in ("height", "diameter", "wall"):
+        if table[name] is None:
+            table.problem(name, f"{name} is missing; [tower] needs height, diameter and wall")
+    table.raise_problems()
+    # One number holds for all stations.
+    count = len(table["height"])
+    diameter, wall = (
+        np.resize(table[k], count) if len(table[k]) == 1 else table[k] for k in ("diameter", "wall")
+    )
+    try:
+        return table.make(TowerTube, diameter=diameter, wall=wall)
+    except ValueError as error:
+        raise CaseError([Problem(str(error), table.path, table.lines["height"])]) from None
+
+
+def _with_members(
+    file: HullFile, hull: Hull, anchors: np.ndarray | None, tables: Mapping[str, Contents]
+) -> HullFile:
+    """Return a file with its hull of members and the lines to given anchors; raise CaseError."""
+    bem, tower, mooring = dict(file.bem), tables["tower"], tables["mooring"]
+    if file.tower and hull.tower_base is not None:
+        base, joint = file.tower.height[0], hull.tower_base[2]
+        if abs(base - joint) > 0.01:
+            tower.problem(
+                "height", f"the tower begins at {base:g} m, but its joint lies at {joint:g} m"
+            )
+    if anchors is not None:
+        bem["depth"] = -float(anchors[:, 2].min())
+        file = replace(file, bem=bem)
+        file = replace(file, lines=_anchored_lines(file, hull, anchors, mooring))
+    tower.raise_problems()
+    mooring.raise_problems()
+    if bem["depth"] <= hull.draft:
+        words = f"depth is {bem['depth']:g} m, the draft {hull.draft:g} m; the water must be deeper"
+        raise CaseError([Problem(words, file.path, tables["bem"].lines.get("depth"))])
+
+    # The defaults of the solver follow from the water and from the symmetry of the hull.
+    if "frequency_low" not in tables["bem"].lines:
+        lowest = _SHALLOWEST * np.sqrt(bem["gravity"] / bem["depth"])
+        bem["frequency_low"] = max(bem["frequency_low"], float(np.ceil(100 * lowest) / 100))
+    if "headings" not in tables["bem"].lines and symmetry_of(hull.members) == "none":
+        bem["headings"] = tuple(map(float, range(-180, 181, 10)))
+    return replace(file, hull=hull, bem=bem)
+
+
+def _anchored_lines(
+    file: HullFile, hull: Hull, anchors: np.ndarray, table: Contents
+) -> GivenLines | None:
+    """Return the lines from the fairleads to the anchors, or note the problems of [mooring]."""
+    if len(anchors) != len(hull.fairleads):
+        table.problem(
+            "anchors", f"there are {len(anchors)} anchors for {len(hull.fairleads)} fairleads"
+        )
+    if None in (table["line_length"], table["line_diameter"]):
+        table.problem("anchors", "anchors needs line_length and line_diameter")
+    unused = (
+        "system",
+        "anchor_radius",
+        "offset",
+        "chain_diameter",
+        "rope_pretension",
+        "pretension",
+    )
+    for name in table.lines.keys() & unused:
+        table.problem(
+            name, f"{name} would have no effect, because the anchors are given; remove it"
+        )
+    if table.problems:
+        return None
+    kind, diameter, length = table["line"], table["line_diameter"], table["line_length"]
+    line, strength = LINES[kind](diameter)
+    section = LineSection(kind=kind, diameter=diameter, length=length, breaking_load=strength)
+    system = mooring_lines(anchors, hull.fairleads, length, line=line, **file.water)
+    return GivenLines(system, (section,) * len(anchors))
 
 
 def _text_and_data(path: Path, changes: Mapping[str, float]) -> tuple[str, dict[str, Any]]:
@@ -326,7 +482,7 @@ def _checked_tables(
 
     `data` is the parsed `text`. Its values outside the `TABLES` describe the shape.
     """
-    structure_problems = _wrong_tables(path, data, text) | _misplaced(path, kind, data, text)
+    structure_problems = _wrong_tables(path, kind, data, text) | _misplaced(path, kind, data, text)
     data = {name: value for name, value in data.items() if name not in structure_problems}
     tables = {
         name: check_mapping(schema, path, data.pop(name, {}), _lines_of(text, name))
@@ -334,6 +490,9 @@ def _checked_tables(
     }
     shape = check_mapping(HULLS[kind], path, data, _lines_of(text, ""))
     checked = [shape, *tables.values()]
+    for table, names in (_ONLY_OF_FAMILIES if kind == "members" else _ONLY_OF_MEMBERS).items():
+        for name in tables[table].lines.keys() & names:
+            tables[table].problem(name, f"a hull of the kind {kind} does not use {name}; remove it")
 
     # Relations between values can be checked only if every single value is valid.
     if not structure_problems and not any(part.problems for part in checked):
@@ -359,8 +518,10 @@ def _hull(kind: str, shape: dict, platform: dict, mooring: dict, tower_base: flo
         hull = barge(**shape, freeboard=top, wall=wall)
     else:
         hull = tension_leg_platform(**shape, freeboard=top, wall=wall)
+    given = {"density": platform["wall_density"]}
     if platform["drag"] is not None:
-        hull = replace(hull, members=tuple(replace(m, drag=platform["drag"]) for m in hull.members))
+        given["drag"] = platform["drag"]
+    hull = replace(hull, members=tuple(replace(member, **given) for member in hull.members))
 
     # The family's first fairlead lies on the -x axis, and gives the default radius and depth.
     x, _, z = hull.fairleads[0]
@@ -370,17 +531,27 @@ def _hull(kind: str, shape: dict, platform: dict, mooring: dict, tower_base: flo
         mooring["lines"] or len(hull.fairleads),
         mooring["first_line"],
     )
-    return replace(hull, fairleads=fairleads, ballast_density=platform["ballast_density"])
+    return replace(
+        hull, fairleads=fairleads, ballast_density=platform["ballast_density"] or CONCRETE_DENSITY
+    )
 
 
 def hull_dimensions(path: str | Path) -> dict[str, tuple[float, str]]:
     """Return the value and unit of every number in a hull file, which a search may vary.
 
     The keys are the names in the file, such as "draft", or "mooring.offset" within a table.
+
+    Raises
+    ------
+    FormatError
+        The file gives members, for which there is no search.
     """
+    if (kind := read_hull(path).kind) == "members":
+        hint = "fowtio optimise varies the dimensions of a semi, spar, barge or tlp only"
+        raise FormatError(path, None, "the dimensions of a hull family", "members", hint)
     data = tomllib.loads(read_text(Path(path)))
     # The shape stands above all tables, so its table has no name.
-    schemas = {"": HULLS[read_hull(path).kind], **TABLES}
+    schemas = {"": HULLS[kind], **TABLES}
     dimensions = {}
     for table, schema in schemas.items():
         values = data.get(table, {}) if table else data
@@ -414,7 +585,7 @@ def changed_hull(path: str | Path, values: Mapping[str, float]) -> str:
     return "\n".join(lines)
 
 
-def _wrong_tables(path: Path, data: Mapping[str, Any], text: str) -> dict[str, Problem]:
+def _wrong_tables(path: Path, kind: str, data: Mapping[str, Any], text: str) -> dict[str, Problem]:
     """Return a problem, by name, for each unknown table and each known one that is miswritten."""
     problems = {}
     for name, value in data.items():
@@ -423,11 +594,14 @@ def _wrong_tables(path: Path, data: Mapping[str, Any], text: str) -> dict[str, P
             words = f"{name} is a table; write [{name}] in a line of its own, once"
             is_valid = is_table
         else:
-            known = ", ".join(f"[{table}]" for table in TABLES)
-            words = f"unknown table [{name}]; {nearest(name, TABLES) or f'known are {known}'}"
+            names = [*TABLES, *(HULLS[kind].items() if kind == "members" else ())]
+            known = ", ".join(f"[{table}]" for table in names)
+            words = f"unknown table [{name}]; {nearest(name, names) or f'known are {known}'}"
             is_table_array = isinstance(value, list) and any(isinstance(v, dict) for v in value)
             # Any other name is a plain value outside all tables, which is not judged here.
-            is_valid = not is_table and not is_table_array
+            is_valid = not (is_table or is_table_array) or (
+                kind == "members" and name in HULLS[kind].items()
+            )
         if not is_valid:
             problems[name] = Problem(words, path, _line_of(name, text))
     return problems
@@ -456,7 +630,7 @@ def _lines_of(text: str, table: str) -> str:
     """
     out, current = [], ""
     for line in text.split("\n"):
-        if header := re.match(r"\s*\[([^\[\]]+)\]", line):
+        if header := re.match(r"\s*\[+\s*(\w+)\s*\]", line):
             current = header[1].strip()
         out.append(line if current == table else "")
     return "\n".join(out)
@@ -495,6 +669,8 @@ def _problems(kind: str, shape: Contents, bem: Contents) -> Iterator[tuple[str, 
     if bem["depth"] <= draft:
         text = f"depth is {bem['depth']:g} m, the draft {draft:g} m; the water must be deeper"
         yield "depth", text
+    elif kind == "members" and "frequency_low" not in bem.lines:
+        return  # its default follows from the depth
     elif bem["frequency_low"] < (lowest := _SHALLOWEST * np.sqrt(bem["gravity"] / bem["depth"])):
         text = (
             f"frequency_low is {bem['frequency_low']:g} rad/s; in {bem['depth']:g} m of water the "
@@ -554,7 +730,10 @@ def _tlp_problems(shape: Mapping[str, Any], panel: float) -> Iterator[tuple[str,
         yield "pontoon_length", "pontoon_diameter is missing; pontoons need it"
         return
     if shape["pontoons"] != 4:
-        yield "pontoons", f"pontoons is {shape['pontoons']}; the mesh is symmetric and takes 4"
+        yield (
+            "pontoons",
+            f"pontoons is {shape['pontoons']}; a tlp has 4, any other number needs kind = members",
+        )
     if diameter >= shape["diameter"]:
         yield "pontoon_diameter", f"pontoon_diameter is {diameter:g} m, not less than the column's"
     depth = draft - diameter / 2 if shape["pontoon_depth"] is None else shape["pontoon_depth"]

@@ -1,4 +1,4 @@
-"""Panel meshes of the hull families and of mesh files."""
+"""Panel meshes of hulls and of mesh files."""
 
 from __future__ import annotations
 
@@ -20,11 +20,10 @@ from fowtio.study.hull.panels import (
     PanelSize,
     box,
     box_lid,
-    end_cap,
     lid_disc,
     revolved,
-    tube,
 )
+from fowtio.study.hull.union_mesh import union_mesh
 from model.sizing.hull import Hull
 
 SUNK_DECK = 0.05  # m
@@ -51,27 +50,30 @@ def panel_mesh(
     braces: bool = True,
     omega: float = 1.0,
 ) -> HullMesh:
-    """Return the mesh of the wetted members, with the symmetry of the hull's family.
+    """Return the mesh of the wetted members, with the symmetry of the hull.
+
+    The bare columns of the families need no union, and so no extra.
 
     Parameters
     ----------
     size, around, refine
         Panel size [m], number of panels on a circle, and subdivisions of each side of a panel.
     braces : bool
-        Whether circular pontoons and braces are included.
+        Whether the slender members are included.
     omega : float
         Frequency [rad/s]. At infinity the Green function vanishes at still water, so a deck that
         closes a moonpool there is lowered by SUNK_DECK.
 
     Raises
     ------
-    ValueError
-        If the hull belongs to no family, so that its symmetry is unknown.
+    ModelError
+        The mesh is a union of members, and the extra "hull" is not installed.
     """
-    if not hull.family:
-        raise ValueError("only hulls of model.sizing.families can be meshed; use a mesh file")
+    members = [m for m in hull.members if braces or not hull.is_slender(m)]
+    if not hull.family or any(not m.upright and m.start[2] < 0 for m in members):
+        return union_mesh(members, size=size, around=around, refine=refine)
     if hull.family == "semi":
-        return semi_mesh(hull, braces=braces, size=size, around=around, refine=refine)
+        return semi_mesh(hull, size=size, around=around, refine=refine)
 
     # A rectangular first member is a barge, and a hole in it is its moonpool.
     if sides := hull.members[0].sides:
@@ -84,9 +86,7 @@ def panel_mesh(
         return barge_mesh(*sides, hull.draft, moonpool=moonpool, cap=cap, size=size, refine=refine)
 
     # A spar or a TLP has one round column.
-    column = spar_mesh(_profile(hull, centre=(0.0, 0.0)), size=size, around=around, refine=refine)
-    pontoons = _radial_pontoons(hull, refine, *_brace_panels(size, around)) if braces else []
-    return replace(column, part=np.concatenate([column.part, *pontoons]))
+    return spar_mesh(_profile(hull, centre=(0.0, 0.0)), size=size, around=around, refine=refine)
 
 
 def _profile(hull: Hull, centre: tuple[float, float]) -> list[tuple[float, float]]:
@@ -171,9 +171,8 @@ def closed_form(file: HullFile) -> dict[str, float]:
     """
     if file.hull is None:
         return {}
-    hull = replace(
-        file.hull, members=tuple(m for m in file.hull.members if file.braced or m.upright)
-    )
+    meshed = tuple(m for m in file.hull.members if file.braced or not file.hull.is_slender(m))
+    hull = replace(file.hull, members=meshed)
     stiffness = hull.hydrostatic_stiffness(file.bem["density"], file.bem["gravity"])
     return {"volume": hull.volume, "C33": float(stiffness[2, 2]), "C55": float(stiffness[4, 4])}
 
@@ -181,13 +180,12 @@ def closed_form(file: HullFile) -> dict[str, float]:
 def semi_mesh(
     hull: Hull,
     *,
-    braces: bool = False,
     size: PanelSize = 6.0,
     around: int = 12,
     refine: int = 1,
     power: float = WATERLINE_POWER,
 ) -> HullMesh:
-    """Return the mesh of a semisubmersible with three columns, with three-fold and mirror symmetry.
+    """Return the mesh of the columns of a semisubmersible, with three-fold and mirror symmetry.
 
     Parameters
     ----------
@@ -227,9 +225,6 @@ def semi_mesh(
             central_profile, central_size, central_around, power=power, refine=refine, sector=SIXTH
         ),
     ]
-    if braces:
-        panels = _brace_panels(size, around)
-        parts += [_brace(*brace, refine, *panels) for brace in _semi_braces(hull)]
     lid = [
         lid_disc(offset_radius, rings, around, refine=refine, centre=centre, sector=HALF),
         lid_disc(central_radius, 1, central_around, refine=refine, sector=SIXTH),
@@ -304,139 +299,6 @@ def barge_mesh(
         lid=box_lid(*shape, size, refine=refine, moonpool=0.0 if cap else moonpool),
         symmetry="xz yz",
     )
-
-
-def _semi_braces(
-    hull: Hull,
-) -> list[tuple[np.ndarray, np.ndarray, float, tuple, tuple, tuple | None]]:
-    """Return the wetted braces in a sixth of a hull, each as the first six arguments of `_brace`.
-
-    These are start, end, radius, the sector of the circumference, and the surfaces at both ends.
-    A surface is ("wall", axis, radius) for a vertical cylinder, ("surface",) for still water, or
-    None for a square cut. Only the braces number 1 are taken; symmetry gives the others.
-    Braces end at the wall of a column or plate, or at still water; no holes are cut in the walls.
-    """
-    walls = {m.name: ("wall", m.start[:2], m.diameter / 2) for m in hull.members}
-    central, outer = walls["central column"], walls["heave plate 1"]
-    half, whole = (-np.pi / 2, np.pi / 2), (0.0, 2 * np.pi)
-    braces: list[tuple] = []
-    for member in hull.wetted:
-        if member.name.endswith("pontoons 1") or member.name == "cross braces 1":
-            start, end, radius = member.start, member.end, float(member.diameter) / 2
-            if "delta" in member.name:
-                # It joins two offset columns, and a plane of symmetry cuts it in the middle.
-                # Its mirror image in the xz plane is the one that is meshed.
-                start, end = start * [1, -1, 1], end * [1, -1, 1]
-                braces.append((start, (start + end) / 2, radius, whole, outer, None))
-            else:
-                # It is radial, and a plane of symmetry cuts it lengthwise.
-                last = ("surface",) if abs(end[2]) < 1e-9 else outer
-                braces.append((start, end, radius, half, central, last))
-    return braces
-
-
-def _brace_panels(size: PanelSize, around: int) -> tuple[float, int]:
-    """Return panel length [m] and circumferential count of a brace, refined with the hull."""
-    length = 3.0 if isinstance(size, Sequence | np.ndarray) else min(3.0, 0.6 * size)
-    return length, 2 * max(3, round(3 * around / 16))
-
-
-def _brace(
-    start: np.ndarray,
-    end: np.ndarray,
-    radius: float,
-    side: tuple[float, float],
-    start_surface: tuple | None,
-    end_surface: tuple | None,
-    refine: int,
-    size: float,
-    around: int,
-) -> np.ndarray:
-    """Return the panels of one pontoon or brace between two surfaces.
-
-    The tube is cut where it meets `start_surface` and `end_surface`, which are as in `_reach`. Only
-    the sector `side` [rad] of the circumference is meshed. Panels are about `size` [m] long, with
-    `around` on a full circle, before `refine` divides their sides.
-    """
-    length = float(np.linalg.norm(end - start))
-
-    def trim(lines: np.ndarray, direction: np.ndarray) -> np.ndarray:
-        """Return the distances (lines, 2) [m] at which lines along the tube begin and end."""
-        reach = [
-            _reach(lines, direction, surface, nominal)
-            for surface, nominal in ((start_surface, 0.0), (end_surface, length))
-        ]
-        return np.stack(reach, axis=1)
-
-    along = refine * max(2, round(length / size))
-    return tube(start, end, radius, along, around * refine, side=side, trim=trim)
-
-
-def _reach(
-    lines: np.ndarray, direction: np.ndarray, surface: tuple | None, nominal: float
-) -> np.ndarray:
-    """Return the distance [m] along each of some parallel lines to a surface.
-
-    `lines` (lines, 3) are their starting points. The surface is ("surface",) for still water,
-    ("wall", axis, radius) for a vertical cylinder, or None for the `nominal` distance.
-    """
-    if surface is None:
-        return np.full(len(lines), nominal)
-    if surface[0] == "surface":
-        return -lines[:, 2] / direction[2]
-
-    # In plan, |from_axis + t direction| = radius. Take the root t nearer to the nominal distance.
-    _, axis, radius = surface
-    from_axis = lines[:, :2] - axis
-    a = direction[:2] @ direction[:2]
-    b = from_axis @ direction[:2]
-    root = np.sqrt(b**2 - a * (np.sum(from_axis**2, axis=1) - radius**2))
-    crossings = np.stack([(-b - root) / a, (-b + root) / a], axis=1)
-    return crossings[np.arange(len(lines)), np.argmin(np.abs(crossings - nominal), axis=1)]
-
-
-def _radial_pontoons(hull: Hull, refine: int, size: float, around: int) -> list[np.ndarray]:
-    """Return the panels of one quarter of the pontoons along ±x and ±y of a single column.
-
-    Panels are about `size` [m] long, with `around` on a full circle, before `refine` divides their
-    sides. Each pontoon begins at the wall of the column and is closed at its free end.
-    """
-    pontoons = [pontoon for pontoon in hull.wetted if not pontoon.upright]
-    if len(pontoons) not in (0, 4):
-        raise ValueError(f"the hull has {len(pontoons)} pontoons; the symmetric mesh takes 4")
-
-    # The quarter holds one half of the circumference of each of the first two pontoons. A `side`
-    # is the range of angles [rad] of that half around the pontoon's axis.
-    sides = ((np.pi / 2, 3 * np.pi / 2), (-np.pi / 2, np.pi / 2))
-    parts = []
-    for pontoon, side in zip(pontoons, sides, strict=False):
-        # The tube is cut at a vertical cylinder, given by the (x, y) of its axis and its radius.
-        column_wall = ("wall", np.zeros(2), np.hypot(*pontoon.start[:2]))
-        radius = pontoon.diameter / 2
-        parts.append(
-            _brace(
-                pontoon.start,
-                pontoon.end,
-                radius,
-                side,
-                start_surface=column_wall,
-                end_surface=None,
-                refine=refine,
-                size=size,
-                around=around,
-            )
-        )
-        parts.append(
-            end_cap(
-                pontoon.end,
-                (pontoon.end - pontoon.start) / pontoon.length,
-                radius,
-                side,
-                refine,
-                around // 2,
-            )
-        )
-    return parts
 
 
 def load_capytaine() -> ModuleType:

@@ -1,4 +1,4 @@
-"""Panel meshes of surfaces of revolution, tubes and boxes, reduced by symmetry.
+"""Panel meshes of surfaces of revolution and boxes, reduced by symmetry.
 
 Panels are arrays (p, 4, 3) of corner points [m], counter-clockwise seen from the water. Curved
 surfaces become polygons with the area of the circle they stand for, so that volume and waterplane
@@ -93,25 +93,10 @@ def _arc(sector: tuple[float, float], sides: int, axes: np.ndarray) -> np.ndarra
     return np.sqrt(step / np.sin(step)) * unit_vector(angle) @ axes
 
 
-def _across(direction: np.ndarray) -> np.ndarray:
-    """Return the unit vectors (2, 3) to the right of a direction and above it."""
-    right = np.cross(direction, _UP)
-    return np.array([right, np.cross(right, direction)]) / np.linalg.norm(right)
-
-
 def _plate(x: np.ndarray, y: np.ndarray, z: float, pool: float = 0.0) -> np.ndarray:
     """Return the panels of a horizontal grid, except those with x and y below `pool` [m]."""
-    panels = _quads(np.stack(np.broadcast_arrays(x[:, None], y, z), axis=-1))
+    panels = quads(np.stack(np.broadcast_arrays(x[:, None], y, z), axis=-1))
     return panels[panels.mean(axis=1)[:, :2].max(axis=1) >= pool]
-
-
-def end_cap(
-    centre: np.ndarray, direction: np.ndarray, radius: float, side: tuple, refine: int, around: int
-) -> np.ndarray:
-    """Return the panels (p, 4, 3) [m] of the sector `side` [rad] of a pontoon's free end."""
-    rings = np.linspace(radius, 0.0, refine + 1)[:, None, None]
-    points = centre + rings * _arc(side, around * refine, _across(direction))
-    return _quads(points)[:, [0, 3, 2, 1]]
 
 
 def revolved(
@@ -154,7 +139,7 @@ def revolved(
     arc = _arc(sector, refine * _sides(sector, around), horizontal_axes)
     # Each point of the profile gives one ring of the grid (rings, corners of the arc, 3).
     radius, z = profile.T[..., None, None]
-    return _quads(np.append(centre, 0.0) + radius * arc + z * _UP)
+    return quads(np.append(centre, 0.0) + radius * arc + z * _UP)
 
 
 def _polyline(
@@ -216,57 +201,6 @@ def lid_disc(
         sector=sector,
     )
     return down[:, ::-1]  # reversing the corners turns the normals up
-
-
-def tube(
-    start: np.ndarray,
-    end: np.ndarray,
-    radius: float,
-    along: int,
-    around: int,
-    *,
-    side: tuple[float, float] = (0.0, 2 * np.pi),
-    trim: Callable[[np.ndarray, np.ndarray], np.ndarray] | None = None,
-) -> np.ndarray:
-    """Return the panels of a cylindrical member, without end caps.
-
-    Parameters
-    ----------
-    start, end : (3) array
-        End points of the axis [m].
-    radius : float
-        Outer radius [m].
-    along, around : int
-        Numbers of panels along the axis and around the full circumference.
-    side : (float, float)
-        Sector of its circumference [rad]: 0 is horizontal to the right of the direction, π/2 the
-        upper side.
-    trim : callable, optional
-        Takes points (k, 3) at the start of lines along the tube and its direction (3), and returns
-        the distances (k, 2) [m] where the lines begin and end, at a column's wall or at still
-        water.
-
-    Returns
-    -------
-    (p, 4, 3) array
-        The four corners of each panel [m].
-    """
-    start, end = np.asarray(start, dtype=float), np.asarray(end, dtype=float)
-    length = np.linalg.norm(end - start)
-    direction = (end - start) / length
-
-    # The corners of the panels lie on lines parallel to the axis.
-    line_starts = start + radius * _arc(side, _sides(side, around), _across(direction))
-    reach = (
-        np.broadcast_to([0.0, length], (len(line_starts), 2))
-        if trim is None
-        else trim(line_starts, direction)
-    )
-    fraction = np.linspace(0.0, 1.0, along + 1)
-    near, far = reach[:, :1], reach[:, 1:]
-    distance = near + fraction * (far - near)
-    points = line_starts[:, None] + distance[..., None] * direction
-    return _quads(np.swapaxes(points, 0, 1))
 
 
 def box(
@@ -398,10 +332,10 @@ def _wall(
     s: np.ndarray, z: np.ndarray, position: Callable[[float], tuple[float, float]]
 ) -> np.ndarray:
     points = np.array([[(*position(v), h) for v in s] for h in z])
-    return _quads(points)
+    return quads(points)
 
 
-def _quads(points: np.ndarray) -> np.ndarray:
+def quads(points: np.ndarray) -> np.ndarray:
     """Return panels (p, 4, 3) of a grid of points (rows downward, columns counter-clockwise)."""
     lower, upper = points[1:], points[:-1]
     panels = np.stack([lower[:, :-1], lower[:, 1:], upper[:, 1:], upper[:, :-1]], axis=2)

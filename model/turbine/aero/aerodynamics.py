@@ -5,7 +5,7 @@ Theory: docs/theory/theory.md#turbine
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 import numpy as np
 
@@ -20,6 +20,8 @@ from model.turbine.aero.blade_element import (
 from model.turbine.aero.performance import RotorPerformance
 from model.turbine.aero.tower import TowerDrag, TowerInfluence
 from model.turbine.aero.unsteady import UnsteadyAerofoils
+from model.turbine.structure.tower import Tower
+from model.turbine.structure.tube import TowerTube
 from model.turbine.structure.turbine import Rotor
 
 
@@ -52,6 +54,23 @@ class Aerodynamics:
         root = self.blade.radius[0]
         if not 0 <= self.hub_radius <= root:
             raise ValueError(f"hub_radius is {self.hub_radius:g} m, expected 0 to {root:g} m")
+
+    def on_tower(self, old: Tower, new: Tower, tube: TowerTube | None = None) -> Aerodynamics:
+        """Return the aerodynamics with the heights of a `new` tower and the diameter of a tube."""
+
+        def adapted(drag: TowerDrag) -> TowerDrag:
+            height = new.base_height + (drag.height - old.base_height) * new.length / old.length
+            if tube is None:
+                return replace(drag, height=height)
+            diameter = np.interp(height, tube.height, tube.diameter)
+            return replace(drag, height=height, diameter=diameter)
+
+        influence = self.tower_influence
+        return replace(
+            self,
+            tower=self.tower and adapted(self.tower),
+            tower_influence=influence and replace(influence, tower=adapted(influence.tower)),
+        )
 
     def blade_elements(self, rotor: Rotor) -> BladeElementRotor:
         """Return the blades with the number, shaft tilt and cone angle of a rotor."""

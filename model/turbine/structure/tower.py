@@ -41,6 +41,8 @@ class Tower:
         Factors on the modal stiffness [-].
     nodes : int
         Number of elements.
+    material : (float, float) or None
+        Density [kg/m³] and Young's modulus [Pa], if the tower was made from its diameter and wall.
 
     Raises
     ------
@@ -58,6 +60,7 @@ class Tower:
     damping_ratio: NDArray
     stiffness_tuner: NDArray = field(default_factory=lambda: np.ones(4))
     nodes: int = 20
+    material: tuple[float, float] | None = None
 
     def __post_init__(self) -> None:
         freeze(
@@ -81,6 +84,11 @@ class Tower:
     def length(self) -> float:
         """Flexible length [m]."""
         return self.top_height - self.base_height
+
+    @property
+    def mass(self) -> float:
+        """Integral of the mass per length [kg]."""
+        return float(np.trapezoid(self.mass_density, self.station)) * self.length
 
     @property
     def highest_deck(self) -> float:

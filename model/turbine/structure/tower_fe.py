@@ -23,11 +23,11 @@ from scipy.integrate import cumulative_trapezoid
 from scipy.linalg import eigh
 
 from model.beam import bending_shapes
-from model.conventions import freeze, point_motion
+from model.conventions import freeze, move_matrix, point_motion
 from model.dynamics.rigid_body import RigidBody
-from model.turbine.structure.matrices import structural_matrices
+from model.turbine.structure.matrices import rotor_nacelle, structural_matrices
 from model.turbine.structure.tower import TOWER_MODES, Tower, polynomial
-from model.turbine.structure.turbine import TurbineStructure
+from model.turbine.structure.turbine import TurbineStructure, platform_matrices
 
 PLANES = ("fa", "ss")
 _IN_PLANE = {"fa": (0, 2, 4), "ss": (1, 3, 5)}  # the platform motions of each plane
@@ -277,6 +277,31 @@ def with_modes(tower: Tower, fit: PolynomialFit) -> Tower:
         if name in TOWER_MODES:
             modes[TOWER_MODES.index(name)] = row
     return replace(tower, modes=modes)
+
+
+def tower_on_floater(
+    structure: TurbineStructure, added_mass: NDArray, stiffness: NDArray | None
+) -> Tower:
+    """Return the tower of a turbine with the mode shapes that it has on its floating platform.
+
+    Parameters
+    ----------
+    structure : TurbineStructure
+        Gives the masses of the platform and of the rotor-nacelle assembly.
+    added_mass : (6, 6) array
+        At infinite frequency, about the origin [kg, kg m, kg m²].
+    stiffness : (6, 6) array or None
+        Of buoyancy and moorings, without any weight [N/m, N, N m]. None is a clamped base.
+    """
+    floater = {}
+    if stiffness is not None:
+        mass, weight, _ = platform_matrices(structure.platform, structure.gravity)
+        axis = structure.reference_point * [1.0, 1.0, 0.0]
+        floater["platform_mass"] = move_matrix(mass + added_mass, axis)
+        floater["platform_stiffness"] = move_matrix(stiffness + weight, axis)
+    head = rotor_nacelle(structure)
+    shapes = bending_modes(structure.tower, head, structure.gravity, **floater)  # type: ignore[arg-type]
+    return with_modes(structure.tower, fit_polynomials(shapes))
 
 
 def clamped_frequencies(structure: TurbineStructure, modes: Sequence[str]) -> NDArray:

@@ -10,7 +10,7 @@ from __future__ import annotations
 import sys
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import nullcontext
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import partial
 from itertools import permutations, product
 from typing import Any, Literal, NamedTuple
@@ -23,12 +23,15 @@ from numpy.typing import ArrayLike
 from fowtio.alerts import ERROR
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.locked_rotors import locked_rotors
-from fowtio.analysis.model import Model
+from fowtio.analysis.model import TUBE_VALUES, Model
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.variants import analyse_variant
 from fowtio.cache import forget, memory_cached
+from fowtio.design.tower import TOWER_UNITS, TowerAssessment, assess_tower, warn_of_missing_hours
 from fowtio.errors import CaseError, CheckError, ModelError, require_type
 from fowtio.formats.results import variable
+from fowtio.lifetime.fatigue.settings import FatigueSettings
+from fowtio.lifetime.fatigue.study import with_design_channels
 from fowtio.parallel import workers
 from fowtio.progress import Progress, entry_point, log
 from fowtio.report.quantities import compared_channels
@@ -37,7 +40,7 @@ from fowtio.results.study_results import analyse
 from model.dynamics.settings import Settings
 from model.loads.channels import ROTOR_CHANNELS
 from model.loads.statistics import ESTIMATES, STATISTIC_KEYS, Statistics, stack
-from model.values import element
+from model.turbine.structure.tube import TowerTube
 
 FLOATER = ("platform", "hydro", "drag", "quadratic_damping", "additional", "mooring", "forces")
 """The parts of a model whose variants can reuse the turbine of the reference design."""
@@ -81,6 +84,7 @@ class _Outcome:
     reused: bool = False
     error: float = np.nan
     periods: Mapping[str, float] = field(default_factory=dict)
+    with_resultants: Statistics | None = None  # only if the tower is assessed
 
 
 @dataclass(frozen=True, eq=False)
@@ -91,7 +95,25 @@ class _Solver:
     cases: Sequence[LoadCase]
     settings: Settings
     parameters: Sequence[_Parameter]
+    fatigue: FatigueSettings | None  # None if the tower is not assessed
     token: str = field(default_factory=lambda: uuid4().hex)
+
+    def variant(self, indices: _Variant) -> Model:
+        """Return the model with one value of each parameter."""
+        model = self.model
+        for parameter, index in zip(self.parameters, indices, strict=True):
+            model = parameter.apply(model, parameter.values[index])
+        return with_design_channels(model, self.fatigue) if self.fatigue else model
+
+    def tower(self, solved: tuple[_Variant, list[Statistics | None]]) -> TowerAssessment:
+        """Assess the tower of a variant from its statistics, unless a load case has none."""
+        indices, by_case = solved
+        statistics = [item for item in by_case if item is not None]
+        if self.fatigue is None or len(statistics) < len(by_case):
+            return TowerAssessment()
+        return assess_tower(
+            self.variant(indices), self.cases, statistics, self.settings, self.fatigue
+        )
 
     def __call__(self, task: _Task) -> _Outcome:
         """Solve one variant in one load case: by reuse, in full, or both ways to find the error.
@@ -99,10 +121,8 @@ class _Solver:
         Reuse takes the linearised turbine and the rotor simulation from the reference design. A
         variant for which that fails is solved in full.
         """
-        model = self.model
         try:
-            for parameter, index in zip(self.parameters, task.variant, strict=True):
-                model = parameter.apply(model, parameter.values[index])
+            model = self.variant(task.variant)
             reused = None if task.method == "full" else self._reused(model, task.case)
             if task.method == "reuse" and reused is not None:
                 return _Outcome(reused.statistics, reused=True, periods=_periods(reused))
@@ -110,7 +130,8 @@ class _Solver:
         except _NO_SOLUTION as error:
             return _Outcome(reason=str(error))
         error_of_reuse = reuse_error(reused.statistics, full.statistics) if reused else np.nan
-        return _Outcome(full.statistics, error=error_of_reuse, periods=_periods(full))
+        outcome = _Outcome(full.statistics, error=error_of_reuse, periods=_periods(full))
+        return replace(outcome, with_resultants=full.all_statistics) if self.fatigue else outcome
 
     def _in_full(self, model: Model, case: int) -> LoadCaseResult:
         results = analyse(model, [self.cases[case]], self.settings)
@@ -156,6 +177,7 @@ def sweep(
     factors: Mapping[str, Iterable[Any]] | None = None,
     ballast: Iterable[float] | None = None,
     ballast_position: ArrayLike | None = None,
+    fatigue: FatigueSettings | None = None,
     tolerance: float = 0.02,
     jobs: int = 1,
     cluster: str | None = None,
@@ -184,6 +206,9 @@ def sweep(
         A further parameter: masses [kg] that `Model.with_ballast` adds, after the other changes.
     ballast_position : (3,) array, optional
         Where the ballast is added [m]; required with `ballast`.
+    fatigue : FatigueSettings, optional
+        The settings with which the tower is assessed. It is also assessed, with the defaults, if
+        its diameter or wall is varied. All variants are then solved in full.
     tolerance : float
         Relative error that the reuse may have at the corners. With 0, nothing is reused.
     jobs : int
@@ -200,7 +225,9 @@ def sweep(
         each parameter, `case` and `channel`, in SI units. A variant without a solution has NaN and
         a `reason`. `reused` tells which variants were not solved in full, and `reuse_error` holds
         the errors of those that were solved both ways. `natural_period` [s] has the dimension
-        `mode` in place of `channel`.
+        `mode` in place of `channel`. An assessed tower adds `tower_mass` [kg], `tower_life` [years,
+        divided by the design fatigue factor] with its `weakest_height` [m], `tower_utilisation` in
+        yielding, and `frequency_margin` to 1P and blade passing, each over the parameters.
 
     Raises
     ------
@@ -223,21 +250,52 @@ def sweep(
     _check_arguments(cases, names, tolerance)
 
     axes = [_axes(parameter.reference, parameter.values) for parameter in varied]
-    if any(name.partition(".")[0] not in (*FLOATER, "ballast") for name in names):
+    require_type("fatigue", fatigue, FatigueSettings | None, "fowtio.FatigueSettings")
+    if any(map(_is_tube, varied)):
+        if fatigue and fatigue.section:
+            raise ModelError("the sweep varies the tower, so fatigue must not give its section")
+        fatigue = fatigue or FatigueSettings()
+    if fatigue:
+        warn_of_missing_hours(cases)
+    if fatigue or any(name.partition(".")[0] not in (*FLOATER, "ballast") for name in names):
         tolerance = 0.0  # the turbine may vary, so nothing is reused
     settings = settings or model.settings
-    solver = _Solver(model, cases, settings, varied)
+    solver = _Solver(model, cases, settings, varied, fatigue)
     with (
         workers(jobs, cluster) as mapper,
         progress_line() if sys.stderr.isatty() else nullcontext(),
     ):
         outcomes = _solve(solver, axes, tolerance, mapper)
+        towers = _towers(solver, outcomes, mapper) if fatigue else {}
     forget(_REFERENCES)  # they are large, and no later sweep can use them
 
     dataset = _dataset({parameter.name: parameter.values for parameter in varied}, cases, outcomes)
     if failed := [outcome.reason for outcome in outcomes.values() if outcome.reason]:
         log.warning(f"{len(failed)} of {len(outcomes)} results are NaN. The first: {failed[0]}")
-    return dataset.assign_attrs(reuse_tolerance=tolerance)
+    return dataset.assign(towers).assign_attrs(reuse_tolerance=tolerance)
+
+
+def _is_tube(parameter: _Parameter) -> bool:
+    """Return whether a parameter varies the diameter or the wall of the tower."""
+    has_tubes = any(isinstance(value, TowerTube) for value in parameter.values)
+    return has_tubes or parameter.name.startswith(TUBE_VALUES)
+
+
+def _towers(
+    solver: _Solver, outcomes: Mapping[tuple[int, ...], _Outcome], mapper: Callable[..., list]
+) -> dict[str, Any]:
+    """Return the variables of the dataset that assess the tower of each variant."""
+    shape = tuple(len(parameter.values) for parameter in solver.parameters)
+    tasks = [
+        (variant, [outcomes[*variant, case].with_resultants for case in range(len(solver.cases))])
+        for variant in np.ndindex(shape)
+    ]
+    columns = np.array(mapper(solver.tower, tasks, message="tower %d of %d")).T
+    dims = " ".join(parameter.name for parameter in solver.parameters)
+    return {
+        name: variable(dims, column.reshape(shape), units=unit)
+        for (name, unit), column in zip(TOWER_UNITS.items(), columns, strict=True)
+    }
 
 
 def reuse_error(reused: Statistics, full: Statistics) -> float:
@@ -274,7 +332,7 @@ def _by_value(model: Model, values: Mapping[str, Iterable[Any]] | None) -> Itera
         return
     require_type("parameters", values, Mapping, 'a dictionary, {"mooring.length": values}')
     for path, path_values in values.items():
-        reference = model.gains.get(path, element(model, path))
+        reference = model.value(path)
         model.with_value(path, reference)  # raises ModelError for an unknown path
         yield _Parameter(path, _listed(path, path_values), reference, partial(_with_value, path))
 

@@ -1,0 +1,87 @@
+"""Copies of a turbine's OpenFAST files, so that a new deck depends on no other folder."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from pathlib import Path
+from tempfile import TemporaryDirectory
+
+from fowtio.atomic import copy_path, path_inside, write_file
+from fowtio.design.floater.turbine import TURBINES, Turbine
+from fowtio.formats.deck.layouts import ELASTODYN_MAIN, PRIMARY
+from fowtio.formats.openfast.edit import set_values, with_paths
+from fowtio.formats.openfast.input import read_input, unquote
+from fowtio.formats.text import read_text
+from fowtio.openfast.forms import filled, form
+from fowtio.openfast.version5 import is_version_5, turbine_in_version_5
+from fowtio.resources import case_folder
+
+_MODULES = {"EDFile": "ElastoDyn.dat", "AeroFile": "AeroDyn.dat", "ServoFile": "ServoDyn.dat"}
+_FLOATER_FILES = ("HydroDyn.dat", "SeaState.dat", "InflowWind.dat", "MAP.dat", "MoorDyn.dat")
+_LIBRARIES = (".so", ".dll", ".dylib")
+TOWER_FILE = "ElastoDyn_Tower.dat"
+
+
+def copy_turbine(turbine: Turbine, folder: Path) -> str:
+    """Write the files of a turbine into a folder, in the format of OpenFAST 5.
+
+    They include ElastoDyn.dat, TOWER_FILE, AeroDyn.dat and ServoDyn.dat. The result is the text of
+    a primary file that names them, and has the solver settings and the air of the turbine's deck.
+    """
+    deck, main = turbine.deck, form("operating.fst")
+    with TemporaryDirectory() as scratch:
+        values: dict[str, str] = {}
+        if deck is None:
+            case, _ = TURBINES[turbine.name]
+            modules = {key: case_folder(case) / "input" / name for key, name in _MODULES.items()}
+        else:
+            primary = read_input(deck.path, PRIMARY)
+            values = {} if is_version_5(deck) else turbine_in_version_5(deck, Path(scratch))
+            beams = [f"BDBldFile({k})" for k in (1, 2, 3) if primary.integer("CompElast") == 2]
+            modules = {
+                key: Path(unquote(values[key])) if key in values else primary.file(key)
+                for key in (*_MODULES, *beams)
+                if key in _MODULES or primary.optional_file(key)
+            }
+
+        copier = _Copier(folder)
+        for key, name in _MODULES.items():
+            copier.names[modules[key].resolve()] = name
+        tower = read_input(modules["EDFile"], ELASTODYN_MAIN).file("TwrFile")
+        copier.names[tower.resolve()] = TOWER_FILE
+        values |= {key: f'"{copier.copied(path)}"' for key, path in modules.items()}
+        # ROSCO's input may name its rotor table by a path on another computer.
+        discon = deck.library_controller if deck else None
+        if discon and discon.performance_file:
+            copier.copied(discon.performance_file)
+    if deck is None:
+        return set_values(main, values)
+    unused = {f"BDBldFile({k})": '"unused"' for k in (1, 2, 3)}
+    return filled(main, primary, unused | values)
+
+
+@dataclass(frozen=True, eq=False)
+class _Copier:
+    """Copies input files, and all that they name, into one folder; `names` holds the new names."""
+
+    folder: Path
+    names: dict[Path, str] = field(default_factory=dict)
+    done: set[Path] = field(default_factory=set)
+
+    def copied(self, path: Path) -> str:
+        """Copy a file once, and return the path by which the other files name it."""
+        source = path.resolve()
+        if path.suffix.lower() in _LIBRARIES:  # a controller stays beside the libraries it loads
+            return source.as_posix()
+        if source not in self.names:
+            taken = {name.lower() for name in (*self.names.values(), *_FLOATER_FILES)}
+            numbered = (f"{path.stem}_{k}{path.suffix}" for k in range(2, len(taken) + 3))
+            self.names[source] = next(n for n in (path.name, *numbered) if n.lower() not in taken)
+        if source not in self.done:
+            self.done.add(source)
+            target = path_inside(self.folder, self.names[source])
+            if b"\0" in source.read_bytes():
+                copy_path(source, target)
+            else:
+                write_file(target, with_paths(read_text(path), path.parent, self.copied))
+        return self.names[source]

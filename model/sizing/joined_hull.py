@@ -1,0 +1,406 @@
+"""A hull whose members overlap. Its properties are those of their union.
+
+Where members overlap, the space belongs to the one with precedence: upright members come before the
+others, and those with a larger section before smaller ones. The wall of that member is continuous,
+and the other one ends on it.
+
+Theory: docs/reference/hull_design.md#members-that-overlap
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field, replace
+from typing import Self
+
+import numpy as np
+from numpy.typing import NDArray
+from scipy.optimize import linprog
+
+from model.hydro.strip.shape import between
+from model.reuse import cached_property
+from model.sizing.families import KEEL_AXIAL_DRAG, PLATE_AXIAL_DRAG
+from model.sizing.hull import Ballast, Hull, Member, Tank, structure_moments
+from model.sizing.members import Compartment, MemberLayout
+from model.sizing.solids import (
+    below,
+    exposed_fraction,
+    hollow,
+    inside,
+    solid,
+    triangles,
+    union_of,
+    united,
+    volume_moments,
+)
+
+_CONTACT = 0.05  # m; members with a smaller gap are attached to each other
+_SLENDER = 0.12  # diameter over the cube root of the displaced volume; OC4's braces have 0.07
+_ROUND = 1.1  # perimeter² / (4π area) of a round waterline is below this; a square has 1.27
+_SOUNDINGS, _LAYERS = 24, 240  # of a tank: levels that are computed, and layers between them
+_TRIM_PENALTY = 1e3  # the cost of an unbalanced moment, far above that of raising any ballast
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class _TankTable:
+    """The sounding table of a compartment, from empty to full.
+
+    Attributes
+    ----------
+    moments : (levels, 4, 4) array
+        Mass moments ∫ p pᵀ dm of its ballast, with p = (x, y, z, 1).
+    height : (levels,) array
+        Elevation of the highest point of the ballast [m].
+    """
+
+    member: str
+    compartment: Compartment
+    moments: NDArray
+    height: NDArray
+
+    @property
+    def capacity(self) -> float:
+        """Mass of the ballast in the full tank [kg]."""
+        return float(self.moments[-1, 3, 3])
+
+    @property
+    def fixed_mass(self) -> float:
+        """Mass of the fixed ballast [kg]; zero if the ballast is variable."""
+        return self.compartment.mass or (self.compartment.fill or 0.0) * self.capacity
+
+    def moments_of(self, mass: NDArray | float) -> NDArray:
+        """Return the moments (..., 4, 4) of masses (...) of ballast [kg]."""
+        columns = self.moments.reshape(-1, 16).T
+        values = [np.interp(mass, self.moments[:, 3, 3], column) for column in columns]
+        return np.stack(values, axis=-1).reshape(*np.shape(mass), 4, 4)
+
+    def tank(self, mass: float) -> Tank:
+        """Return the description of the compartment with a mass [kg] of ballast."""
+        return Tank(
+            member=self.member,
+            density=self.compartment.density,
+            mass=mass,
+            capacity=self.capacity,
+            level=float(np.interp(mass, self.moments[:, 3, 3], self.height)),
+            is_variable=self.compartment.is_variable,
+        )
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class JoinedHull(Hull):
+    """A hull of any members, which `JoinedHull.of` builds. It needs the library manifold3d.
+
+    Attributes
+    ----------
+    layouts : tuple of MemberLayout
+        In the order of their precedence. The `members` are their segments.
+    outfit : (4, 4) array
+        Mass moments ∫ p pᵀ dm of further masses, such as a transition piece.
+    """
+
+    layouts: tuple[MemberLayout, ...]
+    outfit: NDArray = field(default_factory=lambda: np.zeros((4, 4)))
+
+    @classmethod
+    def of(cls, layouts: Sequence[MemberLayout], **values: NDArray | None) -> Self:
+        """Return the hull of members with distinct names; `values` are its other attributes."""
+        # Rounding keeps the given order among members that are meant to be equal.
+        ordered = sorted(layouts, key=lambda m: (not m.upright, -round(m.largest_section, 3)))
+        members = tuple(segment for layout in ordered for segment in layout.segments())
+        return cls(layouts=tuple(ordered), members=members, **values)  # type: ignore[arg-type]
+
+    def _preceding(self, name: str) -> Sequence[Member]:
+        """Return the segments that have precedence over a member, and are near enough to meet it."""
+        is_own = np.array([member.name == name for member in self.members])
+        low, high = self._bounds
+        is_near = ((low < high[is_own].max(axis=0)) & (high > low[is_own].min(axis=0))).all(axis=1)
+        return [self.members[k] for k in np.flatnonzero(is_near[: is_own.argmax()])]
+
+    @cached_property
+    def _bounds(self) -> tuple[NDArray, NDArray]:
+        """The lowest and the highest corners (members, 3) of boxes that enclose the segments."""
+        corners = [member.panels(4).reshape(-1, 3) for member in self.members]
+        margin = np.array([[_CONTACT + (0 if m.sides else max(m.diameters) / 5)] for m in self.members])
+        return np.min(corners, axis=1) - margin, np.max(corners, axis=1) + margin
+
+    def detached_members(self) -> list[str]:
+        """Return the names of the members that are not attached to the main part of the hull."""
+        parts = union_of(self.members, _CONTACT / 2).decompose()
+        main = max(parts, key=lambda part: part.volume())
+        if all(part.volume() <= 0 for part in parts if part is not main):  # enclosed cavities
+            return []
+        detached = (m.name for m in self.members if (solid(m) ^ main).is_empty())
+        return list(dict.fromkeys(detached))
+
+    def repeated_members(self) -> list[str]:
+        """Return the names of the members that lie wholly inside those with precedence."""
+        names = []
+        for layout in self.layouts:
+            own = [m for m in self.members if m.name == layout.name]
+            preceding = self._preceding(layout.name)
+            # The test of the axis spares most members the slower difference of solids.
+            axis = between(layout.joints, np.linspace(0.01, 0.99, 20))
+            if inside(preceding, axis).all():
+                body = united(map(solid, own))
+                if (body - union_of(preceding)).volume() < 1e-4 * body.volume():
+                    names.append(layout.name)
+        return names
+
+    def moved(self, shift: NDArray) -> JoinedHull:
+        """Return the shape of the hull, moved by a vector (3,) [m]."""
+        layouts = [replace(layout, joints=layout.joints + shift) for layout in self.layouts]
+        return JoinedHull.of(layouts, fairleads=self.fairleads + shift)
+
+    def touches(self, point: NDArray, margin: float) -> bool:
+        """Return whether a point (3,) lies in a member, or within a margin [m] of one."""
+        return bool(inside(self.members, point[None], margin)[0])
+
+    @cached_property
+    def _submerged(self) -> tuple[NDArray, NDArray]:
+        """The moments (4, 4) of the displaced volume, and its surface (triangles, 3, 3)."""
+        body = below(union_of(self.members), 0.0)
+        return volume_moments(body), triangles(body)
+
+    @property
+    def _displacement(self) -> NDArray:
+        return self._submerged[0]
+
+    @property
+    def draft(self) -> float:
+        """Depth of the lowest point [m]."""
+        return -round(float(self._submerged[1][..., 2].min(initial=0.0)), 4)
+
+    @cached_property
+    def waterplane(self) -> NDArray:
+        """Moments ∫ p pᵀ dA (4, 4) of the waterplane, with p = (x, y, z, 1)."""
+        _, surface = self._submerged
+        a, b, c = (plane := surface[np.abs(surface[..., 2]).max(axis=1) < 1e-9]).swapaxes(0, 1)
+        area = np.cross(b - a, c - a)[:, 2] / 2
+        # The midpoints of the edges of a triangle integrate p pᵀ exactly.
+        midpoints = (plane + np.roll(plane, 1, axis=1)) / 2
+        points = np.dstack([midpoints, np.ones(plane.shape[:2])])
+        return np.einsum("t,tki,tkj->ij", area / 3, points, points)
+
+    @cached_property
+    def _waterlines(self) -> tuple[tuple[float, float, float, bool], ...]:
+        """Centre x, y, radius of equal area [m], and roundness, of each part of the waterplane."""
+        waterlines = []
+        for part in union_of(self.members).slice(0.0).decompose():
+            outlines = part.to_polygons()
+            edges = np.concatenate([np.roll(p, -1, axis=0) - p for p in outlines])
+            is_round = np.hypot(*edges.T).sum() ** 2 < _ROUND * 4 * np.pi * part.area()
+            x, y = np.reshape(part.bounds(), (2, 2)).mean(axis=0).tolist()
+            waterlines.append((x, y, (part.area() / np.pi) ** 0.5, bool(is_round)))
+        return tuple(waterlines)
+
+    @property
+    def waterline_circles(self) -> list[tuple[float, float, float]]:
+        """Centre x, y and radius of equal area of each part of the waterplane [m]."""
+        return [(x, y, radius) for x, y, radius, _ in self._waterlines]
+
+    def column_radius(self, points: NDArray) -> NDArray:
+        """Return the waterline radius [m] of the round column at points (points, 3), else zero.
+
+        A point belongs to a column up to the rim of a usual heave plate.
+        """
+        result = np.zeros(len(points))
+        for x, y, radius, is_round in sorted(self._waterlines, key=lambda line: line[2]):
+            result[np.hypot(*(points[:, :2] - [x, y]).T) < 2.2 * radius] = radius * is_round
+        return result
+
+    def is_slender(self, member: Member) -> bool:
+        """Return whether Morison's inertia suits a member, so that a coarse mesh may omit it."""
+        widest = max(max(m.diameters) for m in self.members if m.start[2] < 0 or m is member)
+        width = max(max(m.diameters) for m in self.members if m.name == member.name)
+        return width < min(_SLENDER * np.cbrt(self.volume), widest)
+
+    @cached_property
+    def exposed_members(self) -> tuple[Member, ...]:
+        """The parts of the members outside those with precedence, with their axial drag."""
+        axial_drag = {layout.name: layout.axial_drag for layout in self.layouts}
+        exposed: list[Member] = []
+        for member in self.members:
+            whole = replace(member, axial_drag=self._axial_drag(member, axial_drag[member.name]))
+            exposed += map(_wetted_section, _outside(whole, self._preceding(member.name)))
+        return tuple(exposed)
+
+    def _axial_drag(self, member: Member, given: float | None) -> float:
+        """Return the AxCd at the lower end of a segment, for the area of its whole section.
+
+        By default only upright members have one. A heave plate, which is flat and has water above
+        and below it, has that of OC4, and any other bottom that of a disc.
+        """
+        if member.start[2] >= 0 or not (member.upright or given):
+            return 0.0
+        others = [other for other in self.members if other is not member]
+        # Bulkheads may have divided a plate into several segments.
+        stack = [m for m in self.members if m.name == member.name]
+        plate = [m for m in stack if np.isclose(m.diameter, member.diameter)]
+        top = max(plate, key=lambda m: m.end[2])
+        is_flat = top.end[2] < 0 and top.end[2] - member.start[2] < member.diameter / 2
+        rest = [other for other in self.members if other is not top]
+        is_plate = is_flat and exposed_fraction(top, 1, rest) > 0.1
+        usual = PLATE_AXIAL_DRAG if is_plate else KEEL_AXIAL_DRAG
+        return (usual if given is None else given) * exposed_fraction(member, 0, others)
+
+    @cached_property
+    def steel(self) -> NDArray:
+        """Mass moments ∫ p pᵀ dm (members, 4, 4) of walls and plates, with p = (x, y, z, 1)."""
+        moments = []
+        for layout in self.layouts:
+            preceding = self._preceding(layout.name)
+            taken = union_of(preceding)
+            for member in (m for m in self.members if m.name == layout.name):
+                exposed = [exposed_fraction(member, end, preceding) for end in (0, 1)]
+                start, end = np.multiply(member.plated, exposed).tolist()
+                (whole,) = structure_moments([replace(member, plated=(start, end))])
+                outer, inner = solid(member) ^ taken, solid(hollow(member, member.wall)) ^ taken
+                buried_shell = volume_moments(outer) - volume_moments(inner)
+                moments.append(whole - member.density * member.outfitting * buried_shell)
+        return np.array(moments)
+
+    @property
+    def lightship(self) -> NDArray:
+        """Mass moments (4, 4) of the hull without ballast."""
+        return self.steel.sum(axis=0) + self.outfit
+
+    @cached_property
+    def _tables(self) -> tuple[_TankTable, ...]:
+        return tuple(
+            self._table(layout, compartment)
+            for layout in self.layouts
+            for compartment in layout.compartments
+        )
+
+    def _table(self, layout: MemberLayout, compartment: Compartment) -> _TankTable:
+        """Return the sounding table of a compartment; raise ValueError if it has no room."""
+        spaces = (hollow(m, m.wall) for m in layout.segments(compartment.span))
+        space = united(map(solid, spaces)) - union_of(self._preceding(layout.name))
+        if space.volume() < 1e-3:
+            first, last = compartment.span
+            raise ValueError(
+                f"member {layout.name!r}: its compartment from {first:g} to {last:g} has no room,"
+                " because it lies inside another member; move the ballast there"
+            )
+        direction = layout.direction if compartment.along_axis else np.array([0.0, 0.0, 1.0])
+        extent = triangles(space) @ direction
+        levels = np.linspace(extent.min(), extent.max(), _SOUNDINGS + 1)[1:]
+        contents = [below(space, level, direction.tolist()) for level in levels]
+        volumes = np.array([np.zeros((4, 4)), *map(volume_moments, contents)])
+        tops = [content.bounding_box()[5] for content in contents]
+        return _TankTable(
+            member=layout.name,
+            compartment=compartment,
+            moments=compartment.density * volumes,
+            height=np.array([space.bounding_box()[2], *tops]),
+        )
+
+    def filled(self, mass: float, moment: NDArray) -> Ballast:
+        """Return ballast of a mass [kg] whose moments (2,) ∫ x dm and ∫ y dm [kg m] trim the hull.
+
+        The variable ballast lies as low as the trim allows. Where the tanks cannot give the
+        moments, they come as close as possible.
+
+        Raises
+        ------
+        ValueError
+            The fixed ballast does not fit or sinks the hull, or the variable ballast does not fit.
+        """
+        for table in self._tables:
+            if table.fixed_mass > table.capacity:
+                raise ValueError(
+                    f"member {table.member!r}: {table.fixed_mass / 1e3:.0f} t of ballast of"
+                    f" {table.compartment.density:g} kg/m3 do not fit into its compartment, which"
+                    f" holds {table.capacity / 1e3:.0f} t"
+                )
+        masses = {table: table.fixed_mass for table in self._tables}
+        fixed = sum((table.moments_of(m) for table, m in masses.items()), np.zeros((4, 4)))
+        variable = [table for table in self._tables if table.compartment.is_variable]
+        _require_room(variable, mass - fixed[3, 3], self._tables)
+        needed = np.append(moment, mass) - fixed[3, [0, 1, 3]]
+        masses |= zip(variable, _distributed(variable, needed), strict=True)
+        return Ballast(
+            moments=np.sum([table.moments_of(m) for table, m in masses.items()], axis=0),
+            tanks=tuple(table.tank(m) for table, m in masses.items()),
+        )
+
+
+def _require_room(
+    variable: Sequence[_TankTable], mass: float, tables: Sequence[_TankTable]
+) -> None:
+    """Raise ValueError unless the `variable` ones of all tanks can take a mass [kg]."""
+    if mass < 0:
+        names = dict.fromkeys(repr(table.member) for table in tables if table.fixed_mass)
+        raise ValueError(
+            f"the floater sinks: with the fixed ballast in {', '.join(names)}, it is"
+            f" {-mass / 1e3:.0f} t heavier than its displacement; reduce that ballast"
+        )
+    if not variable:
+        raise ValueError(
+            f"the floater needs {mass / 1e3:.0f} t of variable ballast to keep its draft, but no"
+            " member has a compartment for it"
+        )
+    if mass > (capacity := sum(table.capacity for table in variable)):
+        names = dict.fromkeys(repr(table.member) for table in variable)
+        raise ValueError(
+            f"{mass / 1e3:.0f} t of variable ballast do not fit into the compartments of"
+            f" {', '.join(names)}, which hold {capacity / 1e3:.0f} t; add compartments, or use a"
+            " denser ballast or a smaller draft"
+        )
+
+
+def _distributed(tables: Sequence[_TankTable], needed: NDArray) -> list[float]:
+    """Return the masses [kg] in tanks that have the `needed` ∫ x dm, ∫ y dm and ∫ dm.
+
+    This is a linear programme in the masses of thin layers of ballast. A layer costs its elevation,
+    so that the centre of mass is lowest. In a tank that is filled along its axis, it costs the
+    filled fraction, so that all such tanks are equally full.
+    """
+    fractions = np.linspace(0.0, 1.0, _LAYERS + 1)
+    centres, costs, limits = [], [], []
+    for table in tables:
+        layers = np.diff(table.moments_of(fractions * table.capacity)[:, 3], axis=0)
+        centre = layers / layers[:, 3:]
+        height = np.interp(fractions[1:] * table.capacity, table.moments[:, 3, 3], table.height)
+        centres.append(centre[:, [0, 1, 3]])
+        costs.append(fractions[1:] if table.compartment.along_axis else height)
+        limits.append(layers[:, 3])
+
+    # Four further variables are the unbalanced moments of either sign. Masses are relative to all.
+    scale = sum(table.capacity for table in tables)
+    unbalanced = np.array([[1, 0, 0], [-1, 0, 0], [0, 1, 0], [0, -1, 0]])
+    upper = np.append(np.concatenate(limits) / scale, [np.inf] * 4)
+    solution = linprog(
+        np.append(np.concatenate(costs), [_TRIM_PENALTY] * 4),
+        A_eq=np.concatenate([*centres, unbalanced]).T,
+        b_eq=needed / scale,
+        bounds=np.column_stack([0 * np.isinf(upper), upper]),
+    )
+    return (scale * solution.x[:-4].reshape(len(tables), -1).sum(axis=1)).tolist()
+
+
+def _outside(member: Member, others: Sequence[Member]) -> Iterator[Member]:
+    """Yield the parts of a member whose axis lies outside other members."""
+    count = 1000
+    is_outside = ~inside(others, member.points((np.arange(count) + 0.5) / count))
+    changes = np.flatnonzero(np.diff(is_outside, prepend=False, append=False))
+    for first, last in changes.reshape(-1, 2) / count:
+        start, end = member.points([first, last])
+        part = member.resized(between(member.size, [first, last]))
+        if last - first == 1 or (last - first) * member.length > _CONTACT:
+            yield replace(part, start=start, end=end, axial_drag=0.0 if first else part.axial_drag)
+
+
+def _wetted_section(member: Member) -> Member:
+    """Replace a horizontal member at the surface by a submerged one with the drag of its wet part.
+
+    Strip theory takes a section as wholly wet or dry, by the elevation of its axis.
+    """
+    heights = member.panels()[..., 2]
+    if member.frame[2, 2] or not heights.min() < 0 < heights.max():
+        return member
+    depth = -float(heights.min())
+    ends = {name: np.append(getattr(member, name)[:2], -depth / 2) for name in ("start", "end")}
+    drag = member.drag * member.diameter / np.ptp(heights) if member.sides else member.drag
+    cylinder = replace(member, sides=None, end_sides=None, diameter=depth, end_diameter=None)
+    return replace(cylinder, drag=float(drag), **ends)  # type: ignore[arg-type]
