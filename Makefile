@@ -12,6 +12,7 @@ ACCEPTED = $(if $(filter 1,$(ACCEPT)),--accept)
 CONDA ?= $(shell command -v micromamba || command -v mamba || command -v conda)
 OPENFAST_VERSION = 5.0.0
 ROSCO_VERSION = 2.10.6
+WINDIO_VERSION = 2.1.1
 # By default glibc returns large arrays to the system, and the tests spend a tenth of their time on page faults.
 KEEP_MEMORY = MALLOC_MMAP_THRESHOLD_=33554432 MALLOC_TRIM_THRESHOLD_=1073741824
 PYTEST = PATH="$(abspath $(BIN)):$$PATH" $(KEEP_MEMORY) $(BIN)/pytest -n 2 --dist worksteal
@@ -29,8 +30,10 @@ $(VENV)/.installed: pyproject.toml requirements.lock | $(BIN)/pip
 	@$(BIN)/python -m compileall -qq -j 0 -x /tests/ fowtio model $(VENV)/lib
 	@touch $@
 
+# The tests read only the example files of windIO, so its dependencies are left out.
 $(VENV)/.tested: $(VENV)/.installed
 	@$(INSTALL) -e ".[$(EXTRAS)]"
+	@$(INSTALL) --no-deps windIO==$(WINDIO_VERSION)
 	@touch $@
 
 $(VENV)/.fmu: $(VENV)/.installed

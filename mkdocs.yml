@@ -59,6 +59,7 @@ nav:
       - A report from a folder of results: tutorials/code_to_code.md
       - Couple the FMU to ROSCO and MoorDyn: tutorials/rosco_and_moordyn.md
       - A spar from a drawing: tutorials/spar_from_a_drawing.md
+      - Your own floater: tutorials/own_floater.md
       - From a deck to a design verdict: tutorials/client_report.md
       - Notebooks:
           - tutorials/notebooks/README.md
@@ -100,6 +101,7 @@ nav:
           - Decay, gust and shutdown: how-to/events.md
       - Design:
           - Hulls and coefficients: how-to/hulls.md
+          - Size a tower: how-to/tower_design.md
           - Sweep design parameters: how-to/sweep.md
           - Optimisation: how-to/optimisation.md
           - Tune the controller: how-to/tune.md

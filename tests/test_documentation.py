@@ -30,7 +30,15 @@ from validation import demo
 
 ROOT = Path(__file__).resolve().parent.parent
 PAGES = {path.stem: path for path in [*sorted((ROOT / "docs").rglob("*.md")), ROOT / "README.md"]}
-TUTORIALS = ("first_deck", "spar_from_a_drawing", "client_report", "without_a_deck", "code_to_code")
+TUTORIALS = (
+    "first_deck",
+    "spar_from_a_drawing",
+    "client_report",
+    "without_a_deck",
+    "code_to_code",
+    "own_floater",
+    "tower_design",
+)
 COUPLING = "rosco_and_moordyn"
 LONG_PAGES = ("couple", "optimisation", "state_space")
 # Regular expressions for commands. All other commands of the pages run in continuous integration.
@@ -105,9 +113,8 @@ def test_tutorial_runs(name, cli, tmp_path, monkeypatch, capsys):
             assert set(text.splitlines()) <= set(printed.splitlines())
         for line in text.splitlines() if kind == "console" else ():
             printed += _run(cli, _command(line.removeprefix("fowtio ")))
-    assert list(
-        Path("results").glob("*/validation.xlsx" if name == "code_to_code" else "*/results.xlsx")
-    )
+    workbook = {"code_to_code": "validation", "tower_design": "loads"}.get(name, "results")
+    assert list(Path("results").glob(f"*/{workbook}.xlsx"))
 
 
 def test_readme_runs_in_order(cli, oc4_folder, tmp_path, monkeypatch):

@@ -345,7 +345,7 @@ SHORT_FORMS = [
         "published and recomputed ... surge3v # # #",
         prepare=small_optimisation,
     ),
-    ShortForm("quick_coefficients", "iti_barge excitation # % # % # %"),
+    ShortForm("quick_coefficients", "iti_barge/hull.toml excitation # % # % # %"),
     ShortForm(
         "raft_farm {shared}", "tension # RAFT # # %", reference="reference/external/shared_lines"
     ),

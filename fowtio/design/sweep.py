@@ -27,7 +27,7 @@ from fowtio.analysis.model import TUBE_VALUES, Model
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.variants import analyse_variant
 from fowtio.cache import forget, memory_cached
-from fowtio.design.tower import TOWER_UNITS, TowerAssessment, assess_tower, warn_of_missing_hours
+from fowtio.design.tower import TOWER_UNITS, TowerAssessment, assess_tower, warn_of_doubtful_life
 from fowtio.errors import CaseError, CheckError, ModelError, require_type
 from fowtio.formats.results import variable
 from fowtio.lifetime.fatigue.settings import FatigueSettings
@@ -256,7 +256,7 @@ def sweep(
             raise ModelError("the sweep varies the tower, so fatigue must not give its section")
         fatigue = fatigue or FatigueSettings()
     if fatigue:
-        warn_of_missing_hours(cases)
+        warn_of_doubtful_life(cases)
     if fatigue or any(name.partition(".")[0] not in (*FLOATER, "ballast") for name in names):
         tolerance = 0.0  # the turbine may vary, so nothing is reused
     settings = settings or model.settings

@@ -10,6 +10,7 @@ import numpy as np
 
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
+from fowtio.lifetime.fatigue.basis import basis_alerts
 from fowtio.lifetime.fatigue.members import fatigue_life
 from fowtio.lifetime.fatigue.settings import FatigueSettings
 from fowtio.lifetime.fatigue.study import with_section
@@ -59,18 +60,20 @@ def assess_tower(
         tower_utilisation=max(station.stress_utilisation for station in stations),
         frequency_margin=np.nan if margin is None else margin / 100,
     )
-    if not loads.hours.any():
+    if not loads.hours.any() or basis_alerts(cases):
         return assessment
     weakest = max(stations, key=lambda station: station.damage.total.max())
     life = fatigue_life(weakest.damage, fatigue.design_factor)
     return assessment._replace(tower_life=life, weakest_height=weakest.height)
 
 
-def warn_of_missing_hours(cases: Sequence[LoadCase]) -> None:
-    """Log a warning if the hours of the load cases do not make up a year."""
+def warn_of_doubtful_life(cases: Sequence[LoadCase]) -> None:
+    """Log a warning if the load cases give no life, or do not make up a year."""
     hours = sum(case.hours for case in cases)
     if not hours:
         log.warning("No load case has hours, so the life of the tower is NaN.")
+    elif objections := basis_alerts(cases):
+        log.warning(f"The life of the tower is NaN. {objections[0].message}")
     elif hours < _WHOLE_YEAR * HOURS_PER_YEAR:
         log.warning(
             f"The load cases have {hours:g} of the {HOURS_PER_YEAR:g} hours of a year. The life of"

@@ -37,8 +37,9 @@ from fowtio.report.drawing import Drawing
 from fowtio.report.serialise import to_json
 from fowtio.report.table import ROW, Table, columns
 from fowtio.results.checks.inputs import entry_alerts
+from fowtio.study.building.model import build
 from fowtio.study.study_file import load
-from model.conventions import STANDARD_GRAVITY
+from model.conventions import STANDARD_GRAVITY, move_matrix
 from model.describe import brief_repr
 from model.dynamics.rigid_body import RigidBody
 from model.hydro.coefficients import infinite_added_mass
@@ -162,10 +163,13 @@ def tower_report(path: str | Path) -> TowerReport:
         When the tower has no natural modes, such as one that buckles.
     """
     path = Path(path)
-    if path.suffix.lower() == ".fowt":
-        study = load(path)
+    study = load(path) if path.suffix.lower() == ".fowt" else None
+    if study is not None:
         path = study.parts.elastodyn or study.require_deck("the finite-element model of the tower")
     deck, structure, notes = _read(path)
+    if study is not None and study.parts.tower is not None:
+        structure = build(study).structure
+        notes.append("The tower is that of the study's table TOWER, and so are the polynomials.")
     head = rotor_nacelle(structure)
     if np.any(structure.tower.stiffness_tuner != 1):
         notes.append("The stiffness tuners of the tower file apply to its polynomials only.")
@@ -247,6 +251,8 @@ def _floating(
     stiffness = stiffness + hydro.hydrostatic_stiffness + deck.hydrodyn.stiffness
     if deck.mooring is not None:
         stiffness = stiffness + mooring_state(deck.mooring, np.zeros(6)).stiffness
+    axis = structure.reference_point * [1.0, 1.0, 0.0]
+    mass, stiffness = move_matrix(mass, axis), move_matrix(stiffness, axis)
     shapes = bending_modes(
         structure.tower, head, structure.gravity, platform_mass=mass, platform_stiffness=stiffness
     )

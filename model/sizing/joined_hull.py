@@ -110,7 +110,7 @@ class JoinedHull(Hull):
         return cls(layouts=tuple(ordered), members=members, **values)  # type: ignore[arg-type]
 
     def _preceding(self, name: str) -> Sequence[Member]:
-        """Return the segments that have precedence over a member, and are near enough to meet it."""
+        """Return the segments that have precedence over a member, and are near it."""
         is_own = np.array([member.name == name for member in self.members])
         low, high = self._bounds
         is_near = ((low < high[is_own].max(axis=0)) & (high > low[is_own].min(axis=0))).all(axis=1)
@@ -120,7 +120,9 @@ class JoinedHull(Hull):
     def _bounds(self) -> tuple[NDArray, NDArray]:
         """The lowest and the highest corners (members, 3) of boxes that enclose the segments."""
         corners = [member.panels(4).reshape(-1, 3) for member in self.members]
-        margin = np.array([[_CONTACT + (0 if m.sides else max(m.diameters) / 5)] for m in self.members])
+        margin = np.array(
+            [[_CONTACT + (0 if m.sides else max(m.diameters) / 5)] for m in self.members]
+        )
         return np.min(corners, axis=1) - margin, np.max(corners, axis=1) + margin
 
     def detached_members(self) -> list[str]:

@@ -20,7 +20,7 @@ from numpy.typing import ArrayLike, NDArray
 from scipy.optimize import brentq
 
 from model.mooring.system import MooringSystem, mooring_state
-from model.sizing.components import COMPONENTS
+from model.sizing.components import COMPONENTS, likely_component
 from model.sizing.floater import has_tendons
 from model.sizing.lines import LineType, Water, mooring_lines, spread_mooring, state_under_thrust
 
@@ -110,6 +110,15 @@ def strand(diameter: float) -> tuple[LineType, float]:
 
 
 LINES = {"chain": chain, "wire": strand}
+
+
+def likely_section(line: LineType, length: float) -> LineSection:
+    """Return the section of the material that fits any line best, for its strength and its cost."""
+    name = likely_component(line.mass_per_length, line.diameter, line.axial_stiffness)
+    kind = next((kind for kind in LINES if kind in name), "polyester")
+    diameter = COMPONENTS[name].diameter(line.mass_per_length)
+    strength = COMPONENTS[name].breaking_load(diameter)
+    return LineSection(kind=kind, diameter=diameter, length=length, breaking_load=strength)
 
 
 def line_section(line: LineType, kind: str, length: float) -> LineSection:
@@ -229,13 +238,25 @@ def given_mooring(
 def existing_mooring(
     mooring: MooringSystem, sections: tuple[LineSection, ...], load: float
 ) -> StationKeeping:
-    """Describe given lines, which have one section each, under a steady load [N] towards +x.
+    """Describe given lines under a steady load [N]. They have one section each, or all the same.
 
     Raises
     ------
     ValueError
-        When the lines do not hold the load.
+        When the lines are too short, or do not hold the load.
     """
+    chords = np.linalg.norm(
+        mooring.position[mooring.end_b] - mooring.position[mooring.end_a], axis=1
+    )
+    is_guessed = np.isin([mooring.end_a, mooring.end_b], mooring.points["connect"]).any(axis=0)
+    stretch = np.where(is_guessed, 0.0, chords / mooring.length - 1)
+    overloaded = stretch * mooring.axial_stiffness > [section.breaking_load for section in sections]
+    if overloaded.any():
+        k = overloaded.argmax()
+        raise ValueError(
+            f"line {mooring.line_names[k]} would break at rest: it is {mooring.length[k]:g} m long,"
+            f" but its ends are {chords[k]:.1f} m apart; check its anchor and its fairlead"
+        )
     if has_tendons(mooring):
         kind, state = "tendon", mooring_state(mooring, np.zeros(6))
     else:

@@ -171,7 +171,7 @@ def test_meshes_have_the_volume_of_their_shapes():
     assert volume(capped) == pytest.approx(1600 * 4 - 100 * 3, rel=1e-12)
     closed = barge_mesh(40.0, 40.0, 4.0, moonpool=10.0, cap=0.0)
     assert volume(closed) == pytest.approx(6000, rel=1e-12)
-    semi = semi_mesh(oc4(), braces=True)
+    semi = panel_mesh(oc4())
     assert volume(semi) == pytest.approx(oc4().volume, rel=5e-4)  # joints' curved ends
     tlp = panel_mesh(tension_leg_platform(18.0, 47.89, pontoon_length=18.0, pontoon_diameter=2.4))
     assert volume(tlp) == pytest.approx(np.pi * 81 * 47.89 + 4 * np.pi * 1.44 * 18, rel=5e-4)

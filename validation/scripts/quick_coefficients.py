@@ -1,22 +1,29 @@
 """Differences of the quick coefficients of `fowtio init --hull` from the boundary-element method.
 
 Largest difference up to 0.7 rad/s over the largest value there, heading 0, for surge, heave, pitch.
+Further hull files may be given as arguments; Capytaine then solves them, which takes minutes.
 """
+
+import sys
+from dataclasses import replace
+from tempfile import TemporaryDirectory
 
 import numpy as np
 
 from fowtio.design.bem.quick import quick_coefficients
+from fowtio.design.bem.solution import solve_hull
 from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.deck.hydro import deck_hydro
 from fowtio.resources import case_folder
-from fowtio.study.hull.file import read_hull
-from model.hydro.coefficients import excitation_at, radiation_at
+from fowtio.study.hull.file import HullFile, read_hull
+from model.hydro.coefficients import HydroCoefficients, excitation_at, radiation_at
 
 HULLS = {
-    "oc3_spar": "oc3_spar/input/oc3.fst",
-    "mit_tlp": "mit_tlp/input/tlp.fst",
-    "oc4_bem": "oc4_deepcwind/input/oc4.fst",
-    "iti_barge": "iti_barge/input/iti.fst",
+    "oc3_spar/hull.toml": "oc3_spar/input/oc3.fst",
+    "mit_tlp/hull.toml": "mit_tlp/input/tlp.fst",
+    "oc4_bem/hull.toml": "oc4_deepcwind/input/oc4.fst",
+    "oc4_bem/members.toml": "oc4_deepcwind/input/oc4.fst",
+    "iti_barge/hull.toml": "iti_barge/input/iti.fst",
 }
 OMEGA, MOTIONS = np.linspace(0.05, 0.7, 27), [0, 2, 4]
 
@@ -28,12 +35,23 @@ def compared(hydro) -> tuple[np.ndarray, ...]:
     return force[:, MOTIONS], added[:, MOTIONS, MOTIONS], damping[:, MOTIONS, MOTIONS]
 
 
+def report(name: str, file: HullFile, solved: HydroCoefficients) -> None:
+    """Print the differences of the quick coefficients of a hull from its `solved` ones."""
+    quick = compared(quick_coefficients(file.hull, **file.water))
+    print(name)
+    kinds = ("excitation", "added mass", "damping")
+    for kind, a, b in zip(kinds, quick, compared(solved), strict=True):
+        share = 100 * np.abs(a - b).max(axis=0) / np.abs(b).max(axis=0)
+        print(f"  {kind:11}", *(f"{v:5.1f} %" for v in share))
+
+
 if __name__ == "__main__":
     for hull, deck in HULLS.items():
-        file = read_hull(case_folder(hull) / "hull.toml")
-        quick = compared(quick_coefficients(file.hull, **file.water))
-        solved = compared(deck_hydro(read_deck(case_folder("") / deck)))
-        print(hull)
-        for name, a, b in zip(("excitation", "added mass", "damping"), quick, solved, strict=True):
-            share = 100 * np.abs(a - b).max(axis=0) / np.abs(b).max(axis=0)
-            print(f"  {name:11}", *(f"{v:5.1f} %" for v in share))
+        report(
+            hull, read_hull(case_folder("") / hull), deck_hydro(read_deck(case_folder("") / deck))
+        )
+    for path in sys.argv[1:]:
+        file = read_hull(path)
+        grid = {"frequency_high": OMEGA[-1], "frequency_count": 14, "headings": (0.0,)}
+        with TemporaryDirectory() as folder:
+            report(path, file, solve_hull(replace(file, bem=file.bem | grid), folder).hydro)

@@ -45,6 +45,20 @@ OF_COMMANDS = {
         ["init my_spar --hull my_spar.toml --depth 200 --site tuscany", "run my_spar/my_spar.fowt"],
         "system.png",
     ),
+    "own_floater": (
+        [
+            "init own --hull three_columns.toml --turbine iea15mw --depth 200 --no-tune",
+            "run own/three_columns.fowt",
+        ],
+        "system.png",
+    ),
+    "tower_design": (
+        [
+            "init resized --hull resized.toml --turbine iea15mw --depth 200 --no-tune",
+            "loads resized/resized.fowt --cases life.csv",
+        ],
+        "tower*.png",
+    ),
     "client_report": (
         [
             "loads my_study/oc4.fowt --cases scatter.csv --weibull 10.5 2.2 --turbulence B"

@@ -8,10 +8,10 @@ import numpy as np
 
 from fowtio.design.floater.turbine import Turbine
 from fowtio.errors import ModelError
-from fowtio.study.hull.file import HullFile
+from fowtio.study.hull.file import HullFile, stated_line
 from model.mooring.system import mooring_state
 from model.sizing.hull import Hull
-from model.sizing.lines import balanced_centre
+from model.sizing.lines import balanced_centre, spread_mooring
 from model.sizing.rope_moorings import PRETENSION, SYSTEMS, rope_mooring
 from model.sizing.station_keeping import (
     StationKeeping,
@@ -79,6 +79,11 @@ def _centred_moorings(
         return catenary_mooring(
             fairleads, load, offset=settings["offset"] * water["depth"], **water
         )
+    if settings["line_mass"]:
+        stated, section = stated_line(settings)
+        return existing_mooring(
+            spread_mooring(fairleads, **layout, line=stated, **water), (section,), load
+        )
     line = {"kind": settings["line"], "diameter": settings["line_diameter"]}
     return given_mooring(fairleads, load, **layout, **line, **water)
 
@@ -91,6 +96,7 @@ def _require_applicable(settings: dict, hull: Hull) -> None:
     # Each entry is true if the file gives the value, but the system does not use it.
     ignored = {
         "line_length": system != "catenary" and settings["line_length"],
+        "line_mass": system != "catenary" and settings["line_mass"],
         "line": system != "catenary" and settings["line"] != "chain",
         "chain_diameter": system not in SYSTEMS and settings["chain_diameter"],
         "rope_pretension": system != "taut" and settings["rope_pretension"],

@@ -34,9 +34,9 @@ from fowtio.study.schemas.kinds import FILE, FLAG, LENGTH, Kind, choice, nearest
 from fowtio.study.schemas.schema import Contents, Schema, Value, check_mapping, defaults_of, line_of
 from model.sizing.families import barge, ring, semisubmersible, spar, tension_leg_platform
 from model.sizing.hull import CONCRETE_DENSITY, STEEL_DENSITY, Hull
-from model.sizing.lines import Water, mooring_lines
+from model.sizing.lines import LineType, Water, mooring_lines
 from model.sizing.rope_moorings import SYSTEMS
-from model.sizing.station_keeping import LINES, LineSection
+from model.sizing.station_keeping import LINES, LineSection, likely_section
 from model.turbine.structure.tube import TowerTube
 
 
@@ -258,6 +258,13 @@ _MOORING = (
         "nominal diameter of such lines, or of the rope; by default the smallest that holds",
         None,
     ),
+    named(
+        "line_mass",
+        number("kg/m", above=0),
+        "in air, of lines of a given length; line_diameter is then volume-equivalent",
+        None,
+    ),
+    named("line_stiffness", number("N", above=0), "their axial stiffness EA", None),
     named("chain_diameter", LENGTH, "of the chain in legs with a rope; by default as strong", None),
     named(
         "rope_pretension",
@@ -454,11 +461,20 @@ def _anchored_lines(
         )
     if table.problems:
         return None
-    kind, diameter, length = table["line"], table["line_diameter"], table["line_length"]
-    line, strength = LINES[kind](diameter)
-    section = LineSection(kind=kind, diameter=diameter, length=length, breaking_load=strength)
-    system = mooring_lines(anchors, hull.fairleads, length, line=line, **file.water)
+    line, section = stated_line(table.values)
+    system = mooring_lines(anchors, hull.fairleads, section.length, line=line, **file.water)
     return GivenLines(system, (section,) * len(anchors))
+
+
+def stated_line(mooring: Mapping[str, Any]) -> tuple[LineType, LineSection]:
+    """Return the line of a table [mooring] that gives line_length and line_diameter."""
+    kind, diameter, length = (mooring[key] for key in ("line", "line_diameter", "line_length"))
+    if mass := mooring["line_mass"]:
+        stiffness = mooring["line_stiffness"]
+        line = LineType(mass_per_length=mass, diameter=diameter, axial_stiffness=stiffness)
+        return line, likely_section(line, length)
+    line, strength = LINES[kind](diameter)
+    return line, LineSection(kind=kind, diameter=diameter, length=length, breaking_load=strength)
 
 
 def _text_and_data(path: Path, changes: Mapping[str, float]) -> tuple[str, dict[str, Any]]:
@@ -493,6 +509,12 @@ def _checked_tables(
     for table, names in (_ONLY_OF_FAMILIES if kind == "members" else _ONLY_OF_MEMBERS).items():
         for name in tables[table].lines.keys() & names:
             tables[table].problem(name, f"a hull of the kind {kind} does not use {name}; remove it")
+    given = tables["mooring"].lines.keys()
+    needed = {"line_mass", "line_stiffness", "line_diameter", "line_length"}
+    is_complete = given >= needed and given & {"anchors", "anchor_radius"}
+    for name in () if is_complete else given & {"line_mass", "line_stiffness"}:
+        words = f"{name} needs all of {', '.join(sorted(needed))}, and anchors or anchor_radius"
+        tables["mooring"].problem(name, words)
 
     # Relations between values can be checked only if every single value is valid.
     if not structure_problems and not any(part.problems for part in checked):

@@ -26,12 +26,12 @@ from model.conventions import about_axis
 from model.hydro.strip.shape import between
 from model.mooring.system import MooringSystem
 from model.reuse import cached_property
-from model.sizing.components import COMPONENTS, likely_component
+from model.sizing.components import COMPONENTS
 from model.sizing.joined_hull import JoinedHull
 from model.sizing.lines import LineType, Water
 from model.sizing.members import SAME_POINT, Compartment, MemberLayout
 from model.sizing.rope_moorings import polyester
-from model.sizing.station_keeping import LineSection, chain, strand
+from model.sizing.station_keeping import LineSection, chain, likely_section, strand
 from model.turbine.structure.tube import TowerTube
 
 SUFFIXES = (".yaml", ".yml")
@@ -412,10 +412,7 @@ class _WindioReader:
             if given.get("mass_density") and given.get("stiffness"):
                 mass, stiffness = float(given["mass_density"]), float(given["stiffness"])
                 line = LineType(mass_per_length=mass, diameter=diameter, axial_stiffness=stiffness)
-                component = likely_component(mass, diameter, stiffness)
-                material = next((m for m in ("chain", "wire") if m in component), "polyester")
-                nominal = COMPONENTS[component].diameter(mass)
-                strength = COMPONENTS[component].breaking_load(nominal)
+                section = likely_section(line, length=0.0)
                 meaning = "as volume-equivalent, with the given mass and stiffness"
             elif kind in _MATERIALS:
                 material = _MATERIALS[kind]
@@ -423,6 +420,9 @@ class _WindioReader:
                 is_nominal = material != "chain" or diameter <= _THICKEST_CHAIN
                 nominal = diameter if is_nominal else diameter / chain(1.0)[0].diameter
                 line, strength = _LINES[material](nominal)
+                section = LineSection(
+                    kind=material, diameter=nominal, length=0.0, breaking_load=strength
+                )
                 if kind == "chain_stud":
                     mass = COMPONENTS["studlink_chain"].mass * nominal**2
                     line = replace(line, mass_per_length=mass)
@@ -443,10 +443,8 @@ class _WindioReader:
         self.notes.append(
             f"the diameter {diameter:g} m of the line type {given['name']!r} is taken {meaning}"
         )
-        strength = float(given.get("breaking_load") or strength)
-        return line, LineSection(
-            kind=material, diameter=nominal, length=0.0, breaking_load=strength
-        )
+        strength = float(given.get("breaking_load") or section.breaking_load)
+        return line, replace(section, breaking_load=strength)
 
     def _tower(self, base_height: float) -> TowerTube:
         tower = self.components["tower"]
