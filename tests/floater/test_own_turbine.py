@@ -120,7 +120,7 @@ def test_a_sweep_has_the_life_and_the_stress_of_a_fatigue_study(oc4_folder):
     model = fowtio.build(oc4_folder / "oc4.fowt")
     sea = fowtio.SeaState(significant_height=5.0, peak_period=7.0)
     cases = [fowtio.LoadCase(name="sea", wind_speed=0.0, turbulence=None, sea=sea, hours=8766.0)]
-    with pytest.raises(FowtioError, match="tower.modes.* cannot be changed"):
+    with pytest.raises(FowtioError, match=r"tower.modes.* cannot be changed"):
         fowtio.sweep(model, cases, factors={"tower.wall": [1.4]})  # of linearisations
 
     model = fowtio.build(oc4_folder / "input" / "operating.fst").with_value("tower", OC3)

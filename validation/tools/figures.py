@@ -57,7 +57,7 @@ OF_COMMANDS = {
             "init resized --hull resized.toml --turbine iea15mw --depth 200 --no-tune",
             "loads resized/resized.fowt --cases life.csv",
         ],
-        "tower*.png",
+        "tower.png",
     ),
     "client_report": (
         [
