@@ -61,6 +61,7 @@ if TYPE_CHECKING:  # the analysis only passes the source on
 NAME_ELASTODYN = "name ElastoDyn's input file (EDFile) or a Deck in the study"
 WIND_SPECTRA = ("kaimal", "von_karman", "api")
 ALL_DOFS = ("all",)
+_SAME_HEIGHT = 0.05  # m
 TUBE_VALUES = ("tower.diameter", "tower.wall")
 
 
@@ -376,13 +377,22 @@ class Model:
             raise ModelError("a tower from diameter and wall needs the whole tower in ElastoDyn")
         if any(damper.part == "tower" for damper in self.dampers):
             raise ModelError("a tower with a tuned mass damper cannot be replaced; change the deck")
+        if abs(tube.height[0] - self.tower.base_height) > _SAME_HEIGHT:
+            raise ModelError(
+                f"the tower begins at {tube.height[0]:g} m, but the platform carries the tower at"
+                f" {self.tower.base_height:g} m (TowerBsHt); give elevations above still water"
+            )
         tower, platform = with_tube(self.tower, tube), self.platform
+        hub_height = replace(self.structure, tower=tower).hub_height
+        if (clearance := hub_height - self.rotor.diameter / 2) <= 0:
+            raise ModelError(f"the blades reach {-clearance:.1f} m into the water; raise the tower")
         if self.designed_hull is not None:
             load = tower.mass - self.tower.mass
             try:
                 platform = reballasted(self.designed_hull, platform, load, self.reference_point[:2])
             except ValueError as error:
-                raise ModelError(f"with a tower of {tower.mass / 1e3:.0f} t, {error}") from None
+                size = f"{tower.mass / 1e3:.0f} t and walls of up to {tube.wall.max():.3g} m"
+                raise ModelError(f"with a tower of {size}, {error}") from None
         structure = replace(self.structure, tower=tower, platform=platform)
         tower = tower_on_floater(
             structure, infinite_added_mass(self.hydro), self._support_stiffness
@@ -469,6 +479,8 @@ class Model:
         except (TypeError, ValueError) as error:
             may_be_gain = self.gains and not hasattr(self, name.partition(".")[0])
             hint = f"; its gains are {', '.join(self.gains)}" if may_be_gain else ""
+            if name.startswith("tower.") and self.value(name) is None:
+                hint = f"; {' and '.join(TUBE_VALUES)} resize it"
             raise ModelError(f"cannot change {name}: {error}{hint}") from None
 
     @cached_property

@@ -284,8 +284,6 @@ def read_tower(contents: Contents) -> TowerTube | None:
     """Return the tube of table TOWER, or None if it has no rows; note problems in `contents`."""
     if not contents["tower"] or not contents.is_valid("tower"):
         return None
-    if contents["tower_tube"] is not None:
-        contents.problem("tower_tube", "TowerBsTube and table TOWER both give the base; remove one")
     height, diameter, wall = (
         np.array([row[key] for row in contents["tower"]]) for key in ("height", "diameter", "wall")
     )

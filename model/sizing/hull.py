@@ -37,6 +37,9 @@ class Member(MemberShape):
         Item of the plating to which its steel belongs.
     drag, axial_drag : float
         Transverse drag coefficient Cd, and HydroDyn's AxCd at the start.
+    side_drag : (float, float), optional
+        Cd for a flow normal to side A and to side B. It replaces `drag`, which refers to the
+        diameter, so that a box keeps its two directions.
     wall : float
         Mean plate thickness, stiffeners included [m].
     density, outfitting : float
@@ -52,12 +55,25 @@ class Member(MemberShape):
     part: str = "Hull"
     drag: float
     axial_drag: float = 0.0
+    side_drag: tuple[float, float] | None = None
     wall: float = 0.0
     density: float = STEEL_DENSITY
     outfitting: float = 1.0
     plated: tuple[float, float] = (1.0, 1.0)
     ballast: bool = False
     hole: bool = False
+
+    @property
+    def drag_area(self) -> float:
+        """Cd times area [m²] in a flow along x."""
+        along_a, along_b, axial = self.frame[:, 0]
+        across = np.hypot(along_a, along_b)
+        width = self.drag * self.diameter
+        if self.side_drag is not None:
+            # The flow along one side is normal to the other.
+            width = self.size.mean(axis=0) * self.side_drag @ np.square([along_b, along_a])
+        end = self.axial_drag / 2 * np.pi / 4 * self.diameter**2
+        return float(width * self.length * across + end * abs(axial) ** 3)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -323,8 +339,12 @@ class _Solids(Solids):
 
 def morison_members(members: Sequence[Member]) -> Members:
     """Return the drag of hull members, which all are part of the potential flow."""
-    cylinders = [replace(m, sides=None) for m in members]  # Cd refers to the diameter
-    segments = [StripMember.of(m, drag=np.full((2, 2), m.drag), potential=True) for m in cylinders]
+    segments = [
+        StripMember.of(m, drag=np.array([m.side_drag] * 2), potential=True)
+        if m.side_drag
+        else StripMember.of(replace(m, sides=None), drag=np.full((2, 2), m.drag), potential=True)
+        for m in members
+    ]
     pairs = zip(segments, members, strict=True)
     joints = [Joint(ends=((s, 0),), drag=m.axial_drag) for s, m in pairs if m.axial_drag]
     return Members(tuple(segments), tuple(joints))

@@ -19,10 +19,11 @@ from scipy.optimize import linprog
 
 from model.hydro.strip.shape import between
 from model.reuse import cached_property
-from model.sizing.families import KEEL_AXIAL_DRAG, PLATE_AXIAL_DRAG
+from model.sizing.families import KEEL_AXIAL_DRAG, PLATE_AXIAL_DRAG, SQUARE_DRAG
 from model.sizing.hull import Ballast, Hull, Member, Tank, structure_moments
 from model.sizing.members import Compartment, MemberLayout
 from model.sizing.solids import (
+    WELD,
     below,
     exposed_fraction,
     hollow,
@@ -35,7 +36,7 @@ from model.sizing.solids import (
 )
 
 _CONTACT = 0.05  # m; members with a smaller gap are attached to each other
-_SLENDER = 0.12  # diameter over the cube root of the displaced volume; OC4's braces have 0.07
+_SLENDER = 0.12  # width over the cube root of the displaced volume; OC4's braces have 0.07
 _ROUND = 1.1  # perimeter² / (4π area) of a round waterline is below this; a square has 1.27
 _SOUNDINGS, _LAYERS = 24, 240  # of a tank: levels that are computed, and layers between them
 _TRIM_PENALTY = 1e3  # the cost of an unbalanced moment, far above that of raising any ballast
@@ -176,7 +177,9 @@ class JoinedHull(Hull):
     def waterplane(self) -> NDArray:
         """Moments ∫ p pᵀ dA (4, 4) of the waterplane, with p = (x, y, z, 1)."""
         _, surface = self._submerged
-        a, b, c = (plane := surface[np.abs(surface[..., 2]).max(axis=1) < 1e-9]).swapaxes(0, 1)
+        # The end of a segment at still water has grown by the `WELD`, and may serve as the cut.
+        plane = surface[np.abs(surface[..., 2]).max(axis=1) < 3 * WELD] * [1.0, 1.0, 0.0]
+        a, b, c = plane.swapaxes(0, 1)
         area = np.cross(b - a, c - a)[:, 2] / 2
         # The midpoints of the edges of a triangle integrate p pᵀ exactly.
         midpoints = (plane + np.roll(plane, 1, axis=1)) / 2
@@ -187,7 +190,7 @@ class JoinedHull(Hull):
     def _waterlines(self) -> tuple[tuple[float, float, float, bool], ...]:
         """Centre x, y, radius of equal area [m], and roundness, of each part of the waterplane."""
         waterlines = []
-        for part in union_of(self.members).slice(0.0).decompose():
+        for part in union_of(self.members).slice(-1e-3).decompose():
             outlines = part.to_polygons()
             edges = np.concatenate([np.roll(p, -1, axis=0) - p for p in outlines])
             is_round = np.hypot(*edges.T).sum() ** 2 < _ROUND * 4 * np.pi * part.area()
@@ -212,9 +215,9 @@ class JoinedHull(Hull):
 
     def is_slender(self, member: Member) -> bool:
         """Return whether Morison's inertia suits a member, so that a coarse mesh may omit it."""
-        widest = max(max(m.diameters) for m in self.members if m.start[2] < 0 or m is member)
-        width = max(max(m.diameters) for m in self.members if m.name == member.name)
-        return width < min(_SLENDER * np.cbrt(self.volume), widest)
+        widest = max(m.size.max() for m in self.members if m.start[2] < 0 or m is member)
+        width = max(m.size.max() for m in self.members if m.name == member.name)
+        return bool(width < min(_SLENDER * np.cbrt(self.volume), widest))
 
     @cached_property
     def exposed_members(self) -> tuple[Member, ...]:
@@ -227,14 +230,21 @@ class JoinedHull(Hull):
         return tuple(exposed)
 
     def _axial_drag(self, member: Member, given: float | None) -> float:
-        """Return the AxCd at the lower end of a segment, for the area of its whole section.
+        """Return the AxCd at the start of a segment, for the area of its whole section.
 
-        By default only upright members have one. A heave plate, which is flat and has water above
-        and below it, has that of OC4, and any other bottom that of a disc.
+        A heave plate, which is flat and has water above and below it, has that of OC4, and any
+        other bottom that of a disc. The start of any other member stands for both of its ends.
         """
-        if member.start[2] >= 0 or not (member.upright or given):
+        if member.bottom >= 0:
             return 0.0
         others = [other for other in self.members if other is not member]
+        if given is not None:
+            return given * exposed_fraction(member, 0, others)
+        if not member.upright:
+            ends = (0, 1) if member.end[2] <= max(member.start[2], 0.0) else (0,)
+            face = SQUARE_DRAG if member.sides else KEEL_AXIAL_DRAG / 2
+            return face * sum(exposed_fraction(member, end, others) for end in ends)
+
         # Bulkheads may have divided a plate into several segments.
         stack = [m for m in self.members if m.name == member.name]
         plate = [m for m in stack if np.isclose(m.diameter, member.diameter)]
@@ -243,7 +253,7 @@ class JoinedHull(Hull):
         rest = [other for other in self.members if other is not top]
         is_plate = is_flat and exposed_fraction(top, 1, rest) > 0.1
         usual = PLATE_AXIAL_DRAG if is_plate else KEEL_AXIAL_DRAG
-        return (usual if given is None else given) * exposed_fraction(member, 0, others)
+        return usual * exposed_fraction(member, 0, others)
 
     @cached_property
     def steel(self) -> NDArray:
@@ -276,18 +286,21 @@ class JoinedHull(Hull):
 
     def _table(self, layout: MemberLayout, compartment: Compartment) -> _TankTable:
         """Return the sounding table of a compartment; raise ValueError if it has no room."""
-        spaces = (hollow(m, m.wall) for m in layout.segments(compartment.span))
-        space = united(map(solid, spaces)) - union_of(self._preceding(layout.name))
+        spaces = (_inside_plates(m) for m in self.members if m.name == layout.name)
+        space = united(solid(part) for part in spaces if part is not None)
+        first_end, last_end = between(layout.joints, compartment.span) @ layout.direction
+        space = below(below(space, last_end, layout.direction), -first_end, -layout.direction)
+        space -= union_of(self._preceding(layout.name))
         if space.volume() < 1e-3:
             first, last = compartment.span
             raise ValueError(
                 f"member {layout.name!r}: its compartment from {first:g} to {last:g} has no room,"
-                " because it lies inside another member; move the ballast there"
+                " because it is solid or lies inside another member; move the ballast there"
             )
         direction = layout.direction if compartment.along_axis else np.array([0.0, 0.0, 1.0])
         extent = triangles(space) @ direction
         levels = np.linspace(extent.min(), extent.max(), _SOUNDINGS + 1)[1:]
-        contents = [below(space, level, direction.tolist()) for level in levels]
+        contents = [below(space, level, direction) for level in levels]
         volumes = np.array([np.zeros((4, 4)), *map(volume_moments, contents)])
         tops = [content.bounding_box()[5] for content in contents]
         return _TankTable(
@@ -381,16 +394,29 @@ def _distributed(tables: Sequence[_TankTable], needed: NDArray) -> list[float]:
     return (scale * solution.x[:-4].reshape(len(tables), -1).sum(axis=1)).tolist()
 
 
+def _inside_plates(member: Member) -> Member | None:
+    """Return the space between the wall and the end plates of a segment; None if it is solid."""
+    first, last = np.multiply(member.plated, member.wall / member.length) * [1, -1] + [0, 1]
+    if last - first < 1e-6:
+        return None
+    start, end = member.points([first, last])
+    part = member.resized(between(member.size, [first, last]))
+    return hollow(replace(part, start=start, end=end), member.wall)
+
+
 def _outside(member: Member, others: Sequence[Member]) -> Iterator[Member]:
     """Yield the parts of a member whose axis lies outside other members."""
     count = 1000
     is_outside = ~inside(others, member.points((np.arange(count) + 0.5) / count))
     changes = np.flatnonzero(np.diff(is_outside, prepend=False, append=False))
+    # The first part keeps the axial drag, unless a keel lies in that of another member.
+    axial_drag = member.axial_drag if is_outside[0] or not member.upright else 0.0
     for first, last in changes.reshape(-1, 2) / count:
         start, end = member.points([first, last])
         part = member.resized(between(member.size, [first, last]))
         if last - first == 1 or (last - first) * member.length > _CONTACT:
-            yield replace(part, start=start, end=end, axial_drag=0.0 if first else part.axial_drag)
+            yield replace(part, start=start, end=end, axial_drag=axial_drag)
+            axial_drag = 0.0
 
 
 def _wetted_section(member: Member) -> Member:
@@ -403,6 +429,10 @@ def _wetted_section(member: Member) -> Member:
         return member
     depth = -float(heights.min())
     ends = {name: np.append(getattr(member, name)[:2], -depth / 2) for name in ("start", "end")}
-    drag = member.drag * member.diameter / np.ptp(heights) if member.sides else member.drag
-    cylinder = replace(member, sides=None, end_sides=None, diameter=depth, end_diameter=None)
-    return replace(cylinder, drag=float(drag), **ends)  # type: ignore[arg-type]
+    if member.side_drag is None:
+        cylinder = member.resized(np.full((2, 2), min(depth, member.diameter)))
+        return replace(cylinder, **ends)  # type: ignore[arg-type]
+    # A box lies flat. Only its bottom is wet, which has half the drag of two faces.
+    width = member.size @ np.abs(member.frame[1::-1, 2])
+    box = replace(member, spin=0.0).resized(np.column_stack([width, [depth, depth]]))
+    return replace(box, side_drag=(member.side_drag[0] / 2, member.side_drag[1]), **ends)  # type: ignore[arg-type]

@@ -162,9 +162,9 @@ class MemberLayout:
         joints = self.joints @ about_axis(angle, 2).T
         return replace(self, name=name, joints=joints, rotation=self.rotation + spin)
 
-    def segments(self, span: tuple[float, float] = (0.0, 1.0)) -> list[Member]:
-        """Return the uniform or tapered pieces between stations and bulkheads, within a span."""
-        pieces = list(self._pieces(span))
+    def segments(self) -> list[Member]:
+        """Return the uniform or tapered pieces between stations and bulkheads."""
+        pieces = list(self._pieces())
         areas = [size.prod(axis=1) for _, size, _ in pieces]
         segments = []
         for k, (ends, size, wall) in enumerate(pieces):
@@ -178,7 +178,7 @@ class MemberLayout:
             segments.append(self._segment(ends, size, wall, plated))
         return segments
 
-    def _pieces(self, span: tuple[float, float]) -> Iterator[tuple[NDArray, NDArray, float]]:
+    def _pieces(self) -> Iterator[tuple[NDArray, NDArray, float]]:
         """Yield the positions (2,) of the ends of each piece, its size (2, 2) and its mean wall."""
         stations = np.array(self.stations, dtype=float)
         for k in range(1, len(stations) - 1):
@@ -187,11 +187,10 @@ class MemberLayout:
         tolerance = SAME_POINT / self.length
         bulkheads = sorted({position for position, _ in self.bulkheads})
         for k, (first, last) in enumerate(pairwise(stations)):
-            low, high = max(first, span[0]), min(last, span[1])
-            if high - low < tolerance / 2:
+            if last - first < tolerance / 2:
                 continue
-            inner = [at for at in bulkheads if low + tolerance < at < high - tolerance]
-            for ends in map(np.array, pairwise([low, *inner, high])):
+            inner = [at for at in bulkheads if first + tolerance < at < last - tolerance]
+            for ends in map(np.array, pairwise([first, *inner, last])):
                 local = (ends - first) / (last - first)
                 wall = float(between(self.wall[k : k + 2], local.mean()))
                 yield ends, between(self.size[k : k + 2], local), wall
@@ -231,6 +230,5 @@ class MemberLayout:
         ).resized(size)
         if not self.rectangular:
             return member
-        # The drag refers to the diameter of equal area, and is the mean of the two directions.
         drag = SQUARE_DRAG if self.drag is None else self.drag
-        return replace(member, drag=drag * size.mean() / np.mean(member.diameters))
+        return replace(member, side_drag=(drag, drag))

@@ -12,7 +12,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, TypeVar
 
 import numpy as np
-from numpy.typing import NDArray
+from numpy.typing import ArrayLike, NDArray
 
 from model.hydro.strip.shape import MemberShape, between
 
@@ -54,9 +54,9 @@ def union_of(members: Iterable[MemberShape], margin: float = WELD) -> Manifold:
     return united(solid(grown(member, margin)) for member in members)
 
 
-def below(body: Manifold, level: float, direction: Sequence[float] = (0.0, 0.0, 1.0)) -> Manifold:
+def below(body: Manifold, level: float, direction: ArrayLike = (0.0, 0.0, 1.0)) -> Manifold:
     """Return the part of a solid whose coordinate along a unit vector is less than a level [m]."""
-    x, y, z = direction
+    x, y, z = np.asarray(direction).tolist()
     return body.trim_by_plane((-x, -y, -z), -level)
 
 

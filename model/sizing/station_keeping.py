@@ -28,6 +28,7 @@ SAFETY = 1.67
 DYNAMICS = 2.0  # maximum load in waves and turbulence over the steady one
 _UPWIND_FACTOR = 1.15  # of the load in the first line: the others pull with the load
 YAW_MARGIN = 1.2  # added yaw stiffness over the minimum with which a turbine is stable in wind
+_NEUTRAL = 1e-4  # 1/s; the wind leaves heave undamped, and any drag prevents so slow a growth
 LONGEST = 5.0  # line length over the height of the fairleads above the seabed
 SIZES = np.arange(0.04, 0.301, 0.005)  # m
 
@@ -371,7 +372,9 @@ def tendon_mooring(
     )
 
 
-def yaw_stiffness_in_wind(mass: ArrayLike, damping: ArrayLike, stiffness: ArrayLike) -> float:
+def yaw_stiffness_in_wind(
+    mass: ArrayLike, damping: ArrayLike, stiffness: ArrayLike, *, symmetric: bool = True
+) -> float:
     """Return the yaw stiffness to add so that a floating turbine is stable in wind.
 
     Thrust turns with the nacelle, so that yaw pushes the turbine over sideways, and it turns the
@@ -382,6 +385,8 @@ def yaw_stiffness_in_wind(mass: ArrayLike, damping: ArrayLike, stiffness: ArrayL
     ----------
     mass, damping, stiffness : (winds, 6, 6) array
         Matrices of the floating turbine at several wind speeds, with added mass and moorings.
+    symmetric : bool
+        Whether the floater is symmetric about the plane y = 0, so that sway, roll and yaw suffice.
 
     Returns
     -------
@@ -393,8 +398,9 @@ def yaw_stiffness_in_wind(mass: ArrayLike, damping: ArrayLike, stiffness: ArrayL
     ValueError
         When sway, roll and yaw stay unstable however stiff yaw is.
     """
-    lateral = np.ix_([1, 3, 5], [1, 3, 5])  # sway, roll and yaw
-    yaw = 2  # among these
+    dofs = [1, 3, 5] if symmetric else list(range(6))
+    lateral = np.ix_(dofs, dofs)
+    yaw = -1  # among these
     m, c, k = (
         np.array([matrix[lateral] for matrix in np.asarray(matrices)])
         for matrices in (mass, damping, stiffness)
@@ -421,14 +427,15 @@ def yaw_stiffness_in_wind(mass: ArrayLike, damping: ArrayLike, stiffness: ArrayL
 def _stable_in_all_winds(mass: NDArray, damping: NDArray, stiffness: NDArray) -> NDArray:
     """Return for which candidates of K no solution of M x'' + C x' + K x = 0 grows in any wind.
 
-    `mass` and `damping` have the shape (winds, 3, 3), and `stiffness` (candidates, winds, 3, 3).
+    `mass` and `damping` have the shape (winds, n, n), and `stiffness` (candidates, winds, n, n).
     """
     # The state matrix is [[0, I], [-M⁻¹ K, -M⁻¹ C]].
-    state_matrix = np.zeros((len(stiffness), len(mass), 6, 6))
-    state_matrix[..., :3, 3:] = np.eye(3)
-    state_matrix[..., 3:, :3] = -np.linalg.solve(mass, stiffness)
-    state_matrix[..., 3:, 3:] = -np.linalg.solve(mass, damping)
-    return np.linalg.eigvals(state_matrix).real.max(axis=(1, 2)) <= 0
+    n = mass.shape[-1]
+    state_matrix = np.zeros((len(stiffness), len(mass), 2 * n, 2 * n))
+    state_matrix[..., :n, n:] = np.eye(n)
+    state_matrix[..., n:, :n] = -np.linalg.solve(mass, stiffness)
+    state_matrix[..., n:, n:] = -np.linalg.solve(mass, damping)
+    return np.linalg.eigvals(state_matrix).real.max(axis=(1, 2)) <= (0 if n == 3 else _NEUTRAL)
 
 
 def _summary(

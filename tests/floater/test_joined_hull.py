@@ -12,6 +12,7 @@ from fowtio.design.floater.hull_moorings import propose_moorings
 from fowtio.design.floater.turbine import read_turbine
 from fowtio.errors import FowtioError
 from fowtio.resources import case_folder, template_folder
+from fowtio.results.checks import operating_point_alerts
 from fowtio.study.building.operating_points import assemble_study
 from fowtio.study.hull.file import hull_dimensions, read_hull
 from fowtio.study.hull.meshes import panel_mesh
@@ -86,10 +87,44 @@ def test_a_pontoon_ends_on_the_wall_of_a_column_in_either_order():
     pontoon_steel = 24 * 20 - 5.96 * 3.96 * 19.98
     for hull in (hull_of(column, pontoon), hull_of(pontoon, column)):
         assert hull.steel_mass == pytest.approx(7850 * (column_steel + pontoon_steel), rel=1e-5)
-        (filled,) = hull.filled(5.96 * 20 * 1000.0, np.zeros(2)).tanks
-        assert filled.capacity == pytest.approx(1000 * 5.96 * 3.96 * 20, rel=1e-5)
+        (filled,) = hull.filled(5.96 * 19.98 * 1000.0, np.zeros(2)).tanks
+        assert filled.capacity == pytest.approx(1000 * 5.96 * 3.96 * 19.98, rel=1e-5)
         assert filled.level == pytest.approx(-18.98 + 1.0, abs=1e-4)
         assert [m.length for m in hull.exposed_members] == pytest.approx([30, 20], abs=0.03)
+
+
+def test_a_bulkhead_at_still_water_keeps_the_waterplane():
+    hull = hull_of(member("column", (0, 0, -20), (0, 0, 20), 10, bulkheads=((0.5, 0.02),)))
+    assert hull.waterplane[3, 3] == pytest.approx(np.pi * 25, rel=1e-5)
+    assert hull.waterline_circles == [pytest.approx((0, 0, 5), abs=1e-4)]
+    assert mesh_hydrostatics(panel_mesh(hull), 1.0, 1.0)[0][2, 2] == pytest.approx(
+        np.pi * 25, rel=1e-5
+    )
+
+
+@pytest.mark.parametrize(
+    ("first", "second", "sides"),
+    [
+        ((0, 0, -6), (0, 0, 4), (30, 40)),
+        ((-15, 0, -1), (15, 0, -1), (40, 10)),
+        ((0, -20, -1), (0, 20, -1), (30, 10)),
+    ],
+)
+def test_a_barge_has_the_same_drag_and_tank_along_any_axis(first, second, sides):
+    tank = Compartment(density=1000.0)
+    hull = hull_of(member("barge", first, second, sides, wall=0.5, compartments=(tank,)))
+    assert sum(m.drag_area for m in hull.wetted) == pytest.approx(2.2 * 40 * 6)
+    assert hull.filled(1e6, np.zeros(2)).tanks[0].capacity == pytest.approx(1000 * 29 * 39 * 9)
+
+
+def test_a_wide_thin_box_is_not_slender():
+    plate = member("plate", (-12, 0, -20), (12, 0, -20), (24, 0.2))
+    hull = hull_of(
+        member("column", (0, 0, -20), (0, 0, 10), 18),
+        plate,
+        member("brace", (0, 0, -9), (20, 0, -9), 1),
+    )
+    assert [hull.is_slender(m) for m in hull.members] == [False, False, True]
 
 
 def test_a_thin_heave_plate_has_the_added_mass_of_a_disc():
@@ -184,6 +219,24 @@ def test_the_origin_changes_neither_moorings_nor_coefficients(tmp_path):
     assert lines.mooring.position - shift == pytest.approx(
         centred.moorings.mooring.position, abs=0.01
     )
+
+
+@pytest.mark.extended
+def test_the_deck_of_a_tower_on_a_side_column_floats_upright_with_the_drag_of_its_boxes(tmp_path):
+    text = THREE_COLUMNS.replace('joint = "deck"', "joint = {radius = 46, azimuth = 60, z = 15}")
+    (tmp_path / "side.toml").write_text(text.replace("[9.0, 5.0]", "[5.0, 9.0]\nrotation = 80"))
+    new = fowtio.new_study(tmp_path / "side.toml", tmp_path / "side", turbine="iea15mw", tune=False)
+    read = assemble_study(fowtio.load(new.study), speeds=(0.0,))
+    offset = read.points[0].mean_offset
+    assert abs(offset["heave"]) < 0.08  # at the tower, which 0.1° would move as far
+    assert np.degrees(np.hypot(offset["roll"], offset["pitch"])) < 0.1
+    assert not [a.code for a in operating_point_alerts(read) if a.severity != "info"]
+
+    def directional(drag):
+        """The drag factors of all strips for a flow along their side B, as a tensor."""
+        return np.einsum("e,ei,ej->ij", drag.factor * drag.weights[:, 0], drag.across, drag.across)
+
+    assert directional(read.model.drag) == pytest.approx(directional(new.model().drag), abs=1.0)
 
 
 @pytest.mark.extended

@@ -8,6 +8,7 @@ import numpy as np
 import pytest
 
 import fowtio
+from fowtio.design.floater.turbine import read_turbine
 from fowtio.errors import FowtioError
 from fowtio.resources import template_folder
 from fowtio.study.building.operating_points import assemble_study
@@ -111,8 +112,10 @@ def test_hull_file_study_and_python_give_the_same_tower_and_ballast(tmp_path):
         FowtioError, match="begins at 0 m, but the platform carries the tower at 10"
     ):
         fowtio.build(with_lines(studies["old"], HEAVY_TABLE.replace("\n10 ", "\n0 ")))
-    with pytest.raises(FowtioError, match=r"with a tower of .* t, the floater sinks"):
+    with pytest.raises(FowtioError, match=r"with a tower of .* m, the floater sinks"):
         old.scaled("tower.wall", 60.0)
+    with pytest.raises(FowtioError, match="into the water"):
+        old.with_value("tower", replace(OC3, height=[10.0, 50.0]))
 
 
 @pytest.mark.extended
@@ -166,6 +169,14 @@ def test_a_controller_that_stays_unstable_is_a_warning(cli, tmp_path):
     assert alerts["margin"]["severity"] == "warning"
     assert "unstable" in alerts["margin"]["message"]
     assert "it keeps its own" in data["notes"][-1]
+
+
+@pytest.mark.extended
+@pytest.mark.reference("decks")
+def test_blades_that_stall_at_fine_pitch_are_pitched_in_high_wind():
+    turbine = read_turbine(SHARED / "decks" / "focal_c4" / "FOCAL_C4.fst")
+    assert 10 < turbine.rated_wind < 12.5  # the IEA 15 MW turbine, of which it is a model, has 10.6
+    assert (np.diff(turbine.schedule.pitch[turbine.schedule.wind_speed > 13]) > 0).all()
 
 
 @pytest.mark.extended

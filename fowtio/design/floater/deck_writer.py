@@ -5,6 +5,7 @@ The files of the bundled example serve as the form; values and tables are replac
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial
 from pathlib import Path
@@ -281,50 +282,52 @@ def _hydrodyn(model: Model, hull: Hull, name: str, text: str) -> str:
     )
     if model.additional is not None:
         text = set_matrix(text, "AddCLin", model.additional.stiffness)
-    joints, members, coefficients, sections, axial = _member_tables(drag_cylinders(hull))
-    for count, rows in (
-        ("NAxCoef", axial),
-        ("NJoints", joints),
-        ("NPropSetsCyl", sections),
-        ("NCoefMembersCyl", coefficients),
-        ("NMembers", members),
-    ):
+    for count, rows in _member_tables(drag_cylinders(hull)).items():
         text = set_table(text, count, rows)
     return text
 
 
-def _member_tables(cylinders: Sequence[Member]) -> tuple[list[str], ...]:
-    """Return HydroDyn's rows of joints, members, transverse drag, sections and axial drag."""
-    # Joints and members refer to these distinct values by their positions, counted from 1.
-    axial_values = sorted({member.axial_drag for member in cylinders} | {0.0})
-    end_diameters = [member.diameters for member in cylinders]
-    diameters = sorted({diameter for pair in end_diameters for diameter in pair})
-    joints, members, coefficients = [], [], []
-    for k, member in enumerate(cylinders, start=1):
+def _member_tables(members: Sequence[Member]) -> dict[str, list[str]]:
+    """Return the rows of HydroDyn's tables of members, by the name of their count."""
+    tables: dict[str, list[str]] = defaultdict(list)
+
+    def row_id(table: str, values: str) -> int:
+        """Return the ID of the row of a table with these values, and add it if it is new."""
+        known = [row.split(maxsplit=1)[1] for row in tables[table]]
+        if values not in known:
+            known.append(values)
+            tables[table].append(f"{len(known):5d}  {values}")
+        return known.index(values) + 1
+
+    for k, member in enumerate(members, start=1):
         # Member k has the joints 2k - 1 and 2k. Only the first has axial drag.
-        for end, (point, coefficient) in enumerate(
-            ((member.start, member.axial_drag), (member.end, 0.0))
+        for number, point, drag in (
+            (2 * k - 1, member.start, member.axial_drag),
+            (2 * k, member.end, 0.0),
         ):
-            number = 2 * k - 1 + end
+            # The columns after AxCd are AxCa, AxCp, AxFDMod, AxVnCOff and AxFDLoFSc.
+            axial = row_id("NAxCoef", f"{_digits(drag)}     0.00     1.00      0     0.00     1.00")
             location = " ".join(f"{_digits(v):>12}" for v in point)
-            joints.append(
-                f"{number:7d} {location} {axial_values.index(coefficient) + 1:11d}           0"
-            )
-        section_ids = " ".join(f"{diameters.index(d) + 1:11d}" for d in end_diameters[k - 1])
+            tables["NJoints"].append(f"{number:7d} {location} {axial:11d}           0")
+
+        shape, geometry = ("Rec", 2) if member.side_drag else ("Cyl", 1)
+        sizes = member.size if member.side_drag else np.array(member.diameters)[:, None]
+        wall = min(0.06, sizes.min() / 4)  # it has no effect on a member of the potential flow
+        sections = (" ".join(map(_digits, [*size, wall])) for size in sizes)
+        section_ids = " ".join(f"{row_id(f'NPropSets{shape}', size):11d}" for size in sections)
         # The columns after the section IDs are MSecGeom, MSpinOrient, MDivSize, MCoefMod, MHstLMod
         # and PropPot.
-        members.append(
-            f"{k:8d} {2 * k - 1:9d} {2 * k:9d} {section_ids}        1         0.0"
-            f" {max(2.0, member.diameter / 4):8.2f}        3        1    TRUE   ! {member.name}"
+        spin, division = _digits(np.degrees(member.spin)), max(2.0, member.diameter / 4)
+        tables["NMembers"].append(
+            f"{k:8d} {2 * k - 1:9d} {2 * k:9d} {section_ids} {geometry:8d} {spin:>11}"
+            f" {division:8.2f}        3 {geometry:8d}    TRUE   ! {member.name}"
         )
-        # Cd at both ends; the other coefficients are 0, except for the four buoyancy factors.
-        coefficients.append(
-            f"{k:5d} {_digits(member.drag)} {_digits(member.drag)}" + " 0.00" * 22 + " 1.00" * 4
+        # Each coefficient has four columns: both ends, without and with marine growth. All but Cd
+        # and the buoyancy factor are zero.
+        drags = "".join(
+            f" {cd} {cd} 0.00 0.00" for cd in map(_digits, member.side_drag or [member.drag])
         )
-    sections = [f"{k:9d} {_digits(d):>10}     0.06000" for k, d in enumerate(diameters, start=1)]
-    # The columns after the ID are AxCd, AxCa, AxCp, AxFDMod, AxVnCOff and AxFDLoFSc.
-    axial = [
-        f"{k:5d} {_digits(v):>8}     0.00     1.00      0        0.00       1.00"
-        for k, v in enumerate(axial_values, start=1)
-    ]
-    return joints, members, coefficients, sections, axial
+        zeros = " 0.00" * 4 * (6 if member.side_drag else 5)
+        tables[f"NCoefMembers{shape}"].append(f"{k:5d}{drags}{zeros}" + " 1.00" * 4)
+    # The tables of cylinders have OC4's rows, which must go even if there are no others.
+    return {"NPropSetsCyl": [], "NCoefMembersCyl": []} | tables

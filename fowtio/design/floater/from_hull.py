@@ -153,10 +153,18 @@ class NewStudy:
                 f" excitation errs by up to {error} %{scope}; use --coefficients bem for a final"
                 " design"
             )
-        if file.lines is not None and self.legs and file.mooring["delta"] is None:
+        if file.kind == "members" and self.legs and file.mooring["delta"] is None:
             notes.append(
-                f"the given lines leave roll and yaw unstable in wind, so bridles of"
-                f" {self.legs:g} m were added as the yaw stiffness AddCLin"
+                f"without the damping of drag, roll and yaw are unstable in wind, so the lines end"
+                f" in bridles of {self.legs:g} m, whose yaw stiffness is AddCLin; delta = 0 in"
+                " [mooring] omits them"
+            )
+        hull = self.platform.hull
+        eccentricity = np.hypot(*self.moorings.centre - hull.centre_of_buoyancy[:2])
+        if eccentricity > np.cbrt(hull.volume) / 2:
+            notes.append(
+                f"the centre of the fairleads lies {eccentricity:.0f} m beside the centre of"
+                " buoyancy; lines and copies repeat around the z axis, and not around the hull"
             )
         if abs(offset := self._offset_at_rest) > _NOTABLE_OFFSET:
             notes.append(
@@ -200,6 +208,15 @@ class NewStudy:
         mass = platform_matrices(self.platform.body, self.hydro.gravity)[0]
         return mass + infinite_added_mass(self.hydro)
 
+    @property
+    def _is_symmetric(self) -> bool:
+        """Whether the tower and the centre of buoyancy lie in the plane y = 0."""
+        sideways = (
+            self.turbine.structure.reference_point[1],
+            self.platform.hull.centre_of_buoyancy[1],
+        )
+        return bool(np.abs(sideways).max() < 0.01)
+
     @cached_property
     def _missing_yaw_stiffness(self) -> float:
         """Yaw stiffness that the lines lack for stability in wind [N m/rad]."""
@@ -210,6 +227,7 @@ class NewStudy:
                 [mass + t.mass for t in turbines],
                 [t.damping for t in turbines],
                 [stiffness + t.stiffness for t in turbines],
+                symmetric=self._is_symmetric,
             )
         except ValueError as error:
             raise ModelError(f"{self.hull.path}: {error}") from None

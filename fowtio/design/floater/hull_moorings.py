@@ -28,8 +28,7 @@ def water_load(file: HullFile, hull: Hull, current: float, height: float) -> flo
     The waves are taken as short, so that each column reflects them: 2/3 ρ g a ζ² (Havelock 1940).
     """
     density, gravity = file.bem["density"], file.bem["gravity"]
-    # Cd times the area that a member projects across a current along x
-    drag = sum(m.drag * m.diameter * np.hypot(*(m.end - m.start)[1:]) for m in hull.wetted)
+    drag = sum(member.drag_area for member in hull.wetted)
     # The mean square of the wave amplitude ζ is Hs² / 8.
     drift = sum(
         density * gravity * radius * height**2 / 12 for *_, radius in hull.waterline_circles

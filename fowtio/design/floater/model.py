@@ -67,7 +67,7 @@ def model_of(
 
 
 def drag_cylinders(hull: Hull) -> list[Member]:
-    """Return the members of a hull that have drag, as cylinders."""
+    """Return the members of a hull that have drag, as cylinders unless they have `side_drag`."""
     return [_cylindrical(member) for member in hull.exposed_members if not member.hole]
 
 
@@ -76,7 +76,7 @@ def _cylindrical(member: Member) -> Member:
 
     The drag coefficients are scaled so that Cd D and AxCd D² stay the same.
     """
-    if member.sides is None or not member.upright:
+    if member.sides is None or member.side_drag or not member.upright:
         return member
     ratio = member.diameter / min(member.sides)
     return replace(

@@ -105,13 +105,14 @@ def _offset(model: Model, point: OperatingPoint) -> Iterator[Finding]:
         yield severity, f"The mean tilt is {tilt:.1f}° ({where})."
 
     depth, keel = model.depth, draft(model)
-    heave = abs(offset.get("heave", 0.0))
-    if keel > 0 and heave > 0.1 * keel:
-        severity = ERROR if heave > 0.5 * keel else WARNING
-        yield (
-            severity,
-            (f"The mean heave is {offset['heave']:.2f} m with a draft of {keel:.3g} m ({where})."),
-        )
+    # The origin may lie beside the centre of the waterplane, and then rises with the tilt.
+    restoring = np.asarray(model.hydro.hydrostatic_stiffness)[2]
+    heave = offset.get("heave", 0.0)
+    if restoring[2] > 0:
+        heave += restoring[3:5] @ [offset.get("roll", 0.0), offset.get("pitch", 0.0)] / restoring[2]
+    if keel > 0 and abs(heave) > 0.1 * keel:
+        severity = ERROR if abs(heave) > 0.5 * keel else WARNING
+        yield severity, f"The mean heave is {heave:.2f} m with a draft of {keel:.3g} m ({where})."
 
     drift = np.hypot(offset.get("surge", 0.0), offset.get("sway", 0.0))
     if drift > 0.2 * depth:

@@ -324,7 +324,7 @@ def member_draft(model: Model) -> float:
     """Return the draft [m] of the drag elements and their members; zero without members."""
     heights = [model.drag.position[:, 2]]
     if model.source:
-        heights += [model.source.members.points[:, 2]]
+        heights += [np.array([member.bottom for member in model.source.members.segments])]
     return -float(np.concatenate(heights).min(initial=0))
 
 

@@ -53,8 +53,10 @@ def _centre_of_mass(model: Model) -> Iterator[Finding]:
             f"{keel:.4g} to {top:.3g} m."
         )
     hull_size = cube_side(model.hydro)  # zero if the displaced volume is unknown
-    if hull_size and np.hypot(x, y) > hull_size:
-        yield f"The platform's centre of mass is {np.hypot(x, y):.3g} m from the tower axis."
+    buoyancy = model.hydro.centre_of_buoyancy
+    distance = np.hypot(x, y) if buoyancy is None else np.hypot(x - buoyancy[0], y - buoyancy[1])
+    if hull_size and distance > hull_size:
+        yield f"The platform's centre of mass is {distance:.3g} m beside the centre of buoyancy."
 
 
 @check("input", "rotor_mass", "Check the masses of nacelle, hub and blades.")

@@ -22,7 +22,6 @@ from model.sizing.frame import hull_with_frame
 from model.turbine.structure.tower import Tower
 from model.turbine.structure.turbine import TurbineStructure
 
-_SAME_HEIGHT = 0.05  # m
 _SAME_CENTRE = 0.02  # of the size of the frame
 _FEWEST_MODES = 6  # the static deflections under the tower base
 
@@ -153,12 +152,6 @@ def with_study_tower(model: Model, study: Study) -> tuple[Model, list[str | Aler
         return model, []
     if study.deck and model.tower.is_upper_part:
         raise _error(study, "table TOWER needs a deck with the whole tower in ElastoDyn")
-    if abs((base := study.parts.tower.height[0]) - model.tower.base_height) > _SAME_HEIGHT:
-        raise _error(
-            study,
-            f"table TOWER begins at {base:g} m, but the platform carries the tower at"
-            f" {model.tower.base_height:g} m (TowerBsHt); give elevations above still water",
-        )
     try:
         changed = model.with_value("tower", study.parts.tower)
     except ModelError as error:

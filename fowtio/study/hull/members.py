@@ -322,7 +322,7 @@ def _layout(values: dict, platform: dict) -> MemberLayout:
 
 def member_line(name: str, text: str) -> int | None:
     """Return the line of a TOML or YAML text that names a member or the original of a copy."""
-    names = (name, name.rpartition(" ")[0])
+    names = filter(None, (name, name.rpartition(" ")[0]))
     lines = (
         line_of(rf""".*\bname\s*[=:]\s*["']?{re.escape(n)}(["',]|\s*$)""", text) for n in names
     )
@@ -372,7 +372,8 @@ def _body_problems(hull: JoinedHull) -> Iterator[tuple[str, str]]:
         yield "", "no member reaches below still water, which lies at z = 0"
     elif not hull.waterplane[3, 3] > 1e-3:
         yield "", "no member rises through still water, which lies at z = 0"
-    ends = [("a fairlead", point, _FAIRLEAD_GAP) for point in hull.fairleads]
+    loose = [point for point in hull.fairleads if not hull.touches(point, _FAIRLEAD_GAP)]
+    ends = [("a fairlead", point, _FAIRLEAD_GAP) for point in loose[:1]]
     if hull.tower_base is not None:
         ends.append(("the tower", hull.tower_base, _TOWER_GAP))
         if hull.tower_base[2] <= 0:

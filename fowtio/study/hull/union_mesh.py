@@ -108,7 +108,7 @@ def union_surface(members: Sequence[Member]) -> np.ndarray:
 
 
 def _is_wet(member: Member) -> bool:
-    return bool(member.panels(8)[..., 2].min() < -_SAME)
+    return member.bottom < -_SAME
 
 
 def _rooted(members: Sequence[Member]) -> Iterator[Member]:
@@ -117,7 +117,7 @@ def _rooted(members: Sequence[Member]) -> Iterator[Member]:
     Otherwise the flat end of the brace and the round wall would enclose a thin wedge of water.
     """
     for member in members:
-        columns = [m for m in members if m.upright and m.diameter > 2 * member.diameter]
+        columns = [m for m in members if m.upright and m.size.min() > 2 * member.size.max()]
         step = member.diameter / 2 * member.frame[2] * (not member.upright)
         ends = np.array([member.start, member.end])
         extended = ends + [-step, step]

@@ -385,6 +385,11 @@ class _WindioReader:
         names = list(dict.fromkeys(name for pair in ends for name in pair))
         position = np.array([positions[name] for name in names], dtype=float)
         is_free = np.array([kinds[name] == "connect" for name in names])
+        is_anchor = np.array([kinds[name] == "fixed" for name in names])
+        if not is_anchor.any():
+            raise ValueError("no line ends at a fixed node")
+        seabed = round(float(position[is_anchor, 2].min()), 6)
+        position[:, 2] = np.maximum(position[:, 2], seabed)  # that of a free node is a guess
         end_a, end_b = np.array([[names.index(name) for name in pair] for pair in ends]).T
         properties: dict[str, Any] = {
             key: np.array([vars(line)[key] for line in line_types]) for key in vars(line_types[0])
@@ -400,7 +405,7 @@ class _WindioReader:
             end_b=end_b,
             length=np.array([section.length for section in sections]),
             **properties,
-            **self._water(anchor_depth=-round(float(position[:, 2].min()), 6)),
+            **self._water(anchor_depth=-seabed),
         )
         return GivenLines(system, tuple(sections))
 

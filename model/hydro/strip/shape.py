@@ -83,6 +83,13 @@ class MemberShape:
         return bool(self.start[2] < 0 < self.end[2])
 
     @property
+    def bottom(self) -> float:
+        """Elevation of the lowest point of the surface [m]."""
+        rise = self.size * self.frame[:2, 2] / 2  # of the two half sides, at both ends
+        reach = np.abs(rise).sum(axis=1) if self.sides else np.hypot(*rise.T)
+        return float(np.min([self.start[2], self.end[2]] - reach))
+
+    @property
     def frame(self) -> NDArray:
         """Unit vectors (3, 3) along side A, side B and the axis, as HydroDyn defines them."""
         x, y, z = ((self.end - self.start) / self.length).tolist()

@@ -445,6 +445,11 @@ def operating_schedule(
     at_minimum_speed = best_ratio * wind / rotor.radius < minimum_speed
     start = np.where(at_minimum_speed & can_pitch, np.argmax(power, axis=1), 0)
     above_rated = power[np.arange(len(wind)), start] > rated_power
+    # In high wind the blades may stall at fine pitch, although they reach rated power beyond it.
+    is_stalled = ~above_rated & (ratio < 0.7 * best_ratio)
+    is_stalled &= power.max(axis=1) > rated_power
+    start = np.where(is_stalled, np.argmax(power, axis=1), start)
+    above_rated |= is_stalled
 
     # It ends at the first pitch whose power is at most the rated power.
     from_start = np.arange(len(pitch)) >= start[:, None]
