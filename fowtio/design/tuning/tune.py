@@ -371,15 +371,28 @@ def _search(evaluator: _Evaluator, limits: Tuning, critical: Sequence[LoadCase])
         fatigues = [t.fatigue for t in (limits.before, *trials) if np.isfinite(t.fatigue)]
         return np.array([np.log(2 * max(fatigues, default=_HUGE_DEL)), -1.0, -1.0])
 
-    # The optimiser's own result is not needed, because `outcome` collects all trials.
-    scipy.optimize.minimize(
-        lambda x: outcome(*x)[0],
-        np.zeros(len(Targets._fields)),
-        method="COBYLA",
-        constraints={"type": "ineq", "fun": lambda x: outcome(*x)[1:]},
-        tol=_LAST_STEP,
-        options={"rhobeg": _FIRST_STEP, "maxiter": _TRIALS},
-    )
+    def descend(start: np.ndarray, budget: int) -> None:
+        """Add trials. The optimiser's own result is not needed, because `outcome` collects all."""
+        scipy.optimize.minimize(
+            lambda x: outcome(*x)[0],
+            start,
+            method="COBYLA",
+            constraints={"type": "ineq", "fun": lambda x: outcome(*x)[1:]},
+            tol=_LAST_STEP,
+            options={"rhobeg": _FIRST_STEP, "maxiter": budget},
+        )
+
+    start = np.zeros(len(Targets._fields))
+    descend(start, _TRIALS)
+    # The margin of an unstable loop does not lead towards stability. A slow loop with the same
+    # proportional gain is the remedy for an unstable surge, so the search begins again there.
+    remaining = _TRIALS - bar.done
+    if remaining > 0 and all(trial.margin <= 0 for trial in trials):
+        start[0] = -_FARTHEST
+        if remaining >= len(start) + 2:  # what COBYLA needs for its first step
+            descend(start, remaining)
+        else:
+            outcome(*start)
     return trials
 
 
