@@ -5,7 +5,9 @@ The first run after an installation compiles them, so they generate no more code
 
 from typing import Any
 
+import numpy as np
 from numba import njit
+from numpy.typing import ArrayLike, NDArray
 
 _OPTIONS: dict[str, Any] = {"error_model": "numpy", "no_cfunc_wrapper": True}
 _UNMANAGED: dict[str, Any] = _OPTIONS | {"_nrt": False}
@@ -19,3 +21,14 @@ kernel = njit(**_INNER)
 """For an `unmanaged` function that only compiled functions call, whose cache holds its code."""
 inlined = njit(inline="always")
 """For a large kernel with one caller, which would otherwise be optimised twice."""
+
+
+def stacked(values: ArrayLike, batch: tuple[int, ...], item: tuple[int, ...]) -> NDArray:
+    """Broadcast values to the shape `batch + item`, and join the axes of the batch into one.
+
+    The result is contiguous and writable, because Numba compiles again for each kind of array.
+    """
+    values = np.asarray(values, float)
+    if values.shape != batch + item:
+        values = np.broadcast_to(values, batch + item)
+    return np.require(values, requirements="CW").reshape(-1, *item)

@@ -5,9 +5,11 @@ Theory: docs/theory/fmu_model.md#frequency-dependent-forces
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+import operator
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
 from itertools import compress
+from typing import Any
 
 import numpy as np
 from numpy.typing import NDArray
@@ -47,6 +49,8 @@ RADIATION_STEP, WAVE_STEP = 0.01, 0.003
 NEAR_BAND = 1.2
 SPEED_RATE = "force_rotor_speed_velocity"
 """The signal that holds the angular acceleration of a controlled rotor."""
+Caller = Callable[..., Any]
+"""Returns the result of a function, given that function and its arguments."""
 
 
 @dataclass(frozen=True, eq=False)
@@ -255,6 +259,7 @@ def reduce_equations(
     lead_time: float | None = None,
     jointly: bool = True,
     like: Reduction | None = None,
+    call: Caller = operator.call,
 ) -> Reduction:
     """Fit state spaces to the frequency-dependent terms, each by its effect on the channels.
 
@@ -288,6 +293,8 @@ def reduce_equations(
         and aims at a small mean error where the largest one cannot be small.
     like : Reduction, optional
         The reduction at another operating point, whose fits of radiation and waves are reused.
+    call : callable
+        Calls the fits of radiation and waves with their arguments, and may do so through a cache.
     """
     indices = list(columns.values())
     fitter = RemainderFitter(equations, waves.omega, waves.loads(equations, waves.omega, indices))
@@ -298,7 +305,7 @@ def reduce_equations(
         return replace(
             like, equations=equations, remainder=remainder, wind_lag=wind_lag, rotor=rotor
         )
-    radiation = _radiation_fit(equations, waves, indices, data, natural)
+    radiation = _radiation_fit(equations, waves, indices, data, natural, call)
 
     # The waves are known in advance, so their loads can supply what these causal fits miss.
     # `waves` gains these corrections, and `fitted` has the fits in place of the exact terms.
@@ -322,7 +329,7 @@ def reduce_equations(
             force = reindex(exact_waves.at(omega, column), exact_waves.names, to_fit.names)
             targets[name] = force_targets(equations, fitted, omega, force, to_fit.names, data)
         shift = LONG_SHIFT / froude_factor(waves.hydro) if long_shift else 0.0
-        excitation = _wave_fits(to_fit, columns, targets, shift, robust=not jointly)
+        excitation = _wave_fits(to_fit, columns, targets, shift, call, robust=not jointly)
     else:
         excitation = {
             name: fit_with_lead(fitted, waves, column, omega, sea, lead_time)
@@ -349,6 +356,7 @@ def _radiation_fit(
     indices: list[int],
     data: NDArray,
     natural: NDArray,
+    call: Caller,
 ) -> RadiationFit:
     """Fit the radiation by its effect on the responses, in waves of the heading `indices[0]`.
 
@@ -361,7 +369,7 @@ def _radiation_fit(
     # the accuracy of the whole fit.
     _, band_top = equations.band
     nodes = data[data < NEAR_BAND * band_top]
-    return fit_radiation(equations.system.hydro, sensitivity, data=nodes)
+    return call(fit_radiation, equations.system.hydro, sensitivity, data=nodes)
 
 
 def _with_missed_line_loads(equations: LinearEquations, fit: Block, waves: WaveForce) -> WaveForce:
@@ -388,6 +396,7 @@ def _wave_fits(
     columns: Mapping[str, int],
     targets: Mapping[str, ForceTargets],
     shift: float,
+    call: Caller,
     robust: bool,
 ) -> dict[str, ExcitationFit]:
     """Fit all elevations with the longest time shift that one of them needs, at least `shift`.
@@ -402,7 +411,7 @@ def _wave_fits(
         if not pending:
             return fits
         name = pending[0]
-        fits[name] = fit_wave_force(
-            waves, columns[name], targets[name], min_shift=shift, robust=robust
+        fits[name] = call(
+            fit_wave_force, waves, columns[name], targets[name], min_shift=shift, robust=robust
         )
         shift = max(shift, fits[name].shift)

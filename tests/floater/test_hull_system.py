@@ -15,6 +15,7 @@ from fowtio.design.floater.examples import start_study
 from fowtio.design.floater.model import model_of
 from fowtio.design.floater.turbine import (
     MATRICES,
+    read_turbine,
     tabulated_turbine,
     ten_megawatt,
     ten_megawatt_floater,
@@ -83,7 +84,8 @@ def write_semi(semi, folder, hydro, wind_speeds=(11.4, 25.0)):
     model = model_of(semi, hydro, tabulated_turbine(STANDARD_GRAVITY))
     values = {"turbine": turbine_folder() / MATRICES, "dofs": "7", "cases": cases}
     study = folder / "semi.fowt"
-    write_study(model, semi.hull, "dtu10mw", study, title="a test", hull_text="", values=values)
+    turbine = read_turbine("dtu10mw")
+    write_study(model, semi.hull, turbine, study, title="a test", hull_text="", values=values)
     return study
 
 

@@ -37,7 +37,7 @@ def test_meshes_are_hulls_too(read, tmp_path):
 
 
 def test_files_of_no_hull_are_refused(read):
-    with pytest.raises(FormatError, match="kind = one of semi, spar"):
+    with pytest.raises(FormatError, match="kind = one of members, semi, spar"):
         read('kind = "raft"')
     with pytest.raises(FormatError, match="expected TOML"):
         read("kind = semi")
@@ -97,10 +97,7 @@ def test_files_of_no_hull_are_refused(read):
                 'kind = "tlp"\ndiameter = 10.0\ndraft = 20.0\npontoon_length ='
                 " 9.0\npontoon_diameter = 11.0\npontoons = 3"
             ),
-            (
-                "line 6: pontoons is 3; the mesh is symmetric and takes 4",
-                "not less than the column",
-            ),
+            ("line 6: pontoons is 3; a tlp has 4", "not less than the column"),
         ),
         (
             'kind = "semi"\ndiameter = 30.0\nradius = 20.0\ndraft = 20.0\nplate_ratio = 0.9',

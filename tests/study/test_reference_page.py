@@ -5,7 +5,7 @@ from validation.tools.pages import BLOCK, INPUTS, PAGE, data_files, with_inputs,
 
 def test_the_reference_of_input_files_is_current():
     page = PAGE.read_text(encoding="utf-8")
-    assert len(BLOCK.findall(page)) == 10
+    assert len(BLOCK.findall(page)) == 15
     assert written(page) == page, "run python -m validation.tools.pages"
 
 

@@ -96,7 +96,8 @@ def _add(archive: zipfile.ZipFile, name: str, data: bytes) -> None:
     info = zipfile.ZipInfo(name, (1980, 1, 1, 0, 0, 0))
     permissions = 0o755 if name.startswith("binaries/") else 0o644
     info.external_attr = permissions << 16  # ZIP has the Unix mode in the upper 16 bits
-    archive.writestr(info, data, zipfile.ZIP_DEFLATED)
+    # Higher levels take twice as long, and make the model's numbers only 2 % smaller.
+    archive.writestr(info, data, zipfile.ZIP_DEFLATED, compresslevel=1)
 
 
 def _text_files(d: Description, version: str) -> dict[str, bytes]:

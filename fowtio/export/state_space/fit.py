@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
@@ -11,6 +11,7 @@ from numpy.typing import ArrayLike
 
 from fowtio.analysis.analyse import point_response
 from fowtio.analysis.results import LoadCaseResult
+from fowtio.cache import content_key, disk_cached
 from fowtio.errors import ModelError
 from fowtio.export.state_space.loops import with_closed_loop
 from fowtio.progress import log
@@ -61,8 +62,15 @@ class SolvedCase:
             columns,
             data=result.model.hydro.omega,
             natural=result.point.modes.frequency,
+            call=_cached_fit,
             **options,
         )
+
+
+def _cached_fit(fit: Callable[..., Any], *arguments: object, **options: object) -> Any:
+    """Return the result of a fit, from the cache if it has been made with the same arguments."""
+    key = content_key(arguments, options, labelled=False)
+    return disk_cached(fit.__name__, key, lambda: fit(*arguments, **options))
 
 
 def solved_case(result: LoadCaseResult, outputs: LinearOutputs, response: Response) -> SolvedCase:

@@ -25,6 +25,8 @@ from dataclasses import dataclass
 import numpy as np
 from numpy.typing import NDArray
 
+from model.compiled import stacked
+from model.conventions import unit_vector
 from model.environment.wind import COMPONENT_RATIOS, MeanWind
 from model.interpolation import interpolate
 from model.reuse import cached_property
@@ -33,6 +35,7 @@ from model.turbine.aero.blade_element import BladeElementRotor, induced_velocity
 from model.turbine.aero.dynamic_inflow import DynamicInflow
 from model.turbine.aero.tower import cross_flow_drag
 from model.turbine.aero.unsteady import unsteady_slopes
+from model.turbine.aeroelastic.element_axes import orient_elements
 from model.turbine.structure.kinematics import PITCH, BladePoints, Pose
 from model.turbine.structure.loads import LinearLoads, MeanState
 
@@ -95,12 +98,19 @@ class BladeElementsInPose:
         self.pose = pose
         self.points = BladePoints(pose, blade.radius, blade.prebend)
 
-        # The normal is the x axis of the coned root, inclined by the local slope of the blade.
-        sin_cone, attitude = _cone_and_attitude(self.points.slope, pose, blade.curve_angle)
-        x, y, z = np.moveaxis(pose.coned[:, :, None], -1, 0)  # z points along the blade
-        normal = np.sqrt(1 - sin_cone**2)[..., None] * x - sin_cone[..., None] * z
-        self.axes = np.stack(np.broadcast_arrays(normal, y), axis=-2)
-        self.attitude = attitude + blade.twist
+        batch, count = pose.azimuth.shape, len(blade.radius)
+        axes = np.empty((pose.azimuth.size, count, 2, 3))
+        chord = np.empty((2, pose.azimuth.size, count))
+        orient_elements(
+            stacked(pose.coned, batch, (3, 3)),
+            stacked(unit_vector(pose.coordinates[:, PITCH, None]), batch, (2,)),
+            stacked(self.points.slope, batch, (count, 2)),
+            stacked(unit_vector(blade.curve_angle), (count,), (2,)),
+            axes,
+            chord,
+        )
+        self.axes = axes.reshape(*batch, count, 2, 3)
+        self.attitude = np.arctan2(chord[1], chord[0]).reshape(*batch, count) + blade.twist
         self.shaft = pose.shaft[:, None, None, :, 0]  # unit vector (poses, 1, 1, 3) along the shaft
 
     @cached_property
@@ -142,37 +152,7 @@ class BladeElementsInPose:
 
     def loads(self, force: NDArray) -> NDArray:
         """Return the loads (poses, azimuths, rows) of forces (..., elements, 2) along the axes."""
-        normal = self.axes[..., 0, :]
-        across = self.axes[..., 1, :]
-        return self.points.loads(force[..., :1] * normal + force[..., 1:] * across)
-
-
-def _cone_and_attitude(slope: NDArray, pose: Pose, curve: NDArray) -> tuple[NDArray, NDArray]:
-    """Return the sine of the local cone angle, and the rotation of the chord [rad].
-
-    As in AeroDyn, they are the second and third Euler angle of the pitched and bent element. Both
-    have the shape (poses, azimuths, elements). `slope` (..., 2) is the elastic slope in the pitched
-    axes, and `curve` (elements,) the built-in curve angle [rad].
-    """
-    # Both follow from the x axis of the coned root, which is (cos, sin, 0) in the pitched axes.
-    pitch = pose.coordinates[:, PITCH, None, None]
-    cos, sin = np.cos(pitch), np.sin(pitch)
-
-    # Bending turns the element's z axis by the angle θ to the tangent (flap, edge, 1) / length, so
-    # cos θ = 1 / length. Rodrigues' formula gives the root's x axis as (x, y, z) in the turned
-    # axes. Its part along the slope s = (flap, edge) shrinks by the fraction 1 - cos θ, and
-    # (1 - cos θ) / |s|² = 1 / (length (length + 1)), which stays finite for a straight blade.
-    flap, edge = np.moveaxis(slope, -1, 0)
-    out_of_plane = cos * flap + sin * edge
-    length = np.sqrt(1 + flap**2 + edge**2)
-    correction = out_of_plane / (length * (length + 1))
-    x = cos - correction * flap
-    y = sin - correction * edge
-    z = out_of_plane / length
-
-    # The built-in curve rotates the element further about its y axis.
-    x, z = x * np.cos(curve) - z * np.sin(curve), z * np.cos(curve) + x * np.sin(curve)
-    return z, np.arctan2(y, x)
+        return self.points.loads(np.einsum("...i,...ij->...j", force, self.axes))
 
 
 @dataclass(frozen=True, eq=False)

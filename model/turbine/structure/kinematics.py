@@ -31,6 +31,7 @@ from dataclasses import dataclass, replace
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
+from model.compiled import stacked
 from model.conventions import (
     PLATFORM_DOFS,
     about_axis,
@@ -44,6 +45,7 @@ from model.dynamics.dofs import reindex
 from model.frequencies import cached_by_grid
 from model.interpolation import interpolate
 from model.reuse import cached_property
+from model.turbine.structure.bent_blade import add_resultants, locate_points
 from model.turbine.structure.blade import BLADE_DOFS, MBC_COMPONENTS, BladeModes
 from model.turbine.structure.tower import TOWER_MODES, TowerModes, polynomial, tower_modes
 from model.turbine.structure.turbine import TurbineStructure
@@ -440,8 +442,11 @@ class Pose:
         loads = np.einsum("...pi,...pi->...p", self.nacelle_rows, resultants)
 
         # The modes do not move the tower rigidly, so their work is summed node by node.
-        bending = self._bending(slice(self.tower.shape[1]))
-        loads[:, TOWER] = np.einsum("...ni,...nim->...m", force @ self.platform, bending)
+        nodes = slice(self.tower.shape[1])
+        _, bending, _, _ = self.kinematics.tower_points
+        local = force @ self.platform
+        loads[:, TOWER] = np.tensordot(local, bending[nodes], 2)
+        loads[:, TOWER] -= (local[:, None, :, _Z] @ self._sinking[:, nodes])[:, 0]
         return loads
 
     def tip_deflections(self) -> NDArray:
@@ -498,25 +503,23 @@ class BladePoints:
         """Locate points of the bent blade, given their distance from the apex and prebend [m]."""
         self.pose = pose
         self.modes = pose.kinematics.blade_modes(radius)
-        # `pose.deflection` (poses, azimuths, modes) holds the modal amplitudes q. Each `tensordot`
-        # sums over the modes. Deflection and slope (poses, azimuths, points, 2) are along x and y
-        # of the axes that pitch with the blade, whose z is the pitch axis.
-        across = np.tensordot(pose.deflection, self.modes.shape, (2, 2))
-        self.slope = np.tensordot(pose.deflection, self.modes.slope, (2, 2))
+        self._unbent = np.column_stack(np.broadcast_arrays(radius, prebend)).astype(float)
+        matrices = self.modes.shape, self.modes.slope, self.modes.shortening
+        self._matrices = tuple(np.array(matrix, float, order="C") for matrix in matrices)
 
-        # The blade keeps its length, so modal deflections q pull a point inwards by qᵀ S q / 2.
-        self._sinking = np.tensordot(pose.deflection, self.modes.shortening, (2, 2))  # qᵀ S
-        along = radius[:, None] - self._sinking @ pose.deflection[..., None] / 2
-        local = np.concatenate([across, along], axis=-1)
+        batch = pose.azimuth.shape
+        position = np.empty((pose.azimuth.size, len(radius), 3))
+        slope = np.empty((pose.azimuth.size, len(radius), 2))
+        apex = stacked(pose.apex[:, None], batch, (3,))
+        locate_points(apex, *self._bending(batch), position, slope)
+        self.position = position.reshape(*batch, -1, 3)
+        self.slope = slope.reshape(*batch, -1, 2)
 
-        self._prebend = np.reshape(prebend, (-1, 1))
-        if self._prebend.any():
-            # The prebend is an offset along the section's x axis. The slopes (s_x, s_y) tilt that
-            # axis to (1 - s_x² / 2, -s_x s_y / 2, -s_x), to second order.
-            flap_slope = self.slope[..., :1]
-            section_x = np.concatenate([[1.0, 0.0] - flap_slope * self.slope / 2, -flap_slope], -1)
-            local += self._prebend * section_x
-        self.position = pose.apex[:, None, None] + local @ pose.pitched.swapaxes(2, 3)
+    def _bending(self, batch: tuple[int, ...]) -> tuple[NDArray, NDArray, NDArray, tuple]:
+        """Return the arguments that the loops of `bent_blade` share, for (poses, azimuths)."""
+        axes = stacked(self.pose.pitched, batch, (3, 3))
+        deflection = stacked(self.pose.deflection, batch, (3,))
+        return axes, deflection, self._unbent, self._matrices
 
     def motion(self, velocities: NDArray) -> NDArray:
         """Return the global translations (motions, azimuths, points, 3) of the blade's points.
@@ -538,7 +541,8 @@ class BladePoints:
         # The modes move a point across the pitch axis (x, y). A blade that is already bent also
         # shortens along that axis (z). `pose.pitched` turns these components into global ones.
         across = np.tensordot(modal, self.modes.shape, axes=(2, 2))  # sums over the modes
-        along = -self._sinking @ modal[..., None]
+        sinking = np.tensordot(pose.deflection, self.modes.shortening, (2, 2))  # qᵀ S
+        along = -sinking @ modal[..., None]
         return rigid + np.concatenate([across, along], axis=-1) @ pose.pitched.swapaxes(2, 3)
 
     def loads(self, force: NDArray) -> NDArray:
@@ -550,42 +554,27 @@ class BladePoints:
         pose = self.pose
         structure = self.pose.kinematics.structure
 
-        # Work in the rigid motion of the hub. Σ r × F is the antisymmetric part of Σ r Fᵀ.
-        products = self.position.swapaxes(2, 3) @ force
-        moment = (products - products.swapaxes(2, 3))[..., [1, 2, 0], [2, 0, 1]]
-        total_force = force.sum(axis=2)
+        shape = np.broadcast_shapes(force.shape, self.position.shape)
+        batch, per_blade = shape[:2], shape[2:]
+        force = stacked(force, batch, per_blade)
+        position = stacked(self.position, batch, per_blade)
+        wrench, modal = np.zeros((len(force), 6)), np.zeros((len(force), 3))
+        add_resultants(force, position, *self._bending(batch), wrench, modal)
+        wrench, modal = wrench.reshape(*batch, 6), modal.reshape(*batch, 3)
+
+        # The wrench works in the rigid motion of the hub.
         blades = structure.rotor.blades
-        loads = (
-            blades * np.concatenate([total_force, moment], axis=2) @ pose.rotor_rows.swapaxes(1, 2)
-        )
+        loads = blades * wrench @ pose.rotor_rows.swapaxes(1, 2)
 
         # Each mode has a collective, a cosine and a sine row, with the weights 1, cos ψ and sin ψ.
-        loads[..., BLADES] = blades * _outer(self._modal_forces(force), pose.mbc)
+        loads[..., BLADES] = blades * _outer(modal, pose.mbc)
 
         # The multi-blade parts of the root loads are Fourier coefficients: the means of the load
         # times 1, 2 cos ψ and 2 sin ψ.
-        at_root = self._root_loads(total_force, moment)
+        at_root = self._root_loads(wrench[..., :3], wrench[..., 3:])
         channels = reindex(at_root, ROOT_LOADS, pose.kinematics.blade_channels)
         loads[..., pose.kinematics.blade_rows] = _outer(channels, pose.mbc * [1.0, 2.0, 2.0])
         return loads
-
-    def _modal_forces(self, force: NDArray) -> NDArray:
-        """Return the generalised forces (poses, azimuths, modes) on the modes of one blade.
-
-        They are the virtual work of the global `force` (poses, azimuths, points, 3) in three
-        motions: the deflection, the shortening of the bent blade, and the rotation of the prebend.
-        """
-        local_force = force @ self.pose.pitched  # x and y are across the blade, and z is along it
-        modal = np.tensordot(local_force[..., :2], self.modes.shape, 2)
-        modal -= (local_force[..., None, :, 2] @ self._sinking)[..., 0, :]
-        if self._prebend.any():
-            # With the slopes s, the prebend points along (1 - sx²/2, -sx sy/2, -sx). The couple is
-            # minus the derivative of its work with respect to sx and sy.
-            lever = self._prebend * local_force
-            couple = lever[..., :2] * self.slope[..., :1] / 2
-            couple[..., 0] += (lever[..., :2] * self.slope).sum(axis=-1) / 2 + lever[..., 2]
-            modal -= np.tensordot(couple, self.modes.slope, 2)
-        return modal
 
     def _root_loads(self, force: NDArray, moment: NDArray) -> NDArray:
         """Return the `ROOT_LOADS` (poses, azimuths, loads) in the axes that pitch with the blade.

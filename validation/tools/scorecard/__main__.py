@@ -156,7 +156,7 @@ def statistics(
             continue
         print(name, flush=True)
         try:
-            scores[name] = score_hours(study, case, hours)
+            scores[name] = score_hours(name, study, case, hours)
         except ModelError as error:
             print(f"  left out: {error}", flush=True)
     _report("statistics", scores, out, accept=accept and not only)

@@ -8,6 +8,7 @@ of its rotor. The second is `run` against hours of `simulate`.
 from __future__ import annotations
 
 import re
+import zlib
 from collections.abc import Iterator
 from dataclasses import replace
 from itertools import compress
@@ -154,10 +155,16 @@ def score_record(name: str, study: Study, case: LoadCase, folder: Path) -> pd.Da
     return score_channels(model, reference)
 
 
-def score_hours(study: Study, case: LoadCase, hours: int) -> pd.DataFrame:
+def seeds_of(name: str, hours: int) -> range:
+    """Return seeds of a load case's own, so that load cases do not share their sampling errors."""
+    first = zlib.crc32(name.encode()) // 4
+    return range(first, first + hours)
+
+
+def score_hours(name: str, study: Study, case: LoadCase, hours: int) -> pd.DataFrame:
     """Return the `score_channels` of `run` against records of one hour from `simulate`."""
     result, records = fowtio.analyse(fowtio.build(study), [case])[0], []
-    for seed in range(1, hours + 1):
+    for seed in seeds_of(name, hours):
         series = simulated_series(result, HOUR, OUTPUT_STEP, seed)
         records.append(reduce_record(replace(series, source=f"seed{seed}"), case, -OUTPUT_STEP))
     return score_channels(predicted(result), pooled_statistics(join_seeds(records), HOUR))

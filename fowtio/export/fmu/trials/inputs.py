@@ -17,7 +17,7 @@ from numpy.typing import NDArray
 
 from fowtio.export.fmu.linear_model import Linearised
 from fowtio.export.fmu.names import COMMAND_MODES, COMMANDS, MEASURED_WIND, input_name
-from fowtio.export.fmu.simulation.runner import Runner
+from fowtio.export.fmu.simulation.runner import Runner, in_threads
 from fowtio.export.fmu.trials.bench import LINEAR, STEADY, Bench, Finding
 from model.dynamics.dofs import platform_matrix, reindex
 from model.mooring.channels import is_tension
@@ -216,14 +216,17 @@ def _simulated_responses(
         # Without a controller, the torque must follow it to keep the speed of the tangent.
         speed = runner.run(steps, step, steady, ["Rotor.Speed"], start)[-_RECORD:].mean()
         steady["Generator.Torque"] *= speed / rotor.steady[list(SIGNALS).index("rotor_speed")]
-    undisturbed = runner.run(steps, step, steady, outputs, start)
-    responses = []
-    for name, amplitude in amplitudes.items():
+    first = steps + 1 - _RECORD
+    undisturbed = runner.run(steps, step, steady, outputs, start, first=first)
+
+    def response(name: str) -> NDArray:
         # A Wind.PointSpeed of 0 means that it is unused, so it oscillates about the mean wind.
         mean = linearised.case.wind_speed if name == "Wind.PointSpeed" else steady[name]
-        series = runner.run(steps, step, steady | {name: mean + amplitude * signal}, outputs, start)
-        responses.append(transform @ (series - undisturbed)[-_RECORD:])
-    return omega, np.array(responses)
+        inputs = steady | {name: mean + amplitudes[name] * signal}
+        series = runner.run(steps, step, inputs, outputs, start, first=first)
+        return transform @ (series - undisturbed)
+
+    return omega, np.array(in_threads(response, amplitudes))
 
 
 def _test_frequencies(natural: NDArray, duration: float) -> NDArray:

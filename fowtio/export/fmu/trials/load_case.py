@@ -24,6 +24,7 @@ from fowtio.errors import ModelError
 from fowtio.export.fmu.description import SEAS
 from fowtio.export.fmu.linear_model import Linearised
 from fowtio.export.fmu.omissions import fits_internal_sea, has_waves, jonswap_sea
+from fowtio.export.fmu.simulation.runner import in_threads
 from fowtio.export.fmu.tables import REPEAT_PERIOD
 from fowtio.export.fmu.transient import transient_duration
 from fowtio.export.fmu.trials.bench import (
@@ -343,17 +344,18 @@ class LoadCaseRecords:
 
     def _estimate(self, hours: int, linear_moorings: bool) -> _Sampled | None:
         """Return the statistics of the FMU in some hours; None if a transient remains."""
-        samples = []
-        for seed in range(1, hours + 1):
-            if (key := (seed, linear_moorings)) not in self._records:
-                moments = self._simulated(*key, self._transient)
-                if moments is None:  # the drag that damps a slow mode may be less than estimated
-                    moments = self._simulated(*key, max(2 * self._transient, REPEAT_PERIOD))
-                self._records[key] = moments
-            if (moments := self._records[key]) is None:
-                return None
-            samples.append(moments)
-        return _estimate_of(samples, self._statistics)
+        keys = [(seed, linear_moorings) for seed in range(1, hours + 1)]
+        missing = [key for key in keys if key not in self._records]
+        self._records.update(zip(missing, in_threads(self._settled, missing), strict=True))
+        samples = [moments for key in keys if (moments := self._records[key]) is not None]
+        return _estimate_of(samples, self._statistics) if len(samples) == hours else None
+
+    def _settled(self, key: tuple[int, bool]) -> np.ndarray | None:
+        """Return the `_moments` for a seed and a kind of mooring; None if a transient remains."""
+        moments = self._simulated(*key, self._transient)
+        if moments is None:  # the drag that damps a slow mode may be less than estimated
+            moments = self._simulated(*key, max(2 * self._transient, REPEAT_PERIOD))
+        return moments
 
     def _simulated(self, seed: int, linear_moorings: bool, settling: float) -> np.ndarray | None:
         """Return the `_moments` of one period after a time [s]; None if a transient remains."""

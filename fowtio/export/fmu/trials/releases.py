@@ -13,6 +13,7 @@ import numpy as np
 
 from fowtio.export.fmu.build_tables import drag_of
 from fowtio.export.fmu.names import FROUDE_POWERS, initial_name, input_name
+from fowtio.export.fmu.simulation.runner import in_threads
 from fowtio.export.fmu.trials.bench import STEADY, STILL, Bench, Finding
 from model.conventions import PLATFORM_DOFS
 from model.state_space.equations import froude_factor, motion_signals
@@ -51,15 +52,16 @@ def release_errors(bench: Bench) -> dict[str, float]:
     """
     releases = _Releases(bench)
     space = releases.space
-    errors = {}
-    for k, state in enumerate(space.initial_names):
-        name = initial_name(state)
+    names = [initial_name(state) for state in space.initial_names]
+
+    def error_of(k: int) -> float:
         # Column k of `initial` is the state vector per unit of this initial condition.
         size = releases.sizes[space.initial_units[k]]
-        errors[name] = releases.start_error({name: size}, size * space.initial[:, k])
-        if _checks_drag(bench):
-            errors[name] = max(errors[name], releases.decay_error({name: size}))
-    return errors
+        release = {names[k]: size}
+        error = releases.start_error(release, size * space.initial[:, k])
+        return max(error, releases.decay_error(release)) if _checks_drag(bench) else error
+
+    return dict(zip(names, in_threads(error_of, range(len(names))), strict=True))
 
 
 class _Releases:
@@ -81,11 +83,12 @@ class _Releases:
         names = {v.index: v.name for v in bench.description.of_kind("output")}
         self.kinematic = [row for row in np.flatnonzero(kinematic).tolist() if row in names]
         self.names = names
+        self.unreleased = self._run(0, self.kinematic, {}, {})[0]
 
     def start_error(self, release: dict[str, float], state: np.ndarray) -> float:
         """Compare the first outputs with those of a state (n,) of the state space."""
         rows = self.kinematic
-        change = self._run(1, rows, release, {})[0] - self._run(1, rows, {}, {})[0]
+        change = self._run(0, rows, release, {})[0] - self.unreleased
         return self._largest(change - self.space.c[rows] @ state, rows)
 
     def decay_error(self, release: dict[str, float]) -> float:
