@@ -31,4 +31,4 @@ def stacked(values: ArrayLike, batch: tuple[int, ...], item: tuple[int, ...]) ->
     values = np.asarray(values, float)
     if values.shape != batch + item:
         values = np.broadcast_to(values, batch + item)
-    return np.require(values, requirements="CW").reshape(-1, *item)
+    return np.require(values, requirements=("C", "W")).reshape(-1, *item)

@@ -22,13 +22,13 @@ from fowtio.analysis.turbine_point import ControlledPoint
 from fowtio.cache import content_key, disk_cached
 from fowtio.errors import ModelError
 from fowtio.progress import log
+from model.catalogue import STEEL_EXPONENT
 from model.dynamics.excitation import calm, wave_headings
 from model.dynamics.settings import Settings
 from model.environment.sea import SeaState, directional_spectrum, moments
 from model.hydro.coefficients import most_parallel_heading
 from model.hydro.drag.linearisation import linear_drag_model
 from model.loads.channels import channel_response, response_spectra
-from model.loads.fatigue import STEEL_EXPONENT
 from model.loads.rotating import RotatingLoads
 from model.loads.statistics import ESTIMATES, statistics
 from model.mooring.channels import is_tension

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from math import degrees, radians, tau
 
-from model.hull.elastic import MEMBER_CHANNEL
+from model.catalogue import Location, definition
 
 _HEADING = re.compile(r"(.*?)\s*(?:\(((?:[^()]|\([^()]*\))*)\)|\[([^\[\]]*)\])")
 _UNITS = {
@@ -66,7 +66,7 @@ _WRITTEN = {  # SI unit: unit in OpenFAST's files and factor
     "N m": ("kN-m", 1e-3),
     "W": ("kW", 1e-3),
 }
-_IN_NEWTONS = ("T[", "T_a[", "RtAero")  # of MAP++ and AeroDyn
+_IN_NEWTONS = (Location.FAIRLEAD, Location.ANCHOR, Location.ROTOR, Location.MEMBER)
 
 
 def openfast_unit(channel: str, unit: str) -> tuple[str, float]:
@@ -85,7 +85,7 @@ def openfast_unit(channel: str, unit: str) -> tuple[str, float]:
         Unit, and factor from SI.
     """
     # MAP++, AeroDyn and SubDyn write loads in N, but ElastoDyn in kN.
-    if unit.startswith("N") and (channel.startswith(_IN_NEWTONS) or MEMBER_CHANNEL.match(channel)):
+    if unit.startswith("N") and definition(channel).location in _IN_NEWTONS:
         return unit.replace(" ", "-"), 1.0
     return _WRITTEN.get(unit, (unit, 1.0))
 

@@ -9,55 +9,12 @@ from pathlib import Path
 import numpy as np
 from numpy.typing import ArrayLike
 
+from model.catalogue import BLADE_EXPONENT, STEEL_EXPONENT, Location, definition, located_at
+from model.conventions import PLATFORM_DOFS
 from model.dynamics.settings import Settings
-from model.hull.elastic import COMPONENTS, MEMBER_CHANNEL
-from model.loads.fatigue import BLADE_EXPONENT, STEEL_EXPONENT
+from model.loads.channels import MOTION_CHANNELS
 
-CHANNEL_DOFS = {
-    "PtfmSurge": "surge",
-    "PtfmSway": "sway",
-    "PtfmHeave": "heave",
-    "PtfmRoll": "roll",
-    "PtfmPitch": "pitch",
-    "PtfmYaw": "yaw",
-    "TTDspFA": "tower_fa1",
-    "TTDspSS": "tower_ss1",
-}
-_CHANNELS = {  # label, short label
-    "TTDspFA": ("Tower-top fore-aft", "Tower top x"),
-    "TTDspSS": ("Tower-top side-side", "Tower top y"),
-    "NcIMUTAxs": ("Nacelle acceleration fore-aft", "Nacelle acc. x"),
-    "NcIMUTAys": ("Nacelle acceleration side-side", "Nacelle acc. y"),
-    "NcIMUTAzs": ("Nacelle acceleration vertical", "Nacelle acc. z"),
-    "RotSpeed": ("Rotor speed", "Rotor speed"),
-    "BldPitch1": ("Blade pitch", "Blade pitch"),
-    "GenTq": ("Generator torque", "Torque"),
-    "GenPwr": ("Generator power", "Power"),
-    "RtAeroFxh": ("Rotor thrust", "Thrust"),
-    "OoPDefl1": ("Blade-tip deflection out of plane", "Blade tip x"),
-    "IPDefl1": ("Blade-tip deflection in plane", "Blade tip y"),
-    "RootFxb1": ("Blade-root shear flapwise", "Root shear x"),
-    "RootFyb1": ("Blade-root shear edgewise", "Root shear y"),
-    "RootFzb1": ("Blade-root axial force", "Root force z"),
-    "RootMxb1": ("Blade-root moment edgewise", "Blade root x"),
-    "RootMyb1": ("Blade-root moment flapwise", "Blade root y"),
-    "TwrBsFxt": ("Tower-base shear fore-aft", "Base shear x"),
-    "TwrBsFyt": ("Tower-base shear side-side", "Base shear y"),
-    "TwrBsFzt": ("Tower-base axial force", "Base force z"),
-    "TwrBsMyt": ("Tower-base moment fore-aft", "Base moment y"),
-    "TwrBsMxt": ("Tower-base moment side-side", "Base moment x"),
-    "TwrBsMzt": ("Tower-base torsion", "Base moment z"),
-    "YawBrFxp": ("Yaw-bearing shear fore-aft", "Bearing shear x"),
-    "YawBrFyp": ("Yaw-bearing shear side-side", "Bearing shear y"),
-    "YawBrFzp": ("Yaw-bearing axial force", "Bearing force z"),
-    "YawBrMxp": ("Yaw-bearing roll moment", "Yaw bearing x"),
-    "YawBrMyp": ("Yaw-bearing tilt moment", "Yaw bearing y"),
-    "YawBrMzp": ("Yaw-bearing yaw moment", "Yaw bearing z"),
-    "YawBrMxyp": ("Yaw-bearing bending moment", "Bearing moment"),
-    "NcIMUTAxys": ("Nacelle acceleration", "Nacelle acc."),
-    "TwrBsFxyt": ("Tower-base shear", "Base shear"),
-    "TwrBsMxyt": ("Tower-base moment", "Base moment"),
-}
+CHANNEL_DOFS = {MOTION_CHANNELS[dof][0]: dof for dof in (*PLATFORM_DOFS, "tower_fa1", "tower_ss1")}
 MOTIONS = tuple(CHANNEL_DOFS)
 TOWER_BASE = ("TwrBsFxt", "TwrBsFyt", "TwrBsMyt", "TwrBsMxt")
 ROTOR_LOADS = ("TwrBsMzt", "YawBrMyp", "RootMyb1", "RootMxb1")
@@ -92,11 +49,7 @@ _VECTORS = (
     ("TwrBsMxt", "TwrBsMyt", "TwrBsMzt"),
 )
 _NEGLIGIBLE = 0.02  # of the largest channel of its kind
-_TENSION = re.compile(r"T\[(\d+)\]")
-_ANCHOR_TENSION = re.compile(r"T_a\[(\d+)\]")
 _BLADE_DOF = re.compile(r"^(flap|edge)(\d)_.+")
-_MEMBER_LOADS = ("shear x", "shear y", "axial force", "moment x", "moment y", "torsion")
-_SECTION = re.compile(r"Twr([FM][xyz]|Mxy)@(.+)m")
 
 
 def display_unit(unit: str) -> tuple[str, float]:
@@ -130,26 +83,12 @@ def dof_list(dofs: Iterable[str]) -> str:
 
 def channel_label(name: str) -> str:
     """Return the label of an OpenFAST channel, such as "PtfmSurge" or "T[1]"."""
-    if line := _TENSION.fullmatch(name):
-        return f"Line tension {line[1]}"
-    if line := _ANCHOR_TENSION.fullmatch(name):
-        return f"Anchor tension {line[1]}"
-    if section := _SECTION.fullmatch(name):  # TwrMy@40m is labelled like TwrBsMyt, with its height
-        component, height = section.groups()
-        load = channel_label(f"TwrBs{component}t").replace("-base", "")
-        return f"{load} at {height} m"
-    if member := MEMBER_CHANNEL.fullmatch(name):
-        node, component = name[:-4], member[4]  # the last four letters name the load
-        return f"{node} {_MEMBER_LOADS[COMPONENTS.index(component)]}"
-    if name in _CHANNELS:
-        label, _ = _CHANNELS[name]
-        return label
-    return name.removeprefix("Ptfm").replace("RelElev", "Relative wave elevation ")
+    return definition(name).label
 
 
 def panel_label(name: str) -> str:
     """Return the short label of an OpenFAST channel, for the panels of figures."""
-    return _CHANNELS[name][1] if name in _CHANNELS else channel_label(name)
+    return definition(name).short_label or channel_label(name)
 
 
 def squared(unit: str) -> str:
@@ -159,12 +98,12 @@ def squared(unit: str) -> str:
 
 def tension_channels(names: Sequence[str]) -> list[int]:
     """Return the indices of the fairlead tensions among channel names."""
-    return [k for k, name in enumerate(names) if _TENSION.fullmatch(name)]
+    return [k for k, name in enumerate(names) if definition(name).location is Location.FAIRLEAD]
 
 
 def tension_names(names: Iterable[str]) -> list[str]:
     """Return the names of the `tension_channels`."""
-    return list(filter(_TENSION.fullmatch, names))
+    return located_at(names, Location.FAIRLEAD)
 
 
 def unique_labels(paths: Sequence[str | Path]) -> list[str]:
@@ -210,7 +149,8 @@ def worth_drawing(names: Sequence[str], units: Sequence[str], size: ArrayLike) -
         Indices of the channels.
     """
     size = np.asarray(size)
-    kinds = [(unit, name.startswith("TTDsp")) for name, unit in zip(names, units, strict=True)]
+    deflections = located_at(names, Location.TOWER_TOP)
+    kinds = [(unit, name in deflections) for name, unit in zip(names, units, strict=True)]
     # Each channel is compared with the largest one of its kind.
     largest = {kind: max(size[[other == kind for other in kinds]]) for kind in kinds}
     return [k for k, kind in enumerate(kinds) if size[k] > max(_NEGLIGIBLE * largest[kind], 1e-12)]

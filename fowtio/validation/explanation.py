@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import re
-
 import numpy as np
 
 from fowtio.alerts import FAIL, INCONCLUSIVE
@@ -17,11 +15,11 @@ from fowtio.validation.results import (
     SpectralValidation,
     Validation,
 )
+from model.catalogue import Location, definition
 from model.loads.channels import MOTION_CHANNELS
 
 _SHARE = 2 / 3  # of a difference that its band contains
 _RARE_EVENTS = 20.0  # excess kurtosis of a channel that moves for less than an eighth of the time
-_LATERAL = r"Ptfm(Sway|Roll|Yaw)|TTDspSS|NcIMUTAys|(TwrBs|YawBr)(Fy|Mx|Mz)."
 
 
 def differences(
@@ -150,13 +148,13 @@ def _peaks_inside(prediction: LoadCaseResult, channel: str, low: float, high: fl
     point = prediction.point
     names = []
     # Lateral channels are explained by lateral modes, and the other channels by the other modes.
-    is_lateral = bool(re.fullmatch(_LATERAL, channel))
+    is_lateral = definition(channel).lateral
     modes = [
         dof_label(mode).lower()
         for mode, omega in zip(point.modes.names, point.modes.frequency, strict=True)
         if low < omega / (2 * np.pi) < high
         and mode in MOTION_CHANNELS
-        and bool(re.fullmatch(_LATERAL, MOTION_CHANNELS[mode][0])) == is_lateral
+        and definition(MOTION_CHANNELS[mode][0]).lateral == is_lateral
     ]
     if 0 < len(modes) < 3:
         names.append(f"the resonance of {' and '.join(modes)}")
@@ -164,6 +162,7 @@ def _peaks_inside(prediction: LoadCaseResult, channel: str, low: float, high: fl
         rotor_hertz = prediction.statistics.select(["RotSpeed"]).mean[0] / (2 * np.pi)
         blades = point.structure.rotor.blades
         # A single blade feels 1P and 2P, and the rest of the turbine the passing of all blades.
-        harmonics = (1, 2) if channel.startswith("Root") else (blades, 2 * blades)
+        of_blade = definition(channel).location is Location.BLADE_ROOT
+        harmonics = (1, 2) if of_blade else (blades, 2 * blades)
         names += [f"{n}P" for n in harmonics if low < n * rotor_hertz < high]
     return names

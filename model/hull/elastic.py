@@ -17,7 +17,6 @@ Theory: docs/theory/hull_frame.md#mean-axes-and-modes
 
 from __future__ import annotations
 
-import re
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple
@@ -26,6 +25,7 @@ import numpy as np
 from numpy.typing import ArrayLike, NDArray
 from scipy.linalg import eigh
 
+from model.catalogue import MEMBER_LOADS
 from model.describe import brief_repr
 from model.dynamics.dofs import PLATFORM, Dofs
 from model.dynamics.rigid_body import RigidBody
@@ -37,10 +37,7 @@ from model.mooring.system import MooringSystem, mooring_state
 from model.reuse import cached_property, read_only
 
 DEFAULT_MODES = 15  # resolves the first six modes of a semisubmersible within 1 %
-COMPONENTS = ("FKxe", "FKye", "FKze", "MKxe", "MKye", "MKze")
-"""The loads in a section, as SubDyn names them."""
-MEMBER_CHANNEL = re.compile(rf"M(\d+)([NJ])(\d)({'|'.join(COMPONENTS)})", re.IGNORECASE)
-"""The name of a section load: member, N and a node of SubDyn's list or J and a joint, component."""
+COMPONENTS = tuple(MEMBER_LOADS)
 _LEVERS = np.repeat([[1.0], [2.0]], 3, axis=0)  # m; torsion does not displace the axis of a beam
 _DEPENDENT = 1e-9  # of the strain energy of a shape, below which the others already span it
 

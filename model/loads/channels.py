@@ -14,6 +14,7 @@ from typing import Any
 import numpy as np
 from numpy.typing import ArrayLike
 
+from model.catalogue import CHANNELS
 from model.conventions import PLATFORM_DOFS, dof_unit, euler_angles
 from model.describe import brief_repr
 from model.dynamics.dofs import Dofs, reindex
@@ -31,21 +32,22 @@ from model.turbine.structure.frame import displaced_point
 from model.turbine.structure.interface import LinearTurbine
 from model.turbine.structure.tower import TOWER_MODES
 
-MOTION_CHANNELS = {
-    "surge": ("PtfmSurge", "m"),
-    "sway": ("PtfmSway", "m"),
-    "heave": ("PtfmHeave", "m"),
-    "roll": ("PtfmRoll", "rad"),
-    "pitch": ("PtfmPitch", "rad"),
-    "yaw": ("PtfmYaw", "rad"),
-    "tower_fa1": ("TTDspFA", "m"),
-    "tower_ss1": ("TTDspSS", "m"),
-    "rotor_speed": ("RotSpeed", "rad/s"),
-    "blade_pitch": ("BldPitch1", "rad"),
-    "generator_torque": ("GenTq", "N m"),
-    "generator_power": ("GenPwr", "W"),
-    "rotor_thrust": ("RtAeroFxh", "N"),
+_CHANNEL_OF_DOF = {
+    "surge": "PtfmSurge",
+    "sway": "PtfmSway",
+    "heave": "PtfmHeave",
+    "roll": "PtfmRoll",
+    "pitch": "PtfmPitch",
+    "yaw": "PtfmYaw",
+    "tower_fa1": "TTDspFA",
+    "tower_ss1": "TTDspSS",
+    "rotor_speed": "RotSpeed",
+    "blade_pitch": "BldPitch1",
+    "generator_torque": "GenTq",
+    "generator_power": "GenPwr",
+    "rotor_thrust": "RtAeroFxh",
 }
+MOTION_CHANNELS = {dof: (name, CHANNELS[name].unit) for dof, name in _CHANNEL_OF_DOF.items()}
 ROTOR_CHANNELS = tuple(MOTION_CHANNELS[name][0] for name in ROTOR_SIGNALS)
 _CHANNEL_AXIS = {  # of the arrays of `LinearOutputs`
     "position": -2,

@@ -16,6 +16,7 @@ import numpy as np
 import scipy
 from numpy.typing import ArrayLike
 
+from model.catalogue import definition
 from model.conventions import HOURS_PER_YEAR
 from model.environment.sea import moments
 from model.loads.sn_curves import MEGAPASCAL, SNCurve
@@ -23,7 +24,6 @@ from model.loads.sn_curves import MEGAPASCAL, SNCurve
 RANGE_METHODS = ("dirlik", "tovo_benasciutti", "zhao_baker", "narrow_band")
 RAINFLOW = "rainflow"  # Dirlik's ranges times `model.loads.synthesis.range_factor`
 ORDERS = (0, 1, 2, 4)
-STEEL_EXPONENT, BLADE_EXPONENT = 4.0, 10.0  # Wöhler, of welded steel and of glass fibre
 SECONDS_PER_YEAR = 3600 * HOURS_PER_YEAR
 _NARROW = 1e-9  # 1 - irregularity below which a process is narrow-banded
 
@@ -275,7 +275,7 @@ def damage_equivalent_load(ranges: RangeDistribution, power: np.ndarray | float)
 
 def wohler_exponents(channels: Sequence[str]) -> np.ndarray:
     """Return the Wöhler exponents (c,) of channels: of glass fibre for blades, else of steel."""
-    return np.array([BLADE_EXPONENT if c.startswith("Root") else STEEL_EXPONENT for c in channels])
+    return np.array([definition(name).wohler_exponent for name in channels])
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

@@ -13,12 +13,12 @@ Theory: docs/theory/theory.md#statistics
 
 from __future__ import annotations
 
-import re
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 
 import numpy as np
 from numpy.typing import ArrayLike
 
+from model.catalogue import CHANNELS, Location, definition, located_at
 from model.conventions import unit_vector
 from model.hydro.drag.elements import major_angle
 from model.loads.channels import LinearOutputs, join_outputs
@@ -29,14 +29,10 @@ from model.reuse import shared_results
 OFFSET, HEEL, NACELLE_ACCELERATION = "PtfmOffset", "PtfmHeel", "NcIMUTAxys"
 BASE_SHEAR, BASE_MOMENT = "TwrBsFxyt", "TwrBsMxyt"
 COMPONENTS = {
-    OFFSET: ("PtfmSurge", "PtfmSway"),
-    HEEL: ("PtfmRoll", "PtfmPitch"),
-    NACELLE_ACCELERATION: ("NcIMUTAxs", "NcIMUTAys"),
-    BASE_SHEAR: ("TwrBsFxt", "TwrBsFyt"),
-    BASE_MOMENT: ("TwrBsMxt", "TwrBsMyt"),
+    name: CHANNELS[name].components
+    for name in (OFFSET, HEEL, NACELLE_ACCELERATION, BASE_SHEAR, BASE_MOMENT)
 }
 TOP_MOMENT = "YawBrMxyp"
-_SECTION_MOMENT = re.compile(r"TwrMy(@.+m)")
 COUNTED_DIRECTIONS = 4  # of rainflow counts, over half a turn
 _SAMPLED = (0, 90, 45, 120, 150)  # deg; the first two are the components
 _SEARCHED = range(0, 180, 2)  # deg; misses a maximum by at most 1 - cos 1° = 0.015 %
@@ -49,9 +45,19 @@ def section_moment(height: float) -> str:
 
 def components(name: str) -> tuple[str, ...]:
     """Return the channels of a vector's x and y components; none for any other channel."""
-    if name == TOP_MOMENT or name.startswith("TwrMxy@"):
-        return name.replace("Mxy", "Mx"), name.replace("Mxy", "My")
-    return COMPONENTS.get(name, ())
+    return definition(name).components
+
+
+def section_moments(channels: Collection[str]) -> list[str]:
+    """Return the fore-aft and side-side bending moments of tower sections among the channels."""
+    moments = {name for vector in _section_vectors(channels) for name in components(vector)}
+    return [name for name in channels if name in moments]
+
+
+def _section_vectors(channels: Collection[str]) -> list[str]:
+    """Return the resultant moments of the tower sections whose fore-aft moment is a channel."""
+    heights = (definition(name).place for name in located_at(channels, Location.TOWER_SECTION))
+    return [f"TwrMxy@{z}m" for z in dict.fromkeys(heights) if f"TwrMy@{z}m" in channels]
 
 
 def vectors_among(channels: Sequence[str]) -> list[str]:
@@ -60,7 +66,7 @@ def vectors_among(channels: Sequence[str]) -> list[str]:
     The bending moments of tower sections are vectors too, and with them that of the yaw bearing.
     """
     vectors = [name for name, pair in COMPONENTS.items() if set(channels).intersection(pair)]
-    sections = [f"TwrMxy{found[1]}" for found in map(_SECTION_MOMENT.fullmatch, channels) if found]
+    sections = _section_vectors(channels)
     return [*vectors, *sections, TOP_MOMENT] if sections else vectors
 
 

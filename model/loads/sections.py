@@ -12,6 +12,7 @@ import numpy as np
 from model.conventions import PLATFORM_DOFS, point_motion
 from model.dynamics.dofs import of_platform, reindex
 from model.loads.channels import LinearOutputs, force_outputs, join_outputs, make_outputs
+from model.loads.resultants import section_moments
 from model.mooring.channels import anchor_channels
 from model.mooring.system import MooringState, tension_names
 from model.system.assemble import MeanPosition, System
@@ -64,7 +65,7 @@ def with_extras(
     Of those in `tower_moments`, all loads but the bending moments are removed.
     """
     unwanted = set(section_names(extras.tower_moments)) - set(section_names(extras.tower_sections))
-    unwanted = {name for name in unwanted if not name.startswith(("TwrMx", "TwrMy"))}
+    unwanted -= set(section_moments(unwanted))
     if unwanted:
         outputs = outputs.select([name for name in outputs.names if name not in unwanted])
     parts = [outputs]

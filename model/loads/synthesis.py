@@ -24,13 +24,9 @@ import numpy as np
 from numpy.typing import ArrayLike
 
 from model import fourier
+from model.catalogue import STEEL_EXPONENT
 from model.frequencies import band_edges, integration_weights
-from model.loads.fatigue import (
-    STEEL_EXPONENT,
-    damage_equivalent_load,
-    range_distribution,
-    stress_moments,
-)
+from model.loads.fatigue import damage_equivalent_load, range_distribution, stress_moments
 from model.loads.periodic import Harmonics, refine_peaks
 from model.reuse import shared_results
 from model.turbine.control.cycles import record_damage

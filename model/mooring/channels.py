@@ -9,6 +9,7 @@ from collections.abc import Collection, Iterable, Sequence
 
 import numpy as np
 
+from model.catalogue import Location, definition, located_at
 from model.dynamics.dofs import Dofs
 from model.dynamics.force import Channel, ForceChannels
 from model.mooring.dynamic import LineResponse, at_frequencies
@@ -18,7 +19,8 @@ from model.mooring.system import MooringState, MooringSystem, mooring_state, ten
 
 def is_tension(names: Sequence[str]) -> np.ndarray:
     """Return whether each channel (channels,) is the tension of a mooring line."""
-    return np.array([name.startswith(("T[", "T_a[")) for name in names], dtype=bool)
+    ends = Location.FAIRLEAD, Location.ANCHOR
+    return np.array([definition(name).location in ends for name in names], dtype=bool)
 
 
 def upper_tensions(system: MooringSystem | None, names: Collection[str]) -> list[str]:
@@ -29,7 +31,7 @@ def upper_tensions(system: MooringSystem | None, names: Collection[str]) -> list
     """
     reversed_numbers = np.flatnonzero([] if system is None else system.reversed_lines) + 1
     at_end_a = {f"T[{k}]": f"T_a[{k}]" for k in reversed_numbers if f"T_a[{k}]" in names}
-    return [at_end_a.get(name, name) for name in names if name.startswith("T[")]
+    return [at_end_a.get(name, name) for name in located_at(names, Location.FAIRLEAD)]
 
 
 def fairlead_channels(

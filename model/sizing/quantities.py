@@ -10,13 +10,14 @@ Theory: docs/reference/optimisation_reference.md#quantities
 from __future__ import annotations
 
 import difflib
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
 from functools import partial
 from typing import Protocol
 
 import numpy as np
 
+from model.catalogue import Location, located_at
 from model.loads.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET
 from model.loads.statistics import Statistics
 from model.mooring.system import MooringState
@@ -25,7 +26,6 @@ from model.sizing.floater import MooredHull
 from model.sizing.station_keeping import LineSection
 
 REST, RESPONSE, LIFE = range(3)
-_TENSION = "T["  # the beginning of the names of the fairlead tensions
 _FROM_SI = {
     **dict.fromkeys(("t", "kN", "kN/m"), 1e-3),
     **dict.fromkeys(("MN m", "MEUR"), 1e-6),
@@ -98,19 +98,28 @@ class Quantity:
         return _FROM_SI.get(self.unit, 1.0)
 
 
-def _statistic(kind: str, prefix: str) -> Getter:
-    """Return a getter of the largest "mean", "std" or "maximum" among channels with a prefix."""
+def selected(names: Iterable[str], channel: str | Location) -> list[str]:
+    """Return one channel, or all among `names` that have a location."""
+    return located_at(names, channel) if isinstance(channel, Location) else [channel]
+
+
+def _statistic(kind: str, channel: str | Location) -> Getter:
+    """Return a getter of the largest "mean", "std" or "maximum" among the `selected` channels."""
 
     def value(design: AnalysedDesign, case: str) -> float:
         statistics = design.statistics(case)
-        selected = [name.startswith(prefix) for name in statistics.names]
-        return getattr(statistics, kind)[selected].max()
+        rows = [statistics.index(name) for name in selected(statistics.names, channel)]
+        return getattr(statistics, kind)[rows].max()
 
     return value
 
 
-def _lifetime_del(channel: str) -> Getter:
-    return lambda d, _: max(v for name, v in d.lifetime_dels().items() if name.startswith(channel))
+def _lifetime_del(channel: str | Location) -> Getter:
+    def value(design: AnalysedDesign, _: str) -> float:
+        dels = design.lifetime_dels()
+        return max(dels[name] for name in selected(dels, channel))
+
+    return value
 
 
 def _period(dof: str) -> Getter:
@@ -147,13 +156,13 @@ def _uplift(design: AnalysedDesign, case: str) -> float:
 
 def _tension_use(design: AnalysedDesign, case: str) -> float:
     statistics = design.statistics(case)
-    tension = statistics.maximum[[name.startswith(_TENSION) for name in statistics.names]]
+    tension = statistics.select(located_at(statistics.names, Location.FAIRLEAD)).maximum
     return (tension / [section.breaking_load for section in design.sections]).max()
 
 
 def _anchor_use(design: AnalysedDesign, case: str) -> float:
     statistics = design.statistics(case)
-    lower_ends = statistics.maximum[[name.startswith("T_a[") for name in statistics.names]]
+    lower_ends = statistics.select(located_at(statistics.names, Location.ANCHOR)).maximum
     return lower_ends[design.floater.anchored].max() / design.anchor_design_load
 
 
@@ -201,7 +210,9 @@ QUANTITIES = {
     ),
     "grounded_share": _response("fraction of the tightest line on the seabed", "-", _grounded),
     "anchor_uplift": _response("vertical over horizontal load of the worst anchor", "-", _uplift),
-    "mean_tension": _response("mean tension of the most loaded fairlead", "kN", _mean(_TENSION)),
+    "mean_tension": _response(
+        "mean tension of the most loaded fairlead", "kN", _mean(Location.FAIRLEAD)
+    ),
     "anchor_tension": _response(
         "tension of the most loaded anchor at the mean offset",
         "kN",
@@ -237,8 +248,12 @@ QUANTITIES = {
     "nacelle_acceleration_std": _response(
         "standard deviation of the nacelle acceleration", "m/s2", _std(NACELLE_ACCELERATION)
     ),
-    "tension_std": _response("standard deviation of the fairlead tension", "kN", _std(_TENSION)),
-    "extreme_tension": _response("expected maximum fairlead tension", "kN", _maximum(_TENSION)),
+    "tension_std": _response(
+        "standard deviation of the fairlead tension", "kN", _std(Location.FAIRLEAD)
+    ),
+    "extreme_tension": _response(
+        "expected maximum fairlead tension", "kN", _maximum(Location.FAIRLEAD)
+    ),
     "extreme_surge": _response("expected maximum surge", "m", _maximum(OFFSET)),
     "extreme_pitch": _response("expected maximum pitch", "deg", _maximum(HEEL)),
     "tension_use": _response(
@@ -258,7 +273,7 @@ QUANTITIES = {
         "lifetime DEL of the tower-base moment at 1 Hz", "MN m", _lifetime_del(BASE_MOMENT)
     ),
     "equivalent_tension": _life(
-        "lifetime DEL of the fairlead tension at 1 Hz", "kN", _lifetime_del(_TENSION)
+        "lifetime DEL of the fairlead tension at 1 Hz", "kN", _lifetime_del(Location.FAIRLEAD)
     ),
     "energy_cost": _life("levelised cost of energy", "EUR/MWh", lambda d, _: d.energy_cost()),
 }

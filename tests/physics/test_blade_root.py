@@ -24,7 +24,7 @@ _OPENFAST = {
 @pytest.mark.extended
 def test_turbulence_over_blades_is_that_of_openfast(oc4_folder, monkeypatch):
     """Nothing is fitted."""
-    monkeypatch.setattr("model.loads.fatigue.BLADE_EXPONENT", 4.0)  # that of the references
+    monkeypatch.setattr("model.catalogue.BLADE_EXPONENT", 4.0)  # that of the references
     model = assemble_study(fowtio.load(oc4_folder / "oc4_operating.fowt"))
     for item in solve_cases(model).case_results:
         k = item.channels.index("RootMyb1")

@@ -18,9 +18,9 @@ from fowtio.lifetime.fatigue.results import LifetimeLoads
 from fowtio.lifetime.fatigue.settings import FatigueSettings
 from fowtio.lifetime.load_cases import within_turbine_data
 from fowtio.results.rainflow import rainflow_del
+from model.catalogue import STEEL_EXPONENT
 from model.loads.channels import channel_response, response_spectra
 from model.loads.fatigue import (
-    STEEL_EXPONENT,
     damage_equivalent_load,
     range_distribution,
     stress_matrix,

@@ -11,8 +11,9 @@ from fowtio.design.optimisation.run import SHOWN, OptimisationResult, StageResul
 from fowtio.design.optimisation.sensitivity import Findings, shown_row
 from fowtio.lifetime.fatigue.members import fatigue_life
 from fowtio.report.table import ROW, Table, columns, number, table_of
+from model.catalogue import Location
 from model.loads.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET
-from model.sizing.quantities import QUANTITIES, Constraint, split_name
+from model.sizing.quantities import QUANTITIES, Constraint, selected, split_name
 from model.sizing.space import DesignVariable
 
 CHECKED = ("frequency_margin", "anchor_use")
@@ -50,11 +51,12 @@ _LABELS = {
     "equivalent_moment": "Tower-base moment, DEL",
     "equivalent_tension": "Tension, DEL",
 }
-_DESIGN_LOADS = (  # text, channel, what of DesignLoads, unit, factor from SI
+_DESIGN_LOADS: tuple[tuple[str, str | Location, str, str, float], ...] = (
+    # text, channel, what of DesignLoads, unit, factor from SI
     ("Tower-base moment, DEL", BASE_MOMENT, "equivalent_range", "MN m", 1e-6),
     ("Tower-base moment, maximum", BASE_MOMENT, "extreme", "MN m", 1e-6),
-    ("Fairlead tension, DEL", "T[", "equivalent_range", "kN", 1e-3),
-    ("Fairlead tension, maximum", "T[", "extreme", "kN", 1e-3),
+    ("Fairlead tension, DEL", Location.FAIRLEAD, "equivalent_range", "kN", 1e-3),
+    ("Fairlead tension, maximum", Location.FAIRLEAD, "extreme", "kN", 1e-3),
     ("Offset, maximum", OFFSET, "extreme", "m", 1.0),
     ("Heel, maximum", HEEL, "extreme", "deg", 180 / np.pi),
     ("Nacelle acceleration, maximum", NACELLE_ACCELERATION, "extreme", "m/s²", 1.0),
@@ -253,8 +255,7 @@ def load_case_table(result: OptimisationResult, findings: Findings) -> Table | N
         values = []
         for study in studies:
             load = study.design
-            # A name such as "T[" selects the channels of all mooring lines.
-            columns_of = [k for k, c in enumerate(load.channels) if c.startswith(channel)]
+            columns_of = [load.channels.index(name) for name in selected(load.channels, channel)]
             channel_loads = getattr(load, attribute)[..., columns_of]
             values.append(float(np.abs(channel_loads).max()) * factor)
         rows.append((text, load_unit, *values, percent(values[-1], values[0])))

@@ -23,8 +23,8 @@ from fowtio.errors import ModelError, require_type
 from fowtio.formats.openfast.discon import has_floating_feedback
 from fowtio.progress import Progress, ProgressBar, entry_point, log, prefixed
 from model.blocks import Block
+from model.catalogue import STEEL_EXPONENT
 from model.describe import brief_repr
-from model.loads.fatigue import STEEL_EXPONENT
 from model.loads.statistics import Statistics
 from model.reuse import cached_property
 from model.system.assemble import FreeFloater, natural_modes

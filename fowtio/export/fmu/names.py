@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import numpy as np
 
-from model.hull.elastic import MEMBER_CHANNEL
+from model.catalogue import definition
 
 MEASURED_WIND = "measured_wind"  # column of the wind as a sensor on the hub measures it
 COMMAND_MODE = "command_mode"
@@ -30,41 +30,7 @@ NOMINAL = {"rad": 0.1, "rad/s": 0.1, "rad/s2": 0.1, "N": 1e6, "N.m": 1e8, "W": 1
 # Sizes in a basin model are those at full scale times these powers of `froude_factor`.
 FROUDE_POWERS = {"m": -2, "m/s": -1, "rad": 0, "rad/s": 1, "N": -6, "N.m": -8}
 _SI = {"m/s^2": "m/s2", "rad/s^2": "rad/s2", "N m": "N.m"}
-_CHANNELS = {
-    "PtfmSurge": ("Platform.Surge", "surge"),
-    "PtfmSway": ("Platform.Sway", "sway"),
-    "PtfmHeave": ("Platform.Heave", "heave"),
-    "PtfmRoll": ("Platform.Roll", "roll"),
-    "PtfmPitch": ("Platform.Pitch", "pitch"),
-    "PtfmYaw": ("Platform.Yaw", "yaw"),
-    "TTDspFA": ("Tower.TopDeflectionFA", "fore-aft deflection of the tower top"),
-    "TTDspSS": ("Tower.TopDeflectionSS", "side-to-side deflection of the tower top"),
-    "NcIMUTAxs": (
-        "Nacelle.AccelerationFA",
-        "acceleration of the nacelle along the shaft, downwind",
-    ),
-    "NcIMUTAys": ("Nacelle.AccelerationSS", "sideways acceleration of the nacelle"),
-    "NcIMUTAzs": ("Nacelle.AccelerationUp", "acceleration of the nacelle normal to the shaft, up"),
-    "TwrBsFxt": ("Tower.BaseShearFA", "fore-aft shear at the tower base"),
-    "TwrBsFyt": ("Tower.BaseShearSS", "side-to-side shear at the tower base"),
-    "TwrBsFzt": ("Tower.BaseAxialForce", "axial force at the tower base"),
-    "TwrBsMyt": ("Tower.BaseMomentFA", "fore-aft moment at the tower base"),
-    "TwrBsMxt": ("Tower.BaseMomentSS", "side-to-side moment at the tower base"),
-    "TwrBsMzt": ("Tower.BaseTorsion", "torsional moment at the tower base"),
-    "YawBrMxp": ("YawBearing.MomentX", "roll moment at the yaw bearing"),
-    "YawBrMyp": ("YawBearing.MomentY", "pitch moment at the yaw bearing"),
-    "YawBrMzp": ("YawBearing.MomentZ", "yaw moment at the yaw bearing"),
-    "RootMxb1": ("Blade.RootMomentEdge", "edgewise moment at the root of blade 1"),
-    "RootMyb1": ("Blade.RootMomentFlap", "flapwise moment at the root of blade 1"),
-    "RotSpeed": ("Rotor.Speed", "rotor speed"),
-    "BldPitch1": ("Rotor.BladePitch", "collective blade pitch"),
-    "GenTq": ("Generator.Torque", "torque on the generator's shaft"),
-    "GenPwr": ("Generator.Power", "electrical power"),
-    "RtAeroFxh": ("Rotor.Thrust", "aerodynamic thrust"),
-    "RtAeroMxh": ("Rotor.Torque", "aerodynamic torque"),
-    "LSShftTq": ("Drivetrain.ShaftTorque", "torque in the low-speed shaft"),
-    "GenSpeed": ("Generator.Speed", "speed of the generator"),
-    "Azimuth": ("Rotor.Azimuth", "azimuth of blade 1"),
+_SIGNALS = {  # outputs that are no channels
     "relative_wind": ("Wind.RelativeSpeed", "wind speed over the rotor, less the hub velocity"),
     "hub_wind": ("Wind.HubSpeed", "wind speed averaged over the rotor, turbulence included"),
     "sea_elevation": ("Sea.Elevation", "elevation of the internal sea at the origin"),
@@ -155,17 +121,10 @@ def output_name(name: str) -> tuple[str, str, str]:
 
     The channel is empty if OpenFAST has no such output.
     """
-    if name in _CHANNELS:
-        label, text = _CHANNELS[name]
-        channel = name if name[0].isupper() else ""  # internal signals are in lower case
-        return label, text + (f" (OpenFAST's {channel})" if channel else ""), channel
-    if name.startswith(("T[", "T_a[")):
-        end = "anchor" if name.startswith("T_a") else "fairlead"
-        line = name.split("[")[1][:-1]
-        text = f"{end} tension of line {line} (MAP's {name})"
-        return f"Mooring.{end.capitalize()}Tension[{line}]", text, name
-    if MEMBER_CHANNEL.fullmatch(name):
-        return f"Hull.{name}", f"section load of a member (SubDyn's {name})", name
+    if name in _SIGNALS:
+        return *_SIGNALS[name], ""
+    if (channel := definition(name)).fmu_name:
+        return channel.fmu_name, f"{channel.label} (OpenFAST's {name})", name
     if name.startswith(("fairlead_", "point_", "tower_top_velocity")):
         # Such as fairlead_<line>_x, tower_top_velocity_x or point_<name>_<quantity>_x.
         *words, axis = name.split("_")

@@ -16,12 +16,12 @@ from fowtio.formats.format import Format
 from fowtio.formats.openfast.input import InputFile, InputTable, gives, read_input
 from fowtio.formats.recording import name_values
 from fowtio.formats.text import is_number, number
+from model.catalogue import MEMBER_CHANNEL
 from model.conventions import rotation
 from model.dynamics.rigid_body import RigidBody, joined
 from model.hull.elastic import (
     COMPONENTS,
     DEFAULT_MODES,
-    MEMBER_CHANNEL,
     AttachedMass,
     ElasticHull,
     SectionLoad,

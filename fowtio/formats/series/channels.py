@@ -11,38 +11,12 @@ from typing import NamedTuple
 from fowtio.errors import FormatError
 from fowtio.formats.timeseries import TimeSeries
 from fowtio.formats.units import channel_unit, split_unit
+from model.catalogue import definition
 
 WAVE, WIND, THRUST = "Wave1Elev", "Wind1VelX", "RtAeroFxh"
 WIND_Y = "Wind1VelY"
 ROTOR_WIND = "RotorWind"  # of `fowtio simulate`: the rotor-effective wind speed less its mean
 ERROR, NOTE = "error", "note"
-_ALIASES = {
-    "PtfmSurge": r"PtfmTDxi?|(?:B1|PRP)Surge|Surge",
-    "PtfmSway": r"PtfmTDyi?|(?:B1|PRP)Sway|Sway",
-    "PtfmHeave": r"PtfmTDzi?|(?:B1|PRP)Heave|Heave",
-    "PtfmRoll": r"PtfmRDxi?|(?:B1|PRP)Roll|Roll",
-    "PtfmPitch": r"PtfmRDyi?|(?:B1|PRP)Pitch|Pitch",
-    "PtfmYaw": r"PtfmRDzi?|(?:B1|PRP)Yaw|Yaw",
-    "TTDspFA": r"YawBrTDxt|TwrTpTDxt",
-    "TTDspSS": r"YawBrTDyt|TwrTpTDyt",
-    "NcIMUTAxs": r"NacIMUTAxs",
-    "NcIMUTAys": r"NacIMUTAys",
-    "TwrBsFxt": r"TwrBsFxt1|TwrBsShrFA|TwrBsFx",
-    "TwrBsFyt": r"TwrBsFyt1|TwrBsFy",
-    "TwrBsMyt": r"TwrBsMyt1|TwrBsMomFA|TwrBsMy",
-    "TwrBsMxt": r"TwrBsMxt1|TwrBsMx",
-    WAVE: r"WaveElev1?|Wave1Elv|Waves1Elev|Wave[ _]?Elevation|Sea surface elevation",
-    WIND: r"WindVxi|Wind1VelXi|WindHubVelX|HubWindX",
-    WIND_Y: r"WindVyi|Wind1VelYi|WindHubVelY|HubWindY",
-    THRUST: r"RtFldFxh|RtAeroFxhub|RotAeroThrust",
-    "RtAeroMxh": r"RtFldMxh|RtAeroMxhub",
-    "BldPitch1": r"PtchPMzc1|BlPitchC1",
-}
-_FAIRLEAD = (
-    r"T_?#|FairTen#|FairT#|(?:L|Line)_?#_?FairT(?:en|ension)?|Line#(?:_?Fair)?_?T(?:en|ension)?"
-    r"|(?:L|Line)#_?Fairlead_?Tension"
-)
-_ANCHOR = r"T_?a\[?#\]?|AnchTen#|AnchT#|(?:L|Line)_?#_?AnchT(?:en|ension)?"
 
 
 @dataclass(frozen=True)
@@ -111,7 +85,7 @@ def find_channel(
 
     # Columns that the study assigns are not matched automatically.
     taken = {row.name.lower() for row in given}
-    for pattern in filter(None, (re.escape(name), _pattern(name))):
+    for pattern in filter(None, (re.escape(name), definition(name).aliases)):
         for sign, prefix in ((1.0, ""), (-1.0, "[-_]")):
             matches = re.compile(f"{prefix}(?:{pattern})", re.IGNORECASE).fullmatch
             for text in present:
@@ -193,14 +167,6 @@ def unit_error(source: str, problems: Sequence[str]) -> FormatError:
         " Factor in table CHANNELS of the study"
     )
     return FormatError(source, expected="a unit for every compared channel", hint=hint)
-
-
-def _pattern(name: str) -> str:
-    """Names of a channel in other modules and versions, as a regular expression."""
-    line = re.fullmatch(r"T(_a)?\[(\d+)\]", name)
-    if line:
-        return (_ANCHOR if line[1] else _FAIRLEAD).replace("#", line[2])
-    return _ALIASES.get(name, "")
 
 
 def _instance(channel: str, name_in_file: str, name: str) -> str | None:

@@ -14,6 +14,7 @@ from fowtio.alerts import WARNING
 from fowtio.analysis.load_case import LoadCase
 from fowtio.lifetime.fatigue.design_loads import DesignLoads
 from fowtio.lifetime.load_table import LoadTable
+from model.catalogue import Location, definition
 from model.loads.resultants import COMPONENTS, HEEL, NACELLE_ACCELERATION, OFFSET
 from model.mooring.channels import is_tension
 from model.turbine.structure.kinematics import ACCELERATIONS
@@ -23,6 +24,7 @@ SIMULATE, OPENFAST = "fowtio loads --simulate 6", "fowtio openfast"
 MINOR_DAMAGE = 0.1  # share of a damage that load cases with a deficit may have
 
 _NACELLE = {*ACCELERATIONS, NACELLE_ACCELERATION}
+_ABOVE_BASE = (Location.TOWER_SECTION, Location.YAW_BEARING)
 _EDGEWISE = {"RootMxb1", "RootFyb1", "IPDefl1"}
 _MOTIONS = {OFFSET, HEEL, *COMPONENTS[OFFSET], *COMPONENTS[HEEL], "PtfmYaw"}
 
@@ -61,12 +63,12 @@ def _is_line(channel: str) -> bool:
 
 
 def _is_tower(channel: str) -> bool:
-    return channel.startswith(("Twr", "YawBr"))
+    return definition(channel).location in (Location.TOWER_BASE, *_ABOVE_BASE)
 
 
 def _is_tower_top(channel: str) -> bool:
     """Return whether a channel is a load of the tower above its base, or the torsion."""
-    return channel == "TwrBsMzt" or (_is_tower(channel) and not channel.startswith("TwrBs"))
+    return channel == "TwrBsMzt" or definition(channel).location in _ABOVE_BASE
 
 
 DEFICITS = (
@@ -110,7 +112,9 @@ DEFICITS = (
         name="large motions",
         codes=("large_motion",),
         in_extreme=lambda channel: (
-            channel in _MOTIONS or _is_line(channel) or channel.startswith("RelElev")
+            channel in _MOTIONS
+            or _is_line(channel)
+            or definition(channel).location is Location.AIR_GAP
         ),
         in_damage=_is_line,
         size="The motions are beyond the range in which the model was validated.",

@@ -34,7 +34,7 @@ from model.describe import brief_repr
 from model.loads.fatigue import SECONDS_PER_YEAR, TubeSection
 from model.loads.lifetime import Damage
 from model.loads.markov import MarkovMatrix, markov_matrix
-from model.loads.resultants import components
+from model.loads.resultants import components, section_moments
 from model.loads.sn_curves import SNCurve, sn_curve
 from model.reuse import cached_property
 
@@ -154,7 +154,7 @@ class LifetimeLoads:
         units = dict(zip(statistics.names, statistics.units, strict=True))
         sections = section_channels(self.loads.model, statistics.names).values()
         loads = [n for names in sections for n in names if units[n] in LOAD_UNITS]
-        loads += [name for name in statistics.names if name.startswith(("TwrMx@", "TwrMy@"))]
+        loads += section_moments(statistics.names)
         matrices = {
             n: markov_matrix(statistics, n, self.seconds) for n in loads if not components(n)
         }

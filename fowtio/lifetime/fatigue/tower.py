@@ -15,10 +15,10 @@ from fowtio.lifetime.fatigue.settings import FatigueSettings
 from fowtio.lifetime.load_cases import for_extremes
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.sections import tower_resultants
+from model.catalogue import STEEL_EXPONENT
 from model.conventions import even_angles
 from model.loads.fatigue import (
     RAINFLOW,
-    STEEL_EXPONENT,
     TubeSection,
     bending_directions,
     damage_equivalent_load,

@@ -20,6 +20,7 @@ import numpy as np
 from fowtio.lifetime.gains import EDGES, HEADINGS, ORDERS
 from fowtio.lifetime.interpolation.population import Population
 from fowtio.lifetime.streaming import Row
+from model.catalogue import Location, definition, located_at
 from model.conventions import unit_vector
 from model.environment.metocean.kriging import fit_kriging
 from model.environment.sea import jonswap_spectra
@@ -231,7 +232,8 @@ def _channel_groups(names: list[str]) -> Iterator[tuple[np.ndarray, bool]]:
 
     The tensions at both ends of a line, T[k] and T_a[k], form a group. So do all other channels.
     """
-    labels = [name.partition("[")[2] if name.startswith(("T[", "T_a[")) else "" for name in names]
+    tensions = located_at(names, Location.FAIRLEAD, Location.ANCHOR)
+    labels = [definition(name).place if name in tensions else "" for name in names]
     for label in dict.fromkeys(labels):
         yield np.flatnonzero(np.array(labels) == label), label != ""
 

@@ -9,6 +9,7 @@ import numpy as np
 
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.lifetime.load_cases import signed_angle
+from model.catalogue import Location, definition, located_at
 from model.conventions import attitude
 from model.describe import brief_repr
 from model.dynamics.force import ConstantMatrices
@@ -155,7 +156,7 @@ def _end_tensions(result: LoadCaseResult) -> tuple[Statistics, Statistics]:
     assert point.mean.mooring is not None
     all_channels = result.all_statistics
     # The channel T[k] is the tension of line k at end B, and T_a[k] that at end A.
-    at_b = all_channels.select([name for name in all_channels.names if name.startswith("T[")])
+    at_b = all_channels.select(located_at(all_channels.names, Location.FAIRLEAD))
 
     if result.model.options.extras.anchor_tensions:
         at_a = all_channels
@@ -163,7 +164,7 @@ def _end_tensions(result: LoadCaseResult) -> tuple[Statistics, Statistics]:
         outputs = anchor_tensions(point.system, point.mean.mooring, point.outputs)
         settings = result.settings
         at_a = statistics(outputs, result.response, settings.duration, rainflow=settings.rainflow)
-    return at_a.select([name.replace("T[", "T_a[") for name in at_b.names]), at_b
+    return at_a.select([f"T_a[{definition(name).place}]" for name in at_b.names]), at_b
 
 
 def _at_both_ends(ends: Sequence[Statistics], name: str) -> np.ndarray:

@@ -45,6 +45,7 @@ from fowtio.validation.inference.from_inputs import with_inputs
 from fowtio.validation.inference.from_turbsim import with_turbsim
 from fowtio.validation.inference.names import case_names, common_start
 from fowtio.validation.results import NotCompared
+from model.catalogue import definition
 from model.timeseries.recognition import turbulence_class
 
 _ASSUMPTIONS = {
@@ -303,7 +304,7 @@ def _case(records: Sequence[RecordConditions]) -> InferredCase:
     parked = records[0].parked
     # `released` is the displaced channel of a free decay, such as PtfmHeave.
     if records[0].released:
-        name = f"decay {records[0].released.removeprefix('Ptfm')}"
+        name = f"decay {definition(records[0].released).label}"
     elif wind.speed:
         state = "operating" if parked is None else "idling" if parked.idling else "parked"
         name = f"{state} {wind.speed:.0f}" if wind.std else f"{state} {wind.speed:.3g} steady"

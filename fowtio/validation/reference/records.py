@@ -34,26 +34,22 @@ from fowtio.formats.series.record import (
     read_record,
 )
 from fowtio.study.references import Reference
+from model.catalogue import si_units
 from model.environment.sea import SeaState
 from model.loads.channels import MOTION_CHANNELS, ROTOR_CHANNELS
+from model.mooring.system import tension_names
 from model.timeseries.measurement import Propagation, median_frequency
-from model.turbine.structure.channels import STRUCTURE_CHANNELS, turbine_unit
+from model.turbine.structure.channels import STRUCTURE_CHANNELS
 from model.turbine.structure.kinematics import BLADE_CHANNELS
 
-ROTOR = {
-    "RotSpeed": "rad/s",
-    "BldPitch1": "rad",
-    "RtAeroMxh": "N m",
-    "GenTq": "N m",
-    "Azimuth": "rad",
-}
-_INPUTS = {WAVE: "m", WIND: "m/s", WIND_Y: "m/s", THRUST: "N"}
+ROTOR = si_units("RotSpeed", "BldPitch1", "RtAeroMxh", "GenTq", "Azimuth")
+_INPUTS = si_units(WAVE, WIND, WIND_Y, THRUST)
 TRANSIENT = 600.0  # s after the start of a run, but at most a quarter of it
 MOST_LINES = 24
 STANDARD_CHANNELS = {  # with their SI units; these are read where no model names its channels
     **dict(MOTION_CHANNELS.values()),
-    **{name: turbine_unit(name) for name in STRUCTURE_CHANNELS},
-    **{f"{end}[{line}]": "N" for end in ("T", "T_a") for line in range(1, MOST_LINES + 1)},
+    **si_units(*STRUCTURE_CHANNELS),
+    **si_units(*tension_names(MOST_LINES)),
 }
 LIMIT = "limit"  # severity of a finding
 AT_REST = 1e-3  # of the largest standard deviation of the same unit

@@ -20,6 +20,7 @@ from model.environment.airy import wavenumber
 from model.interpolation import interpolate
 from model.loads.channels import ROTOR_CHANNELS
 from model.loads.statistics import Statistics
+from model.mooring.channels import is_tension
 from model.timeseries.errors import deviation_interval
 from model.timeseries.estimation import Estimate, estimate
 
@@ -133,7 +134,7 @@ class _Channel(NamedTuple):
         correction must make both this ratio and the mean agree.
         """
         # The inertia of a line can reverse its dynamic tension, but never the tension itself.
-        if ratio < 0 and self.name.startswith(("T[", "T_a[")) and recorded_mean > -self.std:
+        if ratio < 0 and is_tension([self.name])[0] and recorded_mean > -self.std:
             return ""
         # Try the factor of each usual mistake with this unit; the factor 1 tests the sign alone.
         for size, unit_mistake in {1.0: "", **UNIT_MISTAKES.get(self.unit, {})}.items():

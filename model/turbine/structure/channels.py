@@ -11,6 +11,7 @@ from dataclasses import dataclass, replace
 import numpy as np
 from numpy.typing import NDArray
 
+from model.catalogue import definition
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.dofs import reindex
 from model.turbine.structure.kinematics import (
@@ -42,7 +43,6 @@ OTHER_BLADES = _of_other_blades(BLADE_CHANNELS)
 _BASE = ("TwrBsFxt", "TwrBsFyt", "TwrBsFzt", "TwrBsMyt", "TwrBsMxt", "TwrBsMzt")
 YAW_BEARING_FORCES = ("YawBrFxp", "YawBrFyp", "YawBrFzp")
 _YAW_BEARING = ("YawBrMxp", "YawBrMyp", "YawBrMzp")
-_UNITS = {"RotSpeed": "rad/s", "GenPwr": "W", **dict.fromkeys(ACCELERATIONS, "m/s^2")}
 STRUCTURE_CHANNELS = (*ACCELERATIONS, *_BASE, *_YAW_BEARING, *ROOT_CHANNELS)
 """The accelerations of the nacelle, and the loads at tower base, yaw bearing and blade root."""
 
@@ -50,13 +50,6 @@ STRUCTURE_CHANNELS = (*ACCELERATIONS, *_BASE, *_YAW_BEARING, *ROOT_CHANNELS)
 def turning_channels(cyclic: Sequence[str]) -> tuple[str, ...]:
     """Return the blade channels to which pairs of `CYCLIC_ROWS` belong."""
     return tuple(name.removesuffix(" cosine") for name in cyclic[::2])
-
-
-def turbine_unit(channel: str) -> str:
-    """Return the SI unit of a channel of the turbine."""
-    if "Defl" in channel:
-        return "m"
-    return _UNITS.get(channel, "N m" if "M" in channel else "N")
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -82,7 +75,7 @@ class TurbineChannels:
     @property
     def units(self) -> tuple[str, ...]:
         """SI units."""
-        return tuple(map(turbine_unit, self.names))
+        return tuple(definition(name).unit for name in self.names)
 
 
 def turbine_channels(

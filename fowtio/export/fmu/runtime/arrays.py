@@ -23,6 +23,7 @@ from fowtio.export.fmu.tables import (
     SeaTable,
     ValidRange,
 )
+from model.catalogue import Location, located_at
 from model.state_space.equations import WINDS
 from model.state_space.exciting_drag import EXCITING_DRAG
 from model.state_space.hull_drag import HullDrag
@@ -242,7 +243,7 @@ def _mooring(d: Description, table: MooringTable) -> dict:
     """
     return {
         "table": table.coefficients,
-        "lines": sum(name.startswith("T[") for name in table.outputs),
+        "lines": len(located_at(table.outputs, Location.FAIRLEAD)),
         "column": indices(d.columns, WAVE_FORCES),
         "row": indices(d.rows, table.outputs),
         "linear_row": indices(d.rows, table.linear_names),

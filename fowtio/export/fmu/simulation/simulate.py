@@ -20,13 +20,14 @@ from fowtio.formats.timeseries import TimeSeries
 from fowtio.formats.units import channel_unit
 from fowtio.progress import log
 from model import fourier
+from model.catalogue import si_units
 from model.describe import brief_repr
 from model.loads.channels import MOTION_CHANNELS
 from model.timeseries.recognition import is_smooth
 from model.turbine.aero.performance import RotorPerformance, wind_from_load
 
 # torque, speed and pitch tell the wind over the rotor
-ROTOR = {"RtAeroMxh": "N m", "RotSpeed": "rad/s", "BldPitch1": "rad"}
+ROTOR = si_units("RtAeroMxh", "RotSpeed", "BldPitch1")
 GRADIENTS = "Wind.GradientIntensity"  # records of OpenFAST do not tell the gradients themselves
 TURBULENCE = "Wind.TurbulenceIntensity"
 COMMANDS = {"Generator.TorqueCommand", "Generator.PowerCommand"}

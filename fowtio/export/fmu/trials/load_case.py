@@ -39,6 +39,7 @@ from fowtio.export.fmu.trials.bench import (
     listed,
 )
 from fowtio.report.quantities import compared_channels
+from model.catalogue import Location, definition
 from model.environment.sea import SeaState
 from model.loads.periodic import refine_peaks
 from model.loads.statistics import Statistics
@@ -53,8 +54,6 @@ _STEP = 0.1  # s
 _LONGEST_TRANSIENT = 4 * REPEAT_PERIOD
 _OVERLAP = 300.0  # s by which a record exceeds its period, to show whether it repeats
 _SETTLED = 0.2  # of σ; a transient of this size raises σ by 2 %
-# These can rest at a limit for much of the time, so that one hour misses most of their variance.
-_INTERMITTENT = ("BldPitch1", "GenTq", "GenPwr", "T_a[")
 
 
 def load_case_trial(bench: Bench) -> Iterator[Finding]:
@@ -178,12 +177,18 @@ def _is_resolved(suspect: ChannelError, others: Sequence[ChannelError]) -> bool:
     )
 
 
+def _is_intermittent(channel: str) -> bool:
+    """Return whether a channel can rest at a limit so long that an hour misses its variance."""
+    is_anchor = definition(channel).location is Location.ANCHOR
+    return is_anchor or channel in ("BldPitch1", "GenTq", "GenPwr")
+
+
 def _is_missed(error: ChannelError) -> bool:
     return not error.excess <= 1
 
 
 def _is_gross(error: ChannelError) -> bool:
-    if error.statistic != "σ" or error.channel.startswith(_INTERMITTENT):
+    if error.statistic != "σ" or _is_intermittent(error.channel):
         return False
     # The scatter between hours grows with the error, so only the lower bound allows for it.
     too_low = 1 + error.error + STANDARD_ERRORS * error.standard_error < 1 / GROSS
@@ -276,7 +281,7 @@ class LoadCaseRecords:
         # For a single mode this is 1 / (ζ ω), the time in which its response builds up.
         build_up = 2 * np.pi * of_square / variance**2
         self.resonant = list(compress(names, build_up > 2 * self._transient))
-        self.intermittent = [n for n in names if n.startswith(_INTERMITTENT) and not bench.thorough]
+        self.intermittent = [n for n in names if _is_intermittent(n) and not bench.thorough]
         self._names = [name for name in names if name not in self.resonant + self.intermittent]
 
     def errors(self, hours: int, *, linear_moorings: bool = False) -> tuple[ChannelError, ...]:
