@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field, fields, replace
-from typing import TYPE_CHECKING, Any, Protocol
+from pathlib import Path
+from typing import Any, Protocol
 
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
@@ -12,6 +13,7 @@ from numpy.typing import ArrayLike, NDArray
 from fowtio.alerts import require_plausible, with_count
 from fowtio.analysis import validity
 from fowtio.analysis.load_case import Operation
+from fowtio.analysis.provenance import StudyProvenance
 from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.errors import ModelError
 from model.conventions import PLATFORM_DOFS, freeze
@@ -54,9 +56,6 @@ from model.turbine.structure.turbine import (
     platform_matrices,
 )
 from model.values import changed, differences, element, leaves
-
-if TYPE_CHECKING:  # the analysis only passes the source on
-    from fowtio.study.building.source import Source
 
 NAME_ELASTODYN = "name ElastoDyn's input file (EDFile) or a Deck in the study"
 WIND_SPECTRA = ("kaimal", "von_karman", "api")
@@ -106,6 +105,30 @@ class ModelOptions:
         ):
             if (value := getattr(self, name)) not in choices:
                 raise ModelError(f"{name} is {value!r}, expected one of {', '.join(choices)}")
+
+
+class Provenance(StudyProvenance, Protocol):
+    """What the analysis knows of the files of a model. The readers' `Source` has all of it."""
+
+    @property
+    def original(self) -> Model:
+        """The model as it was read."""
+
+    @property
+    def obstacles(self) -> str:
+        """Why the files give no operating turbine; empty if they do."""
+
+    @property
+    def mooring_path(self) -> Path | None:
+        """The file of the moorings."""
+
+    @property
+    def tower_base_tube(self) -> NDArray | None:
+        """Diameter and wall at the tower base [m], if the study gives them."""
+
+    @property
+    def has_subdyn(self) -> bool:
+        """Whether the deck has a hull in SubDyn."""
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -190,7 +213,7 @@ class Model:
         Additional forces written by the user.
     designed_hull : Hull or None
         If given, its ballast makes up for another `tower_tube`, so that draft and trim remain.
-    source : Source or None
+    source : Provenance or None
         None for a model that was written in Python.
 
     Raises
@@ -240,7 +263,7 @@ class Model:
     options: ModelOptions = field(default_factory=ModelOptions)
     forces: tuple[Force, ...] = ()
     designed_hull: Hull | None = None
-    source: Source | None = None
+    source: Provenance | None = None
 
     def __repr__(self) -> str:
         title = f" {self.source.study.title!r}" if self.source else ""
@@ -366,7 +389,7 @@ class Model:
     @property
     def tower_tube(self) -> TowerTube:
         """The tube with the mass and stiffness of the tower, and with the study's TowerBsTube."""
-        base = self.source.study.parts.tower_tube if self.source else None
+        base = self.source.tower_base_tube if self.source else None
         if self.tower.material or base is None or self.source is None:
             return tube_of(self.tower)
         return tube_of(self.tower, material_of(self.source.original.tower, *base))
@@ -526,8 +549,7 @@ class Model:
     @property
     def tower_in_subdyn(self) -> bool:
         """Whether `tower` is only the top of the tower, and TwrBsMyt is not at its real base."""
-        deck = self.source.deck if self.source else None
-        return bool(deck and deck.hull and self.tower.is_upper_part)
+        return bool(self.source and self.source.has_subdyn and self.tower.is_upper_part)
 
     @property
     def base_moment_channels(self) -> tuple[str, ...]:

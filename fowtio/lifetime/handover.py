@@ -19,6 +19,7 @@ from fowtio.lifetime.streaming import Work
 from fowtio.progress import prefixed
 from fowtio.report.document import Bullets, Document, Verbatim
 from fowtio.report.quantities import ROTOR_LOADS
+from fowtio.study.building.source import source_of
 from fowtio.study.load_cases import LOAD_CASES, load_case_row
 from fowtio.study.references import REFERENCE_TABLES
 from fowtio.study.schemas.writing import EditedFile, text_by_schema
@@ -132,7 +133,8 @@ def hand_over(lifetime: FatigueStudy, work: Work | None = None) -> Handover | No
 
 
 def _obstacles(loads: LoadTable) -> Iterator[str]:
-    deck = loads.model.source and loads.model.source.deck
+    source = source_of(loads.model)
+    deck = source and source.deck
     if deck and deck.blades is None and any(case.wind_speed for case in loads.cases):
         yield "OpenFAST 5 needs the files of AeroDyn 15 for wind, and the deck lacks them."
     if doubt := loads.doubt():

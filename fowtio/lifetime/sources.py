@@ -13,6 +13,7 @@ from fowtio.formats.metocean.record import METOCEAN
 from fowtio.formats.text import read_bytes
 from fowtio.lifetime.design_cases import BinWidths, selected, site_load_cases
 from fowtio.lifetime.hindcast.record import Hindcast, read_hindcast
+from fowtio.study.building.source import source_of
 from fowtio.study.load_case_table import (
     Conditions,
     LoadCases,
@@ -119,8 +120,9 @@ def chosen_cases(
         return LoadCases(
             site_load_cases(site, return_period, model=model, design_cases=design_cases, bins=bins)
         )
+    source = source_of(model)
     if given is None:
-        given = LoadCases(model.source.study.cases if model.source else ())
+        given = LoadCases(source.study.cases if source else ())
     chosen = LoadCases(selected(given, design_cases) if design_cases else given)
     chosen.alerts = given.alerts
     return chosen

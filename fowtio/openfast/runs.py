@@ -43,7 +43,7 @@ from fowtio.openfast.version5 import is_version_5, write_version_5
 from fowtio.parallel import claim_folder, workers
 from fowtio.progress import log
 from fowtio.study.building.model import build
-from fowtio.study.building.source import Source
+from fowtio.study.building.source import Source, source_of
 from fowtio.study.references import Reference
 from fowtio.study.schemas.writing import text_by_schema
 from fowtio.study.study_file import STUDY_FILE, Study
@@ -117,7 +117,7 @@ def write_runs(study: Study, folder: Path, plan: Plan) -> tuple[Study, tuple[Run
     """
     require_whole_deck(study)
     model = build(study)
-    source = model.source
+    source = source_of(model)
     assert source is not None
     assert source.deck is not None
     cases = [named_case(source.load_cases, name) for name in plan.cases] or source.load_cases

@@ -9,13 +9,15 @@ from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.model import Model
 from fowtio.formats.deck.deck import Deck, read_deck
 from fowtio.formats.series.record import series_files
+from fowtio.study.building.source import source_of
 
 
 def input_files(model: Model) -> list[Path]:
     """Return the absolute paths of the files that a model was read from, the study file first."""
-    if model.source is None:
+    source = source_of(model)
+    if source is None:
         return []
-    study, deck = model.source.study, model.source.deck
+    study, deck = source.study, source.deck
     files = [study.path, *(deck.files if deck else ()), *_coefficients(deck, study.hydro)]
     for entry in study.linearisations:
         files += entry.files
@@ -25,7 +27,7 @@ def input_files(model: Model) -> list[Path]:
     files += [entry.path for entry in (study.turbine, study.rotor) if entry and entry.path]
     files += filter(None, (study.drift_file, study.parts.mooring, study.parts.elastodyn))
     files += filter(None, (study.parts.aerodyn, study.parts.controller))
-    files += model.source.files
+    files += source.files
     for reference in study.references:
         files += [part for file in reference.files for part in series_files(file)]
         files += reference.wind_fields
@@ -40,7 +42,7 @@ def repeat_command(
 
     It is empty if the model, the settings or the load cases were given in Python.
     """
-    source = operating_points.model.source
+    source = source_of(operating_points.model)
     if (
         source is None
         or operating_points.model.changes
@@ -58,10 +60,11 @@ def repeat_command(
 
 def origin(model: Model) -> dict[str, str]:
     """Return the title of a model, and the names of its study and deck."""
-    if model.source is None:
+    source = source_of(model)
+    if source is None:
         title = "Model built in Python"
         return {"title": title, "study": "none", "deck": "none", "deck_title": ""}
-    study, deck = model.source.study, model.source.deck
+    study, deck = source.study, source.deck
     title = study.title or study.path.stem
     return {
         "title": f"{title} (changed in Python)" if model.changes else title,

@@ -23,6 +23,7 @@ from fowtio.report.quantities import (
     tension_channels,
 )
 from fowtio.report.table import ROW, Column, Table, columns, damping_cell, table_of, transposed
+from fowtio.study.building.source import source_of
 from fowtio.study.study_file import SETTINGS
 from model.conventions import PLATFORM_DOFS, dof_unit
 from model.dynamics.force import ConstantMatrices
@@ -301,7 +302,7 @@ def published_periods(operating_points: OperatingPoints) -> Table | None:
     The result is None if no published period matches a mode.
     """
     point = operating_points.points[0]
-    source = operating_points.model.source
+    source = source_of(operating_points.model)
     frequencies = np.column_stack([point.modes.frequency, point.modes.frequency_infinite])
     periods = dict(zip(point.modes.names, (2 * np.pi / frequencies).tolist(), strict=True))
     rows = []

@@ -26,6 +26,7 @@ from fowtio.formats.series.spectra import is_frequency_table
 from fowtio.formats.timeseries import TimeSeries
 from fowtio.progress import Progress, entry_point, log
 from fowtio.results.checks import loads_alerts
+from fowtio.study.building.source import source_of
 from fowtio.study.references import Reference
 from fowtio.validation.criteria import mean_error
 from fowtio.validation.evaluation import (
@@ -321,7 +322,7 @@ def _compare_spectra(
     Otherwise, the model is simulated in time.
     """
     point = prediction.point
-    source = prediction.model.source
+    source = source_of(prediction.model)
     deck = source.deck if source else None
     fields = reference.wind_fields or (
         _field_of_deck(deck, records, point.operation.wind_heading) if deck else ()

@@ -33,6 +33,7 @@ from fowtio.results.checks import operating_point_alerts
 from fowtio.results.inputs import input_files, repeat_command
 from fowtio.results.report.check_and_modes import model_contents
 from fowtio.results.tables import assumptions, conditions_label
+from fowtio.study.building.source import source_of
 from fowtio.study.references import CALIBRATION, VALIDATION
 from fowtio.study.study_file import Study
 from fowtio.validation import overlays, tables
@@ -95,7 +96,7 @@ _SIGNATURES = Table(
 
 def validation_document(study: StudyValidation, *, strict: bool = False) -> Document:
     """Return the report of a validation. With `strict`, an inconclusive one gives exit status 3."""
-    source = study.operating_points.model.source
+    source = source_of(study.operating_points.model)
     inputs = _inputs(study)
     assert source is not None  # references belong to a study file
     # Cases to which coefficients were fitted get a verdict of their own.

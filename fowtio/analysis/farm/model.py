@@ -5,19 +5,16 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from math import remainder, tau
-from typing import TYPE_CHECKING
 
 import numpy as np
 
 from fowtio.analysis.load_case import LoadCase, Operation
 from fowtio.analysis.model import Model
+from fowtio.analysis.provenance import StudyProvenance
 from fowtio.errors import ModelError
 from model.describe import brief_repr
 from model.environment.current import Current
 from model.mooring.network import MooringSystem
-
-if TYPE_CHECKING:  # the analysis only passes the source on
-    from fowtio.study.building.source import FarmSource
 
 _CURRENT_HEADINGS = ("sub_surface_heading", "near_surface_heading", "depth_independent_heading")
 
@@ -88,7 +85,7 @@ class Farm:
 
     floaters: tuple[Floater, ...]
     mooring: MooringSystem | None = None
-    source: FarmSource | None = None
+    source: StudyProvenance | None = None
 
     __repr__ = brief_repr
 

@@ -56,6 +56,7 @@ from fowtio.progress import Progress, entry_point, log
 from fowtio.report.html import alerts_html
 from fowtio.results.checks import site_alerts
 from fowtio.study.building.model import build
+from fowtio.study.building.source import source_of
 from fowtio.study.load_case_table import LoadCases
 from fowtio.study.site import Site
 from fowtio.study.study_file import Study
@@ -78,9 +79,10 @@ class FatigueStudy(LifetimeLoads):
     @property
     def source(self) -> Study:
         """The study of the model; raises ModelError for a model without one."""
-        if self.loads.model.source is None:
+        source = source_of(self.loads.model)
+        if source is None:
             raise ModelError("the model was not built from a study")
-        return self.loads.model.source.study
+        return source.study
 
     @cached_property
     def alerts(self) -> tuple[Alert, ...]:
@@ -167,8 +169,9 @@ def fatigue_study(
         build(study) if isinstance(study, Study) else study
     )
     settings = with_section(settings, model)
-    if model.source:
-        limits = model.source.study.limits.given_limits | settings.given_limits
+    source = source_of(model)
+    if source:
+        limits = source.study.limits.given_limits | settings.given_limits
         settings = replace(settings, **limits)
     model = with_design_channels(model, settings)
     if cases is None and site is None:
@@ -244,7 +247,8 @@ def fatigue_study(
 
 def with_section(settings: FatigueSettings, model: Model) -> FatigueSettings:
     """Return the settings with the tower base of the model or its study, unless they give one."""
-    tube = model.source.study.parts.tower_tube if model.source else None
+    source = source_of(model)
+    tube = source.study.parts.tower_tube if source else None
     if settings.section is None and model.tower.material:  # it was made from diameter and wall
         return replace(settings, section=equal_tube(model.tower))
     if settings.section is None and tube is not None:
@@ -280,9 +284,9 @@ def _inputs(given: Model | OperatingPoints) -> tuple[Model, Sequence[LoadCase], 
     """Return a model with its default load cases and settings."""
     if isinstance(given, OperatingPoints):
         return given.model, given.cases, given.settings
-    if given.source is None:
+    if (source := source_of(given)) is None:
         return given, (), Settings()
-    return given, given.source.study.cases, given.source.study.settings
+    return given, source.study.cases, source.study.settings
 
 
 def _analyse(
@@ -295,15 +299,16 @@ def _analyse(
     """
     model, settings = sampler.model, sampler.settings
     alerts = cases.alerts if isinstance(cases, LoadCases) else ()
+    source = source_of(model)
     if site is not None:
-        gives_duration = model.source is not None and model.source.study.gives_duration
+        gives_duration = source is not None and source.study.gives_duration
         settings, duration_alerts = site_settings(settings, site, gives_duration=gives_duration)
         alerts += duration_alerts
         if cases is None:
             cases = site_load_cases(site, return_period, model=model)
     # A load case counts for fatigue if it has hours, and for extremes if it has a safety factor.
     if not cases or not any(case.hours or case.safety for case in cases):
-        where = f"{model.source.study.path}: " if model.source else ""
+        where = f"{source.study.path}: " if source else ""
         raise ModelError(f"{where}no load cases; name a site or a table of load cases")
 
     # The bins of a site are never interpolated, because its long-term extremes need them all.

@@ -33,6 +33,7 @@ from fowtio.openfast.report import deck_changes
 from fowtio.parallel import workers
 from fowtio.progress import Progress, entry_point
 from fowtio.study.building.model import build
+from fowtio.study.building.source import source_of
 from fowtio.study.load_cases import load_case_row
 from fowtio.study.schemas.writing import text_by_schema
 from fowtio.study.study_file import STUDY_FILE, Study, load
@@ -165,9 +166,10 @@ def linearise(
     study.require_deck("a linearisation with OpenFAST")
     tool = runs.find_program(program)
     model = replace(build(study), current=None)
-    assert model.source is not None
+    source = source_of(model)
+    assert source is not None
 
-    case_speeds = {0.0, *(c.wind_speed for c in model.source.load_cases if c.parked is None)}
+    case_speeds = {0.0, *(c.wind_speed for c in source.load_cases if c.parked is None)}
     speeds = [float(speed) for speed in wind_speeds] or sorted(case_speeds)
     values = {name: str(value) for name, value in (overrides or {}).items()}
     template = _Request(
@@ -178,7 +180,7 @@ def linearise(
         fixed_speed=fixed_speed,
         overrides=values,
     )
-    deck = model.source.deck
+    deck = source.deck
     assert deck is not None
     if problems := list(_argument_problems(deck, template, speeds, rotor_speeds, blade_pitches)):
         raise ModelError("\n".join(problems))
@@ -191,8 +193,7 @@ def linearise(
     if system == "clamped" or read_input(linearisations.points[0].deck).integer("CompElast") != 1:
         return linearisations
     return replace(
-        linearisations,
-        study=_write_study(deck, model.source.load_cases, linearisations.points, folder),
+        linearisations, study=_write_study(deck, source.load_cases, linearisations.points, folder)
     )
 
 

@@ -31,6 +31,7 @@ from fowtio.results.checks import (
 from fowtio.results.checks.inputs import input_alerts
 from fowtio.results.checks.registry import run_checks
 from fowtio.results.checks.results import require_stable
+from fowtio.study.building.source import source_of
 from fowtio.study.site import Site
 from model.dynamics.settings import Settings
 from model.reuse import shared_results
@@ -92,8 +93,9 @@ def table_alerts(model: Model, cases: Sequence[LoadCase]) -> list[Alert]:
 def _alerts_of_model_alone(model: Model) -> tuple[Alert, ...]:
     """Run the checks that need no load case. A model cannot change, so once is enough."""
     alerts = run_checks("input", (model,), ())
-    if model.source and model.source.deck:
-        alerts += run_checks("hydrodyn", (model, model.source.deck.hydrodyn), ())
+    source = source_of(model)
+    if source and source.deck:
+        alerts += run_checks("hydrodyn", (model, source.deck.hydrodyn), ())
     return tuple(alerts)
 
 
@@ -173,9 +175,10 @@ def _merged(alerts: Iterable[Alert]) -> list[Alert]:
 
 def _notes(model: Model, points: Sequence[OperatingPoint]) -> list[Alert]:
     """Return the assumptions that were made in reading and assembly."""
-    from_reading = model.source.notes if model.source else ()
+    source = source_of(model)
+    from_reading = source.notes if source else ()
     texts = [*from_reading, *(text for point in points for text in point.notes)]
-    texts += [f"second-order wave forces of {source}" for source in second_order_sources(model)]
+    texts += [f"second-order wave forces of {text}" for text in second_order_sources(model)]
     notes = _merged_by_text(
         [n if isinstance(n, Alert) else note("assumption", n) for n in dict.fromkeys(texts)]
     )
@@ -183,8 +186,8 @@ def _notes(model: Model, points: Sequence[OperatingPoint]) -> list[Alert]:
         forces = f"forces ({', '.join(force.name for force in model.forces)})"
         names = ", ".join(forces if name == "forces" else name for name in changes)
         notes.insert(0, note("changed_model", f"The model differs from its files in {names}"))
-    if model.source and model.source.deck:
-        deck = model.source.deck
+    if source and source.deck:
+        deck = source.deck
         notes += [note("deck", str(text)) for text in deck.notes]
     return notes
 

@@ -19,6 +19,7 @@ from fowtio.analysis.turbine.selection import is_aeroelastic, turbine_table
 from fowtio.analysis.wind import shear_exponent
 from fowtio.results.checks.hull import basin_scale
 from fowtio.results.checks.registry import Finding, check
+from fowtio.study.building.source import source_of
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.excitation import wave_headings
 from model.dynamics.settings import Settings
@@ -309,7 +310,7 @@ def _headings_of_openfast(model: Model, case: LoadCase) -> Iterator[Finding]:
 
     The deck's own load case is expected to give the results of OpenFAST.
     """
-    hydro, source = model.hydro, model.source
+    hydro, source = model.hydro, source_of(model)
     # A study without a table of load cases has just the load case of its deck.
     if source is None or source.study.cases or hydro.heading is None or len(hydro.heading) < 2:
         return

@@ -12,6 +12,7 @@ from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.report.quantities import dof_label
 from fowtio.results.checks.hull import basin_scale, draft
 from fowtio.results.checks.registry import Finding, check
+from fowtio.study.building.source import source_of
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.equilibrium import static_terms
 from model.dynamics.modes import leading_dof
@@ -167,10 +168,11 @@ def _published(model: Model, point: OperatingPoint) -> Iterator[Finding]:
 
     The reference studies are within 8 % of what is published, which holds without wind.
     """
-    if model.source is None or point.wind_speed > 0:
+    source = source_of(model)
+    if source is None or point.wind_speed > 0:
         return
     modes = point.modes
-    for name, period in model.source.study.published:
+    for name, period in source.study.published:
         if name not in modes.names:
             yield INFO, f"The published natural period in {name} matches no mode of the model."
             continue

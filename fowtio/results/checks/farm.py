@@ -13,6 +13,7 @@ from fowtio.results.checks import loads_alerts, model_alerts, note
 from fowtio.results.checks.inputs import entry_alerts
 from fowtio.results.checks.registry import run_checks
 from fowtio.results.checks.results import slack_lines
+from fowtio.study.building.source import source_of_farm
 from model.dynamics.settings import Settings
 
 _OF_MOORINGS = ("anchors", "mooring_depth", "constants", "fairleads", "line_properties")
@@ -75,7 +76,8 @@ def _named(alerts_by_floater: Mapping[str, Iterable[Alert]]) -> Iterator[Alert]:
 
 def _mooring_input_alerts(farm: Farm) -> Iterator[Alert]:
     """Yield the notes from reading a farm, and the alerts on the input of its shared moorings."""
-    for text in farm.source.notes if farm.source else ():
+    source = source_of_farm(farm)
+    for text in source.notes if source else ():
         yield text if isinstance(text, Alert) else note("assumption", text)
     if farm.mooring is None:
         return
@@ -90,7 +92,7 @@ def _mooring_input_alerts(farm: Farm) -> Iterator[Alert]:
     parts = ["always", "mooring"]
     if farm.mooring.dynamics:
         parts.append("line dynamics")
-    yield from entry_alerts(farm.source.inputs if farm.source else (), dict.fromkeys(parts, ()))
+    yield from entry_alerts(source.inputs if source else (), dict.fromkeys(parts, ()))
 
 
 def _mooring_state_alerts(farm: Farm, point: FarmPoint, cases: Sequence[str]) -> Iterator[Alert]:

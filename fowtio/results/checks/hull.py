@@ -13,6 +13,7 @@ from fowtio.analysis.validity import waterplane_area
 from fowtio.formats.deck.hydrodyn import HydroDyn
 from fowtio.formats.deck.morison import reversed_tapers
 from fowtio.results.checks.registry import Finding, check
+from fowtio.study.building.source import source_of
 from model.conventions import PLATFORM_DOFS
 from model.hydro.checks import asymmetry, haskind_ratio, minimum_eigenvalue, surge_force_ratio
 from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
@@ -257,7 +258,7 @@ def _another_hull(model: Model) -> Iterator[Finding]:
 
     The members are taken to describe the whole hull if any of them pierces the water.
     """
-    source, hydro = model.source, model.hydro
+    source, hydro = source_of(model), model.hydro
     if source is None or not any(member.pierces for member in source.members.segments):
         return
     # The table DRAG MEMBERS may hold just the parts of the hull whose drag matters.
@@ -323,8 +324,9 @@ def cube_side(hydro: HydroCoefficients) -> float:
 def member_draft(model: Model) -> float:
     """Return the draft [m] of the drag elements and their members; zero without members."""
     heights = [model.drag.position[:, 2]]
-    if model.source:
-        heights += [np.array([member.bottom for member in model.source.members.segments])]
+    source = source_of(model)
+    if source:
+        heights += [np.array([member.bottom for member in source.members.segments])]
     return -float(np.concatenate(heights).min(initial=0))
 
 

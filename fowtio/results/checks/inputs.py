@@ -12,7 +12,7 @@ from fowtio.analysis.turbine.held import HeldTurbine
 from fowtio.analysis.turbine.selection import is_aeroelastic, turbine_model, turbine_table
 from fowtio.formats.deck.coverage.entries import UNKNOWN, UNREAD, Entry
 from fowtio.formats.deck.coverage.rules import NO_EFFECT, NOT_MODELLED, PARTS, ROTOR_MODES, USED
-from fowtio.study.building.source import Source
+from fowtio.study.building.source import Source, source_of
 from model.turbine.structure.blade import BLADE_MODES
 
 _WARNINGS = {  # by state: code, start of the message, remedy
@@ -27,10 +27,11 @@ def applied_coverage(model: Model, cases: Sequence[LoadCase]) -> list[Entry]:
 
     An input has no effect if no load case uses its part of the model, such as the moorings.
     """
-    if model.source is None:
+    source = source_of(model)
+    if source is None:
         return []
-    used_parts = {part for case in cases for part in _parts(model, model.source, case)}
-    inputs = model.source.inputs
+    used_parts = {part for case in cases for part in _parts(model, source, case)}
+    inputs = source.inputs
     # An input can be listed under several parts. If one is used, its unused entries are dropped.
     applied = {(entry.path, entry.line, entry.name) for entry in inputs if entry.part in used_parts}
     entries = []
@@ -50,9 +51,10 @@ def input_alerts(model: Model, cases: Sequence[LoadCase]) -> Iterator[Alert]:
 
     An ignored input is reported only if a load case uses its part of the model, such as the waves.
     """
-    if model.source is None:
+    source = source_of(model)
+    if source is None:
         return
-    parts_by_case = [(case.name, _parts(model, model.source, case)) for case in cases]
+    parts_by_case = [(case.name, _parts(model, source, case)) for case in cases]
     cases_by_part = {
         part: tuple(name for name, used in parts_by_case if part in used) for part in PARTS
     }
@@ -62,8 +64,8 @@ def input_alerts(model: Model, cases: Sequence[LoadCase]) -> Iterator[Alert]:
         for part, case_names in cases_by_part.items()
         if case_names
     }
-    yield from entry_alerts(model.source.inputs, concerned)
-    for problem in model.source.deck.misplaced if model.source.deck else ():
+    yield from entry_alerts(source.inputs, concerned)
+    for problem in source.deck.misplaced if source.deck else ():
         remedy = "Restore the order of the lines."
         yield Alert(severity=WARNING, code="input_order", message=str(problem), remedy=remedy)
 

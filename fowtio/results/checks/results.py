@@ -14,6 +14,7 @@ from fowtio.report.quantities import dof_label, tension_channels
 from fowtio.results.checks.equilibrium import STALL_REMEDY, is_rotor_mode, stall_drives
 from fowtio.results.checks.hull import basin_scale, cube_side, draft
 from fowtio.results.checks.registry import Finding, check
+from fowtio.study.building.source import source_of
 from model.conventions import PLATFORM_DOFS, dof_unit
 from model.environment.sea import moments
 from model.hydro.drag.forces import MorisonDrag
@@ -163,7 +164,8 @@ def shutdown_speed(model: Model, rated: float) -> float:
 
     It is that of the controller's input file (DISCON), if this has one.
     """
-    servodyn = model.source.deck.servodyn if model.source and model.source.deck else None
+    source = source_of(model)
+    servodyn = source.deck.servodyn if source and source.deck else None
     discon = servodyn.discon if servodyn else None
     return discon.shutdown_speed if discon and discon.shutdown_speed else _SHUTDOWN * rated
 

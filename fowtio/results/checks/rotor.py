@@ -17,6 +17,7 @@ from fowtio.analysis.turbine.tabulated import TabulatedTurbine
 from fowtio.formats.deck.turbine.baseline_control import is_ambiguous
 from fowtio.report.quantities import dof_label
 from fowtio.results.checks.registry import Finding, check, run_checks
+from fowtio.study.building.source import source_of
 from fowtio.study.obstacles import why_not_rosco
 from fowtio.study.turbine.generic import GENERIC
 from model.frequencies import integration_weights
@@ -115,7 +116,8 @@ def _baseline_controller(model: Model, point: OperatingPoint) -> Iterator[Findin
 
     The library is known by its name only, and the name DISCON says little.
     """
-    servodyn = model.source.deck.servodyn if model.source and model.source.deck else None
+    source = source_of(model)
+    servodyn = source.deck.servodyn if source and source.deck else None
     if servodyn is None or servodyn.discon is None or not servodyn.names_baseline:
         return
     library = servodyn.discon.controller.source

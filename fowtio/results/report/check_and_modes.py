@@ -22,6 +22,7 @@ from fowtio.results.checks.inputs import applied_coverage
 from fowtio.results.inputs import input_files, origin
 from fowtio.results.report.campbell import campbell_drawing, campbell_of_points, campbell_section
 from fowtio.results.report.members import mode_drawing
+from fowtio.study.building.source import source_of
 from model.describe import quantity
 from model.dynamics.force import ConstantMatrices
 from model.hydro.morison import added_mass_of
@@ -96,7 +97,7 @@ def check_document(operating_points: OperatingPoints, inputs: bool = False) -> D
     With `inputs`, it lists whether each input is used. Otherwise its details are the contributions
     to the equations of motion.
     """
-    source = operating_points.model.source
+    source = source_of(operating_points.model)
     units = {
         "mass": "kg, kg m, kg m2",
         "stiffness": "N/m, N, N m",
@@ -196,15 +197,16 @@ def model_contents(operating_points: OperatingPoints) -> Rows:
     model = operating_points.model
     hydro = model.hydro
     system = operating_points.points[0].system
-    assert model.source is not None
-    deck = model.source.deck
+    source = source_of(model)
+    assert source is not None
+    deck = source.deck
     water = (
         f"depth {model.depth:g} m, density {model.density:g} kg/m³, gravity {model.gravity:g} m/s²"
     )
     omega = f"{len(hydro.omega)} frequencies {hydro.omega[0]:.3g} to {hydro.omega[-1]:.3g} rad/s"
     lines = "none"
-    if model.mooring is not None and model.source.mooring_path is not None:
-        lines = f"{len(model.mooring.line_names)} lines ({model.source.mooring_path.name})"
+    if model.mooring is not None and source.mooring_path is not None:
+        lines = f"{len(model.mooring.line_names)} lines ({source.mooring_path.name})"
     drag = f"{len(system.drag)} ({int(system.drag.axial.sum())} end plates)"
     if np.any(system.quadratic_damping):
         drag += " and the quadratic damping matrix (AddBQuad)"

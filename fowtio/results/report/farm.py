@@ -23,6 +23,7 @@ from fowtio.results.report.farm_figures import farm_drawings
 from fowtio.results.report.run import load_case_data
 from fowtio.results.report.workbook import statistics_sheet
 from fowtio.study.building.farm import build_farm
+from fowtio.study.building.source import source_of, source_of_farm
 from fowtio.study.study_file import Study
 from model.conventions import PLATFORM_DOFS, dof_unit
 from model.mooring.system import MooringState
@@ -38,7 +39,7 @@ def farm_document(results: FarmResults, name: str) -> Document:
 
     The name is that of the report, without suffix.
     """
-    farm, source, loads = results.farm, results.farm.source, results.case_results
+    farm, source, loads = results.farm, source_of_farm(results.farm), results.case_results
     assert source is not None
     layout, periods, offsets = _layout(results), _periods(results), _offsets(results)
     anchors = _anchors(results)
@@ -103,7 +104,7 @@ def _assumptions(results: FarmResults) -> list[str]:
 
 def _input_files(results: FarmResults) -> list[Path]:
     """Return the input files of all floaters and of the farm itself, each once."""
-    source = results.farm.source
+    source = source_of_farm(results.farm)
     assert source is not None
     layout = source.study.farm
     assert layout is not None
@@ -129,7 +130,8 @@ def _layout(results: FarmResults) -> Table:
     for k, floater in enumerate(results.farm.floaters):
         model = floater.model
         groups = results.points[0].position.groups
-        deck = model.source.deck.path.name if model.source and model.source.deck else None
+        source = source_of(model)
+        deck = source.deck.path.name if source and source.deck else None
         # The indices of the other floaters in the groups of lines that hold this one.
         connected = {j for group in groups if k in group.floaters for j in group.floaters} - {k}
         line_count = str(len(model.mooring.line_names)) if model.mooring else "0"

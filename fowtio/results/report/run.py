@@ -37,6 +37,7 @@ from fowtio.results.report.members import (
 from fowtio.results.report.workbook import workbook_sheets
 from fowtio.results.study_results import StudyResults
 from fowtio.results.tables import cable_data, cable_table
+from fowtio.study.building.source import source_of
 from model.conventions import dof_unit
 from model.hull.stress import YIELD_STRENGTH
 from model.hydro.coefficients import HydroCoefficients
@@ -124,7 +125,7 @@ def write_results(
 def run_document(results: StudyResults, *, sheets: bool = False) -> Document:
     """Return the results of a study. If every load case has an error, there is nothing to write."""
     loads = results.case_results
-    source = results.model.source
+    source = source_of(results.model)
     names = origin(results.model)
     document = Document(
         title=names["title"],

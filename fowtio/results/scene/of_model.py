@@ -17,7 +17,7 @@ from fowtio.results.scene.hull import (
     outline_hull,
 )
 from fowtio.results.scene.panels import displaced_volume, joined
-from fowtio.study.building.source import Source
+from fowtio.study.building.source import Source, source_of
 from model.conventions import about_axis
 
 _MOST_OF_THE_HULL = 0.7  # of the displaced volume; members with less are drag elements only
@@ -40,7 +40,7 @@ def _hull(model: Model) -> HullShape:
     In this order, these are HullFile, the members, a mesh beside the hydrodynamic coefficients, and
     an outline that follows from volume and waterplane area.
     """
-    source = model.source
+    source = source_of(model)
     volume = model.hydro.volume or model.platform.mass / model.density
     freeboard = max(model.tower.base_height, 0.0)
     members = source.members.segments if source else ()

@@ -21,7 +21,7 @@ from fowtio.formats.openfast.input import read_input
 from fowtio.formats.recording import recording
 from fowtio.formats.registry import recognise
 from fowtio.study.building.model import build, with_line_dynamics
-from fowtio.study.building.source import FarmSource
+from fowtio.study.building.source import FarmSource, source_of
 from fowtio.study.deck_case import deck_load_case
 from fowtio.study.farm import FarmLayout, FloaterEntry, WindEntry
 from fowtio.study.study_file import Study, load
@@ -128,7 +128,7 @@ def _own_cases(model: Model, layout: FarmLayout, notes: list[str | Alert]) -> tu
 
     Alerts about that wind are appended to `notes`.
     """
-    source = model.source
+    source = source_of(model)
     assert source is not None
     if source.study.cases:  # the floater's study has a table of load cases, which takes precedence
         return source.load_cases
@@ -148,9 +148,10 @@ def _deck_alerts(deck: FarmDeck, models: Mapping[Path | None, Model]) -> Iterato
     Raises FormatError if the deck of a floater turns it by PtfmYaw.
     """
     for path, model in models.items():
-        assert model.source is not None
-        assert model.source.deck is not None
-        elastodyn = read_input(model.source.deck.elastodyn.path)
+        source = source_of(model)
+        assert source is not None
+        assert source.deck is not None
+        elastodyn = read_input(source.deck.elastodyn.path)
         yaw = elastodyn.number("PtfmYaw", 0.0)
         if abs(degrees(remainder(np.radians(yaw), tau))) > _MAX_INITIAL_YAW:
             hint = (

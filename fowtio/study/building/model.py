@@ -39,7 +39,7 @@ from fowtio.study.building.parts import (
     study_turbine,
     study_water,
 )
-from fowtio.study.building.source import Source
+from fowtio.study.building.source import Source, source_of
 from fowtio.study.deck_case import deck_load_case
 from fowtio.study.study_file import Options, Study
 from fowtio.study.turbine.lin_files import LinFiles, deck_beside
@@ -71,9 +71,10 @@ def build(study: Study) -> Model:
     study.require_one_floater()
     with recording() as record:  # notes which inputs the readers take, for the input coverage
         model = _read(study)
-    assert model.source is not None
-    inputs, files = _inputs(model.source, record), tuple(dict.fromkeys(record.files))
-    model = replace(model, source=replace(model.source, inputs=inputs, files=files))
+    source = source_of(model)
+    assert source is not None
+    inputs, files = _inputs(source, record), tuple(dict.fromkeys(record.files))
+    model = replace(model, source=replace(source, inputs=inputs, files=files))
     return with_coefficients(model, study) if study.parts.coefficients else model
 
 
@@ -87,7 +88,7 @@ def with_coefficients(model: Model, study: Study) -> Model:
     CaseError
         A row names no member, or two rows set the same coefficient.
     """
-    source, rows = model.source, study.parts.coefficients
+    source, rows = source_of(model), study.parts.coefficients
     assert source is not None
     if problems := list(coefficient_problems(rows, source.members, study.path)):
         raise CaseError(problems)

@@ -5,7 +5,10 @@ from __future__ import annotations
 from dataclasses import dataclass
 from pathlib import Path
 
+from numpy.typing import NDArray
+
 from fowtio.alerts import Alert
+from fowtio.analysis.farm.model import Farm
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.formats.deck.coverage.entries import Entry
@@ -60,6 +63,16 @@ class Source:
         """The mooring file of the study, or else that of the deck."""
         return self.study.parts.mooring or (self.deck.mooring_path if self.deck else None)
 
+    @property
+    def tower_base_tube(self) -> NDArray | None:
+        """Diameter and wall at the tower base [m], if the study gives them."""
+        return self.study.parts.tower_tube
+
+    @property
+    def has_subdyn(self) -> bool:
+        """Whether the deck has a hull in SubDyn."""
+        return bool(self.deck and self.deck.hull)
+
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class FarmSource:
@@ -71,3 +84,13 @@ class FarmSource:
     inputs: tuple[Entry, ...] = ()
 
     __repr__ = brief_repr
+
+
+def source_of(model: Model) -> Source | None:
+    """Return the files of a model, of which the analysis knows only a part; None without any."""
+    return model.source if isinstance(model.source, Source) else None
+
+
+def source_of_farm(farm: Farm) -> FarmSource | None:
+    """Return the files of a farm, as `source_of` does those of a model."""
+    return farm.source if isinstance(farm.source, FarmSource) else None

@@ -20,6 +20,7 @@ from fowtio.progress import Progress, entry_point, log
 from fowtio.results.checks import operating_point_alerts
 from fowtio.study.building.coefficients import present_value
 from fowtio.study.building.model import build, with_coefficients
+from fowtio.study.building.source import source_of
 from fowtio.study.parts import DAMPING, Coefficient
 from fowtio.study.references import CALIBRATION, DecayReference, Reference, matches
 from fowtio.study.study_file import Study, load
@@ -92,7 +93,8 @@ def calibrate(
 
     # The base model lacks table COEFFICIENTS, so that each trial can apply its own values.
     base = build(_with_table(study, ()))
-    assert base.source is not None
+    source = source_of(base)
+    assert source is not None
     before = as_operating_points(with_coefficients(base, study))
     require_plausible(operating_point_alerts(before))
     # An observation is the recorded data of a decay test or reference, or None if it is unusable.
@@ -120,7 +122,7 @@ def calibrate(
         return np.concatenate([o.residuals(operating_points) for o in used])
 
     model_of([c.value for c in free])  # checks the names of the members
-    start = np.array([present_value(c, base, base.source.members) for c in free])
+    start = np.array([present_value(c, base, source.members) for c in free])
     bounds = np.transpose([(c.minimum, c.maximum) for c in free])  # (2, coefficients)
     scales = np.maximum(start, [_typical_size(c, before) for c in free])  # the fit divides by them
     solution = estimate(residuals, start, bounds, size=scales)

@@ -11,6 +11,7 @@ import numpy as np
 from fowtio.alerts import FAIL, INCONCLUSIVE, PASS, WARNING, Alert
 from fowtio.analysis.model import Model
 from fowtio.atomic import write_file
+from fowtio.study.building.source import source_of
 from fowtio.study.parts import COEFFICIENTS, Coefficient
 from fowtio.study.schemas.writing import EditedFile
 from fowtio.study.study_file import STUDY_FILE, Study
@@ -120,8 +121,9 @@ class Calibration:
     @property
     def study(self) -> Study:
         """The study with the coefficients, in which the calibration cases are marked."""
-        assert self.model.source is not None
-        return self.model.source.study
+        source = source_of(self.model)
+        assert source is not None
+        return source.study
 
     @cached_property
     def validation(self) -> StudyValidation:

@@ -15,6 +15,7 @@ from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.wind import shear_exponent, turbulence_intensity
 from fowtio.formats.openfast.edit import relative_path
 from fowtio.formats.text import find_paths
+from fowtio.study.building.source import source_of
 from fowtio.study.load_cases import STILL, TURBULENCE_CLASSES
 from fowtio.study.schemas.schema import entries
 from fowtio.study.study_file import Options, Study
@@ -79,8 +80,9 @@ def switches(result: LoadCaseResult, constant: Collection[str]) -> Iterator[Stud
     `constant` names the channels that do not vary in the reference.
     """
     model, point, case = result.model, result.point, result.case
-    assert model.source is not None
-    study = model.source.study
+    source = source_of(model)
+    assert source is not None
+    study = source.study
 
     def switch(subject: str, name: str, text: str) -> StudyChange:
         line = f'"{text}"  {name}' if " " in text else f"{text}  {name}"
@@ -93,7 +95,7 @@ def switches(result: LoadCaseResult, constant: Collection[str]) -> Iterator[Stud
         if study.options.wave_drift != "full":
             yield switch(subject, "WaveDrift", "full")
         if model.drift is None and model.drift_members is None:
-            file = _drift_file(model.source.files, study.deck)
+            file = _drift_file(source.files, study.deck)
             if file and study.options.wave_drift != "none":
                 path = relative_path(file, study.path.parent).as_posix()
                 yield switch(subject, "DriftFile", path)
@@ -106,7 +108,7 @@ def switches(result: LoadCaseResult, constant: Collection[str]) -> Iterator[Stud
     if case.wind_speed and model.aerodynamics is not None:
         yield switch("tower drag", "TowerDrag", "no" if model.aerodynamics.tower else "yes")
     if point.controlled is not None:
-        other = "equilibrium" if dynamic_inflow(study, model.source.deck) else "dynamic"
+        other = "equilibrium" if dynamic_inflow(study, source.deck) else "dynamic"
         yield switch("dynamic inflow", "Inflow", other)
     if model.hull is not None:
         yield switch("elasticity of the hull", "HullModes", "0")

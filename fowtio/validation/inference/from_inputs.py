@@ -17,6 +17,7 @@ from fowtio.formats.deck.deck import deck_inflow, read_deck_condition, read_deck
 from fowtio.formats.deck.fast7_input import read_module
 from fowtio.formats.deck.inflowwind import HubWind
 from fowtio.formats.deck.layouts import ELASTODYN_MAIN, PRIMARY
+from fowtio.study.building.source import source_of
 from fowtio.validation.inference.conditions import (
     CHANNELS,
     INPUT_FILES,
@@ -280,9 +281,10 @@ def _with_switches(conditions: RecordConditions, primary: Path, model: Model) ->
     except FormatError:
         return conditions  # the remark on the rotor names the file
     conditions = replace(conditions, switches=of_run)
-    if model.source is None or model.source.deck is None:
+    source = source_of(model)
+    if source is None or source.deck is None:
         return conditions
-    of_model = _switches(model.source.deck.path)
+    of_model = _switches(source.deck.path)
     differing = [f"{name} {value}" for name, value in of_run.items() if value != of_model[name]]
     if not differing:
         return conditions

@@ -23,6 +23,7 @@ from fowtio.formats.text import find_paths
 from fowtio.progress import ProgressBar, log
 from fowtio.study import load_cases
 from fowtio.study.building.model import build
+from fowtio.study.building.source import source_of
 from fowtio.study.obstacles import why_no_operation
 from fowtio.study.references import REFERENCE_TABLES, Reference
 from fowtio.study.schemas.writing import EditedFile, text_by_schema
@@ -247,8 +248,9 @@ def _conditions(file: Path, study: Study, model: Model, discard: float | None) -
     if conditions.wind is None:
         raise ModelError(f"its wind is unknown without Wind1VelX and Wind1VelY. {remedy}")
     speed = _rounded(conditions.wind.speed)
+    source = source_of(model)
     if speed and conditions.parked is None and not model.can_operate(Operation(speed)):
-        deck = model.source.deck if model.source else None
+        deck = source.deck if source else None
         cause = why_no_operation(deck) if deck else ""
         raise ModelError(f"the model has no operating turbine at {speed:g} m/s. {cause}".strip())
     return conditions

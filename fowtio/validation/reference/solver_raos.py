@@ -14,6 +14,7 @@ from fowtio.formats.hydro.read import read_hydro
 from fowtio.formats.hydro.wamit import WAMIT_MOTIONS, read_wamit_motions
 from fowtio.formats.hydro.wamit_out import WAMIT_OUTPUT
 from fowtio.formats.series.columns import Columns
+from fowtio.study.building.source import source_of
 from model.conventions import PLATFORM_DOFS, wrapped
 from model.hydro.bodies import HydroBody, body_motions
 from model.hydro.contents import PrintedMotions
@@ -67,7 +68,7 @@ def _motions(path: Path, model: Model) -> PrintedMotions:
             return printed
         raise FormatError(path, None, "a complete table of RAOs", "none", "Request them in the run")
     # A .4 file states no conventions, so it has those of the study's coefficients.
-    source = model.source
+    source = source_of(model)
     study_options = source.study.hydro_options if source else {}
     options = {
         name: study_options[name]
