@@ -14,6 +14,7 @@ from __future__ import annotations
 import json
 import reprlib
 from pathlib import Path
+from typing import Any
 
 import numpy as np
 
@@ -73,7 +74,9 @@ def read_turbine_table(path: str | Path) -> TurbineTable:
         ) from None
 
 
-def _row(path: Path, dofs: tuple[str, ...], number: int, point: dict) -> dict[str, np.ndarray]:
+def _row(
+    path: Path, dofs: tuple[str, ...], number: int, point: dict[str, Any]
+) -> dict[str, np.ndarray]:
     """Check operating point `number` of the file and return it as fields of `TurbineTable`."""
     size = len(dofs)
     tower_modes = len(dofs) - len(PLATFORM_DOFS)

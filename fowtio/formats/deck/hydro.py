@@ -106,7 +106,7 @@ def deck_bodies(deck: Deck, **options: Any) -> tuple[PotentialBody, ...]:
 
 
 def _potential_hydro(
-    deck: Deck, path: Path | None, water: dict[str, float], options: dict
+    deck: Deck, path: Path | None, water: dict[str, float], options: dict[str, Any]
 ) -> HydroCoefficients:
     """Return the potential-flow coefficients of `path`, or of HydroDyn's PotFile if it is None.
 

@@ -7,9 +7,10 @@ structures, and no displacement. The conventions are those of the listing: see `
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from itertools import pairwise, product
 from pathlib import Path
+from typing import Any
 
 import numpy as np
 from numpy.typing import ArrayLike
@@ -99,7 +100,7 @@ def _bodies(
     """
     keys, notes = [(s,) for s in chosen], []
 
-    def values(name: str, width: int) -> list:
+    def values(name: str, width: int) -> list[Any]:
         """Return the row of each structure in a section; None for each without that section."""
         if name not in file.sections:
             return [None] * len(keys)
@@ -183,10 +184,10 @@ class _Database:
     def blocks(
         self,
         name: str,
-        keys: list,
+        keys: Sequence[tuple[int, ...]],
         rows: int = 6,
         width: int = 6,
-        optional: Callable[[tuple], bool] = lambda key: False,
+        optional: Callable[[tuple[int, ...]], bool] = lambda key: False,
     ) -> tuple[np.ndarray, np.ndarray]:
         """Return the blocks (keys, rows, width) of the section `name`, and their line numbers.
 

@@ -131,7 +131,9 @@ def _listing(
     return lines, water, pages, [structures[k] for k in chosen]
 
 
-def common_grid(path: str | Path, grids: Sequence[tuple]) -> tuple[np.ndarray, np.ndarray]:
+def common_grid(
+    path: str | Path, grids: Sequence[tuple[np.ndarray, np.ndarray]]
+) -> tuple[np.ndarray, np.ndarray]:
     """Return the headings and frequencies that structures share, or raise FormatError."""
     if not all(all(map(np.array_equal, grid, grids[0])) for grid in grids):
         expected = "structures with the same headings and frequencies"
@@ -193,7 +195,7 @@ def aqwa_coefficients(
     return coefficients(path, bodies, omega=omega, heading=angle, excitation=force, **fields)
 
 
-def _separate_additional(bodies: Sequence[HydroBody], fields: dict) -> HydroContents:
+def _separate_additional(bodies: Sequence[HydroBody], fields: dict[str, Any]) -> HydroContents:
     """Remove the AQWA user's additional matrices from `fields`, and return them as contents.
 
     The additional stiffness is the total minus that of buoyancy, which alone remains in `fields`.

@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import replace
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 import numpy as np
 from numpy.typing import ArrayLike
@@ -26,6 +26,7 @@ from fowtio.formats.hydro.common import (
     WEIGHT_SUBTRACTED,
     WEIGHT_UNKNOWN,
     BodyChoice,
+    Weight,
     checked_sum,
     choose_bodies,
     coefficients,
@@ -57,7 +58,7 @@ def read_capytaine(
     *,
     body: BodyChoice = None,
     point: ArrayLike | None = None,
-    weight: tuple | None = None,
+    weight: Weight | None = None,
     volume: ArrayLike | None = None,
     repair: bool = True,
 ) -> HydroCoefficients:
@@ -309,7 +310,7 @@ def _stiffness(
     return without_weight(matrix, mass, centre, point, float(data["g"]))
 
 
-def _contents(data: xr.Dataset, weight: tuple | None) -> HydroContents:
+def _contents(data: xr.Dataset, weight: Weight | None) -> HydroContents:
     """Return whether the weight was excluded from the stiffness, subtracted, or may remain.
 
     `weight` is the mass and centre of mass, if the user gives them. Files that fowtio wrote state
@@ -371,7 +372,7 @@ def write_capytaine(
     damping = np.pad(hydro.radiation_damping, (pad, (0, 0), (0, 0)))
 
     matrix_dims = ("omega", "radiating_dof", "influenced_dof")
-    data: dict[str, tuple | float] = {
+    data: dict[str, Any] = {
         "added_mass": (matrix_dims, added.mT),
         "radiation_damping": (matrix_dims, damping.mT),
         "rotation_center": ("point_coordinates", np.zeros(3)),
@@ -412,7 +413,9 @@ def write_capytaine(
     return write_dataset(path, xr.Dataset(data, coords=coordinates, attrs=attributes))
 
 
-def _complex_force(excitation: np.ndarray, pad: tuple[int, int]) -> tuple:
+def _complex_force(
+    excitation: np.ndarray, pad: tuple[int, int]
+) -> tuple[tuple[str, ...], np.ndarray]:
     """Return dimensions and values of the excitation in Capytaine's layout and convention.
 
     `pad` is the number of frequencies without excitation to add at the low and at the high end.

@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping, Sequence
 from pathlib import Path
-from typing import Any
+from typing import Any, TypedDict
 
 import numpy as np
 from numpy.typing import ArrayLike
@@ -48,6 +48,26 @@ WEIGHT_UNKNOWN = HydroContents(
 _SAME_RAO = 0.05  # forces of three digits and phases in whole degrees explain about 1 %
 BodyChoice = int | str | None
 """Number from 1, name, several of these separated by commas, or "all"; None for the only body."""
+Weight = tuple[ArrayLike, ArrayLike]
+"""The masses [kg] of the chosen bodies, and their centres of mass [m]."""
+
+
+class CoefficientFields(TypedDict, total=False):
+    """What a reader has found, with the names, shapes and units of `HydroCoefficients`."""
+
+    omega: np.ndarray
+    heading: np.ndarray
+    added_mass: np.ndarray
+    radiation_damping: np.ndarray
+    added_mass_zero: np.ndarray | None
+    added_mass_infinite: np.ndarray | None
+    excitation: np.ndarray
+    hydrostatic_stiffness: np.ndarray
+    contents: HydroContents
+    density: float
+    gravity: float
+    depth: float
+    notes: Sequence[Note]
 
 
 def mark_missing(line: str) -> str:
@@ -157,7 +177,7 @@ def choose_bodies(
 
 def per_body(
     path: str | Path, name: str, values: ArrayLike | None, count: int, width: int = 1
-) -> list:
+) -> list[Any]:
     """Return the value of an option for each chosen body; None for each if it is not given.
 
     `values` must have `width` numbers for each of `count` bodies. `name` is used in the error.
@@ -171,7 +191,7 @@ def per_body(
     return array.tolist() if width == 1 else list(array.reshape(count, width))
 
 
-def weights_per_body(path: str | Path, weight: tuple | None, count: int) -> list:
+def weights_per_body(path: str | Path, weight: Weight | None, count: int) -> list[Any]:
     """Return mass and centre of mass of each chosen body; see `per_body`."""
     if weight is None:
         return [None] * count
@@ -415,7 +435,7 @@ def checked_sum(
     return np.where(wrong, np.nan, total)
 
 
-def _drop_unusable(bodies: Sequence[HydroBody], fields: dict) -> list[Note]:
+def _drop_unusable(bodies: Sequence[HydroBody], fields: dict[str, Any]) -> list[Note]:
     """Remove unusable added-mass limits and stiffness from `fields`, and return notes on them."""
     notes = []
     for limit in ("zero", "infinite"):
@@ -431,7 +451,7 @@ def _drop_unusable(bodies: Sequence[HydroBody], fields: dict) -> list[Note]:
     return notes
 
 
-def _repair(fields: dict, outliers: bool) -> list[Note]:
+def _repair(fields: dict[str, Any], outliers: bool) -> list[Note]:
     """Sort and repair added mass, damping and excitation in `fields`; return notes on repairs.
 
     Missing values are always replaced, and unphysical ones if `outliers` is true.

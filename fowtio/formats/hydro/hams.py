@@ -14,7 +14,7 @@ from numpy.typing import ArrayLike
 
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format
-from fowtio.formats.hydro.common import BodyChoice, describe_hydro, hydro_problems
+from fowtio.formats.hydro.common import BodyChoice, Weight, describe_hydro, hydro_problems
 from fowtio.formats.hydro.wamit import SUFFIXES, read_wamit
 from fowtio.formats.text import find_file, find_paths, number_at, read_lines
 from model.conventions import STANDARD_GRAVITY
@@ -35,7 +35,7 @@ def read_hams(
     body: BodyChoice = None,
     point: ArrayLike | None = None,
     volume: ArrayLike | None = None,
-    weight: tuple | None = None,
+    weight: Weight | None = None,
     repair: bool = True,
 ) -> HydroCoefficients:
     """Return the coefficients of a HAMS folder, or of a file in its Output/Wamit_format.

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import re
 from pathlib import Path
-from typing import Any
+from typing import Literal, TypedDict
 
 import numpy as np
 from scipy.linalg import block_diag
@@ -19,6 +19,7 @@ from fowtio.errors import FormatError
 from fowtio.formats.format import Format
 from fowtio.formats.hydro.common import (
     BodyChoice,
+    CoefficientFields,
     checked_sum,
     choose_bodies,
     coefficient_table,
@@ -38,6 +39,36 @@ _UNITS = {"rad/s": lambda w: w, "Hz": lambda f: 2 * np.pi * f, "(s)": lambda t: 
 _BETA = re.compile(r"beta\s*=\s*([-+\d.EeDd]+)")
 
 
+class NemohBody(TypedDict):
+    """The indices of a body's motions and forces in their order, and its centre of rotation [m]."""
+
+    modes: list[int]
+    forces: list[int]
+    point: np.ndarray
+
+
+class NemohCase(TypedDict, total=False):
+    """Nemoh.cal. `frequencies` and `headings` are counts, and `range` has the limits [rad/s]."""
+
+    density: float
+    gravity: float
+    depth: float
+    wave_point: np.ndarray
+    bodies: list[NemohBody]
+    frequencies: int
+    range: list[float]
+    headings: int
+
+
+class NemohStatics(TypedDict, total=False):
+    """The hydrostatics of a body in SI units; the stiffness is about the centre of gravity."""
+
+    volume: float
+    centre_of_buoyancy: np.ndarray
+    centre_of_gravity: np.ndarray
+    stiffness: np.ndarray
+
+
 def read_nemoh(
     path: str | Path, *, body: BodyChoice = None, repair: bool = True
 ) -> HydroCoefficients:
@@ -52,7 +83,9 @@ def read_nemoh(
     radiation = _required(results, "RadiationCoefficients.tec")
     omega, added, damping = _radiation(radiation, case, chosen)
     _check_frequencies(radiation, case, omega)
-    fields = {name: case[name] for name in ("density", "gravity", "depth")}
+    fields = CoefficientFields(
+        density=case["density"], gravity=case["gravity"], depth=case["depth"]
+    )
     fields |= {"omega": omega, "added_mass": added, "radiation_damping": damping}
     if excitation := _find(results, "ExcitationForce.tec"):
         fields |= _excitation(excitation, results, case, chosen, omega)
@@ -66,7 +99,7 @@ def read_nemoh(
         centre = statics.get("centre_of_buoyancy")
         bodies.append(HydroBody(position=point, volume=volume, centre_of_buoyancy=centre))
         if "stiffness" in statics:
-            buoyancy = case["density"] * case["gravity"] * volume
+            buoyancy = case["density"] * case["gravity"] * statics["volume"]
             stiffnesses.append(
                 stiffness_about(statics["stiffness"], statics["centre_of_gravity"], point, buoyancy)
             )
@@ -134,7 +167,7 @@ class _Cal:
             raise FormatError(self.path, self.at, expected="a section rule (---)", found=text)
 
 
-def _read_cal(path: Path) -> dict:
+def _read_cal(path: Path) -> NemohCase:
     """Return the settings of a run from Nemoh.cal.
 
     The keys are "density", "gravity" and "depth"; "wave_point", the x and y to which the phases
@@ -143,7 +176,7 @@ def _read_cal(path: Path) -> dict:
     """
     cal = _Cal(path)
     cal.rule()
-    case: dict[str, Any] = {
+    case: NemohCase = {
         "density": cal.row("water density", 1)[0],
         "gravity": cal.row("gravity", 1)[0],
     }
@@ -173,7 +206,7 @@ def _read_cal(path: Path) -> dict:
     return case
 
 
-def _body(cal: _Cal) -> dict:
+def _body(cal: _Cal) -> NemohBody:
     """Read the next body of Nemoh.cal; return its mode and force indices and reference point.
 
     The row of a motion or force has its kind (1 translation, 2 rotation), its axis and its point.
@@ -220,7 +253,7 @@ def _mode(cal: _Cal, row: list[float]) -> int:
     return 3 * (kind - 1) + int(np.argmax(axis))
 
 
-def _chosen(folder: Path, case: dict, body: BodyChoice) -> list[int]:
+def _chosen(folder: Path, case: NemohCase, body: BodyChoice) -> list[int]:
     chosen = choose_bodies(folder, body, range(1, len(case["bodies"]) + 1))
     for entry in (case["bodies"][k] for k in chosen):
         if not sorted(entry["modes"]) == sorted(entry["forces"]) == list(range(6)):
@@ -279,7 +312,7 @@ def _zones(path: Path, columns: int, count: int) -> tuple[np.ndarray, list[str],
 
 
 def _radiation(
-    path: Path, case: dict, chosen: list[int]
+    path: Path, case: NemohCase, chosen: list[int]
 ) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
     """Return omega [rad/s], and added mass and damping (frequencies, forces, motions).
 
@@ -300,13 +333,17 @@ def _radiation(
     return omega[order], added, damping
 
 
-def _chosen_indices(case: dict, chosen: list[int], what: str) -> list[int]:
+def _chosen_indices(
+    case: NemohCase, chosen: list[int], what: Literal["modes", "forces"]
+) -> list[int]:
     """Return the indices of the motions or forces of the chosen bodies, from surge to yaw."""
     listed = [(k, mode) for k, body in enumerate(case["bodies"]) for mode in body[what]]
     return [listed.index((k, mode)) for k in chosen for mode in range(6)]
 
 
-def _force(path: Path, case: dict, chosen: list[int]) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
+def _force(
+    path: Path, case: NemohCase, chosen: list[int]
+) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
     """Return omega [rad/s], headings [deg] and forces (headings, frequencies, modes), e^{-iωt}.
 
     `case` is the content of Nemoh.cal, and `chosen` are indices of bodies.
@@ -333,8 +370,8 @@ def _force(path: Path, case: dict, chosen: list[int]) -> tuple[np.ndarray, np.nd
 
 
 def _excitation(
-    path: Path, results: Path, case: dict, chosen: list[int], omega: np.ndarray
-) -> dict:
+    path: Path, results: Path, case: NemohCase, chosen: list[int], omega: np.ndarray
+) -> CoefficientFields:
     """Return headings [rad] and excitation in the convention e^{+iωt}, crest at the origin.
 
     The excitation is checked against Froude-Krylov plus diffraction if the folder `results` has
@@ -361,7 +398,7 @@ def _excitation(
     }
 
 
-def _check_frequencies(path: Path, case: dict, omega: np.ndarray) -> None:
+def _check_frequencies(path: Path, case: NemohCase, omega: np.ndarray) -> None:
     """Raise FormatError unless count and maximum of the frequencies match Nemoh.cal (`case`)."""
     wrong_range = case["range"] and not np.isclose(omega[-1], case["range"][-1], rtol=1e-3)
     if len(omega) != case["frequencies"] or wrong_range:
@@ -374,7 +411,7 @@ def _check_frequencies(path: Path, case: dict, omega: np.ndarray) -> None:
         )
 
 
-def _statics(folder: Path, body_count: int, body_index: int) -> dict:
+def _statics(folder: Path, body_count: int, body_index: int) -> NemohStatics:
     """Return volume, centres and the stiffness about the centre of gravity, if in Mesh/."""
     mesh = _find(folder, "Mesh", directory=True)
     if mesh is None:
@@ -397,7 +434,7 @@ def _statics(folder: Path, body_count: int, body_index: int) -> dict:
     return statics
 
 
-def _summary(path: Path) -> dict:
+def _summary(path: Path) -> NemohStatics:
     """Return displaced volume and centres of buoyancy and gravity from Hydrostatics.dat."""
     text = "\n".join(read_lines(path))
     number = r"\s*=\s*([-+]?[\d.]+(?:[EeDd][-+]?\d+)?)"

@@ -21,6 +21,7 @@ from fowtio.errors import FormatError
 from fowtio.formats.format import Format
 from fowtio.formats.hydro.common import (
     WEIGHT_SUBTRACTED,
+    CoefficientFields,
     choose_body,
     coefficients,
     describe_hydro,
@@ -54,6 +55,7 @@ _EVENTS = {
 }
 _LOADER = getattr(yaml, "CBaseLoader", yaml.BaseLoader)  # builds only texts, lists and mappings
 _MAX_NESTING = 100  # the loader is recursive; OrcaFlex writes about ten levels
+YamlMapping = dict[str, Any]  # of texts, lists and further mappings
 
 
 def read_orcaflex(
@@ -115,18 +117,11 @@ def read_orcaflex(
         path, draught_data, point, density * STANDARD_GRAVITY * volume, buoyancy_centre
     )
     force = _load_raos(path, vessel, draught_data, to_omega, radiation["omega"], depth, point)
-    return coefficients(
-        path,
-        [HydroBody(position=point, volume=volume, centre_of_buoyancy=buoyancy_centre)],
-        repair=repair,
-        **radiation,
-        **force,
-        hydrostatic_stiffness=stiffness,
-        contents=WEIGHT_SUBTRACTED,
-        density=density,
-        gravity=STANDARD_GRAVITY,
-        depth=depth,
-    )
+    fields = radiation | force
+    fields |= {"hydrostatic_stiffness": stiffness, "contents": WEIGHT_SUBTRACTED}
+    fields |= {"density": density, "gravity": STANDARD_GRAVITY, "depth": depth}
+    vessel_body = HydroBody(position=point, volume=volume, centre_of_buoyancy=buoyancy_centre)
+    return coefficients(path, [vessel_body], repair=repair, **fields)
 
 
 def _parse(path: Path) -> Any:
@@ -169,7 +164,9 @@ def _number(path: Path, text: Any) -> float:
         raise FormatError(path, expected="a number", found=reprlib.repr(text).strip("'")) from None
 
 
-def _point(path: Path, tree: dict, key: str, otherwise: np.ndarray | None = None) -> np.ndarray:
+def _point(
+    path: Path, tree: YamlMapping, key: str, otherwise: np.ndarray | None = None
+) -> np.ndarray:
     """Return the point (3) [m] under a key.
 
     '~' stands for the coordinate of `otherwise` where that is given.
@@ -184,7 +181,7 @@ def _point(path: Path, tree: dict, key: str, otherwise: np.ndarray | None = None
     return np.array([_number(path, v) for v in values])
 
 
-def _matrix(path: Path, tree: dict, key: str, shape: tuple[int | None, int]) -> np.ndarray:
+def _matrix(path: Path, tree: YamlMapping, key: str, shape: tuple[int | None, int]) -> np.ndarray:
     """Return the table of numbers under a key; shape[0] None is any number of rows."""
     rows = _get(path, tree, key, kind=list)
     widths = {len(r) if isinstance(r, list) else 0 for r in rows}
@@ -204,7 +201,7 @@ def _matrix(path: Path, tree: dict, key: str, shape: tuple[int | None, int]) -> 
         ) from None
 
 
-def _frequency(path: Path, vessel: dict) -> Callable[[np.ndarray], np.ndarray]:
+def _frequency(path: Path, vessel: YamlMapping) -> Callable[[np.ndarray], np.ndarray]:
     """Return the function from the file's frequency or period to omega."""
     text = _get(path, vessel, "WavesReferredToBy")
     functions = {
@@ -218,8 +215,11 @@ def _frequency(path: Path, vessel: dict) -> Callable[[np.ndarray], np.ndarray]:
 
 
 def _radiation(
-    path: Path, draught_data: dict, to_omega: Callable[[np.ndarray], np.ndarray], by_period: bool
-) -> dict:
+    path: Path,
+    draught_data: YamlMapping,
+    to_omega: Callable[[np.ndarray], np.ndarray],
+    by_period: bool,
+) -> CoefficientFields:
     """Return the frequencies, added mass and radiation damping of a draught, in SI units.
 
     `to_omega` converts the file's frequencies, or its periods if `by_period`, to rad/s. The added
@@ -254,7 +254,7 @@ def _radiation(
 
 def _stiffness(
     path: Path,
-    draught_data: dict,
+    draught_data: YamlMapping,
     point: np.ndarray,
     buoyancy_force: float,
     buoyancy_centre: np.ndarray,
@@ -277,13 +277,13 @@ def _stiffness(
 
 def _load_raos(
     path: Path,
-    vessel: dict,
-    draught_data: dict,
+    vessel: YamlMapping,
+    draught_data: YamlMapping,
     to_omega: Callable[[np.ndarray], np.ndarray],
     omega: np.ndarray,
     depth: float,
     point: np.ndarray,
-) -> dict:
+) -> CoefficientFields:
     """Return headings [rad] and excitation (headings, frequencies, 6) of a draught's load RAOs.
 
     Moments are about `point`, and phases refer to a crest at the vessel's origin. The result is
@@ -337,7 +337,9 @@ def _in_radiation_order(
     return sorted_rows
 
 
-def _phasors(path: Path, vessel: dict, amplitude: np.ndarray, phase: np.ndarray) -> np.ndarray:
+def _phasors(
+    path: Path, vessel: YamlMapping, amplitude: np.ndarray, phase: np.ndarray
+) -> np.ndarray:
     """Return complex forces [N, N m per metre of amplitude] by the vessel type's conventions."""
     if _choice(path, vessel, "RAOPhaseUnitsConvention", ("degrees", "radians")) == "degrees":
         phase = np.radians(phase)
@@ -361,7 +363,7 @@ def _phasors(path: Path, vessel: dict, amplitude: np.ndarray, phase: np.ndarray)
     )
 
 
-def _choice(path: Path, vessel: dict, key: str, values: tuple[str, ...]) -> str:
+def _choice(path: Path, vessel: YamlMapping, key: str, values: tuple[str, ...]) -> str:
     text = _get(path, vessel, key)
     if text not in values:
         raise FormatError(path, expected=f"{key}: {' or '.join(values)}", found=text)

@@ -26,6 +26,8 @@ from fowtio.formats.hydro.common import (
     WEIGHT_SUBTRACTED,
     WEIGHT_UNKNOWN,
     BodyChoice,
+    CoefficientFields,
+    Weight,
     choose_bodies,
     coefficient_table,
     coefficients,
@@ -148,7 +150,9 @@ def _significant_entries(added_mass: np.ndarray, is_given: np.ndarray) -> np.nda
     return is_large.any(axis=0) & (is_large.sum(axis=0) >= 0.5 * is_given.sum(axis=0))
 
 
-def _given(path: str | Path, shape: tuple[int, ...], index: tuple, lines: np.ndarray) -> np.ndarray:
+def _given(
+    path: str | Path, shape: tuple[int, ...], index: tuple[np.ndarray, ...], lines: np.ndarray
+) -> np.ndarray:
     """Return the mask of the entries that rows give, or raise FormatError for a repeated one.
 
     `index` holds, for each axis of an array of this `shape`, the index of every row of the file.
@@ -234,7 +238,7 @@ def read_wamit(
     point: ArrayLike | None = None,
     rotation: ArrayLike | None = None,
     volume: ArrayLike | None = None,
-    weight: tuple | None = None,
+    weight: Weight | None = None,
     repair: bool = True,
 ) -> HydroCoefficients:
     """Return the coefficients of a set of WAMIT files, given one of them or their common stem.
@@ -274,9 +278,9 @@ def read_wamit(
         fields["contents"] = WEIGHT_SUBTRACTED if weight else WEIGHT_UNKNOWN
 
     lacks_points = body_count > 1 and point is None
-    notes = [*fields.pop("notes", ()), *_doubts(fields, frequency, lacks_points)]
+    fields["notes"] = [*fields.get("notes", ()), *_doubts(fields, frequency, lacks_points)]
     fields |= {"density": density, "gravity": gravity, "depth": depth}
-    return coefficients(path, bodies, repair=repair, notes=notes, **fields)
+    return coefficients(path, bodies, repair=repair, **fields)
 
 
 def read_wamit_motions(
@@ -338,7 +342,7 @@ def length_powers(length: float, power: int, size: int = 6) -> np.ndarray:
     return float(length) ** (power + rotations[:, None] + rotations)
 
 
-def _doubts(fields: dict, frequency: str, lacks_points: bool) -> list[Note]:
+def _doubts(fields: CoefficientFields, frequency: str, lacks_points: bool) -> list[Note]:
     """Return notes on assumed reference points, absent excitation and a misread first column.
 
     `fields` are those of `HydroCoefficients`, with the excitation as (headings, frequencies,
@@ -355,7 +359,7 @@ def _doubts(fields: dict, frequency: str, lacks_points: bool) -> list[Note]:
         along_x, along_y = np.abs(directions).max(axis=1) > 0.1
         in_wave_plane = [along_x, along_y, True, along_y, along_x]
         radiates = np.einsum("nii->i", np.abs(fields["radiation_damping"]))[:5] > 0
-        absent = radiates & in_wave_plane & ~fields["excitation"].any(axis=(0, 1))[:5]
+        absent = radiates & in_wave_plane & ~fields["excitation"][..., :5].any(axis=(0, 1))
         texts += [f"there is no excitation in {PLATFORM_DOFS[k]}" for k in np.flatnonzero(absent)]
 
         # Only in long waves is the heave force large and in phase with the elevation.
@@ -369,7 +373,7 @@ def _doubts(fields: dict, frequency: str, lacks_points: bool) -> list[Note]:
     return [Note(text) for text in texts]
 
 
-def _check_limits(path: str | Path, fields: dict) -> None:
+def _check_limits(path: str | Path, fields: CoefficientFields) -> None:
     """Raise FormatError if the zero- and infinite-frequency added mass appear to be exchanged.
 
     They are compared with the lowest and the highest frequency in surge, sway and heave.
@@ -396,7 +400,7 @@ def _check_limits(path: str | Path, fields: dict) -> None:
 
 def dimensional_radiation(
     path: str | Path, radiation: WamitRadiation, length: float, density: float
-) -> dict:
+) -> CoefficientFields:
     """Return dimensional added mass and damping.
 
     Parameters
@@ -436,7 +440,7 @@ def dimensional_radiation(
 
 def dimensional_excitation(
     path: str | Path, data: WamitExcitation, omega: np.ndarray, length: float, weight_density: float
-) -> dict:
+) -> CoefficientFields:
     """Return dimensional exciting forces on the frequencies of the radiation.
 
     Parameters

@@ -10,7 +10,7 @@ from __future__ import annotations
 import re
 from dataclasses import replace
 from pathlib import Path
-from typing import Any
+from typing import TypedDict
 
 import numpy as np
 from scipy.linalg import block_diag
@@ -21,6 +21,7 @@ from fowtio.formats.hydro.common import (
     WEIGHT_ASSUMED,
     WEIGHT_SUBTRACTED,
     BodyChoice,
+    Weight,
     additional_matrices,
     choose_bodies,
     coefficient_table,
@@ -56,13 +57,37 @@ _PeriodBlock = tuple[float, int, int]  # wave period [s], index of its first lin
 _NUMBER = r"([-+]?\d[\d.]*(?:[EeDd][-+]?\d+)?)"
 
 
+class BodyHeader(TypedDict, total=False):
+    """What the header states of one body. `buoyancy` and `gravity` are centres in its axes [m]."""
+
+    origin: np.ndarray
+    angle: float
+    volumes: np.ndarray
+    buoyancy: np.ndarray
+    gravity: np.ndarray
+    radii: np.ndarray
+    stiffness: np.ndarray
+    external: dict[str, np.ndarray]
+
+
+class RunHeader(TypedDict, total=False):
+    """The header of a run; `length` is ULEN [m], and `control` the name of its .frc file."""
+
+    bodies: list[BodyHeader]
+    gravity: float
+    length: float
+    depth: float
+    density: float
+    control: str
+
+
 def read_wamit_out(
     path: str | Path,
     *,
     density: float = 1025.0,
     body: BodyChoice = None,
     excitation: str = "diffraction",
-    weight: tuple | None = None,
+    weight: Weight | None = None,
     repair: bool = True,
 ) -> HydroCoefficients:
     """Return the coefficients of a WAMIT .out file; see `read_hydro` for the options.
@@ -109,14 +134,14 @@ def read_wamit_out(
     )
 
 
-def _head(path: str | Path, lines: list[str]) -> dict:
+def _head(path: str | Path, lines: list[str]) -> RunHeader:
     """Return the values in the header of a .out file, which ends at the first wave period.
 
     The keys are "gravity", "length" (ULEN), "depth" and, if they are printed, "density" and
     "control", the name of the force control file. "bodies" has a dict for each body, with its
     "origin", its "angle" about z [rad], and what `_body_line` finds.
     """
-    head: dict[str, Any] = {"bodies": []}
+    head: RunHeader = {"bodies": []}
     for k, line in enumerate(lines):
         if line.lstrip().startswith("Wave period"):
             break
@@ -146,15 +171,13 @@ def _head(path: str | Path, lines: list[str]) -> dict:
     return head
 
 
-def _body_line(path: str | Path, k: int, lines: list[str], body: dict) -> None:
+def _body_line(path: str | Path, k: int, lines: list[str], body: BodyHeader) -> None:
     """Store in `body` the volumes, centre or matrix that begins at the line index k, if any."""
     line = lines[k]
-    for label, name in (
-        ("Volumes (VOLX,VOLY,VOLZ):", "volumes"),
-        ("Center of Buoyancy (Xb,Yb,Zb):", "buoyancy"),
-    ):
-        if label in line:
-            body[name] = np.array(_values(path, k, line.split(label)[1], 3))
+    if "Volumes (VOLX,VOLY,VOLZ):" in line:
+        body["volumes"] = np.array(_values(path, k, line.split("VOLZ):")[1], 3))
+    if "Center of Buoyancy (Xb,Yb,Zb):" in line:
+        body["buoyancy"] = np.array(_values(path, k, line.split("Zb):")[1], 3))
     if "Center of Gravity  (Xg,Yg,Zg):" in line:
         text = line.split(":")[1]
         if len(numbers_of(path, k, text)) == 1 and "buoyancy" in body:
@@ -194,7 +217,9 @@ def _square(path: str | Path, first: int, lines: list[str], size: int) -> np.nda
     )
 
 
-def _run_matrices(path: Path, head: dict, body: dict, density: float) -> dict[str, np.ndarray]:
+def _run_matrices(
+    path: Path, head: RunHeader, body: BodyHeader, density: float
+) -> dict[str, np.ndarray]:
     """Return mass, external damping and external stiffness (6, 6) of a body, as far as known.
 
     `head` is the header of the .out file, and `body` its part on this body. Matrices that it lacks
@@ -221,7 +246,7 @@ def _motions(
     path: str | Path,
     lines: list[str],
     blocks: list[_PeriodBlock],
-    head: dict,
+    head: RunHeader,
     mass: np.ndarray | None,
 ) -> PrintedMotions | None:
     """Return the RAOs that WAMIT printed, with the run's `mass` matrix; None for several bodies."""
@@ -233,7 +258,7 @@ def _motions(
     return replace(printed_motions(table, _body(head["bodies"][0]), head["length"]), mass=mass)
 
 
-def _body(head: dict) -> HydroBody:
+def _body(head: BodyHeader) -> HydroBody:
     """Return a body's position, volume and centre of buoyancy from its part of the file's header.
 
     The header gives the centre in body axes, and three estimates of the volume.
@@ -248,7 +273,12 @@ def _body(head: dict) -> HydroBody:
 
 
 def _stiffness(
-    head: dict, run: dict, weight: tuple | None, length: float, density: float, gravity: float
+    head: BodyHeader,
+    run: dict[str, np.ndarray],
+    weight: Weight | None,
+    length: float,
+    density: float,
+    gravity: float,
 ) -> np.ndarray:
     """Return the hydrostatic stiffness (6, 6) of a body in its axes, without the weight's terms.
 
@@ -382,7 +412,7 @@ def _by_heading(
 
 def _headings(
     path: str | Path, lines: list[str], start: int, last: int, period: float
-) -> list[tuple]:
+) -> list[tuple[np.ndarray, np.ndarray]]:
     """Return a table and its line numbers for each wave heading between two line indices.
 
     The columns are period, heading, mode, real part and imaginary part.

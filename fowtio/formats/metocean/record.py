@@ -10,6 +10,7 @@ import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from pathlib import Path
+from typing import Any
 
 import numpy as np
 import pandas as pd
@@ -192,11 +193,11 @@ class Metocean:
 class _Count:
     """Which rows are wrong, by quantity."""
 
-    missing: dict = field(default_factory=dict)
-    sentinel: dict = field(default_factory=dict)
-    out_of_range: dict = field(default_factory=dict)
-    unreadable: dict = field(default_factory=dict)
-    notes: list = field(default_factory=list)
+    missing: dict[str, np.ndarray] = field(default_factory=dict)
+    sentinel: dict[str, np.ndarray] = field(default_factory=dict)
+    out_of_range: dict[str, np.ndarray] = field(default_factory=dict)
+    unreadable: dict[str, np.ndarray] = field(default_factory=dict)
+    notes: list[str] = field(default_factory=list)
 
 
 def read_metocean(
@@ -325,7 +326,7 @@ def _assumed_sense(quantity: str, heading: str, notes: list[str]) -> str:
 
 
 def _wind_of_components(
-    path: Path, table: pd.DataFrame, attributes: dict, height: float, notes: list[str]
+    path: Path, table: pd.DataFrame, attributes: dict[str, str], height: float, notes: list[str]
 ) -> pd.DataFrame:
     """Replace eastward and northward wind (u10, v10, ...) by speed and direction near a height.
 
@@ -436,7 +437,7 @@ def _unit(path: Path, quantity: str, heading: str, stated_unit: str) -> tuple[st
     return unit, factors[unit]
 
 
-def _intensity(column: pd.Series, unit: str, faults: _Count) -> tuple:
+def _intensity(column: pd.Series, unit: str, faults: _Count) -> tuple[str, pd.Series]:
     """Return the unit and the cells of a turbulence intensity, which may be in per cent."""
     text = column.astype(str)
     if text.str.endswith("%").any():
@@ -496,7 +497,9 @@ def _sampling_step(seconds: pd.Index) -> float:
     return step if regular and step <= _LONGEST_STEP else 0.0
 
 
-def _at_common_step(time: np.ndarray, values: dict, notes: list[str]) -> tuple[np.ndarray, dict]:
+def _at_common_step(
+    time: np.ndarray, values: dict[str, np.ndarray], notes: list[str]
+) -> tuple[np.ndarray, dict[str, np.ndarray]]:
     """Return the mask of the rows to keep and the values, for quantities of different time steps.
 
     The quantity with the longest step gives the times. A value that is missing there is taken from
@@ -533,7 +536,11 @@ def _at_common_step(time: np.ndarray, values: dict, notes: list[str]) -> tuple[n
 
 
 def _ordered(
-    path: Path, time: np.ndarray, values: dict, columns: tuple, faults: _Count
+    path: Path,
+    time: np.ndarray,
+    values: dict[str, np.ndarray],
+    columns: tuple[tuple[str, str, str, float], ...],
+    faults: _Count,
 ) -> Metocean:
     """Return the record sorted by time, each time once, with its report.
 
@@ -547,7 +554,7 @@ def _ordered(
         )
     kept, values = _at_common_step(time, values, faults.notes)
     # A fault counts only if its row is kept and no adjacent row has supplied the value.
-    fault_counts: dict = {}
+    fault_counts: dict[str, Any] = {}
     for kind in _WRONG:
         masks = getattr(faults, kind)
         fault_counts[kind] = {
@@ -590,7 +597,9 @@ def _step_and_gaps(time: np.ndarray) -> tuple[float, np.ndarray]:
     return step, skipped_steps[skipped_steps > 0]
 
 
-def _merge_equal_times(time: np.ndarray, values: dict) -> tuple:
+def _merge_equal_times(
+    time: np.ndarray, values: dict[str, np.ndarray]
+) -> tuple[np.ndarray, dict[str, np.ndarray], int, int]:
     """Return unique times, their values, and the numbers of duplicate and conflicting rows.
 
     A quantity is NaN at a time whose rows disagree on it. Each row after the first of its time

@@ -34,9 +34,10 @@ TIME_PARTS = {
     "hour": ("hour", "hh", "hr"),
     "minute": ("minute", "mn", "min", "mm"),
 }
+TableWithUnits = tuple[pd.DataFrame, dict[str, str]]
 
 
-def read_table(path: Path) -> tuple:
+def read_table(path: Path) -> TableWithUnits:
     """Return a table of text or numbers with its headings.
 
     Returns
@@ -69,7 +70,7 @@ def _units(headings: list[str], cells: list[str]) -> dict[str, str]:
     return {heading: unit for heading, unit in zip(headings, units, strict=False) if unit != "-"}
 
 
-def _text(path: Path) -> tuple:
+def _text(path: Path) -> TableWithUnits:
     """Return the cells of a text file as a DataFrame, and the units by heading.
 
     The separator, the line of headings and the lines of units are detected.
@@ -178,7 +179,7 @@ def split_line(line: str, separator: str | None) -> list[str]:
     return [p.strip().strip('"').strip() for p in parts]
 
 
-def _spreadsheet(path: Path) -> tuple:
+def _spreadsheet(path: Path) -> TableWithUnits:
     """Return the first sheet as a DataFrame, and the units by heading if it has a row of them."""
     try:
         table = pd.read_excel(path, dtype=object)
@@ -192,7 +193,7 @@ def _spreadsheet(path: Path) -> tuple:
     return table.iloc[first_row:].reset_index(drop=True), units
 
 
-def _netcdf(path: Path) -> tuple:
+def _netcdf(path: Path) -> TableWithUnits:
     """Return the variables over time at a single location as a DataFrame, and their units."""
     try:
         with xr.open_dataset(path, decode_timedelta=False) as source:

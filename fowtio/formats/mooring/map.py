@@ -10,6 +10,7 @@ from __future__ import annotations
 import re
 from collections import Counter
 from pathlib import Path
+from typing import NamedTuple
 
 import numpy as np
 
@@ -47,6 +48,32 @@ _WORDS = {"fixed": "Fix", "vessel": "Vessel", "connect": "Connect"}
 _SOFTEST = 1e5  # N m/kg
 
 
+class MapNode(NamedTuple):
+    """A node, with its position (3,) [m], mass [kg], volume [m³] and external force (3,) [N]."""
+
+    kind: str
+    position: np.ndarray
+    mass: float
+    volume: float
+    force: np.ndarray
+
+
+class MapLine(NamedTuple):
+    """A line between two indices of nodes, in SI units.
+
+    The `seabed_offset` is the depth at which this line rests, less the water depth.
+    """
+
+    anchor: int
+    fairlead: int
+    length: float
+    mass_per_length: float
+    diameter: float
+    axial_stiffness: float
+    seabed_friction: float
+    seabed_offset: float
+
+
 def read_map(path: str | Path) -> MooringFile:
     """Return the sections of a MAP++ input file.
 
@@ -62,7 +89,7 @@ def read_map(path: str | Path) -> MooringFile:
         A section or its two lines of headings are missing, or a row has too few columns.
     """
     path = Path(path)
-    rows: dict[str, list] = {name: [] for name in _COLUMNS}
+    rows: dict[str, list[tuple[int, list[str]]]] = {name: [] for name in _COLUMNS}
     units = {}
     # The sections come in a fixed order, and a line of dashes begins the next one.
     sections = iter(_COLUMNS)
@@ -204,11 +231,8 @@ def _value(path: Path, i: int, text: str) -> float:
     return number_at(path, i, text.lstrip("#") or "0")
 
 
-def _node(path: Path, i: int, row: list[str], depth: float) -> tuple:
-    """Return kind, position, mass, volume and force of one node.
-
-    The row in line `i` has label, type, X, Y, Z, M, V, FX, FY and FZ.
-    """
+def _node(path: Path, i: int, row: list[str], depth: float) -> MapNode:
+    """Read a node from the row in line `i`: label, type, X, Y, Z, M, V, FX, FY and FZ."""
     kind = _KINDS.get(row[1].lower())
     if kind is None:
         raise FormatError(path, i, "Fix, Vessel or Connect", row[1])
@@ -218,17 +242,13 @@ def _node(path: Path, i: int, row: list[str], depth: float) -> tuple:
     ]
     # MAP++ applies mass, volume and force to Connect nodes only.
     mass, volume, *force = (_value(path, i, t) if kind == "connect" else 0.0 for t in row[5:10])
-    return kind, np.array(position), mass, volume, np.array(force)
+    return MapNode(kind, np.array(position), mass, volume, np.array(force))
 
 
 def _line(
-    file: MooringFile, i: int, row: list[str], points: list[tuple], depth: float, density: float
-) -> tuple:
-    """Return ends, length, mass per length, diameter, EA, friction and seabed offset of a line.
-
-    The row in line `i` has label, type, length, anchor node, fairlead node and flags. `points` are
-    the results of `_node`. The offset [m] is the depth of this line's seabed minus `depth`.
-    """
+    file: MooringFile, i: int, row: list[str], points: list[MapNode], depth: float, density: float
+) -> MapLine:
+    """Read a line from the row in line `i`: label, type, length, both nodes and flags."""
     path = file.path
     types = {cells[0].lower(): (line, cells) for line, cells in file.rows["line types"]}
     if row[1].lower() not in types:
@@ -250,20 +270,20 @@ def _line(
         mass = density * np.pi / 4 * diameter**2
 
     # In MAP++, a line rests at the level of its own anchor.
-    anchor_kind, (_, _, anchor_z), *_ = points[anchor]
-    _, (_, _, fairlead_z), *_ = points[fairlead]
+    anchor_z, fairlead_z = points[anchor].position[2], points[fairlead].position[2]
     if "omit_contact" in flags:
         offset = np.inf
-    elif anchor_kind == "fixed" and anchor_z < fairlead_z:
+    elif points[anchor].kind == "fixed" and anchor_z < fairlead_z:
         offset = -anchor_z - depth
     else:
         offset = 0.0
-    return anchor, fairlead, _value(path, i, row[2]), mass, diameter, stiffness, friction, offset
+    length = _value(path, i, row[2])
+    return MapLine(anchor, fairlead, length, mass, diameter, stiffness, friction, offset)
 
 
 def _repeated(
-    points: list[tuple],
-    lines: list[tuple],
+    points: list[MapNode],
+    lines: list[MapLine],
     angles: np.ndarray,
     depth: float,
     gravity: float,
@@ -274,7 +294,7 @@ def _repeated(
     MAP++ turns the copies clockwise seen from above: a line towards 60 degrees repeated at 240
     goes towards 180.
 
-    `points` and `lines` are results of `_node` and `_line`. `angles` [rad] begin with zero.
+    The `angles` [rad] begin with zero.
     """
     rotations = about_axis(-angles, 2)
     copies = range(len(angles))

@@ -9,7 +9,9 @@ from __future__ import annotations
 
 import re
 from collections import Counter
+from collections.abc import Mapping
 from pathlib import Path
+from typing import TypeVar
 
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
@@ -90,6 +92,7 @@ _DYNAMICS = {"drag": "cd", "axial_drag": "cdax", "added_mass": "ca", "axial_adde
 _WATER = ("waterkin", "wavekin")
 _DEPTH = ("wtrdpth", "depth", "waterdepth")
 _SEABED = ("seafloorfile", "bathymetryfile")
+LineType = TypeVar("LineType")
 
 
 def read_moordyn(path: str | Path) -> MooringFile:
@@ -497,7 +500,9 @@ def _curve(file: MooringFile, i: int, name: str) -> StrainCurve:
         raise FormatError(path, expected="rows of ascending strain (-) and tension (N)") from None
 
 
-def _dynamics(file: MooringFile, types: dict, clamps: np.ndarray) -> LineDynamics:
+def _dynamics(
+    file: MooringFile, types: dict[str, tuple[int, list[str]]], clamps: np.ndarray
+) -> LineDynamics:
     """Return the drag, added mass, damping and dynamic stiffness of the lines.
 
     `types` maps the name of a line type to its line number and row. `clamps` (lines, 2, 3) are the
@@ -566,7 +571,9 @@ def _axial_dynamics(
     }
 
 
-def _line(file: MooringFile, i: int, row: list[str], types: dict, points: Points) -> tuple:
+def _line(
+    file: MooringFile, i: int, row: list[str], types: Mapping[str, LineType], points: Points
+) -> tuple[int, int, tuple[np.ndarray, np.ndarray], float, LineType]:
     """Return the points at both ends of a line, its tangents at rods, its length and its type.
 
     `row` is the mooring line in line `i` of the file. `types` has the properties by type name.

@@ -13,6 +13,7 @@ from __future__ import annotations
 import re
 from dataclasses import replace
 from pathlib import Path
+from typing import Any
 
 import numpy as np
 
@@ -220,7 +221,7 @@ def _block(
     return groups
 
 
-def _first_order(state: list[np.ndarray], output: list[np.ndarray]) -> dict:
+def _first_order(state: list[np.ndarray], output: list[np.ndarray]) -> dict[str, Any]:
     """Return the fields of a Linearisation from the column groups of a first-order model.
 
     `state` and `output` are the two blocks of a FAST v7 .lin file, split at their vertical bars. B
@@ -242,7 +243,7 @@ def _first_order(state: list[np.ndarray], output: list[np.ndarray]) -> dict:
 
 def _second_order(
     path: Path, line: int, state: list[np.ndarray], output: list[np.ndarray], dofs: int
-) -> dict:
+) -> dict[str, Any]:
     """Return the fields of a Linearisation from the column groups of a second-order model.
 
     M q'' + C q' + K q = F u + Fd ud becomes a first-order model with the states (q, q'). Here u are
@@ -280,7 +281,7 @@ def _second_order(
 
 def _linearisation(
     path: Path,
-    model: dict,
+    model: dict[str, Any],
     names: dict[str, _Signals],
     title: re.Match[str],
     rotor_speed: float,

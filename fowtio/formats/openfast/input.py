@@ -36,6 +36,8 @@ _OVERFLOW = re.compile(r"\*+\s+[A-Za-z_][\w()]*\s+-\s")
 _FLAGS = {"true", "t", ".true.", ".t.", "false", "f", ".false.", ".f."}
 _NAMED = re.compile(r"""\s*(?:"[^"]*"|'[^']*'|\S+)\s+([A-Za-z_][\w()]*)\s+-""")
 _MISSING = object()
+_TokenisedLine = tuple[int, list[str], tuple[list[str], str] | None]
+"""The number of a line, its tokens, and its value and name if it has a name."""
 
 
 def tokens(line: str) -> list[str]:
@@ -471,7 +473,7 @@ def _layout(layout: str) -> tuple[list[str], dict[str, str]]:
     return [w[-1] for w in words], {a.lower(): w[-1].strip("?") for w in words for a in w[:-1]}
 
 
-def _name_by_position(source: InputFile, rows: list[tuple], layout: str) -> None:
+def _name_by_position(source: InputFile, rows: list[_TokenisedLine], layout: str) -> None:
     """Add to `source` the misnamed values under the names that `layout` has at their positions.
 
     Each of the `rows` is a line number, the tokens of that line, and their `named_value`.
@@ -496,7 +498,9 @@ def _name_by_position(source: InputFile, rows: list[tuple], layout: str) -> None
             source.notes.append(Problem(text, source.path, i))
 
 
-def _input_values(rows: list[tuple], expected: set[str]) -> list[tuple[int, list[str], str]]:
+def _input_values(
+    rows: list[_TokenisedLine], expected: set[str]
+) -> list[tuple[int, list[str], str]]:
     """Return the line number, the tokens of the value, and the name, if any, of each input.
 
     Each of the `rows` is a line number, the tokens of that line, and their `named_value`. Below the

@@ -149,7 +149,7 @@ def read_linearisation(path: str | Path) -> Linearisation:
         state_names=states,
         input_names=inputs,
         output_names=outputs,
-        state_point=np.array([p if np.isscalar(p) else p[0] for p in state_point]),
+        state_point=np.array([p[0] if isinstance(p, tuple) else p for p in state_point]),
         input_point=input_point,
         output_point=output_point,
         state_rotating=np.array(state_rotating),
@@ -274,7 +274,7 @@ def _check_load_components(path: Path, first_line: int, names: Sequence[str]) ->
 
 def _signals(
     path: Path, lines: list[str], title: str, count: int
-) -> tuple[tuple, tuple, list, Sequence[str]]:
+) -> tuple[tuple[str, ...], tuple[float | tuple[float, ...], ...], list[bool], Sequence[str]]:
     """Read the `count` states, inputs or outputs that a .lin file lists under `title`.
 
     The result is their names, operating points, rotating-frame flags and derivative orders, if any.

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import re
 from pathlib import Path
+from typing import NamedTuple
 
 import numpy as np
 
@@ -28,6 +29,14 @@ _TITLES = {
 }
 # Relative and absolute tolerance between Cp and TSR Cq; published files differ by 0.1 %.
 _IDENTITY = 0.01, 2e-3
+
+
+class TitledRows(NamedTuple):
+    """A block of the file: the line and the text of its title, and those of each row."""
+
+    line: int
+    title: str
+    rows: list[tuple[int, str]]
 
 
 def read_rotor_table(path: str | Path) -> RotorTable:
@@ -50,22 +59,25 @@ def read_rotor_table(path: str | Path) -> RotorTable:
     return RotorTable(pitch=np.radians(vectors.pop("pitch")), **vectors, **tables, source=str(path))
 
 
-def _blocks(path: Path) -> dict[str, tuple[int, str, list[tuple[int, str]]]]:
+def _blocks(path: Path) -> dict[str, TitledRows]:
     """Return the blocks of a file by name, each as (line number, title, rows).
 
     A block begins with a comment that is its title. Its rows are pairs of line number and text.
     """
-    blocks: dict[str, tuple] = {}
-    rows: list | None = None
+    blocks: dict[str, TitledRows] = {}
+    rows: list[tuple[int, str]] | None = None
     for i, line in enumerate(read_lines(path), start=1):
         if line.lstrip().startswith("#"):
             title = " ".join(line.strip("# \t").lower().split())
             name = next((n for n, text in _TITLES.items() if title.startswith(text)), None)
             if name in blocks:
                 raise FormatError(path, i, expected=f"'{_TITLES[name]}' once", found=line)
-            rows = [] if name else None
+            rows = None
             if name:
-                blocks[name] = (i, title, rows)  # this list is filled from the lines below
+                rows = []
+                blocks[name] = TitledRows(
+                    i, title, rows
+                )  # this list is filled from the lines below
         elif line.strip():
             if rows is None:
                 raise FormatError(
@@ -80,7 +92,7 @@ def _blocks(path: Path) -> dict[str, tuple[int, str, list[tuple[int, str]]]]:
     return blocks
 
 
-def _block(path: Path, name: str, blocks: dict) -> tuple:
+def _block(path: Path, name: str, blocks: dict[str, TitledRows]) -> TitledRows:
     """Return line number, title and rows of a block; raise FormatError if it has no rows."""
     title_line, _, rows = blocks.get(name, (None, "", []))
     if not rows:
@@ -93,7 +105,7 @@ def _block(path: Path, name: str, blocks: dict) -> tuple:
     return blocks[name]
 
 
-def _vector(path: Path, name: str, blocks: dict) -> np.ndarray:
+def _vector(path: Path, name: str, blocks: dict[str, TitledRows]) -> np.ndarray:
     """Return the numbers of a vector, which ascend and are as many as its title says."""
     title_line, title, lines = _block(path, name, blocks)
     values = []
@@ -117,7 +129,9 @@ def _vector(path: Path, name: str, blocks: dict) -> np.ndarray:
     return np.array(values)
 
 
-def _table(path: Path, name: str, blocks: dict, shape: tuple[int, int, int]) -> np.ndarray:
+def _table(
+    path: Path, name: str, blocks: dict[str, TitledRows], shape: tuple[int, int, int]
+) -> np.ndarray:
     """Return the coefficient `name` with the shape (wind speeds, tip speed ratios, pitches)."""
     title_line, _, lines = _block(path, name, blocks)
     wind_count, ratio_count, pitch_count = shape
@@ -140,7 +154,9 @@ def _table(path: Path, name: str, blocks: dict, shape: tuple[int, int, int]) -> 
     return table.reshape(shape)
 
 
-def _check_identity(path: Path, blocks: dict, ratio: np.ndarray, tables: dict) -> None:
+def _check_identity(
+    path: Path, blocks: dict[str, TitledRows], ratio: np.ndarray, tables: dict[str, np.ndarray]
+) -> None:
     """Refuse tables in which Cp is not the tip speed ratio times Cq."""
     from_torque = ratio[:, None] * tables["torque"]
     gap = np.abs(tables["power"] - from_torque)

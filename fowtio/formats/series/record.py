@@ -267,7 +267,9 @@ def _with_inertial_translations(
     return series, [ChannelFinding(NOTE, name, text) for name in lacking]
 
 
-def _inside(source: str, time: np.ndarray, window: tuple | None, setting: str) -> np.ndarray:
+def _inside(
+    source: str, time: np.ndarray, window: tuple[float, float] | None, setting: str
+) -> np.ndarray:
     """Return the mask of the times within a window (start, end) [s]; None selects all times.
 
     The window may exceed the record by 1 % of its own length. Otherwise FormatError names the file
