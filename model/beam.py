@@ -28,6 +28,8 @@ def bending_shapes(
     They are given per unit of deflection and rotation at the start, then at the end, and are exact
     for loads on the ends.
 
+    Source: Przemieniecki, Theory of Matrix Structural Analysis, 1968.
+
     Parameters
     ----------
     xi : (...) array

@@ -18,6 +18,8 @@ def wavenumber(omega: ArrayLike, depth: float, gravity: float) -> NDArray:
 
     Newton's method from Eckart's approximation, which is within 5 %, reaches machine precision.
 
+    Source: DNV-RP-C205, linear wave theory.
+
     Parameters
     ----------
     omega : (...) array
@@ -56,6 +58,8 @@ def wavenumber(omega: ArrayLike, depth: float, gravity: float) -> NDArray:
 def group_velocity(omega: float, depth: float, gravity: float) -> float:
     """Return the group velocity d omega / d k of linear waves [m/s].
 
+    Source: DNV-RP-C205, linear wave theory.
+
     Parameters
     ----------
     omega : float
@@ -75,6 +79,8 @@ def intrinsic_frequency(omega: NDArray, speed: float, depth: float, gravity: flo
     """Return σ = ω - k U [rad/s] for a uniform current U [m/s] along the waves.
 
     It is NaN where an opposing current exceeds the group velocity and blocks the waves.
+
+    Source: DNV-RP-C205, waves in a current.
     """
     # ω(σ) is explicit, so it is tabulated and inverted. Its maximum is the blocking frequency.
     intrinsic = np.geomspace(1e-3, 1e3, 6000)  # interpolation errors are below 1e-6
@@ -128,6 +134,8 @@ def wave_kinematics(
 
     The elevation is Re{e^{i(omega t - k (x cos b + y sin b))}}. Points above still water take the
     values at z = 0 (no stretching). At zero frequency velocity and acceleration are zero.
+
+    Source: DNV-RP-C205, linear wave theory.
 
     Parameters
     ----------
@@ -196,6 +204,8 @@ def depth_profiles(
     """Return the amplitudes of the horizontal and the vertical water velocity at some heights.
 
     Per metre of wave amplitude. The velocity upwards is a quarter period ahead.
+
+    Source: DNV-RP-C205, linear wave theory.
 
     Parameters
     ----------

@@ -620,6 +620,8 @@ def spreading_weights(sea: SeaState, headings: ArrayLike) -> NDArray:
     fractions are scaled to sum to one. The energy of a long-crested sea is divided linearly
     between the two nearest headings.
 
+    Source: DNV-RP-C205, directional distribution of wind sea and swell.
+
     Parameters
     ----------
     sea : SeaState

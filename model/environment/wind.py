@@ -225,13 +225,19 @@ def gust_magnitude(
 
 
 def operating_gust(time: NDArray, magnitude: float) -> NDArray:
-    """Return what the gust of `gust_magnitude` adds to the wind speed [m/s] at times [s]."""
+    """Return what the gust of `gust_magnitude` adds to the wind speed [m/s] at times [s].
+
+    Source: IEC 61400-1, extreme operating gust.
+    """
     phase = np.pi * np.clip(time / GUST_DURATION, 0.0, 1.0)
     return -0.37 * magnitude * np.sin(3 * phase) * (1 - np.cos(2 * phase))
 
 
 def standard_deviation(wind: WindState) -> float:
-    """Return the standard deviation of the longitudinal turbulence at a point [m/s]."""
+    """Return the standard deviation of the longitudinal turbulence at a point [m/s].
+
+    Source: IEC 61400-1, turbulence models.
+    """
     if wind.spectrum == "none":
         return 0.0
     if wind.turbulence_intensity is not None:
@@ -275,6 +281,8 @@ def side_spectra(wind: WindState, omega: ArrayLike) -> NDArray:
     """Return the spectra (2, ...) of the lateral and the vertical wind speed at hub height.
 
     They are Kaimal spectra [(m/s)²/(rad/s)], whichever spectrum the longitudinal speed has.
+
+    Source: IEC 61400-1, Kaimal spectrum and exponential coherence model.
 
     Parameters
     ----------

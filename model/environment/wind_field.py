@@ -102,6 +102,8 @@ def random_field(
 
     The field has no mean, is centred on the `hub` (3,) in wind axes [m], and repeats after `period`
     [s]. All three components have the coherence of the longitudinal one, as in `TurbulentLoads`.
+
+    Source: Veers, Three-dimensional wind simulation, SAND88-0152, 1988.
     """
     count = 2 * scipy.fft.next_fast_len(round(period / grid.step / 2), real=True)  # time steps
     omega = fourier.harmonics(count, period / count)[1:]

@@ -121,6 +121,8 @@ def wave_force(
     X_j = -∫ (p n_j + ρ φ_j a·n) dS, where the undisturbed wave has the pressure p and the
     acceleration a, and φ_j is the potential of the hull's unit velocity in the DOF j.
 
+    Source: Newman, Marine Hydrodynamics, 1977, chapter 6.
+
     Parameters
     ----------
     flow : HullFlow

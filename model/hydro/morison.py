@@ -71,7 +71,10 @@ class InertiaElements:
 
 
 def added_mass_of(elements: InertiaElements) -> NDArray:
-    """Return the added mass (6, 6) of all elements about the origin."""
+    """Return the added mass (6, 6) of all elements about the origin.
+
+    Source: Morison, O'Brien, Johnson and Schaaf, J. Petroleum Technology 2(5), 1950.
+    """
     motion = point_motion(elements.position)
     return np.einsum("sai,sab,sbj->ij", motion, elements.added_mass, motion, optimize=True)
 
@@ -87,6 +90,8 @@ def wave_force_on(
     depth: float,
 ) -> NDArray:
     """Return Morison's inertia force and the pressure force on all elements, about the origin.
+
+    Source: Morison, O'Brien, Johnson and Schaaf, J. Petroleum Technology 2(5), 1950.
 
     Parameters
     ----------

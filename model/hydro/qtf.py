@@ -49,7 +49,10 @@ class DriftKernel:
 
 
 def newman_transfer(mean: np.ndarray) -> np.ndarray:
-    """Return Newman's approximation ±√(T(ω, ω) T(ω', ω')) from mean forces (frequencies, dofs)."""
+    """Return Newman's approximation ±√(T(ω, ω) T(ω', ω')) from mean forces (frequencies, dofs).
+
+    Source: Newman, Second-order, slowly-varying forces on vessels in irregular waves, 1974.
+    """
     positive, negative = np.sqrt(np.maximum(mean, 0.0)), np.sqrt(np.maximum(-mean, 0.0))
     return positive[:, None] * positive - negative[:, None] * negative
 

@@ -78,6 +78,8 @@ def added_mass_of_damping(hydro: HydroCoefficients, omega: np.ndarray) -> np.nda
 
     Ogilvie's relation: 2/π times the principal value of the integral of B(x) / (x² - ω²).
 
+    Source: Ogilvie, Fifth Symposium on Naval Hydrodynamics, 1964.
+
     Parameters
     ----------
     hydro : HydroCoefficients

@@ -238,6 +238,8 @@ def range_moment(
 def damage_rate(ranges: RangeDistribution, curve: SNCurve, factor: float = 1.0) -> np.ndarray:
     """Return the fatigue damage per second by Miner's rule: the cycle rate times E[1 / N(S)].
 
+    Source: Miner, J. Applied Mechanics 12(3), 1945.
+
     Parameters
     ----------
     ranges : RangeDistribution
@@ -269,6 +271,8 @@ def damage_equivalent_load(ranges: RangeDistribution, power: np.ndarray | float)
 
     Constant ranges of this size do the same damage under an S-N curve with the Wöhler exponent
     `power`, which is a number or an array (...).
+
+    Source: Hayman, MLife theory manual, NREL, 2012.
     """
     return (ranges.rate * range_moment(ranges, power)) ** (1 / power)
 

@@ -125,6 +125,8 @@ def directional_dels(
     `cross_moments` (..., 4, 2, 2) are four spectral moments of its x and y components, which give
     Dirlik's DEL for the Wöhler `exponent`. That is corrected by `factors` (..., 4), the ratios of
     the rainflow DEL to Dirlik's in the four `rainflow_directions`.
+
+    Source: Dirlik, PhD thesis, University of Warwick, 1985.
     """
     ranges = range_distribution(directional_moments(cross_moments), nonlinearity=nonlinearity)
     factor = directional_factors(searched_directions(), cross_moments, factors)

@@ -145,17 +145,26 @@ def mooring_stress_curve(component: str) -> SNCurve:
 
 
 def tension_curve(name: str, slope: float, constant: float) -> SNCurve:
-    """Return the T-N curve N R^slope = constant; R, tension range over MBL, stands for S in MPa."""
+    """Return the T-N curve N R^slope = constant; R, tension range over MBL, stands for S in MPa.
+
+    Source: API RP 2SK, fatigue analysis.
+    """
     return SNCurve(name=name, slope=slope, intercept=float(np.log10(constant)))
 
 
 def mooring_area(component: str, diameter: float) -> float:
-    """Return the nominal steel area [m²] of a chain or wire of a nominal diameter [m]."""
+    """Return the nominal steel area [m²] of a chain or wire of a nominal diameter [m].
+
+    Source: DNV-OS-E301, fatigue limit state.
+    """
     return np.pi * diameter**2 / (2 if "chain" in component else 4)
 
 
 def thickness_factor(curve: SNCurve, thickness: float) -> float:
-    """Return the factor on the stress in a wall [m] thicker than the reference thickness."""
+    """Return the factor on the stress in a wall [m] thicker than the reference thickness.
+
+    Source: DNV-RP-C203, thickness effect.
+    """
     return max(thickness / curve.reference_thickness, 1.0) ** curve.thickness_exponent
 
 

@@ -69,6 +69,8 @@ def leg_shapes(
 
     It consists of modes with fixed ends, and the static shapes that moving fairleads impose. The
     `coordinates` come in threes: first the free ones, then the held ones of anchors and fairleads.
+
+    Source: Craig and Bampton, AIAA Journal 6(7), 1968.
     """
     motions = coordinates.motions  # of the mesh, (nodes + joints, 3, coordinates)
     free_count = coordinates.free

@@ -153,6 +153,8 @@ def estimate(
 ) -> Estimate:
     """Return spectra averaged over records, by Welch's method with half-overlapping Hann windows.
 
+    Source: Welch, IEEE Trans. Audio and Electroacoustics 15(2), 1967.
+
     Parameters
     ----------
     inputs : sequence of (times,) array

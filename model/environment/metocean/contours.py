@@ -71,6 +71,8 @@ def exceedance_probability(beta: float) -> float:
 def iform_contour(distribution: JointDistribution, beta: float, count: int = 181) -> NDArray:
     """Return the IFORM contour of two variables as a closed line.
 
+    Source: Winterstein et al., Environmental parameters for extreme response, ICOSSAR, 1993.
+
     Parameters
     ----------
     distribution : JointDistribution
@@ -92,6 +94,8 @@ def iform_surface(
     distribution: JointDistribution, beta: float, levels: int = 61, around: int = 73
 ) -> NDArray:
     """Return the IFORM surface of three variables as isolines of the first variable.
+
+    Source: Winterstein et al., Environmental parameters for extreme response, ICOSSAR, 1993.
 
     Parameters
     ----------

@@ -63,6 +63,8 @@ def inertia_elements(
     Only wetted members outside the potential flow count; without any, the result is None. The
     density is in kg/m³ and gravity in m/s². Strips are at most a sixth of `length_scale` [m] long,
     by default of `members.length_scale`. They also end at any `nodes` (nodes, 3) on their axis.
+
+    Source: Morison, O'Brien, Johnson and Schaaf, J. Petroleum Technology 2(5), 1950.
     """
     morison_members = members.floating
     if not morison_members:

@@ -87,6 +87,8 @@ class BladeSections:
 class WakeModel:
     """Which parts the momentum balance has.
 
+    Source: Ning, Wind Energy 17(9), 2014; Buhl, NREL/TP-500-36834, 2005.
+
     Attributes
     ----------
     tip_loss, hub_loss : bool

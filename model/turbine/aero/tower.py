@@ -51,6 +51,8 @@ class TowerDrag:
 class TowerInfluence:
     """The disturbance of the wind by the tower.
 
+    Source: Moriarty and Hansen, AeroDyn theory manual, NREL/TP-500-36881, 2005.
+
     Attributes
     ----------
     potential : {0, 1, 2}

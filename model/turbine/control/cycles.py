@@ -27,6 +27,8 @@ def record_damage(records: NDArray, exponent: float) -> NDArray:
 
     By the three-point rule, a range closes a cycle as soon as the next range is at least as large.
     Its two turning points then leave the stack.
+
+    Source: Rychlik, International Journal of Fatigue 9(2), 1987.
     """
     damage = np.zeros(len(records))
     stack = np.empty(records.shape[1] + 2)
