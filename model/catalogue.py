@@ -110,6 +110,9 @@ _DEFINITIONS = (
     _platform("Roll", "rad", elastodyn="RDx", lateral=True),
     _platform("Pitch", "rad", elastodyn="RDy"),
     _platform("Yaw", "rad", elastodyn="RDz", lateral=True),
+    ChannelDefinition("PtfmTAxi", "m/s^2", Location.PLATFORM, "Surge acceleration"),
+    ChannelDefinition("PtfmTAyi", "m/s^2", Location.PLATFORM, "Sway acceleration", lateral=True),
+    ChannelDefinition("PtfmTAzi", "m/s^2", Location.PLATFORM, "Heave acceleration"),
     ChannelDefinition(
         "PtfmOffset", "m", Location.PLATFORM, "Offset", components=("PtfmSurge", "PtfmSway")
     ),

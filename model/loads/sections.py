@@ -9,6 +9,7 @@ from dataclasses import dataclass
 
 import numpy as np
 
+from model.catalogue import si_units
 from model.conventions import PLATFORM_DOFS, point_motion
 from model.dynamics.dofs import of_platform, reindex
 from model.loads.channels import LinearOutputs, force_outputs, join_outputs, make_outputs
@@ -31,7 +32,8 @@ class ExtraOutputs:
     tower_moments : tuple of float
         Heights of further sections, which give only their bending moments [m].
     all_components : bool
-        The forces of yaw bearing and blade root, and the deflections of the blade tip.
+        The forces of yaw bearing and blade root, the deflections of the blade tip, and the
+        accelerations of the platform.
     modal_tower_loads : bool
         Tower-base loads of the modal stiffness alone.
     air_gap_points : tuple of (x, y, z)
@@ -59,7 +61,7 @@ def with_extras(
     structure: TurbineStructure | None,
     extras: ExtraOutputs,
 ) -> LinearOutputs:
-    """Append the requested modal tower loads, anchor tensions and relative wave elevations.
+    """Append the requested accelerations, modal loads, anchor tensions and wave elevations.
 
     The tower sections of `extras` are not added here, because they are channels of the turbine.
     Of those in `tower_moments`, all loads but the bending moments are removed.
@@ -75,11 +77,23 @@ def with_extras(
         and {"tower_fa1", "tower_ss1"} & set(system.dofs)
     ):
         parts.append(_modal_loads(system, mean, structure))
+    if extras.all_components:
+        parts.append(_platform_accelerations(system, outputs))
     if extras.anchor_tensions and mean.mooring is not None:
         parts.append(anchor_tensions(system, mean.mooring, outputs))
     if extras.air_gap_points:
         parts.append(relative_elevation(system, mean, np.array(extras.air_gap_points)))
     return join_outputs(parts)
+
+
+def _platform_accelerations(system: System, outputs: LinearOutputs) -> LinearOutputs:
+    """Return the second derivatives in time of the platform's translations among the `outputs`."""
+    of_motion = {"PtfmSurge": "PtfmTAxi", "PtfmSway": "PtfmTAyi", "PtfmHeave": "PtfmTAzi"}
+    motions = outputs.select([name for name in of_motion if name in outputs.names])
+    units = si_units(*(of_motion[name] for name in motions.names))
+    return make_outputs(
+        list(units), list(units.values()), system.dofs, acceleration=motions.position
+    )
 
 
 def _modal_loads(system: System, mean: MeanPosition, structure: TurbineStructure) -> LinearOutputs:

@@ -69,3 +69,14 @@ def test_linearisation_files_give_the_yaw_bearing_and_no_blade(oc4_folder):
     assert set(statistics.names) & set(CHANNELS) == set(YAW_BEARING_FORCES)
     recorded = 1e3 * read_record(RECORDS / "high.nc").channel("YawBrFxp").mean()
     assert statistics["YawBrFxp"].mean == pytest.approx(recorded, rel=0.1)  # as in the scorecard
+
+
+def test_the_accelerations_of_the_platform_are_the_second_derivatives_of_its_motions(oc4_folder):
+    model = fowtio.build(oc4_folder / "input" / "oc4.fst")
+    model = model.with_value("options.extras.all_components", True)
+    sea = fowtio.SeaState(significant_height=4.0, peak_period=9.0, heading=0.5)
+    series = fowtio.simulate(model, replace(CALM, sea=sea), duration=300.0, step=0.05)
+    for motion, acceleration in ("Surge", "TAxi"), ("Sway", "TAyi"), ("Heave", "TAzi"):
+        expected = np.diff(series.channel(f"Ptfm{motion}"), 2) / 0.05**2
+        difference = series.channel(f"Ptfm{acceleration}")[1:-1] - expected
+        assert difference.std() < 0.01 * expected.std()  # central differences err by 0.1 %
