@@ -20,7 +20,7 @@ PYTEST = PATH="$(abspath $(BIN)):$$PATH" $(KEEP_MEMORY) $(BIN)/pytest -n 2 --dis
 export NO_MKDOCS_2_WARNING = 1  # an advertisement of its successor
 unexport PYTHONDONTWRITEBYTECODE  # the extras are compiled when they are first used; most never are
 
-.PHONY: demo test openfast openfast-programs scorecard references differential lock oldest docs bench windows release clean
+.PHONY: demo test openfast openfast-programs workflows scorecard references differential lock oldest docs bench windows release clean
 
 $(BIN)/pip:
 	@$(PYTHON) -m venv $(VENV)
@@ -61,6 +61,15 @@ $(VENV)/openfast/.version-$(OPENFAST_VERSION): | $(BIN)/pip
 	@touch $@
 
 openfast-programs: $(VENV)/openfast/.version-$(OPENFAST_VERSION)
+
+$(VENV)/actionlint/bin/actionlint: | $(BIN)/pip
+	$(if $(CONDA),,$(error actionlint is installed from conda-forge; see make openfast))
+	"$(CONDA)" create --yes --quiet --prefix "$(abspath $(VENV))/actionlint" --override-channels \
+	    --channel conda-forge actionlint
+
+# The linter of the hosted workflow
+workflows: $(VENV)/actionlint/bin/actionlint
+	$< .github/workflows/*.yml
 
 # Only the controller library of ROSCO is used, so the dependencies of its toolbox are left out.
 openfast: openfast-programs $(VENV)/.installed

@@ -506,7 +506,7 @@ _EXTRAS = defaults_of(
         "AllComponents",
         "all_components",
         FLAG,
-        "also yaw-bearing and blade-root forces, and tip deflections",
+        "also section forces, tip deflections and platform accelerations",
     ),
     Value("ModalTowerLoads", "modal_tower_loads", FLAG, "also loads of the modal stiffness"),
     Value("AnchorTensions", "anchor_tensions", FLAG, "also tensions at the anchors"),

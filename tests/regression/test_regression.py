@@ -5,6 +5,7 @@ can be shown to change no result. After an intended change, review the differenc
 new values with `python tests/regression/test_regression.py`.
 """
 
+import tempfile
 from dataclasses import replace
 from pathlib import Path
 
@@ -73,7 +74,50 @@ def farm():
     return pd.concat([*floaters, table(result.tensions)])
 
 
-ANALYSES = (closed_loop, ropes, no_drag, linearisation_files, second_order_waves, farm)
+def of_record(names, values) -> pd.DataFrame:
+    """Return statistics of each channel. Its value in mid-record also guards phases and signs."""
+    record = pd.DataFrame(values, columns=pd.Index(names, name="channel"))
+    return record.agg(["mean", "std", "max", "min"]).T.assign(middle=record.iloc[len(record) // 2])
+
+
+def simulation():
+    """Nonlinear blades in a wind field, the controller, large rotations and dynamic lines."""
+    model = fowtio.build(VALIDATION / "scorecard/spar_5mw/study.fowt")
+    series = fowtio.simulate(model, replace(RATED, wind_speed=16.0), duration=200.0)
+    return of_record(series.names, series.data)
+
+
+def fmu():
+    """The binary with its controller and its own sea. The wind is steady, because the phases of
+    the turbulence follow from eigenvectors, whose signs depend on the processor.
+    """
+    case = replace(RATED, wind_speed=16.0, turbulence=None)
+    points = fowtio.analyse(fowtio.build(OC4 / "oc4_operating.fowt"), [case], COARSE)
+    with tempfile.TemporaryDirectory() as folder:
+        path = Path(folder, "oc4.fmu")
+        fowtio.export_fmu(points, path, wind_speeds=[16.0], check=None)
+        series = fowtio.simulate_fmu(path, duration=300.0)
+    return of_record(series.names, series.values)
+
+
+def loads():
+    """The lifetime DELs and the factored extremes."""
+    cases = [replace(RATED, hours=8000.0, safety=1.35), replace(STORM, hours=766.0, safety=1.1)]
+    study = replace(fowtio.load(OC4 / "oc4_operating.fowt"), settings=COARSE)
+    lifetime = fowtio.fatigue_study(study, cases=cases)
+    design = lifetime.design
+    columns = {
+        "std": lifetime.loads.statistics.std.max(axis=0),
+        "equivalent": design.equivalent_range,
+        "extreme": abs(design.extreme).max(axis=0),
+    }
+    return pd.DataFrame(columns, pd.Index(design.channels, name="channel"))
+
+
+ANALYSES = (
+    *(closed_loop, ropes, no_drag, linearisation_files, second_order_waves, farm),
+    *(simulation, fmu, loads),
+)
 
 
 @pytest.mark.parametrize("analysis", ANALYSES, ids=lambda analysis: analysis.__name__)

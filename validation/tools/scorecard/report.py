@@ -12,7 +12,7 @@ from fowtio.errors import ModelError
 from fowtio.report.document import Block, Bullets, Cover, Document, Figures, Section
 from fowtio.report.table import Table
 from validation.tools.data_files import table_csv
-from validation.tools.scorecard import figures, tables
+from validation.tools.scorecard import accuracy, figures, tables
 from validation.tools.scorecard.score import CaseScore, all_scores, read_scores, write_scores
 
 FOLDER = Path("validation/scorecard")
@@ -73,22 +73,18 @@ def publish(root: Path, report: Path, cases: Sequence[CaseScore]) -> None:
 def generated_pages(root: Path) -> dict[str, str]:
     """Return README, the validation pages and their CSV files with the figures of the baselines."""
     scores, public = (read_scores(root / name) for name in (BASELINE, PUBLIC_BASELINE))
-    paragraphs = (
-        f"{tables.CRITERION} {tables.headline(scores)}",
-        f"{tables.best_and_worst(scores)} {tables.acceleration_error(scores)}",
-    )
-    statement = "\n\n".join(textwrap.fill(text, 120) for text in paragraphs)
+    paired, statistics = (read_scores(root / FOLDER / f"{n}.csv") for n in ("paired", "statistics"))
+    errors = accuracy.design_errors(scores, paired, statistics)
+    table = markdown(accuracy.accuracy_table(errors))
     blocks = [
-        ("README.md", "accuracy", tables.readme_accuracy(scores)),
-        (_PAGE, "statement", statement),
-        (_PAGE, "gross", markdown(tables.gross_summary(scores))),
-        (_PAGE, "public", f"{tables.headline(public)}\n\n{markdown(tables.case_summary(public))}"),
+        ("README.md", "accuracy", accuracy.readme_accuracy(errors)),
+        (_PAGE, "accuracy", f"{table}\n\n{accuracy.lacking_cases(errors, paired)}"),
+        (_PAGE, "misses", markdown(accuracy.largest_misses(errors, scores))),
+        (_PAGE, "statement", textwrap.fill(f"{tables.CRITERION} {tables.headline(scores)}", 120)),
+        (_PAGE, "public", tables.headline(public)),
+        (_PARTS, "paired", tables.simulation_headline(paired)),
+        (_PARTS, "statistics", tables.simulation_headline(statistics)),
     ]
-    for part in ("paired", "statistics"):
-        table = read_scores(root / FOLDER / f"{part}.csv")
-        text = f"{tables.simulation_headline(table)} {tables.acceleration_error(table)}"
-        summaries = map(markdown, (tables.case_summary(table), tables.channel_summary(table)))
-        blocks.append((_PARTS, part, "\n\n".join([text, *summaries])))
     pages = {name: (root / name).read_text(encoding="utf-8") for name, _, _ in blocks}
     for page, name, content in blocks:
         pages[page] = replace_block(pages[page], name, content)

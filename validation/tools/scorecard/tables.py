@@ -10,6 +10,7 @@ import pandas as pd
 from fowtio.alerts import with_count
 from fowtio.report.quantities import display_unit
 from fowtio.report.table import ROW, Table, columns
+from validation.tools.scorecard.accuracy import design_channels
 from validation.tools.scorecard.references import CHANNELS
 from validation.tools.scorecard.score import (
     GROSS_ERROR,
@@ -25,12 +26,10 @@ CRITERION = (
     " 5 % of OpenFAST, and the error of its mean is below 3 % of (|mean| + σ). Each limit is"
     " widened by the 95 % sampling interval of the reference. A missing channel does not hold."
     " Peaks are scored separately for the design channels: horizontal motions and accelerations,"
-    " roll, pitch, bending moments, fairlead tensions, rotor speed and power."
+    " roll, pitch, the moments at tower base, yaw bearing and blade root, fairlead tensions,"
+    " rotor speed and power."
 )
 PEAK_TOLERANCE = 10.0  # per cent; the peaks of one hour scatter too much for 5 %
-_DESIGN_CHANNELS = (
-    r"Ptfm(Surge|Sway|Roll|Pitch)|NcIMUTA[xy]s|TwrBsM[xy]t|RootM[xy]b1|T\[\d+\]|RotSpeed|GenPwr"
-)
 _LINE_ENDS = {"T": "Fairlead tensions", "T_a": "Anchor tensions"}
 
 
@@ -61,40 +60,6 @@ def simulation_headline(scores: pd.DataFrame) -> str:
     )
 
 
-def acceleration_error(scores: pd.DataFrame) -> str:
-    """Return the median error of the peak of the largest nacelle acceleration of each load case."""
-    rows = scores.filter(like="NcIMUTA", axis=0)
-    rows = rows[~rows.index.get_level_values("case").str.contains("_files")]
-    model, reference = (
-        rows[[f"maximum_{side}", f"minimum_{side}"]].abs().max(axis=1)
-        for side in ("fowtio", "openfast")
-    )
-    error = 100 * (model / reference - 1)[reference.groupby("case").idxmax()].median()
-    return f"The median error of the largest nacelle acceleration is {error:+.1f} %."
-
-
-def readme_accuracy(scores: pd.DataFrame) -> str:
-    """Return the README's statement on the accuracy of `run`, by the kind of input."""
-    studies = scores.index.get_level_values("case").str.split("/").str[0]
-    holds = scores["verdict"] == HOLDS
-    decks, with_blades, files = (
-        f"{100 * holds[rows].mean():.0f} % of {rows.sum()}"
-        for rows in (
-            ~studies.str.contains("_files"),
-            studies.str.endswith("_files_blades"),
-            studies.str.endswith("_files"),
-        )
-    )
-    of_decks = scores[~studies.str.contains("_files")]
-    return (
-        f"**Accuracy:** From a deck, {decks} channels have their mean, standard deviation and"
-        " fatigue load within 5 % of OpenFAST, plus its sampling error (typically"
-        f" {of_decks['std_interval'].median():.0f} %). From `.lin` files, it is"
-        f" {with_blades} with blade data and {files} without. {peak_score(scores)[:-1]}"
-        " ([scorecard](docs/validation/validation.md), [limits](docs/reference/limits.md))."
-    )
-
-
 def peak_errors(scores: pd.DataFrame) -> pd.Series:
     """Return the errors [%] of the magnitude of the larger extreme of each reference channel."""
     positive = scores["maximum_openfast"] >= -scores["minimum_openfast"]
@@ -103,8 +68,7 @@ def peak_errors(scores: pd.DataFrame) -> pd.Series:
 
 def peak_score(scores: pd.DataFrame) -> str:
     """Return how many peaks of the design channels are right, too low and too high."""
-    is_design = scores.index.get_level_values("channel").str.fullmatch(_DESIGN_CHANNELS)
-    errors = peak_errors(scores[is_design]).dropna()
+    errors = peak_errors(design_channels(scores)).dropna()
     low, high = (errors < -PEAK_TOLERANCE).sum(), (errors > PEAK_TOLERANCE).sum()
     return (
         f"Of {len(errors)} peaks of design channels, {len(errors) - low - high} are within"

@@ -1,0 +1,139 @@
+"""The accuracy of `run` in the design channels, with little of the references' sampling error.
+
+The records of OpenFAST are short, so a direct comparison mostly measures their scatter. Instead,
+
+    run / OpenFAST = (run / simulate) × (simulate / OpenFAST).
+
+The first ratio comes from hours of `simulate`. The second comes from one record in the same waves
+and wind, and so has no sampling error of its own. A study of linearisation files has the further
+factor of its `run` over that of the deck.
+"""
+
+from __future__ import annotations
+
+import pandas as pd
+
+from fowtio.report.table import Table, columns
+from model.catalogue import Location, located_at
+
+LIMITS = (5.0, 10.0)  # per cent
+_DESIGN_CHANNELS = (
+    *("PtfmSurge", "PtfmSway", "PtfmRoll", "PtfmPitch", "NcIMUTAxs", "NcIMUTAys"),
+    *("TwrBsMxt", "TwrBsMyt", "YawBrMxp", "YawBrMyp", "YawBrMzp", "RootMxb1", "RootMyb1"),
+    *("RotSpeed", "GenPwr"),
+)
+_STATISTICS = {"std": "σ", "del": "DEL", "peak": "Peak"}
+_DECK, _WITH_BLADES, _WITHOUT_BLADES = "deck", ".lin files with blade data", ".lin files alone"
+_OPERATION, _STORM = "operation", "storm"
+
+
+def design_channels(scores: pd.DataFrame) -> pd.DataFrame:
+    """Return the rows of the channels that size a floating turbine, and of fairlead tensions."""
+    names = scores.index.get_level_values("channel")
+    return scores[names.isin([*_DESIGN_CHANNELS, *located_at(names, Location.FAIRLEAD)])]
+
+
+def design_errors(
+    baseline: pd.DataFrame, paired: pd.DataFrame, statistics: pd.DataFrame
+) -> pd.DataFrame:
+    """Return the errors [%] of σ, DEL and peak by input, condition, load case and design channel.
+
+    The arguments are the scores of `run` against OpenFAST, of `simulate` against OpenFAST, and of
+    `run` against `simulate`. A channel that a study cannot give has NaN. A load case is left out
+    unless both of the last two have it.
+    """
+    paired, statistics = design_channels(paired).align(statistics, join="inner", axis=0)
+    # The peak is the extreme of larger magnitude in the long simulations.
+    is_maximum = statistics["maximum_openfast"] >= -statistics["minimum_openfast"]
+    of_deck = _ratios(statistics, is_maximum) * _ratios(paired, is_maximum)
+
+    ratios = {_DECK: of_deck}
+    for kind, suffix in ((_WITH_BLADES, "_files_blades/"), (_WITHOUT_BLADES, "_files/")):
+        of_files = _values(baseline, suffix, is_maximum)
+        over_deck = of_files / _values(baseline, "/", is_maximum).loc[of_files.index]
+        ratios[kind] = of_deck.loc[of_files.index] * over_deck
+    errors = 100 * (pd.concat(ratios, names=["input"]) - 1)
+
+    cases = errors.index.get_level_values("case")
+    errors["condition"] = [_STORM if case.endswith(_STORM) else _OPERATION for case in cases]
+    levels = ["input", "condition", "case", "channel"]
+    return errors.set_index("condition", append=True).reorder_levels(levels)
+
+
+def _ratios(scores: pd.DataFrame, is_maximum: pd.Series) -> pd.DataFrame:
+    peak = scores["maximum_error"].where(is_maximum, -scores["minimum_error"])
+    errors = {"std": scores["std_error"], "del": scores["del_error"], "peak": peak}
+    return 1 + pd.DataFrame(errors) / 100
+
+
+def _values(baseline: pd.DataFrame, separator: str, is_maximum: pd.Series) -> pd.DataFrame:
+    """Return the statistics of `run` for the studies whose names end in a `separator`."""
+    scores = baseline.rename(lambda name: name.replace(separator, "_"), level="case")
+    scores = scores[scores.index.isin(is_maximum.index)]
+    peak = scores["maximum_fowtio"].where(is_maximum[scores.index], scores["minimum_fowtio"])
+    return pd.DataFrame({"std": scores["std_fowtio"], "del": scores["del_fowtio"], "peak": peak})
+
+
+def shares_within(errors: pd.DataFrame, limit: float) -> pd.DataFrame:
+    """Return the percentage of `design_errors` within a limit [%], by input and condition."""
+    return 100 * (errors.abs() <= limit).groupby(["input", "condition"], sort=False).mean()
+
+
+def accuracy_table(errors: pd.DataFrame) -> Table:
+    """Return the shares of the design channels within both `LIMITS`."""
+    shares = [shares_within(errors, limit) for limit in LIMITS]
+    rows = []
+    for key, group in errors.groupby(["input", "condition"], sort=False):
+        counts = len(group.index.unique("case")), len(group)
+        within = (share.loc[key, name] for name in _STATISTICS for share in shares)
+        rows.append((*key, *counts, *within))
+    headings = (f"{n} ±{limit:g} % [%:.0f]" for n in _STATISTICS.values() for limit in LIMITS)
+    return Table(
+        name="accuracy",
+        title="Design channels within 5 and 10 % of OpenFAST",
+        columns=columns("Input | Condition | Load cases [:.0f] | Channels [:.0f]", *headings),
+        rows=tuple(rows),
+    )
+
+
+def largest_misses(errors: pd.DataFrame, baseline: pd.DataFrame, limit: float = 20.0) -> Table:
+    """List the channels of each deck with an error beyond a limit [%], and their warnings."""
+    warnings = baseline["alerts"].groupby("case").first().rename(lambda n: n.replace("/", "_"))
+    of_decks = errors.xs(_DECK, level="input").droplevel("condition")
+    worst = of_decks.apply(lambda row: max(row, key=abs), axis=1)
+    rows = []
+    for case, misses in worst[worst.abs() > limit].groupby("case", sort=False):
+        texts = (f"{channel} {error:+.0f} %" for (_, channel), error in misses.items())
+        rows.append((case, ", ".join(texts).replace("-", "−"), warnings[case] or "none"))
+    return Table(
+        name="misses",
+        title=f"Errors beyond {limit:g} %",
+        columns=columns("Load case | Largest error of σ, DEL and peak | Warnings"),
+        rows=tuple(rows),
+    )
+
+
+def lacking_cases(errors: pd.DataFrame, paired: pd.DataFrame) -> str:
+    """Return a sentence on the load cases that have a paired record, but no long simulations."""
+    lacking = paired.index.unique("case").difference(errors.index.unique("case"))
+    names = " and ".join(f"`{name}`" for name in lacking)
+    return f"The table lacks {names}, which were not simulated for hours." if names else ""
+
+
+def readme_accuracy(errors: pd.DataFrame) -> str:
+    """Return the README's three sentences."""
+    close, near = (shares_within(errors, limit).mean(axis=1) for limit in LIMITS)
+
+    def both(*key: str) -> str:
+        return f"{close[key]:.0f} and {near[key]:.0f} %"
+
+    return (
+        f"**Accuracy:** From a deck in operation, {close[_DECK, _OPERATION]:.0f} % of the standard"
+        " deviations, fatigue loads and peaks of the design channels are within 5 % of OpenFAST,"
+        f" and {near[_DECK, _OPERATION]:.0f} % within 10 %. In storms the shares are"
+        f" {both(_DECK, _STORM)}, without those of a barge and a tension-leg platform, and loads"
+        " can be several times too low where `run` warns that blades stall. From `.lin` files in"
+        f" operation, they are {both(_WITH_BLADES, _OPERATION)} with blade data, and"
+        f" {both(_WITHOUT_BLADES, _OPERATION)} without"
+        " ([method and table](docs/validation/validation.md), [limits](docs/reference/limits.md))."
+    )
