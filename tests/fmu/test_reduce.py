@@ -280,8 +280,8 @@ def test_a_delayed_causal_force_is_found_again():
     assert shift == 10.0
     assert poles.real.max() < 0
     fitted = partial_fractions(1j * omega, poles) @ found[:, 0] * np.exp(s * shift)
-    # worst counts a phase a little less
-    assert np.abs(fitted / force[:, 0] - 1).max() == pytest.approx(worst, rel=1)
+    # `worst` is the larger of the errors in magnitude and in phase, not their hypotenuse.
+    assert worst <= np.abs(fitted / force[:, 0] - 1).max() <= np.sqrt(2) * worst
     assert worst < 0.0135  # the target
 
 

@@ -7,6 +7,7 @@ import pytest
 from scipy.spatial.distance import cdist
 
 import fowtio
+from model.conventions import PLATFORM_DOFS
 from model.dynamics.periodic_record import PeriodicRecord
 from model.environment.wind import MeanWind, WindState, coherence_rate, side_spectra, wind_spectrum
 from model.environment.wind_grid import WindGrid
@@ -233,3 +234,17 @@ def test_a_rotor_speed_in_phase_with_the_pitch_rate_gives_a_mean_yaw_moment(mode
     rows = LargeRotations(turbine, model.platform, record, weak=False).residual(motion)
     expected = 38.76e6 * 0.2 * 0.1 * record.omega[1] / 2
     assert rows[0, row(turbine, "YawBrMzp")].real / 2 == pytest.approx(expected, rel=0.01)
+
+
+def test_large_rotations_have_the_mass_matrix_of_the_platform(model, level):
+    """A second platform adds the loads -M a of a rigid body below the origin."""
+    body = model.platform
+    record = PeriodicRecord(20.0, np.zeros(1), np.zeros((20, 1)))
+    single, double = (
+        LargeRotations(turning(level, PLATFORM_DOFS), platform, record, weak=False).d_acceleration
+        for platform in (body, replace(body, mass=2 * body.mass, inertia=2 * body.inertia))
+    )
+    surge_and_pitch = np.ix_([0, 4], [0, 4])
+    moment = body.mass * body.centre[2]
+    mass = np.array([[body.mass, moment], [moment, body.inertia[1, 1] + moment * body.centre[2]]])
+    assert (double - single)[surge_and_pitch] == pytest.approx(-mass, rel=EXACT)

@@ -11,6 +11,7 @@ from model.conventions import point_motion, rotation
 from model.environment.airy import wavenumber
 from model.hydro.coefficients import excitation_at, of_members, with_members
 from model.hydro.morison import InertiaElements, added_mass_of, wave_force_on
+from model.hydro.strip.drag import drag_members
 from model.hydro.strip.inertia import inertia_elements
 from model.hydro.strip.members import Joint, Members, StripMember
 from model.hydro.strip.shape import MemberShape, buoyancy
@@ -64,6 +65,17 @@ def test_added_mass_of_a_vertical_cylinder():
     expected[1, 3] = expected[3, 1] = m * draught**2 / 2
     # two Gauss points integrate z^2 exactly
     np.testing.assert_allclose(a, expected, rtol=1e-12, atol=1e-6 * m)
+
+
+def test_drag_of_a_vertical_cone():
+    """Morison's drag per squared velocity is ρ Cd / 2 times the wetted projected area."""
+    member = StripMember.of(shape((0, 0, -30), (0, 0, 10), (10, 2)), drag=np.full((2, 2), 0.8))
+    drag = drag_members(Members((member,), ()), RHO)
+    trapezoid = 30 * (10 + 4) / 2
+    centroid = -30 * (4 + 2 * 10) / (3 * (4 + 10))
+    # Gauss points integrate both exactly.
+    assert drag.factor.sum() == pytest.approx(RHO * 0.8 / 2 * trapezoid, rel=1e-12)
+    assert np.average(drag.position[:, 2], weights=drag.factor) == pytest.approx(centroid)
 
 
 def test_wave_force_on_a_vertical_cylinder():
