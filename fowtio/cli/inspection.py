@@ -10,7 +10,8 @@ from typing import Any
 
 from fowtio.alerts import with_count
 from fowtio.errors import FormatError, ModelError
-from fowtio.formats.format import Inspection
+from fowtio.formats.format import Inspection, read_head
+from fowtio.formats.hydro.orcaflex import ORCAFLEX
 from fowtio.formats.registry import inspect
 from fowtio.formats.text import read_lines
 from fowtio.report.document import Bullets, Document, Rows
@@ -58,7 +59,7 @@ def _kind(path: Path) -> tuple[str, Callable[[Path], Contents]] | None:
     if not path.is_file():
         return None
     suffix = path.suffix.lower()
-    if suffix in (".yaml", ".yml"):
+    if suffix in (".yaml", ".yml") and not ORCAFLEX.recognises(path, read_head(path)):
         return "windIO file", _hull
     if suffix in (".toml", *_MESHES):
         return "hull file" if suffix == ".toml" else "panel mesh", _hull
