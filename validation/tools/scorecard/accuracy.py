@@ -98,7 +98,7 @@ def accuracy_table(errors: pd.DataFrame) -> Table:
 
 def largest_misses(errors: pd.DataFrame, baseline: pd.DataFrame, limit: float = 20.0) -> Table:
     """List the channels of each deck with an error beyond a limit [%], and their warnings."""
-    warnings = baseline["alerts"].groupby("case").first().rename(lambda n: n.replace("/", "_"))
+    warnings = {case.replace("/", "_"): text for (case, _), text in baseline["alerts"].items()}
     of_decks = errors.xs(_DECK, level="input").droplevel("condition")
     worst = of_decks.apply(lambda row: max(row, key=abs), axis=1)
     rows = []
