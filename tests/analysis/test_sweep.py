@@ -6,7 +6,7 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.results import sweep as module
+from fowtio.design import sweep as module
 
 SEA = fowtio.SeaState(significant_height=3.6, peak_period=10.5)
 CALM = fowtio.LoadCase(name="calm", wind_speed=0.0, turbulence=None, sea=SEA)

@@ -9,14 +9,14 @@ from pathlib import Path
 import numpy as np
 import pytest
 
-from fowtio.export.fmu.names import _CHANNELS
 from fowtio.report.quantities import compared_channels
+from model.catalogue import _DEFINITIONS
 
 
 def test_the_manual_lists_every_output_under_its_openfast_name():
     page = (Path(__file__).parents[2] / "docs/reference/fmu_interface.md").read_text("utf-8")
     listed = dict(re.findall(r"^\| `(\w+)` \| `([\w.]+)` \|", page, re.M))
-    assert listed == {name: label for name, (label, _) in _CHANNELS.items() if name[0].isupper()}
+    assert listed == {channel.name: channel.fmu_name for channel in _DEFINITIONS if channel.fmu_name}
 
 
 def test_a_component_below_a_tenth_of_the_main_one_is_not_compared():
