@@ -2,19 +2,37 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from pathlib import Path
-from typing import Any
+from typing import Any, TypeVar
 from zipfile import BadZipFile
 
 import numpy as np
-from joblib import Parallel, delayed, parallel_config
+from joblib import Parallel, cpu_count, delayed, parallel_config
 from threadpoolctl import threadpool_limits
 
 from fowtio.atomic import atomic_file, path_inside, write_file
 from fowtio.errors import FormatError, ModelError, install_hint
 from fowtio.progress import ProgressBar, log, prefixed
+
+_MOST_THREADS = 4  # more would wait for Python between the calls of compiled code
+
+Item = TypeVar("Item")
+Result = TypeVar("Result")
+
+
+def in_threads(simulate: Callable[[Item], Result], items: Iterable[Item]) -> list[Result]:
+    """Return the results of independent simulations, which share the processor's cores.
+
+    Threads suffice, because Python is free while NumPy or the binary of an FMU computes.
+    """
+    pool = ThreadPoolExecutor(min(cpu_count(), _MOST_THREADS))
+    try:
+        return list(pool.map(simulate, items))
+    finally:
+        pool.shutdown(cancel_futures=True)
 
 
 @contextmanager

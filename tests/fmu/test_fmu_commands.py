@@ -16,7 +16,9 @@ from model.catalogue import _DEFINITIONS
 def test_the_manual_lists_every_output_under_its_openfast_name():
     page = (Path(__file__).parents[2] / "docs/reference/fmu_interface.md").read_text("utf-8")
     listed = dict(re.findall(r"^\| `(\w+)` \| `([\w.]+)` \|", page, re.M))
-    assert listed == {channel.name: channel.fmu_name for channel in _DEFINITIONS if channel.fmu_name}
+    assert listed == {
+        channel.name: channel.fmu_name for channel in _DEFINITIONS if channel.fmu_name
+    }
 
 
 def test_a_component_below_a_tenth_of_the_main_one_is_not_compared():

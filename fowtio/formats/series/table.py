@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
+import csv
 import re
 from dataclasses import replace
 from pathlib import Path
 
 import numpy as np
-import pandas as pd
 
+from fowtio.atomic import atomic_file
 from fowtio.errors import FormatError
-from fowtio.formats.csv_file import write_csv
 from fowtio.formats.openfast.output import OPENFAST_OUT
 from fowtio.formats.series.columns import Columns, first_rows, read_columns
 from fowtio.formats.timeseries import Gap, TimeSeries, checked_series, series_format
@@ -139,8 +139,12 @@ def write_series_csv(series: TimeSeries, path: str | Path) -> Path:
     """Write a time series as CSV, numbers in full."""
     titles = zip(("Time", *series.names), ("s", *series.units), strict=True)
     table = np.column_stack([series.time, series.data])
-    headings = [f"{name} ({unit})" for name, unit in titles]
-    return write_csv(pd.DataFrame(table, columns=headings), path)
+    with atomic_file(path) as temporary, temporary.open("w", encoding="utf-8", newline="") as file:
+        csv.writer(file, lineterminator="\n").writerow(f"{name} ({unit})" for name, unit in titles)
+        # Python formats numbers twice as fast as pandas does. A missing value is left empty.
+        for row in table:
+            file.write(",".join(map(repr, row.tolist())).replace("nan", "") + "\n")
+    return Path(path)
 
 
 SERIES_CSV = series_format(

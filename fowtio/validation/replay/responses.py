@@ -9,9 +9,11 @@ from typing import Any
 import numpy as np
 from scipy.fft import next_fast_len
 
+from fowtio.alerts import with_count
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.simulation import Realisation, simulate_channels
 from fowtio.errors import ModelError
+from fowtio.parallel import in_threads
 from fowtio.progress import log
 from fowtio.validation.reference.records import Records
 from fowtio.validation.reference.sample_statistics import (
@@ -225,7 +227,7 @@ def replay_simulated(
         _realisation(model.prediction, records, k, azimuth=azimuths[k], **wind)
         for k, wind in enumerate(winds)
     ]
-    simulated = [_simulated(model.prediction, given, len(winds)) for given in realisations]
+    simulated = _simulated(model.prediction, realisations)
     series = [_compared(one, records) for one in simulated]
     by_record = tuple(sample_statistics(one, records.step, model.names) for one in series)
     means = [
@@ -269,13 +271,19 @@ def _realisation(result: LoadCaseResult, records: Records, k: int, **wind: Any) 
     return from_recorded_state(result, given, records, k)
 
 
-def _simulated(result: LoadCaseResult, given: Realisation, count: int) -> dict[str, np.ndarray]:
-    """Simulate all channels in the `_realisation` of one of `count` records."""
-    log.info(f"simulating record {given.seed + 1} of {count}")
-    try:
-        return simulate_channels(result, given)
-    except ModelError as error:
-        raise ReplayError(f"the simulation of the model fails: {error}", given.seed) from error
+def _simulated(
+    result: LoadCaseResult, realisations: Sequence[Realisation]
+) -> list[dict[str, np.ndarray]]:
+    """Simulate all channels in the `_realisation` of each record."""
+
+    def simulate(given: Realisation) -> dict[str, np.ndarray]:
+        try:
+            return simulate_channels(result, given)
+        except ModelError as error:
+            raise ReplayError(f"the simulation of the model fails: {error}", given.seed) from error
+
+    log.info(f"simulating {with_count(len(realisations), 'record')}")
+    return in_threads(simulate, realisations)
 
 
 def _compared(series: Mapping[str, np.ndarray], records: Records) -> np.ndarray:
@@ -385,11 +393,10 @@ def respond_with_quadratic_drag(
     if radiation_memory is not None:
         system = replace(system, hydro=convolved_radiation(system.hydro, *radiation_memory))
         variants["memory"] = replace(result, point=replace(model.point, system=system))
-    count = len(records.waves)
-    realisations = [_realisation(result, records, k) for k in range(count)]
+    realisations = [_realisation(result, records, k) for k in range(len(records.waves))]
     responses = {}
     for name, variant in variants.items():
-        series = [_compared(_simulated(variant, given, count), records) for given in realisations]
+        series = [_compared(channels, records) for channels in _simulated(variant, realisations)]
         spectra = estimate(records.cut_waves, series, records.step, model.segment)
         responses[name] = RecordsResponse(std=spectra.std, rao=spectra.energy_rao, series=series)
     return responses

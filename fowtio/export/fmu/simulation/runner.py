@@ -6,18 +6,16 @@ import json
 import shutil
 import tempfile
 import threading
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
-from concurrent.futures import ThreadPoolExecutor
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from ctypes import c_double, c_uint32
 from difflib import get_close_matches
 from itertools import pairwise
 from pathlib import Path
 from types import ModuleType
-from typing import Any, Self, TypeVar
+from typing import Any, Self
 
 import numpy as np
-from joblib import cpu_count
 
 from fowtio.errors import FormatError, ModelError, install_hint
 from fowtio.export.fmu.runtime.binary import this_platform
@@ -30,23 +28,7 @@ CONTROLLED = ("Rotor.BladePitch", "Generator.Torque")
 INTERPOLATION = "Settings.InputInterpolation"
 _LONGEST_STEP = 600.0  # s
 _FmpyInstance = Any  # FMPy's FMU2Slave or FMU3Slave, which have no type annotations
-_MOST_THREADS = 4  # more would wait for Python, which makes every call
 _LOADING = threading.Lock()  # FMPy changes the working directory while it loads a binary
-
-Item = TypeVar("Item")
-Result = TypeVar("Result")
-
-
-def in_threads(simulate: Callable[[Item], Result], items: Iterable[Item]) -> list[Result]:
-    """Return the results of independent simulations of an FMU, which share the processor's cores.
-
-    Threads suffice, because Python is free while a binary computes.
-    """
-    pool = ThreadPoolExecutor(min(cpu_count(), _MOST_THREADS))
-    try:
-        return list(pool.map(simulate, items))
-    finally:
-        pool.shutdown(cancel_futures=True)
 
 
 def need_fmpy() -> ModuleType:

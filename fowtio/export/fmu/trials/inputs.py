@@ -17,8 +17,9 @@ from numpy.typing import NDArray
 
 from fowtio.export.fmu.linear_model import Linearised
 from fowtio.export.fmu.names import COMMAND_MODES, COMMANDS, MEASURED_WIND, input_name
-from fowtio.export.fmu.simulation.runner import Runner, in_threads
+from fowtio.export.fmu.simulation.runner import Runner
 from fowtio.export.fmu.trials.bench import LINEAR, STEADY, Bench, Finding
+from fowtio.parallel import in_threads
 from model.dynamics.dofs import platform_matrix, reindex
 from model.mooring.channels import is_tension
 from model.state_space import ports

@@ -24,7 +24,6 @@ from fowtio.errors import ModelError
 from fowtio.export.fmu.description import SEAS
 from fowtio.export.fmu.linear_model import Linearised
 from fowtio.export.fmu.omissions import fits_internal_sea, has_waves, jonswap_sea
-from fowtio.export.fmu.simulation.runner import in_threads
 from fowtio.export.fmu.tables import REPEAT_PERIOD
 from fowtio.export.fmu.transient import transient_duration
 from fowtio.export.fmu.trials.bench import (
@@ -38,6 +37,7 @@ from fowtio.export.fmu.trials.bench import (
     Finding,
     listed,
 )
+from fowtio.parallel import in_threads
 from fowtio.report.quantities import compared_channels
 from model.catalogue import Location, definition
 from model.environment.sea import SeaState

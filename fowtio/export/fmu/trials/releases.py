@@ -13,8 +13,8 @@ import numpy as np
 
 from fowtio.export.fmu.build_tables import drag_of
 from fowtio.export.fmu.names import FROUDE_POWERS, initial_name, input_name
-from fowtio.export.fmu.simulation.runner import in_threads
 from fowtio.export.fmu.trials.bench import STEADY, STILL, Bench, Finding
+from fowtio.parallel import in_threads
 from model.conventions import PLATFORM_DOFS
 from model.state_space.equations import froude_factor, motion_signals
 from model.state_space.ports import DRAG_VELOCITIES, WAVE_FORCES

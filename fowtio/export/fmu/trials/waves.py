@@ -36,6 +36,7 @@ from fowtio.export.fmu.trials.bench import (
 )
 from fowtio.export.fmu.trials.inputs import INPUT_TOLERANCE, floater_equations
 from fowtio.export.state_space.fit import separation
+from fowtio.parallel import in_threads
 from fowtio.report.quantities import compared_channels
 from model import fourier
 from model.conventions import PLATFORM_DOFS
@@ -115,7 +116,8 @@ def _at_other_wind_speeds(bench: Bench, source: str) -> Finding:
         text = f"They were not solved for the heading of {_label(source)}."
         return Finding(name=name, passed=None, text=text)
     brief = replace(bench, thorough=False)
-    errors = tuple(error for k in others for error in compare_responses(brief, source, k).errors())
+    comparisons = in_threads(lambda k: compare_responses(brief, source, k), others)
+    errors = tuple(error for raos in comparisons for error in raos.errors())
     if not errors:
         return Finding(name=name, passed=None, text="These waves move no channel.")
     in_time = [error for error in errors if error.statistic == "time series"]
