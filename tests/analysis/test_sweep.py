@@ -155,7 +155,7 @@ def test_no_variant_is_reused_beyond_the_tolerance(error_at):
     def mapper(solver, tasks, **_):
         return [module._Outcome(reused=t.method == "reuse", error=error[t.variant]) for t in tasks]
 
-    solver = module._Solver(None, [CALM], COARSE, {})
+    solver = module._Solver(None, [CALM], COARSE, {}, fatigue=None)
     outcomes = module._solve(solver, [[dict(enumerate(grid))]] * 2, 0.02, mapper)
     reused = np.reshape([outcomes[i, j, 0].reused for i, j in np.ndindex(21, 21)], (21, 21))
     assert error[reused].max() <= 0.02
@@ -173,7 +173,7 @@ def test_only_a_near_miss_is_not_checked_again(at_the_end, in_full):
         reused = [task.method == "reuse" for task in tasks]
         return [module._Outcome(reused=r, error=e) for r, e in zip(reused, errors, strict=True)]
 
-    solver = module._Solver(None, [CALM], COARSE, {})
+    solver = module._Solver(None, [CALM], COARSE, {}, fatigue=None)
     outcomes = module._solve(solver, [[dict(enumerate(grid))]], 0.02, mapper).values()
     assert max(outcome.error for outcome in outcomes if outcome.reused) <= 0.02
     assert sum(not outcome.reused for outcome in outcomes) == in_full

@@ -8,13 +8,16 @@ import numpy as np
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
-from lin_samples import rotation_step_error, with_load_inputs
+from lin_samples import rotation_step_error, with_load_inputs, without_outputs
 
 from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.openfast.linearisation import read_linearisation
 from fowtio.study.building.operating_points import assemble_study
 from model.conventions import PLATFORM_DOFS, rotation
+from model.turbine.linearisation.derivatives import Derivatives
 from model.turbine.linearisation.mbc import mean_mass
+from model.turbine.linearisation.mean_load import MeanLoads
+from model.turbine.linearisation.separation import Separation
 from model.turbine.linearisation.state_space import Linearisation
 from model.turbine.linearisation.turbine import fixed_frame, in_model_axes, second_order
 from model.turbine.structure.matrices import structural_matrices
@@ -196,6 +199,39 @@ def test_mass_of_the_parked_turbine(parked):
     assert found.mass[0, 0] == pytest.approx(599_107.8, rel=1e-6)
     assert found.mass[0, 4] == pytest.approx(4.212162e7, rel=1e-6)
     assert found.mass[4, 4] == pytest.approx(3.414907e9, rel=1e-6)
+
+
+def falling_floater(parked, record, state_derivative):
+    """Return the mean loads of the upright turbine on a platform with nothing but its weight."""
+    deck, found, _ = parked
+    structure = deck.elastodyn.structure
+    upright = replace(record, state_point=np.zeros(14), state_derivative=state_derivative)
+    platform = np.diag([4e6, 4e6, 4e6, 3e9, 3e9, 5e9])
+    separation = Separation(
+        files=Derivatives(without_outputs(upright, "TwrBs"), wind_speed=0.0),
+        structure=structure,
+        mass=found.mass,
+        mass_slopes=np.zeros((7, 7, 1)),
+        support_mass=platform,
+    )
+    return MeanLoads(
+        separation=separation,
+        damping=np.zeros((7, 7)),
+        wind_force=np.zeros(7),
+        support_force=-structure.gravity * platform[2],
+    )
+
+
+def test_turbine_and_platform_fall_together(parked, oc4_folder):
+    """All bodies fall with g, whatever their masses; the tolerances are rounding errors."""
+    deck, found, _ = parked
+    record = read_linearisation(oc4_folder / "linearisation/turbine/parked/m.1.lin")
+    free_fall = -deck.elastodyn.structure.gravity * np.eye(7)[2]
+    accelerations = falling_floater(parked, record, None).accelerations[:, 0]
+    np.testing.assert_allclose(accelerations, free_fall, atol=1e-9)
+    # Conversely, the only load on a turbine that falls so is its weight.
+    falling = falling_floater(parked, record, np.concatenate([np.zeros(7), free_fall]))
+    np.testing.assert_allclose(falling.balance, found.mass[:6] @ free_fall, atol=1e-3)
 
 
 def test_mass_from_the_deck_is_the_same(parked):
