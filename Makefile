@@ -49,7 +49,7 @@ test: $(VENV)/.tested
 	$(BIN)/ruff format --check .
 	$(BIN)/lint-imports
 	$(BIN)/mypy
-	$(BIN)/mkdocs build --quiet
+	$(BIN)/mkdocs build --strict
 	$(PYTEST) $(PYTEST_OPTIONS)
 
 $(VENV)/openfast/.version-$(OPENFAST_VERSION): | $(BIN)/pip
@@ -105,7 +105,7 @@ oldest:
 	build/oldest/bin/pytest tests/study tests/report tests/physics/test_solve.py tests/cli/test_terminal.py
 
 docs: $(VENV)/.tested
-	$(BIN)/mkdocs build --quiet
+	$(BIN)/mkdocs build --strict
 	@echo build/site/index.html
 
 # RAFT and OpenFAST; long load tables; two processes on two idle cores; the main jobs against their limits

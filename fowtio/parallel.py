@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
+from contextvars import copy_context
 from pathlib import Path
 from typing import Any, TypeVar
 from zipfile import BadZipFile
@@ -30,7 +31,9 @@ def in_threads(simulate: Callable[[Item], Result], items: Iterable[Item]) -> lis
     """
     pool = ThreadPoolExecutor(min(cpu_count(), _MOST_THREADS))
     try:
-        return list(pool.map(simulate, items))
+        # Each thread keeps the caller's settings, such as the prefix of its messages.
+        futures = [pool.submit(copy_context().run, simulate, item) for item in items]
+        return [future.result() for future in futures]
     finally:
         pool.shutdown(cancel_futures=True)
 

@@ -430,6 +430,7 @@ CHANNELS = {channel.name: channel for channel in _DEFINITIONS}
 _TENSION = re.compile(r"T(_a)?\[(\d+)\]")
 _AT_HEIGHT = re.compile(r"Twr([FM][xyz]|Mxy)@(.+)m")
 _AIR_GAP = re.compile(r"RelElev(\d+)")
+_ROOT_LOAD = re.compile(r"Root([FM])[xyz][bc][123]")  # in pitched or in coned axes
 _OF_OTHER_BLADE = re.compile(r"(.+)[23]")
 _PART = re.compile(r"(.+)[ _](?:collective|cosine|sine|modal)")
 _FAIRLEAD_ALIASES = (  # with # for the number of the line
@@ -462,9 +463,11 @@ def definition(name: str) -> ChannelDefinition:
         whole = CHANNELS.get(found[1])
     elif found := _OF_OTHER_BLADE.fullmatch(name):
         whole = CHANNELS.get(f"{found[1]}1")
-    if whole is None:
-        return ChannelDefinition(name, "", Location.UNKNOWN, name)
-    return ChannelDefinition(name, whole.unit, whole.location, name)
+    if whole is not None:
+        return ChannelDefinition(name, whole.unit, whole.location, name)
+    if found := _ROOT_LOAD.fullmatch(name):
+        return ChannelDefinition(name, "N" if found[1] == "F" else "N m", Location.BLADE_ROOT, name)
+    return ChannelDefinition(name, "", Location.UNKNOWN, name)
 
 
 def si_units(*names: str) -> dict[str, str]:

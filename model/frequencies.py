@@ -211,10 +211,13 @@ def cached_by_grid(method: Callable[[Any, NDArray], T]) -> Callable[[Any, NDArra
         cache = vars(self).setdefault(name, {})
         key = omega.tobytes()
         # Inserting a result again moves it to the end, so the first is the least recently used.
-        cache[key] = cache.pop(key) if key in cache else read_only(method(self, omega.copy()))
-        if len(cache) > _CACHED_GRIDS:
-            del cache[next(iter(cache))]
-        return cache[key]
+        result = cache.pop(key, None)
+        if result is None:
+            result = read_only(method(self, omega.copy()))
+        cache[key] = result
+        for old in list(cache)[:-_CACHED_GRIDS]:
+            cache.pop(old, None)  # another thread may have removed it
+        return result
 
     return cached
 

@@ -16,7 +16,7 @@ body:
       description: >-
         Attach the OpenFAST deck and the study file as a ZIP archive, or link to a public deck and
         list your changes. Attachments are public. If the deck is confidential, try to show the
-        fault with the example that `fowtio init` writes.
+        fault with the example that `fowtio init my_study` writes.
     validations:
       required: true
   - type: textarea

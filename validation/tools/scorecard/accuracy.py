@@ -96,6 +96,17 @@ def accuracy_table(errors: pd.DataFrame) -> Table:
     )
 
 
+def error_table(errors: pd.DataFrame) -> Table:
+    """Return all `design_errors`, so that a reader can look up a floater or a channel."""
+    headings = (f"{name} [%:.1f]" for name in _STATISTICS.values())
+    return Table(
+        name="errors",
+        title="Errors of the design channels",
+        columns=columns("Input | Condition | Load case | Channel", *headings),
+        rows=tuple(errors.reset_index().itertuples(index=False, name=None)),
+    )
+
+
 def largest_misses(errors: pd.DataFrame, baseline: pd.DataFrame, limit: float = 20.0) -> Table:
     """List the channels of each deck with an error beyond a limit [%], and their warnings."""
     warnings = {case.replace("/", "_"): text for (case, _), text in baseline["alerts"].items()}
@@ -127,13 +138,18 @@ def readme_accuracy(errors: pd.DataFrame) -> str:
     def both(*key: str) -> str:
         return f"{close[key]:.0f} and {near[key]:.0f} %"
 
+    def count(*key: str) -> int:
+        return len(errors.sort_index().loc[key].index.unique("case"))
+
     return (
-        f"**Accuracy:** From a deck in operation, {close[_DECK, _OPERATION]:.0f} % of the standard"
-        " deviations, fatigue loads and peaks of the design channels are within 5 % of OpenFAST,"
-        f" and {near[_DECK, _OPERATION]:.0f} % within 10 %. In storms the shares are"
-        f" {both(_DECK, _STORM)}, without those of a barge and a tension-leg platform, and loads"
-        " can be several times too low where `run` warns that blades stall. From `.lin` files in"
-        f" operation, they are {both(_WITH_BLADES, _OPERATION)} with blade data, and"
-        f" {both(_WITHOUT_BLADES, _OPERATION)} without"
+        f"**Accuracy:** We estimate from {count(_DECK, _OPERATION)} load cases of decks in"
+        f" operation that {close[_DECK, _OPERATION]:.0f} % of the standard deviations, fatigue"
+        " loads and peaks of the main motions and loads are within 5 % of OpenFAST, and"
+        f" {near[_DECK, _OPERATION]:.0f} % within 10 %. In {count(_DECK, _STORM)} storms the shares"
+        f" are {both(_DECK, _STORM)}; barges and tension-leg platforms are not among them, and"
+        " loads can be several times too low where `run` warns that blades stall. In"
+        f" {count(_WITH_BLADES, _OPERATION)} load cases from `.lin` files, the shares are"
+        f" {both(_WITH_BLADES, _OPERATION)} if the study also names the blade files, and"
+        f" {both(_WITHOUT_BLADES, _OPERATION)} otherwise"
         " ([method and table](docs/validation/validation.md), [limits](docs/reference/limits.md))."
     )

@@ -88,6 +88,7 @@ def generated_pages(root: Path) -> dict[str, str]:
     pages = {name: (root / name).read_text(encoding="utf-8") for name, _, _ in blocks}
     for page, name, content in blocks:
         pages[page] = replace_block(pages[page], name, content)
+    pages["docs/validation/accuracy_by_load_case.csv"] = table_csv(accuracy.error_table(errors))
     pages["docs/validation/errors_by_channel.csv"] = table_csv(tables.channel_summary(scores))
     pages["docs/validation/errors_by_load_case.csv"] = table_csv(tables.case_summary(scores))
     return pages

@@ -25,9 +25,7 @@ CRITERION = (
     "A channel holds when its standard deviation σ and its damage-equivalent load (DEL) are within"
     " 5 % of OpenFAST, and the error of its mean is below 3 % of (|mean| + σ). Each limit is"
     " widened by the 95 % sampling interval of the reference. A missing channel does not hold."
-    " Peaks are scored separately for the design channels: horizontal motions and accelerations,"
-    " roll, pitch, the moments at tower base, yaw bearing and blade root, fairlead tensions,"
-    " rotor speed and power."
+    " Peaks are scored separately, for the design channels only."
 )
 PEAK_TOLERANCE = 10.0  # per cent; the peaks of one hour scatter too much for 5 %
 _LINE_ENDS = {"T": "Fairlead tensions", "T_a": "Anchor tensions"}
