@@ -88,3 +88,8 @@ def test_between_parked_and_cut_in_there_is_nothing(tmp_path):
 def test_what_is_wrong_is_said(tmp_path, content, words):
     with pytest.raises(FormatError, match=words):
         read_turbine_table(written(tmp_path, content))
+
+
+def test_a_table_of_one_wind_speed_gives_its_matrices(tmp_path):
+    table = read_turbine_table(written(tmp_path, text(speeds=(8.0,))))
+    np.testing.assert_array_equal(turbine_at(table, 8.0).damping, point(8.0)["damping"])

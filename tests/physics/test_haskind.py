@@ -7,6 +7,8 @@ import pytest
 
 from model.conventions import MIRROR_XZ, PLATFORM_DOFS, turn_about_z
 from model.environment.airy import wavenumber
+from model.hydro.checks import haskind_ratio
+from model.hydro.coefficients import HydroCoefficients
 from model.hydro.far_field import SYMMETRIES, far_field_damping, sector_headings
 
 MIRROR_YZ = np.diag([-1.0, 1, 1, 1, -1, -1])
@@ -86,3 +88,23 @@ def test_an_axisymmetric_body_has_newmans_damping():
     assert got[0, 0] == pytest.approx(k * 9e12 / (8 * 1025 * 9.80665 * speed), rel=1e-6)
     assert got[1, 1] == pytest.approx(got[0, 0])
     assert len(got) == len(PLATFORM_DOFS)
+
+
+@pytest.mark.parametrize("degrees", [(0, 180), (0, 330), (-180, 180)])
+def test_a_body_of_revolution_has_the_haskind_ratio_one(degrees):
+    """In deep water, B33 = ω³ |X3|² / (2 ρ g³), and B11 is half of that for the same force."""
+    heading = np.radians(np.arange(degrees[0], degrees[1] + 1, 30.0))
+    omega, force = np.linspace(0.4, 0.8, 5), 2e6
+    heave = omega**3 * force**2 / (2 * WATER["density"] * WATER["gravity"] ** 3)
+    pattern = np.zeros((len(heading), 1, 6))
+    pattern[:, 0, :3] = np.column_stack([np.cos(heading), np.sin(heading), np.ones(len(heading))])
+    hydro = HydroCoefficients(
+        omega=omega,
+        heading=heading,
+        added_mass=np.tile(1e6 * np.eye(6), (5, 1, 1)),
+        radiation_damping=heave[:, None, None] * np.diag([0.5, 0.5, 1.0, 0.0, 0.0, 0.0]),
+        excitation=np.tile(force * pattern, (1, 5, 1)),
+        **WATER,
+    )
+    # The trapezoidal rule is exact for cos² over whole periods.
+    np.testing.assert_allclose(haskind_ratio(hydro)[:3], 1.0, rtol=1e-9)

@@ -7,13 +7,20 @@ import numpy as np
 import pytest
 from scipy.linalg import eigh
 from scipy.optimize import brentq
+from scipy.stats import foldnorm
 
 from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.mooring.moordyn import moordyn_mooring, read_moordyn
 from fowtio.resources import case_folder
 from model.environment.airy import wavenumber
 from model.mooring.coupling import lines_and_shapes, platform_lines
-from model.mooring.dynamic import at_frequencies, in_bands, line_response, nonlinear_variance_factor
+from model.mooring.dynamic import (
+    _axial_coefficient,
+    at_frequencies,
+    in_bands,
+    line_response,
+    nonlinear_variance_factor,
+)
 from model.mooring.line_model import axial_stiffness, leg_matrices, mesh_response
 from model.mooring.system import LineDynamics, MooringSystem, mooring_state
 
@@ -302,3 +309,10 @@ def test_nonlinearity():
     assert nonlinear_variance_factor(np.array(1.0)) == pytest.approx(1.0)
     gaussian = 3 / (8 / np.pi)  # E[u⁴] over the square of the linear coefficient
     assert nonlinear_variance_factor(np.array(2.0)) == pytest.approx(gaussian, rel=0.04)
+
+
+@pytest.mark.parametrize("current", [0.0, 0.2, -0.5, 3.0])
+def test_the_axial_drag_in_a_current_has_the_mean_slope_of_a_folded_normal_distribution(current):
+    std = 0.4
+    expected = 2 * foldnorm.mean(abs(current) / std, scale=std)
+    assert _axial_coefficient(np.array(current), np.array(std**2)) == pytest.approx(expected)

@@ -17,6 +17,7 @@ from model.environment.sea import (
     directional_spectrum,
     moments,
     most_probable_systems,
+    seas_of_components,
     shortest_period,
     spreading_weights,
     wave_spectrum,
@@ -483,3 +484,12 @@ def test_several_headings_at_once():
 def test_points_below_the_seabed_are_refused():
     with pytest.raises(ValueError, match="below the seabed"):
         kinematics([0.0, 0.0, -50.1])
+
+
+@pytest.mark.parametrize("largest", [0.02, 3.0])
+def test_a_few_wave_components_become_as_many_regular_waves(largest):
+    """A sinusoid of the amplitude a has the variance a²/2, and a sea state has Hs²/16."""
+    amplitude = largest * np.array([0.5, 1.0, 0.2, 1e-4])  # the last is negligible
+    seas = seas_of_components(np.array([0.4, 0.6, 0.9, 1.2]), amplitude, np.zeros(4))
+    variance = [sea.significant_height**2 / 16 for sea in seas]
+    np.testing.assert_allclose(variance, amplitude[[1, 0, 2]] ** 2 / 2)

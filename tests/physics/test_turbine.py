@@ -12,10 +12,12 @@ from numpy.polynomial import Polynomial
 
 from model.conventions import PLATFORM_DOFS, rigid_mass, weight_stiffness
 from model.dynamics.rigid_body import RigidBody
+from model.turbine.structure.frame import Frame
 from model.turbine.structure.matrices import (
     gradient_forces,
     rotor_nacelle,
     structural_matrices,
+    tower_bending,
     tower_top_motion,
 )
 from model.turbine.structure.tower import TOWER_MODES, Tower, polynomial, tower_modes
@@ -379,3 +381,11 @@ def test_dofs_and_rest_of_the_embedded_turbine(oc4):
     assert found.stiffness[4, 4] == pytest.approx(-G * found.mass[0, 4], rel=1e-12)
     # hand calculation beside OpenFAST 5.0 reference run
     assert found.stiffness[4, 4] == pytest.approx(-4.13072e8, rel=1e-4)
+
+
+def test_the_tower_bends_as_a_uniformly_loaded_cantilever():
+    """Relative to the top, the middle deflects by 17/48, and the slope at the top is 4 / (3 L)."""
+    heights = 10.0 + LENGTH * np.array([0.0, 0.5, 1.0])
+    motion = tower_bending(uniform(), Frame(), ["tower_fa1"], heights)[..., 0]
+    np.testing.assert_allclose(motion[:, 0], [0.0, 17 / 48, 1.0])
+    assert motion[2, 4] == pytest.approx(4 / (3 * LENGTH))
