@@ -155,11 +155,8 @@ def simulate(
     folder = output_folder(out, path.stem)
     if path.suffix.lower() in (".fowt", ".fst", ".fstf"):
         from fowtio.formats.openfast.wind_files import is_uniform_wind
-        from fowtio.report.folder import write_document
         from fowtio.results.simulation import write_simulation_of
         from fowtio.results.study_results import build
-        from fowtio.simulation.engines import simulate_event
-        from fowtio.simulation.report import event_document
 
         fmu_options = "controller inputs library allow_deck_libraries discard start"
         refuse_options(context, fmu_options, "it needs an FMU")
@@ -168,6 +165,11 @@ def simulate(
         if event is None:
             series_options = {"duration": duration, "step": step, "waves": elevation, "wind": wind}
             return write_simulation_of(build(path), folder, case, seed, **series_options)
+
+        from fowtio.report.folder import write_document
+        from fowtio.simulation.engines import simulate_event
+        from fowtio.simulation.report import event_document
+
         record_options = "elevation" if uniform_wind else "elevation wind"
         refuse_options(
             context, record_options, "an event has the sea and mean wind of its load case"

@@ -141,11 +141,13 @@ class BladeElementsInPose:
         angle_ratio, gain = skew
         disk_wind = relative.mean(axis=(1, 2), keepdims=True)
         axial = (disk_wind * self.shaft).sum(axis=-1)
-        in_plane = np.linalg.norm(disk_wind - axial[..., None] * self.shaft, axis=-1)
-        in_plane = np.maximum(in_plane, 1e-6)
+        in_plane_wind = disk_wind - axial[..., None] * self.shaft
+        in_plane = np.maximum(np.linalg.norm(in_plane_wind, axis=-1), 1e-6)
         wake_angle = np.minimum(angle_ratio * np.arctan2(in_plane, axial), np.pi / 2)
-        # The radius vector projected on the direction of the in-plane wind is r cos ψ.
-        increase = gain * np.tan(wake_angle / 2) * (self.radial @ disk_wind.mT)[..., 0] / in_plane
+        # The distance from the apex in the direction of the in-plane wind is r cos ψ.
+        arm = self.points.position - self.pose.apex[:, None, None]
+        downwind = (arm @ in_plane_wind.mT)[..., 0] / in_plane
+        increase = gain * np.tan(wake_angle / 2) * downwind
 
         attitude_and_skew = np.stack(np.broadcast_arrays(self.attitude, increase), axis=-1)
         return np.concatenate([velocity, attitude_and_skew], axis=-1)

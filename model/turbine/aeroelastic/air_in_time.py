@@ -66,9 +66,10 @@ class AirInTime:
         blocks = [slice(k, k + _BLOCK) for k in range(0, len(time), _BLOCK)]
         loads = np.empty((len(time), len(kinematics.load_names)))
         flow = np.empty((len(time), len(kinematics.azimuth), *self.mean.flow.shape[1:]), np.float32)
+        drag = np.empty((len(time), kinematics.structure.tower.nodes, 3))
         # The flow without the wake is (instants, blades, elements, 4).
         for block in blocks:
-            flow[block], loads[block] = self._flow_and_drag(
+            flow[block], drag[block] = self._flow_and_drag(
                 time[block], coordinates[block], rates[block]
             )
 
@@ -84,21 +85,20 @@ class AirInTime:
             force = np.stack([self._forces(blade_flow, step) for blade_flow in flows], axis=1)
             force = force[lead_in : lead_in + _BLOCK]
             # The poses of an hour would take a gigabyte if they were kept.
-            elements = BladeElementsInPose(
-                self.state, self.air, Pose(kinematics, coordinates[block])
-            )
+            pose = Pose(kinematics, coordinates[block])
+            elements = BladeElementsInPose(self.state, self.air, pose)
             # The loads at each azimuth count all blades, so their mean is that of the rotor.
-            loads[block] += elements.loads(force).mean(axis=1)
+            loads[block] = pose.tower_loads(drag[block]) + elements.loads(force).mean(axis=1)
         return loads
 
     def _flow_and_drag(
         self, time: NDArray, coordinates: NDArray, rates: NDArray
     ) -> tuple[NDArray, NDArray]:
-        """Return the flow at the blades without the wake, and the loads of the tower's drag.
+        """Return the flow at the blades without the wake, and the drag of the tower.
 
         `coordinates` and `rates` (instants, coordinates) are the turbine's motion. The flow
         (instants, blades, elements, 4) holds axial and tangential velocity, chord angle and
-        skewed-wake correction. The loads (instants, rows) are those of `Kinematics.load_names`.
+        skewed-wake correction. The drag (instants, nodes, 3) [N] acts at the structural nodes.
         """
         blade = self.air.aerodynamics.blade
         wind = self.air.wind
@@ -126,7 +126,7 @@ class AirInTime:
         later_points = BladePoints(later, blade.radius, blade.prebend).position
         relative = elements.relative + varying_wind(points, later_points)
         relative += self._tower_influence(pose, points, nodes, across)
-        return elements.flow(relative, self.mean.skew), pose.tower_loads(lengths @ drag)
+        return elements.flow(relative, self.mean.skew), lengths @ drag
 
     def _tower_influence(
         self, pose: Pose, points: NDArray, nodes: NDArray, across: NDArray
