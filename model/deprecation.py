@@ -1,4 +1,4 @@
-"""Former public names, which keep working for one version after they have changed."""
+"""Former public names, which keep working for at least one version after they have changed."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ def renamed_attribute(old: str, new: str, since: str) -> property:
     def value(instance: object) -> Any:
         warnings.warn(
             f"fowtio {since} has renamed {type(instance).__name__}.{old} to {new}."
-            " The former name will be removed in the next version.",
+            " The former name will be removed in a later version.",
             DeprecationWarning,
             stacklevel=2,  # the line of the user's script
         )
