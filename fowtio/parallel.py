@@ -6,7 +6,9 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from contextvars import copy_context
+from multiprocessing import parent_process
 from pathlib import Path
+from threading import current_thread, main_thread
 from typing import Any, TypeVar
 from zipfile import BadZipFile
 
@@ -24,15 +26,21 @@ Item = TypeVar("Item")
 Result = TypeVar("Result")
 
 
-def in_threads(simulate: Callable[[Item], Result], items: Iterable[Item]) -> list[Result]:
-    """Return the results of independent simulations, which share the processor's cores.
+def in_threads(compute: Callable[[Item], Result], items: Iterable[Item]) -> list[Result]:
+    """Return the results of independent computations, which share the processor's cores.
 
-    Threads suffice, because Python is free while NumPy or the binary of an FMU computes.
+    Threads suffice, because Python is free while NumPy, a compiled loop or the binary of an FMU
+    computes. A worker process or thread already has its share of the cores, and starts no threads.
     """
+    items = list(items)
+    is_worker = parent_process() is not None or current_thread() is not main_thread()
+    if is_worker or len(items) < 2:
+        return [compute(item) for item in items]
+
     pool = ThreadPoolExecutor(min(cpu_count(), _MOST_THREADS))
     try:
         # Each thread keeps the caller's settings, such as the prefix of its messages.
-        futures = [pool.submit(copy_context().run, simulate, item) for item in items]
+        futures = [pool.submit(copy_context().run, compute, item) for item in items]
         return [future.result() for future in futures]
     finally:
         pool.shutdown(cancel_futures=True)

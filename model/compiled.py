@@ -15,8 +15,11 @@ _INNER: dict[str, Any] = _UNMANAGED | {"no_cpython_wrapper": True}
 
 compiled = njit(**_OPTIONS, cache=True)
 """For a function that Python calls."""
-unmanaged = njit(**_UNMANAGED, cache=True)
-"""The same without allocations, and so without the reference counts that slow down inner loops."""
+unmanaged = njit(**_UNMANAGED, cache=True, nogil=True)
+"""The same without allocations, and so without the reference counts that slow down inner loops.
+
+Other threads continue while it runs.
+"""
 kernel = njit(**_INNER)
 """For an `unmanaged` function that only compiled functions call, whose cache holds its code."""
 inlined = njit(inline="always")

@@ -7,6 +7,7 @@ import pytest
 from scipy.spatial.distance import cdist
 
 import fowtio
+from fowtio.parallel import in_threads
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.periodic_record import PeriodicRecord
 from model.environment.wind import MeanWind, WindState, coherence_rate, side_spectra, wind_spectrum
@@ -216,6 +217,22 @@ def test_blades_in_time_have_the_steady_loads_of_another_operating_point(model, 
     steady = rotor_loads(air.aerodynamics.blade_elements(level.rotor), 12.0 + 8.0 - 2.0, 1.3, 0.25)
     assert rows["thrust"] == pytest.approx(steady.thrust, rel=2e-3)
     assert rows["torque"] == pytest.approx(steady.torque, rel=2e-3)
+
+
+def test_blade_loads_do_not_depend_on_the_threads_that_evaluate_their_blocks(model, level):
+    time = np.arange(1700) * 0.1
+    coordinates, rates = np.zeros((2, len(time), len(COORDINATES)))
+    coordinates[:, GENERATOR], rates[:, GENERATOR] = SPEED * time, SPEED
+    turbine = turning(level, air=airflow(model))
+
+    def gusts(time, points):
+        return np.sin(time + points.T / 50.0).T
+
+    in_order, parallel = (
+        AirInTime(turbine, gusts, map_blocks).generalised_loads(time, coordinates, rates)
+        for map_blocks in (map, in_threads)
+    )
+    np.testing.assert_array_equal(parallel, in_order)
 
 
 def test_the_drag_of_the_tower_is_quadratic_in_the_relative_wind(model, level):

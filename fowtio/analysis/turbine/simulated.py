@@ -7,6 +7,7 @@ import numpy as np
 from fowtio.analysis.load_case import Operation
 from fowtio.analysis.model import Model
 from fowtio.analysis.turbine.selection import has_given_hub_loads
+from fowtio.parallel import in_threads
 from model.dynamics.dofs import reindex
 from model.dynamics.force import Force
 from model.dynamics.periodic_record import PeriodicRecord
@@ -69,7 +70,7 @@ def turbine_residuals(
     """
     forces: list[Force] = [wind]
     if isinstance(wind, WindOfField) and not has_given_hub_loads(model, operation):
-        forces = [NonlinearBlades(wind)]
+        forces = [NonlinearBlades(wind, in_threads)]
     if isinstance(on_base := _on_rigid_base(turbine), AeroelasticTurbine):
         # Small rotations give a correction that hardly changes the motion.
         weak = variance < _LARGE_ROTATION**2

@@ -9,7 +9,7 @@ Theory: docs/theory/turbine.md#blade-loads-in-time
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 
 import numpy as np
 from numpy.typing import NDArray
@@ -29,6 +29,9 @@ _BLOCK = 500  # instants whose arrays fit into the cache of the processor
 _LEAD_IN = 50  # instants before a block; in them the slowest aerofoil lag decays below 2 %
 _LEAD_OUT = 10  # instants after it, from which the aerofoil model interpolates
 
+MapBlocks = Callable[[Callable, list[slice]], Iterable]
+"""A function like `map` for independent blocks of instants, which it may evaluate in parallel."""
+
 
 class AirInTime:
     """The aerodynamic loads of a turbine in any motion.
@@ -41,7 +44,10 @@ class AirInTime:
     """
 
     def __init__(
-        self, turbine: AeroelasticTurbine, turbulence: Callable[[NDArray, NDArray], NDArray]
+        self,
+        turbine: AeroelasticTurbine,
+        turbulence: Callable[[NDArray, NDArray], NDArray],
+        map_blocks: MapBlocks = map,
     ) -> None:
         """Take over the aerodynamics of the mean state, and set up the table of the induction.
 
@@ -51,6 +57,7 @@ class AirInTime:
         self.air = self.mean.air
         self.state = with_each_blade(turbine)
         self.turbulence = turbulence
+        self.map_blocks = map_blocks
         # The distance of each blade element from the shaft [m], averaged over the azimuths.
         from_shaft = np.linalg.norm(self.mean.elements.radial[0], axis=-1).mean(axis=0)
         self.wake = WakeTable(self.mean.blades, np.maximum(from_shaft, 1e-6))
@@ -61,35 +68,32 @@ class AirInTime:
         `coordinates` and `rates` (instants, coordinates) give the motion in the `COORDINATES`. The
         times [s] cover one period in even steps.
         """
-        kinematics = self.state.kinematics
         step = time[1] - time[0]
         blocks = [slice(k, k + _BLOCK) for k in range(0, len(time), _BLOCK)]
-        loads = np.empty((len(time), len(kinematics.load_names)))
-        flow = np.empty((len(time), len(kinematics.azimuth), *self.mean.flow.shape[1:]), np.float32)
-        drag = np.empty((len(time), kinematics.structure.tower.nodes, 3))
-        # The flow without the wake is (instants, blades, elements, 4).
-        for block in blocks:
-            flow[block], drag[block] = self._flow_and_drag(
-                time[block], coordinates[block], rates[block]
-            )
+
+        def flow_and_drag(block: slice) -> tuple[NDArray, NDArray]:
+            return self._flow_and_drag(time[block], coordinates[block], rates[block])
+
+        flow, drag = map(np.concatenate, zip(*self.map_blocks(flow_and_drag, blocks), strict=True))
 
         # Dynamic inflow is a filter over the whole period, so it cannot work in blocks.
         if self.air.operating:
             for blade_flow in flow.swapaxes(0, 1):
                 blade_flow[..., VELOCITY] += self._induced_velocity(blade_flow, step)
 
-        # The aerofoils have a short memory, for which the blocks overlap.
-        for block in blocks:
+        def loads(block: slice) -> NDArray:
+            # The aerofoils have a short memory, for which the blocks overlap.
             lead_in = min(block.start, _LEAD_IN)
             flows = flow[block.start - lead_in : block.stop + _LEAD_OUT].swapaxes(0, 1)
             force = np.stack([self._forces(blade_flow, step) for blade_flow in flows], axis=1)
             force = force[lead_in : lead_in + _BLOCK]
             # The poses of an hour would take a gigabyte if they were kept.
-            pose = Pose(kinematics, coordinates[block])
+            pose = Pose(self.state.kinematics, coordinates[block])
             elements = BladeElementsInPose(self.state, self.air, pose)
             # The loads at each azimuth count all blades, so their mean is that of the rotor.
-            loads[block] = pose.tower_loads(drag[block]) + elements.loads(force).mean(axis=1)
-        return loads
+            return pose.tower_loads(drag[block]) + elements.loads(force).mean(axis=1)
+
+        return np.concatenate(list(self.map_blocks(loads, blocks)))
 
     def _flow_and_drag(
         self, time: NDArray, coordinates: NDArray, rates: NDArray
@@ -126,7 +130,7 @@ class AirInTime:
         later_points = BladePoints(later, blade.radius, blade.prebend).position
         relative = elements.relative + varying_wind(points, later_points)
         relative += self._tower_influence(pose, points, nodes, across)
-        return elements.flow(relative, self.mean.skew), lengths @ drag
+        return elements.flow(relative, self.mean.skew).astype(np.float32), lengths @ drag
 
     def _tower_influence(
         self, pose: Pose, points: NDArray, nodes: NDArray, across: NDArray

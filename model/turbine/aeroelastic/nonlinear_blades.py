@@ -14,7 +14,7 @@ from numpy.typing import NDArray
 
 from model.dynamics.force import Force, NonlinearForce
 from model.turbine.aero.blade_element import HIGHEST_TIP_SPEED_RATIO
-from model.turbine.aeroelastic.air_in_time import AirInTime
+from model.turbine.aeroelastic.air_in_time import AirInTime, MapBlocks
 from model.turbine.aeroelastic.sampled_wind import WindOfField
 from model.turbine.control.in_record import WIND_CORRECTION, WIND_STEP
 from model.turbine.structure.kinematics import DRIVETRAIN, GENERATOR
@@ -36,7 +36,7 @@ class NonlinearBlades(Force, NonlinearForce):
     weak = True
     repeated = True
 
-    def __init__(self, wind: WindOfField) -> None:
+    def __init__(self, wind: WindOfField, map_blocks: MapBlocks = map) -> None:
         """Prepare the blade loads in a wind field, for the iteration of the harmonic balance."""
         self.wind = wind
         self.turbine = wind.turbine
@@ -45,7 +45,7 @@ class NonlinearBlades(Force, NonlinearForce):
         # unknown corrects the wind of that simulation [m/s], until both give the same torque.
         self.dofs = (*wind.dofs, WIND_CORRECTION)
         self.names = wind.names
-        self.air = AirInTime(wind.turbine, wind.at)
+        self.air = AirInTime(wind.turbine, wind.at, map_blocks)
         self.passes = 0  # the calls of `residual` so far
 
     def residual(self, motion: NDArray) -> NDArray:
