@@ -120,8 +120,10 @@ windows: $(VENV)/.tested $(VENV)/.fmu openfast
 	PATH="$(abspath $(BIN)):$$PATH" CONDA="$(CONDA)" ROSCO_VERSION=$(ROSCO_VERSION) .ci/windows
 
 # What continuous integration leaves out; see CONTRIBUTING.md.
-release: $(VENV)/.tested openfast
-	$(PYTEST) -m slow
+release: $(VENV)/.tested $(VENV)/.fmu openfast
+	@$(INSTALL) -e ".[cluster,peers]"
+	$(PYTEST) -m slow --junitxml=build/slow.xml
+	$(BIN)/python .ci/check_skips.py build/slow.xml
 	$(MAKE) oldest windows bench
 
 clean:

@@ -28,4 +28,4 @@ if __name__ == "__main__":
             print(f"{count:5}  {folders}")
         print("validation/third_party.toml gives the sources of these folders.")
     if problems:
-        sys.exit("\n".join([*problems, "Install the requirements of these tests in .ci/run."]))
+        sys.exit("\n".join([*problems, "Install the requirements of these tests."]))
