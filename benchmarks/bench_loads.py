@@ -34,7 +34,7 @@ from speed_page import printed_block
 
 import fowtio
 from fowtio.analysis.model import Model
-from fowtio.lifetime.fatigue.study import FatigueStudy
+from fowtio.lifetime.fatigue.study import FatigueStudy, with_design_channels
 from fowtio.lifetime.handover import hand_over
 from fowtio.lifetime.hindcast import results as hindcast
 from fowtio.lifetime.hindcast.record import Hindcast, read_hindcast
@@ -114,7 +114,8 @@ def jobs(options: argparse.Namespace, folder: Path) -> None:
 def solved_once(model: Model, record: Hindcast, work: Work) -> Callable[..., FatigueStudy]:
     """Solve all rows; return a function of tolerance and seed that evaluates them."""
     study, cases = model.source.study, record.cases()
-    rows = solve_rows(model, cases, study.settings, (), work, with_gains=True)
+    with_stations = with_design_channels(model, fowtio.FatigueSettings())
+    rows = solve_rows(with_stations, cases, study.settings, (), work, with_gains=True)
     known = {case.name: row for case, row in zip(cases, rows, strict=True)}
 
     def evaluate(tolerance: float, seed: int = 0) -> FatigueStudy:
