@@ -39,7 +39,7 @@ from fowtio.openfast.controller import ControllerChoice, choose_controller, deck
 from fowtio.openfast.deck_values import deck_values
 from fowtio.openfast.input_files import MAIN, STEP, WIND, WIND_FIELD, WIND_LOG, Run, write_input
 from fowtio.openfast.missing import active_controls, missing_files, require_coefficients
-from fowtio.openfast.version5 import is_version_5, write_version_5
+from fowtio.openfast.version5 import is_version_5, refuse_fast7, write_version_5
 from fowtio.parallel import claim_folder, workers
 from fowtio.progress import log
 from fowtio.study.building.model import build
@@ -403,7 +403,7 @@ def require_whole_deck(study: Study) -> None:
             "OpenFAST runs the files of a study, which do not contain changes made to a Model in"
             " Python. Make the changes in the deck and pass fowtio.load(path)."
         )
-    study.require_deck("running OpenFAST")
+    refuse_fast7(study.require_deck("running OpenFAST"))
     if study.parts.names:
         raise ModelError(
             f"{study.path}: OpenFAST would run the deck without the study's"

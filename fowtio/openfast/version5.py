@@ -9,6 +9,7 @@ from pathlib import Path
 
 from fowtio.errors import ModelError
 from fowtio.formats.deck.deck import Deck
+from fowtio.formats.deck.fast7_input import is_fast7
 from fowtio.formats.deck.layouts import PRIMARY
 from fowtio.formats.openfast.input import InputFile, read_input
 from fowtio.openfast import convert_floater as floater
@@ -20,13 +21,18 @@ _FEAMOORING, _MOORDYN = 2, 3  # CompMooring
 _AIR = ("AirDens", "KinVisc", "SpdSound", "Patm", "Pvap")
 
 
-def is_version_5(deck: Deck) -> bool:
-    """Return whether a deck has the format of OpenFAST 5; raise ModelError for FAST v7."""
-    if deck.is_fast7:
+def refuse_fast7(primary: Path) -> None:
+    """Raise ModelError if a primary file is that of FAST v7."""
+    if is_fast7(read_input(primary)):
         raise ModelError(
-            f"{deck.path} is a deck of FAST v7, which OpenFAST cannot run. fowtio converts only"
+            f"{primary} is a deck of FAST v7, which OpenFAST cannot run. fowtio converts only"
             " decks from FAST 8.08 on. Run it in FAST v7, and give the outputs to fowtio validate."
         )
+
+
+def is_version_5(deck: Deck) -> bool:
+    """Return whether a deck has the format of OpenFAST 5; raise ModelError for FAST v7."""
+    refuse_fast7(deck.path)
     return read_input(deck.path).has("ModCoupling")
 
 

@@ -21,7 +21,7 @@ from fowtio.formats.openfast.discon import Discon, read_discon
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.rotor_table import read_rotor_table
 from fowtio.formats.turbine_table import read_turbine_table
-from fowtio.openfast.version5 import is_version_5
+from fowtio.openfast.version5 import refuse_fast7
 from fowtio.resources import case_folder
 from fowtio.study.rating import deck_rating
 from model.conventions import PLATFORM_DOFS, TOWER_FORE_AFT
@@ -173,7 +173,7 @@ def read_turbine(name: str | Path) -> Turbine:
 
 def _deck_turbine(deck: Deck) -> Turbine:
     """Return the turbine of a deck; raise ValueError if it cannot operate on a new floater."""
-    is_version_5(deck)  # raises an error for FAST v7
+    refuse_fast7(deck.path)
     if deck.blades is None:
         raise ValueError(
             "a new deck needs the files of AeroDyn 15 with their blade data (AeroFile)"

@@ -130,11 +130,6 @@ class Deck:
             input_coverage("main", self.path, record, has_controller=self.has_controller)
         )
 
-    @property
-    def is_fast7(self) -> bool:
-        """Whether the deck is of FAST v7, whose primary file is that of ElastoDyn too."""
-        return is_fast7(read_input(self.path))
-
     @cached_property
     def condition(self) -> Condition:
         """The state of rotor, generator and nacelle."""

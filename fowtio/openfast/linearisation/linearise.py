@@ -30,6 +30,7 @@ from fowtio.openfast.linearisation import inputs
 from fowtio.openfast.linearisation.trim import Job, Trim, springs, trim_and_linearise
 from fowtio.openfast.missing import require_coefficients
 from fowtio.openfast.report import deck_changes
+from fowtio.openfast.version5 import refuse_fast7
 from fowtio.parallel import workers
 from fowtio.progress import Progress, entry_point
 from fowtio.study.building.model import build
@@ -163,7 +164,7 @@ def linearise(
     """
     study = study if isinstance(study, Study) else load(study)
     folder = Path(folder)
-    study.require_deck("a linearisation with OpenFAST")
+    refuse_fast7(study.require_deck("a linearisation with OpenFAST"))
     tool = runs.find_program(program)
     model = replace(build(study), current=None)
     source = source_of(model)
