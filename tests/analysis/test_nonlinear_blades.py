@@ -31,7 +31,7 @@ def assert_nearly_linear(model, case, monkeypatch):
     azimuth = result.point.turbine.rotor_speed * 0.1 * np.arange(2000)
     given = Realisation(count=len(azimuth), step=0.1, azimuth=azimuth)
     nonlinear = simulate_channels(result, given)
-    monkeypatch.setattr(BLADES, lambda wind: wind)
+    monkeypatch.setattr(BLADES, lambda wind, _: wind)
     linear = simulate_channels(result, given)
     for name in ("PtfmPitch", "TwrBsMyt", "YawBrMzp", "RootMyb1"):
         assert 0 < (nonlinear[name] - linear[name]).std() < 0.1 * linear[name].std(), name
@@ -54,7 +54,7 @@ def test_small_inputs_give_the_linear_response_of_rigid_blades(model, monkeypatc
 
 def test_the_thrust_of_a_chosen_rotor_table_is_not_replaced(model, monkeypatch):
     by_table = replace(model, turbines=(replace(model.turbines[-1], loads="table"),))
-    monkeypatch.setattr(BLADES, lambda _: pytest.fail("the blades replace the table"))
+    monkeypatch.setattr(BLADES, lambda *_: pytest.fail("the blades replace the table"))
     fowtio.simulate(by_table, GENTLE, duration=200.0)
 
 
