@@ -374,8 +374,10 @@ def _wind(
     if given.rotor_wind is not None:
         known_count = int(record.omega.searchsorted(2 * np.pi * given.known_below))
         inputs[:known_count, 0] = _amplitudes(given.rotor_wind, samples, known_count)
-        # Harmonic 0 is twice the mean.
-        inputs[0, 0] = 2 * (given.rotor_wind.mean() - point.wind_speed)
+        # The means must hold at the given instants, without the transition that ends the period.
+        means = -fourier.series(inputs, samples)[: given.count].mean(axis=0)
+        means[0] += given.rotor_wind[:samples].mean() - point.wind_speed
+        inputs[0] = 2 * means  # harmonic 0 is twice the mean
     return WindOfInputs(turbine, record, azimuth, given.disk_wind_std, spectra, inputs)
 
 

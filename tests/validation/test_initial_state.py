@@ -6,6 +6,7 @@ import numpy as np
 import pytest
 
 import fowtio
+from fowtio.analysis.simulation import Realisation, simulate_channels
 from fowtio.formats.openfast.output import write_outb
 from model.dynamics.force import ConstantMatrices, Force, LinearTerms
 from model.dynamics.harmonic_balance import LeadIn, solve_periodic
@@ -75,3 +76,16 @@ def test_a_part_of_a_record_of_openfast_is_followed_from_100_s(tmp_path):
     for name in ("PtfmSurge", "PtfmSway", "PtfmRoll", "T[1]"):
         assert abs(channels[name].std_error) < 0.05  # the limit of the paired scorecard
         assert channels[name].correlation_same_waves > 0.98
+
+
+@pytest.mark.extended
+@pytest.mark.parametrize("period", [260.0, 500.0])
+def test_a_recorded_wind_keeps_its_mean(oc4_folder, period):
+    """One wind repeats within the record; the other needs a transition back to its beginning."""
+    model = fowtio.build(oc4_folder / "oc4_operating.fowt")
+    result = fowtio.analyse(model, [model.source.study.cases[0]])[0]
+    time = np.arange(0.0, 300.0, STEP)
+    wind = 8.5 + np.cos(2 * np.pi * time / period)
+    given = Realisation(count=len(time), step=STEP, rotor_wind=wind)
+    simulated = simulate_channels(result, given)["RotorWind"]  # about the load case's 8 m/s
+    assert 8.0 + simulated.mean() == pytest.approx(wind.mean(), abs=1e-6)
