@@ -328,8 +328,16 @@ def test_the_fmu_alone_reproduces_a_load_case(oc4_folder, tmp_path):
 
 @pytest.mark.slow
 def test_a_ramp_of_the_wind(oc4_folder, tmp_path):
-    """The deck's controller inside, from 8 to 18 m/s: the equilibria in steady wind."""
-    model = assemble_study(fowtio.load(oc4_folder / "oc4_operating.fowt"))
+    """The deck's controller inside, from 8 to 18 m/s: the equilibria in steady wind.
+
+    In still water, surge is unstable at 12 m/s, and the mean of its limit cycle in the stiffening
+    moorings is no equilibrium. A dashpot of 15 % of critical damping lets the floater settle.
+    """
+    study = fowtio.load(oc4_folder / "oc4_operating.fowt")
+    with_dashpot = replace(study.parts, damping=np.diag([4e5, 0, 0, 0, 0, 0]))
+    # The rotor of a turbulent load case would keep the turbulence within its disk.
+    case = replace(study.cases[0], turbulence=None)
+    model = assemble_study(replace(study, parts=with_dashpot, cases=(case,)))
     exported = export_fmu(
         model, tmp_path / "ramp.fmu", case="op08", inputs=("wind",), wind_speeds=[12.0, 18.0]
     )
@@ -342,14 +350,13 @@ def test_a_ramp_of_the_wind(oc4_folder, tmp_path):
     names = ["Platform.Surge", "Platform.Pitch", "Tower.TopDeflectionFA"]
     with Runner(exported.files["2.0"]) as runner:
         found = runner.run(len(wind) - 1, 0.1, {"Wind.Speed": wind}, names, STEADY)
-    # Near rated wind speed, the mean thrust in turbulence is several per cent lower.
-    steady = [replace(model.cases[0], wind_speed=speed, turbulence=None) for speed in speeds]
+    steady = [replace(case, wind_speed=speed) for speed in speeds]
     for k, point in enumerate(solve_operating_points(model.model, steady, model.settings)):
         means = dict(zip(point.outputs.names, point.outputs.mean, strict=True))
         known = [means[n] for n in ("PtfmSurge", "PtfmPitch", "TTDspFA")]
         end = hold + k * (hold + ramp)
-        # over several periods of surge, which the controller damps little
-        assert np.allclose(found[end - 10000 : end].mean(axis=0), known, rtol=0.03)
+        # The FMU interpolates the rotor's forces in a table.
+        assert np.allclose(found[end - 10000 : end], known, rtol=0.002)
 
 
 REPLAYED = {  # channel of OpenFAST: output of the FMU, and the factor to its unit
