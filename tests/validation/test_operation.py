@@ -37,7 +37,7 @@ def errors(model, name):
 
 EVALUATED = ("PtfmSurge", "PtfmHeave", "PtfmPitch", "TTDspFA", "TwrBsMyt", "T[2]", "RotSpeed")
 BELOW_RATED = pytest.mark.xfail(
-    strict=True, raises=AssertionError, reason="the DEL of TTDspFA is 9 % low"
+    strict=True, raises=AssertionError, reason="the DEL of TTDspFA is 5.2 % low"
 )
 
 
