@@ -51,7 +51,7 @@ def section_extremes(
     """
     for section, channels in section_channels(loads.model, design.maxima).items():
         for channel in channels:
-            for side, kind, extreme in _listed_extremes(design, channel):
+            for side, kind, extreme in listed_extremes(design, channel):
                 unfactored = _other_loads(loads, channels, channel, side, extreme)
                 if is_tension([channel]):
                     safety = extreme.safety
@@ -72,7 +72,7 @@ def section_extremes(
                 )
 
 
-def _listed_extremes(design: DesignLoads, channel: str) -> Iterator[tuple[int, str, Extreme]]:
+def listed_extremes(design: DesignLoads, channel: str) -> Iterator[tuple[int, str, Extreme]]:
     """Yield the design maximum and minimum of a channel, each as its side, label and extreme."""
     yield MAXIMUM, "maximum", design.maxima[channel]
     is_resultant = channel in COMPONENTS

@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from fowtio.alerts import WARNING, Alert, first_few
 from fowtio.errors import ModelError
 from fowtio.lifetime.fatigue.design_loads import DesignLoads
+from fowtio.lifetime.fatigue.extreme_table import listed_extremes
 from fowtio.lifetime.load_cases import NORMAL, for_extremes, produces_power
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.sections import section_channels
@@ -32,8 +33,8 @@ def with_loads_at_extremes(
         return loads
     sections = section_channels(loads.model, design.maxima).values()
     in_sections = [name for channels in sections for name in channels]
-    ends = (side[name] for name in in_sections for side in (design.maxima, design.minima))
-    needed = [end.case for end in ends if end.case not in loads.contemporaneous]
+    listed = (extreme for name in in_sections for _, _, extreme in listed_extremes(design, name))
+    needed = [extreme.case for extreme in listed if extreme.case not in loads.contemporaneous]
     if loads.moorings:
         of_moorings = (name for name in design.maxima if name == OFFSET or is_tension([name]))
         governing = (design.maxima[name].case for name in of_moorings)
