@@ -7,7 +7,7 @@ import shutil
 import tempfile
 import threading
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from ctypes import c_double, c_uint32
 from difflib import get_close_matches
 from itertools import pairwise
@@ -63,6 +63,7 @@ class Runner:
         fmpy = need_fmpy()
         self._silent = silent
         self._logged: set[str] = set()
+        self._idle: list[tuple[_FmpyInstance, list[str]]] = []  # instances, each with its log
         self.path = Path(path)
         if not self.path.exists():
             raise FormatError(path, hint="The file does not exist; check its name and folder")
@@ -79,6 +80,9 @@ class Runner:
         return self
 
     def __exit__(self, *_: object) -> None:
+        while self._idle:
+            instance, _ = self._idle.pop()
+            instance.freeInstance()
         shutil.rmtree(self.folder, ignore_errors=True)
 
     @property
@@ -134,7 +138,7 @@ class Runner:
         settling: float = 0.0,
         first: int = 0,
     ) -> np.ndarray:
-        """Simulate with a new instance.
+        """Simulate from the initial state of the FMU.
 
         Parameters
         ----------
@@ -219,6 +223,29 @@ class Runner:
         """Yield an instance for co-simulation; its failures are a ModelError with its messages."""
         from fmpy.fmi1 import FMICallException
 
+        with _LOADING:
+            is_reused = bool(self._idle)
+            instance, messages = self._idle.pop() if is_reused else self._new_instance()
+        with ExitStack() as after_failure:
+            after_failure.callback(instance.freeInstance)
+            try:
+                if is_reused:
+                    instance.reset()
+                yield instance
+            except FMICallException as error:
+                raise ModelError(f"{self.path}: {error} {''.join(messages[-1:])}") from None
+            after_failure.pop_all()
+
+        for message in messages:
+            if message not in self._logged:
+                self._logged.add(message)
+                log.warning(f"{self.path.name}: {message}")
+        messages.clear()
+        # A new instance reads and verifies the whole model, which takes longer than most trials.
+        self._idle.append((instance, messages))
+
+    def _new_instance(self) -> tuple[_FmpyInstance, list[str]]:
+        """Return an instance for co-simulation, and the list that receives its messages."""
         if not Path(self.folder, self.library.path.relative_to(self.path)).is_file():
             raise ModelError(
                 f"{self.path} has no binary for this computer; export it with"
@@ -230,20 +257,9 @@ class Runner:
             messages.append(arguments[-1].decode(errors="replace"))
 
         try:
-            with _LOADING:
-                instance = self._instantiated(record)
+            return self._instantiated(record), messages
         except Exception as error:  # FMPy has no narrower class
             raise ModelError(f"{self.path}: {' '.join(messages) or error}") from None
-        try:
-            yield instance
-        except FMICallException as error:
-            raise ModelError(f"{self.path}: {error} {''.join(messages[-1:])}") from None
-        finally:
-            instance.freeInstance()
-        for message in messages:
-            if message not in self._logged:
-                self._logged.add(message)
-                log.warning(f"{self.path.name}: {message}")
 
     def _instantiated(self, logger: Callable[..., None]) -> _FmpyInstance:
         """Return an instance for co-simulation that passes its messages to `logger`.

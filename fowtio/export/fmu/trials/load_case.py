@@ -80,8 +80,8 @@ def load_case_trial(bench: Bench) -> Iterator[Finding]:
         text += f" run: {listed(gross)}."
         yield Finding(name=NAME, passed=False, text=text, errors=errors, gross=True)
     elif difference:
-        text = f"{_measured(errors, hours)} No tolerance applies, because {difference}; fowtio run"
-        text += " was given the conditions that the FMU has."
+        text = f"{accuracy_statement(errors, hours)} No tolerance applies, because {difference};"
+        text += " fowtio run was given the conditions that the FMU has."
         yield Finding(name=NAME, passed=None, text=text, errors=errors)
     else:
         yield _judged(records, hours)
@@ -100,7 +100,7 @@ def _judged(records: LoadCaseRecords, hours: int) -> Finding:
     limit = f"{100 * TOLERANCE:g} %"
     limit += f" for σ and {100 * FATIGUE_TOLERANCE:g} % for the DEL" if thorough else ""
     sentences = [
-        _measured(errors, hours),
+        accuracy_statement(errors, hours),
         f"The limit is {limit}, plus {STANDARD_ERRORS:g} times the sampling error.",
     ]
     if failed:
@@ -195,20 +195,32 @@ def _is_gross(error: ChannelError) -> bool:
     return too_low or not 1 + error.error < GROSS
 
 
-def _measured(errors: Sequence[ChannelError], hours: int) -> str:
-    """Return in words the typical and the largest error of each statistic in some hours."""
-    sizes = {}
+def accuracy_statement(errors: Sequence[ChannelError], hours: int) -> str:
+    """Return in words the typical and the largest error of each statistic in some hours.
+
+    A channel whose sampling error exceeds the tolerance is only counted, because its difference
+    shows the chance of the record rather than the accuracy of the FMU.
+    """
+    sentences = [f"The FMU was simulated for {with_count(hours, 'hour')}."]
     for statistic in dict.fromkeys(error.statistic for error in errors):
+        name = "the DEL" if statistic == "DEL" else statistic
         group = [error for error in errors if error.statistic == statistic]
-        median = np.median([abs(error.error) for error in group])
-        worst = max(group, key=lambda error: abs(error.error))
-        sizes[statistic] = (
-            f"by {100 * median:.1f} % in the median, and at most by {100 * abs(worst.error):.1f} %"
-            f" ({worst.channel}, sampling error {100 * worst.standard_error:.1f} %)"
-        )
-    channels = with_count(len({error.channel for error in errors}), "channel")
-    text = f"In {with_count(hours, 'hour')}, σ of {channels} differs from fowtio run {sizes['σ']}."
-    return f"{text} The DEL differs {sizes['DEL']}." if "DEL" in sizes else text
+        resolved = [error for error in group if error.standard_error <= error.limit]
+        if resolved:
+            median = np.median([abs(error.error) for error in resolved])
+            worst = max(resolved, key=lambda error: abs(error.error))
+            sentences.append(
+                f"In {with_count(len(resolved), 'channel')}, {name} differs from fowtio run by"
+                f" {100 * median:.1f} % in the median, and at most by {100 * abs(worst.error):.1f}"
+                f" % ({worst.channel}, sampling error {100 * worst.standard_error:.1f} %)."
+            )
+        if unresolved := len(group) - len(resolved):
+            channels = with_count(unresolved, "further channel" if resolved else "channel")
+            sentences.append(
+                f"The simulation is too short to resolve {name} of {channels}, whose sampling"
+                f" error exceeds {100 * group[0].limit:g} %."
+            )
+    return " ".join(sentences)
 
 
 def _case_inside(linearised: Linearised) -> tuple[LoadCase, str]:
