@@ -118,7 +118,8 @@ def validate(
         typer.Option(
             "--quadratic-drag/--no-quadratic-drag",
             "--quadratic/--no-quadratic",
-            help="also solve wave records with quadratic drag; default: only without RECORDS",
+            help="also solve wave records with quadratic drag; default: where that can change or"
+            " explain a verdict",
         ),
     ] = None,
     causes: Annotated[
@@ -146,8 +147,6 @@ def validate(
     from fowtio.validation.study import validate_records, validate_study
 
     folder = output_folder(out, f"{model.stem}_validation")
-    if quadratic_drag is None:
-        quadratic_drag = not records  # it enters the verdict only by a tolerance of a study
     if records:
         validation = validate_records(
             model,

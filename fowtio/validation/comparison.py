@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import asdict, replace
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -11,7 +12,7 @@ import numpy as np
 from scipy.special import stdtrit
 from scipy.stats import kurtosis
 
-from fowtio.alerts import PASS, WARNING, Alert, concerning, has_errors
+from fowtio.alerts import FAIL, INCONCLUSIVE, PASS, WARNING, Alert, concerning, has_errors
 from fowtio.analysis.analyse import solve_cases
 from fowtio.analysis.load_case_points import OperatingPoints, as_operating_points
 from fowtio.analysis.model import Model
@@ -28,7 +29,7 @@ from fowtio.progress import Progress, entry_point, log
 from fowtio.results.checks import loads_alerts
 from fowtio.study.building.source import source_of
 from fowtio.study.references import Reference
-from fowtio.validation.criteria import mean_error
+from fowtio.validation.criteria import Check, mean_error
 from fowtio.validation.evaluation import (
     channel_errors,
     negligible_quantities,
@@ -102,7 +103,7 @@ def validate(
     model: Model | OperatingPoints,
     reference: Reference,
     *,
-    quadratic_drag: bool = True,
+    quadratic_drag: bool | None = None,
     series: SeriesSource | Sequence[SeriesSource] | None = None,
     progress: Progress | None = None,
 ) -> Validation:
@@ -115,9 +116,10 @@ def validate(
         own.
     reference : Reference
         Row of the study's reference table: load case, files, tolerances.
-    quadratic_drag : bool
+    quadratic_drag : bool, optional
         Also solve every record with quadratic drag, which shows the error of its linearisation.
-        Only for one long-crested sea without turbulence.
+        Only for one long-crested sea without turbulence. By default, this is done if a channel has
+        the tolerance SameWaves, or if an RAO, σ or DEL exceeds its tolerance.
     series : DataFrame, TimeSeries or path, or a sequence of them, optional
         Data in place of the files of the reference: the time series of each seed, or one table of
         spectra or RAOs. See `read_timeseries`.
@@ -137,7 +139,7 @@ def validate(
     Examples
     --------
     >>> study = fowtio.load("my_study/oc4.fowt")
-    >>> fowtio.validate(fowtio.build(study), study.references[0], quadratic_drag=False).verdict
+    >>> fowtio.validate(fowtio.build(study), study.references[0]).verdict
     """
     operating_points = as_operating_points(model)
     with_standard_errors = replace(
@@ -176,7 +178,7 @@ def _compare_sources(
     prediction: LoadCaseResult,
     reference: Reference,
     sources: Sequence[SeriesSource],
-    quadratic_drag: bool,
+    quadratic_drag: bool | None,
 ) -> Validation:
     """Compare a load case with the time series of its seeds, or with one frequency table."""
     first = sources[0] if sources else None
@@ -212,7 +214,7 @@ def _reconciled(comparison: Validation) -> Validation:
 
 
 def _compare_records(
-    prediction: LoadCaseResult, reference: Reference, records: Records, quadratic_drag: bool
+    prediction: LoadCaseResult, reference: Reference, records: Records, quadratic_drag: bool | None
 ) -> Validation:
     """Compare a load case with time series, by the most detailed method that they allow.
 
@@ -314,7 +316,7 @@ def _lacks_waves(prediction: LoadCaseResult, records: Records) -> bool:
 
 
 def _compare_spectra(
-    prediction: LoadCaseResult, reference: Reference, records: Records, quadratic_drag: bool
+    prediction: LoadCaseResult, reference: Reference, records: Records, quadratic_drag: bool | None
 ) -> SpectralValidation:
     """Estimate the spectra of the records, replay their waves and wind, and compare both.
 
@@ -341,19 +343,40 @@ def _compare_spectra(
         winds = wind_of_thrust(model, stationary)
     if linear:
         replay = replay_waves(model, stationary, spectra)
-        if quadratic_drag:
-            memory = _radiation_memory(deck) if deck else None
-            nonlinear = respond_with_quadratic_drag(model, stationary, radiation_memory=memory)
-            replay = replace(replay, responses=replay.responses | nonlinear)
         if prediction.drift is not None:
             simulated = replay_simulated(model, stationary, spectra, records.start, *winds)
             replay = _with_slow_drift(replay, simulated)
     else:
         replay = replay_simulated(model, stationary, spectra, records.start, *winds)
 
-    validation = _compare(model, reference, records, stationary, spectra, replay)
+    compare = partial(_compare, model, reference, records, stationary, spectra)
+    validation = compare(replay)
+    if linear and quadratic_drag is not False:
+        is_judged = any(c.tolerance.same_waves is not None for c in validation.channels)
+        if quadratic_drag or is_judged:
+            validation = compare(_with_quadratic_drag(replay, model, stationary, deck))
+        elif any(map(_may_be_due_to_drag, validation.checks)):
+            try:
+                validation = compare(_with_quadratic_drag(replay, model, stationary, deck))
+            except ReplayError as error:  # the verdict does not depend on its explanation
+                log.warning(f"{reference.case} has no replay with quadratic drag, because {error}")
+
     small = {(c.channel, c.quantity) for c in validation.checks if c.negligible}
     return replace(validation, findings=validation.findings + check_records(model, records, small))
+
+
+def _may_be_due_to_drag(check: Check) -> bool:
+    """Whether a fluctuation exceeds its tolerance, which the linearised drag may explain."""
+    return check.quantity != "mean" and check.verdict in (FAIL, INCONCLUSIVE) and not check.obstacle
+
+
+def _with_quadratic_drag(
+    linear: Replay, model: TransferModel, records: Records, deck: Deck | None
+) -> Replay:
+    """Return a linear replay with the responses of simulations that have quadratic drag."""
+    memory = _radiation_memory(deck) if deck else None
+    nonlinear = respond_with_quadratic_drag(model, records, radiation_memory=memory)
+    return replace(linear, responses=linear.responses | nonlinear)
 
 
 def _with_slow_drift(linear: Replay, simulated: Replay) -> Replay:

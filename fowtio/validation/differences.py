@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from math import floor, isfinite, isnan, log10
 
 import numpy as np
@@ -84,7 +84,19 @@ def case_remark(comparison: Compared) -> str:
         sentences.append(f"This is inconclusive, because {why_inconclusive(check)}.")
     elif check.tolerance is None:
         sentences.append("The study excludes this quantity.")
+    if check.verdict in (FAIL, INCONCLUSIVE) and isinstance(comparison, Validation):
+        sentences += _effect_of_drag(_channel(comparison, check), check)
     return " ".join(sentences)
+
+
+def _effect_of_drag(channel: ChannelComparison, check: Check) -> Iterator[str]:
+    """Yield a sentence on the error that remains with quadratic drag, if that was simulated."""
+    if check.stage == RAO and isfinite(channel.rao_error_quadratic_drag):
+        error = percent(channel.rao_error_quadratic_drag)
+        yield f"In a replay with quadratic drag, it differs by {error} %."
+    elif check.quantity in ("std", "equivalent") and isfinite(channel.std_error_quadratic_drag):
+        error = percent(channel.std_error_quadratic_drag, signed=True)
+        yield f"In a replay with quadratic drag, σ differs by {error} %."
 
 
 def why_inconclusive(check: Check) -> str:

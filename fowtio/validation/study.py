@@ -121,7 +121,7 @@ def validate_records(
     *,
     discard: float | None = None,
     tolerance: float = Reference.tolerance,
-    quadratic_drag: bool = False,
+    quadratic_drag: bool | None = None,
     causes: bool = True,
     jobs: int = 1,
     progress: Progress | None = None,
@@ -143,8 +143,8 @@ def validate_records(
         Initial transient [s]; by default the first 600 s of a run, but at most a quarter.
     tolerance : float
         Allowed relative error of RAO, mean and σ.
-    quadratic_drag : bool
-        Also solve every wave record with quadratic drag.
+    quadratic_drag : bool, optional
+        Also solve every wave record with quadratic drag; `validate` describes the default.
     causes : bool
         Solve a failing load case again with each uncertain condition and switchable part changed.
     jobs : int
@@ -187,7 +187,7 @@ def validate_records(
 def validate_study(
     study: Study,
     *,
-    quadratic_drag: bool = True,
+    quadratic_drag: bool | None = None,
     causes: bool = True,
     known: Mapping[str, Collection[str]] | None = None,
     jobs: int = 1,
@@ -262,7 +262,7 @@ def _assembled(study: Study) -> tuple[OperatingPoints, dict[str, FowtioError]]:
 
 def _compare_row(
     task: tuple[OperatingPoints, Reference | DecayReference],
-    quadratic_drag: bool,
+    quadratic_drag: bool | None,
     causes: bool,
     known: Mapping[str, Collection[str]],
 ) -> list[Outcome]:
