@@ -6,6 +6,8 @@ import textwrap
 from pathlib import Path
 from typing import NamedTuple
 
+from fowtio import cli
+
 EXAMPLE = Path(__file__).resolve().parent / "oc4_deepcwind"
 WIDTH = 100
 
@@ -49,9 +51,10 @@ def steps(example: Path, out: Path) -> list[Step]:
         ),
         Step(
             "FMU",
-            "The model is exported with its controller as a functional mock-up unit. The check"
-            " runs its binary, and compares its responses and statistics with step 2.",
-            ["fmu", study, "--case", "above_rated", "--check", "-o", fmu],
+            "The model is exported with its controller as a functional mock-up unit. Brief trials"
+            " run its binary, and compare its responses and statistics with step 2. The option"
+            " --check would add the long trials.",
+            ["fmu", study, "--case", "above_rated", "-o", fmu],
             fmu,
         ),
         Step(
@@ -67,21 +70,32 @@ def steps(example: Path, out: Path) -> list[Step]:
     ]
 
 
+def run(step: Step) -> None:
+    """Run a command in this process, so that the steps share their imports and computed values."""
+    sys.argv = ["fowtio", *map(str, step.arguments)]
+    try:
+        cli.main()
+    except SystemExit as stop:
+        if stop.code:
+            raise
+
+
 def main(out: str = "results") -> None:
     here = Path.cwd()
     example = EXAMPLE.relative_to(here) if EXAMPLE.is_relative_to(here) else EXAMPLE
     story = steps(example, Path(out))
+    report = story[1].result
     for number, step in enumerate(story, start=1):
         print(f"\n=== Step {number} of {len(story)}: {step.title} ".ljust(WIDTH, "="))
         print(textwrap.fill(step.explanation, WIDTH))
         print(f"\n$ fowtio {subprocess.list2cmdline(step.arguments)}\n", flush=True)
-        done = subprocess.run([sys.executable, "-m", "fowtio", *step.arguments])
-        if done.returncode:
-            sys.exit(done.returncode)
+        run(step)
+        if step.result == report:
+            print(f"\nThe main report is ready. Open {report} in a browser while the demo goes on.")
     print("\n=== Results ".ljust(WIDTH, "="))
     for step in story:
         print(f"{step.title:30}{step.result}")
-    print(f"\nOpen {story[1].result} in a browser first.")
+    print(f"\nOpen {report} in a browser first.")
 
 
 if __name__ == "__main__":
