@@ -2,8 +2,7 @@
 PYTHON ?= python3
 VENV ?= .venv
 BIN = $(VENV)/bin
-INSTALL = $(BIN)/python -m pip install --quiet --disable-pip-version-check --no-compile --no-warn-conflicts \
-    -c requirements.lock
+INSTALL = $(BIN)/python validation/tools/install.py
 OUT ?= results
 SEEDS ?= 2
 REPEAT ?= 3
@@ -15,42 +14,60 @@ ROSCO_VERSION = 2.10.6
 WINDIO_VERSION = 2.1.1
 # By default glibc returns large arrays to the system, and the tests spend a tenth of their time on page faults.
 KEEP_MEMORY = MALLOC_MMAP_THRESHOLD_=33554432 MALLOC_TRIM_THRESHOLD_=1073741824
-PYTEST = PATH="$(abspath $(BIN)):$$PATH" $(KEEP_MEMORY) $(BIN)/pytest -n 2 --dist worksteal
+PYTEST = PATH="$(abspath $(BIN)):$$PATH" $(KEEP_MEMORY) $(BIN)/pytest -n 2 --dist worksteal --durations 20
 
 export NO_MKDOCS_2_WARNING = 1  # an advertisement of its successor
-unexport PYTHONDONTWRITEBYTECODE  # the extras are compiled when they are first used; most never are
+unexport PYTHONDONTWRITEBYTECODE  # modules are compiled when they are first used; most never are
 
-.PHONY: demo test openfast openfast-programs workflows scorecard references differential lock oldest docs bench windows release clean
+.PHONY: demo test logged-static pytest static openfast openfast-programs workflows scorecard references differential lock oldest docs bench windows release clean
 
 $(BIN)/pip:
 	@$(PYTHON) -m venv $(VENV)
 
-$(VENV)/.installed: pyproject.toml requirements.lock | $(BIN)/pip
+$(VENV)/.installed $(VENV)/.fmu $(VENV)/.tested $(VENV)/.complete: pyproject.toml requirements.lock | $(BIN)/pip
+
+$(VENV)/.installed:
 	@$(INSTALL) -e .
-	@$(BIN)/python -m compileall -qq -j 0 -x /tests/ fowtio model $(VENV)/lib
 	@touch $@
+
+$(VENV)/.fmu:
+	@echo "Installing fowtio into $(VENV), which is needed once ..."
+	@$(INSTALL) -e ".[fmu]"
+	@touch $@ $(VENV)/.installed
 
 # The tests read only the example files of windIO, so its dependencies are left out.
-$(VENV)/.tested: $(VENV)/.installed
+$(VENV)/.tested:
+	@echo "Installing fowtio and the packages of its tests into $(VENV), which is needed once ..."
 	@$(INSTALL) -e ".[$(EXTRAS)]"
 	@$(INSTALL) --no-deps windIO==$(WINDIO_VERSION)
-	@touch $@
+	@touch $@ $(VENV)/.installed
 
-$(VENV)/.fmu: $(VENV)/.installed
-	@$(INSTALL) -e ".[fmu]"
-	@touch $@
+$(VENV)/.complete: $(VENV)/.tested
+	@$(INSTALL) -e ".[all,peers]"
+	@touch $@ $(VENV)/.fmu
 
 # From .lin, MAP++ and WAMIT files to responses, their validation and an FMU
 demo: $(VENV)/.fmu
 	@$(BIN)/python validation/demo.py "$(OUT)"
 
+# The static checks run beside pytest, and their output follows its summary.
 test: $(VENV)/.tested
+	@mkdir -p build
+	@$(MAKE) --no-print-directory --jobs 2 --keep-going logged-static pytest; status=$$?; \
+	    cat build/static.log; exit $$status
+
+logged-static:
+	@$(MAKE) static > build/static.log 2>&1
+
+pytest: $(VENV)/.tested
+	@$(PYTEST) $(PYTEST_OPTIONS)
+
+static: $(VENV)/.tested
 	$(BIN)/ruff check .
 	$(BIN)/ruff format --check .
 	$(BIN)/lint-imports
 	$(BIN)/mypy
 	$(BIN)/mkdocs build --strict
-	$(PYTEST) $(PYTEST_OPTIONS)
 
 $(VENV)/openfast/.version-$(OPENFAST_VERSION): | $(BIN)/pip
 	$(if $(CONDA),,$(error OpenFAST is installed from conda-forge, but none of micromamba, mamba and \
@@ -119,12 +136,28 @@ bench: $(VENV)/.tested openfast
 windows: $(VENV)/.tested $(VENV)/.fmu openfast
 	PATH="$(abspath $(BIN)):$$PATH" CONDA="$(CONDA)" ROSCO_VERSION=$(ROSCO_VERSION) .ci/windows
 
-# What continuous integration leaves out; see CONTRIBUTING.md.
-release: $(VENV)/.tested $(VENV)/.fmu openfast
-	@$(INSTALL) -e ".[cluster,peers]"
-	$(PYTEST) -m slow --junitxml=build/slow.xml
-	$(BIN)/python .ci/check_skips.py build/slow.xml
-	$(MAKE) oldest windows bench
+# What continuous integration leaves out; see CONTRIBUTING.md. A step that has passed leaves a file in build/release,
+# and runs again only after a change of its files. FOLDER selects the slow tests of one folder.
+TEST_FOLDERS = $(sort $(dir $(shell find $(or $(FOLDER),tests) -name 'test_*.py')))
+SOURCES := pyproject.toml requirements.lock tests/conftest.py \
+    $(shell find fowtio model templates validation benchmarks tests/support -type f -not -path '*/__pycache__/*')
+NO_TESTS_SELECTED = 5  # an exit status of pytest
+
+release: $(TEST_FOLDERS:%=build/release/%passed) $(if $(FOLDER),,$(addprefix build/release/,oldest windows bench))
+	$(if $(TEST_FOLDERS),,$(error FOLDER must name a folder of tests, such as tests/invariance))
+	@echo "All steps have passed. To repeat them, delete build/release."
+
+build/release/tests/project/passed: README.md $(shell find docs -name '*.md' -o -name '*.ipynb')
+
+.SECONDEXPANSION:
+build/release/%/passed: $(SOURCES) $$(wildcard $$*/*.* $$*/data/*) | $(VENV)/.complete openfast
+	$(PYTEST) -m slow --junitxml=$(@D)/slow.xml $*/test_*.py || [ $$? = $(NO_TESTS_SELECTED) ]
+	$(BIN)/python .ci/check_skips.py $(@D)/slow.xml
+	@touch $@
+
+build/release/oldest build/release/windows build/release/bench: $(SOURCES)
+	$(MAKE) $(@F)
+	@mkdir -p $(@D) && touch $@
 
 clean:
 	rm -rf $(VENV) $(OUT)
