@@ -119,7 +119,7 @@ oldest:
 	$(PYTHON) -m venv build/oldest
 	sed -n '/^dependencies/,/^]/s/.*"\(.*\)>=\(.*\)",/\1==\2/p' pyproject.toml > build/oldest.txt
 	build/oldest/bin/pip install --quiet -c build/oldest.txt . pytest hypothesis
-	build/oldest/bin/pytest tests/study tests/report tests/physics/test_solve.py tests/cli/test_terminal.py
+	build/oldest/bin/pytest tests/fowtio/study tests/fowtio/report tests/model/system/test_solve.py tests/fowtio/cli/test_terminal.py
 
 docs: $(VENV)/.tested
 	$(BIN)/mkdocs build --strict

@@ -11,6 +11,8 @@ import sys
 from pathlib import Path
 from types import SimpleNamespace
 
+from tests.support import ROOT
+
 os.environ.setdefault("OPENBLAS_NUM_THREADS", "1")  # as the commands have it; before numpy
 
 import numpy as np
@@ -34,7 +36,7 @@ from validation.tools.third_party import MANIFEST, SHARED
 settings.register_profile("fowtio", deadline=None, suppress_health_check=[HealthCheck.too_slow])
 settings.load_profile("fowtio")
 
-OC4 = Path(__file__).resolve().parent.parent / "validation" / "oc4_deepcwind"
+OC4 = ROOT / "validation" / "oc4_deepcwind"
 
 
 def pytest_itemcollected(item: pytest.Item) -> None:

@@ -2,7 +2,8 @@
 
 import pandas as pd
 import pytest
-from floaters import STATISTICS, Floater
+
+from tests.support.floaters import STATISTICS, Floater
 
 # The project's requirement for one load case solved in two ways: 20 times the default DragTol.
 TOLERANCE = 0.002

@@ -1,7 +1,8 @@
 """A load case gives the same results alone and in a table with other load cases."""
 
 import pytest
-from floaters import load_case
+
+from tests.support.floaters import load_case
 
 pytestmark = pytest.mark.extended
 

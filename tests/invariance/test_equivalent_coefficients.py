@@ -1,8 +1,6 @@
 """Coefficient files of one hull give one answer, whatever their authors included in them."""
 
-import sys
 from dataclasses import replace
-from pathlib import Path
 
 import numpy as np
 import pytest
@@ -14,14 +12,13 @@ from fowtio.formats.hydro.read import read_hydro
 from fowtio.formats.hydro.wamit import write_wamit
 from model.conventions import move_matrix
 from model.mooring.system import mooring_state
-
-sys.path.insert(0, str(Path(__file__).parents[1] / "formats"))
-from hydro_cases import move_coefficients
-from hydro_writers import ah1_text, lis_text, orcaflex_text, write_nemoh
+from tests.support import ROOT
+from tests.support.hydro_cases import move_coefficients
+from tests.support.hydro_writers import ah1_text, lis_text, orcaflex_text, write_nemoh
 
 pytestmark = pytest.mark.extended
 
-VALIDATION = Path(__file__).parents[2] / "validation"
+VALIDATION = ROOT / "validation"
 # Deck, and the published mass [kg] and height of its centre [m] of the platform
 FLOATERS = {
     "oc4": ("oc4_deepcwind/input/oc4.fst", 13473e3, -13.46),

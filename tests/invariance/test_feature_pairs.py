@@ -3,9 +3,9 @@
 from itertools import combinations
 
 import pytest
-from floaters import FEATURES, FLOATERS, VALIDATION, load_case
 
 import fowtio
+from tests.support.floaters import FEATURES, FLOATERS, VALIDATION, load_case
 
 pytestmark = pytest.mark.extended
 

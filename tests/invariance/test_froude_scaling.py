@@ -8,10 +8,10 @@ from operator import mul
 
 import numpy as np
 import pytest
-from floaters import STATISTICS, load_case
 
 import fowtio
 from fowtio.study.references import Reference
+from tests.support.floaters import STATISTICS, load_case
 
 pytestmark = pytest.mark.extended
 

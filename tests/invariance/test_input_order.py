@@ -2,7 +2,8 @@
 
 import pandas as pd
 import pytest
-from floaters import load_case, renumber_lines
+
+from tests.support.floaters import load_case, renumber_lines
 
 pytestmark = pytest.mark.extended
 

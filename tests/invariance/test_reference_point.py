@@ -4,9 +4,10 @@ from functools import cache
 
 import numpy as np
 import pytest
-from floaters import STATISTICS, load_case
 from scipy.optimize import brentq
 from scipy.spatial.transform import Rotation
+
+from tests.support.floaters import STATISTICS, load_case
 
 pytestmark = pytest.mark.extended
 

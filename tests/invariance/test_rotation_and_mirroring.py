@@ -2,7 +2,8 @@
 
 import numpy as np
 import pytest
-from floaters import STATISTICS, load_case, renumber_lines, reverse_signs
+
+from tests.support.floaters import STATISTICS, load_case, renumber_lines, reverse_signs
 
 pytestmark = pytest.mark.extended
 

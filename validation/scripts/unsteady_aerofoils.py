@@ -2,8 +2,8 @@
 
     python validation/scripts/unsteady_aerofoils.py [PATH/TO/unsteadyaero_driver]
 
-Writes tests/physics/unsteady_aerofoils.csv. The angle of attack oscillates without a pitch rate.
-The rows of the lowest reduced frequency stand for the static slopes of AeroDyn's model.
+Writes tests/model/turbine/unsteady_aerofoils.csv. The angle of attack oscillates without a pitch
+rate. The rows of the lowest reduced frequency stand for the static slopes of AeroDyn's model.
 """
 
 from __future__ import annotations
@@ -92,7 +92,7 @@ def main(program: str = "unsteadyaero_driver") -> None:
             rows.append(
                 ",".join([label, *map(str, case), *(f"{x:.3f}" for x in slopes.view(float))])
             )
-    (ROOT / "tests" / "physics" / "unsteady_aerofoils.csv").write_text("\n".join(rows) + "\n")
+    (ROOT / "tests/model/turbine/unsteady_aerofoils.csv").write_text("\n".join(rows) + "\n")
 
 
 if __name__ == "__main__":

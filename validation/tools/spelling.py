@@ -3,8 +3,8 @@
 Usage: python -m validation.tools.spelling [TEXT]
 
 The command runs every variant for two time steps in OpenFAST, and stores the answers in `ANSWERS`.
-With TEXT, it renews only the variants whose names contain that. tests/formats/test_spelling.py
-compares fowtio with the answers.
+With TEXT, it renews only the variants whose names contain that.
+tests/fowtio/formats/test_spelling.py compares fowtio with the answers.
 
 An answer is SAME if all outputs equal those of the unchanged deck, ALTERED if they equal those of
 the deck with the second value that the variant contains, OTHER for any other outputs, and REFUSED

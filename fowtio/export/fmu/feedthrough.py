@@ -2,7 +2,7 @@
 
 Importers order their calls and find algebraic loops by these dependencies. An input acts at once
 through the matrix D, and through the parts that templates/fmu/core.h computes beside the state
-spaces. `tests/fmu/test_dependencies.py` finds those of the binary by changing each input.
+spaces. `tests/fowtio/export/test_dependencies.py` finds those of the binary by changing each input.
 """
 
 from __future__ import annotations

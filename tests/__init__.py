@@ -1,0 +1,1 @@
+"""The tests. CONTRIBUTING.md describes their folders and their three tiers."""

@@ -1,0 +1,125 @@
+"""The explorer's page shows the results of `analyse` wherever its sliders stop."""
+
+import json
+import re
+from dataclasses import replace
+
+import numpy as np
+import pytest
+
+import fowtio
+from fowtio.results.explorer import variations
+from fowtio.results.explorer.page import write_explorer
+from tests.support.browser import FITS, looked_at, needs_chromium
+from tests.support.explorer_page import Page
+
+pytestmark = pytest.mark.extended
+
+MARKUP = "</script><b>bold"
+
+
+@pytest.fixture(scope="module")
+def results(oc4):
+    """The operating load case, with settings that are not the defaults."""
+    source = oc4.model.source
+    model = replace(oc4.model, source=replace(source, study=replace(source.study, title=MARKUP)))
+    settings = replace(oc4.settings, duration=10800.0, frequency_count=200)
+    return fowtio.analyse(model, [replace(oc4.named_case("operating"), name=MARKUP)], settings)
+
+
+@pytest.fixture(scope="module")
+def page(results, tmp_path_factory):
+    return Page(write_explorer([results], tmp_path_factory.mktemp("explorer") / "page.html"))
+
+
+def assert_shown(shown, result):
+    """A case alone equals the case in a table within 0.2 %; 1e-6 covers channels at rest."""
+    table = result.to_pandas().loc[result.cases[0].name]
+    assert tuple(shown) == result[0].statistics.names
+    for name, values in shown.items():
+        for key, value in values.items():
+            assert value == pytest.approx(table.loc[name, key], rel=2e-3, abs=1e-6), (name, key)
+
+
+def test_random_slider_positions(page, results):
+    """Each slider is moved twice by the page's own functions, to a random stop."""
+    rng, (case,) = np.random.default_rng(1), results.cases
+    positions = "DATA.designs[0].points[0].solved.map((s) => s.position)"
+    own = at = page.value("DATA.designs[0].points[0].position")
+    assert set(own) == {"height", "period", "gamma", "heading", "speed", "turbulence"}
+    for name in [*own, *rng.permutation(list(own))]:
+        stop = rng.choice([s for s in page.value(f"stops({positions}, '{name}')") if s != at[name]])
+        at = page.value(f"moved({positions}, {json.dumps(at)}, '{name}', {stop})")
+        assert at[name] == stop
+        sea = fowtio.SeaState(
+            significant_height=at["height"],
+            peak_period=at["period"],
+            gamma=at["gamma"],
+            heading=np.radians(at["heading"]),
+        )
+        turbulence = case.turbulence if at["turbulence"] == own["turbulence"] else at["turbulence"]
+        varied = fowtio.LoadCase(name="x", wind_speed=at["speed"], turbulence=turbulence, sea=sea)
+        assert_shown(
+            page.statistics(0, at), fowtio.analyse(results.model, [varied], results.settings)
+        )
+
+
+def test_the_load_case_and_its_spectra(page, results):
+    """The 11-bit sixth root has an error of 1 % at the lower end of the five plotted decades."""
+    assert_shown(page.statistics(0), results)
+    for shown, spectrum in zip(page.channels(0), results[0].spectra.T, strict=True):
+        exact = spectrum[np.abs(results[0].omega[:, None] - shown["omega"]).argmin(axis=0)]
+        values = list(shown["spectrum"].values())
+        np.testing.assert_allclose(values, exact, rtol=0.012, atol=1e-7 * exact.max() + 1e-12)
+
+
+def test_every_load_case_can_be_chosen(oc4):
+    cases = [replace(oc4.named_case("storm"), name=str(k)) for k in range(9)]
+    groups = variations.slider_stops(oc4.model, cases, brief=False)
+    assert [next(iter(group)) for group in groups] == cases
+    assert sum(len(group) > 1 for group in groups) == variations.MAX_VARIED
+    assert [list(g) for g in variations.slider_stops(oc4.model, cases, brief=True)] == [
+        [c] for c in cases
+    ]
+
+
+def test_two_designs_and_a_position_without_solution(oc4, tmp_path, monkeypatch):
+    """The second design is changed in Python and has no files. There is no turbine at 60 m/s."""
+    monkeypatch.setattr(variations, "_changes", lambda *_: [{"speed": 60.0}, {"height": 5.0}])
+    changed = replace(oc4.model.scaled("mooring.length", 1.01), source=None)
+    both = [fowtio.analyse(model, [oc4.named_case("operating")]) for model in (oc4.model, changed)]
+    page = Page(write_explorer(both, tmp_path / "page.html"))
+    for design, results in enumerate(both):
+        assert_shown(page.statistics(0, design=design), results)
+        assert page.channels(0, {"height": 5.0}, design)
+        assert not page.channels(0, {"speed": 60.0}, design)
+        assert "speed 60" in page.value(f"DATA.designs[{design}].points[0].omitted[0]")
+
+
+def test_the_page_stands_alone(page):
+    """Nothing is loaded from elsewhere; texts of the study cannot become markup."""
+    assert not re.search(r"(src|href)=|https?://(?!www\.w3\.org)|@import|fetch\(", page.text)
+    assert MARKUP not in page.text
+
+
+@needs_chromium
+def test_the_page_in_a_browser(page, tmp_path):
+    """It fits every width and follows its controls; sea and floater are drawn."""
+    script = """
+    const at = (id) => document.getElementById(id), canvas = at("scene");
+    const surge = () => Number(document.querySelector("#rows td:nth-child(4)").textContent);
+    at("turbulence").value = 0;
+    at("turbulence").dispatchEvent(new window.Event("input", { bubbles: true }));
+    const label = at("turbulence-value").textContent, moved = surge();
+    at("restore").click();
+    const image = canvas.getContext("2d").getImageData(0, 0, canvas.width, canvas.height);
+    const curves = document.querySelectorAll("#spectrum path").length;
+    return { fits, label, surge: [moved, surge()], drawn: image.data.some((v) => v > 0), curves };
+    """
+    expected = [page.statistics(0, at)["PtfmSurge"]["std"] for at in ({"turbulence": 0.06}, {})]
+    for found in looked_at(page.path, FITS + script, tmp_path).values():
+        assert found["fits"] == {"page": True, "wide": []}
+        assert found["label"] == "6 %"
+        assert found["surge"] == pytest.approx(expected, rel=5e-3)  # three digits
+        assert found["drawn"]
+        assert found["curves"] == 2

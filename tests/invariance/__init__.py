@@ -1,0 +1,1 @@
+"""Equivalent descriptions of one floater must give one answer."""

@@ -1,0 +1,1 @@
+"""Tests of the architecture, the manual, the wheel and the Makefile."""

@@ -1,0 +1,1 @@
+"""Results against fowtio's own stored output."""

@@ -1,0 +1,1 @@
+"""Tests of the tools and scripts in validation/ and benchmarks/."""
