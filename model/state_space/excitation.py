@@ -15,6 +15,7 @@ Theory: docs/theory/fmu_model.md#wave-excitation
 from __future__ import annotations
 
 from collections.abc import Sequence
+from copy import copy
 from dataclasses import dataclass, replace
 from itertools import compress
 
@@ -69,8 +70,10 @@ _ABOVE = -0.03 + 1j * np.array([1.01, 1.04, 1.07, 1.1])  # the same where the fo
 _BEYOND = np.array([-0.1 + 1.2j, -0.25 + 1.4j, -0.6 + 1.7j])  # wide ones that cancel it beyond
 _MAX_ADDED_POLES = 24  # bounds the effort where no order meets the target
 _PATIENCE = 6  # poles added without a tenth of improvement before a shift is given up
-# A shift is also given up when the error is this many times the target after so many poles.
-_HOPELESS_POLES, _HOPELESS = 1, 2.2
+_HOPELESS = 2.2  # times the target; such an error shows that the delayed force is not causal
+# A shift also yields to a longer one if its error exceeds these multiples of the target after so
+# many added poles. The first poles remove most of the error that poles can remove.
+_OUT_OF_REACH = {1: _HOPELESS, 2: 1.7, 3: 1.4}
 # Decays [rad/s] of added poles up to 2 rad/s, above in proportion to the frequency
 _DECAYS = 0.015 * np.array([1.0, 2.0, 0.7])
 _ROUNDS_ADDED, _ROUNDS = 2, 8  # of reweighting, while poles are added and at the end
@@ -442,8 +445,7 @@ def fit_excitation(
         poles = np.concatenate([_impulse_poles(omega, weighted, shift, order), kinks])
         fit = _ForceFit(omega, force, in_band, targets, force_weight, acting, poles, shift)
         last_shift, _ = shifts[-1]
-        is_last = shift == last_shift
-        error, fit = _with_more_poles(fit, hopeless=np.inf if is_last else _HOPELESS * _TARGET)
+        error, fit = _with_more_poles(fit, has_longer_shift=shift != last_shift)
         fits.append((error, fit))
         if error <= _TARGET:
             break
@@ -457,18 +459,18 @@ def fit_excitation(
     return best.poles, coefficients, best.shift, worst
 
 
-def _with_more_poles(fit: _ForceFit, hopeless: float) -> tuple[float, _ForceFit]:
+def _with_more_poles(fit: _ForceFit, *, has_longer_shift: bool) -> tuple[float, _ForceFit]:
     """Return the smallest error and its fit after poles are added where the error is largest.
 
-    The search ends when the error meets the target, stalls, or still exceeds the level `hopeless`
-    after `_HOPELESS_POLES` added poles.
+    The search ends when the error meets the target or stalls. If a longer shift remains to be
+    tried, it also ends when the target is `_OUT_OF_REACH`.
     """
     fits = []
-    for _ in range(_MAX_ADDED_POLES + 1):
+    for added in range(_MAX_ADDED_POLES + 1):
         _, error, worst_omega = fit.solve(_ROUNDS_ADDED)
         fits.append((error, fit))
         errors = [e for e, _ in fits]
-        is_hopeless = len(fits) > _HOPELESS_POLES and min(errors) > hopeless
+        is_hopeless = has_longer_shift and min(errors) > _OUT_OF_REACH.get(added, np.inf) * _TARGET
         if error <= _TARGET or stalled(errors, _PATIENCE) or is_hopeless:
             break
         # The decay rates to choose from grow in proportion to the frequency above 2 rad/s.
@@ -561,14 +563,12 @@ class _ForceFit:
         `fit_excitation` describes all arguments. `targets.gain` is the response per unit load, and
         `targets.inverse_size` is one over the exact response, or zero where it does not count.
         """
-        self.arguments = omega, force, in_band, targets, force_weight, acting
+        self.s = 1j * omega
         self.omega = targets.omega
         self.in_band = np.flatnonzero(in_band)
-        self.poles = poles
         self.shift = shift
         self.weight = np.ones(len(self.omega))  # of each frequency, which `solve` adapts
-        self.basis, self.to_fractions = orthogonal(partial_fractions(1j * omega, poles))
-        self.basis_parts = parts(self.basis, axis=1)
+        self._set_poles(poles)
 
         # First aim: the ratio of each fitted response to the exact one is 1 + 0i. The error of its
         # real part is that of the magnitude, and its imaginary part is the error of the phase.
@@ -578,14 +578,23 @@ class _ForceFit:
         weight = np.hstack([relevant * targets.weight, relevant * targets.phase_weight])
         self.ratio_matrix = weight[..., None] * real_matrix(ratio_per_force)
         self.wanted_ratio = weight * np.hstack([relevant, np.zeros_like(relevant)])
+        # Their terms in the normal equations depend neither on the poles nor on the round.
+        self.ratio_square = self.ratio_matrix.mT @ self.ratio_matrix
+        self.ratio_target = np.einsum("nij,ni->nj", self.ratio_matrix, self.wanted_ratio)
 
         # Second aim: the delayed force itself, also outside the band.
         self.wanted_force = side_by_side(force * np.exp(-1j * omega * shift)[:, None])
         self.force_weight = np.concatenate([force_weight, force_weight], axis=1)
 
+    def _set_poles(self, poles: NDArray) -> None:
+        self.poles = poles
+        self.basis, self.to_fractions = orthogonal(partial_fractions(self.s, poles))
+        self.basis_parts = parts(self.basis, axis=1)
+
     def with_pole(self, pole: complex) -> _ForceFit:
         """Return the fit with one pair of poles more."""
-        fit = _ForceFit(*self.arguments, np.append(self.poles, pole), self.shift)
+        fit = copy(self)
+        fit._set_poles(np.append(self.poles, pole))
         fit.weight = np.sqrt(self.weight)  # retains half of the reweighting
         return fit
 
@@ -641,12 +650,11 @@ class _ForceFit:
         `square` = Rᵀ R + W² and `target` = Rᵀ r + W² f₀.
         """
         size = self.force_weight.shape[1]  # twice the number of loads
-        matrix = self.ratio_matrix * weight[:, None, None]
 
         square = np.zeros((len(self.basis), size, size))
-        square[self.in_band] = matrix.mT @ matrix
+        square[self.in_band] = weight[:, None, None] ** 2 * self.ratio_square
         square[:, range(size), range(size)] += self.force_weight**2
 
         target = self.force_weight**2 * self.wanted_force
-        target[self.in_band] += np.einsum("nij,ni->nj", matrix, self.wanted_ratio * weight[:, None])
+        target[self.in_band] += weight[:, None] ** 2 * self.ratio_target
         return normal_equations([self.basis_parts] * (size // 2), square, target)
