@@ -6,6 +6,7 @@ import glob
 import os
 import re
 from collections.abc import Callable, Sequence
+from dataclasses import dataclass, field
 from functools import wraps
 from pathlib import Path, PureWindowsPath
 from typing import Any
@@ -44,20 +45,28 @@ def read_bytes(path: str | Path) -> bytes:
         raise FormatError(path, found=str(error), expected="a readable file") from None
 
 
-def once_per_file(read: Callable) -> Callable:
-    """Decorate a reader so that it parses a file once, as long as the file's bytes are the same.
+@dataclass(frozen=True)
+class _FileContents:
+    """The key of a parsed file, which its copies share."""
 
-    Several decks of a study name the same files. The arrays that it returns are read-only.
+    contents: bytes
+    path: Path = field(compare=False)
+
+
+def once_per_file(read: Callable) -> Callable:
+    """Decorate a reader so that it parses all files with the same bytes only once.
+
+    The decks of a study name the same files, or copies of them. The result of the reader must not
+    depend on the path, and its arrays become read-only.
     """
 
-    # `contents` serves only as a part of the cache key.
     @shared_results(32)
-    def parsed(path: Path, contents: bytes, *args: Any, **options: Any) -> Any:
-        return read(path, *args, **options)
+    def parsed(file: _FileContents, *args: Any, **options: Any) -> Any:
+        return read(file.path, *args, **options)
 
     @wraps(read)
     def reader(path: str | Path, *args: Any, **options: Any) -> Any:
-        return parsed(Path(path), read_bytes(path), *args, **options)
+        return parsed(_FileContents(read_bytes(path), Path(path)), *args, **options)
 
     return reader
 
