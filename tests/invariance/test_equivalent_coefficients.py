@@ -15,6 +15,7 @@ from model.mooring.system import mooring_state
 from tests.support import ROOT
 from tests.support.hydro_cases import move_coefficients
 from tests.support.hydro_writers import ah1_text, lis_text, orcaflex_text, write_nemoh
+from tests.support.models import shared_model
 
 pytestmark = pytest.mark.extended
 
@@ -40,7 +41,7 @@ class Descriptions:
 
     def __init__(self, name, folder, *, has_deck):
         path, *self.platform = FLOATERS[name]
-        model = fowtio.build(VALIDATION / path)
+        model = shared_model(VALIDATION / path)
         self.folder, self.hydro = folder, model.hydro
         self.moorings = mooring_state(model.mooring, np.zeros(6)).stiffness
         masses, heights = zip(self.platform, TURBINE, strict=True)

@@ -1,7 +1,6 @@
 """Linearisations of one floater give one answer, whichever platform motions were locked."""
 
 import shutil
-import subprocess
 from dataclasses import replace
 from functools import cache
 from pathlib import Path
@@ -10,16 +9,19 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.formats.openfast.edit import set_values
 from fowtio.resources import case_folder
 from model.turbine.linearisation.separation import Separation
+from tests.support.locked_linearisations import (
+    FLOATERS,
+    LOCKED,
+    copy_deck,
+    edit,
+    linearise,
+    stored_linearisation,
+)
 
-pytestmark = [
-    pytest.mark.extended,
-    pytest.mark.skipif(not shutil.which("openfast"), reason="OpenFAST is missing"),
-]
+pytestmark = pytest.mark.extended
 
-LOCKED = ["Sg", "Sw", "Hv", "R", "P", "Y", "Sg Sw Hv", "R P Y", "Sg Sw Hv R P Y"]
 OC4 = """"hydro/oc4" HydroFile
 13917 HydroVolume
 200 WtrDpth
@@ -48,31 +50,14 @@ WindSpeed LinFiles
 Name WindSpeed Turbulence Hs Tp WaveDir
 sea 0 none 3 8 30
 """
-FLEXIBLE = {"FlapDOF1": "True", "EdgeDOF": "True", "TwFADOF2": "True", "PtfmRefzt": 10}
-FLOATERS = {  # the deck, the floater of the study, and changes of ElastoDyn's input
-    "oc4": ("oc4_deepcwind/input/oc4.fst", OC4, {}),
-    "spar": ("oc3_spar/input/oc3.fst", SPAR, {}),
-    "spar with flexible blades, about its tower base": ("oc3_spar/input/oc3.fst", SPAR, FLEXIBLE),
-}
 MODES = ("surge", "sway", "heave", "roll", "pitch", "yaw", "tower_fa1", "tower_ss1")
 CHANNELS = ("PtfmSurge", "PtfmSway", "PtfmHeave", "PtfmRoll", "PtfmPitch", "TwrBsMxt", "TwrBsMyt")
 
 
-def edit(path: Path, **values) -> None:
-    path.write_text(set_values(path.read_text(encoding="utf-8"), values), encoding="utf-8")
-
-
-def linearise(deck: Path, **elastodyn) -> None:
-    """Let OpenFAST write main.1.lin beside a deck, at time zero in still water."""
-    folder = deck.parent
-    main = shutil.copy(deck, folder / "main.fst")
-    edit(main, TMax=0.05, Linearize="True", NLinTimes=1, LinTimes=0, LinInputs=1)
-    edit(folder / "SeaState.dat", WaveMod=0, WaveTMax=10)
-    edit(folder / "HydroDyn.dat", ExctnMod=0, RdtnMod=0)
-    edit(folder / "ElastoDyn.dat", TwSSDOF1="True", **elastodyn)
-    done = subprocess.run(["openfast", main], capture_output=True, encoding="utf-8")
-    assert done.returncode == 0, done.stdout
-    main.unlink()  # the study must do without the deck
+def write_study(folder: Path, floater: str) -> Path:
+    path = folder / "study.fowt"
+    path.write_text(STUDY.format(floater=OC4 if floater == "oc4" else SPAR), encoding="utf-8")
+    return path
 
 
 @pytest.fixture(scope="module")
@@ -82,13 +67,9 @@ def study(tmp_path_factory):
     @cache
     def make(floater: str, locked: str) -> Path:
         folder = tmp_path_factory.mktemp("linearised")
-        deck, parts, changes = FLOATERS[floater]
-        shutil.copytree((case_folder() / deck).parent, folder, dirs_exist_ok=True)
-        locks = {f"Ptfm{motion}DOF": "False" for motion in locked.split()}
-        linearise(folder / Path(deck).name, **changes, **locks)
-        path = folder / "study.fowt"
-        path.write_text(STUDY.format(floater=parts), encoding="utf-8")
-        return path
+        copy_deck(folder, floater, locked)
+        (folder / "main.1.lin").write_bytes(stored_linearisation(floater, locked))
+        return write_study(folder, floater)
 
     return make
 
@@ -113,6 +94,16 @@ def test_locked_motions_change_no_result(study, floater, locked):
     assert frequencies == pytest.approx(of_free_platform[0], rel=0.01)
     assert stds == pytest.approx(of_free_platform[1], rel=0.03)
     assert moment == pytest.approx(of_free_platform[2], rel=0.03)
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(not shutil.which("openfast"), reason="OpenFAST is missing")
+@pytest.mark.parametrize("floater", FLOATERS)
+def test_the_stored_files_are_still_those_of_openfast(study, floater, tmp_path):
+    """If this fails, renew them. The tolerance is that of one load case solved in two ways."""
+    linearise(copy_deck(tmp_path, floater, "P"))
+    renewed, stored = figures(write_study(tmp_path, floater)), figures(study(floater, "P"))
+    assert list(renewed) == [pytest.approx(values, rel=2e-3) for values in stored]
 
 
 def test_without_elastodyn_the_locked_motions_are_asked_for(study):

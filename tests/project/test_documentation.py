@@ -12,6 +12,7 @@ import shutil
 import textwrap
 from pathlib import Path
 from typing import NamedTuple
+from unittest.mock import patch
 
 import numpy as np
 import pandas as pd
@@ -312,17 +313,24 @@ def test_commands_run(commands, examples, own_files, cli):
 
 
 @pytest.mark.extended
-def test_the_demo_leaves_no_doubt(tmp_path, cli):
-    for step in demo.steps(demo.EXAMPLE, tmp_path):
-        result = cli(*step.arguments)
-        assert result.code == 0, result.err or result.out
-        assert not re.search(
-            "warning|not checked|inconclusive|outside", result.out + result.err, re.I
-        )
-        assert step.result.is_file()
+def test_the_demo_leaves_no_doubt(tmp_path, capsys):
+    with patch("sys.argv", []):
+        demo.main(str(tmp_path))
+    out, err = capsys.readouterr()
+    assert not re.search("warning|not checked|inconclusive|outside", out + err, re.I)
+    assert all(step.result.is_file() for step in demo.steps(demo.EXAMPLE, tmp_path))
+    assert out.index("report is ready") < out.index("Step 3")
     report = (tmp_path / "demo" / "report.html").read_text(encoding="utf-8")
     assert report.index("Hull, turbine and mooring lines") < report.index('<div class="cards">')
     assert "line 2, storm" in report  # the card of the largest tension
+
+
+@pytest.mark.extended
+def test_the_fmu_of_the_demo_passes_all_trials(tmp_path, cli):
+    (export,) = (step for step in demo.steps(demo.EXAMPLE, tmp_path) if step.title == "FMU")
+    result = cli(*export.arguments, "--check")
+    assert result.code == 0, result.err or result.out
+    assert not re.search("warning|not checked|outside", result.out + result.err, re.I)
 
 
 @pytest.mark.parametrize(

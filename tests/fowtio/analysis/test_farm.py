@@ -22,6 +22,7 @@ from model.dynamics.solve import linear_terms
 from model.environment.airy import wavenumber
 from model.mooring.network import subsystem
 from tests.support import ROOT
+from tests.support.models import shared_model
 from validation.tools.third_party import SHARED
 
 pytestmark = pytest.mark.extended
@@ -57,7 +58,7 @@ def script(name):
 
 
 def test_a_farm_of_one_is_the_single_turbine_with_the_wave_phase_of_its_position():
-    model = fowtio.build(VALIDATION / "oc4_deepcwind/input/moordyn.fst")
+    model = shared_model(VALIDATION / "oc4_deepcwind/input/moordyn.fst")
     model = model.with_value("mooring.dynamics.in_waves", True)
     case = replace(WAVES, current=fowtio.Current(sub_surface=0.5, sub_surface_heading=1.0))
     alone, place = fowtio.analyse(model, [case], QUICK)[0], np.array([300.0, -500.0, 0.0])
@@ -76,7 +77,7 @@ def test_a_farm_of_one_is_the_single_turbine_with_the_wave_phase_of_its_position
 
 
 def test_a_farm_has_the_extremes_of_a_parked_rotor_over_all_azimuths():
-    model = fowtio.build(VALIDATION / "scorecard/semi_5mw/study.fowt")
+    model = shared_model(VALIDATION / "scorecard/semi_5mw/study.fowt")
     storm = model.source.load_cases[2]
     parked = replace(storm.parked, idling=False, yaw_error=np.radians(20), azimuth=None)
     model = replace(model, mooring=replace(model.mooring, dynamics=None))
@@ -90,7 +91,7 @@ def test_a_farm_has_the_extremes_of_a_parked_rotor_over_all_azimuths():
 
 
 def test_shared_moorings_are_checked_and_may_have_a_leg_without_a_floater():
-    model = fowtio.build(VALIDATION / "oc4_deepcwind/input/moordyn.fst")
+    model = shared_model(VALIDATION / "oc4_deepcwind/input/moordyn.fst")
     lines = subsystem(model.mooring, [0, 1, 2, 0])[0]
     anchors = lines.end_b * [1, 1, 1, 0] + lines.end_a[1] * np.array([0, 0, 0, 1])
     lines = replace(lines, end_b=anchors, length=[795.0, 795.0, 795.0, 1450.0])

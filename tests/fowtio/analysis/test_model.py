@@ -23,6 +23,7 @@ from model.turbine.control import closed_loop
 from model.turbine.control.schedule import RotorSchedule
 from model.turbine.structure.tower import Tower
 from model.turbine.structure.turbine import Rotor
+from tests.support.models import shared_model
 
 pytestmark = pytest.mark.extended
 
@@ -36,7 +37,7 @@ TABULATED, CONTROLLED = "oc4.fowt", "oc4_operating.fowt"
 
 @pytest.fixture(scope="module")
 def models(oc4_folder):
-    return {name: fowtio.build(fowtio.load(oc4_folder / name)) for name in (TABULATED, CONTROLLED)}
+    return {name: shared_model(oc4_folder / name) for name in (TABULATED, CONTROLLED)}
 
 
 @pytest.fixture

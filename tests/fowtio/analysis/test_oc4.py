@@ -300,7 +300,7 @@ def test_quadratic_drag_explains_what_is_left(oc4):
     reference = replace(
         oc4.model.source.study.references[0], files=oc4.model.source.study.references[0].files[:1]
     )
-    found = {c.name: c for c in fowtio.validate(oc4, reference).channels}
+    found = {c.name: c for c in fowtio.validate(oc4, reference, quadratic_drag=True).channels}
     for name in ("PtfmSurge", "PtfmHeave", "PtfmPitch", "TTDspFA"):
         assert found[name].rao_error_quadratic_drag < found[name].rao_error
         assert abs(found[name].std_error_quadratic_drag) < 0.02

@@ -11,13 +11,14 @@ from fowtio.results.checks import model_alerts
 from fowtio.results.checks.equilibrium import STALL_REMEDY
 from model.loads.statistics import statistics
 from model.turbine.aero.aerodynamics import Parked
+from tests.support.models import shared_model
 
 SETTINGS = fowtio.Settings(del_method="dirlik", frequency_count=200)
 
 
 @pytest.fixture(scope="module")
 def model(oc4_folder):
-    return fowtio.build(oc4_folder.parent / "scorecard" / "semi_5mw" / "study.fowt")
+    return shared_model(oc4_folder.parent / "scorecard" / "semi_5mw" / "study.fowt")
 
 
 @pytest.fixture(scope="module")
@@ -70,7 +71,7 @@ def test_a_blade_that_is_longer_in_aerodyn_gives_a_warning(model):
 @pytest.mark.extended
 def test_an_unstable_tower_is_blamed_on_stall(oc4_folder):
     """validation/scripts/idling_stability.py shows this cause in OpenFAST."""
-    model = fowtio.build(oc4_folder.parent / "iea15_semi" / "semi.fowt")
+    model = shared_model(oc4_folder.parent / "iea15_semi" / "semi.fowt")
     parked = Parked(yaw_error=np.radians(20), azimuth=0.5)
     case = replace(model.source.load_cases[0], wind_speed=50.0, turbulence=None, parked=parked)
     alerts = fowtio.analyse(model, [case], SETTINGS).alerts

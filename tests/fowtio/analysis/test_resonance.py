@@ -7,6 +7,7 @@ import fowtio
 from fowtio.analysis.operating_point import solve_operating_points
 from fowtio.analysis.resonance import tower_margin
 from model.turbine.structure.resonance import frequency_margin
+from tests.support.models import shared_model
 
 SEA = fowtio.SeaState(significant_height=2.0, peak_period=9.0)
 COARSE = fowtio.Settings(frequency_count=120, realisations=16)
@@ -19,7 +20,7 @@ def steady(wind_speed):
 @pytest.fixture(scope="module")
 def controlled(oc4_folder):
     """The tower modes are near 0.44 Hz, and 3P is 0.605 Hz at the rated 12.1 rpm."""
-    return fowtio.build(oc4_folder / "oc4_operating.fowt")
+    return shared_model(oc4_folder / "oc4_operating.fowt")
 
 
 def stiffened(model, factor):
@@ -42,7 +43,7 @@ def test_the_margin_is_that_of_the_nearest_mode_and_harmonic(speeds, blades, val
 
 
 def test_the_tower_mode_stays_on_its_branch_where_it_couples_with_the_blades(oc4_folder):
-    model = fowtio.build(oc4_folder.parent / "iea15_semi/input/semi.fst")
+    model = shared_model(oc4_folder.parent / "iea15_semi/input/semi.fst")
     variants = [model.scaled("tower.stiffness_fa", 1.1**n) for n in range(2, 6)]
     hertz = np.array([variant.modes().to_pandas().frequency["tower_fa1"] for variant in variants])
     ratios = hertz[1:] / hertz[:-1]
@@ -51,7 +52,7 @@ def test_the_tower_mode_stays_on_its_branch_where_it_couples_with_the_blades(oc4
 
 @pytest.mark.extended
 def test_the_tilt_of_a_tension_leg_platform_counts_as_a_tower_mode(oc4_folder):
-    model = fowtio.build(oc4_folder.parent / "scorecard/tlp_5mw/study.fowt")
+    model = shared_model(oc4_folder.parent / "scorecard/tlp_5mw/study.fowt")
     (point,) = solve_operating_points(model, [steady(18.0)], COARSE)
     margin = tower_margin(model, point, [point.turbine.rotor_speed])
     assert (margin.mode, margin.order) in (("roll", 1), ("pitch", 1))

@@ -16,6 +16,7 @@ from model.dynamics.harmonic_balance import PASS_TOLERANCE
 from model.loads.statistics import ESTIMATES
 from model.system import closed_loop
 from model.turbine.aeroelastic import turbulence
+from tests.support.models import shared_model
 from tests.support.simulated_hours import (
     CASES,
     SEEDS,
@@ -247,7 +248,7 @@ def test_standard_errors_are_the_scatter_over_seeds(run):
 
 def test_extreme_turbulence_near_cut_in(oc4_folder):
     """In the lulls of DLC 1.3, the turbulence within the disk exceeds the mean wind over it."""
-    model = fowtio.build(oc4_folder.parent / "scorecard" / "semi_22mw" / "study.fowt")
+    model = shared_model(oc4_folder.parent / "scorecard" / "semi_22mw" / "study.fowt")
     sea = fowtio.SeaState(significant_height=1.0, peak_period=6.0)
     case = fowtio.LoadCase(name="1.3", wind_speed=4.0, turbulence=0.6, sea=sea)
     results = fowtio.analyse(model, [case], fowtio.Settings(realisations=64))

@@ -7,6 +7,7 @@ import pytest
 
 import fowtio
 from fowtio.design import sweep as module
+from tests.support.models import shared_model
 
 SEA = fowtio.SeaState(significant_height=3.6, peak_period=10.5)
 CALM = fowtio.LoadCase(name="calm", wind_speed=0.0, turbulence=None, sea=SEA)
@@ -22,7 +23,7 @@ KEYS = {
 
 @pytest.fixture(scope="module")
 def model(oc4_folder):
-    return fowtio.build(oc4_folder / "oc4_operating.fowt")
+    return shared_model(oc4_folder / "oc4_operating.fowt")
 
 
 def assert_is_analysis(found, model, case, tolerance):

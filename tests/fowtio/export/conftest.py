@@ -13,6 +13,7 @@ import pytest
 import fowtio
 from fowtio.export.fmu.archive import write_fmu
 from tests.support.fmu_samples import make, oscillator
+from tests.support.models import shared_model
 
 pytest.importorskip("fmpy")
 if shutil.which("gcc") is None:
@@ -48,7 +49,7 @@ def parked(oc4, tmp_path_factory):
 def drifting(oc4_folder, tmp_path_factory):
     """The embedded case in a storm, with a QTF and dynamic lines."""
     return fowtio.export_fmu(
-        fowtio.build(oc4_folder / "oc4_drift.fowt"),
+        shared_model(oc4_folder / "oc4_drift.fowt"),
         tmp_path_factory.mktemp("drift"),
         inputs=["elevation", "sea", "platform_force"],
     )

@@ -15,13 +15,13 @@ import fmpy
 import numpy as np
 import pytest
 
-import fowtio
 from fowtio.export.fmu.archive import write_fmu
 from fowtio.export.fmu.runtime.arrays import model_arrays, pack_arrays
 from fowtio.export.fmu.runtime.binary import find_compiler, runtime_sources
 from fowtio.export.fmu.tables import rotor_table
 from model.turbine.control.closed_loop import RotorInWind
 from tests.support.fmu_samples import WIND_SPEEDS, make, oscillator, scheduled
+from tests.support.models import shared_model
 
 pytestmark = pytest.mark.extended
 
@@ -127,7 +127,7 @@ def _damaged(arrays: dict):
 @pytest.mark.slow
 def test_data_files_with_a_valid_checksum_and_wrong_contents(oc4_folder, sanitized, tmp_path):
     """Each array of a model with all parts is damaged in eight ways, under the sanitizers."""
-    model = fowtio.build(fowtio.load(oc4_folder / "input" / "operating.fst"))
+    model = shared_model(oc4_folder / "input" / "operating.fst")
     rotor = model.turbines[0].rotor(model)
     winds = [RotorInWind(rotor=rotor, speed=speed, disk_wind_std=0.0) for speed in WIND_SPEEDS]
     table = rotor_table(winds, WIND_SPEEDS, rotor.performance, controller=True, step=0.05)

@@ -11,6 +11,7 @@ import fowtio
 from tests.support import ROOT
 from tests.support.fmu_samples import OMEGA, ZETA
 from tests.support.importers import IMPORTERS, STEP, STOP, installed, together, write_pair
+from tests.support.models import shared_model
 
 TOLERANCE = 0.02  # m: forces come a step late, h w / 2 of the coupling a cycle, over five cycles
 # All that an imported FMU needs of the Modelica Standard Library, which conda's package lacks.
@@ -49,7 +50,7 @@ def test_the_tuned_mass_matters():
 def test_the_turbine_in_openmodelica(oc4_folder, tmp_path):
     """The commands of docs/how-to/couple.md give the result of FMPy, in waves and
     turbulence."""
-    model = fowtio.build(oc4_folder / "oc4_operating.fowt")
+    model = shared_model(oc4_folder / "oc4_operating.fowt")
     options = {"case": "op12", "wind_speeds": [], "inputs": ["sea", "turbulence"]}
     fowtio.export_fmu(model, tmp_path / "turbine.fmu", **options)
     arguments = "turbine.fmu --stopTime=600 --stepSize=0.1 --resultFile=turbine.csv"

@@ -6,6 +6,7 @@ import pytest
 from fmpy.simulation import instantiate_fmu
 
 import fowtio
+from tests.support.models import shared_model
 
 pytestmark = pytest.mark.extended
 
@@ -70,7 +71,7 @@ def _assert_true(found, declared):
 
 @pytest.mark.parametrize("controller", ["deck", "none"])
 def test_an_operating_turbine(oc4_folder, tmp_path, controller):
-    model = fowtio.build(oc4_folder / "oc4_operating.fowt")
+    model = shared_model(oc4_folder / "oc4_operating.fowt")
     inputs = ["wave_force", "sea", "wind", "turbulence", "tower_force"]
     inputs += ["rotor"] if controller == "none" else []
     exported = fowtio.export_fmu(

@@ -20,6 +20,7 @@ from model.hydro.drag.elements import steady_drag
 from model.state_space.hull_drag import with_fewer_elements
 from tests.support.benches import finding_of
 from tests.support.fmu_samples import MASS, OMEGA, PLATE, loaded_oscillator, make
+from tests.support.models import shared_model
 
 pytestmark = pytest.mark.extended
 
@@ -240,7 +241,7 @@ def test_steady_wind_in_still_water(oc4_folder, tmp_path):
     """The controller makes surge unstable at rest, but drag keeps it small."""
     still = fowtio.SeaState(kind="still")
     case = fowtio.LoadCase(name="steady", wind_speed=13.4, turbulence=None, sea=still)
-    results = fowtio.analyse(fowtio.build(oc4_folder / "oc4_operating.fowt"), [case])
+    results = fowtio.analyse(shared_model(oc4_folder / "oc4_operating.fowt"), [case])
     exported = fowtio.export_fmu(results, tmp_path, inputs=["wind", "wave_force"], wind_speeds=[])
     assert exported.linearised.point.modes.damping_ratio.min() < 0
     assert finding_of(release_trial, exported).passed

@@ -16,6 +16,7 @@ from model.state_space.mooring_table import mooring_table, static_loads, with_se
 from model.state_space.wave_drift import _factors
 from model.system.assemble import equilibrium
 from tests.support.benches import finding_of
+from tests.support.models import shared_model
 from validation.scripts import fmu_against_openfast as openfast
 
 STILL = {"Sea.Hs": 0.0}
@@ -82,7 +83,7 @@ def test_a_steady_pull_gives_the_equilibrium_of_the_lines(oc4_folder, tmp_path, 
     """Catenaries, tendons and ropes. With linear moorings, the offset errs by over a twentieth."""
     sea = fowtio.SeaState(significant_height=4.0, peak_period=10.0)
     case = fowtio.LoadCase(name="sea", wind_speed=0.0, turbulence=None, sea=sea)
-    results = fowtio.analyse(fowtio.build(oc4_folder.parent / deck), [case])
+    results = fowtio.analyse(shared_model(oc4_folder.parent / deck), [case])
     exported = fowtio.export_fmu(results, tmp_path, inputs=["wave_force"], check=None)
     point = exported.linearised.point
     pull = ConstantMatrices(name="pull", dofs=("surge", "sway"), force=force)

@@ -33,6 +33,7 @@ from model.state_space.sensitivity import excited
 from model.system.assemble import natural_modes
 from tests.support.benches import bench_of, finding_of
 from tests.support.fmu_samples import make
+from tests.support.models import shared_model
 from tests.support.passive_bound import error_bound
 
 pytestmark = pytest.mark.extended
@@ -465,7 +466,7 @@ def test_a_chosen_lead_time(oc4_folder, tmp_path, lead_time, std_error, severity
 
     The limit of σ is that of any FMU; without a lead time, up to a quarter of the load is lost.
     """
-    model = fowtio.build(oc4_folder / "input" / "oc4.fst")
+    model = shared_model(oc4_folder / "input" / "oc4.fst")
     exported = export_fmu(model, tmp_path, inputs=["sea", "elevation"], lead_time=lead_time)
     assert [a.severity for a in exported.alerts if a.code == "fmu_lead_time"] == [severity]
     assert export_document(exported).passed

@@ -16,6 +16,7 @@ from model.mooring.system import mooring_state
 from model.state_space.ports import fairlead_points
 from model.state_space.state_space import transfer_functions
 from tests.support.benches import bench_of
+from tests.support.models import shared_model
 
 pytestmark = pytest.mark.extended
 
@@ -45,7 +46,7 @@ def test_a_changed_model_is_exported_as_changed(oc4, oc4_loads, tmp_path):
 
 def test_dynamic_lines_in_a_storm(oc4_folder, tmp_path):
     """With quasi-static lines, σ of the tensions would be less than half of that in `run`."""
-    model = fowtio.build(oc4_folder / "oc4_moordyn.fowt")
+    model = shared_model(oc4_folder / "oc4_moordyn.fowt")
     exported = fowtio.export_fmu(model, tmp_path, case="storm", inputs=["sea"])
     assert exported.linearised.result.response.lines is not None
     assert max(error.excess for error in exported.errors) < 1
@@ -57,7 +58,7 @@ def test_dynamic_lines_in_a_storm(oc4_folder, tmp_path):
 
 def test_an_undamped_resonance_is_reported(oc4_folder, tmp_path):
     """Heave of the TLP lies above its coefficients, where nothing damps it."""
-    model = fowtio.build(oc4_folder.parent / "mit_tlp/tlp.fowt")
+    model = shared_model(oc4_folder.parent / "mit_tlp/tlp.fowt")
     exported = fowtio.export_fmu(model, tmp_path, case="storm", inputs=["sea"], check=None)
     (alert,) = (a for a in exported.alerts if "omit the resonance" in a.message)
     assert alert.severity == "warning"
@@ -105,7 +106,7 @@ def test_fairlead_forces_from_outside_keep_their_levers(oc4, tmp_path):
 
 def test_only_lines_that_end_on_the_hull_have_fairleads(oc4_folder):
     """The forces of the fairleads add up to that of the whole mooring."""
-    mooring = fowtio.build(oc4_folder.parent / "scorecard/semitaut_5mw/main.fst").mooring
+    mooring = shared_model(oc4_folder.parent / "scorecard/semitaut_5mw/main.fst").mooring
     state = mooring_state(mooring, np.array([5.0, 2.0, 0.0, 0.0, 0.0, 0.0]))
     points = fairlead_points(mooring, state)
     assert len(points) < len(mooring.end_b)
@@ -115,7 +116,7 @@ def test_only_lines_that_end_on_the_hull_have_fairleads(oc4_folder):
 def test_still_water_is_reported(oc4_folder, tmp_path):
     still = fowtio.SeaState(kind="still")
     case = fowtio.LoadCase(name="still", wind_speed=0.0, turbulence=None, sea=still)
-    results = fowtio.analyse(fowtio.build(oc4_folder / "oc4_moordyn.fowt"), [case])
+    results = fowtio.analyse(shared_model(oc4_folder / "oc4_moordyn.fowt"), [case])
     exported = fowtio.export_fmu(results, tmp_path, inputs=["sea"])
     text = "lacks the line dynamics"
     assert [a.severity for a in exported.alerts if text in a.message] == ["warning"]

@@ -33,6 +33,7 @@ from model.turbine.control.response import ROTOR_SIGNALS
 from model.turbine.control.simulation import steady_state
 from tests.support.benches import finding_of
 from tests.support.fmu_samples import WIND_SPEEDS, make, scheduled
+from tests.support.models import shared_model
 from tests.support.rotor_in_wind import simulate
 
 WIND = 14.0  # m/s
@@ -219,7 +220,7 @@ def test_the_status_falls_in_an_overspeed(rotor, tmp_path):
 @pytest.mark.extended
 def test_the_shaft_torque_after_a_step_of_the_generator_torque(oc4_folder, tmp_path):
     """Two inertias on a spring, with the data of NREL/TP-500-38060: 1.7 Hz with flexible blades."""
-    model = fowtio.build(oc4_folder / "oc4_operating.fowt")
+    model = shared_model(oc4_folder / "oc4_operating.fowt")
     case = replace(model.source.load_cases[2], turbulence=None)
     exported = export_fmu(
         fowtio.analyse(model, [case]), tmp_path, inputs=["wind"], wind_speeds=[], check=None
@@ -285,7 +286,7 @@ def test_a_missing_controller_is_said(tmp_path):
 @pytest.mark.slow
 def test_the_rotor_inside_is_that_of_the_heeled_turbine(oc4_folder, tmp_path):
     """In steady wind the FMU stays at the operating point, and a slow gust gives its RAOs."""
-    model = fowtio.build(oc4_folder.parent / "scorecard/spar_5mw/study.fowt")
+    model = shared_model(oc4_folder.parent / "scorecard/spar_5mw/study.fowt")
     case = replace(model.source.load_cases[1], turbulence=None)  # with shear and a yaw error
     exported = export_fmu(
         fowtio.analyse(model, [case]), tmp_path / "op.fmu", inputs=["wind"], wind_speeds=[]
@@ -311,7 +312,7 @@ def test_the_rotor_inside_is_that_of_the_heeled_turbine(oc4_folder, tmp_path):
 @pytest.mark.extended
 def test_the_fmu_alone_reproduces_a_load_case(oc4_folder, tmp_path):
     """Elastic rotor, controller, turbulence and sea: σ within 3 % and DELs within 5 %."""
-    model = fowtio.build(oc4_folder / "oc4_operating.fowt")
+    model = shared_model(oc4_folder / "oc4_operating.fowt")
     results = fowtio.analyse(model, model.source.load_cases[2:])
     exported = export_fmu(
         results, tmp_path, inputs=["sea", "turbulence"], wind_speeds=[], check=None

@@ -12,6 +12,7 @@ import pytest
 
 import fowtio
 from fowtio.export.fmu.simulation.runner import Runner
+from tests.support.models import shared_model
 
 pytestmark = pytest.mark.extended
 
@@ -21,7 +22,7 @@ TRIP, STEP, STEPS = 20.0, 0.05, 1200
 @pytest.fixture(scope="module")
 def shutdown(oc4_folder, tmp_path_factory):
     """All outputs over time, from the trip on."""
-    model = fowtio.build(oc4_folder / "oc4_operating.fowt")
+    model = shared_model(oc4_folder / "oc4_operating.fowt")
     case = replace(model.source.load_cases[1], wind_speed=13.4, turbulence=None)
     path = tmp_path_factory.mktemp("shutdown") / "turbine.fmu"
     results = fowtio.analyse(model, [case])

@@ -18,6 +18,7 @@ from model.turbine.aero.performance import rotor_derivatives
 from model.turbine.control.schedule import RotorSchedule
 from model.turbine.control.simulation import steady_state
 from model.turbine.control.tangent import tangent_rotor
+from tests.support.models import shared_model
 from tests.support.rotor_in_wind import simulate
 
 SPAR = case_folder("oc3_spar") / "oc3.fowt"  # its radiation is the quickest to fit
@@ -29,7 +30,7 @@ OMEGA = np.geomspace(0.02, 3.0, 25)
 @pytest.fixture(scope="module")
 def controlled(oc4_folder):
     """The spar with the rotor and ROSCO controller of the OC4 study."""
-    other = fowtio.build(oc4_folder / "oc4_operating.fowt")
+    other = shared_model(oc4_folder / "oc4_operating.fowt")
     names = ("turbines", "controller", "drivetrain", "aerodynamics")
     return replace(fowtio.build(SPAR), **{name: getattr(other, name) for name in names})
 
@@ -229,7 +230,7 @@ def test_a_failed_wave_fit_is_repeated_with_a_longer_advance(monkeypatch):
 
 @pytest.mark.slow
 def test_dynamic_mooring_lines(oc4_folder):
-    model = fowtio.build(oc4_folder / "oc4_moordyn.fowt")
+    model = shared_model(oc4_folder / "oc4_moordyn.fowt")
     found = fowtio.state_space(model)
     assert_raos(found, fowtio.analyse(model)[0], ["PtfmSurge", "T[1]", "T[2]", "T_a[2]"])
     assert not list(stability_alerts(found.A))

@@ -12,7 +12,11 @@ from fowtio.errors import CheckError
 from fowtio.export.fmu import build_tables, export
 from fowtio.export.fmu.build_tables import spectral_factor
 from fowtio.export.fmu.report import export_document
+from fowtio.export.fmu.simulation.runner import Runner
+from fowtio.export.fmu.trials.bench import ChannelError
+from fowtio.export.fmu.trials.load_case import accuracy_statement
 from model.state_space.mooring_table import mooring_table
+from tests.support.models import shared_model
 
 
 @pytest.mark.parametrize("variance", [0.0, 1e-43, -1e-20])
@@ -24,6 +28,31 @@ def test_rounding_errors_do_not_inflate_the_random_forces(variance):
     (factor,) = spectral_factor(spectra[None], lever=24.0)
     assert factor @ factor.conj().T == pytest.approx(spectra, rel=1e-9, abs=1e-3)
     assert not factor[[1, 3, 5]].any()
+
+
+def test_only_resolved_channels_are_quoted():
+    common = {"source": "load case", "wind_speed": 18.0, "statistic": "σ", "limit": 0.03}
+    heave = ChannelError(channel="PtfmHeave", error=-0.012, standard_error=0.004, **common)
+    sway = ChannelError(channel="PtfmSway", error=0.296, standard_error=0.17, **common)
+    text = accuracy_statement([heave, sway, replace(sway, channel="PtfmYaw")], hours=1)
+    assert "1.2 % in the median, and at most by 1.2 % (PtfmHeave" in text
+    assert "2 further channels" in text
+    assert "29.6" not in text + accuracy_statement([sway], hours=1)
+
+
+@pytest.mark.extended
+@pytest.mark.parametrize("version", ["2.0", "3.0"])
+def test_a_reused_instance_forgets_its_earlier_runs(parked, version):
+    outputs = ["Platform.Surge", "Platform.Heave"]
+    with Runner(parked.files[version], silent=True) as runner:
+        first = runner.run(200, 0.1, {}, outputs)
+        for inputs in ({}, {"Wave.Elevation": 1.0}):
+            other = runner.run(200, 0.1, inputs, outputs, {"Sea.Seed": 7, "Initial.Heave": 1.0})
+            assert not np.allclose(other, first)
+            assert np.array_equal(runner.run(200, 0.1, {}, outputs), first)
+        with pytest.raises(fowtio.FowtioError, match="cannot be -1"):
+            runner.run(200, 0.1, {}, outputs, {"Sea.Hs": -1.0})
+        assert np.array_equal(runner.run(200, 0.1, {}, outputs), first)
 
 
 @pytest.fixture(scope="module")
@@ -109,7 +138,7 @@ def test_the_binary_of_another_platform_is_not_claimed_to_be_measured(storm, tmp
 @pytest.mark.extended
 def test_the_undamped_tendons_of_a_tension_leg_platform_are_not_blamed(oc4_folder, tmp_path):
     """Their resonance falls between the harmonics of the internal sea, and the finding says so."""
-    model = fowtio.build(oc4_folder.parent / "mit_tlp/tlp.fowt")
+    model = shared_model(oc4_folder.parent / "mit_tlp/tlp.fowt")
     exported = fowtio.export_fmu(model, tmp_path, case="storm", inputs=["sea"])
     load_case, offsets = exported.findings
     assert load_case.passed

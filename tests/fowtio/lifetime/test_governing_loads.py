@@ -11,6 +11,7 @@ from fowtio.lifetime.design_cases import site_load_cases
 from fowtio.lifetime.fatigue.deficits import OPENFAST, SIMULATE, cases_to_simulate
 from fowtio.lifetime.fatigue.report import fatigue_document
 from model.loads.resultants import COMPONENTS
+from tests.support.models import shared_model
 
 
 def case(name, wind_speed, height, **values):
@@ -29,7 +30,7 @@ LIMITS = fowtio.FatigueSettings(offset_limit=40.0, heel_limit=0.3, acceleration_
 
 @pytest.fixture(scope="module")
 def model(oc4_folder):
-    return fowtio.build(oc4_folder / "oc4.fowt")
+    return shared_model(oc4_folder / "oc4.fowt")
 
 
 @pytest.fixture(scope="module")

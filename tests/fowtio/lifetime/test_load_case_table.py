@@ -37,6 +37,7 @@ from fowtio.study.load_case_table import read_load_cases
 from fowtio.study.study_file import DesignLimits
 from model.turbine.structure.kinematics import BLADE_CHANNELS
 from tests.support import ROOT
+from tests.support.models import shared_model
 
 pytestmark = pytest.mark.extended
 
@@ -307,7 +308,7 @@ def test_no_output_has_a_life_without_a_verdict(study, changes, stated, tmp_path
 
 def test_an_unstable_load_case_enters_no_table(oc4_folder):
     """Stalled blades drive the tower in the second load case."""
-    model = fowtio.build(oc4_folder.parent / "iea15_semi" / "semi.fowt")
+    model = shared_model(oc4_folder.parent / "iea15_semi" / "semi.fowt")
     calm = replace(model.cases[0], name="calm", wind_speed=0.0, turbulence=None, design_case="6.3")
     parked = fowtio.Parked(yaw_error=np.radians(20), azimuth=0.5)
     unstable = replace(calm, name="stalled", wind_speed=50.0, parked=parked, safety=1.35)

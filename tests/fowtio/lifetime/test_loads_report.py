@@ -23,6 +23,7 @@ from fowtio.study.load_case_table import load_cases_text, read_load_cases
 from fowtio.study.site import write_site
 from model.loads.contemporaneous import channel_covariance
 from model.values import leaves
+from tests.support.models import shared_model
 from validation.scripts.events import IN_GUST
 
 SITE = replace(
@@ -40,7 +41,7 @@ SEA = fowtio.SeaState(significant_height=3.0, peak_period=9.0, heading=0.5)
 
 @pytest.fixture(scope="module")
 def operating(oc4_folder):
-    return fowtio.build(oc4_folder / "input" / "operating.fst")
+    return shared_model(oc4_folder / "input" / "operating.fst")
 
 
 @pytest.fixture(scope="module")
@@ -112,7 +113,7 @@ def test_an_impossible_shutdown_is_refused(tmp_path, row):
 
 def test_tendons_carry_the_buoyancy_of_the_tide(oc4_folder):
     """Waterplane and tendons are springs in series. The thrust-free platform hardly tilts."""
-    model = fowtio.build(oc4_folder.parent / "mit_tlp" / "input" / "tlp.fst")
+    model = shared_model(oc4_folder.parent / "mit_tlp" / "input" / "tlp.fst")
     still = fowtio.SeaState(kind="still")
     mean = fowtio.LoadCase(name="mean", wind_speed=0.0, turbulence=None, sea=still)
     results = fowtio.analyse(model, [mean, replace(mean, name="high", water_level=2.0)])
@@ -127,7 +128,7 @@ def test_tendons_carry_the_buoyancy_of_the_tide(oc4_folder):
 def test_the_checksums_cover_every_file_that_is_opened(oc4_folder):
     opened, listening = set(), [True]
     sys.addaudithook(lambda event, args: listening and event == "open" and opened.add(str(args[0])))
-    model = fowtio.build(oc4_folder / "input" / "operating.fst")
+    model = shared_model(oc4_folder / "input" / "operating.fst")
     listening.clear()
     of_deck = {
         p for p in (Path(name).resolve() for name in opened) if oc4_folder.parent in p.parents
@@ -149,7 +150,7 @@ def test_the_report_has_the_checksums_of_its_tables(cli, oc4_folder, tmp_path):
 def test_the_covariance_agrees_with_the_spectra(oc4_folder):
     """The spectral moments have single precision."""
     case = fowtio.LoadCase(name="a", wind_speed=11.0, turbulence="B", sea=SEA)
-    (result,) = fowtio.analyse(fowtio.build(oc4_folder / "oc4.fowt"), [case]).case_results
+    (result,) = fowtio.analyse(shared_model(oc4_folder / "oc4.fowt"), [case]).case_results
     names = ["TwrBsMxt", "TwrBsMyt"]
     covariance = channel_covariance(result.point.outputs.select(names), result.response)
     assert covariance == pytest.approx(
@@ -220,7 +221,7 @@ def test_a_shutdown_in_a_gust_against_openfast(oc4_folder):
 
 def test_both_ends_of_a_line_without_friction_have_the_same_peak(oc4_folder):
     """They differ by the weight over the height of the fairlead, which hardly moves in wind."""
-    model = fowtio.build(oc4_folder / "oc4.fowt").with_value("mooring.seabed_friction", 0.0)
+    model = shared_model(oc4_folder / "oc4.fowt").with_value("mooring.seabed_friction", 0.0)
     still = fowtio.SeaState(kind="still")
     case = fowtio.LoadCase(name="gusty", wind_speed=11.0, turbulence="A", sea=still)
     ends = fowtio.analyse(model, [case])[0].statistics.select(["T[2]", "T_a[2]"])

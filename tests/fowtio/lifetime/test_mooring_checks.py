@@ -18,6 +18,7 @@ from fowtio.lifetime.moorings.strength import line_strengths
 from model.loads.fatigue import SECONDS_PER_YEAR
 from model.mooring.network import subsystem
 from tests.support import ROOT
+from tests.support.models import shared_model
 
 pytestmark = pytest.mark.extended
 
@@ -29,7 +30,7 @@ WAVES = replace(SEVERE, wind_speed=0.0, turbulence=None)
 
 @pytest.fixture(scope="module")
 def model(oc4_folder):
-    return fowtio.build(fowtio.load(oc4_folder / "oc4.fowt"))
+    return shared_model(oc4_folder / "oc4.fowt")
 
 
 @pytest.fixture(scope="module")
@@ -39,7 +40,7 @@ def study(model):
 
 @pytest.fixture(scope="module")
 def taut():
-    return fowtio.build(fowtio.load(VALIDATION / "scorecard/taut_5mw/study.fowt"))
+    return shared_model(VALIDATION / "scorecard/taut_5mw/study.fowt")
 
 
 @pytest.fixture(scope="module")

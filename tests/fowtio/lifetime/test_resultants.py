@@ -23,6 +23,7 @@ from model.loads.periodic import Harmonics
 from model.loads.resultants import BASE_MOMENT, COMPONENTS, OFFSET
 from model.loads.rotating import RotatingLoads
 from model.loads.statistics import stack, statistics
+from tests.support.models import shared_model
 
 pytestmark = pytest.mark.extended
 
@@ -42,7 +43,7 @@ def weather(degrees):
 
 @pytest.fixture(scope="module")
 def results(oc4_folder):
-    model, cases = fowtio.build(oc4_folder / "oc4_operating.fowt"), map(weather, (10, 130, -110))
+    model, cases = shared_model(oc4_folder / "oc4_operating.fowt"), map(weather, (10, 130, -110))
     return fowtio.analyse(model, list(cases), fowtio.Settings(realisations=16))
 
 

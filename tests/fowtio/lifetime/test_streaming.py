@@ -23,6 +23,7 @@ from fowtio.lifetime.streaming import Work, solve_rows
 from fowtio.parallel import workers
 from fowtio.progress import sent_to
 from model.values import fingerprint
+from tests.support.models import shared_model
 
 pytestmark = pytest.mark.extended
 
@@ -54,7 +55,7 @@ def contents(rows):
 
 @pytest.fixture(scope="module")
 def model(oc4_folder):
-    return fowtio.build(fowtio.load(oc4_folder / "oc4.fowt"))
+    return shared_model(oc4_folder / "oc4.fowt")
 
 
 @pytest.fixture(scope="module")

@@ -16,6 +16,7 @@ from model.loads.periodic import Harmonics
 from model.loads.statistics import moment_statistics, stack, with_periodic, with_range_factor
 from model.loads.synthesis import range_factor
 from model.loads.tower_profile import equal_tube, evaluated_stations, interpolated_loads
+from tests.support.models import shared_model
 from validation.scripts import hawc2, tower_sections
 from validation.tools.gaussian import gaussian_histories
 
@@ -38,7 +39,7 @@ CASES = [
 @pytest.fixture(scope="module")
 def stepped(oc4_folder):
     """The lifetime of OC4 with a tube of 6 m whose wall steps from 40 to 16 mm."""
-    model = fowtio.build(oc4_folder / "oc4.fowt")
+    model = shared_model(oc4_folder / "oc4.fowt")
     tubes = [TubeSection(diameter=6.0, thickness=wall) for wall in (0.04, 0.04, 0.016, 0.016)]
     stiffness = np.array([210e9 * tube.second_moment for tube in tubes])
     tower = replace(

@@ -11,6 +11,7 @@ from fowtio.results.simulation import analysed_case, write_simulation_of
 from model.conventions import PLATFORM_DOFS
 from model.turbine.aero.aerodynamics import Parked
 from model.turbine.aero.blade_element import HIGHEST_TIP_SPEED_RATIO
+from tests.support.models import shared_model
 from validation.tools.scorecard.paired import paired_cases, score_record
 
 pytestmark = pytest.mark.extended
@@ -22,7 +23,7 @@ BLADES = "fowtio.analysis.turbine.simulated.NonlinearBlades"
 
 @pytest.fixture(scope="module")
 def model(oc4_folder):
-    return fowtio.build(oc4_folder.parent / "scorecard" / "semi_5mw" / "study.fowt")
+    return shared_model(oc4_folder.parent / "scorecard" / "semi_5mw" / "study.fowt")
 
 
 def assert_nearly_linear(model, case, monkeypatch):

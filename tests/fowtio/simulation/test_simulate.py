@@ -15,12 +15,13 @@ from model.environment.wind import WindState, coherence_rate, wind_spectrum
 from model.environment.wind_field import random_field
 from model.environment.wind_grid import WindGrid
 from tests.support import ROOT
+from tests.support.models import shared_model
 from validation.tools.scorecard.paired import paired_cases, score_record
 
 
 @pytest.fixture(scope="module")
 def parked(oc4_folder):
-    return fowtio.build(oc4_folder / "oc4_parked.fowt")
+    return shared_model(oc4_folder / "oc4_parked.fowt")
 
 
 @pytest.mark.extended
@@ -59,7 +60,7 @@ def test_a_regular_wave_does_not_beat(parked):
 @pytest.mark.extended
 def test_each_sea_drives_the_floater_in_its_own_direction(oc4_folder):
     """Short waves cause most of the drift. The spectral mean has the same QTFs and no scatter."""
-    model = fowtio.build(oc4_folder / "oc4_drift.fowt")
+    model = shared_model(oc4_folder / "oc4_drift.fowt")
     sea = fowtio.SeaState(significant_height=2.0, peak_period=6.0)
     swell = fowtio.SeaState(significant_height=3.0, peak_period=16.0, heading=np.pi / 2)
     case = fowtio.LoadCase(name="two", wind_speed=0.0, turbulence=None, sea=sea, more_seas=(swell,))
@@ -70,7 +71,7 @@ def test_each_sea_drives_the_floater_in_its_own_direction(oc4_folder):
 
 
 def test_random_wind_does_not_repeat_with_given_waves(oc4_folder):
-    model = fowtio.build(oc4_folder / "oc4.fowt")
+    model = shared_model(oc4_folder / "oc4.fowt")
     time = 0.5 * np.arange(1201)
     waves = pd.DataFrame({"Time (s)": time, "Wave1Elev (m)": np.sin(0.2 * np.pi * time)})
     wind = fowtio.simulate(model, "operating", waves=waves).channel("RotorWind")

@@ -29,6 +29,7 @@ from model.turbine.linearisation.turbine import (
     output_index,
 )
 from tests.support import ROOT
+from tests.support.models import shared_model
 from validation.tools.third_party import SHARED
 
 VALIDATION = ROOT / "validation"
@@ -60,8 +61,8 @@ def test_files_give_the_responses_of_their_deck(floater):
     The limits are those required of a study without a deck. The means differ by up to 3.1 %, of
     which the first-order yaw error causes half; the scorecard compares both with OpenFAST.
     """
-    of_files = fowtio.analyse(fowtio.build(VALIDATION / "scorecard" / floater / "files.fowt"))
-    deck = fowtio.build(VALIDATION / "scorecard" / floater / "study.fowt")
+    of_files = fowtio.analyse(shared_model(VALIDATION / "scorecard" / floater / "files.fowt"))
+    deck = shared_model(VALIDATION / "scorecard" / floater / "study.fowt")
     assert of_files.model.source.deck is None
     for ours, theirs in zip(of_files, fowtio.analyse(deck, deck.cases[:2]), strict=True):
         found, expected = (result.statistics.select(CHANNELS) for result in (ours, theirs))

@@ -10,6 +10,7 @@ import fowtio
 from fowtio.errors import FowtioError
 from fowtio.resources import case_folder
 from fowtio.study.from_files import write_files_study
+from tests.support.models import shared_model
 
 OC4, SPAR = case_folder("oc4_deepcwind"), case_folder("oc3_spar")
 MODULES = ("MAP", "ElastoDyn", "ElastoDyn_Tower", "ElastoDyn_Blade", "HydroDyn", "SeaState")
@@ -27,7 +28,7 @@ def folder_of(tmp_path, case, *patterns, modules=MODULES):
 def test_the_files_of_oc4_give_its_floater(tmp_path):
     folder = folder_of(tmp_path, OC4, "linearisation/turbine/parked/*.lin")
     path, _ = write_files_study(folder, tmp_path)
-    model, deck = fowtio.build(path), fowtio.build(OC4 / "input/oc4.fst")
+    model, deck = fowtio.build(path), shared_model(OC4 / "input/oc4.fst")
     # No file states the depth. 0.5 m of it changes the tensions by 1 %.
     assert model.depth == pytest.approx(200, abs=0.5)
     assert model.platform.inertia == pytest.approx(deck.platform.inertia)

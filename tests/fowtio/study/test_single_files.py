@@ -21,6 +21,7 @@ from model.turbine.structure.tower import TOWER_MODES
 from model.turbine.structure.turbine import condense
 from tests.support import ROOT
 from tests.support.fast7_samples import DOF_NAMES, fast7_model, fast7_text
+from tests.support.models import shared_model
 from validation.tools.third_party import SHARED
 
 OC4 = ROOT / "validation" / "oc4_deepcwind"
@@ -325,7 +326,7 @@ def test_tower_nodes_may_differ_between_files(study, tmp_path):
 def test_parts_replace_those_of_a_deck(study, cli):
     parts = {"MooringFile": OC4 / "input/MoorDyn.dat", "PtfmCM": "0 0 -14", "AddBLin": "1e5 " * 6}
     path = study(DECK | parts)
-    model, other = fowtio.build(path), fowtio.build(OC4 / "input/moordyn.fst")
+    model, other = fowtio.build(path), shared_model(OC4 / "input/moordyn.fst")
     assert model.mooring.dynamics.drag == pytest.approx(other.mooring.dynamics.drag)
     assert (model.platform.mass, model.platform.centre[2]) == (1.3473e7, -14)
     assert model.additional.damping == pytest.approx(1e5 * np.eye(6))
@@ -486,7 +487,7 @@ def test_the_rotor_stands_as_in_elastodyn_with_and_without_a_deck(study):
 
 
 def test_elastodyn_alone_has_its_flexible_rotor(study):
-    of_deck = fowtio.build(OC4 / "input/operating.fst")
+    of_deck = shared_model(OC4 / "input/operating.fst")
     alone = fowtio.build(study(FLOATER | {"EDFile": of_deck.source.deck.elastodyn.path}))
     assert any(dof.startswith("edge") for dof in alone.dofs)
     assert set(alone.dofs) == set(of_deck.dofs)

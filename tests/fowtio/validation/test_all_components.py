@@ -9,6 +9,7 @@ import fowtio
 from model.loads.sections import ExtraOutputs
 from model.turbine.aero.aerodynamics import Parked
 from model.turbine.structure.channels import YAW_BEARING_FORCES
+from tests.support.models import shared_model
 from validation.scripts.all_components import (
     CASES,
     CHANNELS,
@@ -72,7 +73,7 @@ def test_linearisation_files_give_the_yaw_bearing_and_no_blade(oc4_folder):
 
 
 def test_the_accelerations_of_the_platform_are_the_second_derivatives_of_its_motions(oc4_folder):
-    model = fowtio.build(oc4_folder / "input" / "oc4.fst")
+    model = shared_model(oc4_folder / "input" / "oc4.fst")
     model = model.with_value("options.extras.all_components", True)
     sea = fowtio.SeaState(significant_height=4.0, peak_period=9.0, heading=0.5)
     series = fowtio.simulate(model, replace(CALM, sea=sea), duration=300.0, step=0.05)

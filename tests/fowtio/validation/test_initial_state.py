@@ -11,6 +11,7 @@ from fowtio.formats.openfast.output import write_outb
 from model.dynamics.force import ConstantMatrices, Force, LinearTerms
 from model.dynamics.harmonic_balance import LeadIn, solve_periodic
 from model.dynamics.periodic_record import PeriodicRecord
+from tests.support.models import shared_model
 from validation.scripts.planted_causes import agreeing_study
 
 STEP, END = 0.25, 800.0
@@ -82,7 +83,7 @@ def test_a_part_of_a_record_of_openfast_is_followed_from_100_s(tmp_path):
 @pytest.mark.parametrize("period", [260.0, 500.0])
 def test_a_recorded_wind_keeps_its_mean(oc4_folder, period):
     """One wind repeats within the record; the other needs a transition back to its beginning."""
-    model = fowtio.build(oc4_folder / "oc4_operating.fowt")
+    model = shared_model(oc4_folder / "oc4_operating.fowt")
     result = fowtio.analyse(model, [model.source.study.cases[0]])[0]
     time = np.arange(0.0, 300.0, STEP)
     wind = 8.5 + np.cos(2 * np.pi * time / period)

@@ -62,7 +62,7 @@ def test_a_storm_is_compared_with_quadratic_drag(storm):
     reference = Reference(case="sea", files=(), discard=0.0, tolerance=0.05)
     with warnings.catch_warnings():
         warnings.simplefilter("error", RuntimeWarning)
-        found = fowtio.validate(storm, reference, series=series)
+        found = fowtio.validate(storm, reference, quadratic_drag=True, series=series)
     for channel in found.channels:
         assert abs(channel.std_error_quadratic_drag) < 1e-4
         assert channel.rao_error_quadratic_drag < 1e-3

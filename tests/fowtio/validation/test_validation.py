@@ -11,7 +11,9 @@ from fowtio.errors import FormatError, ModelError
 from fowtio.formats.series.channels import ChannelName, find_channel
 from fowtio.formats.timeseries import TimeSeries
 from fowtio.study.references import Reference, Tolerance
+from fowtio.validation.differences import case_remark
 from fowtio.validation.replay import transfer
+from fowtio.validation.replay.responses import ReplayError
 from model.dynamics.force import ConstantMatrices
 from model.environment.airy import wavenumber
 from model.timeseries.reconstruct import driven_by
@@ -161,6 +163,32 @@ def test_too_little_response_is_seen(oc4, side):
         assert c.std_error_same_waves == pytest.approx(1 / 1.1 - 1, abs=2e-3)
         assert c.std_verdict == "fail"
     assert not found.passed
+
+
+@pytest.mark.parametrize(
+    ("gain", "same_waves", "is_simulated"),
+    [(1.0, None, False), (1.0, 0.2, True), (1.5, None, True)],
+    ids=["passes", "judged", "fails"],
+)
+def test_quadratic_drag_is_simulated_where_it_matters(oc4, side, gain, same_waves, is_simulated):
+    rows = (Tolerance(channel="*", std=0.2, mean=None, rao=0.2, same_waves=same_waves),)
+    reference = Reference(case="white_noise", files=(), discard=DISCARD, tolerances=rows)
+    found = fowtio.validate(oc4, reference, series=made(side, 1, gain=gain))
+    assert found.passed == (gain == 1)
+    assert np.isfinite(found.channels[0].std_error_quadratic_drag) == is_simulated
+    assert ("In a replay with quadratic drag" in case_remark(found)) == (not found.passed)
+
+
+def test_an_explanation_that_diverges_changes_no_check(oc4, side, monkeypatch):
+    def diverge(*_, **__):
+        raise ReplayError("it diverges", 0)
+
+    monkeypatch.setattr("fowtio.validation.comparison.respond_with_quadratic_drag", diverge)
+    series = made(side, 1, gain=1.5)
+    linear = compare(oc4, series)
+    found = fowtio.validate(oc4, linear.reference, series=series)
+    assert found.verdict == "fail"
+    assert [(c.key, c.verdict) for c in found.checks] == [(c.key, c.verdict) for c in linear.checks]
 
 
 def test_tolerances_are_by_channel(oc4, side):

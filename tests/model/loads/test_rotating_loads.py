@@ -6,13 +6,14 @@ import pytest
 import fowtio
 from model.frequencies import integration_weights
 from model.loads.channels import channel_response
+from tests.support.models import shared_model
 
 
 def test_a_whirling_moment_is_seen_by_the_blade_at_the_right_side_band(oc4_folder):
     """Each wave gives cosine and sine parts at ω; the blade has them at Ω - ω and Ω + ω."""
     sea = fowtio.SeaState(significant_height=1.0, peak_period=15.0, gamma=7.0, high_cutoff=0.7)
     case = fowtio.LoadCase(name="waves", wind_speed=18.0, turbulence=None, sea=sea)
-    model = fowtio.build(oc4_folder / "oc4_operating.fowt")
+    model = shared_model(oc4_folder / "oc4_operating.fowt")
     (result,) = fowtio.analyse(model, [case], fowtio.Settings(frequency_count=200))
     point, omega, weights = result.point, result.omega, integration_weights(result.omega)
     speed = point.system.linear_turbine.state.rotor_speed

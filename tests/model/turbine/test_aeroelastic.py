@@ -6,7 +6,6 @@ import numpy as np
 import pytest
 from scipy.spatial.distance import cdist
 
-import fowtio
 from fowtio.parallel import in_threads
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.periodic_record import PeriodicRecord
@@ -30,6 +29,7 @@ from model.turbine.structure.kinematics import (
     Kinematics,
 )
 from model.turbine.structure.loads import MeanState
+from tests.support.models import shared_model
 
 SPEED = 1.2  # rad/s
 EXACT = 1e-6  # relative error of the central differences
@@ -37,7 +37,7 @@ EXACT = 1e-6  # relative error of the central differences
 
 @pytest.fixture(scope="module")
 def model(oc4_folder):
-    return fowtio.build(fowtio.load(oc4_folder.parent / "scorecard" / "semi_5mw" / "study.fowt"))
+    return shared_model(oc4_folder.parent / "scorecard" / "semi_5mw" / "study.fowt")
 
 
 @pytest.fixture(scope="module")

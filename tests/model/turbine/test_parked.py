@@ -26,6 +26,7 @@ from model.turbine.aeroelastic.turbine import AeroelasticTurbine, rotor_azimuths
 from model.turbine.structure.kinematics import COORDINATES, PITCH, Kinematics
 from model.turbine.structure.loads import MeanState
 from model.turbine.structure.matrices import structural_matrices
+from tests.support.models import shared_model
 
 MODES = ("tower_fa1",)
 ANGLE = np.radians(np.arange(-180.0, 181.0, 1.0))
@@ -270,7 +271,7 @@ def test_blades_vibrate_edgewise_where_openfast_has_them_vibrate(
     """In 42 m/s with 11 % turbulence its blade-root moment has a standard deviation of 2.3 MN m at
     0 deg and of 9.6 MN m at 30 deg of yaw error.
     """
-    model = fowtio.build(fowtio.load(oc4_folder.parent / "scorecard" / "semi_5mw" / "study.fowt"))
+    model = shared_model(oc4_folder.parent / "scorecard" / "semi_5mw" / "study.fowt")
     case = LoadCase(
         name="storm",
         sea=SeaState(kind="still"),

@@ -14,6 +14,7 @@ from fowtio.resources import template_folder
 from fowtio.study.building.operating_points import assemble_study
 from model.turbine.structure.tube import TowerTube, tube_of, with_tube
 from model.values import differences
+from tests.support.models import shared_model
 from validation.tools.third_party import SHARED
 
 SEMI = (template_folder("hulls") / "semi.toml").read_text(encoding="utf-8")
@@ -43,7 +44,7 @@ def periods(model):
 
 @pytest.fixture(scope="module")
 def deck_model(oc4_folder):
-    return fowtio.build(oc4_folder / "input" / "operating.fst")
+    return shared_model(oc4_folder / "input" / "operating.fst")
 
 
 def test_the_published_tube_gives_the_published_tower(deck_model):

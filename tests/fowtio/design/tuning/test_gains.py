@@ -14,13 +14,14 @@ from fowtio.formats.openfast.discon import (
     read_discon,
     with_gains,
 )
+from tests.support.models import shared_model
 from validation.scripts import controller_tuning
 from validation.tools.third_party import SHARED
 
 
 @pytest.fixture(scope="module")
 def model(oc4_folder):
-    return fowtio.build(oc4_folder / "input" / "operating.fst")
+    return shared_model(oc4_folder / "input" / "operating.fst")
 
 
 @pytest.mark.reference("reference/controller_tuning")
@@ -133,7 +134,7 @@ def test_wrong_targets(model, arguments, message):
 
 @pytest.mark.extended
 def test_gains_that_let_the_rotor_run_away_miss_the_limit(oc4_folder):
-    model = fowtio.build(oc4_folder / "oc4_operating.fowt")
+    model = shared_model(oc4_folder / "oc4_operating.fowt")
     tuning = fowtio.tune(model, omega=0.02, zeta=0.7, cases=["op18"])
     assert "diverges" in tuning.after.responses[tuning.cases[0]]
     assert tuning.after.overspeed == np.inf
