@@ -118,8 +118,9 @@ lock:
 oldest:
 	$(PYTHON) -m venv build/oldest
 	sed -n '/^dependencies/,/^]/s/.*"\(.*\)>=\(.*\)",/\1==\2/p' pyproject.toml > build/oldest.txt
-	build/oldest/bin/pip install --quiet -c build/oldest.txt . pytest hypothesis
-	build/oldest/bin/pytest tests/fowtio/study tests/fowtio/report tests/model/system/test_solve.py tests/fowtio/cli/test_terminal.py
+	build/oldest/bin/pip install --quiet -c build/oldest.txt . pytest hypothesis fmpy
+	build/oldest/bin/pytest tests/fowtio/study tests/fowtio/report tests/model/system/test_solve.py tests/fowtio/cli/test_terminal.py \
+	    tests/fowtio/results/test_campbell.py tests/model/test_describe.py
 
 docs: $(VENV)/.tested
 	$(BIN)/mkdocs build --strict
@@ -139,18 +140,22 @@ windows: $(VENV)/.tested $(VENV)/.fmu openfast
 # What continuous integration leaves out; see CONTRIBUTING.md. A step that has passed leaves a file in build/release,
 # and runs again only after a change of its files. FOLDER selects the slow tests of one folder.
 TEST_FOLDERS = $(sort $(dir $(shell find $(or $(FOLDER),tests) -name 'test_*.py')))
-SOURCES := pyproject.toml requirements.lock tests/conftest.py \
-    $(shell find fowtio model templates validation benchmarks tests/support -type f -not -path '*/__pycache__/*')
+# make cannot handle a blank or a colon in a name, and no file of the project has one.
+files_in = $(shell find $1 -type f -not -path '*/__pycache__/*' -not -path '*[!-A-Za-z0-9_./+]*')
+SOURCES := Makefile pyproject.toml requirements.lock tests/conftest.py \
+    $(call files_in,fowtio model templates validation benchmarks tests/support docs/basin)
 NO_TESTS_SELECTED = 5  # an exit status of pytest
 
 release: $(TEST_FOLDERS:%=build/release/%passed) $(if $(FOLDER),,$(addprefix build/release/,oldest windows bench))
 	$(if $(TEST_FOLDERS),,$(error FOLDER must name a folder of tests, such as tests/invariance))
 	@echo "All steps have passed. To repeat them, delete build/release."
 
-build/release/tests/project/passed: README.md $(shell find docs -name '*.md' -o -name '*.ipynb')
+build/release/tests/project/passed: README.md $(call files_in,docs)
+build/release/oldest: $(call files_in,tests/fowtio tests/model)
+build/release/windows: .ci/windows $(call files_in,tests/windows)
 
 .SECONDEXPANSION:
-build/release/%/passed: $(SOURCES) $$(wildcard $$*/*.* $$*/data/*) | $(VENV)/.complete openfast
+build/release/%/passed: $(SOURCES) $$(call files_in,$$* -maxdepth 1) | $(VENV)/.complete openfast
 	$(PYTEST) -m slow --junitxml=$(@D)/slow.xml $*/test_*.py || [ $$? = $(NO_TESTS_SELECTED) ]
 	$(BIN)/python .ci/check_skips.py $(@D)/slow.xml
 	@touch $@

@@ -380,7 +380,7 @@ def _with_quadratic_drag(
 
 
 def _with_slow_drift(linear: Replay, simulated: Replay) -> Replay:
-    """Return a replay with the RAOs of a linear one, and the statistics of a simulated one.
+    """Return a replay with the RAOs of a linear one, and the responses of a simulated one.
 
     The slow drift depends on the few wave groups of a record, which linear transfer functions miss.
     """
@@ -391,6 +391,7 @@ def _with_slow_drift(linear: Replay, simulated: Replay) -> Replay:
         random_fraction=simulated.random_fraction,
         from_reference=simulated.from_reference,
         spectrum=simulated.spectrum,
+        series=simulated.series,
     )
 
 
@@ -739,7 +740,7 @@ def _scatter(
     recorded = records.cut_channels
     coherence_with_replay = [
         estimate(
-            [y[:, k] for y in replay.series],
+            [y[:, k] for y in replay.responses["same_waves"].series],
             [y[:, [k]] for y in recorded],
             records.step,
             model.segment,

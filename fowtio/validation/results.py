@@ -246,7 +246,8 @@ class ChannelComparison(ChannelErrors):
     excess_kurtosis : float
         Kurtosis of the reference, less 3.
     correlation_same_waves : float
-        Correlation of the reference with the model driven by its waves (and rotor wind).
+        Correlation of the reference with the model driven by its waves (and rotor wind). The model
+        has quadratic drag if that was simulated.
     checks : tuple of Check
         The errors with their tolerances, from which all verdicts follow.
     """

@@ -64,5 +64,5 @@ def test_the_settings_are_those_that_pip_reports(tmp_path, monkeypatch):
     (tmp_path / "pip.conf").write_text(text, "utf-8")
     monkeypatch.setenv("PIP_CONFIG_FILE", str(tmp_path / "pip.conf"))
     monkeypatch.setenv("PIP_INDEX_URL", INDEX)
-    monkeypatch.delenv("PIP_PROXY", raising=False)
+    monkeypatch.setenv("PIP_PROXY", "")
     assert install.pip_settings().items() >= {"index-url": INDEX, "proxy": "c"}.items()

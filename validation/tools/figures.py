@@ -112,7 +112,10 @@ OF_COMMANDS = {
         ],
         "series.png",
     ),
-    "validate": (["validate my_study/oc4.fowt"], "validation_white_noise_motions.png"),
+    "validate": (
+        ["validate my_study/oc4.fowt --quadratic-drag"],
+        "validation_white_noise_motions.png",
+    ),
     "openfast": ([f"validate {_OC4}/oc4_records.fowt"], "validation_op18*histor*.png"),
     "reference_data": (
         [f"compare {_OC4}/oc4.fowt {_OC4}/reference/wn7_s1.outb --case white_noise"],

@@ -39,13 +39,14 @@ def pip_settings() -> dict[str, str]:
     settings = {}
     for section in ("global", "install", ":env:"):  # each overrides those before it
         for name, value in re.findall(rf"^{section}\.([\w-]+)=(.*)$", listing, re.MULTILINE):
-            settings[name] = ast.literal_eval(value)
+            if text := ast.literal_eval(value):  # pip ignores an empty value
+                settings[name] = text
     return {name: value for name, value in settings.items() if name not in _IRRELEVANT}
 
 
 def uv_has_own_index() -> bool:
     """Return whether the environment or a uv.toml tells uv where packages come from."""
-    variables = ("DEFAULT_INDEX", "INDEX", "INDEX_URL", "EXTRA_INDEX_URL", "FIND_LINKS", "OFFLINE")
+    variables = ("DEFAULT_INDEX", "INDEX", "INDEX_URL", "EXTRA_INDEX_URL", "FIND_LINKS")
     if any(os.environ.get(f"UV_{name}") for name in variables):
         return True
 
@@ -54,7 +55,9 @@ def uv_has_own_index() -> bool:
     files = [Path(folder, "uv/uv.toml") for folder in (of_user, *of_system, "/etc")]
     files += [folder / "uv.toml" for folder in (ROOT, *ROOT.parents)]
     files.append(Path(os.environ.get("UV_CONFIG_FILE", "")))
-    names_a_source = re.compile(r"^[^#\n]*(index|find-links|offline)", re.MULTILINE)
+    names_a_source = re.compile(
+        r"^[^#\n]*(index\]\]|(index|index-url|find-links) *=)", re.MULTILINE
+    )
     return any(names_a_source.search(file.read_text("utf-8")) for file in files if file.is_file())
 
 
@@ -66,7 +69,7 @@ def install_with_uv(arguments: Sequence[str], settings: Mapping[str, str]) -> in
         if name in _UV_OPTIONS:
             command += [f"--{name}={item}" for item in value.split()]
         else:
-            environment.setdefault(_UV_VARIABLES[name], value.strip().replace("\n", " "))
+            environment[_UV_VARIABLES[name]] = value.strip().replace("\n", " ")
     return subprocess.run(command, env=environment).returncode
 
 
@@ -76,12 +79,15 @@ def main(requested: Sequence[str]) -> int | str:
     arguments = ["--quiet", "--no-compile", "-c", "requirements.lock", *requested]
     if shutil.which("uv"):
         settings = pip_settings()
+        pip_has_index = bool({"index-url", "no-index"} & settings.keys())
+        uv_has_index = uv_has_own_index()
         # With any other setting, such as a proxy, only pip is known to do what the user wants.
-        if settings.keys() <= _UV_OPTIONS | _UV_VARIABLES.keys():
+        is_translated = settings.keys() <= _UV_OPTIONS | _UV_VARIABLES.keys()
+        if is_translated and not (pip_has_index and uv_has_index):
             if install_with_uv(arguments, settings) == 0:
                 return 0
             print("uv could not install the packages.", file=sys.stderr)
-        if uv_has_own_index() and not {"index-url", "no-index"} & settings.keys():
+        if uv_has_index and not pip_has_index:
             return (
                 "error: The packages need pip, which would bypass the package index that is set for"
                 " uv. Set PIP_INDEX_URL to that index, and repeat the command."

@@ -21,6 +21,7 @@ from fowtio.study.references import DecayReference
 from fowtio.study.schemas.writing import EditedFile
 from fowtio.study.study_file import STUDY_FILE
 from fowtio.validation.decay import compare_decay
+from tests.support import ROOT
 from validation.tools.third_party import SHARED
 
 HERE = Path(__file__).parent
@@ -203,7 +204,7 @@ def test_one_basin_sea_predicts_the_others(tmp_path):
     sea."""
     for name in ("deck", "model_scale.csv"):
         (tmp_path / name).symlink_to(SHARED / "reference/external/basin_waves" / name)
-    path = shutil.copy(HERE.parents[1] / "docs/basin/members.fowt", tmp_path)
+    path = shutil.copy(ROOT / "docs/basin/members.fowt", tmp_path)
     result = fowtio.calibrate(path, on="sea2")
     assert result.verdict == "pass"
     errors = {(c.case, c.channel): c.error_after for c in result.changes if c.quantity == "σ"}
