@@ -55,7 +55,7 @@ class RecordsResponse:
     rao : (n, c) array
         RAO magnitudes, estimated as those of the reference.
     series : sequence of (t, c) arrays
-        Time series of the channels in each record, if the response was simulated.
+        Time series of the channels in each record; empty for the other starts of a replay.
     """
 
     std: np.ndarray
@@ -160,7 +160,7 @@ def replay_waves(model: TransferModel, records: Records, reference: Estimate) ->
             rao=np.hypot(spectra.energy_rao, incoherent_rao),
         )
 
-    same_waves = response(series)
+    same_waves = replace(response(series), series=series)
     # Repeating the replay after random earlier waves shows the effect of the unknown initial state.
     random = np.random.default_rng(0)
     other_starts = [_after_random_waves(model, records, random) for _ in range(OTHER_STARTS)]
