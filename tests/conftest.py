@@ -39,6 +39,20 @@ settings.load_profile("fowtio")
 OC4 = ROOT / "validation" / "oc4_deepcwind"
 
 
+@pytest.hookimpl(wrapper=True)
+def pytest_pycollect_makeitem():
+    """Mark the cases of a test as slow, except those that its mark `ci_cases` names."""
+    cases = yield
+    if isinstance(cases, list) and cases and (mark := cases[0].get_closest_marker("ci_cases")):
+        # A renamed case would otherwise leave continuous integration unnoticed.
+        if unknown := set(mark.args) - {case.callspec.id for case in cases}:
+            raise pytest.UsageError(f"{cases[0].originalname} has no cases {sorted(unknown)}.")
+        for case in cases:
+            if case.callspec.id not in mark.args:
+                case.add_marker(pytest.mark.slow)
+    return cases
+
+
 def pytest_itemcollected(item: pytest.Item) -> None:
     """Skip a test whose third-party folders are absent; .ci/check_skips.py reads the reason."""
     for mark in item.iter_markers("reference"):

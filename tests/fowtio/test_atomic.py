@@ -205,6 +205,7 @@ def test_writers_into_one_folder_do_not_mix(tmp_path):
     assert len(set(contents(tmp_path).values())) == 1
 
 
+@pytest.mark.extended
 def test_termination_leaves_nothing(cli, trial, monkeypatch):
     """SIGTERM while the workbook is written."""
 

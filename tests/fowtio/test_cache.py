@@ -56,6 +56,7 @@ def test_results_are_the_same_computed_kept_and_stored(oc4_folder, folder):
     assert longer.mean_offset["surge"] > point.mean_offset["surge"]
 
 
+@pytest.mark.slow
 def test_a_copy_of_a_study_shares_its_simulations_but_names_its_own_files(tmp_path, folder):
     stored = []
     for name in ("first", "second"):

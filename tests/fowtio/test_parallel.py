@@ -2,6 +2,8 @@
 
 from threading import get_ident
 
+import pytest
+
 from fowtio.parallel import in_threads, workers
 
 
@@ -18,6 +20,7 @@ def test_only_the_main_thread_starts_threads():
     assert in_threads(starts_threads, range(2)) == [False, False]
 
 
+@pytest.mark.extended
 def test_a_worker_process_starts_no_threads():
     def task(_):  # a local function reaches the worker without an import of this module
         return set(in_threads(lambda _: get_ident(), range(3))) == {get_ident()}

@@ -33,6 +33,7 @@ def test_changes_are_reported(spar, taut):
     assert "differs from its files in mooring.length" in taut.to_xarray().attrs["notes"]
 
 
+@pytest.mark.extended
 def test_a_command_is_given_only_if_it_repeats_the_analysis(spar):
     def has_command(*arguments):
         return "fowtio run" in fowtio.analyse(*arguments).to_xarray().attrs["history"]
@@ -44,6 +45,7 @@ def test_a_command_is_given_only_if_it_repeats_the_analysis(spar):
     assert not has_command(spar, [CASE])
 
 
+@pytest.mark.extended
 def test_fatigue_takes_the_changed_model_and_its_settings(taut):
     expected = taut.statistics["T[1]"]
     found = fowtio.fatigue_study(taut).loads.statistics["T[1]"]
@@ -78,6 +80,7 @@ def test_an_argument_of_the_wrong_type(spar, call, message):
         call(spar)
 
 
+@pytest.mark.extended
 def test_an_angle_in_degrees_gives_a_warning(spar):
     case = replace(CASE, wind_speed=20.0, parked=fowtio.Parked(yaw_error=8))
     assert any("yaw error of 'sea' is 458" in str(a) for a in fowtio.analyse(spar, [case]).alerts)
@@ -131,6 +134,7 @@ def test_a_statistic_has_one_name_everywhere(oc4, oc4_loads):
         results["storm"].statistics["Pitch"]
 
 
+@pytest.mark.extended
 def test_the_modes_of_a_model_follow_the_wind_and_a_change(oc4_folder):
     model = fowtio.build(oc4_folder / "oc4.fowt")
     parked = model.modes().to_pandas()
@@ -161,6 +165,7 @@ def test_results_are_drawn_on_given_axes(oc4_loads):
         storm.plot.rao(["PtfmHeave", "PtfmPitch"], ax=density)
 
 
+@pytest.mark.extended
 def test_the_former_names_work_with_a_warning_at_the_callers_line(oc4_folder):
     results = fowtio.run_study(oc4_folder / "oc4.fowt")
     with pytest.warns(DeprecationWarning, match="loads to case_results") as caught:

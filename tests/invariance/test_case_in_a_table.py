@@ -18,13 +18,15 @@ OTHER_SEAS = [
     "features",
     ["waves", "current", "parked", "operating", "spreading", "qtf", "qtf_file", "dynamic_mooring"],
 )
+@pytest.mark.ci_cases("waves")
 def test_among_other_seas(floater, assert_same, features):
     deck, case = floater(), load_case(features)
     assert_same(deck.run(case, *(case | sea for sea in OTHER_SEAS)), deck.run(case))
 
 
-@pytest.mark.parametrize("name", ["oc4_deepcwind", pytest.param("mit_tlp", marks=pytest.mark.slow)])
+@pytest.mark.parametrize("name", ["oc4_deepcwind", "mit_tlp"])
 @pytest.mark.parametrize("features", ["waves", "parked+current"])
+@pytest.mark.ci_cases("waves-oc4_deepcwind")
 def test_among_other_winds_and_currents(floater, assert_same, name, features):
     deck, case = floater(name), load_case(features)
     others = (
@@ -35,6 +37,7 @@ def test_among_other_winds_and_currents(floater, assert_same, name, features):
 
 
 @pytest.mark.parametrize("features", ["parked", "operating"])
+@pytest.mark.ci_cases("operating")
 def test_among_operating_cases(floater, assert_same, features):
     deck, case = floater(), load_case(features)
     others = load_case("operating", WindSpeed=8), load_case("operating", Turbulence="A")

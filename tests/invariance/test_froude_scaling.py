@@ -91,6 +91,7 @@ def scaled_statistics(statistics, scale):
 
 @pytest.mark.parametrize("scale", [0.02, 2.0])
 @pytest.mark.parametrize("name", CASES)
+@pytest.mark.ci_cases("given_range-2.0", "current-0.02")
 def test_froude_scaling(floater, assert_same, name, scale):
     deck, case = wave_only(floater()), CASES[name]
     deck.set("HydroDyn.dat", DiffQTF=12 if name == "qtf_file" else 0)

@@ -38,6 +38,7 @@ def reverse_lines(deck, file):
 
 
 @LINE_MODELS
+@pytest.mark.ci_cases("quasi_static")
 def test_order_of_map_lines(floater, assert_same, lines):
     deck, case = floater("iti_barge"), load_case("parked", LineDynamics=lines)
     expected = renumber_lines(deck.run(case), reverse_lines(deck, "MAP.dat"))
@@ -46,6 +47,7 @@ def test_order_of_map_lines(floater, assert_same, lines):
 
 @LINE_MODELS
 @LAYOUTS
+@pytest.mark.ci_cases("plain-quasi_static")
 def test_order_of_moordyn_lines(floater, assert_same, layout, lines):
     deck, case = with_moordyn(floater(), layout), load_case("parked", LineDynamics=lines)
     expected = renumber_lines(deck.run(case), reverse_lines(deck, "MoorDyn.dat"))
@@ -54,9 +56,9 @@ def test_order_of_moordyn_lines(floater, assert_same, layout, lines):
 
 @LINE_MODELS
 @pytest.mark.parametrize(
-    ("layout", "line"),
-    [("plain", 2), ("clump_weight", 2), pytest.param("clump_weight", 4, marks=pytest.mark.slow)],
+    ("layout", "line"), [("plain", 2), ("clump_weight", 2), ("clump_weight", 4)]
 )
+@pytest.mark.ci_cases("plain-2-dynamic")
 def test_order_of_line_ends(floater, assert_same, layout, line, lines):
     deck, case = with_moordyn(floater(), layout), load_case("parked", LineDynamics=lines)
     expected, ends = deck.run(case), ["AttachA", "AttachB"]

@@ -72,6 +72,7 @@ def move_hydrodynamic_reference(deck, point, body_model):
     ids=["below", "off_axis", "local_phase"],
 )
 @pytest.mark.parametrize("drift", ["none", "full"])
+@pytest.mark.ci_cases("none-off_axis")
 def test_hydrodyn_reference_point(floater, assert_same, drift, point, body_model):
     deck, case = floater(), load_case("parked+current", WaveDrift=drift)
     (deck.folder / "second_order.12d").rename(deck.folder / "hydro/oc4.12d")

@@ -47,6 +47,7 @@ def vector_invariants(statistics, degrees=0):
 
 
 @pytest.mark.parametrize("features", [*WITHOUT_WIND, "parked", "operating"])
+@pytest.mark.ci_cases("current", "qtf_file", "parked")
 def test_third_of_a_turn(floater, assert_same, features):
     """OC4 has three-fold symmetry."""
     deck, case = floater(), BREEZE | load_case(features)
@@ -57,11 +58,12 @@ def test_third_of_a_turn(floater, assert_same, features):
 @pytest.mark.parametrize(
     ("features", "name"),
     [
-        pytest.param("parked+current+dynamic_mooring", "iti_barge", marks=pytest.mark.slow),
+        ("parked+current+dynamic_mooring", "iti_barge"),
         ("parked+current+dynamic_mooring", "mit_tlp"),
         ("operating", "mit_tlp"),
     ],
 )
+@pytest.mark.ci_cases("operating-mit_tlp")
 def test_quarter_turn(floater, assert_same, name, features):
     """With four-fold symmetry, x becomes y and y becomes -x, including DEL and extremes."""
     deck, case = floater(name), load_case(features)
@@ -72,6 +74,7 @@ def test_quarter_turn(floater, assert_same, name, features):
 
 
 @pytest.mark.parametrize("degrees", [-150, 45, 180])
+@pytest.mark.ci_cases("-150")
 def test_spar_rotated_with_its_moorings(floater, assert_same, degrees):
     """The hull is axisymmetric, so any angle is a symmetry."""
     deck, case = floater("oc3_spar"), load_case("parked+current+dynamic_mooring")
@@ -102,6 +105,7 @@ MIRRORED_LINES = {
     [("oc4_deepcwind", features) for features in WITHOUT_WIND]
     + [(name, "current+spreading+dynamic_mooring") for name in MIRRORED_LINES],
 )
+@pytest.mark.ci_cases("oc4_deepcwind-qtf", "iti_barge-current+spreading+dynamic_mooring")
 def test_mirroring(floater, assert_same, name, features):
     """The mirror plane is y = 0. There is no wind, because a rotor is not its own mirror image."""
     deck, case = floater(name), load_case(features)

@@ -63,6 +63,7 @@ def test_harmonic_balance_is_traced(caplog):
     assert caplog.messages[0] == "harmonic balance: iteration 1, residual 1, tolerance 0.03"
 
 
+@pytest.mark.extended
 def test_verbose_traces_the_drag_until_it_converges(cli, trial, tmp_path):
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(logging.root, "handlers", [])

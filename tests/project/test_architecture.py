@@ -39,11 +39,13 @@ def is_text(node: ast.AST) -> bool:
     return is_plain or isinstance(node, ast.JoinedStr)
 
 
+@pytest.mark.extended
 def test_class_names_are_unique(installed):
     counts = Counter(node.name for _, node in installed if isinstance(node, ast.ClassDef))
     assert [class_name for class_name, count in counts.items() if count > 1] == []
 
 
+@pytest.mark.extended
 def test_text_is_read_and_written_with_an_encoding(installed):
     """The default of Windows is not UTF-8. Ruff sees only objects that it knows to be paths."""
     unspecified = []
@@ -63,12 +65,14 @@ def test_text_is_read_and_written_with_an_encoding(installed):
     assert unspecified == []
 
 
+@pytest.mark.extended
 def test_relpath_is_used_only_where_two_drives_are_handled(installed):
     """Use `relative_path`: on Windows, os.path.relpath fails for paths on different drives."""
     users = [name(path) for path, node in installed if getattr(node, "attr", "") == "relpath"]
     assert users == ["fowtio/formats/openfast/edit.py", "fowtio/report/provenance.py"]
 
 
+@pytest.mark.extended
 def test_no_text_or_list_is_multiplied_by_a_condition(installed):
     """Write `text if condition else ""`."""
 
@@ -139,6 +143,7 @@ def raw_writes(source: str) -> list[str]:
     return found
 
 
+@pytest.mark.extended
 def test_files_change_only_through_atomic():
     """Use `write_file`, `copy_path`, `move_file`, `remove_file`, `work_folder` or `atomic_file`."""
     exempt = "fowtio/atomic.py"
@@ -171,6 +176,7 @@ def test_no_pickles_are_loaded():
     assert not [name(path) for path in SOURCES if pattern.search(path.read_text())]
 
 
+@pytest.mark.extended
 def test_data_between_rooms_is_frozen():
     """Dataclasses of the physics cannot be changed after they are made."""
     for path in SOURCES:
@@ -217,6 +223,7 @@ def texts():
                 yield path
 
 
+@pytest.mark.extended
 def test_no_file_names_a_place_on_someones_machine():
     """Paths of home folders, temporary folders and mounted drives belong to no one else."""
     roots = ("home", "Users", "root", "tmp", "work", "mnt", "scratch", "opt")
@@ -239,6 +246,7 @@ def test_every_public_name_exists():
         _ = fowtio.frobnicate
 
 
+@pytest.mark.extended
 def test_check_and_the_workers_of_loads_import_no_library_for_tables_or_figures(oc4_folder):
     """These imports take about as long as the check itself."""
     script = (

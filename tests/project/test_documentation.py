@@ -41,7 +41,9 @@ TUTORIALS = (
     "tower_design",
 )
 COUPLING = "rosco_and_moordyn"
-LONG_PAGES = ("couple", "optimisation", "state_space")
+# The Python blocks or commands of these pages repeat long tests, and run only before a release.
+LONG_PYTHON = ("state_space", "sweep", "tune")
+LONG_COMMANDS = ("elastic_hull", "fmu", "openfast", "tune", "validate")
 # Regular expressions for commands. All other commands of the pages run in continuous integration.
 NOT_RUN = (
     r"FILE|FOLDER|SOURCE|HOST:PORT",  # placeholders
@@ -100,6 +102,7 @@ class Command(NamedTuple):
 
 @pytest.mark.parametrize("name", TUTORIALS)
 @pytest.mark.extended
+@pytest.mark.ci_cases("first_deck", "spar_from_a_drawing", "without_a_deck", "code_to_code")
 def test_tutorial_runs(name, cli, tmp_path, monkeypatch, capsys):
     monkeypatch.chdir(tmp_path)
     monkeypatch.setenv("COLUMNS", "120")
@@ -152,6 +155,7 @@ def test_every_tutorial_and_guide_shows_its_result():
         assert f"](../figures/guides/{name}.png)" in PAGES[name].read_text(encoding="utf-8")
 
 
+@pytest.mark.extended
 def test_no_text_installs_fowtio_by_name():
     """fowtio is not on PyPI, so that command would install someone else's package."""
     by_name = re.compile(r"""fowtio\[|(pip[3x]?|conda|uv) (install|add)( +-\S+)*[ "'\\]+fowtio\b""")
@@ -170,7 +174,7 @@ def _write(path: Path, text: str) -> None:
 @pytest.mark.parametrize(
     "name",
     [
-        pytest.param(name, marks=pytest.mark.extended if name in LONG_PAGES else ())
+        pytest.param(name, marks=pytest.mark.slow if name in LONG_PYTHON else ())
         for name, path in PAGES.items()
         if "```python" in path.read_text("utf-8") and name not in ("README", COUPLING, *TUTORIALS)
     ],
@@ -180,8 +184,8 @@ def test_python_examples_run(name, examples):
     _run_python(name)
 
 
-@pytest.mark.extended
 @pytest.mark.skipif(installed_rosco() is None, reason="ROSCO is not installed")
+@pytest.mark.slow
 def test_rosco_and_moordyn_agree_with_the_self_contained_fmu(examples):
     """10 % is the target for standard deviations against another code."""
     variables = _run_python(COUPLING)
@@ -200,6 +204,7 @@ def _run_python(name: str) -> dict:
 
 
 @pytest.mark.parametrize("name", sorted(set(PAGES) - set(TUTORIALS)))
+@pytest.mark.extended
 def test_commands_are_valid(name):
     """Every command exists and knows its options; nothing runs."""
     for line, _ in _commands(name):
@@ -246,7 +251,8 @@ def _guides():
     """Yield the quick commands of each page, and all that can run if some of them are slow."""
     for name in sorted(set(PAGES) - {"README", *TUTORIALS}):
         commands = [c for c in _commands(name) if not c.matches(*NOT_RUN)]
-        if quick := [c for c in commands if not c.matches(*SLOW_COMMANDS)]:
+        quick = [c for c in commands if not (name in LONG_COMMANDS or c.matches(*SLOW_COMMANDS))]
+        if quick:
             yield pytest.param(quick, id=name, marks=pytest.mark.extended)
         if quick != commands:
             yield pytest.param(commands, id=f"{name}-all", marks=pytest.mark.slow)

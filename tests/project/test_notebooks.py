@@ -8,8 +8,6 @@ import pytest
 
 from validation.tools.notebooks import FOLDER, executed
 
-SLOW = "4_fmu_with_controller", "5_design_study", "7_parameter_sweep"
-
 
 def kinds_of_output(notebook):
     outputs = (cell.get("outputs", ()) for cell in notebook["cells"])
@@ -17,13 +15,10 @@ def kinds_of_output(notebook):
 
 
 @pytest.mark.parametrize(
-    "path",
-    [
-        pytest.param(path, id=path.stem, marks=pytest.mark.slow if path.stem in SLOW else ())
-        for path in sorted(FOLDER.glob("*.ipynb"))
-    ],
+    "path", [pytest.param(path, id=path.stem) for path in sorted(FOLDER.glob("*.ipynb"))]
 )
 @pytest.mark.extended
+@pytest.mark.ci_cases("6_site_and_fatigue")
 def test_notebook_runs(path):
     stored = kinds_of_output(json.loads(path.read_text(encoding="utf-8")))
     assert any(stored)

@@ -39,6 +39,7 @@ def python(tmp_path, monkeypatch):
     return run
 
 
+@pytest.mark.extended
 def test_only_unexpected_skips_fail_continuous_integration(tmp_path, python):
     (tmp_path / "test_module.py").write_text("import pytest\npytest.importorskip('absent')\n")
     (tmp_path / "test_functions.py").write_text(
@@ -57,6 +58,7 @@ def test_only_unexpected_skips_fail_continuous_integration(tmp_path, python):
 
 
 @pytest.mark.parametrize(("body", "status"), [("pass", 0), ("pytest.skip()", 1)])
+@pytest.mark.extended
 def test_a_skip_is_excused_only_by_an_absent_folder(tmp_path, python, body, status):
     (tmp_path / "formats").mkdir()
     shutil.copy(ROOT / "tests/conftest.py", tmp_path)
@@ -72,6 +74,20 @@ def test_a_skip_is_excused_only_by_an_absent_folder(tmp_path, python, body, stat
     done = python(ROOT / ".ci/check_skips.py", "report.xml")
     assert done.returncode == status
     assert re.findall(r"(\d+)  (.+)", done.stdout) == [("1", "decks")]
+
+
+@pytest.mark.extended
+@pytest.mark.parametrize(("case", "outcome"), [("oc4", "1 passed, 2 desel"), ("oc5", "no cases")])
+def test_only_the_named_cases_stay_in_continuous_integration(tmp_path, python, case, outcome):
+    shutil.copy(ROOT / "tests/conftest.py", tmp_path)
+    (tmp_path / "test_cases.py").write_text(
+        "import pytest\n"
+        "@pytest.mark.parametrize('floater', ['spar', 'oc4', 'barge'])\n"
+        f"@pytest.mark.ci_cases('{case}')\n"
+        "def test_floater(floater): assert floater == 'oc4'\n",
+        encoding="utf-8",
+    )
+    assert outcome in python("-m", "pytest", "-m", "not slow").stdout
 
 
 def test_a_shared_folder_that_is_named_must_exist(python, monkeypatch):

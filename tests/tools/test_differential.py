@@ -157,6 +157,7 @@ def test_a_seed_draws_combinations_of_changes_that_agree():
 
 
 @pytest.mark.skipif(not shutil.which("openfast"), reason="OpenFAST is not installed")
+@pytest.mark.slow
 def test_openfast_reproduces_a_reference(tmp_path):
     complete_references([INERTIA], VARIANTS, tmp_path, tmp_path, find_program(None))
     new, old = (

@@ -159,6 +159,7 @@ def test_the_documentation_has_the_figures_of_the_baseline():
         assert (ROOT / name).read_text(encoding="utf-8") == text, "run make scorecard ACCEPT=1"
 
 
+@pytest.mark.slow
 def test_the_command_reports_a_channel_that_became_worse(tmp_path):
     baseline = score.read_scores(ROOT / report.BASELINE).filter(like="spar_5mw", axis=0)
     baseline.loc[("spar_5mw/high", "NcIMUTAys"), "del_error"] = 0.0

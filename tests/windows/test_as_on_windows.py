@@ -39,6 +39,7 @@ def test_openfast_exe_is_found_but_not_in_the_working_folder(tmp_path, monkeypat
     assert "make" not in str(error.value)
 
 
+@pytest.mark.extended
 def test_compare_without_relative_paths(cli, oc4_folder, tmp_path, monkeypatch):
     def across_drives(*_):
         raise ValueError("path is on mount 'D:', start on mount 'C:'")

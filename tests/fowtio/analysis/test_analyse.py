@@ -143,7 +143,7 @@ def test_a_closed_loop_case_among_other_seas(results):
     assert_same(table.statistics.take(3), results["rated"].all_statistics)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_case_among_many_wind_speeds(oc4):
     """More than 40 wind speeds, which version 0.3 rounded, in several parts."""
     model = oc4.model.with_value("options.drag_model", "relative")
@@ -155,6 +155,7 @@ def test_a_case_among_many_wind_speeds(oc4):
         assert_same(table.statistics.take(k), alone.all_statistics)
 
 
+@pytest.mark.extended
 def test_a_parked_case_has_its_own_operating_point(oc4, mixed):
     """The study operates at this wind speed. Feathered blades have a small part of that thrust."""
     (parked,) = fowtio.analyse(oc4.model, [mixed["parked"].case])
@@ -168,6 +169,7 @@ def test_a_wind_beyond_the_turbine_data_is_refused(oc4):
         fowtio.analyse(oc4.model, [load_case("light", 5.0)])
 
 
+@pytest.mark.extended
 def test_each_load_case_keeps_its_grid_and_channels_in_the_files(mixed, tmp_path):
     assert not np.array_equal(mixed[0].omega, mixed[1].omega)
     assert mixed[0].channels.names != mixed[1].channels.names
@@ -188,6 +190,7 @@ def test_each_load_case_keeps_its_grid_and_channels_in_the_files(mixed, tmp_path
         np.testing.assert_allclose(2 * np.pi * table.frequency[item.case.name], item.omega)
 
 
+@pytest.mark.extended
 def test_results_of_a_model_without_files_are_written(oc4, mixed, tmp_path):
     model = replace(oc4.model, source=None)
     found = fowtio.analyse(model, [load_case("sea")])

@@ -11,6 +11,7 @@ from fowtio.study.study_file import load
 from model.turbine.control.simulation import steady_state
 
 
+@pytest.mark.extended
 def test_steady_operation_is_the_published_one(oc4_folder):
     """NREL/TP-500-38060, table 7-1: rotor speed below rated wind and blade pitch above."""
     model = build(load(oc4_folder / "input" / "operating.fst"))

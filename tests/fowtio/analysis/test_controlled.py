@@ -135,6 +135,7 @@ def test_linearisations_correct_a_wrong_rotor_table(operating, linearised):
             assert own.torque_pitch == pytest.approx(expected.torque_pitch, rel=0.02)
 
 
+@pytest.mark.slow
 def test_linearisations_with_a_free_generator_run_with_the_controller(operating, linearised):
     """The closed loop of OpenFAST's linearisations and that of AeroDyn's blades, both with the
     tower drag of the study's deck.

@@ -54,6 +54,7 @@ def assert_same_statistics(one, other, tolerance):
             assert other[name].mean == pytest.approx(one[name].mean, abs=tolerance * std), name
 
 
+@pytest.mark.extended
 def test_tower_and_hull_modes_are_those_of_openfast():
     """Within 2 %; a rigid hull gives the tower 13 % more."""
     table = elastic_hull.modes()
@@ -63,6 +64,7 @@ def test_tower_and_hull_modes_are_those_of_openfast():
     assert damping[2:].to_numpy() == pytest.approx(1, abs=0.02)
 
 
+@pytest.mark.extended
 def test_loads_in_the_waves_of_a_record_are_those_of_openfast():
     """σ within 10 %. The tower, with 0.5 % of damping, lowers the correlation of its loads."""
     table = elastic_hull.waves()
@@ -71,6 +73,7 @@ def test_loads_in_the_waves_of_a_record_are_those_of_openfast():
     assert table["correlation"].min() > 0.9
 
 
+@pytest.mark.extended
 def test_mean_loads_under_a_heeling_moment_are_those_of_openfast(tmp_path):
     """Means of 102 s of OpenFAST 5.0.0 in still water, weighted by a Hann window.
 
@@ -84,6 +87,7 @@ def test_mean_loads_under_a_heeling_moment_are_those_of_openfast(tmp_path):
     assert {name: found[name].mean for name in openfast} == pytest.approx(openfast, rel=0.05)
 
 
+@pytest.mark.extended
 def test_a_very_stiff_frame_gives_the_rigid_results(model):
     rigid = fowtio.build(with_options(model.source.study, hull_modes=0))
     assert rigid.hull is None
@@ -103,7 +107,7 @@ def spar(tmp_path_factory):
     return fowtio.build(with_options(study, hull_modes=15, member_loads=(1,)))
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_stiff_frame_of_a_hull_file_gives_the_rigid_results_in_operation(spar):
     """With controller, turbulence and potential flow, in the frequency domain and in time."""
     models = replace(spar, hull=None), stiffened(spar)
@@ -140,6 +144,7 @@ def test_the_wave_loads_on_separate_bodies_add_up_to_those_on_the_hull(tmp_path,
     assert total == pytest.approx(excitation_at(whole, *wave), rel=1e-6)
 
 
+@pytest.mark.extended
 def test_a_frame_that_needs_a_spring_is_rigid_and_reported(tmp_path):
     def with_spring(text):
         return text.replace("22 6 21 1 1 3 0", "22 6 21 1 1 5 0").replace(
@@ -166,6 +171,7 @@ def test_an_impossible_frame_is_refused_with_its_line(tmp_path, old, new, words)
         fowtio.build(deck)
 
 
+@pytest.mark.extended
 def test_the_stress_of_a_tapered_member_is_that_at_its_joint(tmp_path):
     """The main column widens from 6.5 m by 30 mm, and bends fore-aft at its top."""
     deck = changed_deck(tmp_path, "SubDyn.dat", lambda t: t.replace("1 1 2 1 1 1c", "1 1 2 1 2 1c"))
@@ -176,6 +182,7 @@ def test_the_stress_of_a_tapered_member_is_that_at_its_joint(tmp_path):
     assert member_stresses(result)["M1J1Stress1"].std == pytest.approx(by_hand, rel=0.005)
 
 
+@pytest.mark.extended
 def test_drag_with_a_filter_below_the_waves_gives_the_loads_of_plain_drag(model, tmp_path):
     def filtered(text):
         return text.replace(
@@ -217,7 +224,7 @@ def test_impossible_options_are_refused(model, options, words):
         fowtio.build(with_options(model.source.study, **options))
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_verdict_has_the_stress_and_the_fatigue_of_the_members(cli, tmp_path):
     """The stress of the main column follows by hand from its section loads in waves along x."""
     study = with_options(fowtio.load(STUDY), member_loads=(1,))
@@ -241,7 +248,7 @@ def test_the_verdict_has_the_stress_and_the_fatigue_of_the_members(cli, tmp_path
     assert 'id="member_utilisation"' in page
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_state_space_and_the_fmu_have_the_modes_and_the_section_loads(cli, model, tmp_path):
     """The check of the FMU compares its simulation with the frequency domain."""
     space = fowtio.state_space(model)

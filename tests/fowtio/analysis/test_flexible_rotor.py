@@ -45,6 +45,7 @@ def test_whirling_modes_of_a_real_linearisation_lie_two_rotor_speeds_apart(flexi
     assert whirling_frequencies(point.modes, "edge1").mean() == pytest.approx(1.08, rel=0.03)
 
 
+@pytest.mark.extended
 def test_surge_hardly_depends_on_the_flexibility_of_the_rotor(study, flexible):
     seven = replace(study, dofs=(*PLATFORM_DOFS, "tower_fa1"))
     condensed = solve_cases(assemble_study(seven))[0]

@@ -45,15 +45,12 @@ def tlp():
         ("scorecard/barge_5mw/study", "storm"),  # the moorings shift an undamped sway resonance
         ("oc4_deepcwind/oc4_drift", "storm"),
         *(
-            pytest.param(
-                f"scorecard/{name}/study",
-                "high" if "taut" in name else "low high storm",
-                marks=() if name == "semi_15mw" else pytest.mark.slow,
-            )
+            (f"scorecard/{name}/study", "high" if "taut" in name else "low high storm")
             for name in SCORECARD
         ),
     ],
 )
+@pytest.mark.ci_cases("oc4_deepcwind/oc4_drift-storm")
 def test_four_times_the_frequencies(study, names):
     settings = replace(DEFAULT, realisations=16)  # the same records on both grids
     table = BENCHMARK["changes"](*bundled(study, *names.split()), settings, realisations=False)

@@ -11,6 +11,7 @@ from fowtio.results.tables import _key_figures, _main_loads
 from model.mooring.system import uplift_angles
 
 
+@pytest.mark.extended
 def test_a_lifted_anchor_at_either_end_of_its_line(oc4):
     # With nearer anchors and little spare length, the chains sag but clear the seabed.
     lines = oc4.model.mooring
@@ -35,6 +36,7 @@ def test_a_lifted_anchor_at_either_end_of_its_line(oc4):
     assert messages[1] == messages[0]
 
 
+@pytest.mark.extended
 def test_the_key_figures_do_not_depend_on_the_direction_of_the_lines(oc4):
     forward = oc4.model.mooring
     backward = replace(forward, end_a=forward.end_b, end_b=forward.end_a)

@@ -91,6 +91,7 @@ def pitch_gain(model, inputs):
     [(s, c) for s in (TABULATED, CONTROLLED) for c in (line_length, ballast, tower_stiffness)]
     + [(CONTROLLED, pitch_gain)],
 )
+@pytest.mark.ci_cases("oc4_operating.fowt-ballast")
 def test_a_change_in_memory_equals_the_edited_file(models, folder, study, change):
     cases = (
         (CALM, STEADY) if study == TABULATED else (TURBULENT if change is pitch_gain else STEADY,)
@@ -171,6 +172,7 @@ def test_gains_of_an_open_speed_loop_are_reported(models):
     assert not model_alerts(closed, [], [], SETTINGS)
 
 
+@pytest.mark.slow
 def test_a_pickled_model_needs_neither_files_nor_source(models, folder):
     built = {name: fowtio.build(fowtio.load(folder / name)) for name in models}
     shutil.rmtree(folder)

@@ -19,6 +19,8 @@ from model.mooring.dynamic import nonlinear_variance_factor
 from model.system.assemble import equilibrium
 from model.system.response import LINE_TOLERANCE, solve
 
+pytestmark = pytest.mark.extended
+
 STUDY = case_folder("oc4_deepcwind") / "oc4_moordyn.fowt"
 NAMES = {f"T[{k}]": f"FAIRTEN{k}" for k in (1, 2)} | {f"T_a[{k}]": f"ANCHTEN{k}" for k in (1, 2)}
 

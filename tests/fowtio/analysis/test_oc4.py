@@ -174,6 +174,7 @@ def test_stiffness_of_the_deck_alone(oc4, parked):
     assert difference[6, 4] < 1e-5
 
 
+@pytest.mark.extended
 def test_study_without_linearisations_gives_the_same_motions(oc4, oc4_loads):
     """The parked turbine from the deck alone instead of OpenFAST's linearisation: standard
     deviations within 0.3 %.
@@ -215,6 +216,7 @@ WHITE_NOISE = {
 
 
 @pytest.mark.parametrize("channel", WHITE_NOISE)
+@pytest.mark.extended
 def test_standard_deviations_in_white_noise(oc4_validation, channel):
     """Six seeds of 6000 s: within 2 %, the tolerance of the study; the reference's own values are
     read right.
@@ -225,6 +227,7 @@ def test_standard_deviations_in_white_noise(oc4_validation, channel):
     assert {check.verdict for check in found.checks if check.quantity == "std"} == {"pass"}
 
 
+@pytest.mark.extended
 def test_shape_of_the_response_in_white_noise(oc4_validation):
     """Energy-weighted RAO error below 5 %; waves explain most of the motion; resonances within 1 %
     where the estimate is 0.001 Hz wide.
@@ -241,6 +244,7 @@ def test_shape_of_the_response_in_white_noise(oc4_validation):
 @pytest.mark.parametrize(
     ("channel", "plain"), [("PtfmHeave", 0.026), ("PtfmPitch", 0.037), ("TTDspFA", 0.022)]
 )
+@pytest.mark.extended
 def test_better_than_a_plain_model(oc4_validation, channel, plain):
     """RAO errors of an independent frequency-domain code with Borgman drag and a point-mass turbine
     against the same records.
@@ -251,6 +255,7 @@ def test_better_than_a_plain_model(oc4_validation, channel, plain):
     assert found.rao_error < found.rao_error_smoothed < plain
 
 
+@pytest.mark.extended
 def test_the_scatter_of_one_seed_is_no_rao_error(oc4):
     """In the waves of seed 1, the surge RAO is as accurate as in all six seeds: within 5 %."""
     all_seeds = oc4.model.source.study.references[0]
@@ -260,6 +265,7 @@ def test_the_scatter_of_one_seed_is_no_rao_error(oc4):
     assert surge.rao_verdict == "pass"
 
 
+@pytest.mark.extended
 def test_coherence_in_white_noise(oc4_validation):
     """The model's coherence is the reference's, at the resonances too, where drag answers the waves
     incoherently.
@@ -282,6 +288,7 @@ def test_coherence_in_white_noise(oc4_validation):
     )
 
 
+@pytest.mark.extended
 def test_run_and_validation_agree(oc4_loads, oc4_validation):
     """Two routes to the same number: the run's spectrum of the study's sea, and the model on the
     reference's frequencies. 2 %.
@@ -293,6 +300,7 @@ def test_run_and_validation_agree(oc4_loads, oc4_validation):
         )
 
 
+@pytest.mark.extended
 def test_quadratic_drag_explains_what_is_left(oc4):
     """With the drag force itself on the record of one seed the RAO error shrinks: the linearisation
     is what it consists of.
@@ -373,7 +381,7 @@ def in_white_noise(oc4, dofs=None, **options):
     return solve_cases(assemble_study(case))[0]
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_six_and_seven_degrees_of_freedom(oc4_folder, oc4, tmp_path):
     """One line of the study. A rigid tower leaves surge and heave alone (1 %) and lacks the tower's
     channels; pitch gets stiffer.
@@ -400,6 +408,7 @@ def test_six_and_seven_degrees_of_freedom(oc4_folder, oc4, tmp_path):
     assert 1.0 < period(model.points[0], "pitch") ** -1 * period(oc4.at(0.0), "pitch") < 1.02
 
 
+@pytest.mark.extended
 def test_a_very_stiff_tower_is_rigid(oc4):
     """The seventh degree of freedom vanishes as its stiffness grows: all channels go to those of
     six.
@@ -425,7 +434,7 @@ def test_a_very_stiff_tower_is_rigid(oc4):
         )
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_few_degrees_of_freedom_by_name(oc4):
     """Head waves on a symmetric floater: surge, heave and pitch alone give the same as all six
     (turbine's asymmetry: 0.1 %).
@@ -473,7 +482,7 @@ def test_grid_converges(oc4, oc4_loads):
                 )
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_drag_models_of_a_study(oc4):
     """Waves along x: round columns have more drag damping along x than across.
 
@@ -489,7 +498,7 @@ def test_drag_models_of_a_study(oc4):
         assert damping[model][0, 0] > 1.2 * damping[model][1, 1], model
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_low_frequency_limit_of_the_excitation(oc4):
     """Excitation to its hydrostatic limit instead of held: surge below 0.05 rad/s gets less, heave
     is where it was.

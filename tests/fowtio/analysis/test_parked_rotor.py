@@ -13,6 +13,8 @@ from model.loads.statistics import statistics
 from model.turbine.aero.aerodynamics import Parked
 from tests.support.models import shared_model
 
+pytestmark = pytest.mark.extended
+
 SETTINGS = fowtio.Settings(del_method="dirlik", frequency_count=200)
 
 
@@ -43,7 +45,6 @@ def test_blade_2_has_the_loads_of_blade_1_a_third_of_a_turn_later(run):
     np.testing.assert_allclose([found.mean, found.std], [expected.mean, expected.std], rtol=0.01)
 
 
-@pytest.mark.extended
 def test_the_extremes_cover_all_azimuths(run):
     names = ["RootMyb1", "RootMxb1", "TwrBsMyt", "TwrBsMxt"]
     found = run(None).largest
@@ -68,7 +69,6 @@ def test_a_blade_that_is_longer_in_aerodyn_gives_a_warning(model):
     assert "in AeroDyn, but 63 m" in messages(longer, point)
 
 
-@pytest.mark.extended
 def test_an_unstable_tower_is_blamed_on_stall(oc4_folder):
     """validation/scripts/idling_stability.py shows this cause in OpenFAST."""
     model = shared_model(oc4_folder.parent / "iea15_semi" / "semi.fowt")

@@ -42,6 +42,7 @@ def test_the_margin_is_that_of_the_nearest_mode_and_harmonic(speeds, blades, val
     assert (margin.mode, margin.value, margin.order) == ("near", pytest.approx(value), order)
 
 
+@pytest.mark.extended
 def test_the_tower_mode_stays_on_its_branch_where_it_couples_with_the_blades(oc4_folder):
     model = shared_model(oc4_folder.parent / "iea15_semi/input/semi.fst")
     variants = [model.scaled("tower.stiffness_fa", 1.1**n) for n in range(2, 6)]

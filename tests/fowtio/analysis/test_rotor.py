@@ -104,6 +104,7 @@ def test_no_table_is_no_rotor(tmp_path):
     assert rotor_entry(read_by_schema(STUDY_FILE, file)) is None
 
 
+@pytest.mark.extended
 def test_operating_points(study, deck):
     """Below rated the speed grows with the wind, above power is held: torque is power over
     speed.
@@ -137,6 +138,7 @@ def test_gradients_are_those_of_the_general_rule(study, deck):
         assert np.isclose(turbine.gradient_force[row, dof], rule[row, dof], rtol=0.02)
 
 
+@pytest.mark.extended
 def test_a_free_generator_closes_the_loop(study, deck):
     entry = rotor_entry(study("0.5 FloatGain - x\n"))
     model = build(replace(load(deck.path), rotor=entry, dofs=(*DOFS, "generator_azimuth")))

@@ -93,6 +93,7 @@ def test_passes_that_do_not_converge_are_reported(run, rated, monkeypatch):
     assert f"residual is {result.rotor.residual:.2g}" in alert.message
 
 
+@pytest.mark.slow
 def test_history_of_the_rotor_is_simulated(rated):
     """Clipped Gaussian signals would have neither the limits at once nor this power."""
     series = rated.time_series(1200.0)

@@ -19,6 +19,7 @@ def rewrite(study, old, new):
     study.write_text(text.replace(old, new))
 
 
+@pytest.mark.extended
 def test_a_spectrum_from_a_file_is_that_sea(trial):
     study = trial(height=2.0)
     expected = solve_cases(assemble_study(fowtio.load(study)))[0].statistics.std
@@ -60,6 +61,7 @@ def test_a_bad_file_is_named(trial, text, words):
         fowtio.load(study)
 
 
+@pytest.mark.extended
 def test_extreme_turbulence(oc4_folder, tmp_path):
     text = (oc4_folder / "oc4.fowt").read_text()
     for part in ("input", "linearisation", "reference"):
@@ -77,6 +79,7 @@ def test_extreme_turbulence(oc4_folder, tmp_path):
     assert standard_deviation(wind) == pytest.approx(expected, rel=1e-12)
 
 
+@pytest.mark.extended
 def test_published_periods_stand_beside_the_models(cli, oc4_folder):
     found = cli("modes", oc4_folder.parent / "mit_tlp" / "tlp.fowt", "--details")
     assert found.code == 0

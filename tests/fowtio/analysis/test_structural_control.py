@@ -63,6 +63,7 @@ def test_a_sideways_damper_sinks_when_the_platform_tilts(tmp_path):
     assert part.stiffness[11, roll] == pytest.approx(MASS * deck.gravity)
 
 
+@pytest.mark.extended
 def test_the_model_has_the_damper_and_its_weight(deck):
     point = assemble_study(fowtio.load(deck.path)).points[0]
     assert "damper1_z" in point.modes.names
@@ -74,6 +75,7 @@ def test_the_model_has_the_damper_and_its_weight(deck):
     assert sunk == pytest.approx(want, rel=0.05)
 
 
+@pytest.mark.extended
 def test_the_stroke_of_a_tower_damper_loads_only_the_sections_below_it(tmp_path):
     """The damper is 50 m above still water. Its inertia force is -m q'' and its moment m g q."""
     fst, mass = samples.copy_deck(tmp_path / "deck"), 2e4

@@ -4,7 +4,10 @@ from __future__ import annotations
 
 import json
 
+import pytest
 
+
+@pytest.mark.extended
 def test_one_bad_study_does_not_stop_the_others(cli, trial, tmp_path):
     first = trial()
     second = first.with_name("second.fowt")

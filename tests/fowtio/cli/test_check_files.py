@@ -23,7 +23,7 @@ def sample_files(tmp_path_factory):
     return every_format(tmp_path_factory.mktemp("formats"))
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_every_format_for_people_and_for_programs(cli, sample_files):
     for name, path in sample_files.items():
         if path.suffix == DECK:

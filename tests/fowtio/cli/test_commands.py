@@ -106,6 +106,7 @@ def test_a_renamed_option_prints_its_replacement(cli, words, replacement):
 # --- init -----------------------------------------------------------------------------------------
 
 
+@pytest.mark.extended
 def test_init_writes_a_study_that_runs(cli, tmp_path):
     found = cli("init", tmp_path / "new", "--json")
     study = Path(document(found)["study"])
@@ -116,12 +117,14 @@ def test_init_writes_a_study_that_runs(cli, tmp_path):
     assert [p.name for p in tmp_path.iterdir()] == ["new"]  # nothing left beside it
 
 
+@pytest.mark.extended
 def test_init_says_what_to_do_next(cli, tmp_path):
     found = cli("init", tmp_path / "new")
     assert "fowtio run" in found.out
     assert cli("init", tmp_path / "other", "--quiet").out == ""
 
 
+@pytest.mark.extended
 def test_init_takes_an_empty_folder_and_refuses_any_other(cli, tmp_path):
     (tmp_path / "empty").mkdir()
     assert cli("init", tmp_path / "empty").code == 0
@@ -139,6 +142,7 @@ def test_init_takes_an_empty_folder_and_refuses_any_other(cli, tmp_path):
 # --- modes ----------------------------------------------------------------------------------------
 
 
+@pytest.mark.extended
 def test_modes_json(cli, oc4_folder):
     found = document(cli("modes", oc4_folder / "oc4.fowt", "--json"))
     by_name = {m["name"]: m for m in found["modes"]}
@@ -152,6 +156,7 @@ def test_modes_json(cli, oc4_folder):
     assert found["units"]["period_s"] == "s"
 
 
+@pytest.mark.extended
 def test_modes_at_any_wind_speed(cli, oc4_folder):
     found = document(cli("modes", oc4_folder / "oc4.fowt", "--json", "--wind-speed", 9.5))
     assert [p["wind_speed"] for p in found["operating_points"]] == [9.5]
@@ -161,6 +166,7 @@ def test_modes_at_any_wind_speed(cli, oc4_folder):
     assert "no linearisation at 30 m/s" in outside.err
 
 
+@pytest.mark.extended
 def test_modes_for_people(cli, oc4_folder):
     found = cli("modes", oc4_folder / "oc4.fowt")
     assert found.code == 0
@@ -183,6 +189,7 @@ def finished(oc4_folder, tmp_path_factory):
     return json.loads(done.stdout), folder, done.stderr
 
 
+@pytest.mark.extended
 def test_run_json(finished, oc4_loads):
     found, _, _ = finished
     assert set(found["states"]) == {"white_noise", "operating", "storm"}
@@ -212,10 +219,12 @@ def test_run_json(finished, oc4_loads):
     assert set(found["mean_offset"]) == set(found["units"]["mean_offset"])
 
 
+@pytest.mark.extended
 def test_run_is_silent_on_the_side(finished):
     assert finished[2] == ""
 
 
+@pytest.mark.extended
 def test_run_without_figures_writes_tables_only(finished):
     found, folder, _ = finished
     assert found["files"]
@@ -225,6 +234,7 @@ def test_run_without_figures_writes_tables_only(finished):
     assert [p.name for p in folder.parent.iterdir()] == ["results"]  # no temporary folder is left
 
 
+@pytest.mark.extended
 def test_results_can_be_read_back(finished):
     """The netCDF file holds what the document says."""
     xarray = pytest.importorskip("xarray")
@@ -252,6 +262,7 @@ def test_run_with_figures(cli, trial):
 
 
 @pytest.mark.parametrize("encoding", ["ascii", "cp1252"])
+@pytest.mark.extended
 def test_terminal_without_greek_letters(trial, monkeypatch, encoding):
     study = trial()
     written = io.TextIOWrapper(io.BytesIO(), encoding=encoding)
@@ -268,6 +279,7 @@ def test_terminal_without_greek_letters(trial, monkeypatch, encoding):
     assert "?" not in text
 
 
+@pytest.mark.extended
 def test_quiet_run_says_nothing_and_a_second_one_replaces_the_first(cli, trial):
     study = trial()
     out = study.parent / "out"
@@ -282,6 +294,7 @@ def test_quiet_run_says_nothing_and_a_second_one_replaces_the_first(cli, trial):
     assert all(after[name] > before[name] for name in before)
 
 
+@pytest.mark.extended
 def test_default_folder_is_beside_the_user(cli, trial, tmp_path, monkeypatch):
     study = trial()
     (tmp_path / "here").mkdir()
@@ -291,6 +304,7 @@ def test_default_folder_is_beside_the_user(cli, trial, tmp_path, monkeypatch):
     assert not (study.parent / "results").exists()
 
 
+@pytest.mark.extended
 def test_run_of_a_deck_alone(cli, trial):
     study = trial()
     found = document(
@@ -323,6 +337,7 @@ def test_check_changes_nothing(cli, trial):
     assert np.allclose(total, found["operating_points"][0]["sum"]["mass"])
 
 
+@pytest.mark.extended
 def test_check_says_who_contributes_what(cli, oc4_folder):
     found = cli("check", oc4_folder / "oc4.fowt", "--details")
     assert found.code == 0
@@ -355,6 +370,7 @@ def test_check_of_a_single_file(cli, oc4_folder, name):
 # --- validate -------------------------------------------------------------------------------------
 
 
+@pytest.mark.extended
 def test_validate_json_and_tolerance_met(cli, oc4_folder, tmp_path):
     study = one_reference(oc4_folder, tmp_path, 10.0)  # one seed scatters by 5 %
     result = cli("validate", study, "--json", "-o", tmp_path / "out")
@@ -368,7 +384,7 @@ def test_validate_json_and_tolerance_met(cli, oc4_folder, tmp_path):
     assert all(Path(f).is_file() for f in found["files"])
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_validate_with_a_tolerance_not_met_exits_with_three(cli, oc4_folder, tmp_path):
     """The comparison is written all the same."""
     study = one_reference(oc4_folder, tmp_path, 0.001)

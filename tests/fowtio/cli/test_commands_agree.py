@@ -14,6 +14,8 @@ import fowtio
 from fowtio.results.explorer import variations
 from tests.support.explorer_page import Page
 
+pytestmark = pytest.mark.extended
+
 TOLERANCE = 0.005  # the requirement; the explorer does not interpolate, so it needs no more
 KEYS = "mean", "std", "equivalent_range", "expected_maximum"
 ATTRIBUTES = dict(zip(KEYS, ("mean", "std", "equivalent_range", "maximum"), strict=True))
@@ -98,6 +100,7 @@ def test_loads(command, study, expected):
         assert_agree(f"loads, {name}", by_channel(table.take(k)), expected[name])
 
 
+@pytest.mark.slow
 def test_validate(command, expected):
     references = command("validate", "--no-figures", "--no-causes")["references"]
     json_keys = ATTRIBUTES | {"equivalent_range": "equivalent"}
@@ -136,6 +139,7 @@ def test_explore(command, study, expected, tmp_path, monkeypatch):
 
 
 @pytest.mark.parametrize("name", CASES)
+@pytest.mark.slow
 def test_fmu(command, expected, name):
     """The reference statistics of the export; the FMU is simulated in tests/fowtio/export."""
     found = command("fmu", "--case", name, "--inputs", "sea")

@@ -72,6 +72,7 @@ def refused(cli, tmp_path):
 # --- hydrodynamic coefficients --------------------------------------------------------------------
 
 
+@pytest.mark.extended
 def test_wamit_to_capytaine_and_back(converted, oc4_folder, tmp_path):
     source = oc4_folder / "input" / "hydro" / "oc4"
     first = read_hydro(source, **WATER)
@@ -121,6 +122,7 @@ def test_one_body_of_several(converted, refused, tmp_path):
     assert_equal(read_hydro(tmp_path / "a.nc"), read_hydro(source, body=2), 0.0)
 
 
+@pytest.mark.extended
 def test_weight_is_taken_out_of_capytaine_hydrostatics(converted, tmp_path):
     """A stiffness with the weight of a mass m at height z has -m g z in pitch; Capytaine's says so
     unless it is told.
@@ -142,6 +144,7 @@ def test_weight_is_taken_out_of_capytaine_hydrostatics(converted, tmp_path):
     )  # rounding of 1e9
 
 
+@pytest.mark.extended
 def test_an_older_set_is_not_mixed_with_a_new_one(refused, converted, tmp_path):
     bare = write_capytaine(replace(synthetic(), hydrostatic_stiffness=None), tmp_path / "bare.nc")
     converted(write_capytaine(synthetic(), tmp_path / "full.nc"), tmp_path / "set")
@@ -198,6 +201,7 @@ def test_what_a_moordyn_file_loses_is_said(converted, oc4_folder, tmp_path):
 # --- time series, metocean records, results -------------------------------------------------------
 
 
+@pytest.mark.extended
 def test_time_series_through_all_forms(converted, oc4_folder, tmp_path):
     source = oc4_folder / "reference" / "wn7_s1.outb"
     want, before = read_timeseries(source), source
@@ -223,6 +227,7 @@ def test_metocean_record_becomes_clean(converted, sample_files, tmp_path):
     assert any("repeating another" in note for note in found["notes"])
 
 
+@pytest.mark.extended
 def test_results_become_tables(converted, oc4, oc4_loads, tmp_path):
     """The committed study's own results: every variable a long table with the number of its
     values.
@@ -281,6 +286,7 @@ def test_words_for_people(cli, sample_files, tmp_path):
 # --- a study with converted files -----------------------------------------------------------------
 
 
+@pytest.mark.extended
 def test_study_with_moordyn_and_capytaine_has_the_same_periods(converted, trial, oc4_folder):
     """The embedded deck with its moorings as MoorDyn and its coefficients as Capytaine netCDF: the
     same model.
@@ -306,6 +312,7 @@ def test_study_with_moordyn_and_capytaine_has_the_same_periods(converted, trial,
 @pytest.mark.parametrize(
     ("name", "value"), [("density", 1000.0), ("gravity", 9.6), ("depth", np.inf), ("depth", 196.0)]
 )
+@pytest.mark.extended
 def test_coefficients_of_other_water_are_refused(oc4_folder, tmp_path, name, value):
     deck = read_deck(oc4_folder / "input" / "oc4.fst")
     own = replace(deck_hydro(deck), **{name: value})
@@ -314,6 +321,7 @@ def test_coefficients_of_other_water_are_refused(oc4_folder, tmp_path, name, val
         deck_hydro(deck, path)
 
 
+@pytest.mark.extended
 def test_coefficients_of_nearly_the_same_water_are_taken(oc4_folder, tmp_path):
     deck = read_deck(oc4_folder / "input" / "oc4.fst")
     own = replace(
@@ -331,6 +339,7 @@ def test_coefficients_of_nearly_the_same_water_are_taken(oc4_folder, tmp_path):
     )
 
 
+@pytest.mark.extended
 def test_coefficients_without_stiffness_are_refused(oc4_folder, tmp_path):
     deck = read_deck(oc4_folder / "input" / "oc4.fst")
     own = replace(deck_hydro(deck), hydrostatic_stiffness=None)

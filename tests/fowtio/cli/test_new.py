@@ -28,7 +28,7 @@ def test_examples_are_written_once(cli, tmp_path):
     assert "exists already" in result.err
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_hull_of_the_database_gets_its_coefficients_and_its_cost(cli, tmp_path):
     hull = tmp_path / "semi.toml"
     hull.write_text(DATABASE_HULL)
@@ -45,7 +45,7 @@ def test_a_hull_of_the_database_gets_its_coefficients_and_its_cost(cli, tmp_path
     assert data["cost"]["Anchors (drag)"] > 0
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_new_floater_gets_a_controller_without_overspeed(cli, tmp_path):
     """The spar of the tutorial exceeds the limit of 120 % with the gains of the turbine."""
     hull = tmp_path / "spar.toml"

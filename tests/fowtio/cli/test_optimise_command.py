@@ -19,6 +19,7 @@ from tests.support import ROOT
 SITES = ROOT / "validation" / "sites"
 
 
+@pytest.mark.extended
 def test_report_history_and_designs(cli, small_study, tmp_path):
     folder = tmp_path / "out"
     result = cli(

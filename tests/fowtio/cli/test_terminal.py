@@ -32,6 +32,7 @@ def commands():
 
 
 @pytest.mark.parametrize("name", commands())
+@pytest.mark.extended
 def test_examples_are_valid(name):
     """Each example names its command and has no unknown option."""
     lines = [
@@ -56,6 +57,7 @@ def test_version(cli):
 
 
 @pytest.mark.parametrize("width", [80, 100, 120])
+@pytest.mark.extended
 def test_results_fit_the_terminal(oc4, oc4_loads, width, monkeypatch, capsys):
     monkeypatch.setenv("COLUMNS", str(width))
     alert = Alert(severity=WARNING, code="trial", message="word " * 60, states=("storm",))
@@ -88,6 +90,7 @@ def tables(draw):
 
 
 @given(tables(), st.sampled_from([80, 100, 120]))
+@pytest.mark.extended
 def test_any_table_fits_and_loses_nothing(table, width):
     text = table.fitted(width)
     assert max(map(len, text.splitlines())) <= width

@@ -32,6 +32,7 @@ def test_clamped_frequencies_of_the_dtu_10_mw(cli):
     assert found["units"]["frequency_hz"] == "Hz"
 
 
+@pytest.mark.extended
 def test_a_floating_deck_has_both_bases(cli, oc4_folder):
     found = json.loads(cli("modes", "--tower", oc4_folder / "input" / "oc4.fst", "--json").out)
     clamped, floating = (found[k]["frequency_hz"]["tower_fa1"] for k in ("clamped", "floating"))
@@ -67,6 +68,7 @@ def test_polynomials_go_back_into_a_tower_file(cli, tmp_path):
         assert np.isclose(again["deck_polynomials"]["frequency_hz"][name], hz, rtol=1e-3)
 
 
+@pytest.mark.extended
 def test_printed_and_written(cli, tmp_path, oc4_folder):
     deck = oc4_folder / "input" / "oc4.fst"
     run = cli("modes", "--tower", deck, "-o", tmp_path / "out", "--images", "--details")

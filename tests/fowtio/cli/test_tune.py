@@ -17,6 +17,7 @@ def study(tmp_path):
     return tmp_path / "study" / "oc4_operating.fowt"
 
 
+@pytest.mark.slow
 def test_the_written_controller_has_the_reported_margin_and_loads(cli, study, tmp_path):
     controller = study.parent / "input" / "DISCON.IN"
     given = controller.read_bytes()
@@ -43,6 +44,7 @@ def test_the_search_lowers_the_del_within_its_limits(cli, study, tmp_path):
     assert "Tower fatigue against overspeed" in (tmp_path / "tuning.html").read_text()
 
 
+@pytest.mark.slow
 def test_an_impossible_limit_is_named(cli, study, tmp_path, monkeypatch):
     monkeypatch.setattr("fowtio.design.tuning.tune._TRIALS", 6)
     result = cli("tune", study, *ONE_CASE, "--overspeed", 1.01, "--no-figures", "-o", tmp_path)
@@ -50,6 +52,7 @@ def test_an_impossible_limit_is_named(cli, study, tmp_path, monkeypatch):
     assert "The overspeed binds" in " ".join(result.out.replace("│", "").split())
 
 
+@pytest.mark.slow
 def test_the_gains_of_a_land_turbine_make_the_platform_pitch_unstable(cli, study, tmp_path):
     """Jonkman, NREL/CP-500-42589, 2008: 0.6 rad/s is above the frequency of the platform pitch."""
     options = "--omega", 0.6, "--zeta", 0.7, "--feedback", 0, "--wind-speeds", 13
@@ -59,6 +62,7 @@ def test_the_gains_of_a_land_turbine_make_the_platform_pitch_unstable(cli, study
     assert "To use the gains" not in result.out
 
 
+@pytest.mark.slow
 def test_new_gains_are_checked_beyond_the_given_load_case(cli, study, tmp_path):
     """These gains keep the limit at 12 m/s, but are too weak in high wind."""
     options = "--omega", 0.1, "--zeta", 1.8, "--case", "op12", "--wind-speeds", 13, "--cut-out", 24

@@ -44,6 +44,7 @@ def test_a_reused_turbine_gives_the_full_analysis_within_the_tolerance(model):
     assert_is_analysis(found.sel({"mooring.length": 830.0}), shorter, WINDY, 0.01)
 
 
+@pytest.mark.extended
 def test_the_means_are_checked_in_still_water(model):
     """At a heel of 20°, the turbine that was linearised upright is 6 % off in its base moment."""
     still = replace(CALM, sea=fowtio.SeaState(kind="still"))
@@ -59,6 +60,7 @@ def test_both_ends_of_a_range_are_checked_for_error_alerts(model):
     assert all("sinks" in reason for reason in found["reason"].values[:2].ravel())
 
 
+@pytest.mark.extended
 def test_each_parameter_is_a_dimension(model):
     mass = model.platform.mass * np.array([0.999, 1.0, 1.001])
     lengths = [np.array([835.0, 830.0, 835.0]), 838.0]
@@ -71,6 +73,7 @@ def test_each_parameter_is_a_dimension(model):
     assert_is_analysis(found.isel({"platform.mass": 2, "mooring.length": 0}), variant, CALM, 1e-12)
 
 
+@pytest.mark.extended
 def test_factors_and_ballast_give_the_statistics_and_periods_of_the_changed_model(model):
     keel, factors = (0.0, 0.0, -18.0), {"tower.stiffness_fa": [1.2]}
     grid = fowtio.sweep(
@@ -84,6 +87,7 @@ def test_factors_and_ballast_give_the_statistics_and_periods_of_the_changed_mode
     assert periods.values == pytest.approx(1 / hertz.values)
 
 
+@pytest.mark.extended
 def test_a_reused_variant_has_its_own_periods(model):
     grid = fowtio.sweep(
         model, [CALM], None, COARSE, ballast=[0, 5e4, 1e5], ballast_position=(0, 0, -18)
@@ -110,6 +114,7 @@ def test_wrong_factors_and_ballast_are_errors(model, options):
         fowtio.sweep(model, [CALM], {"mooring.length": [835.0]}, **options)
 
 
+@pytest.mark.extended
 def test_a_variant_without_a_solution_is_nan_with_its_reason(model):
     centre = model.platform.centre[2]
     heights = [centre, centre + 0.5, 20.0, np.nan]
@@ -118,6 +123,7 @@ def test_a_variant_without_a_solution_is_nan_with_its_reason(model):
     assert [bool(text) for text in found["reason"].values] == [False, False, True, True]
 
 
+@pytest.mark.extended
 def test_variants_of_the_turbine_are_solved_in_full(model):
     masses = model.nacelle.mass * np.array([1.01, 1.02])
     assert not fowtio.sweep(model, [CALM], {"nacelle.mass": masses}, COARSE)["reused"].any()
@@ -180,7 +186,7 @@ def test_only_a_near_miss_is_not_checked_again(at_the_end, in_full):
     assert sum(not outcome.reused for outcome in outcomes) == in_full
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_two_processes_give_the_same_and_show_a_bar(model):
     parameters, messages = {"mooring.length": [828.0, 830.0, 832.0, 834.0]}, []
     one = fowtio.sweep(model, [CALM], parameters, COARSE)

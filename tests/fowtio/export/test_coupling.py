@@ -30,6 +30,7 @@ def pairs(tmp_path_factory):
 @pytest.mark.parametrize(
     ("name", "version"), [(n, v) for n, (_, versions) in IMPORTERS.items() for v in versions]
 )
+@pytest.mark.extended
 def test_a_tuned_mass(pairs, tmp_path, name, version):
     """The coupled equations, to first order in the step."""
     if not installed(name):

@@ -70,6 +70,7 @@ def _assert_true(found, declared):
 
 
 @pytest.mark.parametrize("controller", ["deck", "none"])
+@pytest.mark.ci_cases("deck")
 def test_an_operating_turbine(oc4_folder, tmp_path, controller):
     model = shared_model(oc4_folder / "oc4_operating.fowt")
     inputs = ["wave_force", "sea", "wind", "turbulence", "tower_force"]

@@ -113,6 +113,7 @@ def test_a_step_that_would_block_the_importer_is_refused(turbulent):
         runner.run(1, 1e6, {}, ["Position"])
 
 
+@pytest.mark.extended
 def test_a_table_of_inputs(turbulent, cli, tmp_path):
     """The force rises and then stays, so the position ends at F / k beyond its mean."""
     table = tmp_path / "inputs.csv"

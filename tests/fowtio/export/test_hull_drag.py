@@ -136,6 +136,7 @@ KEEPS_THIRD_ORDER = pytest.mark.xfail(
         ("still", 60),
     ],
 )
+@pytest.mark.ci_cases("still-30")
 def test_swell_at_the_heave_resonance_beside_harmonic_balance(request, export, heading):
     """Here drag both drives and damps the hull. Both engines get the same waves."""
     exported = request.getfixturevalue(export)

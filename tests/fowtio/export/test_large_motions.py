@@ -28,6 +28,7 @@ def _parked_point(study):
     return fowtio.analyse(fowtio.build(study), [case])[0].point
 
 
+@pytest.mark.extended
 def test_the_table_has_the_set_down_of_tendons(oc4_folder):
     """Tendons of the length L lower the platform by x² / 2L, and gain the buoyancy of that."""
     point = _parked_point(oc4_folder.parent / "mit_tlp/input/tlp.fst")
@@ -41,6 +42,7 @@ def test_the_table_has_the_set_down_of_tendons(oc4_folder):
     assert gain == pytest.approx(system.hydro.hydrostatic_stiffness[2, 2] * set_down, rel=0.01)
 
 
+@pytest.mark.extended
 def test_the_table_shrinks_for_short_lines(oc4_loads, monkeypatch):
     """Lines that have no solution beyond 16 m, in any direction, get a table within that."""
     from model.mooring.system import mooring_state
@@ -75,10 +77,11 @@ def test_newmans_approximation_needs_two_filters():
     [
         ("oc4_deepcwind/input/oc4.fst", (1.5e6, 0.0)),
         ("mit_tlp/input/tlp.fst", (2e6, 1e6)),
-        pytest.param("scorecard/taut_5mw/main.fst", (-2e6, 5e5), marks=pytest.mark.slow),
-        pytest.param("scorecard/semitaut_5mw/main.fst", (2e6, 0.0), marks=pytest.mark.slow),
+        ("scorecard/taut_5mw/main.fst", (-2e6, 5e5)),
+        ("scorecard/semitaut_5mw/main.fst", (2e6, 0.0)),
     ],
 )
+@pytest.mark.ci_cases("mit_tlp/input/tlp.fst-force1")
 def test_a_steady_pull_gives_the_equilibrium_of_the_lines(oc4_folder, tmp_path, deck, force):
     """Catenaries, tendons and ropes. With linear moorings, the offset errs by over a twentieth."""
     sea = fowtio.SeaState(significant_height=4.0, peak_period=10.0)
@@ -156,7 +159,7 @@ def test_the_trial_finds_a_wrong_slow_drift(drifting, tmp_path):
     assert not finding_of(drift_trial, drifting, write_fmu(wrong, tmp_path / "wrong.fmu")).passed
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_curtailment_in_turbulence_follows_rosco_in_openfast(tmp_path):
     """The record has lulls below the set-point. The limits are those of the other replays."""
     channels = openfast.curtailment(tmp_path)

@@ -362,6 +362,7 @@ def test_fairleads_pull_on_the_platform(parked):
 
 
 @pytest.mark.parametrize("force", [(1e6, 0.0), (-8e5, 0.0), (3e5, 6e5)])
+@pytest.mark.ci_cases("force1")
 def test_tensions_under_a_steady_force(parked, force):
     """Those of the catenaries at the offset, at fairleads and anchors."""
     system, pull = parked.linearised.point.system, dict(zip("XY", force, strict=True))
@@ -461,6 +462,7 @@ def test_wind(oc4, tmp_path):
     ("lead_time", "std_error", "severity"),
     [(0.0, 0.25, "warning"), (5.0, 0.03, "warning"), (10.0, 0.03, "info")],
 )
+@pytest.mark.ci_cases("5.0-0.03-warning")
 def test_a_chosen_lead_time(oc4_folder, tmp_path, lead_time, std_error, severity):
     """The internal sea, fed back through the input, gives its own responses and the stated errors.
 
@@ -618,6 +620,7 @@ def test_modes_that_head_seas_do_not_excite_do_not_prevent_the_check(oc4_folder,
     assert [check["passed"] for check in json.loads(result.out)["checks"]] == [True] * 4
 
 
+@pytest.mark.extended
 def test_oc4_radiation(oc4, parked):
     """The fit of the embedded case: stable, passive, below one per cent of each significant pair's
     peak.

@@ -21,6 +21,7 @@ from tests.support.models import shared_model
 pytestmark = pytest.mark.extended
 
 
+@pytest.mark.slow
 def test_a_changed_model_is_exported_as_changed(oc4, oc4_loads, tmp_path):
     """Longer lines have less tension; the model has no files and a force of the user."""
     winch = ConstantMatrices(name="winch", dofs=("surge",), force=[1e5])
@@ -44,6 +45,7 @@ def test_a_changed_model_is_exported_as_changed(oc4, oc4_loads, tmp_path):
         assert b"winch" in archive.read("documentation/index.html")
 
 
+@pytest.mark.slow
 def test_dynamic_lines_in_a_storm(oc4_folder, tmp_path):
     """With quasi-static lines, σ of the tensions would be less than half of that in `run`."""
     model = shared_model(oc4_folder / "oc4_moordyn.fowt")
@@ -56,6 +58,7 @@ def test_dynamic_lines_in_a_storm(oc4_folder, tmp_path):
     assert not [str(each) for each in found if each.excess > 1]
 
 
+@pytest.mark.slow
 def test_an_undamped_resonance_is_reported(oc4_folder, tmp_path):
     """Heave of the TLP lies above its coefficients, where nothing damps it."""
     model = shared_model(oc4_folder.parent / "mit_tlp/tlp.fowt")
@@ -113,6 +116,7 @@ def test_only_lines_that_end_on_the_hull_have_fairleads(oc4_folder):
     assert sum(point.force for point in points) == pytest.approx(state.force[:3])
 
 
+@pytest.mark.slow
 def test_still_water_is_reported(oc4_folder, tmp_path):
     still = fowtio.SeaState(kind="still")
     case = fowtio.LoadCase(name="still", wind_speed=0.0, turbulence=None, sea=still)

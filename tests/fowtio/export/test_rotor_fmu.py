@@ -82,6 +82,7 @@ def _rotor_fmu(rotor, path, controller: bool):
 
 
 @pytest.mark.parametrize("inflow", [None, DynamicInflow()])
+@pytest.mark.extended
 def test_the_controller_inside(rotor, tmp_path, inflow):
     """A turbulent wind from 9 to 19 m/s, through rated: the simulation of the frequency-domain
     model.
@@ -131,6 +132,7 @@ def test_pitch_and_torque_from_outside(rotor, tmp_path):
         (1, 3e6, "Generator.Torque", 25e3),
     ],
 )
+@pytest.mark.extended
 def test_a_command_holds_while_the_controller_keeps_the_speed(
     rotor, tmp_path, mode, power, output, expected
 ):
@@ -154,6 +156,7 @@ def test_a_command_holds_while_the_controller_keeps_the_speed(
     assert after == pytest.approx(before, rel=2e-3)
 
 
+@pytest.mark.extended
 def test_a_set_point_is_an_upper_limit(rotor, tmp_path):
     """In a lull, the turbine runs as it would without a set-point. A forced power stalls it."""
     path = _rotor_fmu(rotor, tmp_path / "rotor.fmu", controller=True)
@@ -202,6 +205,7 @@ def test_an_unknown_mode_is_refused(rotor, tmp_path, mode):
         simulate_fmu(path, inputs=table)
 
 
+@pytest.mark.extended
 def test_the_status_falls_in_an_overspeed(rotor, tmp_path):
     limit = 1.05 * rotor.controller.pitch.speed
     winds = [RotorInWind(rotor=rotor, speed=speed, disk_wind_std=0.0) for speed in WIND_SPEEDS]
@@ -309,7 +313,7 @@ def test_the_rotor_inside_is_that_of_the_heeled_turbine(oc4_folder, tmp_path):
     assert real + 1j * imaginary == pytest.approx(result.channels.to_wind[k, index], rel=0.06)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_fmu_alone_reproduces_a_load_case(oc4_folder, tmp_path):
     """Elastic rotor, controller, turbulence and sea: σ within 3 % and DELs within 5 %."""
     model = shared_model(oc4_folder / "oc4_operating.fowt")

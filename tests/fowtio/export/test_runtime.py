@@ -197,6 +197,7 @@ def test_a_model_that_diverges_is_an_error(tmp_path):
 # --- turbulence, periodic loads and operating points
 
 
+@pytest.mark.extended
 def test_turbulence_has_the_cross_spectra_of_its_table(two_points):
     """Over one period, in which lines of fixed amplitude have their exact variance."""
     names, start = ["Wind.HubSpeed", "SmallLoad", "LargeLoad"], {"Rotor.PeriodicLoads": 0.0}
@@ -286,6 +287,7 @@ def test_each_operating_point_has_its_own_dynamics(two_points):
 
 
 @pytest.mark.parametrize(("growth", "gains"), [(0.8, [0.6, 1, 2.6]), (-0.4, [1.2, 1, 0.6])])
+@pytest.mark.extended
 def test_line_drag_grows_with_the_amplitude(tmp_path, growth, gains):
     """A sine at 0.5, 1 and 3 times the reference amplitude, on a constant that is not changed."""
     drag = LineDrag(

@@ -21,6 +21,8 @@ from model.turbine.control.tangent import tangent_rotor
 from tests.support.models import shared_model
 from tests.support.rotor_in_wind import simulate
 
+pytestmark = pytest.mark.extended
+
 SPAR = case_folder("oc3_spar") / "oc3.fowt"  # its radiation is the quickest to fit
 SEA = fowtio.SeaState(significant_height=3.0, peak_period=10.0)
 STEADY = fowtio.LoadCase(name="steady", wind_speed=18.0, turbulence=None, sea=SEA)
@@ -174,8 +176,8 @@ def test_exported_matrices_have_mass_and_aerodynamic_damping(results, oc4):
     assert data.damping.values[0, 0] - added == pytest.approx(linearised.damping[0, 0], rel=0.1)
 
 
-@pytest.mark.extended
 @pytest.mark.parametrize("idling", [False, True])
+@pytest.mark.ci_cases("False")
 def test_the_elastic_turbine(idling):
     """All degrees of freedom of a deck, with its lags in operation, in shear and a yaw error."""
     model = fowtio.build(SPAR.parents[1] / "scorecard/spar_5mw/study.fowt")
@@ -193,7 +195,6 @@ def test_the_elastic_turbine(idling):
         assert (np.abs(gain[:, found.outputs.index(name)] - expected) / size).max() < 0.02, name
 
 
-@pytest.mark.extended
 def test_the_loop_of_a_schedule_opens(controlled):
     schedule = RotorSchedule(rated_power=5.3e6, rated_speed=1.267, loop_frequency=0.15)
     model = replace(
@@ -207,7 +208,6 @@ def test_the_loop_of_a_schedule_opens(controlled):
     assert_closes(plant, plant.controller.to_control(), closed, ["PtfmPitch", "TwrBsMyt"], 1e-6)
 
 
-@pytest.mark.extended
 def test_the_blade_pitch_input_without_a_deck(oc4_folder, results):
     found = fowtio.state_space(oc4_folder / "oc4_files.fowt", STEADY, headings=[])
     assert found.u0[-1] == pytest.approx(np.radians(14.92))  # of the .lin files
@@ -219,7 +219,6 @@ def test_the_blade_pitch_input_without_a_deck(oc4_folder, results):
     assert shear[-1] / shear[0] == pytest.approx(rotor.thrust_pitch / rotor.thrust_wind, rel=0.1)
 
 
-@pytest.mark.extended
 def test_a_failed_wave_fit_is_repeated_with_a_longer_advance(monkeypatch):
     too_short = ((0.5, 8),)  # to be causal
     monkeypatch.setattr("model.state_space.excitation._SHIFTS", too_short)
@@ -241,7 +240,6 @@ def test_dynamic_mooring_lines(oc4_folder):
     assert np.all(gain[152:].max(axis=0) <= gain[:152].max(axis=0))
 
 
-@pytest.mark.extended
 def test_a_second_body_and_a_second_heading():
     spring = np.array([[1.0, -1.0], [-1.0, 1.0]])
     matrices = {"mass": np.diag([0, 5e5]), "damping": 1e5 * spring, "stiffness": 2e5 * spring}
@@ -253,7 +251,6 @@ def test_a_second_body_and_a_second_heading():
     assert found.check.passed, found
 
 
-@pytest.mark.extended
 def test_the_command_on_a_floater_with_an_undamped_mode(cli, tmp_path):
     study = case_folder("mit_tlp") / "tlp.fowt"
     run = cli("statespace", study, "--case", "storm", "-o", tmp_path, "--json", "--images")

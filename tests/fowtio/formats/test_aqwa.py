@@ -126,6 +126,7 @@ def test_texts_of_other_systems(tmp_path, kind):
     assert_equal(read_hydro(put(tmp_path / "latin", latin)), body(), FIVE, **looser)
 
 
+@pytest.mark.extended
 def test_every_truncation_of_the_database_is_noticed(tmp_path):
     text = ah1_text(body(n=3), CENTRE)
     for _, cut in truncations(text):
@@ -133,6 +134,7 @@ def test_every_truncation_of_the_database_is_noticed(tmp_path):
             read_aqwa_ah1(put(tmp_path / "a.AH1", cut))
 
 
+@pytest.mark.extended
 def test_truncations_of_the_listing_are_noticed_or_harmless(tmp_path):
     """What comes last (motions, the limits) may be missing; nothing else may change."""
     text = lis_text(body(n=3), CENTRE)
@@ -153,6 +155,7 @@ def test_truncations_of_the_listing_are_noticed_or_harmless(tmp_path):
 
 
 @pytest.mark.parametrize("kind", TEXTS)
+@pytest.mark.extended
 def test_flipped_characters_give_errors_or_coefficients(tmp_path, kind):
     text = TEXTS[kind][0](body(n=3), CENTRE)
     whole = read_hydro(put(tmp_path / "whole", text))

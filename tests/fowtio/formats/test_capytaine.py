@@ -104,6 +104,7 @@ def test_other_frequency_coordinates(path, name, convert):
     )
 
 
+@pytest.mark.extended
 def test_froude_krylov_and_diffraction_are_added(path):
     def split(d):
         f = d.excitation_force
@@ -145,6 +146,7 @@ def two_bodies(d: xr.Dataset) -> xr.Dataset:
     return both.assign_coords(d[["g", "rho", "water_depth"]].coords)
 
 
+@pytest.mark.extended
 def test_several_bodies_are_chosen_or_refused(path):
     both = bend(path, two_bodies)
     with pytest.raises(FormatError, match="1: left, 2: right"):
@@ -169,6 +171,7 @@ def test_rotation_centre_is_moved_to_the_origin(tmp_path):
     assert_equal(got, want, ROUNDING)
 
 
+@pytest.mark.extended
 def test_weight_in_the_stiffness(path):
     """Capytaine's own stiffness has the weight: left out when it is not known, taken off when it
     is.
@@ -212,6 +215,7 @@ def test_weight_in_the_stiffness(path):
         ),
     ],
 )
+@pytest.mark.extended
 def test_what_is_wrong_is_said(path, change, words):
     with pytest.raises(FormatError, match=words):
         read_capytaine(bend(path, change))

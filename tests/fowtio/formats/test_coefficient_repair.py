@@ -122,6 +122,7 @@ def capytaine_2(hydro, path, point, mass, centre):
     return path
 
 
+@pytest.mark.extended
 def test_reference_point_in_check_and_convert(tmp_path, cli):
     spar = read_hydro(SPAR, volume=8029.0)
     path = capytaine_2(spar, tmp_path / "a.nc", (0, 0, -70), 1025 * 8029.0, (1, 2, -78))
@@ -134,6 +135,7 @@ def test_reference_point_in_check_and_convert(tmp_path, cli):
     assert_equal(read_hydro(tmp_path / "b.1"), spar, 1e-6, limits)  # seven digits
 
 
+@pytest.mark.extended
 def test_settings_and_alerts_of_a_study(tmp_path):
     deck = samples.copy_deck(tmp_path / "deck")
     want = fowtio.build(fowtio.load(deck)).hydro

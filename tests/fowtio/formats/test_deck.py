@@ -275,6 +275,7 @@ def test_fillings_that_do_not_fit(fst, row):
     assert error.value.line is not None
 
 
+@pytest.mark.extended
 def test_moordyn_instead_of_map(fst):
     from fowtio.formats.mooring.moordyn import write_moordyn
 

@@ -60,6 +60,7 @@ def changed(old: Path, new: Path) -> dict:
 
 
 @pytest.mark.parametrize("version", [2, 3, 4])
+@pytest.mark.extended
 def test_conversion_changes_no_value(fst, version):
     folder, hydro = fst.parent, fst.with_name("HydroDyn.dat")
     (folder / "second_order.12d").rename(folder / "hydro" / "oc4.12d")
@@ -90,6 +91,7 @@ def test_conversion_changes_no_value(fst, version):
     assert read_input("new/InflowWind.dat").number("PLexp") == 0.14
 
 
+@pytest.mark.extended
 def test_the_comparison_finds_values_matrices_and_tables_at_any_depth(fst):
     other = samples.copy_deck(Path("other"))
     samples.set_value(other, "ConvTol", "1e-3")
@@ -110,6 +112,7 @@ def test_the_comparison_finds_values_matrices_and_tables_at_any_depth(fst):
     }
 
 
+@pytest.mark.extended
 def test_moordyn_keeps_segments_coefficients_and_time_step(fst):
     fst.with_name("MAP.dat").write_text(MOORDYN_1)
     samples.set_value(fst, "CompMooring", "3")
@@ -123,6 +126,7 @@ def test_moordyn_keeps_segments_coefficients_and_time_step(fst):
 
 
 @pytest.mark.parametrize(("old", "new"), [(2, 2), (4, 6)])
+@pytest.mark.extended
 def test_structural_control_modes_are_renumbered(fst, old, new):
     text = builder.damper_text(mode=old, masses=(2e4, 2e4, 0))
     builder.add_control(fst, nacelle={"damper.dat": text})
@@ -135,6 +139,7 @@ def test_structural_control_modes_are_renumbered(fst, old, new):
 
 
 @pytest.mark.parametrize(("wake", "expected"), [(1, (1, 0, 1)), (2, (1, 2, 1)), (12, (1, 2, 2))])
+@pytest.mark.extended
 def test_wake_models_of_aerodyn(fst, wake, expected):
     aero = fst.with_name("AeroDyn.dat")
     samples.set_value(aero, "Wake_Mod", str(wake))
@@ -153,6 +158,7 @@ def test_torque_modes_of_rosco_before_2_9(tmp_path, old, new):
     assert (file.integer("VS_ControlMode"), file.integer("VS_ConstPower")) == new
 
 
+@pytest.mark.extended
 def test_the_shear_of_a_turbsim_field_is_kept(fst):
     heights = 60.0 + 10.0 * np.arange(7)
     velocity = np.zeros((8, 7, 3, 3))

@@ -46,6 +46,7 @@ def test_usual_form(line, usual):
     assert usual_form(line).split() == usual.split()
 
 
+@pytest.mark.extended
 def test_other_syntax_gives_the_same_model(deck):
     def include(match):
         name = f"part {match.start()}.txt"
@@ -87,6 +88,7 @@ def test_included_files_may_change_but_not_include_themselves(tmp_path):
         read_input(path)
 
 
+@pytest.mark.extended
 def test_exchanged_lines_and_a_spinning_rotor_are_reported(deck):
     path = deck / "ElastoDyn.dat"
     substitute(path, r"^(.* NacCMxn.*\n)(.*\n)(.*\n)", r"\3\2\1")
@@ -95,12 +97,14 @@ def test_exchanged_lines_and_a_spinning_rotor_are_reported(deck):
     assert re.search("RotSpeed = 12.*NacCMzn as NacCMxn", warnings(deck / "oc4.fst"))
 
 
+@pytest.mark.extended
 def test_a_uniform_tower_has_one_station(deck):
     samples.set_value(deck / "ElastoDyn_Tower.dat", "NTwInpSt", "1")
     substitute(deck / "ElastoDyn_Tower.dat", r"^( *\(-\).*\n)(.*\n){11}", r"\1 0 3000 3e11 3e11\n")
     assert fowtio.build(deck / "oc4.fst").tower.mass_density.tolist() == [3000, 3000]
 
 
+@pytest.mark.extended
 def test_only_blades_that_differ_are_reported(deck):
     (deck / "copy.dat").write_bytes((deck / "AeroDyn_Blade.dat").read_bytes())
     samples.set_value(deck / "AeroDyn.dat", "ADBlFile(2)", '"copy.dat"')
@@ -111,6 +115,7 @@ def test_only_blades_that_differ_are_reported(deck):
     assert re.search(r"ADBlFile\(2\).*PitNeut\(3\)", warnings(deck / "operating.fst"))
 
 
+@pytest.mark.extended
 def test_a_body_rotated_about_three_axes(deck):
     """The position is OpenFAST's for a fixed body, in single precision."""
     body = "--- BODIES ---\nID\n(-)\n1 Coupled -10 0 -5 10 20 30 0 0 0 0 0 0\n--- POINTS"
@@ -127,6 +132,7 @@ def test_map_lines_rest_at_the_level_of_their_anchors(deck, depth):
     assert fowtio.read_deck(deck / "oc4.fst").mooring.depth == depth
 
 
+@pytest.mark.extended
 def test_omissions_of_a_linearised_deck(deck):
     folder = samples.OC4 / "linearisation" / "parked"
     text = moved((folder / "main.fst").read_text(), folder, deck)

@@ -44,6 +44,7 @@ def notes(deck) -> str:
 # --- layouts and names ----------------------------------------------------------------------------
 
 
+@pytest.mark.extended
 def test_the_first_layout_of_fast_8_says_the_same(fst):
     new = read_deck(fst)
     builder.to_fast_8_08(fst)
@@ -55,6 +56,7 @@ def test_the_first_layout_of_fast_8_says_the_same(fst):
     same_deck(old, new)
 
 
+@pytest.mark.extended
 def test_a_deck_of_fast_8_becomes_one_of_openfast_5(fst, tmp_path):
     """It says the same, and its files have the values of the embedded deck in their order."""
 
@@ -134,6 +136,7 @@ def test_platform_motions_that_are_off_are_locked(fst):
     assert "PtfmYDOF off" in notes(deck)
 
 
+@pytest.mark.extended
 def test_three_blades_have_their_mean(fst):
     folder, want = fst.parent, read_deck(fst).elastodyn.structure.rotor
     for k, factor in ((1, 0.98), (2, 1.0), (3, 1.05)):
@@ -150,6 +153,7 @@ def test_three_blades_have_their_mean(fst):
 
 
 @pytest.mark.parametrize(("factor", "minor"), [(1.01, True), (1.05, False)])
+@pytest.mark.extended
 def test_a_small_imbalance_is_a_note(fst, factor, minor):
     other = fst.parent / "Blade2.dat"
     shutil.copy(fst.parent / "ElastoDyn_Blade.dat", other)
@@ -159,6 +163,7 @@ def test_a_small_imbalance_is_a_note(fst, factor, minor):
     assert entry.minor == minor
 
 
+@pytest.mark.extended
 def test_blades_of_beamdyn_have_its_mass(fst):
     builder.beamdyn(fst.parent, 300.0)
     samples.set_value(fst, "CompElast", "2")
@@ -202,6 +207,7 @@ def test_faulty_blade_data_matter_only_for_free_modes(fst, name, value, switch, 
 
 
 @pytest.mark.parametrize("mode", [1, 2, 3])
+@pytest.mark.extended
 def test_coefficients_about_another_point(fst, mode):
     """The same hull with its coefficients about another point; NBodyMod 2 has the phases there."""
     want, place, stem = (
@@ -217,6 +223,7 @@ def test_coefficients_about_another_point(fst, mode):
     same_coefficients(deck_hydro(read_deck(fst)), want)
 
 
+@pytest.mark.extended
 def test_several_bodies_move_as_one(fst):
     """Two bodies of half the hull each, one of them about another point."""
     want, place = deck_hydro(read_deck(fst)), np.array([0.0, 20.0, -5.0])
@@ -290,6 +297,7 @@ def test_restoring_of_ballast_is_counted_once(fst, version):
 
 
 @pytest.mark.parametrize("share", [0.0, 1.0])
+@pytest.mark.extended
 def test_a_study_may_repeat_the_ballast_term_of_an_old_deck(fst, share):
     """With or without that term, only the yaw spring is additional."""
     filled(fst, [" 3   2 3 4   -13.0  DEFAULT"])
@@ -309,6 +317,7 @@ def test_coefficients_beside_a_hull_of_members_are_refused(fst):
         deck_hydro(read_deck(fst), fst.parent / "hydro/oc4", volume=13917)
 
 
+@pytest.mark.extended
 def test_masses_of_structural_control(fst):
     before = read_deck(fst).elastodyn.structure
     damper = {"place": (5.0, 0.0, -10.0), "masses": (0.0, 0.0, 2e5)}
@@ -341,6 +350,7 @@ def test_a_missing_file_of_structural_control_is_an_error(fst):
         read_deck(fst)
 
 
+@pytest.mark.extended
 def test_a_substructure_is_a_rigid_body(fst):
     """A vertical and a level tube and a mass: sums of hollow cylinders."""
     before = read_deck(fst).elastodyn.structure.platform
@@ -446,6 +456,7 @@ def test_feamooring_lines_are_catenaries(fst):
 # --- dummy parts ----------------------------------------------------------------------------------
 
 
+@pytest.mark.extended
 def test_nacelle_and_hub_may_have_no_mass(fst):
     """Users put the mass of the whole turbine into the platform (OpenFAST, issue 2704)."""
     whole = fowtio.build(fowtio.load(fst))
@@ -459,6 +470,7 @@ def test_nacelle_and_hub_may_have_no_mass(fst):
     assert heave[1] == pytest.approx(heave[0], abs=1e-3)  # [m]; the floater heels a little less
 
 
+@pytest.mark.extended
 def test_a_floater_without_degrees_of_freedom_is_held(fst):
     for name in ("TwFADOF1", *(f"Ptfm{m}DOF" for m in ("Sg", "Sw", "Hv", "R", "P", "Y"))):
         samples.set_value(fst.parent / "ElastoDyn.dat", name, "False")

@@ -106,6 +106,7 @@ def periods(results):
     return dict(zip(modes.names, 2 * np.pi / modes.frequency, strict=True))
 
 
+@pytest.mark.extended
 def test_the_spar_is_that_of_its_openfast_deck(deck):
     model = fowtio.build(deck)
     found = periods(fowtio.analyse(model))

@@ -33,6 +33,8 @@ from tests.support.output_samples import DATA, NAMES, TIME, UNITS
 from tests.support.output_samples import text as out_text
 from tests.support.rotor_table_samples import text as rotor_text
 
+pytestmark = pytest.mark.extended
+
 DECK = (
     "oc4.fst",
     "ElastoDyn.dat",
@@ -218,7 +220,7 @@ def test_bytes(tmp_path, name):
 
 
 @pytest.mark.parametrize("name", DECK)
-@pytest.mark.extended
+@pytest.mark.ci_cases("HydroDyn.dat")
 def test_deck(tmp_path, name):
     fuzz_deck(tmp_path, name, 40)
 

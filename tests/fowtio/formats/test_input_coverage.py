@@ -74,6 +74,7 @@ def test_the_tables_are_consistent():
         ("ServoDyn.dat", "DLL_DT", "1.0", "warning"),
     ],
 )
+@pytest.mark.extended
 def test_severity_follows_the_effect_and_needs_wind(deck, file, name, value, severity):
     samples.set_value(deck / file, name, value)
     where = f"{name} = {value} (line {samples.line_of(deck / file, name)})"
@@ -97,6 +98,7 @@ def in_study(fst: Path, **changes):
         ("ElastoDyn_Operation.dat", "EdgeDOF", "True", "info"),
     ],
 )
+@pytest.mark.extended
 def test_blade_elements_use_what_a_rotor_table_lacks(deck, file, name, value, severity):
     samples.set_value(deck / file, name, value)
     model = fowtio.build(deck / "operating.fst")
@@ -106,6 +108,7 @@ def test_blade_elements_use_what_a_rotor_table_lacks(deck, file, name, value, se
     assert [a.severity for a in alerts if f"{name} = {value} " in a.message] == [severity]
 
 
+@pytest.mark.extended
 def test_modes_that_the_study_locks_are_reported(deck):
     fst, switches = deck / "operating.fst", ("FlapDOF1", "FlapDOF2", "EdgeDOF", "DrTrDOF")
     assert not [name for name in switches if name in reported(fst, "info")]
@@ -123,6 +126,7 @@ def test_what_the_structure_cannot_have_gives_a_warning(deck, name, value, text)
     assert text in reported(deck / "oc4.fst")
 
 
+@pytest.mark.extended
 def test_a_yaw_spring_frees_the_nacelle(deck):
     samples.set_value(deck / "ElastoDyn_Operation.dat", "YawDOF", "True")
     samples.set_value(deck / "ServoDyn.dat", "YawSpr", "9e9")
@@ -131,6 +135,7 @@ def test_a_yaw_spring_frees_the_nacelle(deck):
 
 
 @pytest.mark.parametrize(("name", "in_operation"), [("AdjBlMs", False), ("AdjEdSt", True)])
+@pytest.mark.extended
 def test_a_second_blade_may_differ_in_mass_while_the_rotor_turns(deck, name, in_operation):
     shutil.copy(deck / "ElastoDyn_Blade.dat", deck / "Other.dat")
     samples.set_value(deck / "Other.dat", name, "1.1")
@@ -141,6 +146,7 @@ def test_a_second_blade_may_differ_in_mass_while_the_rotor_turns(deck, name, in_
     assert ("static moment" in at_rest) == (name == "AdjBlMs")
 
 
+@pytest.mark.extended
 def test_parameters_are_reported_only_with_their_switch(deck):
     samples.set_value(deck / "AeroDyn.dat", "NacCd", "1, 1, 1")
     assert "NacCd" not in reported(deck / "operating.fst")
@@ -160,11 +166,13 @@ def test_parameters_are_reported_only_with_their_switch(deck):
         ("moordyn", "MoorDyn.dat", OPTIONS, f"--- NETS ---\nID\n(-)\n1\n{OPTIONS}", "section NETS"),
     ],
 )
+@pytest.mark.extended
 def test_unknown_inputs_columns_options_and_sections(deck, fst, file, old, new, name):
     samples.replace(deck / file, old, new)
     assert f"unknown_input Unknown input: {name}" in reported(deck / f"{fst}.fst")
 
 
+@pytest.mark.extended
 def test_inputs_that_no_reader_took(deck, monkeypatch):
     """The first build must not count for the second, although the parsed file is cached."""
     assert not reported(deck / "operating.fst")
@@ -190,6 +198,7 @@ def test_a_faulty_rosco_file_is_not_replaced_by_the_baseline_controller(deck):
     assert "PC_RefSpd" in str(fowtio.read_deck(deck / "operating.fst").notes)
 
 
+@pytest.mark.extended
 def test_an_input_of_a_mooring_file_is_reported_where_it_is_used(deck, cli):
     samples.replace(deck / "MoorDyn.dat", "0.1   0.0", "0.1 0.0 0.8")
     study = fowtio.load(deck / "moordyn.fst")
@@ -200,6 +209,7 @@ def test_an_input_of_a_mooring_file_is_reported_where_it_is_used(deck, cli):
     assert reported(replace(fowtio.load(deck / "oc4.fst"), parts=parts)) == reported(study)
 
 
+@pytest.mark.extended
 def test_a_connector_rod_is_a_free_point(deck):
     path = deck / "MoorDyn.dat"
     samples.replace(path, "---------------------- POINTS", RODS)
@@ -219,6 +229,7 @@ def test_moordyn_columns_count_by_position(deck):
 @pytest.mark.parametrize(
     "command", ["check --inputs", "modes", "modes --tower", "run --no-figures"]
 )
+@pytest.mark.extended
 def test_commands_show_the_alert(deck, cli, tmp_path, command):
     samples.set_value(deck / "ElastoDyn.dat", "Furling", "True")
     out = ("-o", tmp_path / "out") * command.startswith("run")
@@ -229,7 +240,7 @@ def test_commands_show_the_alert(deck, cli, tmp_path, command):
         assert (states["PtfmMass"], states["DT"], states["Furling"]) == STATES
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_bundled_studies_give_no_warning():
     root = case_folder("")
     studies = [*root.rglob("*.fowt"), *root.glob("*/input/*.fst")]

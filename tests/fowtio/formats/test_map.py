@@ -196,6 +196,7 @@ def test_round_trip(tmp_path):
     st.floats(10, 3000),
     st.floats(-1e3, 1e3),
 )
+@pytest.mark.extended
 def test_round_trip_of_any_numbers(
     tmp_path_factory, diameter, mass, stiffness, friction, length, x
 ):

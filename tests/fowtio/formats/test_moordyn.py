@@ -119,6 +119,7 @@ ID  RodType  Attachment  Xa  Ya  Za  Xb  Yb  Zb  NumSegs  RodOutputs
         mooring(tmp_path, text.replace("stub     Coupled", "stub     Free"))
 
 
+@pytest.mark.extended
 def test_tabulated_stiffness(tmp_path):
     """A straight table is a constant stiffness; a bent one is followed at any offset."""
     table, text = tmp_path / "rope.dat", V1.replace("1.0D+08", '"rope.dat"')

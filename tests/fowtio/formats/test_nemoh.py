@@ -196,6 +196,7 @@ def test_every_truncation_is_noticed(folder, name):
             read_nemoh(folder)
 
 
+@pytest.mark.extended
 def test_flipped_characters_of_the_excitation_are_noticed(folder):
     """The two parts and the total: what passes is small."""
     path = folder / "results/ExcitationForce.tec"

@@ -51,6 +51,7 @@ def test_long_names(tmp_path):
     st.integers(1, 4),
     st.lists(st.floats(-1e6, 1e6).map(lambda v: round(v, 3)), min_size=2, max_size=20),
 )
+@pytest.mark.extended
 def test_any_channel_within_its_quantisation(tmp_path_factory, form, values):
     data = np.array(values)[:, None]
     series = read(

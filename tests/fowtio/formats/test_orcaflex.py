@@ -99,6 +99,7 @@ def test_what_is_wrong_is_said(tmp_path, old, new, words):
         read_orcaflex(write(tmp_path / "a.yml", text.replace(old, new, 1)))
 
 
+@pytest.mark.extended
 def test_truncations_are_noticed(tmp_path):
     text = orcaflex_text(synthetic(n=3))
     whole = read_orcaflex(write(tmp_path / "a.yml", text))
@@ -118,6 +119,7 @@ def test_truncations_are_noticed(tmp_path):
         )
 
 
+@pytest.mark.extended
 def test_flipped_characters_give_errors_or_coefficients(tmp_path):
     text = orcaflex_text(synthetic(n=3))[1:]
     shape = synthetic(n=3).added_mass.shape

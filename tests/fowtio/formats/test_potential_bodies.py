@@ -49,6 +49,7 @@ def loads_of(deck) -> dict:
 
 
 @pytest.mark.parametrize("name", CASES)
+@pytest.mark.extended
 def test_loads_equal_those_of_hydrodyn(tmp_path, name, subtests):
     found = loads_of(fowtio.read_deck(write_deck(tmp_path, CASES[name])))
     for load, expected in json.loads(REFERENCE.read_text())[name].items():
@@ -75,6 +76,7 @@ def test_additional_loads_need_potential_flow(tmp_path):
 
 
 @pytest.mark.parametrize("count", [1, 2])
+@pytest.mark.extended
 def test_quadratic_damping_acts_at_its_own_point(count):
     """At z = -70 m the spar hardly moves. OpenFAST 5 reduces its surge by 0.3 % above 0.05 Hz.
 

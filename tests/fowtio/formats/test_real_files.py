@@ -40,6 +40,7 @@ def test_both_aqwa_files_of_one_run_agree():
 
 
 @pytest.mark.reference("decks")
+@pytest.mark.slow
 def test_public_decks_run(cli, tmp_path, subtests):
     """Every wind turbine gives finite statistics, and marine turbines are refused as such."""
     root = SHARED / "decks"

@@ -102,6 +102,7 @@ def test_every_variant_has_an_answer_of_openfast():
 
 
 @pytest.mark.parametrize("name", VARIANTS)
+@pytest.mark.extended
 def test_a_spelling_means_what_it_means_to_openfast(fowtio_answer, name):
     answer, message = fowtio_answer(VARIANTS[name])
     if name in REFUSALS:

@@ -109,6 +109,7 @@ def test_the_headings_of_the_tables_have_no_effect(tmp_path, rename):
     assert [entry for entry in entries if entry.state not in ("used", "no effect")] == []
 
 
+@pytest.mark.extended
 def test_pretension_relaxes_as_it_shortens_the_member_beside_it(tmp_path):
     """A cable as stiff as the mast along which it runs keeps half of its pretension."""
     shutil.copytree(CASE / "input", tmp_path, dirs_exist_ok=True)
@@ -144,7 +145,7 @@ def tower_in_subdyn(tmp_path_factory):
     return fowtio.load(shutil.copy(CASE / "oc4_elastic.fowt", folder))
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_tower_in_subdyn_is_tuned_by_its_real_base(tower_in_subdyn):
     """Its DEL is that with the tower in ElastoDyn, but for shear, torsion and the tower's drag."""
     options = {"search": False, "cases": ["op14"], "wind_speeds": [14.0]}

@@ -301,6 +301,7 @@ def test_a_repeated_element_is_refused(stem):
         read_wamit(stem, **WATER)
 
 
+@pytest.mark.extended
 def test_every_truncation_is_noticed(stem):
     text = Path(f"{stem}.3").read_text(encoding="utf-8")
     whole = read_wamit(stem, **WATER)
@@ -321,6 +322,7 @@ def test_every_truncation_is_noticed(stem):
     assert_equal(read_wamit(stem, **WATER), whole, 0.0)
 
 
+@pytest.mark.extended
 def test_a_flipped_character_of_the_excitation_is_noticed_or_harmless(stem):
     """Modulus and phase against the parts, counts and indices leave nothing beyond the 1 % that the
     check allows.
@@ -340,6 +342,7 @@ def test_a_flipped_character_of_the_excitation_is_noticed_or_harmless(stem):
     assert noticed > 100
 
 
+@pytest.mark.extended
 def test_a_flipped_character_of_the_added_mass_is_an_error_or_a_number(stem):
     """Nothing but FormatError comes out; indices and periods cannot change without notice."""
     path = Path(f"{stem}.1")

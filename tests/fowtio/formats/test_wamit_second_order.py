@@ -141,6 +141,7 @@ def test_out_infinite_depth_and_turned_body(tmp_path):
     np.testing.assert_allclose(got.centre_of_buoyancy, (0.25, 0.5, -9.0))
 
 
+@pytest.mark.extended
 def test_damaged_out(tmp_path):
     text = out_text(synthetic(n=3))
     whole = read_wamit_out(put(tmp_path / "a.out", text))

@@ -80,6 +80,7 @@ def test_sum_frequencies(fst):
     assert deck_sum_forces(read_deck(fst), use="newman") is None
 
 
+@pytest.mark.extended
 def test_what_a_study_leaves_out(fst):
     write(fst, ".12d", "DiffQTF", "12")
     deck = read_deck(fst)
@@ -138,6 +139,7 @@ def test_a_drift_file_has_the_length_scale_of_the_coefficients_in_use(fst, hydro
     assert drift.mean[0, 0, 0] == pytest.approx(3 * 1025 * 9.80665 * length)
 
 
+@pytest.mark.extended
 def test_naming_the_drift_file_of_the_deck_changes_nothing(fst):
     samples.set_value(fst.parent / "HydroDyn.dat", "PtfmRefzt", "-0.5")
     write(fst, ".12s", "SumQTF", "12")

@@ -323,6 +323,7 @@ def test_tower_sections_that_cannot_be_are_refused(diameter, wall, words):
         tower_section(diameter, wall)
 
 
+@pytest.mark.slow
 def test_the_command_writes_report_workbook_and_json(oc4_folder, tmp_path):
     arguments = [
         "loads",

@@ -39,6 +39,7 @@ def lifetime(model):
 
 
 @pytest.mark.parametrize("design_cases", [[STORM], [SEVERE], [SEVERE, STORM]])
+@pytest.mark.extended
 def test_no_statistic_exceeds_its_design_extreme(model, design_cases):
     found = fowtio.fatigue_study(model, cases=[RATED, *design_cases])
     statistics = found.loads.statistics
@@ -54,6 +55,7 @@ def test_no_statistic_exceeds_its_design_extreme(model, design_cases):
     assert warned == (SEVERE not in design_cases)
 
 
+@pytest.mark.extended
 def test_a_fatigue_load_case_governs_as_if_it_had_the_normal_factor(model, lifetime):
     factored = fowtio.fatigue_study(model, cases=[replace(RATED, safety=1.35), STORM])
     moment = lifetime.design.governing_extremes["TwrBsMyt"]
@@ -112,6 +114,7 @@ def test_the_storm_of_a_wind_class_fits_its_averaging_time(hours, speed, std):
     assert storm.shear == 0.1
 
 
+@pytest.mark.extended
 def test_a_record_without_times_is_fitted(cli, tmp_path):
     random = np.random.default_rng(1)
     height = 0.3 + 2 * random.weibull(1.7, 3000)

@@ -157,6 +157,7 @@ def test_the_handed_over_study_gives_the_lifetime_dels_and_the_input_of_openfast
     assert len(list(tmp_path.glob("runs/2021*/*.fst"))) == len(cases)
 
 
+@pytest.mark.slow
 def test_a_row_without_current_keeps_it_in_the_hand_over_and_in_openfast(oc4, tmp_path):
     """SeaState accepts directions above -180° and up to 180° only."""
     sea = fowtio.SeaState(significant_height=2.0, peak_period=9.0)

@@ -55,6 +55,7 @@ def codes(alerts):
 
 
 @pytest.mark.parametrize("column", ["Tp", "Tz", "Tm01", "Te"])
+@pytest.mark.extended
 def test_every_wave_period_gives_the_same_site(tmp_path, column):
     site, _ = open_site(write_record(tmp_path, "ws100", "Hs", column), **PLACE)
     # The ratios of the periods are cubic fits in gamma, good to 1 %.
@@ -62,6 +63,7 @@ def test_every_wave_period_gives_the_same_site(tmp_path, column):
 
 
 @pytest.mark.parametrize(("column", "height"), [("hub wind speed", 100), ("ws", 10)])
+@pytest.mark.extended
 def test_only_a_guessed_height_of_the_wind_is_a_warning(tmp_path, column, height):
     site, fitted = open_site(write_record(tmp_path, column, "Hs", "Tp"), **PLACE)
     assert site.wind_height == height
@@ -75,11 +77,13 @@ def waves_site(tmp_path):
     return load_site(write_site(site, tmp_path / "waves.site"))
 
 
+@pytest.mark.extended
 def test_without_wind_every_severe_sea_is_the_highest_of_50_years(waves_site):
     lines = site_isolines(waves_site, 50.0, [4.0, 11.0, 25.0])
     assert [line.max_hs for line in lines] == pytest.approx([HS_50] * 3, rel=FIT)
 
 
+@pytest.mark.extended
 def test_without_wind_normal_seas_are_as_rare_as_their_wind(waves_site):
     model, to_hub = waves_site.model, waves_site.to_hub
     expected = HEIGHTS.isf(WINDS.sf([5.0, 20.0]))
@@ -90,6 +94,7 @@ def test_without_wind_normal_seas_are_as_rare_as_their_wind(waves_site):
     assert height[speed < 12].max() < HEIGHTS.isf(WINDS.sf(12)) < height[speed > 12].min()
 
 
+@pytest.mark.extended
 def test_without_a_period_the_seas_are_those_of_fino1(tmp_path):
     path = write_record(tmp_path, "ws100", "Hs")
     site, fitted = open_site(path, **PLACE)
@@ -103,6 +108,7 @@ def test_without_a_period_the_seas_are_those_of_fino1(tmp_path):
 
 
 @pytest.mark.parametrize("columns", [("Hs", "Tz"), ("Hs",)])
+@pytest.mark.extended
 def test_the_rows_of_waves_get_the_wind_of_their_rank(tmp_path, columns):
     record = read_cases([write_record(tmp_path, *columns)], 100.0, weibull=WEIBULL)
     assert record.wind_speed == pytest.approx(WINDS.isf(HEIGHTS.sf(record.total_height)))
@@ -117,6 +123,7 @@ def test_the_rows_of_waves_get_the_wind_of_their_rank(tmp_path, columns):
     ("columns", "option"),
     [(("Hs", "Te"), "--weibull"), (("ws100", "Hs"), "--depth"), (("ws100", "Hs", "Tz"), "FOLDER")],
 )
+@pytest.mark.extended
 def test_the_terminal_says_what_a_site_file_needs(tmp_path, columns, option):
     place = ["--hub-height", "100", "--depth", "200", "--speed", "11"] if len(columns) == 3 else []
     path = write_record(tmp_path, *columns)

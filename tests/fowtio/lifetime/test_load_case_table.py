@@ -139,6 +139,7 @@ def test_dirlik_in_the_settings_applies_to_dels_and_damage(linear, study):
     )
 
 
+@pytest.mark.slow
 def test_histories_have_the_periodic_loads_and_the_dels_of_the_analysis(study):
     """Gravity gives the edgewise moment the kurtosis of a sine, 1.5, not that of noise, 3."""
     (item,) = fowtio.analyse(study.loads.model, study.loads.cases[1:2], study.loads.settings)
@@ -419,6 +420,7 @@ def test_a_current_pushes_the_floater(oc4_folder, tmp_path):
     assert back.mean.offset[0] < still.mean.offset[0]
 
 
+@pytest.mark.slow
 def test_wind_and_waves_from_another_side_of_a_symmetric_floater(oc4_folder, tmp_path):
     """OC4 has three equal columns and lines: turned by 120 degrees, the lines change places."""
     path = tmp_path / "cases.csv"

@@ -83,6 +83,7 @@ def test_the_written_plan_is_read_as_it_was(planned, tmp_path):
         assert dict(leaves(replace(read, line=0), "")) == pytest.approx(dict(leaves(case, "")))
 
 
+@pytest.mark.extended
 def test_a_plan_keeps_an_edited_table(cli, oc4_folder, tmp_path):
     words = "loads", oc4_folder / "oc4.fowt", "--site", "fino1", "--plan", "-o", tmp_path, "--json"
     plan = json.loads(cli(*words, "--dlc", "1.2,6.1").out)
@@ -111,6 +112,7 @@ def test_an_impossible_shutdown_is_refused(tmp_path, row):
         read_load_cases(tmp_path / "a.csv")
 
 
+@pytest.mark.extended
 def test_tendons_carry_the_buoyancy_of_the_tide(oc4_folder):
     """Waterplane and tendons are springs in series. The thrust-free platform hardly tilts."""
     model = shared_model(oc4_folder.parent / "mit_tlp" / "input" / "tlp.fst")
@@ -137,6 +139,7 @@ def test_the_checksums_cover_every_file_that_is_opened(oc4_folder):
     assert of_deck <= {path.resolve() for path in input_files(model)}
 
 
+@pytest.mark.extended
 def test_the_report_has_the_checksums_of_its_tables(cli, oc4_folder, tmp_path):
     files = {"sea.txt": "0.05 0\n0.1 9\n0.2 0\n", "cases.csv": "WindSpeed,Spectrum\n0,sea.txt\n"}
     for name, text in files.items():
@@ -147,6 +150,7 @@ def test_the_report_has_the_checksums_of_its_tables(cli, oc4_folder, tmp_path):
     assert all(hashlib.sha256(text.encode()).hexdigest() in page for text in files.values())
 
 
+@pytest.mark.extended
 def test_the_covariance_agrees_with_the_spectra(oc4_folder):
     """The spectral moments have single precision."""
     case = fowtio.LoadCase(name="a", wind_speed=11.0, turbulence="B", sea=SEA)
@@ -219,6 +223,7 @@ def test_a_shutdown_in_a_gust_against_openfast(oc4_folder):
         fowtio.analyse(model, [case])
 
 
+@pytest.mark.extended
 def test_both_ends_of_a_line_without_friction_have_the_same_peak(oc4_folder):
     """They differ by the weight over the height of the fairlead, which hardly moves in wind."""
     model = shared_model(oc4_folder / "oc4.fowt").with_value("mooring.seabed_friction", 0.0)

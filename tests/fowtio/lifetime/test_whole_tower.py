@@ -53,6 +53,7 @@ def stepped(oc4_folder):
     return fowtio.fatigue_study(model, cases=CASES)
 
 
+@pytest.mark.extended
 def test_the_thin_side_of_a_step_governs(stepped):
     station = stepped.weakest_station
     assert stepped.criteria["Tower fatigue life"].where == "above the step at 48.8 m"
@@ -61,6 +62,7 @@ def test_the_thin_side_of_a_step_governs(stepped):
     assert all(row.where for row in stepped.criteria.values() if row.value is not None)
 
 
+@pytest.mark.extended
 def test_the_stress_is_that_of_the_section_s_own_channels(stepped):
     """The 3 % are the error of interpolating the moment over the height."""
     severe = stepped.loads.statistics.take(2)
@@ -74,6 +76,7 @@ def test_the_stress_is_that_of_the_section_s_own_channels(stepped):
     assert row.limit == pytest.approx(355e6 / 1.1, rel=0.03)  # the wall lies at a limit of EN 10025
 
 
+@pytest.mark.extended
 def test_the_stress_ranges_are_those_of_the_section_s_own_channels(stepped):
     """Curve B1 has the slope 4 of the channels' DELs. The 2 % are those of the interpolation."""
     stations = tower_stations(stepped.loads, replace(stepped.settings, detail="B1"))
@@ -85,6 +88,7 @@ def test_the_stress_ranges_are_those_of_the_section_s_own_channels(stepped):
 
 
 @pytest.mark.parametrize(("margin", "result"), [(1.01, PASSED), (0.99, FAILED)])
+@pytest.mark.extended
 def test_the_stress_is_judged_against_the_given_strength(stepped, margin, result):
     settings = replace(stepped.settings, tower_strength=margin * stepped.weakest_station.stress)
     stations = tower_stations(stepped.loads, settings)
@@ -92,6 +96,7 @@ def test_the_stress_is_judged_against_the_given_strength(stepped, margin, result
     assert found.criteria["Tower stress"].result == result
 
 
+@pytest.mark.extended
 def test_a_tower_that_is_known_at_its_base_only_cannot_pass(stepped):
     lenient = replace(stepped.settings, design_factor=1e-3)
     found = replace(stepped, stations=stepped.stations[:1], settings=lenient)
@@ -100,6 +105,7 @@ def test_a_tower_that_is_known_at_its_base_only_cannot_pass(stepped):
 
 
 @pytest.mark.parametrize(("quantity", "factor"), [("mass_density", 3.0), ("stiffness_ss", 0.5)])
+@pytest.mark.extended
 def test_a_tower_that_is_no_steel_tube_cannot_pass(stepped, quantity, factor):
     model = stepped.loads.model
     tower = replace(model.tower, **{quantity: factor * getattr(model.tower, quantity)})
@@ -108,6 +114,7 @@ def test_a_tower_that_is_no_steel_tube_cannot_pass(stepped, quantity, factor):
     assert found.criteria["Tower stress"].doubt == "not a steel tube"
 
 
+@pytest.mark.extended
 def test_a_given_base_sets_the_material_of_all_stations(stepped):
     """A base with half the wall has the same mass only if the material is twice as dense."""
     tower = stepped.loads.model.tower
@@ -115,6 +122,7 @@ def test_a_given_base_sets_the_material_of_all_stations(stepped):
     assert (top.diameter, top.thickness) == pytest.approx((6.0, 0.008), rel=0.005)  # thin walls
 
 
+@pytest.mark.extended
 def test_wide_gaps_between_stations_are_filled(stepped):
     stations = evaluated_stations(stepped.loads.model.tower)
     assert set(stepped.loads.model.tower.station) <= set(stations)
@@ -130,6 +138,7 @@ def test_the_interpolation_is_exact_for_a_uniform_load():
 
 
 @pytest.mark.parametrize("rows", [[0], [0, 1], [1, 2]])
+@pytest.mark.extended
 def test_the_markov_matrices_give_the_stated_dels(stepped, rows):
     loads = stepped.loads.take(lambda load_case: CASES.index(load_case) in rows)
     found = replace(stepped, loads=loads)
@@ -170,6 +179,7 @@ def test_a_markov_matrix_is_that_of_a_rainflow_count(weight):
     assert ratio**0.1 == pytest.approx(1, abs=0.05)
 
 
+@pytest.mark.extended
 def test_the_workbook_gives_its_dels_from_its_own_cycles(cli, oc4_folder, tmp_path):
     table = tmp_path / "cases.csv"
     table.write_text("WindSpeed,Turbulence,Hs,Tp,Hours\n9,B,1.5,9,5766\n11,B,2.5,9,3000\n")

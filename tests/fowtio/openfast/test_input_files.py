@@ -98,6 +98,7 @@ def test_short_records_are_announced_before_the_runs(tmp_path):
     assert "s in total are too short" in notes[0]
 
 
+@pytest.mark.extended
 def test_the_input_is_the_deck_in_the_sea_and_wind_of_the_state(written):
     folder, case, runs = written
     own, states = read_deck(case.deck), {s.name: s for s in case.cases}
@@ -122,6 +123,7 @@ def test_the_input_is_the_deck_in_the_sea_and_wind_of_the_state(written):
     assert not read_input(deck.elastodyn.path).flag("GenDOF")
 
 
+@pytest.mark.extended
 def test_a_run_has_the_rotor_modes_and_the_wind_grid_of_the_study(tmp_path):
     """The deck has FlapDOF1, FlapDOF2, EdgeDOF and DrTrDOF."""
     study = load(case_folder("oc4_deepcwind") / "oc4_operating.fowt")
@@ -138,6 +140,7 @@ def test_a_run_has_the_rotor_modes_and_the_wind_grid_of_the_study(tmp_path):
     assert [wind.integer("NumGrid_Y"), wind.integer("NumGrid_Z")] == [9, 9]
 
 
+@pytest.mark.extended
 def test_a_rotor_at_rest_is_turned_feathered_and_locked_or_free(tmp_path):
     """The nacelle turns away by the yaw error: a wind from the tower's side is 180 deg at most for
     OpenFAST.
@@ -156,6 +159,7 @@ def test_a_rotor_at_rest_is_turned_feathered_and_locked_or_free(tmp_path):
         assert read_input(folder / "wind.inp").text("SCMod2") == "IEC"
 
 
+@pytest.mark.extended
 def test_a_rotor_that_idles_backwards_starts_from_rest(tmp_path):
     """ElastoDyn refuses a negative RotSpeed. In this storm the rotor has -0.21 rpm."""
     study = load(ROOT / "validation/scorecard/barge_5mw/study.fowt")
@@ -179,6 +183,7 @@ def test_records_are_kept_only_for_the_same_input(written, tmp_path):
     assert "200" in table
 
 
+@pytest.mark.extended
 def test_a_controller_file_of_another_version_is_named(written, tmp_path):
     """A program that stops as OpenFAST does when ROSCO misses a value."""
     program, run = tmp_path / "openfast", replace(written[2][0], intensity=0.0)

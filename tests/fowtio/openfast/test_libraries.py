@@ -207,6 +207,7 @@ def pitches_at_overspeed(path: Path) -> None:
         pytest.param([], marks=pytest.mark.slow, id="all"),
     ],
 )
+@pytest.mark.slow
 def test_public_decks_run_in_openfast(tmp_path, parts):
     script = ROOT / "validation" / "scripts" / "decks_in_openfast.py"
     command = [sys.executable, script, SHARED / "decks", tmp_path, *parts]

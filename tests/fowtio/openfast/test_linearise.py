@@ -28,6 +28,7 @@ def modes(files):
     return (dict(zip(found.names, v, strict=True)) for v in (found.frequency, found.damping_ratio))
 
 
+@pytest.mark.extended
 def test_wrong_arguments_are_reported_together(cli, deck, tmp_path):
     options = ("--program", sys.executable, "-o", tmp_path / "out")
     done = cli("linearise", deck, "--wind-speeds=-1,0,0", "--blade-pitches", "3", *options)
@@ -53,6 +54,7 @@ def test_tendons_are_not_linearised_by_map(tmp_path):
         fowtio.linearise(deck, tmp_path, [0], program=sys.executable)
 
 
+@pytest.mark.extended
 def test_input_of_a_deck_with_strip_theory_and_moordyn(deck, tmp_path):
     """Python stands in for OpenFAST and fails, which leaves the input in the hidden folder."""
     hydrodyn, strip = deck.with_name("HydroDyn.dat"), {"PropPot": "False", "MHstLMod": "1"}

@@ -20,6 +20,7 @@ def frequencies(diagram, point=0):
     return dict(zip(diagram.names, diagram.frequency_hz[:, point], strict=True))
 
 
+@pytest.mark.extended
 def test_flexible_rotor(cli, oc4_folder, tmp_path):
     files = sorted((oc4_folder / "linearisation/op11_flex").glob("main.[1-4].lin"))
     done = cli("mbc", *files, "-o", tmp_path, "--json", "--no-figures")
@@ -97,6 +98,7 @@ def test_modes_draws_the_diagram(cli, oc4_folder, tmp_path):
     assert cli("modes", oc4_folder / "oc4.fowt", "--wind-speeds", "8:4:1").code == 2
 
 
+@pytest.mark.extended
 def test_model_and_linearisation_use_the_same_names(oc4_folder):
     files = fowtio.mbc(oc4_folder / "linearisation/op11_flex").campbell
     model = fowtio.campbell(oc4_folder / "oc4_flexible.fowt", [11])

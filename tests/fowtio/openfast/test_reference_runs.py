@@ -12,6 +12,8 @@ from fowtio.openfast.runs import Plan, record, write_runs
 from fowtio.resources import case_folder
 from fowtio.study.study_file import load
 
+pytestmark = pytest.mark.extended
+
 
 def write_storm(study, folder, clearance=60):
     case = load(study)

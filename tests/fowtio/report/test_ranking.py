@@ -80,6 +80,7 @@ def long_document():
     return Document(alerts=[*alerts, note], summary=[table] * 3, details=["More."])
 
 
+@pytest.mark.extended
 def test_one_screen_keeps_marked_rows_and_the_largest_values(long_document, monkeypatch):
     monkeypatch.setenv("COLUMNS", "120")
     text = to_text(long_document)

@@ -36,6 +36,7 @@ def test_the_embedded_study_warns_only_of_its_held_rotor(oc4, oc4_loads):
     ]
 
 
+@pytest.mark.slow
 def test_a_warning_stands_at_the_top(cli, trial, tmp_path):
     study = trial(height=7.0)
     replaced(study, "10.0  3.3", "6.0  3.3")

@@ -103,6 +103,7 @@ def test_the_page_stands_alone(page):
 
 
 @needs_chromium
+@pytest.mark.slow
 def test_the_page_in_a_browser(page, tmp_path):
     """It fits every width and follows its controls; sea and floater are drawn."""
     script = """

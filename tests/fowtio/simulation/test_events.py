@@ -43,6 +43,7 @@ def test_gust_magnitude_is_the_smaller_of_the_two_in_the_standard():
 @pytest.mark.extended
 @pytest.mark.parametrize("dof", events.RELEASES)
 @pytest.mark.parametrize("floater", events.PARKED)
+@pytest.mark.ci_cases("spar-heave")
 def test_five_amplitudes_of_a_decay(floater, dof):
     series, record = (s.channel(f"Ptfm{dof.title()}") for s in events.decay(floater, dof))
     assert events.amplitudes(series) == pytest.approx(events.amplitudes(record), rel=REQUIRED)
@@ -89,7 +90,7 @@ def test_decay_with_the_drag_of_dynamic_lines():
     assert third_cycle[0] == pytest.approx(third_cycle[1], rel=REQUIRED)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_large_release_does_not_depend_on_the_duration(operating):
     short, long = (
         fowtio.simulate(operating, event=Release(heave=6.0), duration=duration).channel("PtfmHeave")
@@ -101,12 +102,13 @@ def test_a_large_release_does_not_depend_on_the_duration(operating):
 @pytest.mark.extended
 @pytest.mark.parametrize("event", events.IN_WIND, ids=lambda event: event.name)
 @pytest.mark.parametrize("floater", FLOATERS)
+@pytest.mark.ci_cases("oc4-gust", "oc4-shutdown")
 def test_ranges_of_the_operating_turbine(floater, event):
     series, _ = events.in_wind(floater, event)
     assert_follows_record(series, f"{floater}_{event.name}", events.CHANNELS)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_gust_from_a_wind_file_replaces_the_wind_of_the_load_case(tmp_path):
     record = fowtio.read_timeseries(events.FOLDER / "oc4_gust.outb")
     rows = np.column_stack([record.time, record.channel("Wind1VelX")])
@@ -120,6 +122,7 @@ def test_a_gust_from_a_wind_file_replaces_the_wind_of_the_load_case(tmp_path):
 
 @pytest.mark.extended
 @pytest.mark.parametrize("event", [Release(heave=2.0), OperatingGust(5.0), Shutdown(0.1)])
+@pytest.mark.ci_cases("event1")
 def test_an_event_has_the_waves_of_a_named_load_case(operating, event):
     series = fowtio.simulate(operating, "waves", event=event, duration=400.0)
     # About 50 waves give the significant height with a standard error of 8 %.
@@ -135,17 +138,18 @@ def test_an_event_has_the_waves_of_a_named_load_case(operating, event):
         ("oc4_low_gust", 8.0, OperatingGust("B")),
         ("oc4_rated_gust", 11.4, OperatingGust("B")),
         ("oc4_rated_shutdown", 11.6, Shutdown(np.radians(8.0))),
-        pytest.param("oc4_step_up", 9.0, WindStep(5.0), marks=pytest.mark.slow),
-        pytest.param("oc4_step_down", 14.0, WindStep(-6.0), marks=pytest.mark.slow),
+        ("oc4_step_up", 9.0, WindStep(5.0)),
+        ("oc4_step_down", 14.0, WindStep(-6.0)),
     ],
 )
+@pytest.mark.ci_cases("oc4_low_gust-8.0-event0")
 def test_events_below_at_and_across_rated_wind(operating, name, wind_speed, event):
     still = fowtio.SeaState(kind="still")
     case = fowtio.LoadCase(name=name, wind_speed=wind_speed, turbulence=None, sea=still)
     assert_follows_record(fowtio.simulate(operating, case, event=event), name)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_gust_in_waves_at_the_unstable_rated_wind(operating):
     sea = fowtio.SeaState(significant_height=0.2, peak_period=6.0)  # it hardly moves the floater
     rated = fowtio.LoadCase(name="rated", wind_speed=11.4, turbulence=None, sea=sea)
@@ -163,6 +167,7 @@ def test_an_inclined_gust_in_the_columns_of_iecwind(operating, tmp_path):
     assert_follows_record(series, "oc4_inclined_gust")
 
 
+@pytest.mark.extended
 def test_the_command_takes_degrees_and_reports_the_decay(cli, tmp_path):
     done = cli("simulate", PARKED, "--release", "pitch=4", "-o", tmp_path, "--json")
     report = json.loads(done.out)

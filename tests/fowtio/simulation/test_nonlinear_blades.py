@@ -43,6 +43,7 @@ def test_small_inputs_give_the_linear_response(model, monkeypatch, parked):
     assert_nearly_linear(model, replace(GENTLE, parked=parked), monkeypatch)
 
 
+@pytest.mark.slow
 def test_small_inputs_give_the_linear_response_on_an_elastic_hull(oc4_folder, monkeypatch):
     hull = fowtio.build(oc4_folder.parent / "oc4_elastic" / "oc4_elastic.fowt")
     assert_nearly_linear(hull, GENTLE, monkeypatch)
@@ -91,6 +92,7 @@ def test_passes_that_do_not_converge_are_an_error(model, monkeypatch):
         ("semi_5mw_storm", ["RootMxb1", "YawBrMxp", "NcIMUTAxs"], 10.0),
     ],
 )
+@pytest.mark.slow
 def test_fatigue_loads_against_openfast(tmp_path, name, channels, limit):
     (paired,) = paired_cases(tmp_path, name)
     errors = score_record(*paired, tmp_path).loc[channels, ["std_error", "del_error"]]

@@ -28,6 +28,7 @@ def parked(oc4_folder):
 @pytest.mark.parametrize(
     ("name", "std", "equivalent"), [("semi_15mw_high", 3.0, 3.0), ("barge_5mw_storm", 5.0, 3.0)]
 )
+@pytest.mark.ci_cases("semi_15mw_high-3.0-3.0")
 def test_median_errors_against_openfast(tmp_path, monkeypatch, name, std, equivalent):
     """The limits [%] are those of the paired scorecard; without the residuals the barge has 8 %."""
     monkeypatch.chdir(ROOT)
@@ -39,6 +40,7 @@ def test_median_errors_against_openfast(tmp_path, monkeypatch, name, std, equiva
         assert errors["del_error"].filter(like="T[").max() < 5.0
 
 
+@pytest.mark.extended
 def test_given_waves_reproduce_their_response(parked):
     """A part of a record does not repeat, so its response differs during the transient."""
     calm = replace(parked.cases[0], wind_speed=0.0, turbulence=None)
@@ -50,6 +52,7 @@ def test_given_waves_reproduce_their_response(parked):
         assert difference.std() < 0.05 * part.channel(name).std(), name
 
 
+@pytest.mark.extended
 def test_a_regular_wave_does_not_beat(parked):
     """Its band covers several harmonics of this record. The step misses a crest by up to 0.4 %."""
     case = fowtio.LoadCase(name="one", wind_speed=0.0, turbulence=None, sea=regular_wave(4.0, 9.3))
@@ -70,6 +73,7 @@ def test_each_sea_drives_the_floater_in_its_own_direction(oc4_folder):
         assert series.channel(name).mean() == pytest.approx(expected[name].mean, abs=0.03)
 
 
+@pytest.mark.extended
 def test_random_wind_does_not_repeat_with_given_waves(oc4_folder):
     model = shared_model(oc4_folder / "oc4.fowt")
     time = 0.5 * np.arange(1201)
@@ -110,6 +114,7 @@ def test_the_iterations_are_reported(parked):
     assert "iteration" in messages[-1]
 
 
+@pytest.mark.extended
 def test_the_command_writes_outb_and_csv(cli, oc4_folder, tmp_path):
     study = oc4_folder / "oc4_parked.fowt"
     done = cli("simulate", study, "--duration", 200, "-o", tmp_path, "--json")

@@ -52,9 +52,9 @@ def trimmed_position(entry):
     return np.mean([r.state_point[mechanical_dofs(r)[1]] for r in LinFiles(entry).records], axis=0)
 
 
-@pytest.mark.parametrize(
-    "floater", ["spar_5mw", pytest.param("semi_15mw", marks=pytest.mark.extended)]
-)
+@pytest.mark.parametrize("floater", ["spar_5mw", "semi_15mw"])
+@pytest.mark.extended
+@pytest.mark.ci_cases("spar_5mw")
 def test_files_give_the_responses_of_their_deck(floater):
     """Below and above rated wind speed, with shear, yaw error, current and oblique waves.
 
@@ -75,6 +75,7 @@ def test_files_give_the_responses_of_their_deck(floater):
     }
 
 
+@pytest.mark.extended
 def test_the_steady_closed_loop_is_at_the_trim_of_openfast(spar):
     """OpenFAST was trimmed to this controller's speed and torque, within 1 % of the offsets."""
     for entry in spar.source.study.linearisations:
@@ -82,6 +83,7 @@ def test_the_steady_closed_loop_is_at_the_trim_of_openfast(spar):
         assert mean[:2] == pytest.approx(trimmed_position(entry)[[0, 4]], rel=0.02)
 
 
+@pytest.mark.extended
 def test_the_yaw_bearing_does_not_carry_the_drag_of_the_tower(spar):
     """It would change the moment by 3 MN m. Four azimuths leave 1 % of that at the tower base."""
     entry = spar.source.study.linearisations[1]
@@ -101,6 +103,7 @@ def test_undeflected_blades_give_the_effect_of_the_pitch_of_trimmed_ones(spar):
     assert found.torque_pitch == pytest.approx(expected.torque_pitch, rel=0.08)
 
 
+@pytest.mark.extended
 def test_gradients_load_the_blades_as_the_shear_input_of_openfast_does(spar):
     """A shear exponent a is a vertical gradient U a / H, with a curvature that is worth 15 %."""
     files = LinFiles(spar.source.study.linearisations[1])
@@ -116,6 +119,7 @@ def test_gradients_load_the_blades_as_the_shear_input_of_openfast_does(spar):
     assert turbine.gradient_force[0, row] == pytest.approx(expected, rel=0.15)
 
 
+@pytest.mark.extended
 def test_holding_the_rotor_in_turbulence_is_a_warning(spar):
     study = spar.source.study
     held = fowtio.build(replace(study, parts=replace(study.parts, controller=None)))
@@ -126,6 +130,7 @@ def test_holding_the_rotor_in_turbulence_is_a_warning(spar):
     ] == ["warning"]
 
 
+@pytest.mark.extended
 def test_a_locked_generator_is_named():
     study = fowtio.load(VALIDATION / "oc4_deepcwind/oc4_files.fowt")
     parts = replace(study.parts, controller=VALIDATION / "oc4_deepcwind/input/DISCON.IN")
@@ -197,6 +202,7 @@ def rosco(tmp_path_factory):
 
 
 @needs_rosco_files
+@pytest.mark.slow
 def test_rosco_s_linearisations_float_at_their_operating_points(rosco, tmp_path):
     """At 8 m/s the files turn at 0.5495 rad/s, a tip-speed ratio of 8.45; DISCON.IN has 9."""
     source = rosco.parts.controller
@@ -218,7 +224,7 @@ def test_rosco_s_linearisations_float_at_their_operating_points(rosco, tmp_path)
 
 
 @needs_rosco_files
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_fmu_of_rosco_s_linearisations_has_the_controller(rosco, tmp_path):
     exported = fowtio.export_fmu(
         fowtio.build(rosco), tmp_path / "rosco.fmu", wind_speeds=[14.0], check=True

@@ -52,6 +52,7 @@ def write_about(point, stem):
 
 
 @pytest.mark.parametrize("point", [(0, 0, -13.46), (0, 0, 4)])
+@pytest.mark.extended
 def test_the_reference_point_is_proposed(study, tmp_path, point):
     entries = DECK + write_about(point, tmp_path / "moved")
     model = study(entries)
@@ -68,6 +69,7 @@ def test_the_reference_point_is_proposed(study, tmp_path, point):
     assert not alerts(corrected, "reference_point")
 
 
+@pytest.mark.extended
 def test_a_horizontal_offset_of_the_reference_point(study, tmp_path):
     model = study(DECK + write_about((6, 0, -10), tmp_path / "moved"))
     (alert,) = alerts(model, "reference_point")
@@ -77,6 +79,7 @@ def test_a_horizontal_offset_of_the_reference_point(study, tmp_path):
     assert z == pytest.approx(-10, abs=1.0)
 
 
+@pytest.mark.extended
 def test_a_stiffness_about_another_point_than_the_forces(study, tmp_path):
     entries = DECK + write_about((0, 0, -13.46), tmp_path / "moved")
     shutil.copy(INPUT / "hydro/oc4.hst", tmp_path / "moved.hst")
@@ -88,6 +91,7 @@ def test_a_stiffness_about_another_point_than_the_forces(study, tmp_path):
 
 
 @pytest.mark.parametrize(("height", "count"), [(0.0, 0), (-13.46, 1)])
+@pytest.mark.extended
 def test_the_reference_point_without_a_geometry(study, tmp_path, height, count):
     drag = "--- DRAG MEMBERS ---\nName X1 Y1 Z1 X2 Y2 Z2 Diameter Cd\nrod 0 0 -20 0 0 0 6 1"
     model = study(DECK + write_about((0, 0, height), tmp_path / "moved") + drag)
@@ -95,6 +99,7 @@ def test_the_reference_point_without_a_geometry(study, tmp_path, height, count):
     assert "confirmed" not in model.hydro.contents.stiffness
 
 
+@pytest.mark.extended
 def test_a_mesh_is_evidence_too(study, tmp_path):
     panels = np.concatenate([m.panels() for m in study(DECK).source.members.segments])
     rows = "\n".join(" ".join(map(str, corner)) for corner in panels.reshape(-1, 3))
@@ -111,6 +116,7 @@ def drift_file(tmp_path, keep):
     return f'{DECK}"part.12d" DriftFile\n'
 
 
+@pytest.mark.extended
 def test_newman_fills_missing_pairs(study, tmp_path):
     filled = study(drift_file(tmp_path, lambda first, second: first == second))
     newman = study(f'{DECK}"{INPUT / "second_order.12d"}" DriftFile\nnewman WaveDrift')
@@ -120,12 +126,14 @@ def test_newman_fills_missing_pairs(study, tmp_path):
     assert [alert.severity for alert in alerts(filled, "drift_pairs")] == [WARNING]
 
 
+@pytest.mark.extended
 def test_missing_pairs_far_from_the_diagonal_need_no_alert(study, tmp_path):
     model = study(drift_file(tmp_path, lambda a, b: abs(2 * np.pi * (1 / a - 1 / b)) < 0.6))
     assert model.drift.filled.any()
     assert not alerts(model, "drift_pairs")
 
 
+@pytest.mark.extended
 def test_the_drift_of_waves_beyond_the_file_is_estimated(study, tmp_path):
     def mean_surge(model):
         return fowtio.analyse(model)[0].statistics["PtfmSurge"].mean
@@ -138,6 +146,7 @@ def test_the_drift_of_waves_beyond_the_file_is_estimated(study, tmp_path):
     assert 0.5 < estimate / (whole - mean_surge(short)) < 2  # it knows only the waterplane area
 
 
+@pytest.mark.extended
 def test_a_band_that_is_missing_inside_the_data(study, tmp_path):
     model = study(drift_file(tmp_path, lambda *periods: not any(6 < t < 10 for t in periods)))
     assert any("no data near" in alert.message for alert in alerts(model, "drift_range"))
@@ -148,6 +157,7 @@ def test_a_band_that_is_missing_inside_the_data(study, tmp_path):
     assert [alert.severity for alert in alerts(holed, "data_range")] == [WARNING]
 
 
+@pytest.mark.extended
 def test_zeros_for_missing_pairs_are_filled_too(study, tmp_path):
     absent = study(drift_file(tmp_path, lambda first, second: first == second)).drift
     rows = [row.split() for row in (INPUT / "second_order.12d").read_text().splitlines()]
@@ -156,6 +166,7 @@ def test_zeros_for_missing_pairs_are_filled_too(study, tmp_path):
     assert study(f'{DECK}"part.12d" DriftFile').drift.transfer == pytest.approx(absent.transfer)
 
 
+@pytest.mark.extended
 def test_triangles_that_contradict_each_other(study):
     model = study(f'{DECK}"{INPUT / "second_order.12d"}" DriftFile')
     assert not alerts(model, "drift_symmetry")
@@ -179,6 +190,7 @@ def test_sum_forces_with_missing_pairs_are_refused(tmp_path):
         fowtio.build(tmp_path / "oc4.fst")
 
 
+@pytest.mark.extended
 def test_a_table_that_ends_below_the_tower_mode(study):
     model = study(DECK, case="jonswap 2.5 9")
     assert not alerts(model, "data_range")
@@ -236,6 +248,7 @@ def test_one_heading_suffices_only_for_a_body_of_revolution(oc4):
 
 
 @pytest.mark.parametrize(("lighter", "severity"), [(760e3, WARNING), (5000e3, ERROR)])
+@pytest.mark.extended
 def test_a_deballasted_floater_rises(study, lighter, severity):
     results = fowtio.analyse(study(f"{DECK}{13473e3 - lighter} PtfmMass", case="jonswap 2 8"))
     assert [alert.severity for alert in results.alerts if alert.code == "balance"] == [severity]
@@ -244,6 +257,7 @@ def test_a_deballasted_floater_rises(study, lighter, severity):
     assert results[0].statistics["PtfmHeave"].mean == pytest.approx(rise, rel=0.02)
 
 
+@pytest.mark.extended
 def test_a_polynomial_that_is_no_mode_of_its_blade(study):
     model = study(DECK, case="jonswap 2 8")
     model = replace(model, dofs=(*model.dofs, *BLADE_DOFS))
@@ -301,6 +315,7 @@ def test_a_study_selects_the_files_of_one_run(tmp_path):
     assert [deck_beside(file).name for (file,) in files] == ["U11.fst", "U11.4.fst"]
 
 
+@pytest.mark.extended
 def test_a_parked_rotor_may_turn_backwards(study, tmp_path):
     text = (OC4 / "linearisation/turbine/parked/m.1.lin").read_text("latin-1")
     (tmp_path / "m.1.lin").write_text(re.sub(r"(Rotor Speed: +)\S+", r"\1-0.0001", text), "latin-1")

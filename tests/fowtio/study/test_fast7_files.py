@@ -70,6 +70,7 @@ def change(monkeypatch):
 
 
 @pytest.mark.parametrize("form", FORMS)
+@pytest.mark.extended
 def test_every_form_gives_the_simulated_floater(form):
     results = analysed(study(form, 7, 9, 18))
     for result in results:
@@ -78,12 +79,14 @@ def test_every_form_gives_the_simulated_floater(form):
 
 
 @pytest.mark.parametrize("form", FORMS)
+@pytest.mark.extended
 def test_the_thrust_alone_suffices_as_an_output(form, change):
     change(lambda record: without_outputs(record, "TwrBs"))
     assert_simulated(analysed(study(form, 18))[0])
 
 
 @pytest.mark.parametrize("form", FORMS)
+@pytest.mark.extended
 def test_planar_files_name_the_missing_damping(form, change):
     change(planar)
     results = analysed(study(form, 9))
@@ -92,6 +95,7 @@ def test_planar_files_name_the_missing_damping(form, change):
     assert "missing_motions" in warning_codes(results)
 
 
+@pytest.mark.extended
 def test_a_missing_thrust_is_estimated_with_a_warning_or_given(change):
     change(lambda record: without_outputs(record, "RotThrust"))
     estimated = analysed(study("without_water", 18))
@@ -109,6 +113,7 @@ def test_planar_files_without_the_thrust_ask_for_it_in_the_words_of_fast_v7(chan
     assert "LinInputs" not in str(error.value)
 
 
+@pytest.mark.extended
 def test_first_order_files_with_undeflected_blades_need_elastodyn():
     row = LinearisationEntry(wind_speed=18.0, files=(SPAR / "fast7/flexible_first_order_U18.lin",))
     case = replace(study("system", 18), linearisations=(row,))
@@ -138,6 +143,7 @@ def test_a_missing_wind_input_is_a_warning(change):
     assert [a.severity for a in alerts if "Disturbnc 1" in a.remedy] == ["warning"]
 
 
+@pytest.mark.extended
 def test_a_large_imbalance_is_one_warning_for_every_wind():
     case = study("turbine", 9, 18)
     light = replace(case, parts=replace(case.parts, platform_mass=6.9e6))  # 7 % of the buoyancy

@@ -25,6 +25,7 @@ def folder_of(tmp_path, case, *patterns, modules=MODULES):
     return folder
 
 
+@pytest.mark.extended
 def test_the_files_of_oc4_give_its_floater(tmp_path):
     folder = folder_of(tmp_path, OC4, "linearisation/turbine/parked/*.lin")
     path, _ = write_files_study(folder, tmp_path)
@@ -36,6 +37,7 @@ def test_the_files_of_oc4_give_its_floater(tmp_path):
     assert re.search(r"PtfmMass .*; from ElastoDyn.dat", path.read_text())
 
 
+@pytest.mark.extended
 def test_a_depth_that_the_balance_contradicts_is_asked_for(tmp_path):
     folder = folder_of(tmp_path, OC4, "linearisation/turbine/parked/*.lin")
     elastodyn = folder / "ElastoDyn.dat"
@@ -74,6 +76,7 @@ def test_the_platform_follows_from_a_linearisation(tmp_path):
     ],
     ids=["oc4", "spar"],
 )
+@pytest.mark.ci_cases("spar")
 def test_a_folder_becomes_a_passed_validation(tmp_path, cli, case, patterns):
     assert cli("init", tmp_path, "--files", folder_of(tmp_path, case, *patterns)).code == 0
     found = cli("validate", tmp_path / "study.fowt", "-o", tmp_path / "out", "--no-figures")

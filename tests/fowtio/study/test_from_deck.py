@@ -73,6 +73,7 @@ def test_the_first_state_has_no_wind(deck, tmp_path):
     assert [s.wind_speed for s in case.cases[:2]] == [0.0, 11.0]
 
 
+@pytest.mark.extended
 def test_linearisations_beside_the_deck(deck, tmp_path):
     """Files of several wind speeds and of one module in folders beside the deck: grouped by their
     headers, the module's left out.
@@ -92,6 +93,7 @@ def test_linearisations_beside_the_deck(deck, tmp_path):
     assert assemble_study(case, speeds=[8.0, 12.0]).at(12.0).mean.offset[0] > 5  # thrust near rated
 
 
+@pytest.mark.extended
 def test_linearisations_replace_the_controller_only_on_request(tmp_path):
     fst = shutil.copytree(OC4 / "input", tmp_path / "input") / "operating.fst"
     files = shutil.copytree(OC4 / "linearisation/turbine/U11", fst.parent / "lin")
@@ -103,6 +105,7 @@ def test_linearisations_replace_the_controller_only_on_request(tmp_path):
     assert any("controller is not used" in note for note in notes)
 
 
+@pytest.mark.extended
 def test_command_and_run(deck, tmp_path):
     runner = CliRunner()
     made = runner.invoke(app, ["init", str(tmp_path / "study"), "--deck", str(deck), "--json"])

@@ -69,6 +69,7 @@ def relative(a, b):
     return np.abs(a - b) / scale
 
 
+@pytest.mark.extended
 def test_no_inputs_give_the_same_turbine(flexible, tmp_path):
     """Blades, drivetrain and air of OpenFAST: mass from the deck and wind from the damping, against
     its own load and wind inputs.
@@ -207,6 +208,7 @@ def test_fast7_mass_that_is_not_the_decks(weightless, tmp_path):
 
 
 @pytest.mark.parametrize("order", [1, 2])
+@pytest.mark.extended
 def test_fast7_and_openfast_files_give_the_same_turbine(oc4, tmp_path, order):
     """OpenFAST's linearisation at 14 m/s written as FAST v7 writes its own, with weight, thrust and
     ElastoDyn's finite steps.

@@ -64,6 +64,7 @@ def spar(**parts):
         ("operating.fst", {"CompAero": "0", "AeroFile": '"lost.dat"'}, "CompAero is 0.*lost.dat"),
     ],
 )
+@pytest.mark.extended
 def test_a_deck_says_why_it_cannot_operate(deck, file, values, cause):
     edit(deck.with_name(file), **values)
     with pytest.raises(CaseError, match=cause):
@@ -75,12 +76,14 @@ def test_a_deck_says_why_it_cannot_operate(deck, file, values, cause):
 @pytest.mark.parametrize(
     ("name", "severity"), [("DISCON", "warning"), ("DISCON_OC3Hywind", "info")]
 )
+@pytest.mark.extended
 def test_the_baseline_controller_is_named(deck, name, severity):
     edit(deck.with_name("ServoDyn.dat"), DLL_FileName=f'"{name}.dll"', DLL_InFile='"lost.IN"')
     assert solved(deck)[1]["baseline_controller"] == severity
 
 
 @pytest.mark.parametrize("inputs", ['"DISCON.IN" ControllerFile', GENERIC])
+@pytest.mark.extended
 def test_a_controller_of_the_study_drives_the_generator_of_the_deck(deck, inputs):
     edit(deck.with_name("ServoDyn.dat"), DLL_InFile='"lost.IN"', GenEff="80")
     statistics, alerts = solved(study_of(deck, inputs))
@@ -91,7 +94,7 @@ def test_a_controller_of_the_study_drives_the_generator_of_the_deck(deck, inputs
     assert ("generic_controller" in alerts) == (inputs == GENERIC)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_an_fmu_names_its_generic_controller(deck, tmp_path):
     fowtio.export_fmu(fowtio.build(study_of(deck, GENERIC)), tmp_path / "generic.fmu")
     with zipfile.ZipFile(tmp_path / "generic.fmu") as archive:
@@ -103,6 +106,7 @@ def test_blade_data_ask_for_the_structure():
         fowtio.build(spar(elastodyn=None))
 
 
+@pytest.mark.extended
 def test_init_finds_blade_data(deck, tmp_path):
     path, _ = write_files_study(deck.parent, tmp_path / "study")
     assert {"AeroFile", "EDFile", "../input/AeroDyn.dat"} <= set(path.read_text().split())

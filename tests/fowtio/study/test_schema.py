@@ -232,6 +232,7 @@ names = st.text("abcXYZ_ ", min_size=1, max_size=9).filter(lambda t: t.strip() =
     crew=st.lists(st.tuples(names, st.floats(0, 1)), max_size=4),
     stations=st.lists(finite, min_size=1, max_size=4),
 )
+@pytest.mark.extended
 def test_what_is_written_reads_back(tmp_path_factory, length, heel, crew, stations):
     values = {
         "length": length,

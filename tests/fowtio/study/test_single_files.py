@@ -91,6 +91,7 @@ def of_deck(oc4):
 
 
 @pytest.mark.parametrize("hydro", ["input/hydro/oc4", "aqwa/oc4.AH1"])
+@pytest.mark.extended
 def test_template_equals_the_deck_within_one_per_cent(template, hydro, of_deck):
     own = replace(fowtio.load(template), hydro=template.parent / hydro)
     results = fowtio.analyse(fowtio.build(own))
@@ -140,6 +141,7 @@ def test_whole_system_files_without_their_deck_keep_the_damping_positive(study, 
     assert found.damping_ratio == pytest.approx(oc4.points[0].modes.damping_ratio, abs=1e-4)
 
 
+@pytest.mark.extended
 def test_heeled_whole_system_agrees_with_the_turbine_alone(study):
     """The heel of 3.3 degrees changes the inflow, and with it the aerodynamic terms by 2 %."""
     whole, alone = (
@@ -152,6 +154,7 @@ def test_heeled_whole_system_agrees_with_the_turbine_alone(study):
     assert whole.force[0] == pytest.approx(alone.force[0], rel=0.03)
 
 
+@pytest.mark.extended
 def test_flexible_blades_without_all_load_inputs_need_elastodyn(study):
     files, deck = row(11, "op11_flex/main.[1-4].lin"), fowtio.read_deck(LIN / "op11_flex/main.fst")
     with pytest.raises(CaseError, match="EDFile is missing"):
@@ -217,12 +220,14 @@ def test_unknown_dampers_are_estimated(study, oc4):
     assert "estimated as 4e+05 4e+05 4e+05 1e+09" in str(model.turbines[0].points[0].notes)
 
 
+@pytest.mark.extended
 def test_another_floater_than_the_linearised_one_is_reported(study):
     assert not warnings_of(fowtio.build(study(FLOATER, WHOLE)))
     stiffer = fowtio.build(study(FLOATER | {"AddCLin": "0 0 0 0 0 1e8"}, WHOLE))
     assert "linearised floater: yaw" in warnings_of(stiffer)
 
 
+@pytest.mark.extended
 def test_the_linearised_platform_is_subtracted_when_the_study_varies_it(study):
     files = row(11, "op11_flex/main.[1-4].lin")
     values = FLOATER | {"EDFile": fowtio.read_deck(LIN / "op11_flex/main.fst").elastodyn.path}
@@ -230,6 +235,7 @@ def test_the_linearised_platform_is_subtracted_when_the_study_varies_it(study):
     assert matrices(varied).stiffness[4, 6] == pytest.approx(matrices(same).stiffness[4, 6])
 
 
+@pytest.mark.extended
 def test_tower_base_loads_correct_a_small_error_of_the_subtraction(study):
     """The platform is 25 t too light, which would leave 4 % too much for the turbine."""
     lighter = {"PtfmMass": FLOATER["PtfmMass"] - 25e3}
@@ -238,6 +244,7 @@ def test_tower_base_loads_correct_a_small_error_of_the_subtraction(study):
     assert found == pytest.approx(expected, rel=0.005)  # single precision
 
 
+@pytest.mark.extended
 def test_reference_point_shifts_the_turbine(study):
     """The same files, declared 4 m higher and 7 m aside: the parallel-axis theorem applies."""
     low, high = (fowtio.build(study(FLOATER | {"PtfmRef": p}, ALONE)) for p in ("0 0 0", "7 0 4"))
@@ -273,6 +280,7 @@ def alerts_of(model):
     return operating_point_alerts(as_operating_points(model))
 
 
+@pytest.mark.extended
 def test_what_the_files_cannot_give_is_reported(study):
     total = {"PtfmMass": 1.4072e7}  # wrongly with the turbine
     model = fowtio.build(study(FLOATER | total, ALONE, cases=["storm 40 B 8 12 parked"]))
@@ -313,6 +321,7 @@ def test_all_structural_modes_about_a_lower_reference_point(study, tmp_path):
     assert found.modes.frequency == pytest.approx(expected.frequency, rel=0.01)
 
 
+@pytest.mark.extended
 def test_tower_nodes_may_differ_between_files(study, tmp_path):
     """ElastoDyn's file has 24 tower nodes, the linearisation 20: see `with_fitted_mass`."""
     shutil.copytree(OC4, tmp_path / "c", ignore=shutil.ignore_patterns("*.lin", "reference"))
@@ -323,6 +332,7 @@ def test_tower_nodes_may_differ_between_files(study, tmp_path):
     assert_same_turbine(matrices(fowtio.build(study(values, files))), expected)
 
 
+@pytest.mark.extended
 def test_parts_replace_those_of_a_deck(study, cli):
     parts = {"MooringFile": OC4 / "input/MoorDyn.dat", "PtfmCM": "0 0 -14", "AddBLin": "1e5 " * 6}
     path = study(DECK | parts)
@@ -345,6 +355,7 @@ def test_init_skips_an_interrupted_linearisation(template, tmp_path, cli):
     assert "a folder with linearisation" in cli("init", tmp_path, "--files", tmp_path / "lin").err
 
 
+@pytest.mark.extended
 def test_init_finds_the_files_and_marks_the_rest(template, tmp_path, cli):
     assert cli("init", tmp_path, "--files", template.parent).code == 0
     path = tmp_path / "study.fowt"
@@ -473,6 +484,7 @@ def test_a_ballasted_hull_beside_its_tower_floats_upright(study, x, y, stated):
     assert np.degrees(point.mean.offset[3:5]) == pytest.approx([0, 0], abs=1e-3)  # the iteration
 
 
+@pytest.mark.extended
 def test_a_doubtful_or_repeated_centre_of_buoyancy_is_reported(study):
     assert centre_alerts(fowtio.build(study(PARKED))) == []
     assert centre_alerts(fowtio.build(study(PARKED | {"PtfmCM": "0.3 0 -13.46"}))) == ["warning"]
@@ -482,6 +494,7 @@ def test_a_doubtful_or_repeated_centre_of_buoyancy_is_reported(study):
         fowtio.build(study(PARKED | {"HydroCOB": "1 0 -13"}))
 
 
+@pytest.mark.extended
 def test_the_rotor_stands_as_in_elastodyn_with_and_without_a_deck(study):
     assert fowtio.build(study(PARKED)).standstill == fowtio.build(study(DECK)).standstill
 

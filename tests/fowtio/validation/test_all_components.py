@@ -25,6 +25,7 @@ CALM = fowtio.LoadCase(name="calm", wind_speed=0.0, turbulence=None, sea=STILL)
 
 @pytest.mark.extended
 @pytest.mark.parametrize("name", CASES)
+@pytest.mark.ci_cases("storm")
 def test_time_series_are_those_of_openfast(name):
     """The limit is half the scorecard's 10 %, because waves and wind are the same."""
     errors = simulate_against_openfast(name)
@@ -60,6 +61,7 @@ def test_a_rigid_rotor_at_rest_has_its_weight_and_no_deflection():
     assert "OoPDefl1" not in statistics.names
 
 
+@pytest.mark.extended
 def test_linearisation_files_give_the_yaw_bearing_and_no_blade(oc4_folder):
     study = fowtio.load(oc4_folder.parent / "scorecard" / "spar_5mw" / "files.fowt")
     options = replace(study.options, extras=ExtraOutputs(all_components=True))
@@ -72,6 +74,7 @@ def test_linearisation_files_give_the_yaw_bearing_and_no_blade(oc4_folder):
     assert statistics["YawBrFxp"].mean == pytest.approx(recorded, rel=0.1)  # as in the scorecard
 
 
+@pytest.mark.extended
 def test_the_accelerations_of_the_platform_are_the_second_derivatives_of_its_motions(oc4_folder):
     model = shared_model(oc4_folder / "input" / "oc4.fst")
     model = model.with_value("options.extras.all_components", True)

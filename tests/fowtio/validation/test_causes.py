@@ -68,7 +68,7 @@ def test_a_wrong_mass_is_unexplained(storm, tmp_path):
     assert summary([comparison]) == [f"No cause was established for {comparison.title}."]
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_current_that_only_imitates_missing_drag_is_not_established(oc4_folder, tmp_path):
     """A cross current damps the surge, but it also makes the floater sway."""
     for name in ("input", "linearisation"):
@@ -101,6 +101,7 @@ def test_a_wrong_wave_height_is_not_taken_for_another_heading(oc4_folder, tmp_pa
     assert [cause.subject for cause in comparison.causes if cause.established] == ["wave height"]
 
 
+@pytest.mark.extended
 def test_a_case_that_does_not_fail_costs_no_experiment(oc4_folder, monkeypatch):
     monkeypatch.setattr(search, "_Experiments", None)
     study = fowtio.load(oc4_folder / "oc4_moordyn.fowt")
@@ -110,6 +111,7 @@ def test_a_case_that_does_not_fail_costs_no_experiment(oc4_folder, monkeypatch):
 
 
 @pytest.mark.parametrize(("in_deck", "option"), [("True", "no"), ("False", "yes")])
+@pytest.mark.extended
 def test_tower_drag_overrides_the_deck(in_deck, option, oc4_folder, tmp_path):
     folder = shutil.copytree(oc4_folder / "input", tmp_path / "input")
     aerodyn = folder / "AeroDyn.dat"

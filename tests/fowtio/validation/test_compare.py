@@ -17,6 +17,8 @@ from fowtio.formats.series.table import write_series_csv
 from fowtio.results.dataset import study_dataset
 from fowtio.validation.compare.report import case_table, period_table
 
+pytestmark = pytest.mark.extended
+
 OMEGA = np.arange(0.3, 1.5, 0.01)
 
 

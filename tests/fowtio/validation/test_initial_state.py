@@ -60,7 +60,7 @@ def test_a_well_damped_motion_gets_no_large_pull():
     assert np.abs(motion).max() < 5
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_a_part_of_a_record_of_openfast_is_followed_from_100_s(tmp_path):
     """The part does not repeat, and begins with the floater in motion."""
     study = agreeing_study("spar_5mw_high", tmp_path)

@@ -43,12 +43,9 @@ BELOW_RATED = pytest.mark.xfail(
 
 @pytest.mark.parametrize(
     ("name", "limit"),
-    [
-        pytest.param("op08", 0.05, marks=[pytest.mark.slow, BELOW_RATED]),
-        pytest.param("op12", 0.1, marks=pytest.mark.slow),
-        ("op18", 0.05),
-    ],
+    [pytest.param("op08", 0.05, marks=BELOW_RATED), ("op12", 0.1), ("op18", 0.05)],
 )
+@pytest.mark.slow
 def test_loads_in_operation_are_those_of_openfast_with_rosco(recorded, name, limit):
     """Standard deviations and DELs within 5 %, near rated wind speed 10 %."""
     found = errors(recorded, name)
@@ -62,14 +59,8 @@ def test_loads_in_operation_are_those_of_openfast_with_rosco(recorded, name, lim
             assert channel.prediction_verdict != "fail", channel.name
 
 
-@pytest.mark.parametrize(
-    "name",
-    [
-        pytest.param("op08", marks=pytest.mark.slow),
-        pytest.param("op12", marks=pytest.mark.slow),
-        "op18",
-    ],
-)
+@pytest.mark.parametrize("name", ["op08", "op12", "op18"])
+@pytest.mark.slow
 def test_means_in_operation_are_within_two_per_cent(recorded, name):
     found = errors(recorded, name)
     for evaluated in (*EVALUATED, *(["BldPitch1"] if name != "op08" else [])):

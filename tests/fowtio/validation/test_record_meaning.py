@@ -155,6 +155,7 @@ def test_stated_wind_speeds_decide_on_seeds(cases_of, tmp_path):
     assert found == [("u11p8_s3", 11.8), ("u12", 12)]
 
 
+@pytest.mark.extended
 def test_neighbouring_recorded_wind_speeds_are_not_seeds(cases_of, tmp_path):
     for seed, speed in enumerate((11.4, 12.0, 12.1)):
         gusts = np.random.default_rng(seed).normal(0.0, 1.8, len(TIME))

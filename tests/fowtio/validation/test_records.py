@@ -76,6 +76,7 @@ def test_a_folder_gives_each_run_once(oc4_folder, tmp_path):
         find_records([tmp_path / "c"])
 
 
+@pytest.mark.extended
 def test_conditions_and_seeds_from_channels(oc4_folder, tmp_path):
     """The README beside the records gives their conditions."""
     deck = fowtio.load(oc4_folder / "input/operating.fst")
@@ -127,6 +128,7 @@ def storm_run(oc4_folder, tmp_path):
     return run
 
 
+@pytest.mark.extended
 def test_input_files_give_what_no_channel_tells(oc4_folder, storm_run, tmp_path):
     set_inputs(storm_run / "SeaState.dat", WaveDir=20, WvHiCOff=1.5, CurrMod=1, CurrDIV=0.4)
     inferred = infer_study(fowtio.load(oc4_folder / "oc4.fowt"), [storm_run], tmp_path / "out")
@@ -178,6 +180,7 @@ def inferred_from(oc4_folder, tmp_path):
     ("reversed_channels", "heading"),
     [(["Wave1Elev"], 0), (["PtfmSurge"], 0), (["PtfmSurge", "PtfmPitch"], 180)],
 )
+@pytest.mark.extended
 def test_a_wrong_sign_is_no_heading(
     reversed_channels, heading, inferred_from, oc4_folder, tmp_path
 ):
@@ -196,6 +199,7 @@ def test_a_heading_that_the_motions_contradict_is_not_used(inferred_from, oc4_fo
 
 
 @pytest.mark.parametrize("name", ["op18", "op18_s2", "op18_s3"])
+@pytest.mark.extended
 def test_six_seeds_of_ten_minutes_are_one_load_case(name, inferred_from, oc4_folder, tmp_path):
     """TurbSim and SeaState give each whole seed the nominal mean and σ."""
     for seed in range(1, 7):
@@ -210,6 +214,7 @@ def test_six_seeds_of_ten_minutes_are_one_load_case(name, inferred_from, oc4_fol
     assert [len(case.records) for case in inferred_from(tmp_path).cases] == [6]
 
 
+@pytest.mark.extended
 def test_input_files_decide_on_seeds_without_a_wave_channel(inferred_from, storm_run, tmp_path):
     other = shutil.copytree(storm_run, tmp_path / "other")
     for run, start in ((storm_run, 0), (other, 700)):
@@ -219,6 +224,7 @@ def test_input_files_decide_on_seeds_without_a_wave_channel(inferred_from, storm
     assert len(inferred_from(storm_run, other).cases) == 2
 
 
+@pytest.mark.extended
 def test_waves_and_wind_that_were_recorded_elsewhere(oc4_folder, storm_run, tmp_path):
     """The wind field is missing, so the power law of the model leads to the hub at 90 m."""
     record = write_part(oc4_folder / "reference/op18.outb", storm_run / "operating.outb")
@@ -237,18 +243,21 @@ def test_waves_and_wind_that_were_recorded_elsewhere(oc4_folder, storm_run, tmp_
     assert study.references[0].probe == (-50, 0)
 
 
+@pytest.mark.extended
 def test_a_linked_primary_file_has_the_inputs_beside_the_link(inferred_from, oc4_folder, storm_run):
     (storm_run / "moordyn.fst").unlink()
     (storm_run / "moordyn.fst").symlink_to(oc4_folder / "input/moordyn.fst")
     assert inferred_from(storm_run).study.cases[0].sea.significant_height == 9
 
 
+@pytest.mark.extended
 def test_a_deck_without_wind_does_not_calm_a_recorded_wind(inferred_from, oc4_folder, storm_run):
     shutil.copy(oc4_folder / "reference/op18.outb", storm_run / "moordyn.outb")
     (case,) = inferred_from(storm_run).study.cases
     assert (round(case.wind_speed), case.parked) == (18, None)
 
 
+@pytest.mark.extended
 def test_a_wind_that_was_not_recorded_is_not_calm_air(inferred_from, oc4_folder, tmp_path):
     source = oc4_folder / "reference/parked_0.outb"
     for change in (None, lambda wind: wind - wind.mean()):  # the second blows across the x axis
@@ -276,12 +285,14 @@ def test_short_decays_with_odd_names(inferred_from, oc4_folder, tmp_path):
     assert "Rename it" in str(inferred.not_compared[0])
 
 
+@pytest.mark.extended
 def test_one_minute_is_inconclusive(oc4_folder, tmp_path):
     record = write_part(oc4_folder / "reference/op18.outb", tmp_path / "a.outb", 1000, 1060)
     validation = fowtio.validate_records(oc4_folder / "input/operating.fst", record, tmp_path)
     assert validation.verdict == "inconclusive"
 
 
+@pytest.mark.extended
 def test_an_edited_study_is_kept(oc4_folder, tmp_path):
     arguments = fowtio.load(oc4_folder / "input/oc4.fst"), [oc4_folder / "reference/decay_*"]
     path = infer_study(*arguments, tmp_path).study.path
@@ -344,7 +355,7 @@ def test_errors_pass_between_processes():
     assert (type(copy), str(copy), copy.line) == (FormatError, str(error), 3)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_white_noise_has_the_rao_errors_of_the_bundled_study(oc4_folder, oc4_validation, tmp_path):
     """One percentage point allows for another transient, and for a turbine without .lin files."""
     deck, records = oc4_folder / "input/oc4.fst", oc4_folder / "reference/wn7_s*.outb"
@@ -363,6 +374,7 @@ def test_operation_has_the_errors_of_the_bundled_study(oc4_folder, tmp_path):
     assert errors[0] == pytest.approx(errors[1], abs=0.01)
 
 
+@pytest.mark.extended
 def test_a_regular_wave_gives_one_point_of_the_raos(oc4_folder, tmp_path):
     """OpenFAST had H = 4 m, T = 10 s and a heading of 30°. The target of accuracy is 5 %."""
     deck, record = oc4_folder / "input/oc4.fst", oc4_folder / "reference/regular.outb"

@@ -205,6 +205,7 @@ def test_the_hub_wind_is_that_along_the_wind_direction(results, frame):
 
 
 @pytest.mark.reference("reference/external/basin_waves")
+@pytest.mark.slow
 def test_the_documented_basin_study(tmp_path):
     """The raw file gives σ of the records that were processed independently, to their 3 digits."""
     folder = SHARED / "reference/external/basin_waves"

@@ -1,10 +1,13 @@
 """The 10 MW semisubmersible against OpenFAST, by the tolerances of its study."""
 
+import pytest
+
 import fowtio
 from fowtio.resources import case_folder
 from fowtio.study.building.operating_points import assemble_study
 
 
+@pytest.mark.slow
 def test_the_10_mw_model_meets_its_tolerances():
     """The upwind anchor is not judged: its tension is limited at zero, and its σ is 10 % low."""
     case = fowtio.load(case_folder("semi_10mw") / "openfast.fowt")

@@ -129,6 +129,7 @@ def test_the_model_agrees_with_itself(perfect):
         assert c.rao_error < 0.01
 
 
+@pytest.mark.extended
 def test_a_perfect_reference_passes(oc4, good):
     """With tolerances above the sampling error of ten segments."""
     rows = (Tolerance(channel="*", std=0.05, mean=0.01, rao=0.12),)
@@ -137,6 +138,7 @@ def test_a_perfect_reference_passes(oc4, good):
     assert found.passed
 
 
+@pytest.mark.extended
 def test_a_shifted_resonance_fails_on_its_rao_by_default(oc4, good):
     """A pitch stiffness of 1e8 N m/rad raises the frequency by 5 %, which σ hardly shows."""
     spring = ConstantMatrices("spring", ["pitch"], stiffness=[[1e8]])
@@ -147,6 +149,7 @@ def test_a_shifted_resonance_fails_on_its_rao_by_default(oc4, good):
     assert found.verdict == "fail"
 
 
+@pytest.mark.extended
 def test_a_channel_that_passes_is_not_doubted(oc4, good):
     """A delay of 1.5 s in one channel turns its phase, but changes none of its statistics."""
     series = [changed(s, "TwrBsFxt", rolled(3)) for s in good]
@@ -156,6 +159,7 @@ def test_a_channel_that_passes_is_not_doubted(oc4, good):
         assert [f.subject for f in found.findings if f.severity == "hint"] == hints
 
 
+@pytest.mark.extended
 def test_too_little_response_is_seen(oc4, side):
     """A reference 10 % larger: standard deviations 9 % low, outside the tolerance."""
     found = compare(oc4, [made(side, 1, gain=1.1), made(side, 2, gain=1.1)])
@@ -170,15 +174,17 @@ def test_too_little_response_is_seen(oc4, side):
     [(1.0, None, False), (1.0, 0.2, True), (1.5, None, True)],
     ids=["passes", "judged", "fails"],
 )
+@pytest.mark.extended
 def test_quadratic_drag_is_simulated_where_it_matters(oc4, side, gain, same_waves, is_simulated):
     rows = (Tolerance(channel="*", std=0.2, mean=None, rao=0.2, same_waves=same_waves),)
     reference = Reference(case="white_noise", files=(), discard=DISCARD, tolerances=rows)
-    found = fowtio.validate(oc4, reference, series=made(side, 1, gain=gain))
+    found = fowtio.validate(oc4, reference, series=[made(side, k, gain=gain) for k in (1, 2)])
     assert found.passed == (gain == 1)
     assert np.isfinite(found.channels[0].std_error_quadratic_drag) == is_simulated
     assert ("In a replay with quadratic drag" in case_remark(found)) == (not found.passed)
 
 
+@pytest.mark.extended
 def test_an_explanation_that_diverges_changes_no_check(oc4, side, monkeypatch):
     def diverge(*_, **__):
         raise ReplayError("it diverges", 0)
@@ -191,6 +197,7 @@ def test_an_explanation_that_diverges_changes_no_check(oc4, side, monkeypatch):
     assert [(c.key, c.verdict) for c in found.checks] == [(c.key, c.verdict) for c in linear.checks]
 
 
+@pytest.mark.extended
 def test_tolerances_are_by_channel(oc4, side):
     """The last row that names a channel counts; without a tolerance nothing is judged."""
     rows = (
@@ -259,6 +266,7 @@ def test_a_wrong_reference_is_named(oc4, good, channel, function, both, subject,
     assert not any(c.passed for c in found.channels if c.name == subject)
 
 
+@pytest.mark.extended
 def test_a_missing_channel_is_named(oc4, good):
     k = good[0].names.index("TTDspFA")
     short = replace(
@@ -278,6 +286,7 @@ def test_a_missing_channel_is_named(oc4, good):
     ("seconds", "kind", "tower"),
     [(1000, "waves", "pass"), (420, "waves", "pass"), (60, "statistics", "inconclusive")],
 )
+@pytest.mark.extended
 def test_a_short_record_is_judged_by_channel(oc4, good, seconds, kind, tower):
     """Surge is a narrow resonance of 110 s, whereas the tower moment follows all waves."""
     end = int((DISCARD + seconds) / STEP) + 1
@@ -309,6 +318,7 @@ def test_a_record_that_ends_with_the_transient_is_refused(oc4, good):
         compare(oc4, good, discard=2990.0)
 
 
+@pytest.mark.extended
 def test_a_record_given_twice_is_named(oc4, good):
     assert any(
         "the same waves as seed1.outb" in text
@@ -316,6 +326,7 @@ def test_a_record_given_twice_is_named(oc4, good):
     )
 
 
+@pytest.mark.extended
 def test_a_long_gap_is_named(oc4, good):
     keep = np.delete(np.arange(6001), slice(3000, 3300))
     broken = replace(good[0], time=good[0].time[keep], data=good[0].data[keep])
@@ -328,6 +339,7 @@ def test_a_long_gap_is_named(oc4, good):
 # --- other models' time series --------------------------------------------------------------------
 
 
+@pytest.mark.extended
 def test_channels_of_other_modules_and_units(oc4, good, perfect):
     """Tensions of MoorDyn, motions of HydroDyn in radians, loads in MN give the same figures."""
     names = {
@@ -367,6 +379,7 @@ def test_channels_of_other_modules_and_units(oc4, good, perfect):
     )
 
 
+@pytest.mark.extended
 def test_names_that_the_study_gives(oc4, good):
     """Names of another code, one row for all lines, and a factor where its unit is not known."""
     names = {"T[1]": "MooringA_1", "T[2]": "MooringA_2", "T[3]": "MooringA_3", "PtfmSurge": "X_cog"}
@@ -418,6 +431,7 @@ def test_without_a_wave_channel_there_is_no_replay(oc4, good, perfect):
     assert [(f.severity, f.subject) for f in found.findings] == [("limit", "Wave1Elev")]
 
 
+@pytest.mark.extended
 def test_the_prediction_is_that_of_analyse_and_follows_the_raos(oc4, good):
     """For a model changed in Python, with its own settings."""
     model, settings = oc4.model.scaled("mooring.length", 1.01), fowtio.Settings(duration=600.0)

@@ -199,6 +199,7 @@ def test_tables_for_other_programs(written, oc4_validation):
     )
 
 
+@pytest.mark.slow
 def test_command_for_the_rigid_tower(cli, oc4_folder, tmp_path):
     """White noise without the tower mode: within tolerance, with the documented keys."""
     result = cli(
@@ -312,6 +313,7 @@ def test_patterns(pattern, name, yes):
     assert matches(pattern, name) is yes
 
 
+@pytest.mark.slow
 def test_a_figure_says_why_an_rao_is_not_evaluated(oc4):
     surge = of(validate(oc4, oc4.model.source.study.references[0]), "PtfmSurge")
     assert _rao_result(surge).endswith("%: pass")

@@ -128,6 +128,7 @@ def test_kinetic_energy_of_a_rigid_body(mass, centre, inertia, rate):
 
 
 @given(st.floats(1.0, 1e3), places, inertias(), motions, motions, places)
+@pytest.mark.extended
 def test_moving_the_reference_point_conserves_power(mass, centre, inertia, load, rate, offset):
     """The same body about another point: the same energy of the same motion, the same power of the
     same load.

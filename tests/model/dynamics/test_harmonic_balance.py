@@ -53,6 +53,7 @@ def periodic_solution():
     return record.time(), record.series(solved.motion)[:, 0]
 
 
+@pytest.mark.extended
 def test_a_vibration_that_grows_in_gusts_is_that_of_a_time_integration():
     time, motion = periodic_solution()
 

@@ -248,6 +248,7 @@ def test_beyond_the_contour_there_is_no_isoline():
         isoline(SARDINIA, reliability_index(50), 40.0)
 
 
+@pytest.mark.extended
 def test_highest_density_encloses_the_right_probability():
     """In u = ln x the region is not a circle, since the density is per x: so it is sampled."""
     model = JointDistribution(variables=NORMAL.variables[:2])

@@ -109,6 +109,7 @@ def test_27_years_of_hours_give_back_the_distribution_within_the_bootstrap(recor
             assert np.all((value > low - slack) & (value < high + slack)), (variable.name, name)
 
 
+@pytest.mark.extended
 def test_the_contour_of_the_fit_is_that_of_the_distribution(record, fitted):
     beta = reliability_index(50)
     replicates = bootstrap(fitted, record, count=60, seed=2)
@@ -120,6 +121,7 @@ def test_the_contour_of_the_fit_is_that_of_the_distribution(record, fitted):
         assert (high - low) / true < 0.05
 
 
+@pytest.mark.extended
 def test_good_fits_pass_the_kolmogorov_smirnov_test_and_wrong_ones_do_not(record, fitted):
     for variable in fitted.variables:
         # fitted, so larger than uniform: 1 % is never seen
@@ -198,6 +200,7 @@ def test_scipy_fits_the_same_three_parameter_weibull():
         assert found[name] == pytest.approx(value, rel=0.03)
 
 
+@pytest.mark.extended
 def test_fixed_coefficients_stay_and_least_squares_follow_the_classes(record):
     forms = site_forms("two_parameter")
     height = VariableForm(
@@ -244,6 +247,7 @@ def test_the_derivatives_of_the_likelihood_are_those_of_the_likelihood(family, n
         )  # h^2 and rounding / h
 
 
+@pytest.mark.extended
 def test_a_record_with_dependent_hours_has_wider_intervals():
     """An hour that repeats 24 times tells as much as one: blocks must find the interval sqrt(24)
     times as wide.

@@ -53,6 +53,7 @@ def test_varying_speed_is_the_mean_over_constant_speeds(std):
     np.testing.assert_allclose(found, expected, rtol=0.01)
 
 
+@pytest.mark.extended
 def test_standing_rotor_is_the_disk_average():
     """The distance x of two points of a disk has the density 16/pi x (acos x - x sqrt(1 - x^2)).
 
@@ -131,6 +132,7 @@ def test_coherent_wind_is_seen_as_at_a_point():
     np.testing.assert_allclose(collective, wind_spectrum(state, OMEGA[:100]), rtol=0.02)
 
 
+@pytest.mark.extended
 def test_blade_sampling_against_simulated_points():
     """A ring of points with the model's coherence, sampled by three turning blades in time.
 

@@ -43,6 +43,7 @@ def test_against_the_exact_force(heading, centre, tolerance):
     np.testing.assert_allclose(found, columns(between, centre), atol=tolerance)
 
 
+@pytest.mark.extended
 def test_barge_with_every_second_heading():
     """Short waves at 15°, where linear interpolation loses 43 %. The alert covers the aliasing."""
     model = fowtio.build(fowtio.load(case_folder("iti_barge") / "input/iti.fst"))

@@ -48,6 +48,7 @@ def heave(body, elevation, damping=3e4):
 
 
 @pytest.mark.parametrize("frequency", [0.12, 0.2, 0.35])
+@pytest.mark.extended
 def test_regular_waves_against_time_integration(body, frequency):
     """Below, at and above resonance; 1 %: samples every 0.5 s alias the drag's seventh harmonic and
     above.

@@ -42,6 +42,7 @@ def test_a_load_at_rest_is_accompanied_by_the_means_of_the_others(leak):
     assert loads.at("y", MAXIMUM, 2 * statistics.maximum[1])["x"] == pytest.approx(10.0)
 
 
+@pytest.mark.extended
 def test_a_periodic_load_enters_at_the_azimuths_of_the_extreme():
     """The tolerance is four standard errors. A regression on the whole covariance errs by 3."""
     covariance, amplitude = np.array([[1.0, -0.5], [-0.5, 1.0]]), np.array([[4.0], [2.0 + 3j]])

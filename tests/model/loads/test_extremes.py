@@ -59,6 +59,7 @@ def test_simulated_hours_have_the_expected_extremes():
 
 @given(st.floats(-5, 5), st.floats(0.1, 3), st.floats(0.02, 1), st.floats(1.1, 500))
 @settings(max_examples=50)
+@pytest.mark.extended
 def test_of_one_state_the_long_term_value_is_its_fractile(mean, std, rate, years):
     states = years * 8766
     alone = long_term_extreme([mean], [std], [rate], [1.0], years)

@@ -74,6 +74,7 @@ def test_a_narrow_band_has_rayleigh_ranges(method, power):
 
 
 @pytest.mark.parametrize("name", SPECTRA)
+@pytest.mark.extended
 def test_dirlik_agrees_with_rainflow_of_50_hours(name):
     spectrum = SPECTRA[name]
     m = stress_moments(spectrum, OMEGA)

@@ -97,6 +97,7 @@ def test_a_resting_rotor_does_no_damage_and_covers_all_azimuths(speed):
     assert periodic.moments.any() == (speed > 0)
 
 
+@pytest.mark.extended
 def test_the_del_is_continuous_in_the_rotor_speed():
     speeds = np.geomspace(0.5, 1.0, 200)  # the revolutions in the record double once
     found = [synthesised_del(WIDE[None], OMEGA, 4, harmonics({3: 1.0}, s))[0] for s in speeds]

@@ -9,6 +9,7 @@ from model.loads.channels import channel_response
 from tests.support.models import shared_model
 
 
+@pytest.mark.extended
 def test_a_whirling_moment_is_seen_by_the_blade_at_the_right_side_band(oc4_folder):
     """Each wave gives cosine and sine parts at ω; the blade has them at Ω - ω and Ω + ω."""
     sea = fowtio.SeaState(significant_height=1.0, peak_period=15.0, gamma=7.0, high_cutoff=0.7)

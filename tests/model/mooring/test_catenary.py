@@ -212,6 +212,7 @@ LINES = st.tuples(
 
 @settings(max_examples=150)
 @given(LINES)
+@pytest.mark.extended
 def test_stiffness_is_the_derivative_of_the_forces(numbers):
     """Central differences of fourth order, each entry with the step whose estimates at h and 2 h
     differ least.
@@ -240,6 +241,7 @@ def test_stiffness_is_the_derivative_of_the_forces(numbers):
 
 @settings(max_examples=100)
 @given(LINES)
+@pytest.mark.extended
 def test_profile_joins_the_ends_and_carries_its_weight(numbers):
     """The shape ends where the line does, with the state's tensions there, and its arc follows
     Hooke's law.

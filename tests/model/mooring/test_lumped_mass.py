@@ -21,6 +21,8 @@ from validation.scripts.shallow_water import (
 )
 from validation.tools.scorecard.records import read_record
 
+pytestmark = pytest.mark.extended
+
 FIRST_LEG = np.array([0])
 
 
@@ -46,7 +48,6 @@ def test_the_tensions_are_moordyn_s_in_the_motion_of_openfast(semi):
     assert tension.min(axis=0) == pytest.approx(expected.min(axis=0), abs=0.03 * expected.mean())
 
 
-@pytest.mark.extended
 def test_a_long_wave_loads_a_line_as_a_current_of_its_velocity_does(semi):
     """In a wave much longer than the depth, the water moves at u = η √(g / h) at all heights."""
     record, speed = still_water(600.0), 1.5
@@ -75,8 +76,8 @@ def test_run_warns_if_the_shape_of_a_line_changes_much(semi, height, is_warned):
     assert any(alert.code == "line_shape" for alert in alerts) == is_warned
 
 
-@pytest.mark.extended
 @pytest.mark.parametrize("floater", FLOATERS)
+@pytest.mark.ci_cases("semi_5mw")
 def test_simulate_has_the_tensions_of_openfast_in_shallow_water(floater):
     """The limit is half the scorecard's 10 %, because waves and wind are the same."""
     errors = simulate_against_openfast(floater).loc[["T[1]", "T_a[1]"], ["std", "del"]]

@@ -329,6 +329,7 @@ OFFSETS = st.tuples(*[st.floats(-1, 1) for _ in range(6)]).map(
 @given(OFFSETS)
 @example(offset=np.array([0, 0, -4, 0.2, 0, 0]))  # one tendon is nearly slack
 @example(offset=np.array([0, 0, 0, 0, 0, 1 / 640]))  # the shortest steps are rounded alike
+@pytest.mark.extended
 def test_derivatives_of_every_kind(kind, offset):
     """Stiffness and both tension gradients at rest and displaced, with the free points
     following.
@@ -375,6 +376,7 @@ def test_free_points_are_in_balance(kind):
 )
 @settings(max_examples=5)
 @given(st.integers(0, 2**32 - 1))
+@pytest.mark.extended
 def test_the_equilibrium_does_not_depend_on_where_one_starts(kind, seed):
     """The energy is convex, so there is one equilibrium; found from joints thrown about by a
     hundred metres.
@@ -463,6 +465,7 @@ def test_symmetric_taut_system_has_the_closed_form(count, reach):
 
 @settings(max_examples=40)
 @given(OFFSETS, st.integers(1, 6), st.floats(825.0, 850.0), st.sampled_from([0.0, 0.5, 1.0]))
+@pytest.mark.extended
 def test_stiffness_and_tension_gradients_are_derivatives(offset, count, length, friction):
     """At rest and far from it; 1e-6 as required of the stiffness, differences of fourth order are
     good to 1e-8.
@@ -719,6 +722,7 @@ def in_record(system):
 
 
 @pytest.mark.parametrize("kind", ["tendons", "delta lines", "resting joint"])
+@pytest.mark.extended
 def test_lines_in_a_record_do_not_depend_on_the_motion_before(kind):
     """Against lines solved without a start. Each connect point may keep 5e-7 of the tension."""
     lines, record, motion = in_record(KINDS[kind])
@@ -730,6 +734,7 @@ def test_lines_in_a_record_do_not_depend_on_the_motion_before(kind):
     assert np.abs(error).max() < 1e-5 * moved.fairlead_tension.max()
 
 
+@pytest.mark.extended
 def test_a_small_change_of_a_record_takes_few_newton_steps():
     """Quadratic convergence needs two steps from 0.3 %, and none if nothing has moved."""
     lines, _, motion = in_record(KINDS["delta lines"])

@@ -104,6 +104,7 @@ def test_a_level_bathymetry_is_a_flat_seabed(system):
 
 
 @pytest.mark.parametrize("gradient", [-0.05, pytest.param(0.08, marks=pytest.mark.extended)])
+@pytest.mark.extended
 def test_a_line_on_a_slope(gradient):
     """Without friction, T + T² / 2 EA - w z is constant. Dividing the line changes nothing."""
     anchor, tensions = -200 - 837.6 * gradient, []
@@ -184,6 +185,7 @@ def test_curvature_at_a_clamp():
     assert np.linalg.norm(mesh.curvature[-1]) == pytest.approx(wanted, rel=0.02)
 
 
+@pytest.mark.extended
 def test_lines_that_lead_nowhere_are_named():
     points = {"a": ("fixed", (0, 0, -200)), "b": ("vessel", (0, 0, -10))}
     points |= {"c": ("connect", (50, 0, -50)), "d": ("connect", (90, 0, -50))}

@@ -42,6 +42,7 @@ def failures(system):
 
 
 @pytest.mark.parametrize("degrees", [60, 135, 180])
+@pytest.mark.extended
 def test_a_floater_on_one_chain_swings_behind_its_anchor(degrees):
     """Closed form of the inextensible catenary. At 180° it passes over the anchor and turns."""
     pull, angle, height = 5e5, np.radians(degrees), 186.0
@@ -54,6 +55,7 @@ def test_a_floater_on_one_chain_swings_behind_its_anchor(degrees):
     assert np.exp(1j * found[2]) == pytest.approx(np.exp(1j * angle), abs=1e-6)
 
 
+@pytest.mark.extended
 def test_a_floater_that_drifts_free_is_named():
     """Its only line joins two of its own points."""
     loop = replace(subsystem(OC4, [0])[0], point_kind=("vessel", "vessel"))

@@ -93,6 +93,7 @@ def test_upscaling_gives_the_tabulated_10_mw_platform():
 
 @settings(max_examples=60)
 @given(st.floats(14, 20), st.floats(30, 45), st.floats(20, 32), st.floats(820, 860))
+@pytest.mark.extended
 def test_the_draft_is_kept_and_the_stability_is_that_of_the_sum(diameter, radius, draft, length):
     hull = semisubmersible(diameter=diameter, radius=radius, draft=draft)
     f = afloat(hull, length=length)

@@ -178,6 +178,7 @@ def test_noise_in_the_added_mass_does_not_spoil_the_wave_band():
     assert np.abs(found(waves)[:, 2, 2] - known).max() < 0.02 * np.abs(known).max()
 
 
+@pytest.mark.extended
 def test_radiation_is_passive_where_the_data_are_not():
     """Data with a negative damping over a stretch, as panel codes give near irregular frequencies:
     the fit must not follow.
@@ -197,6 +198,7 @@ def test_radiation_is_passive_where_the_data_are_not():
     assert found.min_damping[1] > -1e-5
 
 
+@pytest.mark.extended
 def test_what_no_passive_kernel_can_follow():
     """Nothing of a kernel that is one; half at least of a step of the added mass where nothing
     radiates.

@@ -60,6 +60,7 @@ def test_a_part_in_a_wider_model_keeps_its_place():
 
 
 @given(st.integers(0, 10_000))
+@pytest.mark.extended
 def test_linear_equilibrium(seed):
     """Without moorings the mean offset is C^-1 F, and a force given at another point counts the
     same.
@@ -177,6 +178,7 @@ def test_everything_that_adds_up_is_listed(oc4):
 
 
 @given(st.floats(0.1, 10.0), st.floats(0.0, 5.0), st.floats(0.1, 10.0), st.floats(0.0, 0.5))
+@pytest.mark.extended
 def test_oscillator(mass, added, stiffness, ratio):
     """omega = sqrt(k / (m + a)) and the damping ratio c / (2 sqrt(k (m + a)))."""
     natural = np.sqrt(stiffness / (mass + added))

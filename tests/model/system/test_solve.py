@@ -597,6 +597,7 @@ def test_rigid_mass_is_what_the_platform_part_holds():
 
 
 @pytest.mark.parametrize("drag", ["global", "third_order"])
+@pytest.mark.extended
 def test_a_batch_of_designs_equals_each_design_alone(oc4, drag):
     """With other lines and another number of drag elements; 1e-5 allows for single precision."""
     first = oc4.at(11.0).system

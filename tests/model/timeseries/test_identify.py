@@ -21,6 +21,7 @@ def noise(seed, seconds=100_000.0):
     return np.random.default_rng(seed).normal(size=int(seconds / STEP))
 
 
+@pytest.mark.extended
 def test_known_filter():
     """A first-order lag: magnitude and phase. 900 averages scatter by 1/sqrt(2 * 800) = 2.5 % at
     worst, less here where coherence is 1.
@@ -37,6 +38,7 @@ def test_known_filter():
     assert np.angle(found.coherent_rao[20, 0]) < 0  # the output lags
 
 
+@pytest.mark.extended
 def test_a_delay_turns_the_phase_backwards():
     x = noise(3)
     y = np.roll(x, 8)[:, None]  # four seconds later
@@ -51,6 +53,7 @@ def test_a_delay_turns_the_phase_backwards():
     )
 
 
+@pytest.mark.extended
 def test_coherence_of_a_noisy_output():
     """Equal powers of signal and foreign noise: coherence 1/2, H1 keeps the signal, |H|2 sees both
     (sqrt 2).
@@ -234,6 +237,7 @@ def test_too_narrow_bounds_would_be_noticed(many_estimates):
     assert np.mean(inside) == pytest.approx(0.80, abs=0.03)
 
 
+@pytest.mark.extended
 def test_independent_segments_by_the_scatter_of_spectra():
     """White noise: the variance of a Welch spectrum is its square over the number of independent
     segments (to 10 %: 200 trials of 240 lines).

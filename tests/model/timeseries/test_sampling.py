@@ -36,6 +36,7 @@ def moment_interval(series, order):
 @pytest.mark.parametrize("seeds", [1, 2, 6])
 @pytest.mark.parametrize("centre", [0.02, 0.1])
 @pytest.mark.parametrize("random_fraction", [0.05, 1.0])
+@pytest.mark.extended
 def test_the_interval_covers_the_true_variance(seeds, centre, random_fraction):
     """The smaller of two 95 % intervals covers at least 90 %; 600 trials scatter by ±2.4 %."""
     estimate, width = moment_interval(records(seeds, centre, random_fraction), 2)

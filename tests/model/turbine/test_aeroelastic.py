@@ -186,6 +186,7 @@ def test_matrices_give_the_section_loads_of_the_turbine_they_come_from(model):
         assert (np.abs(found - expected[same]) <= 1e-5 * size + 1e-8 * size.max()).all(), name
 
 
+@pytest.mark.extended
 def test_the_wake_table_has_the_momentum_balance(model):
     """0.1 % of the wind speed changes the lift by about 0.2 %."""
     rotor, rng = model.aerodynamics.blade_elements(model.rotor), np.random.default_rng(0)
@@ -219,6 +220,7 @@ def test_blades_in_time_have_the_steady_loads_of_another_operating_point(model, 
     assert rows["torque"] == pytest.approx(steady.torque, rel=2e-3)
 
 
+@pytest.mark.extended
 def test_blade_loads_do_not_depend_on_the_threads_that_evaluate_their_blocks(model, level):
     time = np.arange(1700) * 0.1
     coordinates, rates = np.zeros((2, len(time), len(COORDINATES)))

@@ -26,6 +26,7 @@ CONDITIONS = [
 
 
 @pytest.mark.parametrize(("deck", "condition"), CONDITIONS)
+@pytest.mark.extended
 def test_modes_and_mean_loads(deck, condition):
     comparison = script.Comparison(deck, condition)
     modes = comparison.modes
@@ -37,6 +38,7 @@ def test_modes_and_mean_loads(deck, condition):
 
 
 @pytest.mark.parametrize("deck", ["semi_15mw", "semi_22mw"])
+@pytest.mark.extended
 def test_frequency_responses_of_the_channels(deck):
     assert script.Comparison(deck, "heeled_16").response_errors.max(axis=None) < 0.05
 

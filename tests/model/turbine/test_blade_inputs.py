@@ -136,6 +136,7 @@ def test_theory_of_the_rotor_against_its_nodes(embedded):
     )
 
 
+@pytest.mark.extended
 def test_study_takes_gradients_from_the_nodes(oc4_folder):
     case = fowtio.load(oc4_folder / "oc4_blades.fowt")
     model = assemble_study(case)
@@ -153,6 +154,7 @@ def test_study_takes_gradients_from_the_nodes(oc4_folder):
         )
 
 
+@pytest.mark.extended
 def test_study_without_node_inputs_is_told_how_to_get_them(oc4_folder):
     case = fowtio.load(oc4_folder / "oc4.fowt")
     assert not has_blade_inputs(

@@ -11,6 +11,8 @@ from fowtio.study.building.operating_points import assemble_study
 from model.environment.sea import SeaState
 from model.turbine.control.response import ROTOR_SIGNALS
 
+pytestmark = pytest.mark.extended
+
 # OpenFAST 5.0.0 with ROSCO 2.10.6, flexible blades, an hour of each state: mean, standard deviation
 # and damage-equivalent range (Wöhler exponent 4, 1 Hz) of RootMyb1 [MN m], and the standard
 # deviation of the thrust (RtAeroFxh) [kN], which says how strong the turbulence of that hour was
@@ -21,7 +23,6 @@ _OPENFAST = {
 }
 
 
-@pytest.mark.extended
 def test_turbulence_over_blades_is_that_of_openfast(oc4_folder, monkeypatch):
     """Nothing is fitted."""
     monkeypatch.setattr("model.catalogue.BLADE_EXPONENT", 4.0)  # that of the references

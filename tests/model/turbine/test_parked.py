@@ -265,6 +265,7 @@ def test_drag_across_the_wind_damps_edgewise_motion(nrel):
 
 @pytest.mark.parametrize("azimuth", [0.0, None])
 @pytest.mark.parametrize(("error", "vibrates"), [(0.0, False), (30.0, True)])
+@pytest.mark.extended
 def test_blades_vibrate_edgewise_where_openfast_has_them_vibrate(
     oc4_folder, error, vibrates, azimuth
 ):
@@ -294,6 +295,7 @@ def test_a_rotor_that_faces_away_from_the_wind_does_not_operate(oc4_folder, erro
         solve_operating_points(model, [case], Settings())
 
 
+@pytest.mark.extended
 def test_a_runaway_rotor_is_not_blamed_on_the_moorings(oc4_folder):
     model = fowtio.build(fowtio.load(oc4_folder.parent / "scorecard" / "spar_5mw" / "study.fowt"))
     free, calm = Parked(blade_pitch=0.0, idling=True), SeaState(kind="still")

@@ -24,6 +24,7 @@ def test_synthesis_keeps_the_variance_of_a_peak_between_two_harmonics():
     assert series.var() == pytest.approx(300 * 0.01)  # the area of the triangle
 
 
+@pytest.mark.extended
 def test_weights_undo_the_preference_for_large_excursions():
     """Each harmonic of variance v and random phase has the fourth cumulant -1.5 v²."""
     omega = np.geomspace(0.002, 3.0, 400)
@@ -61,6 +62,7 @@ def test_expected_extremes_of_uniform_record_extremes():
         assert both == pytest.approx(np.array([1, 2]) * n / (n + 1), rel=1e-3)  # 1,000 levels
 
 
+@pytest.mark.extended
 def test_cycles_of_saturated_periodic_records():
     records = np.random.default_rng(0).normal(size=(5, 400)).clip(-0.5, 2.0).astype(np.float32)
     expected = [counted(record.astype(float)) for record in records]

@@ -295,6 +295,7 @@ def test_an_eccentric_top_bends_the_tower():
     st.floats(10, 1e4),
 )
 @settings(max_examples=40)
+@pytest.mark.extended
 def test_mass_is_symmetric_and_positive(mass, x, y, z, tilt, cone, blade):
     s = structure(uniform(nodes=20), head(mass, (x, y, z), mass * 10), rotor(3, tilt, cone, blade))
     matrix = structural_matrices(s, ("tower_fa1", "tower_ss1")).mass

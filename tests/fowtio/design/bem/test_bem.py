@@ -45,8 +45,6 @@ from fowtio.study.hull.panels import HullMesh, mesh_hydrostatics, revolved
 from model.environment.airy import wavenumber
 from model.sizing.families import oc4, semisubmersible, tension_leg_platform
 
-pytestmark = pytest.mark.extended
-
 HEMISPHERE = [(10 * np.sin(a), -10 * np.cos(a)) for a in np.linspace(np.pi / 2, 0.0, 9)]
 SPAR = """title = "small spar"
 kind = "spar"
@@ -82,6 +80,7 @@ def hemisphere():
     return [spar_mesh(HEMISPHERE, size=(1,) * 8, around=16, refine=k) for k in (1, 2)]
 
 
+@pytest.mark.extended
 def test_floating_hemisphere_has_hulmes_added_mass():
     # Hulme (1982): over the mass of displaced water, heave 0.8310 at zero, 0.5 at infinite
     # frequency; surge 0.5 and 0.2732.
@@ -95,6 +94,7 @@ def test_floating_hemisphere_has_hulmes_added_mass():
     assert infinite[0, 0] / displaced_mass == pytest.approx(0.2732, rel=0.02)
 
 
+@pytest.mark.extended
 def test_haskind_relation_and_signs_hold():
     omega = 1.0
     got = solved(hemisphere(), omega, density=1000.0, gravity=9.81, headings=(0.0,))
@@ -112,6 +112,7 @@ def test_haskind_relation_and_signs_hold():
     assert np.degrees(np.angle(low[0])) == pytest.approx(90, abs=3)
 
 
+@pytest.mark.slow
 def test_the_far_field_is_nearer_to_the_limit_than_the_pressure_on_the_hull():
     # heave of columns on heave plates: damping is 3 % of the added mass times omega, the difference
     # of two large numbers.
@@ -132,6 +133,7 @@ def test_the_far_field_is_nearer_to_the_limit_than_the_pressure_on_the_hull():
 
 
 @pytest.mark.parametrize("omega", [0.5, 0.9])
+@pytest.mark.extended
 def test_bottom_mounted_cylinder_has_mccamy_and_fuchs_force(omega):
     radius, depth, rho, g = 8.0, 40.0, 1025.0, 9.80665
     quarter = [
@@ -146,6 +148,7 @@ def test_bottom_mounted_cylinder_has_mccamy_and_fuchs_force(omega):
     assert abs(force) == pytest.approx(exact, rel=0.01)
 
 
+@pytest.mark.extended
 def test_lid_removes_the_irregular_frequency():
     # inside a box of 40 x 40 m, draft 4 m, water between lid and bottom resonates at k = pi sqrt(2)
     # / 40:
@@ -213,6 +216,7 @@ def test_hydrostatics_of_meshes_equal_closed_forms(tmp_path):
         assert np.allclose(centre[:2], 0, atol=1e-9)
 
 
+@pytest.mark.extended
 def test_a_stopped_run_goes_on_and_files_read_back(tmp_path):
     (tmp_path / "spar.toml").write_text(SPAR)
     hull, steps = read_hull(tmp_path / "spar.toml"), []
@@ -250,6 +254,7 @@ print(function.tabulated_integrals.sum())
 """
 
 
+@pytest.mark.slow
 def test_processes_share_an_empty_or_a_damaged_cache(tmp_path):
     """Several processes build the table of the Green function at once, and a damaged one is
     replaced.
@@ -282,6 +287,7 @@ def test_mirror_headings_follow_from_symmetry():
     assert values[1, 0].tolist() == [7, -8, 9, -10, 11, -12]
 
 
+@pytest.mark.extended
 def test_database_is_built_resumed_packed_and_its_damage_found(tmp_path):
     plan = DatabasePlan(
         diameter=(14.0, 20.0, 2),
@@ -334,6 +340,7 @@ around = 6
 """
 
 
+@pytest.mark.extended
 def test_a_database_of_any_plan_is_built_and_checked(tmp_path, monkeypatch):
     from typer.testing import CliRunner
 
@@ -371,6 +378,7 @@ def test_a_wrong_plan_is_refused(tmp_path, text, words):
         read_plan(tmp_path / "plan.toml")
 
 
+@pytest.mark.slow
 def test_bem_command_reports_as_json(tmp_path):
     from typer.testing import CliRunner
 

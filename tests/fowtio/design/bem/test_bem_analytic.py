@@ -103,6 +103,7 @@ def heave_of_a_cylinder(radius, draft, depth, omega, gravity, terms=40):
 
 
 @pytest.mark.parametrize("omega", [0.4, 0.7, 1.0])
+@pytest.mark.ci_cases("0.4")
 def test_heave_of_a_truncated_cylinder_has_yeungs_coefficients(omega):
     radius, draft, depth, g = 10.0, 10.0, 40.0, 9.80665
     meshes = [

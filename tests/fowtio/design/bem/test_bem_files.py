@@ -90,6 +90,7 @@ def native():
 @pytest.mark.parametrize(
     ("suffix", "text", "limit"), [("gdf", gdf, 1e-5), ("msh", msh, 1e-5), ("stl", stl, 0.04)]
 )
+@pytest.mark.extended
 def test_a_mesh_file_gives_the_coefficients_of_its_mesh(tmp_path, native, suffix, text, limit):
     if suffix == "msh":
         pytest.importorskip("meshio", reason="meshio, which reads MSH, is not installed")

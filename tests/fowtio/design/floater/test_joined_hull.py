@@ -127,6 +127,7 @@ def test_a_wide_thin_box_is_not_slender():
     assert [hull.is_slender(m) for m in hull.members] == [False, False, True]
 
 
+@pytest.mark.extended
 def test_a_thin_heave_plate_has_the_added_mass_of_a_disc():
     """Lamb, Hydrodynamics, section 102: 8/3 ρ a³. The quick meshes are good to a few per cent."""
     hull = hull_of(
@@ -163,6 +164,7 @@ def test_the_mesh_has_the_hydrostatics_and_the_symmetry_of_the_union(symmetry, a
     assert stiffness == pytest.approx(exact, abs=2e-3 * np.abs(exact).max())
 
 
+@pytest.mark.extended
 def test_a_spar_as_a_member_equals_the_family(tmp_path):
     tables = "[platform]\nballast_density = 2400.0\n[mooring]\n"
     family = 'kind = "spar"\nprofile = [[3.25, 0], [3.25, -4], [4.7, -12], [4.7, -120]]\n'
@@ -185,6 +187,7 @@ def test_a_spar_as_a_member_equals_the_family(tmp_path):
     )
 
 
+@pytest.mark.extended
 def test_the_ballast_balances_a_turbine_on_any_column(tmp_path):
     """The masses in the columns cancel the moment of the turbine."""
     text = THREE_COLUMNS.replace('joint = "deck"', "joint = {radius = 46, azimuth = 60, z = 15}")
@@ -221,7 +224,7 @@ def test_the_origin_changes_neither_moorings_nor_coefficients(tmp_path):
     )
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_deck_of_a_tower_on_a_side_column_floats_upright_with_the_drag_of_its_boxes(tmp_path):
     text = THREE_COLUMNS.replace('joint = "deck"', "joint = {radius = 46, azimuth = 60, z = 15}")
     (tmp_path / "side.toml").write_text(text.replace("[9.0, 5.0]", "[5.0, 9.0]\nrotation = 80"))
@@ -330,6 +333,7 @@ def test_oc4_as_members_has_the_periods_of_its_deck(tmp_path, oc4):
         ),
     ],
 )
+@pytest.mark.extended
 def test_bad_input_names_its_member_or_joint(tmp_path, old, new, words):
     assert old in THREE_COLUMNS
     with pytest.raises(FowtioError, match=words):

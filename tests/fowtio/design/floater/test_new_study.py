@@ -94,6 +94,7 @@ def test_natural_periods_are_those_reported(made, kind, mode, period, tolerance)
 
 
 @pytest.mark.parametrize("kind", DEPTHS)
+@pytest.mark.ci_cases("barge")
 def test_the_deck_gives_the_periods_and_statistics_of_its_model(made, kind):
     """The files have at least six digits, and the drag is iterated to 1e-4."""
     models = made[kind].model(), fowtio.build(made[kind].study)
@@ -110,6 +111,7 @@ def test_the_deck_gives_the_periods_and_statistics_of_its_model(made, kind):
 
 @pytest.mark.extended
 @pytest.mark.parametrize("name", TURBINE_NAMES)
+@pytest.mark.ci_cases("dtu10mw")
 def test_the_deck_has_the_turbine_of_its_model(tmp_path, name):
     """`read_turbine` reads single files, and assumes what the rest of an exported deck says."""
     write_examples(tmp_path)

@@ -159,8 +159,8 @@ def test_the_new_deck_has_the_turbine_of_a_deck_that_is_then_deleted(
     assert all(np.array_equal(model.gains[name], gain) for name, gain in deck_model.gains.items())
 
 
-@pytest.mark.extended
 @pytest.mark.reference("decks")
+@pytest.mark.slow
 def test_a_controller_that_stays_unstable_is_a_warning(cli, tmp_path):
     """The gains of a land turbine destabilise a spar (Jonkman, NREL/TP-500-47535, section 6)."""
     (deck,) = (SHARED / "decks" / "rtest5").glob("5MW_TLP_*/*.fst")

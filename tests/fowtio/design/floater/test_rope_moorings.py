@@ -100,6 +100,7 @@ def test_moorings_that_cannot_be_are_refused(tmp_path, system, more, words):
         propose_study(hull_file(tmp_path, system, more), read_turbine("nrel5mw"), 200.0, 2.0)
 
 
+@pytest.mark.slow
 def test_a_taut_design_is_priced_and_analysed_as_its_exported_study(tmp_path):
     whole, path = (
         fowtio.load_optimisation("controller"),

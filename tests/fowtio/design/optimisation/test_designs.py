@@ -77,16 +77,13 @@ def model():
     [
         ("tuscany", {}),
         ("sardinia", {"cases": (CROSSING, replace(STORM, current=Current(sub_surface=0.8)))}),
-        pytest.param(
-            "tuscany",
-            {"options": {"wave_drift": "members", "surface_drag": "yes"}},
-            marks=pytest.mark.extended,
-        ),
-        pytest.param("controller", {}, marks=pytest.mark.extended),
-        pytest.param("spar", {}, marks=pytest.mark.extended),
-        pytest.param("barge", {}, marks=pytest.mark.slow),
+        ("tuscany", {"options": {"wave_drift": "members", "surface_drag": "yes"}}),
+        ("controller", {}),
+        ("spar", {}),
+        ("barge", {}),
     ],
 )
+@pytest.mark.ci_cases("tuscany-changes0")
 def test_the_search_equals_run_and_loads_on_the_exported_study(tmp_path, name, changes):
     model = design_model(name, **changes)
     # The first design is compared; a second one makes the search use a batch where it can.

@@ -21,8 +21,6 @@ from fowtio.study.hull.file import changed_hull, hull_dimensions, read_hull
 from model.sizing.quantities import Constraint, Evaluation
 from model.sizing.space import DesignSpace, DesignVariable
 
-pytestmark = pytest.mark.extended
-
 SITES = case_folder("sites")
 
 
@@ -44,6 +42,7 @@ def reference(model):
 
 
 @pytest.mark.parametrize("name", ["controller", "spar", "barge", "tlp"])
+@pytest.mark.extended
 def test_the_shipped_studies_start_at_their_hull(name):
     """Every variable has its value in the hull file within its bounds, on the grid."""
     found = designs_of(fowtio.load_optimisation(name))
@@ -60,6 +59,7 @@ def test_the_shipped_studies_start_at_their_hull(name):
         ("mean_pitch:rated", 2.00, 0.1),
     ],
 )
+@pytest.mark.extended
 def test_the_source_design_has_its_printed_values(reference, name, printed, tolerance):
     value = reference.value(name)
     assert value == pytest.approx(printed, rel=tolerance)
@@ -90,6 +90,7 @@ def test_designs_are_evaluated_from_rest_to_waves(model, reference):
     assert found.violation[0] > 1e3
 
 
+@pytest.mark.extended
 def test_an_exported_design_is_that_of_the_search(model, reference, tmp_path):
     """With the states of the optimisation in place of those of `fowtio init --hull`."""
     design = np.array(list(reference.dimensions.values()))

@@ -302,6 +302,7 @@ def test_a_history_of_another_study_is_refused(run_once, tuscany):
         optimise_study(other, folder)
 
 
+@pytest.mark.slow
 def test_a_full_disk_leaves_the_history_whole(run_once, tuscany, tmp_path, monkeypatch):
     written_whole = history.write_dataset
     calls = []
@@ -396,6 +397,7 @@ def test_a_line_that_is_not_varied_keeps_the_stiffness_of_the_reference():
 # --- against the source thesis --------------------------------------------------------------------
 
 
+@pytest.mark.slow
 def test_published_designs_of_both_sites():
     """Mean pitch and cost of tables 31 to 38: pitch depends on thrust, hydrostatics and ballast,
     cost on inferred walls.

@@ -205,6 +205,7 @@ def test_two_bounds_on_one_quantity_are_counted_apart(result):
     assert counted[f"breaks {tables.bound(tight)}"] == 2
 
 
+@pytest.mark.slow
 def test_published_designs_are_recomputed(result):
     designs = published_designs.recomputed(result)
     assert len(designs) == 9
@@ -221,6 +222,7 @@ def test_published_designs_are_recomputed(result):
     assert cost.iloc[-1] == pytest.approx(third.values[0, third.names.index("cost")], rel=1e-12)
 
 
+@pytest.mark.slow
 def test_published_designs_are_printed_beside_the_optima(result, monkeypatch, capsys):
     monkeypatch.setattr(published_designs, "optimise_study", lambda study, folder: result)
     published_designs.main("tuscany", "results")
@@ -370,6 +372,7 @@ def test_a_published_design_is_completed_by_the_space(grid_result):
     )
 
 
+@pytest.mark.slow
 def test_two_objectives_alone_without_picks(tmp_path):
     study = small()
     pair = replace(study.stages[1], relative_to=None, picks=None)

@@ -60,7 +60,7 @@ def test_the_loop_gain_is_that_of_the_exported_plant_and_the_gains_of_the_file(m
     assert margins.gain[chosen] == pytest.approx(expected, rel=0.02, abs=0.003)
 
 
-@pytest.mark.extended
+@pytest.mark.slow
 def test_the_poles_are_those_of_the_exported_closed_loop(model):
     """The export has a rational radiation model, and the poles have the added mass of each mode."""
     exported = np.linalg.eigvals(fowtio.state_space(model, "waves").A)
@@ -119,6 +119,7 @@ def test_a_narrow_resonance_is_resolved(oc4_folder):
     assert [margins.stable for margins in trial.margins] == list(damping > 0)
 
 
+@pytest.mark.extended
 def test_below_rated_wind_speed_there_is_no_loop(model):
     with pytest.raises(fowtio.ModelError, match="at 8 m/s the blade pitch rests at a limit"):
         fowtio.tune(model, search=False, wind_speeds=[8.0])

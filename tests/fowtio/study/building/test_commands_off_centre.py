@@ -48,6 +48,7 @@ def test_hub_motion_from_recorded_channels(tmp_path):
     )  # 25 m × 3° of heel is 1.3 m
 
 
+@pytest.mark.slow
 def test_fmu_ports_are_on_the_tower(tmp_path):
     operating_points = check_study(write_deck(tmp_path, **OBLIQUE))
     found = linearise(operating_points, inputs=("tower_force",), points={"top": (14.43, 25, 87.6)})

@@ -18,8 +18,6 @@ from fowtio.study.study_file import load
 from model.values import differences
 from tests.support.deck_variants import VARIANTS, change, each_blade, write_deck
 
-pytestmark = pytest.mark.extended
-
 HAWC = {"WindType": 5, "RefHt_Hawc": 66, "URef": 12, "dx": 11.25, "ny": 33, "nz": 33, "dz": 4}
 HAWC |= {f"FileName_{c}": '"box.bin"' for c in "uvw"}
 WINDS = {
@@ -66,6 +64,8 @@ def test_wind_at_the_hub(tmp_path, name, speed, degrees):
 
 @pytest.mark.skipif(not shutil.which("openfast"), reason="needs OpenFAST")
 @pytest.mark.parametrize("name", WINDS)
+@pytest.mark.extended
+@pytest.mark.ci_cases("bladed", "hawc_log", "native")
 def test_wind_of_openfast(tmp_path, name):
     """OpenFAST interpolates in time, which removes up to 3 % of the standard deviation."""
     path = wind_deck(tmp_path, name)
@@ -114,6 +114,7 @@ def test_unsteady_or_unreadable_wind_is_reported(tmp_path, text, message):
     assert message in load_case(path)[1][0].message
 
 
+@pytest.mark.extended
 def test_an_unreadable_wind_concerns_only_the_load_case_of_the_deck(tmp_path):
     path = wind_deck(tmp_path, "uniform")
     (tmp_path / "uniform.wnd").write_text("0 8 0")
@@ -148,6 +149,7 @@ def test_switches(tmp_path, ed, servo, expected):
 
 
 @pytest.mark.parametrize("variant", ["nacelle_yaw", "wind_direction", "fixed_speed", "parked"])
+@pytest.mark.extended
 def test_init_writes_the_load_case_of_the_deck(tmp_path, variant):
     """A study file has 15 digits."""
     path = write_deck(tmp_path, **VARIANTS[variant])
@@ -160,6 +162,7 @@ def test_init_writes_the_load_case_of_the_deck(tmp_path, variant):
     assert not found.parked or asdict(found.parked) == pytest.approx(asdict(expected.parked))
 
 
+@pytest.mark.extended
 def test_a_large_yaw_error_and_a_one_sided_tower_are_reported(tmp_path):
     path = write_deck(
         tmp_path, "operating.fst", ed={"TwSSDOF1": False}, wind={"PropagationDir": 30}

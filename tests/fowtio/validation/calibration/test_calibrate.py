@@ -48,6 +48,7 @@ def study(oc4_folder, tmp_path):
     return write
 
 
+@pytest.mark.extended
 def test_the_command_recovers_the_deck_and_predicts_another_decay(study, tmp_path):
     options = ["--on", "*surge*", "--on", "*heave*", "--json", "--no-figures"]
     options += ["-o", str(tmp_path / "out put")]
@@ -65,6 +66,7 @@ def test_the_command_recovers_the_deck_and_predicts_another_decay(study, tmp_pat
     assert "would replace" in str(again.exception)
 
 
+@pytest.mark.extended
 def test_a_fit_that_passes_names_the_channels_that_fail_the_validation(study, tmp_path):
     """The heave plates do not change the pitch period, which cannot be within 0.001 %."""
     text = """1 NCoef\nCoefficient\nAxCd\n2 NDecay\nChannel DecayFile Tolerance
@@ -158,6 +160,7 @@ def test_pull_and_hold(oc4, tmp_path, scale):
     assert found.verdict == "pass"
 
 
+@pytest.mark.extended
 def test_the_drag_of_the_lines_damps_a_decay(oc4_folder):
     """OpenFAST 5.0 with moordyn.fst (20 segments, DT 0.1 s), released from a surge of 8 m.
 
@@ -168,6 +171,7 @@ def test_the_drag_of_the_lines_damps_a_decay(oc4_folder):
     assert np.abs(compare_decay(operating_points, decay).level_errors).max() < 0.05
 
 
+@pytest.mark.extended
 def test_a_poor_decay_neither_passes_nor_calibrates(oc4, study, tmp_path):
     decay = pitch_decay(tmp_path, disturbance=0.5)
     assert compare_decay(oc4, decay).verdict == "inconclusive"

@@ -52,6 +52,7 @@ def nonlinear_std(result, elevation, channels):
     return np.array([series[name][:-1].std() for name in channels])
 
 
+@pytest.mark.extended
 def test_drag_by_depth_in_a_current(oc4):
     def edit(text):
         profile = ((15, 1.6), (-3.9, 1.6), (-4.1, 0.4), (-25, 0.4))
@@ -65,12 +66,14 @@ def test_drag_by_depth_in_a_current(oc4):
     assert not warnings(results)
 
 
+@pytest.mark.extended
 def test_filter_of_the_end_drag(oc4):
     plain, filtered = (oc4(plates(o), WaveHs=6, WaveTp=17) for o in ("", "0 0.07 0.5"))
     ratio = statistic(filtered, "PtfmHeave") / statistic(plain, "PtfmHeave")
     assert ratio == pytest.approx(1.346 / 1.272, abs=0.015)  # OpenFAST 5.0.0, only 12 waves
 
 
+@pytest.mark.extended
 def test_regular_wave_at_the_heave_resonance(oc4):
     results = oc4(WaveMod=1, WaveHs=2, WaveTp=17, WaveTMax=170)
     expected = nonlinear_std(results[0], np.cos(2 * np.pi * np.arange(341) / 17), ["PtfmHeave"])
@@ -86,6 +89,7 @@ def test_regular_wave_at_the_heave_resonance(oc4):
 
 @pytest.mark.extended
 @pytest.mark.parametrize(("options", "current"), [("", 1.0), ("1 0.07 0.5", 0.0)])
+@pytest.mark.ci_cases("-1.0")
 def test_slow_motions_by_asymmetric_drag(oc4, options, current):
     results = oc4(plates(options), WaveHs=8, WaveTp=10, CurrMod=1, CurrDIV=current)
     omega, channels = 2 * np.pi * np.fft.rfftfreq(2**15), ["PtfmSurge", "PtfmHeave", "PtfmPitch"]
@@ -96,6 +100,7 @@ def test_slow_motions_by_asymmetric_drag(oc4, options, current):
     assert [statistic(results, c) for c in channels] == pytest.approx(expected, rel=0.05)
 
 
+@pytest.mark.extended
 def test_floater_rises_with_the_water_and_a_current_needs_drag(tmp_path):
     seas = ({"MSL2SWL": level, "WaveMod": 0} | cases.FOLLOWING for level in (0, 2))
     low, high = (fowtio.run_study(cases.write_sea(tmp_path, sea)) for sea in seas)
