@@ -1,6 +1,6 @@
 """An operating load case and a storm have the same statistics in every command and in Python.
 
-`pytest -m extended -s` prints the largest difference of each.
+`pytest -m "" -s` prints the largest difference of each.
 """
 
 import json

@@ -79,7 +79,7 @@ class Runner:
     def __enter__(self) -> Self:
         return self
 
-    def __exit__(self, *_: object) -> None:
+    def __exit__(self, *exception: object) -> None:
         while self._idle:
             instance, _ = self._idle.pop()
             instance.freeInstance()
