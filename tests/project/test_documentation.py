@@ -102,7 +102,7 @@ class Command(NamedTuple):
 
 @pytest.mark.parametrize("name", TUTORIALS)
 @pytest.mark.extended
-@pytest.mark.ci_cases("first_deck", "spar_from_a_drawing", "without_a_deck", "code_to_code")
+@pytest.mark.ci_cases("first_deck", "code_to_code", "own_floater")
 def test_tutorial_runs(name, cli, tmp_path, monkeypatch, capsys):
     monkeypatch.chdir(tmp_path)
     monkeypatch.setenv("COLUMNS", "120")

@@ -130,7 +130,7 @@ def test_tendons_carry_the_buoyancy_of_the_tide(oc4_folder):
 def test_the_checksums_cover_every_file_that_is_opened(oc4_folder):
     opened, listening = set(), [True]
     sys.addaudithook(lambda event, args: listening and event == "open" and opened.add(str(args[0])))
-    model = shared_model(oc4_folder / "input" / "operating.fst")
+    model = fowtio.build(oc4_folder / "input" / "operating.fst")
     listening.clear()
     of_deck = {
         p for p in (Path(name).resolve() for name in opened) if oc4_folder.parent in p.parents

@@ -41,6 +41,7 @@ def assert_shown(shown, result):
             assert value == pytest.approx(table.loc[name, key], rel=2e-3, abs=1e-6), (name, key)
 
 
+@pytest.mark.slow
 def test_random_slider_positions(page, results):
     """Each slider is moved twice by the page's own functions, to a random stop."""
     rng, (case,) = np.random.default_rng(1), results.cases

@@ -102,7 +102,7 @@ def test_a_large_release_does_not_depend_on_the_duration(operating):
 @pytest.mark.extended
 @pytest.mark.parametrize("event", events.IN_WIND, ids=lambda event: event.name)
 @pytest.mark.parametrize("floater", FLOATERS)
-@pytest.mark.ci_cases("oc4-gust", "oc4-shutdown")
+@pytest.mark.ci_cases("oc4-gust")
 def test_ranges_of_the_operating_turbine(floater, event):
     series, _ = events.in_wind(floater, event)
     assert_follows_record(series, f"{floater}_{event.name}", events.CHANNELS)

@@ -49,6 +49,7 @@ def test_small_inputs_give_the_linear_response_on_an_elastic_hull(oc4_folder, mo
     assert_nearly_linear(hull, GENTLE, monkeypatch)
 
 
+@pytest.mark.slow
 def test_small_inputs_give_the_linear_response_of_rigid_blades(model, monkeypatch):
     rigid = replace(model, dofs=(*PLATFORM_DOFS, "tower_fa1"))
     assert_nearly_linear(rigid, GENTLE, monkeypatch)
