@@ -77,10 +77,11 @@ def pytest_collection_finish():
 @pytest.fixture(scope="session", autouse=True)
 def runtime_cache(tmp_path_factory):
     """The tests have their own cache folder, unless the environment names one."""
+    folder = tmp_path_factory.getbasetemp()
+    if "PYTEST_XDIST_WORKER" in os.environ:  # the workers share what either has computed
+        folder = folder.parent
     with pytest.MonkeyPatch.context() as patch:
-        patch.setenv(
-            "FOWTIO_CACHE", os.environ.get("FOWTIO_CACHE") or str(tmp_path_factory.mktemp("cache"))
-        )
+        patch.setenv("FOWTIO_CACHE", os.environ.get("FOWTIO_CACHE") or str(folder / "cache"))
         yield
 
 

@@ -176,16 +176,19 @@ def estimate(
             f"{segment:.0f} s"
         )
 
-    # Each record is weighted by its number of segments.
+    # Each record is transformed once, and all segments of all records have the same weight.
     options = {"fs": 1 / step, "window": "hann", "nperseg": length, "noverlap": length // 2}
-    count = np.array([(len(x) - length) // (length - length // 2) + 1 for x in inputs], dtype=float)
-    weights = count / count.sum()
-    records = list(zip(inputs, outputs, strict=True))
-    welch, csd = scipy.signal.welch, scipy.signal.csd  # both return (frequency, density)
-    sxx = np.tensordot(weights, [welch(x, **options)[1] for x in inputs], axes=1)
-    syy = np.tensordot(weights, [welch(y, axis=0, **options)[1] for y in outputs], axes=1)
-    cross = [csd(x[:, None], y, axis=0, **options)[1] for x, y in records]
-    sxy = np.tensordot(weights, cross, axes=1)
+    sums, count = [], []
+    for x, y in zip(inputs, outputs, strict=True):
+        signals = np.vstack([x, y.T])
+        _, _, transforms = scipy.signal.spectrogram(signals, mode="complex", **options)
+        auto = np.sum(transforms.real**2 + transforms.imag**2, axis=-1)
+        cross = np.sum(transforms[0].conj() * transforms, axis=-1)
+        sums.append((auto, cross))
+        count.append(transforms.shape[-1])
+    densities = np.sum(sums, axis=0).mT / sum(count)  # (auto and cross, frequencies, signals)
+    densities[:, 1 : (length + 1) // 2] *= 2  # one-sided, but for zero and the Nyquist frequency
+    auto, cross = densities
 
     # The statistics (records, channels) in the time domain. One record alone has no scatter.
     stds = np.array([y.std(axis=0) for y in outputs])
@@ -198,10 +201,10 @@ def estimate(
         )
     return Estimate(
         frequency=np.fft.rfftfreq(length, step),
-        input_spectrum=sxx,
-        output_spectrum=syy,
-        cross_spectrum=sxy,
-        averages=float(independent_segments(count).sum()),
+        input_spectrum=auto[:, 0].real,
+        output_spectrum=auto[:, 1:].real,
+        cross_spectrum=cross[:, 1:],
+        averages=float(independent_segments(np.array(count)).sum()),
         segment=segment,
         std=pooled,
         scatter=scatter,

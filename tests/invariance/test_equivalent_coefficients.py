@@ -149,8 +149,11 @@ class Descriptions:
 @pytest.fixture(
     scope="module",
     params=[
-        *("oc4-deck", "oc4-files", "spar-deck", "spar-files"),
-        *(pytest.param(name, marks=pytest.mark.slow) for name in ("tlp-files", "barge-deck")),
+        *("oc4-files", "spar-deck"),
+        *(
+            pytest.param(name, marks=pytest.mark.slow)
+            for name in ("oc4-deck", "spar-files", "tlp-files", "barge-deck")
+        ),
     ],
 )
 def described(request, tmp_path_factory):

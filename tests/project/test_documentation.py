@@ -85,7 +85,7 @@ FUNCTIONS = {
 }
 SLOW_EXAMPLES = (
     *("calibrate", "check_fmu", "export_fmu", "simulate_fmu"),
-    *("state_space", "validate", "write_explorer"),
+    *("state_space", "tune", "validate", "write_explorer"),
 )
 BLOCK = re.compile(r'^```(\w*)(?: title="(.+?)")?\n(.*?)^```', re.M | re.S)
 

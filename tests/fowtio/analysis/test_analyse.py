@@ -73,7 +73,7 @@ def mixed(oc4):
     return fowtio.analyse(oc4.model, cases)
 
 
-@pytest.mark.slow
+@pytest.mark.extended
 def test_run_loads_and_python_agree(cli, study, results, tmp_path):
     run, loads = (
         json.loads(cli(name, study.path, "--json", "--no-figures", "-o", tmp_path / name).out)

@@ -38,6 +38,7 @@ def assert_nearly_linear(model, case, monkeypatch):
         assert 0 < (nonlinear[name] - linear[name]).std() < 0.1 * linear[name].std(), name
 
 
+@pytest.mark.ci_cases("None", "parked2")
 @pytest.mark.parametrize("parked", [None, Parked(azimuth=0.4), Parked(idling=True)])
 def test_small_inputs_give_the_linear_response(model, monkeypatch, parked):
     assert_nearly_linear(model, replace(GENTLE, parked=parked), monkeypatch)
@@ -49,7 +50,6 @@ def test_small_inputs_give_the_linear_response_on_an_elastic_hull(oc4_folder, mo
     assert_nearly_linear(hull, GENTLE, monkeypatch)
 
 
-@pytest.mark.slow
 def test_small_inputs_give_the_linear_response_of_rigid_blades(model, monkeypatch):
     rigid = replace(model, dofs=(*PLATFORM_DOFS, "tower_fa1"))
     assert_nearly_linear(rigid, GENTLE, monkeypatch)

@@ -68,7 +68,7 @@ def test_a_wrong_mass_is_unexplained(storm, tmp_path):
     assert summary([comparison]) == [f"No cause was established for {comparison.title}."]
 
 
-@pytest.mark.slow
+@pytest.mark.extended
 def test_a_current_that_only_imitates_missing_drag_is_not_established(oc4_folder, tmp_path):
     """A cross current damps the surge, but it also makes the floater sway."""
     for name in ("input", "linearisation"):
