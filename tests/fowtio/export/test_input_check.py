@@ -13,7 +13,6 @@ pytestmark = pytest.mark.extended
 
 
 @pytest.mark.parametrize(("controller", "wind_speed"), [("deck", 5.0), ("none", 11.4)])
-@pytest.mark.ci_cases("deck-5.0")
 def test_the_inputs_of_a_rotor(oc4_folder, tmp_path, controller, wind_speed):
     """In light wind, the filter of the wind at the hub once made the simulation diverge."""
     study = fowtio.load(oc4_folder / "oc4_operating.fowt")
