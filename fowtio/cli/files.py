@@ -1,11 +1,13 @@
 """Commands that write studies, and check and convert files."""
 
+from collections.abc import Sequence
 from dataclasses import asdict
 from pathlib import Path
 from typing import Annotated, Any
 
 import typer
 
+from fowtio.alerts import Alert
 from fowtio.cli.options import examples, option, presented, refuse_options
 from fowtio.report.document import Bullets, Document, Verbatim
 
@@ -154,6 +156,7 @@ def init(
         hulls = [str(path) for path in write_examples(folder)]
         advice = f"next: edit one of them, then    fowtio init spar --hull {hulls[0]} --depth 320"
         return Document(summary=[Verbatim("\n".join([*hulls, advice]))], data={"hulls": hulls})
+    notes: Sequence[str | Alert]
     if deck is not None:
         study_file, notes = write_deck_study(
             deck, folder, files, generic_controller=generic_controller
@@ -164,11 +167,14 @@ def init(
         study_file, notes = write_files_study(files, folder, record_values)
     else:
         study_file, notes = start_study(folder, study)
-    lines = [*(f"note: {note}" for note in notes), str(study_file)]
+    texts = [note for note in notes if isinstance(note, str)]
+    lines = [*(f"note: {text}" for text in texts), str(study_file)]
     first_step = "" if is_complete(study_file) else "replace every UNKNOWN in it, then    "
     lines.append(f"next: {first_step}fowtio check {study_file}    fowtio run {study_file}")
     return Document(
-        summary=[Verbatim("\n".join(lines))], data={"study": study_file, "notes": notes}
+        alerts=[note for note in notes if isinstance(note, Alert)],
+        summary=[Verbatim("\n".join(lines))],
+        data={"study": study_file, "notes": texts},
     )
 
 

@@ -7,7 +7,8 @@ from pathlib import Path
 
 from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.model import Model
-from fowtio.formats.deck.deck import Deck, read_deck
+from fowtio.formats.deck.deck import read_deck
+from fowtio.formats.deck.hydrodyn import HydroDyn
 from fowtio.formats.series.record import series_files
 from fowtio.study.building.source import source_of
 
@@ -18,12 +19,16 @@ def input_files(model: Model) -> list[Path]:
     if source is None:
         return []
     study, deck = source.study, source.deck
-    files = [study.path, *(deck.files if deck else ()), *_coefficients(deck, study.hydro)]
+    files = [
+        study.path,
+        *(deck.files if deck else ()),
+        *_coefficients(source.hydrodyn, study.hydro),
+    ]
     for entry in study.linearisations:
         files += entry.files
         if entry.deck is not None:
             deck = read_deck(entry.deck)
-            files += [*deck.files, *_coefficients(deck)]
+            files += [*deck.files, *_coefficients(deck.hydrodyn)]
     files += [entry.path for entry in (study.turbine, study.rotor) if entry and entry.path]
     files += filter(None, (study.drift_file, study.parts.mooring, study.parts.elastodyn))
     files += filter(None, (study.parts.aerodyn, study.parts.controller))
@@ -74,10 +79,10 @@ def origin(model: Model) -> dict[str, str]:
     }
 
 
-def _coefficients(deck: Deck | None, stem: Path | None = None) -> list[Path]:
+def _coefficients(hydrodyn: HydroDyn | None, stem: Path | None = None) -> list[Path]:
     """Return the files of the hydrodynamic coefficients, all of a set for its stem."""
-    if stem is None and deck and deck.hydrodyn and deck.hydrodyn.potential_flow:
-        stem = deck.hydrodyn.coefficients
+    if stem is None and hydrodyn:
+        stem = hydrodyn.coefficients
     if stem is None:
         return []
     return [stem] if stem.is_file() else sorted(stem.parent.glob(stem.name + ".*"))

@@ -11,10 +11,12 @@ from typing import Any
 
 import numpy as np
 
+from fowtio.alerts import Alert
 from fowtio.analysis.load_case import SAME_SPEED, Operation
 from fowtio.atomic import write_file
 from fowtio.errors import FormatError, FowtioError
 from fowtio.formats.deck.deck import Deck, read_deck
+from fowtio.formats.deck.modules import Modules
 from fowtio.formats.openfast.edit import relative_path
 from fowtio.formats.openfast.linearisation import (
     WIND_SPEED,
@@ -24,8 +26,9 @@ from fowtio.formats.openfast.linearisation import (
     system_files,
 )
 from fowtio.formats.openfast.rotor_table import read_rotor_table
-from fowtio.formats.text import find_file, find_paths, read_lines
+from fowtio.formats.text import find_file, find_paths, read_bytes, read_lines
 from fowtio.study.deck_case import deck_load_case
+from fowtio.study.folder import choice_warning, is_old_copy, paths_below
 from fowtio.study.load_cases import FROM_DECK, load_case_row
 from fowtio.study.obstacles import why_no_operation
 from fowtio.study.rating import RPM, deck_rating
@@ -61,7 +64,7 @@ def write_deck_study(
     files: str | Path | None = None,
     *,
     generic_controller: bool = False,
-) -> tuple[Path, list[str]]:
+) -> tuple[Path, list[str | Alert]]:
     """Write a study file for a deck.
 
     The study names the deck where it is; nothing is copied. Load cases are those of the deck's sea
@@ -82,7 +85,7 @@ def write_deck_study(
     -------
     path : Path
         The study file.
-    notes : list of str
+    notes : list of str or Alert
         What was found and what was assumed.
 
     Raises
@@ -97,14 +100,29 @@ def write_deck_study(
     if path.exists():
         raise FowtioError(f"{path} exists; name another folder")
 
+    values, notes, remarks = deck_values(
+        parsed_deck, folder, files, generic_controller=generic_controller
+    )
+    text = text_by_schema(STUDY_FILE, parsed_deck.title or parsed_deck.path.stem, values)
+    write_file(path, text + remarks)
+    return path, notes
+
+
+def deck_values(
+    deck: Deck, folder: Path, files: str | Path | None, *, generic_controller: bool = False
+) -> tuple[dict[str, Any], list[str | Alert], str]:
+    """Return the inputs of the study of a deck by their keys, notes, and comment lines for it.
+
+    See `write_deck_study` for the arguments and the errors.
+    """
     # Linearisations that merely lie near the deck do not replace a working controller.
-    entries, file_notes = find_linearisations(Path(files or parsed_deck.path.parent))
+    entries, file_notes = find_linearisations(Path(files or deck.path.parent))
     if files and not entries:
         raise FormatError(files, None, "a folder with linearisation files (.lin)", "none")
     speeds = [entry.wind_speed for entry in entries if entry.wind_speed > 0]
-    if entries and not files and (parsed_deck.can_operate or generic_controller):
+    if entries and not files and (deck.can_operate or generic_controller):
         entries, file_notes = (), [_CONTROLLER_KEPT]
-    elif parsed_deck.servodyn and any(
+    elif deck.servodyn and any(
         e.wind_speed and not has_free_generator(e.files[0]) for e in entries
     ):
         file_notes.append(_CONTROLLER_REPLACED)
@@ -115,54 +133,45 @@ def write_deck_study(
     # load cases, it gives these too. The choices are, in turn: a generic controller; linearisations
     # with a rotor table for their thrust; the rotor table that ROSCO's input names
     # (`rotor_values`); the deck's own controller; and nothing. `values` are the study's inputs.
-    rotor_values, notes = _rotor_values(parsed_deck)
-    values: dict[str, Any] = {"deck": relative_path(parsed_deck.path, folder)}
+    rotor_values, notes = _rotor_values(deck)
+    values: dict[str, Any] = {"deck": relative_path(deck.path, folder)}
     if generic_controller:
-        if cause := parsed_deck.blade_error:
+        if cause := deck.blade_error:
             raise FowtioError(f"--generic-controller needs the blade data of AeroDyn: {cause}")
-        rating, notes = _rating(parsed_deck)
+        rating, notes = _rating(deck)
         values |= rating | {"generic_controller": True, "torque_law": "constant_torque"}
-        speeds = speeds or _speeds_about_rated(parsed_deck, rating["rated_power"])
+        speeds = speeds or _speeds_about_rated(deck, rating["rated_power"])
     elif rotor_values and tabulated:
         values["thrust_table"] = relative_path(rotor_values["path"], folder)
     elif rotor_values:
-        speeds = speeds or _operating_speeds(parsed_deck, rotor_values)
-        if not parsed_deck.can_operate:
+        speeds = speeds or _operating_speeds(deck, rotor_values)
+        if not deck.can_operate:
             values |= rotor_values | {"path": relative_path(rotor_values["path"], folder)}
-    elif parsed_deck.has_controller and parsed_deck.library_controller and not speeds:
-        law = parsed_deck.library_controller.controller.torque
-        speeds, notes = _speeds_about_rated(parsed_deck, law.rated_power / law.efficiency), []
+    elif deck.has_controller and deck.library_controller and not speeds:
+        law = deck.library_controller.controller.torque
+        speeds, notes = _speeds_about_rated(deck, law.rated_power / law.efficiency), []
     elif not speeds:
         notes.append("no linearisation in wind and no rotor performance table: no wind is added")
-        if not parsed_deck.can_operate:
-            notes.append(why_no_operation(parsed_deck))
+        if not deck.can_operate:
+            notes.append(why_no_operation(deck))
 
-    at_any_wind = generic_controller or (parsed_deck.can_operate and not tabulated)
-    sea, noise_band, sea_notes = _sea_columns(parsed_deck)
+    at_any_wind = generic_controller or (deck.can_operate and not tabulated)
+    sea, noise_band, sea_notes = sea_columns(deck, waves=_has_wave_force(deck))
     values |= noise_band
     if linearisations:
         values["linearisations"] = linearisations
-    values["cases"], case_notes = _load_case_rows(parsed_deck, speeds, sea, at_any_wind=at_any_wind)
-    text = text_by_schema(STUDY_FILE, parsed_deck.title or parsed_deck.path.stem, values)
+    values["cases"], case_notes = _load_case_rows(deck, speeds, sea, at_any_wind=at_any_wind)
     # A later reader of the study must learn where its row "deck" departs from the deck.
-    write_file(path, text + "".join(f"! Load case deck: {note}\n" for note in case_notes))
-    return path, file_notes + notes + case_notes + sea_notes
+    remarks = "".join(f"! Load case deck: {note}\n" for note in case_notes)
+    return values, [*file_notes, *notes, *case_notes, *sea_notes], remarks
 
 
 # --- linearisations -------------------------------------------------------------------------------
 
 
-def paths_below(location: Path, pattern: str) -> list[Path]:
-    """Return what matches a pattern in a folder and up to three levels below it.
-
-    Hidden folders are skipped: `linearise` keeps the files of an incomplete run in one.
-    """
-    return [p for depth in range(4) for p in sorted(location.glob("[!.]*/" * depth + pattern))]
-
-
 def find_linearisations(
     location: Path, *, unknown: bool = False
-) -> tuple[tuple[LinearisationEntry, ...], list[str]]:
+) -> tuple[tuple[LinearisationEntry, ...], list[str | Alert]]:
     """Return the linearisations below a folder in ascending order of wind speed, with notes.
 
     The .lin files of all azimuths of one run make one entry. If several runs have the same wind
@@ -170,7 +179,7 @@ def find_linearisations(
     files with no wind speed in header or name come last, with NaN; otherwise they are left out.
     """
     entries: list[LinearisationEntry] = []
-    notes = []
+    notes: list[str | Alert] = []
     for pattern, files in _runs_by_preference(location).items():
         speed = _header_speed(files[0])
         origin = ""
@@ -184,8 +193,11 @@ def find_linearisations(
             notes.append(
                 f"{pattern}: left out, its header has no wind speed; add its row to LINEARISATIONS"
             )
-        elif any(abs(speed - entry.wind_speed) < SAME_SPEED for entry in entries):
-            notes.append(f"{pattern}: left out, another linearisation is at {speed:g} m/s too")
+        elif taken := [e.files[0] for e in entries if abs(speed - e.wind_speed) < SAME_SPEED]:
+            text = f"{pattern}: left out, because {_pattern(taken[0])} is at {speed:g} m/s too"
+            is_copy = is_old_copy(pattern, location) or read_bytes(files[0]) == read_bytes(taken[0])
+            remedy = "Check table LINEARISATIONS."
+            notes.append(text if is_copy else choice_warning(f"{text}.", remedy))
         else:
             deck = _deck_of(pattern, location)
             entries.append(LinearisationEntry(wind_speed=speed, files=files, deck=deck))
@@ -200,7 +212,7 @@ def _runs_by_preference(location: Path) -> dict[Path, tuple[Path, ...]]:
     """Return the .lin files of each run below a folder, by the pattern of their names.
 
     Runs whose folder has the most sibling folders with runs come first, and among these the runs
-    with the most azimuths.
+    with the most azimuths. Old copies come last.
     """
     files_by_pattern: dict[Path, list[Path]] = {}
     for file in system_files(paths_below(location, "*.lin")):
@@ -208,10 +220,10 @@ def _runs_by_preference(location: Path) -> dict[Path, tuple[Path, ...]]:
     run_folders = {pattern.parent for pattern in files_by_pattern}
     folders_by_parent = Counter(folder.parent for folder in run_folders)
 
-    def rank(pattern: Path) -> tuple[int, int]:
+    def rank(pattern: Path) -> tuple[bool, int, int]:
         siblings = folders_by_parent[pattern.parent.parent]
         azimuths = len(files_by_pattern[pattern])
-        return -siblings, -azimuths
+        return is_old_copy(pattern, location), -siblings, -azimuths
 
     patterns = sorted(files_by_pattern, key=rank)
     return {pattern: tuple(files_by_pattern[pattern]) for pattern in patterns}
@@ -418,15 +430,18 @@ def _load_case_rows(
     return rows, [" ".join(alert.message.splitlines()) for alert in alerts]
 
 
-def _sea_columns(deck: Deck) -> tuple[dict[str, Any], dict[str, Any], list[str]]:
-    """Return the waves for the load cases that are added to the study of a deck.
+def sea_columns(
+    modules: Modules, *, waves: bool
+) -> tuple[dict[str, Any], dict[str, Any], list[str]]:
+    """Return the waves for the load cases that are added to a study, from its modules.
 
+    `waves` says whether there are exciting forces.
     The results are the wave columns of table LOAD CASES, the study's NoiseLow and NoiseHigh (empty
     unless the sea has such a band), and notes on what was assumed.
     """
-    sea = deck.sea.sea if deck.sea else None
+    sea = modules.sea.sea if modules.sea else None
     notes = []
-    if not _has_wave_force(deck):
+    if not waves:
         sea = SeaState(kind="still")
         notes.append(
             "no exciting forces beside the radiation data (.3): still water in all load cases"
@@ -437,7 +452,7 @@ def _sea_columns(deck: Deck) -> tuple[dict[str, Any], dict[str, Any], list[str]]
         or sea.kind not in ("jonswap", "white_noise", "pierson_moskowitz")
     ):
         sea = SeaState(kind="jonswap", significant_height=2.0, peak_period=8.0)
-        notes.append("the deck has no wave spectrum: Hs 2 m and Tp 8 s in the added load cases")
+        notes.append("the files give no wave spectrum: Hs 2 m and Tp 8 s in the added load cases")
 
     columns = {"spectrum": sea.kind, "heading": sea.heading}
     names = ("significant_height", "peak_period", "gamma", "spreading")

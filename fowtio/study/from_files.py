@@ -1,4 +1,4 @@
-"""A study without a deck, for the files that a folder contains."""
+"""A study for the files that a folder contains."""
 
 from __future__ import annotations
 
@@ -12,46 +12,69 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.alerts import first_few
+from fowtio.alerts import Alert, first_few
 from fowtio.atomic import slug, write_file
 from fowtio.errors import FormatError, FowtioError
 from fowtio.formats.deck.aerodyn import is_aerodyn, read_aerodyn
-from fowtio.formats.deck.deck import OPENFAST_DECK, read_deck
-from fowtio.formats.deck.turbine.elastodyn import read_elastodyn
+from fowtio.formats.deck.coverage.entries import input_coverage, omissions
+from fowtio.formats.deck.deck import Deck, read_deck
+from fowtio.formats.deck.fast7_input import read_module
+from fowtio.formats.deck.hydrodyn import HYDRODYN, HydroDyn
+from fowtio.formats.deck.layouts import ELASTODYN_MAIN
+from fowtio.formats.deck.modules import read_hydrodynamics
+from fowtio.formats.deck.seastate import SEASTATE
+from fowtio.formats.deck.subdyn import SUBDYN
+from fowtio.formats.deck.turbine.elastodyn import ELASTODYN, platform_body, read_elastodyn
 from fowtio.formats.deck.turbine.servodyn import SERVODYN
-from fowtio.formats.format import Format
-from fowtio.formats.hydro.read import HYDRO_FORMATS, hydro_options
+from fowtio.formats.format import SeveralBodies
+from fowtio.formats.hydro.aqwa_qtf import AQWA_QTF
+from fowtio.formats.hydro.read import HYDRO_FORMATS, read_hydro
 from fowtio.formats.hydro.wamit import WAMIT_RADIATION
+from fowtio.formats.hydro.wamit_qtf import WAMIT_DRIFT, WAMIT_SECOND_ORDER
+from fowtio.formats.mooring.fast7 import FAST7_PLATFORM
+from fowtio.formats.mooring.feamooring import FEAMOORING
+from fowtio.formats.mooring.map import MAP
+from fowtio.formats.mooring.moordyn import MOORDYN, moordyn_mooring
 from fowtio.formats.openfast.discon import DISCON
 from fowtio.formats.openfast.edit import relative_path
 from fowtio.formats.openfast.input import OPENFAST_INPUT, read_input
 from fowtio.formats.openfast.linearisation import has_free_generator
 from fowtio.formats.openfast.rotor_table import ROTOR_TABLE
-from fowtio.formats.registry import recognise
 from fowtio.formats.series.read import SERIES_FORMATS
 from fowtio.study.building.model import build
-from fowtio.study.building.parts import MOORINGS, missing_inputs, study_hydro
-from fowtio.study.folder_values import (
-    FolderFiles,
-    Sourced,
-    balanced_depth,
-    coefficient_values,
-    hydrodyn_values,
-    platform_of_inputs,
-    platform_of_linearisations,
-    water_values,
+from fowtio.study.building.parts import (
+    is_placeholder,
+    missing_inputs,
+    mooring_format,
+    study_hydro,
+    study_modules,
 )
-from fowtio.study.from_deck import TURBULENCE, find_linearisations, linearisation_rows, paths_below
+from fowtio.study.estimates import Sourced, balanced_depth, platform_of_linearisations
+from fowtio.study.folder import InputFolder, choice_warning, displaces_water, require_one_floater
+from fowtio.study.from_deck import (
+    TURBULENCE,
+    deck_values,
+    find_linearisations,
+    linearisation_rows,
+    sea_columns,
+)
 from fowtio.study.parts import Parts
 from fowtio.study.schemas.writing import text_by_schema
 from fowtio.study.study_file import STUDY_FILE, LinearisationEntry, Study, load
 from fowtio.study.turbine.lin_files import LinFiles
+from model.dynamics.rigid_body import joined
 from model.hydro.coefficients import HydroCoefficients
 from model.hydro.evidence import depth_of_run
 from model.reuse import cached_property
 
-_SEA = {"spectrum": "jonswap", "significant_height": 2.0, "peak_period": 8.0, "heading": 0.0}
-
+# The names of the mooring modules in the headers of OpenFAST's outputs, the most complete first
+_MOORING_MODULES = {MOORDYN: b"MoorDyn", MAP: b"MAP++", FEAMOORING: b"FEAM", FAST7_PLATFORM: b"(v7"}
+_CONSTANTS = {
+    "depth": "WtrDpth",
+    "density": "WtrDens",
+    "gravity": "Gravity",
+    "air_density": "AirDens",
+}
 
 Records = Callable[[Study, Path], tuple[dict[str, Any], list[str]]]
 """For a study and a folder, it returns the values that add the records there, and notes."""
@@ -62,9 +85,8 @@ class _Draft:
     """The study for a folder, while its values are being collected."""
 
     path: Path
-    title: str
+    folder: InputFolder
     entries: tuple[LinearisationEntry, ...]
-    notes: list[str]
     files: dict[str, Path | None] = field(default_factory=dict)
     values: dict[str, Sourced] = field(default_factory=dict)
 
@@ -72,47 +94,45 @@ class _Draft:
     def linearisations(self) -> list[LinFiles]:
         return [LinFiles(entry) for entry in self.entries]
 
+    @cached_property
+    def can_be_controlled(self) -> bool:
+        """Whether the generator is free in all linearisations in wind, as a controller needs."""
+        return all(has_free_generator(e.files[0]) for e in self.entries if e.wind_speed != 0)
+
     @property
     def study(self) -> Study:
         """The study with the files and values that have been found so far."""
-        values = {key: found.value for key, found in self.values.items() if key != "members"}
-        values |= self.files
+        values = {key: found.value for key, found in self.values.items()} | self.files
         parts = {item.name: values[item.name] for item in fields(Parts) if item.name in values}
-        options = {k.removeprefix("hydro_"): v for k, v in values.items() if k.startswith("hydro_")}
         return Study(
             path=self.path,
-            title=self.title,
+            title=f"Floating turbine from the folder {self.folder.location.resolve().name}",
             hydro=self.files.get("hydro"),
-            hydro_options=options,
             parts=Parts(**parts),
             linearisations=self.entries,
         )
 
     def missing(self) -> dict[str, str]:
         """Return a message by name for each input that the study still lacks."""
-        study = self.study
-        stiffness = study.parts.stiffness
-        if stiffness is not None and not stiffness[0, 0]:  # a yaw spring is no mooring
-            study = replace(study, parts=replace(study.parts, stiffness=None))
-        problems = missing_inputs(study, self.linearisations)
+        problems = missing_inputs(self.study, self.linearisations)
         return {problem.text.split()[0]: problem.text for problem in problems}
 
     def coefficients(self) -> HydroCoefficients | None:
         """Return the hydrodynamic coefficients; None if they cannot be read yet."""
         with suppress(FormatError):
-            if self.files.get("hydro"):
-                return study_hydro(self.study, None)
+            if self.files.get("hydro") or self.files["hydrodyn"]:
+                return study_hydro(self.study, study_modules(self.study))
         return None
 
 
 def write_files_study(
     location: str | Path, folder: str | Path, records: Records | None = None
-) -> tuple[Path, list[str]]:
-    """Write a study into a folder for the files in `location`; return it with notes.
+) -> tuple[Path, list[str | Alert]]:
+    """Write a study into a folder for the files in `location`; return it with notes and warnings.
 
-    Files are recognised by their content and are not copied. The study names the source of each
-    value, and values that no file gives are written as UNKNOWN. `records` adds the load cases and
-    references of time series.
+    Files are recognised by their content and are not copied. If they make a whole deck, the study
+    names that. Otherwise it names the single files, and values that no file gives are written as
+    UNKNOWN. `records` adds the load cases and references of time series.
 
     Raises
     ------
@@ -122,60 +142,47 @@ def write_files_study(
     location, path = Path(location), Path(folder) / "study.fowt"
     if path.exists():
         raise FowtioError(f"{path} exists; name another folder")
-    entries, notes = find_linearisations(location, unknown=True)
-    draft = _Draft(
-        path, f"Floating turbine from the folder {location.resolve().name}", entries, notes
-    )
-    files = FolderFiles(dict(_formats(location)))
-    _add_floater(draft, files)
+    entries, linearisation_notes = find_linearisations(location, unknown=True)
+    draft = _Draft(path, InputFolder(location), entries)
+    notes = draft.folder.notes
+    _choose_floater(draft)
     if not (entries or any(draft.files.values())):
         expected = "a folder with linearisation (.lin), mooring or coefficient files"
-        raise FormatError(location, None, expected, "none")
-    _add_turbine(draft, files)
-    if list(draft.missing()) == ["WtrDpth"]:
-        _add_estimated_depth(draft)
+        reasons = " ".join(note.message for note in notes if isinstance(note, Alert))
+        raise FormatError(location, None, expected, "none", reasons)
+    _choose_turbine(draft)
+    notes += _unused_drift_files(draft)
 
-    needed = draft.missing()
-    names = {item.key: item.name for item in STUDY_FILE.items().values()}
-    notes += [f"{names[key]}: from {found.source}" for key, found in draft.values.items()]
-    notes += _omissions(draft, files, location)
-    notes.append("the load cases wind_* have Hs 2 m and Tp 8 s; change them")
-    if not draft.values.keys() & {"members", "members_file", "damping", "quadratic_damping"}:
-        notes.append(
-            "the platform has no viscous damping yet; give table DRAG MEMBERS, AddBQuad or AddBLin"
-        )
-    write_file(path, _study_text(draft, needed))
+    needed: dict[str, str] = {}
+    remarks = ""
+    if deck := _whole_deck(draft):
+        values, deck_notes, remarks = deck_values(deck, path.parent, location if entries else None)
+        notes += [f"these files make a whole deck, so the study names {deck.path}", *deck_notes]
+    else:
+        notes += linearisation_notes
+        _add_values(draft)
+        needed = draft.missing()
+        notes += _omissions(draft)
+        values = _single_file_values(draft, needed)
+    remarks += "".join(f"! {' '.join(str(n).split())}\n" for n in notes if isinstance(n, Alert))
+    write_file(path, _study_text(draft, values, needed) + remarks)
 
-    series = files.paths(*SERIES_FORMATS)
+    series = draft.folder.paths(*SERIES_FORMATS)
     if series and records and is_complete(path):
         try:
             of_records, record_notes = records(load(path), location)
         except FowtioError as error:
             notes.append(f"the records are not added: {error}")
         else:
-            write_file(path, _study_text(draft, needed, of_records))
+            cases = {row["name"].lower(): row for row in (*values["cases"], *of_records["cases"])}
+            values |= of_records | {"cases": list(cases.values())}
+            write_file(path, _study_text(draft, values, needed) + remarks)
             notes += record_notes
     elif series:
         notes.append(
             f"to compare the complete study with the records: fowtio validate {path} {location}"
         )
-    return path, [*notes, *needed.values()]
-
-
-def _omissions(draft: _Draft, files: FolderFiles, location: Path) -> Iterator[str]:
-    """Yield a note on each part in the files of a folder that its study lacks."""
-    dampers = {control.path.name for servo in files.read(SERVODYN) for control in servo.controls}
-    if dampers:
-        yield f"the dampers of {first_few(sorted(dampers))} and their masses need a deck"
-    if (controllers := files.paths(DISCON)) and not draft.files.get("controller"):
-        yield f"{controllers[0]} is not used, because no linearisations have a free generator"
-    if path := draft.files.get("elastodyn"):
-        try:
-            read_elastodyn(path)
-        except FormatError as error:
-            yield f"the study cannot run until EDFile can be read: {error}"
-    if decks := [path for path in files.paths(OPENFAST_DECK) if path.parent == location]:
-        yield f"for all parts and switches of {decks[0].name}, use fowtio init --deck instead"
+    return path, list(dict.fromkeys([*notes, *needed.values()]))
 
 
 def is_complete(study: Path) -> bool:
@@ -183,85 +190,234 @@ def is_complete(study: Path) -> bool:
     return "UNKNOWN " not in study.read_text("utf-8")
 
 
-def _formats(location: Path) -> Iterator[tuple[Path, Format]]:
-    """Yield the files below a folder with their formats, then those that its top decks name."""
-    paths = [path for path in paths_below(location, "*") if path.suffix != ".lin"]
-    known = {path.resolve() for path in paths}
-    for primary in location.glob("*.fst"):
-        with suppress(FormatError):
-            deck = read_deck(primary)
-            stem = deck.hydrodyn.coefficients if deck.hydrodyn else None
-            named = [*deck.files, deck.aerodyn, stem and stem.with_name(f"{stem.name}.1")]
-            paths += [path for path in named if path and path.resolve() not in known]
-    for path in dict.fromkeys(paths):
-        with suppress(FormatError):
-            yield path, recognise(path)
+# --- the choice of files --------------------------------------------------------------------------
 
 
-def _add_floater(draft: _Draft, files: FolderFiles) -> None:
-    """Choose the coefficients and the moorings, and add the water, the platform and its drag."""
-    hydrodyn = files.hydrodyn()
-    coefficient_files = files.paths(WAMIT_RADIATION, *HYDRO_FORMATS)
-    # The files that HydroDyn names come first, even if they were copied to another folder.
-    named = hydrodyn.coefficients.name.lower() if hydrodyn and hydrodyn.coefficients else ""
-    coefficient_files.sort(key=lambda path: path.stem.lower() != named)
-    hydro = draft.files["hydro"] = _chosen("HydroFile", coefficient_files, files, draft.notes)
-    draft.files["mooring"] = _chosen("MooringFile", files.paths(*MOORINGS), files, draft.notes)
+def _choose_floater(draft: _Draft) -> None:
+    """Choose the files of the hydrodynamics, the sea and the moorings."""
+    folder, files = draft.folder, draft.files
+    candidates = folder.paths(HYDRODYN, FAST7_PLATFORM)
+    modules: dict[Path, HydroDyn] = {}
+    for candidate in candidates:
+        with suppress(FormatError):  # the choice below reports it
+            modules[candidate], _ = read_hydrodynamics(candidate)
+    supports = {path: module for path, module in modules.items() if not displaces_water(module)}
+    if folder.primary is None:
+        require_one_floater([module for p, module in modules.items() if not folder.is_old(p)])
+    candidates = [path for path in candidates if path not in supports]
+    path = files["hydrodyn"] = folder.module_file("HydroDynFile", candidates, read_hydrodynamics)
+    hydrodyn, sea = read_hydrodynamics(path) if path else (None, None)
 
-    draft.values |= water_values(files, hydrodyn)
-    water = {key: found.value for key, found in draft.values.items()}
-    if hydrodyn is not None:
-        draft.values |= hydrodyn_values(hydrodyn, water)
-        if hydro is not None:
-            draft.values |= coefficient_values(hydrodyn, hydro_options(hydro))
-        if len(hydrodyn.files) > 1 or hydrodyn.yaw or len(hydrodyn.quadratic_motion) > 6:
-            draft.notes.append(
-                f"{hydrodyn.path.name} has several or rotated bodies, which only a deck describes"
-                " in full; use fowtio init --deck"
+    if sea is None:
+        of_other_decks = {file.resolve() for file in folder.named_by_any("SeaStFile")}
+        seas = [file for file in folder.paths(SEASTATE) if file.resolve() not in of_other_decks]
+        files["seastate"] = folder.module_file("SeaStFile", seas, SEASTATE.read)
+    if hydrodyn is None or hydrodyn.lacks_coefficients:
+        zeros = {file.coefficients.resolve() for h in supports.values() for file in h.files}
+        sets = folder.paths(WAMIT_RADIATION, *HYDRO_FORMATS)
+        sets = [file for file in sets if file.with_suffix("").resolve() not in zeros]
+        _choose_coefficients(draft, sets, hydrodyn)
+
+    files["mooring"] = folder.module_file(
+        "MooringFile",
+        folder.paths(*_MOORING_MODULES),
+        lambda file: mooring_format(file).read(file),
+        lambda file: folder.was_linked(_MOORING_MODULES[folder.formats[file]]),
+    )
+
+
+def _choose_coefficients(draft: _Draft, candidates: list[Path], hydrodyn: HydroDyn | None) -> None:
+    """Choose the hydrodynamic coefficients, for lack of HydroDyn's file or of its PotFile."""
+    folder = draft.folder
+    stem = hydrodyn.coefficients if hydrodyn else None
+
+    def has_its_name(file: Path) -> bool:
+        return stem is not None and file.stem.lower() == stem.name.lower()
+
+    def read(file: Path) -> None:
+        with suppress(SeveralBodies):
+            read_hydro(file)
+
+    path = folder.best("HydroFile", candidates, read, lambda file: (has_its_name(file),))
+    if path is None:
+        return
+    if folder.formats[path] is WAMIT_RADIATION:
+        draft.files["potential" if hydrodyn else "hydro"] = path.with_suffix("")
+    else:
+        draft.files["hydro"] = path
+    if hydrodyn and not has_its_name(path):
+        text = f"{hydrodyn.path} names {stem}, which does not exist; {path} takes its place."
+        folder.notes.append(choice_warning(text, "Check that it describes the same hull."))
+
+
+def _choose_turbine(draft: _Draft) -> None:
+    """Choose the files of structure, blades, controller and rotor table."""
+    folder, files = draft.folder, draft.files
+
+    def choose(name: str, candidates: list[Path], read: Callable[[Path], Any]) -> Path | None:
+        # The decks that linearise a turbine alone differ only in their operating points.
+        return folder.module_file(name, folder.named_by_any(name)[:1] or candidates, read)
+
+    elastodyn = files["elastodyn"] = folder.module_file(
+        "EDFile", _elastodyn_files(draft), read_elastodyn
+    )
+    blades = [file for file in folder.paths(OPENFAST_INPUT) if is_aerodyn(read_input(file))]
+    servodyn = None
+    if elastodyn is not None:
+        files["aerodyn"] = choose("AeroFile", blades, lambda file: read_aerodyn(file, elastodyn))
+        files["servodyn"] = servodyn = choose("ServoFile", folder.paths(SERVODYN), SERVODYN.read)
+        files["subdyn"] = folder.module_file("SubFile", _frames(draft), SUBDYN.read)
+    elif unused := [*blades, *folder.paths(SUBDYN, SERVODYN)]:
+        text = f"Without ElastoDyn's files, the study cannot use {first_few(map(str, unused))}."
+        folder.notes.append(choice_warning(text, "Add them, and repeat the command."))
+
+    in_wind = any(entry.wind_speed != 0 for entry in draft.entries)
+    if draft.can_be_controlled and (in_wind or files.get("aerodyn")):
+        controllers = folder.paths(DISCON)
+        servo = SERVODYN.read(servodyn) if servodyn else None
+        if servo and servo.names_baseline:
+            controllers = []
+        elif servo and (servo.discon or servo.notes):  # a note says that the file is faulty
+            controllers = [servo.controller_input]
+        files["controller"] = folder.best("ControllerFile", controllers, DISCON.read)
+    elif in_wind and not files.get("aerodyn"):
+        tables = folder.paths(ROTOR_TABLE)
+        files["thrust_table"] = folder.best("ThrustTable", tables, ROTOR_TABLE.read)
+
+
+def _elastodyn_files(draft: _Draft) -> list[Path]:
+    """Return the candidates for ElastoDyn's file: those with a platform, if there are any."""
+    folder = draft.folder
+    named = folder.named_by_any("EDFile")
+    paths = {path.resolve(): path for path in (*named, *folder.paths(ELASTODYN))}.values()
+    platforms = {}
+    for path in paths:
+        with suppress(FormatError):  # the choice reports it
+            platforms[path] = platform_body(read_module(path, ELASTODYN_MAIN))
+    heaviest = max((platform.mass for platform in platforms.values()), default=0.0)
+    heavy = [p for p in paths if p not in platforms or platforms[p].mass >= 0.01 * heaviest]
+    # A deck without a floater may stand on any mass, so a file of its own comes first.
+    of_decks = {path.resolve() for path in named}
+    return [path for path in heavy if path.resolve() not in of_decks] or heavy[:1]
+
+
+def _frames(draft: _Draft) -> list[Path]:
+    """Return SubDyn's files, but for those that ElastoDyn's platform evidently includes."""
+    folder = draft.folder
+    paths = folder.paths(SUBDYN)
+    hydro = draft.coefficients() if paths and folder.primary is None else None
+    if hydro is None or not hydro.volume:
+        return paths
+    elastodyn = study_modules(draft.study).elastodyn
+    assert elastodyn is not None
+    reserve = hydro.density * hydro.volume - elastodyn.structure.platform.mass
+    frames = folder.readable(paths, SUBDYN.read)
+    too_heavy = [path for path, subdyn in frames.items() if subdyn.body.mass > reserve]
+    folder.notes += [f"{path} is not used, because the floater would sink" for path in too_heavy]
+    return [path for path in frames if path not in too_heavy]
+
+
+def _whole_deck(draft: _Draft) -> Deck | None:
+    """Return the deck of the primary file, unless the single files give the study more."""
+    files, primary = draft.files, draft.folder.primary
+    if primary is None:
+        return None
+    try:
+        deck = read_deck(primary.path)
+    except FormatError as error:
+        draft.folder.notes.append(
+            f"the study names single files, as the deck is not whole: {error}"
+        )
+        return None
+    lacks_files = (
+        (deck.hydrodyn and deck.hydrodyn.lacks_coefficients)
+        or (files.get("aerodyn") and deck.blade_error)
+        or (files.get("servodyn") and not deck.servodyn)
+        or (files.get("controller") and deck.servodyn and not deck.can_operate)
+    )
+    # Linearisations give the turbine, but only a deck has the controllers that need no file.
+    adds_controller = (
+        deck.has_controller and draft.can_be_controlled and not files.get("controller")
+    )
+    return None if lacks_files or (draft.entries and not adds_controller) else deck
+
+
+def _unused_drift_files(draft: _Draft) -> Iterator[Alert]:
+    """Yield a warning on second-order forces that no switch of HydroDyn decides on."""
+    folder = draft.folder
+    paths = folder.paths(WAMIT_SECOND_ORDER, AQWA_QTF, WAMIT_DRIFT)
+    is_linearised = folder.primary and folder.primary.flag("Linearize", False)  # it forbids them
+    if paths and (is_linearised or draft.files.get("hydro")) and not folder.is_old(paths[0]):
+        text = f"Nothing shows whether the second-order wave forces of {paths[0]} are meant to act."
+        remedy = "The study leaves them out; to include slow drift, name the file as DriftFile."
+        yield choice_warning(text, remedy)
+
+
+def _omissions(draft: _Draft) -> Iterator[str | Alert]:
+    """Yield a note or a warning on each part that a study of single files lacks."""
+    folder, modules = draft.folder, study_modules(draft.study)
+    if not modules.has_drag:
+        yield "the platform has no drag yet; give table DRAG MEMBERS, AddBQuad or AddBLin"
+    if not draft.can_be_controlled and (controllers := folder.paths(DISCON)):
+        yield f"{controllers[0]} is not used, because the linearisations have no free generator"
+    elif "controller" in draft.files and draft.files["controller"] is None:
+        yield "the study has no controller; to close the loop, name a DISCON.IN as ControllerFile"
+    if primary := folder.primary:
+        lacking = omissions(input_coverage("main", primary.path))
+        names = [e.name for e in lacking if (e.module, e.part, e.code) == ("main", "always", "")]
+        if names:
+            text = f"The study does not follow {', '.join(names)} of {primary.path}."
+            yield choice_warning(
+                text, f"For the effects, run fowtio check {primary.path} --inputs."
             )
 
-    elastodyn = files.elastodyn()
-    platform = platform_of_inputs(files, elastodyn, hydrodyn, water) if elastodyn else None
-    coefficients = draft.coefficients()
-    displaced = coefficients.density * (coefficients.volume or 0.0) if coefficients else 0.0
-    # The deck that linearises a turbine alone has a platform of almost no mass.
-    if coefficients is not None and (platform is None or platform.value.mass < 0.01 * displaced):
-        platform = platform_of_linearisations(draft.linearisations, coefficients)
-    if platform is not None:
+
+# --- values that the chosen files leave open ------------------------------------------------------
+
+
+def _add_values(draft: _Draft) -> None:
+    """Add the constants of the primary file, and the platform and the depth if they are missing."""
+    folder = draft.folder
+    sea = study_modules(draft.study).sea
+    for primary in [folder.primary] if folder.primary else folder.primaries[:1]:
+        for key, name in _CONSTANTS.items():
+            is_in_sea = getattr(sea, key, None)  # as in OpenFAST, that file takes precedence
+            applies = key in ("gravity", "air_density") or primary.integer("CompHydro", 0)
+            if applies and not is_in_sea and (value := primary.number(name, 0.0)) > 0:
+                draft.values[key] = Sourced(value, f"{name} in {primary.path.name}")
+    mooring = draft.files["mooring"]
+    if "WtrDpth" in draft.missing() and mooring and mooring_format(mooring) is MOORDYN:
+        with suppress(FormatError):  # it may leave the depth to its deck
+            depth = moordyn_mooring(MOORDYN.read(mooring)).depth
+            draft.values["depth"] = Sourced(depth, mooring.name)
+
+    if "PtfmMass" in draft.missing() and (platform := _platform(draft)):
         for name in ("mass", "centre", "inertia"):
-            value = getattr(platform.value, name)
-            draft.values[f"platform_{name}"] = Sourced(_significant(value), platform.source)
+            rounded = _significant(getattr(platform.value, name))
+            draft.values[f"platform_{name}"] = Sourced(rounded, platform.source)
+    if list(draft.missing()) == ["WtrDpth"]:
+        _add_estimated_depth(draft)
+    names = {item.key: item.name for item in STUDY_FILE.items().values()}
+    folder.notes += [f"{names[key]}: from {found.source}" for key, found in draft.values.items()]
+
+
+def _platform(draft: _Draft) -> Sourced | None:
+    """Return the platform of an ElastoDyn file without its tower and blades, or of .lin files."""
+    folder, hydro = draft.folder, draft.coefficients()
+    named = folder.primary and folder.named(folder.primary, "EDFile")
+    for path in [named] if named else _elastodyn_files(draft)[:1]:
+        with suppress(FormatError):  # the choice of EDFile has reported it
+            platform = platform_body(read_module(path, ELASTODYN_MAIN))
+            if not is_placeholder(platform, hydro.volume if hydro else None):
+                masses = study_modules(draft.study).platform_masses
+                source = f"{path.name} with HydroDyn's masses" if masses else path.name
+                return Sourced(joined([platform, *masses]), source)
+    return platform_of_linearisations(draft.linearisations, hydro) if hydro else None
 
 
 def _significant(values: Any) -> Any:
     """Round a number or an array to seven digits of its largest magnitude."""
     return np.round(values, 6 - int(np.log10(np.abs(values).max() + 1))) + 0.0
-
-
-def _add_turbine(draft: _Draft, files: FolderFiles) -> None:
-    """Choose those files of structure, blades, rotor table and controller that are of use."""
-    notes, elastodyn = draft.notes, files.elastodyn()
-    aerodyn = [file for file in files.paths(OPENFAST_INPUT) if is_aerodyn(read_input(file))]
-    # ElastoDyn's file is named only if AeroDyn's needs it or the turbine is otherwise incomplete.
-    is_incomplete = draft.missing().keys() & {"EDFile", "TowerHt", "LINEARISATIONS"}
-    if elastodyn is not None and (aerodyn or is_incomplete):
-        draft.files["elastodyn"] = elastodyn.path
-        notes.append(f"EDFile: {elastodyn.path}, the structure of the turbine")
-    elif elastodyn is not None and not any(entry.deck for entry in draft.entries):
-        sensor = elastodyn.vector("NcIMUxn", "NcIMUyn", "NcIMUzn")
-        draft.values["accelerometer"] = Sourced(sensor, elastodyn.path.name)
-    draft.files["aerodyn"] = _blade_data(aerodyn, draft.files.get("elastodyn"), notes)
-
-    # A controller can act only on linearisations whose generator is free.
-    in_wind = [entry.files[0] for entry in draft.entries if entry.wind_speed != 0]
-    if in_wind and all(map(has_free_generator, in_wind)):
-        draft.files["controller"] = _chosen("ControllerFile", files.paths(DISCON), files, notes)
-        if draft.files["controller"] is None:
-            notes.append(
-                "the generator is free; to close the loop, name a DISCON.IN as ControllerFile"
-            )
-    elif in_wind and draft.files["aerodyn"] is None:
-        draft.files["thrust_table"] = _chosen("ThrustTable", files.paths(ROTOR_TABLE), files, notes)
 
 
 def _add_estimated_depth(draft: _Draft) -> None:
@@ -277,7 +433,7 @@ def _add_estimated_depth(draft: _Draft) -> None:
     with suppress(FowtioError):
         depth = balanced_depth(build(trial), mooring)
     if depth is None:
-        draft.notes.append(
+        draft.folder.notes.append(
             f"the excitation in long waves suggests a depth of about {of_waves:.0f} m"
         )
     else:
@@ -288,68 +444,44 @@ def _add_estimated_depth(draft: _Draft) -> None:
         draft.values["depth"] = Sourced(float(f"{depth:.4g}"), source)
 
 
-def _chosen(name: str, paths: list[Path], files: FolderFiles, notes: list[str]) -> Path | None:
-    """Return the first of some files for the study's input `name`, and note the choice.
-
-    WAMIT's files are named by their common stem.
-    """
-    formats = files.formats
-    if not paths:
-        return None
-    others = f"; not used: {', '.join(map(str, paths[1:]))}" if paths[1:] else ""
-    notes.append(f"{name}: {paths[0]}, {formats[paths[0]].name}{others}")
-    return paths[0].with_suffix("") if formats[paths[0]] is WAMIT_RADIATION else paths[0]
+# --- the text of the study ------------------------------------------------------------------------
 
 
-def _blade_data(paths: list[Path], elastodyn: Path | None, notes: list[str]) -> Path | None:
-    """Return the first of AeroDyn's files that can be read, and note why others are not used."""
-    if elastodyn is None:
-        notes += [f"to use the blade data in {path}, name AeroFile and EDFile" for path in paths]
-        return None
-    for path in paths:
-        try:
-            read_aerodyn(path, elastodyn)
-        except FormatError as error:
-            notes.append(f"AeroFile: {path} is not used: {error}")
-        else:
-            notes.append(f"AeroFile: {path}, blades and aerofoils")
-            return path
-    return None
-
-
-def _study_text(
-    draft: _Draft, needed: Collection[str], of_records: Mapping[str, Any] | None = None
-) -> str:
-    """Return the text of a study with a load case for each linearisation, and those of records.
-
-    The inputs that are named in `needed` are written as UNKNOWN.
-    """
+def _single_file_values(draft: _Draft, needed: Collection[str]) -> dict[str, Any]:
+    """Return the inputs of a study of single files, with a load case for each linearisation."""
     folder, entries = draft.path.parent, draft.entries
     # These inputs are written as DEFAULT unless a value was found, for the user to fill in.
     optional = ["AddCLin", "AddBLin", "AddBQuad"]
-    if draft.files["hydro"] is None:
+    if "HydroFile" in needed:
         optional += ["WtrDpth", "HydroVolume"]
     if "controller" in draft.files:  # it was looked for
         optional.append("ControllerFile")
     keys = {item.name: item.key for item in STUDY_FILE.items().values()}
     values: dict[str, Any] = {keys[name]: None for name in (*needed, *optional) if name in keys}
-    if "members_file" not in draft.values:
+    modules = study_modules(draft.study)
+    if not modules.has_drag:
         values["members"] = []
-    found = {key: found.value for key, found in draft.values.items()}
-    for key, value in (found | draft.files).items():
-        if value is not None:
-            values[key] = relative_path(value, folder) if isinstance(value, Path) else value
+    values |= {key: found.value for key, found in draft.values.items()}
+    values |= {key: relative_path(path, folder) for key, path in draft.files.items() if path}
     values["linearisations"] = linearisation_rows(entries, folder)
+
+    hydro = draft.coefficients()
+    sea, noise_band, notes = sea_columns(modules, waves=not hydro or hydro.excitation is not None)
+    draft.folder.notes += notes
     # Without linearisations, there is one load case in calm air.
     winds = [(_name(entry), entry.wind_speed) for entry in entries] or [("0", 0.0)]
     values["cases"] = [
-        {"name": f"wind_{name}", "wind_speed": speed, **_SEA}
+        {"name": f"wind_{name}", "wind_speed": speed, **sea}
         | {"turbulence": TURBULENCE if speed else None}
         for name, speed in winds
     ]
-    if of_records:
-        values |= {**of_records, "cases": [*values["cases"], *of_records["cases"]]}
-    text = text_by_schema(STUDY_FILE, draft.title, values)
+    return values | noise_band
+
+
+def _study_text(draft: _Draft, values: Mapping[str, Any], needed: Collection[str]) -> str:
+    """Return the text of a study, in which the inputs that are named in `needed` are UNKNOWN."""
+    text = text_by_schema(STUDY_FILE, draft.study.title, values)
+    keys = {item.name: item.key for item in STUDY_FILE.items().values()}
 
     # The source of a value follows its description, in a line `value  Name  - description`.
     sources = {name: draft.values[key].source for name, key in keys.items() if key in draft.values}

@@ -10,6 +10,7 @@ from typing import Any
 import numpy as np
 
 from fowtio.formats.deck.deck import read_deck
+from fowtio.formats.text import find_paths
 from fowtio.study.rating import deck_rating
 from fowtio.study.schemas.kinds import FILE, FLAG, LENGTH, TEXT, Kind, choice, number, numbers
 from fowtio.study.schemas.schema import Contents, TableSchema, Value, entries, entry, label
@@ -51,6 +52,17 @@ def matrix(size: int, unit: str) -> Kind:
     return replace(plain, expected=expected, read=read, write=write)
 
 
+def _read_stem(written: str, folder: Path) -> Path:
+    """File, folder or common stem of a set of files."""
+    name = written.replace("\\", "/")
+    if paths := find_paths(folder, name):
+        return paths[0]
+    if files := find_paths(folder, f"{name}.*"):
+        return files[0].with_name(files[0].name[: len(Path(name).name)])
+    raise ValueError(f"neither {folder / name} nor {folder / name}.* exists")
+
+
+STEM = Kind(expected="existing files", read=_read_stem, write=FILE.write, path=True)
 MATRIX, FORCE = matrix(6, "SI"), vector(6, "N, N m")
 _POINT, _TUBE, _INERTIA = vector(3, "m"), vector(2, "m"), matrix(3, "kg m2")
 _MASS = number("kg", above=0)
@@ -140,6 +152,19 @@ class Parts:
     depth: float | None = entry("WtrDpth", LENGTH, "water depth", None)
     density: float | None = entry("WtrDens", _DENSITY, "water density", None)
     gravity: float | None = entry("Gravity", _GRAVITY, "gravitational acceleration", None)
+    air_density: float | None = entry(
+        "AirDens", _DENSITY, "air density without a deck, unless AeroFile states it", None
+    )
+    hydrodyn: Path | None = entry(
+        "HydroDynFile", FILE, "HydroDyn file, or platform file of FAST v7, without a deck", None
+    )
+    potential: Path | None = entry(
+        "PotFile", STEM, "the WAMIT files that HydroDynFile names, if they have been moved", None
+    )
+    seastate: Path | None = entry(
+        "SeaStFile", FILE, "SeaState file, for water, current and cut-off frequencies", None
+    )
+    subdyn: Path | None = entry("SubFile", FILE, "SubDyn file of the hull; it needs EDFile", None)
     mooring: Path | None = entry("MooringFile", FILE, "MAP++, MoorDyn or FEAMooring file", None)
     platform_mass: float | None = entry(
         "PtfmMass", _MASS, "platform mass with ballast, without tower and turbine", None
@@ -157,16 +182,19 @@ class Parts:
         "AddBQuad", MATRIX, "additional quadratic damping", None
     )
     members_file: Path | None = entry(
-        "MembersFile", FILE, "HydroDyn file whose members to use, for a study without a deck", None
+        "MembersFile", FILE, "HydroDyn file of which only the members are used", None
     )
     tower_tube: np.ndarray | None = entry(
         "TowerBsTube", _TUBE, "diameter and wall thickness of the tower base, for fatigue", None
     )
     elastodyn: Path | None = entry(
-        "EDFile", FILE, "ElastoDyn file of the turbine, for a study without a deck", None
+        "EDFile", FILE, "ElastoDyn file of turbine and platform, for a study without a deck", None
     )
     aerodyn: Path | None = entry(
         "AeroFile", FILE, "blades and aerofoils of AeroDyn 13, 14 or 15; it needs EDFile", None
+    )
+    servodyn: Path | None = entry(
+        "ServoFile", FILE, "ServoDyn file, for dampers, yaw bearing and generator", None
     )
     yaw_stiffness: float | None = entry(
         "YawSpr", number(above=0), "stiffness of the yaw bearing in N m/rad, as in ServoDyn", None

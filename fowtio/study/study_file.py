@@ -19,7 +19,6 @@ from fowtio.formats.deck.qtf import DRIFT_USES, SURFACE_DRAG
 from fowtio.formats.hydro.wamit import FREQUENCIES
 from fowtio.formats.openfast.linearisation import has_free_generator, root_name, system_files
 from fowtio.formats.series.channels import ChannelName
-from fowtio.formats.text import find_paths
 from fowtio.formats.turbine_table import read_turbine_table
 from fowtio.study.farm import FARM, FarmLayout, deck_layout, read_layout
 from fowtio.study.load_cases import LOAD_CASES, NOISE_BAND, parse_load_cases, read_columns
@@ -30,6 +29,7 @@ from fowtio.study.parts import (
     MATRIX,
     MEMBERS,
     ROTOR,
+    STEM,
     TOWER,
     Coefficient,
     Parts,
@@ -102,16 +102,6 @@ class TurbineEntry:
     table: TurbineTable
 
 
-def _read_stem(written: str, folder: Path) -> Path:
-    """File, folder or common stem of a set of files."""
-    name = written.replace("\\", "/")
-    if paths := find_paths(folder, name):
-        return paths[0]
-    if files := find_paths(folder, f"{name}.*"):
-        return files[0].with_name(files[0].name[: len(Path(name).name)])
-    raise ValueError(f"neither {folder / name} nor {folder / name}.* exists")
-
-
 def _read_lin_files(written: str, folder: Path) -> tuple[Path, ...]:
     """Return the files of one run that a pattern matches.
 
@@ -164,7 +154,6 @@ def _read_logo(written: str, folder: Path) -> Path:
     return path
 
 
-_STEM = Kind(expected="existing files", read=_read_stem, write=FILE.write, path=True)
 _LIN_FILES = replace(FILES, read=_read_lin_files)
 _DOF_NAMES = Kind(expected="6, 7, all or names of degrees of freedom", read=_read_dofs)
 _POINTS = Kind(
@@ -365,7 +354,7 @@ class Study:
         "Deck", FILE, "OpenFAST primary file (.fst); it gives what the study does not name", None
     )
     hydro: Path | None = entry(
-        "HydroFile", _STEM, "hydrodynamic coefficients; DEFAULT: those of the deck", None
+        "HydroFile", STEM, "hydrodynamic coefficients; DEFAULT: those of the deck", None
     )
     drift_file: Path | None = entry(
         "DriftFile", FILE, "second-order wave forces; DEFAULT: those that the deck asks for", None
@@ -637,6 +626,7 @@ def load(path: str | Path) -> Study:
         contents.problem("centre_of_buoyancy", text)
     tower = read_tower(contents)
     _check_sources(contents, rotor)
+    _check_modules(contents)
     contents.raise_problems()
 
     additional = contents["hydro_additional"] or ""
@@ -669,8 +659,8 @@ def load(path: str | Path) -> Study:
 
 def _check_sources(contents: Contents, rotor: RotorEntry | None) -> None:
     """Note a problem if two inputs both give the members, the blades or the controller."""
-    if contents["members_file"] and (contents["deck"] or contents["members"]):
-        text = "MembersFile excludes Deck and table DRAG MEMBERS, which give members too"
+    if contents["members_file"] and any(contents[k] for k in ("deck", "hydrodyn", "members")):
+        text = "MembersFile excludes Deck, HydroDynFile and DRAG MEMBERS, which give members too"
         contents.problem("members_file", text)
     if contents["reballast"] and not contents["hull"] and contents.is_valid("hull"):
         contents.problem("reballast", "Reballast needs the HullFile from which the study was made")
@@ -683,6 +673,18 @@ def _check_sources(contents: Contents, rotor: RotorEntry | None) -> None:
     elif contents["controller"] and (rotor or contents["turbine"]):
         text = "ControllerFile would have no effect beside RotorTable or TurbineFile; remove one"
         contents.problem("controller", text)
+
+
+def _check_modules(contents: Contents) -> None:
+    """Note a problem for each file of a module that would have no effect."""
+    names = {value.key: value.name for value in entries(Parts)}
+    for key in ("hydrodyn", "potential", "seastate", "subdyn", "servodyn", "air_density"):
+        if contents[key] and contents["deck"]:
+            contents.problem(key, f"{names[key]} is for a study without a Deck; change the deck")
+    needs = {"potential": "hydrodyn", "subdyn": "elastodyn", "servodyn": "elastodyn"}
+    for key, other in needs.items():
+        if contents[key] and contents.is_valid(other) and not (contents[other] or contents["deck"]):
+            contents.problem(key, f"{names[key]} needs {names[other]}")
 
 
 def _linearisations(contents: Contents) -> tuple[LinearisationEntry, ...]:

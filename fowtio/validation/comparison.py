@@ -19,6 +19,7 @@ from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.errors import FormatError, ModelError
 from fowtio.formats.deck.deck import Deck
+from fowtio.formats.deck.modules import Modules
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.wind_files import read_wind_field
 from fowtio.formats.series.channels import ERROR, WAVE, ChannelFinding
@@ -325,7 +326,7 @@ def _compare_spectra(
     """
     point = prediction.point
     source = source_of(prediction.model)
-    deck = source.deck if source else None
+    deck, modules = (source.deck, source.modules) if source else (None, None)
     fields = reference.wind_fields or (
         _field_of_deck(deck, records, point.operation.wind_heading) if deck else ()
     )
@@ -354,10 +355,10 @@ def _compare_spectra(
     if linear and quadratic_drag is not False:
         is_judged = any(c.tolerance.same_waves is not None for c in validation.channels)
         if quadratic_drag or is_judged:
-            validation = compare(_with_quadratic_drag(replay, model, stationary, deck))
+            validation = compare(_with_quadratic_drag(replay, model, stationary, modules))
         elif any(map(_may_be_due_to_drag, validation.checks)):
             try:
-                validation = compare(_with_quadratic_drag(replay, model, stationary, deck))
+                validation = compare(_with_quadratic_drag(replay, model, stationary, modules))
             except ReplayError as error:  # the verdict does not depend on its explanation
                 log.warning(f"{reference.case} has no replay with quadratic drag, because {error}")
 
@@ -371,10 +372,10 @@ def _may_be_due_to_drag(check: Check) -> bool:
 
 
 def _with_quadratic_drag(
-    linear: Replay, model: TransferModel, records: Records, deck: Deck | None
+    linear: Replay, model: TransferModel, records: Records, modules: Modules | None
 ) -> Replay:
     """Return a linear replay with the responses of simulations that have quadratic drag."""
-    memory = _radiation_memory(deck) if deck else None
+    memory = _radiation_memory(modules) if modules else None
     nonlinear = respond_with_quadratic_drag(model, records, radiation_memory=memory)
     return replace(linear, responses=linear.responses | nonlinear)
 
@@ -438,15 +439,15 @@ def _segment(modes: Modes, records: Records) -> float:
     return scale * choose_segment(records.duration / scale, narrowest)
 
 
-def _radiation_memory(deck: Deck) -> tuple[float, float] | None:
+def _radiation_memory(modules: Modules) -> tuple[float, float] | None:
     """Length and step [s] of HydroDyn's radiation kernel, None without one."""
-    hydrodyn = deck.hydrodyn
+    hydrodyn = modules.hydrodyn
     if hydrodyn is None or hydrodyn.radiation_model != 1:  # RdtnMod 1 is the convolution
         return None
     try:
         length = hydrodyn.input.number("RdtnTMax", 0.0)
         if hydrodyn.input.is_default("RdtnDT"):
-            step = read_input(deck.path).number("DT")
+            step = read_input(modules.path).number("DT")
         else:
             step = hydrodyn.input.number("RdtnDT")
     except FormatError:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
@@ -13,8 +13,7 @@ from fowtio.errors import FormatError, Problem
 from fowtio.formats.deck.aerodyn import SOUND_SPEED, air_density_of, read_aerodyn
 from fowtio.formats.deck.coverage.entries import Entry, input_coverage, omissions
 from fowtio.formats.deck.fast7_input import inflow_input, is_fast7, read_module
-from fowtio.formats.deck.fast7_platform import read_platform_water
-from fowtio.formats.deck.hydrodyn import HYDRODYN, HydroDyn, read_hydrodyn
+from fowtio.formats.deck.hydrodyn import HYDRODYN, HydroDyn
 from fowtio.formats.deck.inflowwind import (
     INFLOWWIND,
     HubWind,
@@ -23,8 +22,8 @@ from fowtio.formats.deck.inflowwind import (
     read_inflowwind,
 )
 from fowtio.formats.deck.layouts import ELASTODYN_MAIN, PRIMARY, TOWER
-from fowtio.formats.deck.masses import from_origin, with_controls
-from fowtio.formats.deck.seastate import SEASTATE, DeckSea, deck_sea, on_current, read_seastate
+from fowtio.formats.deck.modules import Modules, coupled, read_hydrodynamics
+from fowtio.formats.deck.seastate import SEASTATE, DeckSea, on_current, read_seastate
 from fowtio.formats.deck.subdyn import SubDyn, read_subdyn
 from fowtio.formats.deck.turbine.condition import Condition, read_condition
 from fowtio.formats.deck.turbine.elastodyn import ELASTODYN, ElastoDyn, read_elastodyn
@@ -37,18 +36,10 @@ from fowtio.formats.mooring.moordyn import moordyn_mooring, read_moordyn
 from fowtio.formats.openfast.discon import Discon
 from fowtio.formats.openfast.input import InputFile, gives, misplaced, read_input
 from fowtio.formats.recording import recording
-from model.conventions import weight_stiffness
 from model.describe import brief_repr
-from model.dynamics.rigid_body import RigidBody, joined
-from model.hull.elastic import AttachedMass, ElasticHull
-from model.hydro.strip.drag import drag_members
-from model.hydro.strip.inertia import inertia_elements
-from model.hydro.strip.members import ballast_slices, growth_slices
 from model.mooring.system import MooringSystem
 from model.reuse import cached_property
 from model.turbine.aero.aerodynamics import Aerodynamics
-from model.turbine.structure.turbine import YawBearing
-from model.values import changed
 
 _REFUSED = {
     "NRotors": ({}, (1,)),
@@ -67,56 +58,32 @@ _STANDSTILL = 0.01  # rad/s
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class Deck:
-    """Content of an OpenFAST deck.
+class Deck(Modules):
+    """Content of an OpenFAST deck: its `Modules`, and what only a primary file gives.
 
     Attributes
     ----------
     duration : float
         Of the run (TMax) [s].
-    gravity : float
-        [m/s²]
-    air_density, density : float
-        Of air and water [kg/m³].
-    depth : float
-        Of the water [m].
-    elastodyn : ElastoDyn
-        Its structure has the mass of SubDyn, the ballast of filled members and the masses of
-        structural control.
-    hull : ElasticHull or None
-        SubDyn's frame with all these masses, but without the water; None without SubDyn.
-    hydrodyn : HydroDyn or None
-        None on land.
-    servodyn : ServoDyn or None
-        None without ServoDyn or its file.
+    air_density : float
+        [kg/m³]
     aerodyn, blades : Path or None
         AeroDyn's primary file, and the blade file of AeroDyn 15; None if it does not exist.
-    notes : tuple of Problem
-        What was noticed, assumed or simplified while reading.
     misplaced : tuple of Problem
         Lines in the wrong order, to which OpenFAST gives another meaning.
     """
 
-    path: Path
+    elastodyn: ElastoDyn
     title: str
     duration: float
-    gravity: float
     air_density: float
-    density: float
-    depth: float
-    elastodyn: ElastoDyn
-    hull: ElasticHull | None
-    hydrodyn: HydroDyn | None
-    sea: DeckSea | None
     mooring: MooringSystem | None
     mooring_path: Path | None
     inflow: InflowWind | None
-    servodyn: ServoDyn | None
     aerodynamics: bool
     aerodyn: Path | None
     blades: Path | None
     files: tuple[Path, ...]
-    notes: tuple[Problem, ...] = ()
     misplaced: tuple[Problem, ...] = ()
 
     __repr__ = brief_repr
@@ -155,16 +122,6 @@ class Deck:
         """Inclination of the wind [rad]."""
         return float(np.radians(self.inflow.input.number("VFlowAng", 0.0))) if self.inflow else 0.0
 
-    @property
-    def yaw_bearing(self) -> YawBearing:
-        """Spring and damper of ServoDyn's yaw drive; none without ServoDyn."""
-        if self.servodyn is None:
-            return YawBearing()
-        servo = read_input(self.servodyn.path)
-        return YawBearing(
-            stiffness=servo.number("YawSpr", 0.0), damping=servo.number("YawDamp", 0.0)
-        )
-
     def read_aerodynamics(self) -> Aerodynamics:
         """Return the blade sections, wake model and tower drag; raise FormatError."""
         primary = read_module(self.path, PRIMARY)
@@ -192,14 +149,6 @@ class Deck:
         if self.has_controller:
             return True
         return self.needs_no_library and self.aerodynamics and not self.blade_error
-
-    @property
-    def has_drag(self) -> bool:
-        """Whether HydroDyn has quadratic drag: of members, end plates or AddBQuad."""
-        if self.hydrodyn is None:
-            return False
-        elements = drag_members(self.hydrodyn.members, self.density)
-        return bool(len(elements) or np.any(self.hydrodyn.quadratic_damping))
 
     @property
     def library_controller(self) -> Discon | None:
@@ -307,7 +256,6 @@ def read_deck(path: str | Path, *, floater: bool = True) -> Deck:
     if not primary.has("EDFile"):
         raise FormatError(path, None, "an OpenFAST primary file (.fst) with EDFile", "none")
     _refuse_modules(primary)
-    notes = list(primary.notes)
 
     # Every module is read even if another fails, so that the user sees all errors at once.
     errors = _Errors()
@@ -324,28 +272,20 @@ def read_deck(path: str | Path, *, floater: bool = True) -> Deck:
     )
     errors.raise_all()
 
-    # The masses of structural controls belong to the structure.
-    if servodyn is not None and servodyn.controls:
-        controls = from_origin(servodyn.controls, elastodyn.structure.reference_point)
-        servodyn = replace(servodyn, controls=controls)
-        structure = with_controls(elastodyn.structure, servodyn.controls)
-        elastodyn = replace(elastodyn, structure=structure)
+    separate = Modules(
+        path=path,
+        gravity=gravity,
+        density=density,
+        depth=depth,
+        is_linearised=primary.flag("Linearize", False),
+        elastodyn=elastodyn,
+        hydrodyn=hydrodyn,
+        sea=sea,
+        servodyn=servodyn,
+        notes=tuple(primary.notes),
+    )
+    modules = coupled(separate, subdyn, water_level=primary.number("MSL2SWL", 0.0) if sea else 0.0)
 
-    carried: list[RigidBody] = []  # marine growth and ballast
-    if hydrodyn is not None:
-        hydrodyn = _with_diffraction(hydrodyn, sea)
-        sea = on_current(sea, depth, gravity)
-        hydrodyn = _with_water_level(hydrodyn, primary, sea, density, gravity)
-        carried, hydrodyn = carried_masses(hydrodyn, density, gravity, notes)
-
-    # The platform is one rigid body with the masses of ElastoDyn, HydroDyn and SubDyn.
-    hull = subdyn and _with_masses(subdyn.hull, elastodyn.structure.platform, carried)
-    bodies = [elastodyn.structure.platform, *carried, *([subdyn.body] if subdyn else [])]
-    if len(bodies) > 1:
-        elastodyn = changed(elastodyn, "structure.platform", lambda _: joined(bodies))
-
-    # Collect the notes and the files of the modules that are present.
-    modules = [elastodyn, servodyn, hydrodyn and hydrodyn.input, sea, sea and sea.input]
     water_files = [hydrodyn.path, sea.input.path] if hydrodyn is not None else []
     control_files = [c.path for c in servodyn.controls] if servodyn is not None else []
     files = [
@@ -360,26 +300,17 @@ def read_deck(path: str | Path, *, floater: bool = True) -> Deck:
         files += [servodyn.discon.path, servodyn.discon.performance_file]
     elastodyn_file, tower_file = elastodyn.files[:2]
     return Deck(
-        path=path,
+        **vars(modules),
         title=primary.title,
         duration=primary.number("TMax", 0.0),
-        gravity=gravity,
         air_density=_air_density(primary),
-        density=density,
-        depth=depth,
-        elastodyn=elastodyn,
-        hull=hull,
-        hydrodyn=hydrodyn,
-        sea=sea,
         mooring=mooring,
         mooring_path=mooring_path,
         inflow=inflow,
-        servodyn=servodyn,
         aerodynamics=primary.integer("CompAero", 0) != 0,
         aerodyn=primary.optional_file("AeroFile"),
         blades=_blades(primary),
         files=tuple(dict.fromkeys(f for f in files if f)),
-        notes=tuple(dict.fromkeys([*notes, *(n for m in modules if m for n in m.notes)])),
         misplaced=tuple(_misplaced(path, elastodyn_file, tower_file)),
     )
 
@@ -492,68 +423,14 @@ def _water_modules(primary: InputFile) -> tuple[HydroDyn | None, DeckSea | None]
     """Return HydroDyn and the sea, of SeaState's file or (up to OpenFAST 3) of HydroDyn's."""
     if primary.integer("CompHydro", 0) == 0:
         return None, None
-    if is_fast7(primary):
-        return read_platform_water(primary.file("HydroFile"))
-    hydrodyn = read_hydrodyn(primary.file("HydroFile"))
-    if hydrodyn.input.has("WaveMod"):
-        return hydrodyn, deck_sea(hydrodyn.input)
+    hydrodyn, sea = read_hydrodynamics(primary.file("HydroFile"))
+    if sea is not None:
+        return hydrodyn, sea
     if primary.integer("CompSeaSt", 0) == 1:
         return hydrodyn, read_seastate(primary.file("SeaStFile"))
     name = "CompSeaSt" if primary.has("CompSeaSt") else "CompHydro"
     situation = "no waves in HydroDyn's file and no SeaState"
     raise primary.error(name, "CompSeaSt 1 with HydroDyn", situation)
-
-
-def _with_diffraction(hydrodyn: HydroDyn, sea: DeckSea) -> HydroDyn:
-    """Give members with the keyword MCF the diameter MCFD of the sea's file."""
-    if not any(member.diffracts for member in hydrodyn.members.segments):
-        return hydrodyn
-    members = replace(hydrodyn.members, diffraction_diameter=sea.input.positive("MCFD"))
-    return replace(hydrodyn, members=members)
-
-
-def _with_water_level(
-    hydrodyn: HydroDyn, primary: InputFile, sea: DeckSea, density: float, gravity: float
-) -> HydroDyn:
-    """Add the buoyancy of still water above mean sea level, so that the floater rises with it."""
-    level = sea.input.number("MSL2SWL", primary.number("MSL2SWL", 0.0))
-    if not level or hydrodyn.potential_flow:  # OpenFAST refuses the combination
-        return hydrodyn
-    members = inertia_elements(hydrodyn.members, density, gravity)
-    # A rise of the water acts like a downward heave, so the heave column gives the load.
-    lift = level * members.stiffness[:, 2] if members else 0.0
-    return replace(hydrodyn, preload=hydrodyn.preload + lift)
-
-
-def carried_masses(
-    hydrodyn: HydroDyn, density: float, gravity: float, notes: list[Problem]
-) -> tuple[list[RigidBody], HydroDyn]:
-    """Return slices of marine growth and ballast as rigid bodies, and the adjusted HydroDyn.
-
-    Old files have the restoring moment of the ballast in AddCLin. It is subtracted there, so that
-    it does not count twice. The masses are reported in `notes`.
-    """
-    if growth := growth_slices(hydrodyn.members):
-        text = f"marine growth of {joined(growth).mass:.6g} kg is part of the platform"
-        notes.append(hydrodyn.input.note("NMGDepths", text))
-    if ballast := ballast_slices(hydrodyn.fillings, density):
-        body = joined(ballast)
-        text = f"ballast of filled members, {body.mass:.6g} kg, is part of the platform"
-        if not hydrodyn.restores_ballast:
-            text += "; its restoring moment is in AddCLin (HydroDyn before OpenFAST 2.6)"
-            weight = weight_stiffness(body.mass, body.centre, gravity)
-            hydrodyn = replace(
-                hydrodyn, stiffness=hydrodyn.stiffness - weight, ballast_stiffness=weight
-            )
-        notes.append(hydrodyn.input.note("NFillGroups", text))
-    return growth + ballast, hydrodyn
-
-
-def _with_masses(hull: ElasticHull, platform: RigidBody, carried: list[RigidBody]) -> ElasticHull:
-    """Fix ElastoDyn's platform to the tower base, and HydroDyn's masses to their members."""
-    at_base = (AttachedMass(hull.frame.joints[joint], platform) for joint in hull.frame.base[:1])
-    on_members = (AttachedMass(body.centre, body) for body in carried)
-    return replace(hull, masses=(*hull.masses, *at_base, *on_members))
 
 
 def _water(primary: InputFile, sea: DeckSea | None) -> tuple[float, float]:

@@ -10,11 +10,10 @@ from typing import Any
 import numpy as np
 
 from fowtio.errors import FormatError
-from fowtio.formats.deck.deck import Deck
 from fowtio.formats.deck.hydrodyn import HydroDyn, PotentialFile
+from fowtio.formats.deck.modules import Modules
 from fowtio.formats.hydro.read import hydro_options, read_hydro
 from fowtio.formats.hydro.wamit import read_wamit
-from fowtio.formats.openfast.input import read_input
 from model.hull.elastic import PotentialBody
 from model.hydro.bodies import superposed
 from model.hydro.coefficients import (
@@ -31,7 +30,7 @@ from model.hydro.strip.inertia import inertia_elements
 _UNITS = {"density": "kg/m3", "gravity": "m/s2", "depth": "m"}
 
 
-def deck_hydro(deck: Deck, path: Path | None = None, **options: Any) -> HydroCoefficients:
+def deck_hydro(modules: Modules, path: Path | None = None, **options: Any) -> HydroCoefficients:
     """Return the coefficients that HydroDyn names, or those of another file, folder or stem.
 
     They include the members outside the potential flow: those with PropPot False, or all of them
@@ -42,9 +41,9 @@ def deck_hydro(deck: Deck, path: Path | None = None, **options: Any) -> HydroCoe
     deck's within 1 %, and must have a hydrostatic stiffness. Displaced volume and centre of
     buoyancy come from the file when it has them, else from HydroDyn (PtfmVol0). Raises FormatError.
     """
-    if deck.hydrodyn is None or not (deck.hydrodyn.floats or path):
+    if modules.hydrodyn is None or not (modules.hydrodyn.floats or path):
         raise FormatError(
-            deck.path,
+            modules.path,
             expected=(
                 "a deck with HydroDyn, and potential flow (PotMod 1) or members (PropPot False)"
                 " in it"
@@ -52,45 +51,45 @@ def deck_hydro(deck: Deck, path: Path | None = None, **options: Any) -> HydroCoe
             found="none",
             hint="Without hydrostatic forces the floater has no equilibrium",
         )
-    water = _water(deck)
-    members = inertia_elements(deck.hydrodyn.members, deck.density, deck.gravity)
-    if members is not None and members.position[:, 2].min(initial=0) < -deck.depth:
+    water = _water(modules)
+    members = inertia_elements(modules.hydrodyn.members, modules.density, modules.gravity)
+    if members is not None and members.position[:, 2].min(initial=0) < -modules.depth:
         raise FormatError(
-            deck.hydrodyn.path,
-            expected=f"members above the seabed at {-deck.depth:g} m",
+            modules.hydrodyn.path,
+            expected=f"members above the seabed at {-modules.depth:g} m",
             found=f"one down to {members.position[:, 2].min():g} m",
         )
-    if path is None and not deck.hydrodyn.potential_flow:
+    if path is None and not modules.hydrodyn.potential_flow:
         assert members is not None  # a hull without wet members was rejected above
         return of_members(members, **water)
-    potential = _potential_hydro(deck, path, water, options)
+    potential = _potential_hydro(modules, path, water, options)
     if members is None:
         return potential
     # Members with more than half the volume of the potential-flow body are taken to be that body.
-    if not deck.hydrodyn.potential_flow and members.volume > (potential.volume or 0.0) / 2:
+    if not modules.hydrodyn.potential_flow and members.volume > (potential.volume or 0.0) / 2:
         hint = (
             "With PotMod 0 the members make up the hull, which would count twice. Set PotMod to 1,"
             " and PropPot to True for the members that the HydroFile includes"
         )
-        raise deck.hydrodyn.input.error("PotMod", "PotMod 1 beside a HydroFile", "0", hint)
+        raise modules.hydrodyn.input.error("PotMod", "PotMod 1 beside a HydroFile", "0", hint)
     if potential.excitation is None or potential.hydrostatic_stiffness is None:
         raise FormatError(
-            path or deck.hydrodyn.files[0].coefficients,
+            path or modules.hydrodyn.files[0].coefficients,
             expected="excitation (.3) and hydrostatic stiffness (.hst)",
             found="not both",
         )
     return with_members(potential, members)
 
 
-def _water(deck: Deck) -> dict[str, float]:
-    return {name: getattr(deck, name) for name in _UNITS}
+def _water(modules: Modules) -> dict[str, float]:
+    return {name: getattr(modules, name) for name in _UNITS}
 
 
-def deck_bodies(deck: Deck, **options: Any) -> tuple[PotentialBody, ...]:
+def deck_bodies(modules: Modules, **options: Any) -> tuple[PotentialBody, ...]:
     """Return each potential-flow body with its own coefficients, without coupling terms."""
-    hydrodyn = deck.hydrodyn
+    hydrodyn = modules.hydrodyn
     assert hydrodyn is not None
-    options |= _water(deck)
+    options |= _water(modules)
     files_and_indices = [(file, k) for file in hydrodyn.files for k in range(len(file.bodies))]
     bodies = []
     for file, k in files_and_indices:
@@ -101,32 +100,32 @@ def deck_bodies(deck: Deck, **options: Any) -> tuple[PotentialBody, ...]:
         about_origin = superposed([alone], crests=file.waves.position[None])
         hydro = _headings_turned(about_origin, hydrodyn.yaw)
         hydro = replace(hydro, centre_of_buoyancy=body.centre_of_buoyancy)
-        bodies.append(PotentialBody(body.position, _switched(deck, hydrodyn, hydro)))
+        bodies.append(PotentialBody(body.position, _switched(modules, hydrodyn, hydro)))
     return tuple(bodies)
 
 
 def _potential_hydro(
-    deck: Deck, path: Path | None, water: dict[str, float], options: dict[str, Any]
+    modules: Modules, path: Path | None, water: dict[str, float], options: dict[str, Any]
 ) -> HydroCoefficients:
     """Return the potential-flow coefficients of `path`, or of HydroDyn's PotFile if it is None.
 
     HydroDyn supplies the displaced volume and the centre of buoyancy if the file lacks them.
     """
-    assert deck.hydrodyn is not None
+    assert modules.hydrodyn is not None
     if path is None:
-        hydro = _switched(deck, deck.hydrodyn, _all_bodies(deck.hydrodyn, water | options))
+        hydro = _switched(modules, modules.hydrodyn, _all_bodies(modules.hydrodyn, water | options))
     else:
         # A file in WAMIT's layout has no volume, so that of the deck is the default.
         has_wamit_layout = {"length", "volume"} <= set(hydro_options(path))
         if has_wamit_layout and options.get("body") is None:
-            options = {"volume": deck.hydrodyn.volume or None} | options
+            options = {"volume": modules.hydrodyn.volume or None} | options
         hydro = file_hydro(Path(path), water, options)
         contents = replace(hydro.contents, has_deck_centre=hydro.centre_of_buoyancy is None)
         hydro = replace(hydro, contents=contents)
     centre = hydro.centre_of_buoyancy
     if centre is None:
-        centre = np.append(deck.hydrodyn.centre_of_buoyancy, 0.0)
-    return replace(hydro, volume=hydro.volume or deck.hydrodyn.volume, centre_of_buoyancy=centre)
+        centre = np.append(modules.hydrodyn.centre_of_buoyancy, 0.0)
+    return replace(hydro, volume=hydro.volume or modules.hydrodyn.volume, centre_of_buoyancy=centre)
 
 
 def _all_bodies(hydrodyn: HydroDyn, options: dict[str, Any]) -> HydroCoefficients:
@@ -184,13 +183,13 @@ def _headings_turned(hydro: HydroCoefficients, angle: float) -> HydroCoefficient
     return hydro if hydro.heading is None else replace(hydro, heading=hydro.heading + angle)
 
 
-def _switched(deck: Deck, hydrodyn: HydroDyn, hydro: HydroCoefficients) -> HydroCoefficients:
+def _switched(modules: Modules, hydrodyn: HydroDyn, hydro: HydroCoefficients) -> HydroCoefficients:
     """Remove the loads that ExctnMod 0 and RdtnMod 0 switch off, with a note.
 
     A deck for linearisation keeps them, because OpenFAST forces these values on it.
     """
     has_both_loads = hydrodyn.excitation_model and hydrodyn.radiation_model
-    if has_both_loads or read_input(deck.path).flag("Linearize", False):
+    if has_both_loads or modules.is_linearised:
         return hydro
     if hydrodyn.excitation_model == 0 and hydro.excitation is not None:
         note = EXCITATION_OFF

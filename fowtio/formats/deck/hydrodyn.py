@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
@@ -117,6 +117,20 @@ class HydroDyn:
     def floats(self) -> bool:
         """Whether there is potential flow, or a member outside it in the water."""
         return self.potential_flow or bool(self.members.floating)
+
+    @property
+    def lacks_coefficients(self) -> bool:
+        """Whether some of the WAMIT files that PotFile names do not exist."""
+        stems = (file.coefficients for file in self.files)
+        return not all(find_file(stem.parent, f"{stem.name}.1") for stem in stems)
+
+    def with_coefficients_at(self, stem: Path) -> HydroDyn:
+        """Return the module with its first WAMIT files at `stem`, and all others beside them."""
+        files = []
+        for file in self.files:
+            name = stem.name if file.coefficients == self.coefficients else file.coefficients.name
+            files.append(replace(file, coefficients=stem.with_name(name)))
+        return replace(self, files=tuple(files))
 
     @property
     def restores_ballast(self) -> bool:

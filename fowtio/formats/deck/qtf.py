@@ -10,8 +10,8 @@ from typing import Any
 import numpy as np
 
 from fowtio.errors import FormatError
-from fowtio.formats.deck.deck import Deck
 from fowtio.formats.deck.hydrodyn import HydroDyn
+from fowtio.formats.deck.modules import Modules
 from fowtio.formats.hydro.aqwa_ah1 import read_ah1_bodies
 from fowtio.formats.hydro.aqwa_lis import read_aqwa_bodies
 from fowtio.formats.hydro.aqwa_qtf import read_aqwa_qtf
@@ -30,6 +30,7 @@ _ASKED = {  # names in HydroDyn's file: how the data are used, and the files tha
     "NewmanApp": ("newman", (7, 8, 9, 10, 11, 12)),
     "DiffQTF": ("full", (10, 11, 12)),
 }
+_USUAL_LENGTH = 25.0  # m, the cube root of the volume of a floater
 _WORDS = {
     "full": "full difference-frequency transfer functions",
     "newman": "Newman's approximation",
@@ -41,20 +42,22 @@ class NoSecondOrderFile(FormatError):
     """A deck asks for second-order forces whose file is not there."""
 
 
-def deck_drift(deck: Deck, use: str = "full") -> QTF | None:
+def deck_drift(modules: Modules, use: str = "full") -> QTF | None:
     """Return the second-order forces at difference frequencies of a deck, None without any.
 
     As in HydroDyn, MnDrift, NewmanApp or DiffQTF selects a file beside the coefficients. Forces are
     zero outside its frequencies, and for modes that it lacks. `use` is "full", "newman", "mean" or
     "none"; the simpler of this model and the deck's applies. Raises FormatError.
     """
-    if deck.hydrodyn is None or use == "none" or not (asked := _asked_file(deck.hydrodyn)):
+    if modules.hydrodyn is None or use == "none" or not (asked := _asked_file(modules.hydrodyn)):
         return None
     name, suffix = asked
     deck_use, _ = _ASKED[name]
     use = max(use, deck_use, key=DRIFT_USES.index)  # simpler models come later
-    paths = [_file_beside(deck.hydrodyn, f.coefficients, suffix, name) for f in deck.hydrodyn.files]
-    return _with_band(_of_bodies(deck, paths, use), use, deck)
+    paths = [
+        _file_beside(modules.hydrodyn, f.coefficients, suffix, name) for f in modules.hydrodyn.files
+    ]
+    return _with_band(_of_bodies(modules, paths, use), use, modules)
 
 
 def file_forces(
@@ -62,7 +65,7 @@ def file_forces(
     hydro: HydroCoefficients,
     use: str,
     options: Mapping[str, Any] | None,
-    deck: Deck | None,
+    modules: Modules,
     hydro_file: Path | None = None,
 ) -> tuple[QTF, QTF | None]:
     """Return the QTFs of a study's DriftFile at difference and at sum frequencies.
@@ -78,16 +81,15 @@ def file_forces(
     if path.suffix.lower() == ".qtf":
         body = options.get("body") if options else None
         drift, sum_forces = _aqwa(path, hydro, step, use, body, hydro_file)
-        return _with_band(drift, use, deck), sum_forces if use == "full" else None
+        return _with_band(drift, use, modules), sum_forces if use == "full" else None
 
     if use == "full" and not path.suffix.lower().endswith("d"):  # it has mean drift forces only
         use = "newman"
     if options is None:
-        assert deck is not None
-        assert deck.hydrodyn is not None
-        if len(deck.hydrodyn.bodies) == 1:
-            return _with_band(_of_bodies(deck, [path], use), use, deck), None
-        options = {"length": deck.hydrodyn.length_scale}
+        assert modules.hydrodyn is not None
+        if len(modules.hydrodyn.bodies) == 1:
+            return _with_band(_of_bodies(modules, [path], use), use, modules), None
+        options = {"length": modules.hydrodyn.length_scale}
 
     frequency = options.get("frequency", "period")
     body_forces = _wamit(path, hydro, step, options.get("length", 1.0), frequency)
@@ -98,13 +100,13 @@ def file_forces(
     ]
     phase_origins = np.zeros((len(chosen), 3))  # WAMIT's phases refer to the origin
     drift = _joined([body_forces[k] for k in chosen], bodies, phase_origins, use, hydro)
-    return _with_band(drift, use, deck), None
+    return _with_band(drift, use, modules), None
 
 
-def _with_band(drift: QTF, use: str, deck: Deck | None) -> QTF:
+def _with_band(drift: QTF, use: str, modules: Modules) -> QTF:
     """Return difference-frequency forces with the band of a deck and of their use."""
     band = (0.0, 0.0 if use == "mean" else np.inf)
-    if use == "full" and deck and (water := deck.sea or deck.hydrodyn):
+    if use == "full" and (water := modules.sea or modules.hydrodyn):
         band = water.input.number("WvLowCOffD", 0.0), water.input.number("WvHiCOffD", np.inf)
     words = _WORDS[use]
     filled = drift.filled if use == "full" else None
@@ -114,12 +116,12 @@ def _with_band(drift: QTF, use: str, deck: Deck | None) -> QTF:
     return replace(drift, band=band, source=f"{drift.source}, {words}", filled=filled)
 
 
-def stretches_waves(deck: Deck) -> bool:
+def stretches_waves(modules: Modules) -> bool:
     """Return whether the deck extends the wave kinematics above still water (WaveStMod)."""
-    return deck.sea is not None and deck.sea.input.integer("WaveStMod", 0) != 0
+    return modules.sea is not None and modules.sea.input.integer("WaveStMod", 0) != 0
 
 
-def deck_sum_forces(deck: Deck, use: str = "full") -> QTF | None:
+def deck_sum_forces(modules: Modules, use: str = "full") -> QTF | None:
     """Return the second-order forces at sum frequencies of a deck (SumQTF), None without any.
 
     Parameters
@@ -132,21 +134,21 @@ def deck_sum_forces(deck: Deck, use: str = "full") -> QTF | None:
     FormatError
         SumQTF has an invalid value, or the file that it selects is missing or cannot be read.
     """
-    if deck.hydrodyn is None or use != "full":
+    if modules.hydrodyn is None or use != "full":
         return None
-    hydrodyn = deck.hydrodyn.input
+    hydrodyn = modules.hydrodyn.input
     kind = hydrodyn.integer("SumQTF", 0)
-    if kind == 0 or not deck.hydrodyn.potential_flow:
+    if kind == 0 or not modules.hydrodyn.potential_flow:
         return None
     if kind not in (10, 11, 12):
         expected = "SumQTF 0, 10, 11 or 12"
         raise hydrodyn.error("SumQTF", expected, str(kind))
     paths = [
-        _file_beside(deck.hydrodyn, file.coefficients, f".{kind}s", "SumQTF")
-        for file in deck.hydrodyn.files
+        _file_beside(modules.hydrodyn, file.coefficients, f".{kind}s", "SumQTF")
+        for file in modules.hydrodyn.files
     ]
-    forces = _of_bodies(deck, paths, use)
-    water = deck.sea.input if deck.sea is not None else hydrodyn
+    forces = _of_bodies(modules, paths, use)
+    water = modules.sea.input if modules.sea is not None else hydrodyn
     return replace(
         forces,
         band=(water.number("WvLowCOffS", 0.0), water.number("WvHiCOffS", np.inf)),
@@ -154,13 +156,14 @@ def deck_sum_forces(deck: Deck, use: str = "full") -> QTF | None:
     )
 
 
-def _step(deck: Deck) -> float:
+def _step(modules: Modules) -> float:
     """Return the frequency step [rad/s] of the integrals over pairs of waves."""
-    hydrodyn = deck.hydrodyn
+    hydrodyn = modules.hydrodyn
     assert hydrodyn is not None
     length = max(np.cbrt(hydrodyn.volume), hydrodyn.members.length_scale)
-    length = length or deck.elastodyn.structure.hub_height / 4  # the volume is in HydroFile
-    return RELATIVE_STEP * float(np.sqrt(deck.gravity / length))
+    if not length:  # the volume is in HydroFile
+        length = modules.elastodyn.structure.hub_height / 4 if modules.elastodyn else _USUAL_LENGTH
+    return RELATIVE_STEP * float(np.sqrt(modules.gravity / length))
 
 
 def _asked_file(module: HydroDyn) -> tuple[str, str] | None:
@@ -192,24 +195,24 @@ def _file_beside(module: HydroDyn, stem: Path, suffix: str, name: str) -> Path:
     return path
 
 
-def _of_bodies(deck: Deck, paths: Sequence[Path], use: str) -> QTF:
+def _of_bodies(modules: Modules, paths: Sequence[Path], use: str) -> QTF:
     """Return the second-order forces on all bodies of a deck, summed about the origin.
 
     `paths` has one second-order file for each PotFile of HydroDyn. `use` is the model of the
     forces: "full", "newman" or "mean".
     """
-    module = deck.hydrodyn
+    module = modules.hydrodyn
     assert module is not None
     parts, bodies, phase_origins = [], [], []
     for file, path in zip(module.files, paths, strict=True):
-        body_forces = _wamit(path, deck, _step(deck), file.length_scale)
+        body_forces = _wamit(path, modules, _step(modules), file.length_scale)
         # A file's headings and phases refer to its own wave axes, `file.waves`. The reference yaw
         # of the platform, `module.yaw`, turns all bodies and headings.
         for part, body in zip(body_forces, file.bodies, strict=False):
             parts.append(replace(part, heading=part.heading + file.waves.rotation))
             bodies.append(replace(body, rotation=body.rotation + module.yaw))
             phase_origins.append(file.waves.position)
-    forces = _joined(parts, bodies, np.array(phase_origins), use, deck)
+    forces = _joined(parts, bodies, np.array(phase_origins), use, modules)
     return replace(forces, heading=forces.heading + module.yaw)
 
 
@@ -218,7 +221,7 @@ def _joined(
     bodies: Sequence[HydroBody],
     phase_origins: np.ndarray,
     use: str,
-    water: Deck | HydroCoefficients,
+    water: Modules | HydroCoefficients,
 ) -> QTF:
     """Return the sum about the origin of `body_forces`, the QTFs of the bodies in their own axes.
 
@@ -280,7 +283,7 @@ def _per_body(path: Path, force: np.ndarray, sums: bool, **grid: Any) -> list[QT
 
 def _wamit(
     path: Path,
-    water: Deck | HydroCoefficients,
+    water: Modules | HydroCoefficients,
     step: float,
     length: float,
     frequency: str = "period",

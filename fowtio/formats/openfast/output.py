@@ -137,6 +137,16 @@ def _read_binary(path: Path, content: bytes) -> TimeSeries:
     return replace(series, trailing_bytes=len(content) - buffer.at)
 
 
+def primary_file(record: Path) -> Path | None:
+    """Return the primary file of the run that wrote a record, or None.
+
+    OpenFAST gives its output the name of the primary file. `fowtio openfast` keeps the input of
+    each run in a folder with the name of its record.
+    """
+    candidates = record.with_suffix(".fst"), record.with_suffix("") / "main.fst"
+    return next((path for path in candidates if path.is_file()), None)
+
+
 def _read_text(path: Path) -> TimeSeries:
     """Read an .out file: a description, channel names, optional units, and rows of numbers."""
     lines = read_lines(path)

@@ -94,8 +94,8 @@ def _alerts_of_model_alone(model: Model) -> tuple[Alert, ...]:
     """Run the checks that need no load case. A model cannot change, so once is enough."""
     alerts = run_checks("input", (model,), ())
     source = source_of(model)
-    if source and source.deck:
-        alerts += run_checks("hydrodyn", (model, source.deck.hydrodyn), ())
+    if source and source.hydrodyn:
+        alerts += run_checks("hydrodyn", (model, source.hydrodyn), ())
     return tuple(alerts)
 
 
@@ -186,9 +186,8 @@ def _notes(model: Model, points: Sequence[OperatingPoint]) -> list[Alert]:
         forces = f"forces ({', '.join(force.name for force in model.forces)})"
         names = ", ".join(forces if name == "forces" else name for name in changes)
         notes.insert(0, note("changed_model", f"The model differs from its files in {names}"))
-    if source and source.deck:
-        deck = source.deck
-        notes += [note("deck", str(text)) for text in deck.notes]
+    if source and source.modules:
+        notes += [note("deck", str(text)) for text in source.modules.notes]
     return notes
 
 

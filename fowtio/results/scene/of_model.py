@@ -76,7 +76,7 @@ def _mesh(source: Source, volume: float) -> tuple[np.ndarray, str] | None:
 
     The result is None unless a mesh there displaces the `volume` [m³].
     """
-    hydrodyn = source.deck.hydrodyn if source.deck and not source.study.hydro else None
+    hydrodyn = None if source.study.hydro else source.hydrodyn
     coefficients = hydrodyn.coefficients if hydrodyn else source.study.hydro
     if coefficients is None or (mesh := mesh_beside(coefficients, volume)) is None:
         return None

@@ -10,8 +10,8 @@ import numpy as np
 from fowtio.alerts import WARNING, Alert
 from fowtio.analysis.model import Model
 from fowtio.errors import CaseError, ModelError, Problem
-from fowtio.formats.deck.deck import Deck
 from fowtio.formats.deck.hydro import deck_bodies
+from fowtio.formats.deck.modules import Modules
 from fowtio.study.building.parts import deck_members, study_members
 from fowtio.study.hull.file import read_hull
 from fowtio.study.study_file import Study
@@ -27,7 +27,7 @@ _FEWEST_MODES = 6  # the static deflections under the tower base
 
 
 def study_hull(
-    study: Study, deck: Deck | None, structure: TurbineStructure
+    study: Study, modules: Modules, structure: TurbineStructure
 ) -> tuple[ElasticHull | None, list[str | Alert]]:
     """Return the elastic hull in the water, or None for a rigid one; with notes.
 
@@ -36,7 +36,7 @@ def study_hull(
     CaseError
         HullModes is too small or the hull has no frame, or MemberLoads names no elastic beam.
     """
-    hull = deck.hull if deck else None
+    hull = modules.hull
     mode_count = study.options.hull_modes
     if hull and mode_count is None:  # the study leaves HullModes to the deck
         mode_count = hull.modes
@@ -47,13 +47,13 @@ def study_hull(
     if mode_count < _FEWEST_MODES:
         raise _error(study, f"HullModes is {mode_count}; expected 0, or {_FEWEST_MODES} or more")
 
-    if deck is None or hull is None:
+    if hull is None:
         hull = _of_hull_file(study, structure)
     else:
         # Table DRAG MEMBERS replaces only the drag, so it gives the shape only if the deck has
         # none.
-        members = deck_members(deck)
-        hull = replace(hull, members=members if members.segments else study_members(study, deck))
+        members = deck_members(modules)
+        hull = replace(hull, members=members if members.segments else study_members(study, modules))
     try:
         nodes = hull.frame.mesh.nodes
     except ValueError as error:
@@ -61,28 +61,31 @@ def study_hull(
         remedy = "Replace springs by beams, give free joints a JointStiff, or set HullModes to 0."
         return None, [Alert(severity=WARNING, code="rigid_hull", message=text, remedy=remedy)]
 
-    if deck and deck.hull and not study.hydro:
-        hull = _with_potential_bodies(hull, nodes, study, deck)
+    if modules.hull and not study.hydro:
+        hull = _with_potential_bodies(hull, nodes, study, modules)
 
     loads = _member_loads(study, hull)
     # If SubDyn has the lower part of the tower, the moments at the real base are outputs too.
-    in_subdyn = deck and deck.hull and structure.tower.is_upper_part
+    in_subdyn = modules.hull and structure.tower.is_upper_part
     if in_subdyn and (beams := tower_beams(hull.frame, structure.tower.highest_deck)):
         hull = replace(hull, tower=beams)
         loads += base_moments(beams[-1])
     hull = replace(hull, modes=mode_count, outputs=tuple(dict.fromkeys((*hull.outputs, *loads))))
-    return hull, [*_distribution_notes(hull, deck), *_mass_centre_alerts(hull, structure.platform)]
+    return hull, [
+        *_distribution_notes(hull, modules),
+        *_mass_centre_alerts(hull, structure.platform),
+    ]
 
 
 def _with_potential_bodies(
-    hull: ElasticHull, nodes: np.ndarray, study: Study, deck: Deck
+    hull: ElasticHull, nodes: np.ndarray, study: Study, modules: Modules
 ) -> ElasticHull:
     """Return the hull with the deck's potential-flow bodies attached to its nodes (nodes, 3).
 
     As in OpenFAST, a body acts at the node nearest to its reference point (`anchor`).
     """
     bodies = []
-    for body in deck_bodies(deck, **study.hydro_options):
+    for body in deck_bodies(modules, **study.hydro_options):
         nearest = np.linalg.norm(nodes - body.anchor, axis=1).argmin()
         bodies.append(body._replace(anchor=nodes[nearest]))
     if len(bodies) <= 1 and hull.is_estimated:
@@ -100,9 +103,9 @@ def _member_loads(study: Study, hull: ElasticHull) -> list[SectionLoad]:
     return loads
 
 
-def tower_alerts(deck: Deck | None, hull: ElasticHull | None, tower: Tower) -> Iterator[Alert]:
+def tower_alerts(modules: Modules, hull: ElasticHull | None, tower: Tower) -> Iterator[Alert]:
     """Yield a warning if the channels of the tower base and the platform lie up in the tower."""
-    if not (deck and deck.hull and tower.is_upper_part):
+    if not (modules.hull and tower.is_upper_part):
         return
     text = (
         f"The tower is in SubDyn up to {tower.base_height:g} m. As in OpenFAST, the tower-base"
@@ -150,7 +153,7 @@ def with_study_tower(model: Model, study: Study) -> tuple[Model, list[str | Aler
         model = replace(model, designed_hull=hull)
     if study.parts.tower is None:
         return model, []
-    if study.deck and model.tower.is_upper_part:
+    if (study.deck or study.parts.subdyn) and model.tower.is_upper_part:
         raise _error(study, "table TOWER needs a deck with the whole tower in ElastoDyn")
     try:
         changed = model.with_value("tower", study.parts.tower)
@@ -165,13 +168,13 @@ def with_study_tower(model: Model, study: Study) -> tuple[Model, list[str | Aler
     return changed, [note]
 
 
-def _distribution_notes(hull: ElasticHull, deck: Deck | None) -> list[str | Alert]:
+def _distribution_notes(hull: ElasticHull, modules: Modules) -> list[str | Alert]:
     """Return a note or warning on how the loads of a single potential-flow body reach the hull.
 
     Such a body has only total loads, whereas an elastic hull needs their distribution. If the hull
     has members (`is_estimated`), strip theory estimates it.
     """
-    potential = deck is None or (deck.hydrodyn and deck.hydrodyn.potential_flow)
+    potential = modules.hydrodyn is None or modules.hydrodyn.potential_flow
     if len(hull.bodies) > 1 or not potential:
         return []
     if hull.is_estimated:

@@ -10,7 +10,7 @@ from numpy.typing import ArrayLike
 from fowtio.alerts import INFO, WARNING, Alert
 from fowtio.analysis.model import Model
 from fowtio.errors import CaseError, Problem
-from fowtio.formats.deck.deck import Deck
+from fowtio.formats.deck.modules import Modules
 from fowtio.formats.mesh import is_mesh, read_mesh
 from fowtio.study.building.coefficients import additional_terms
 from fowtio.study.building.reference_point import reference_point_alerts
@@ -38,7 +38,7 @@ _UPRIGHT = 0.003  # of the length scale; this lever between weight and buoyancy 
 
 
 def counted_once(
-    model: Model, study: Study, deck: Deck | None, members: Members
+    model: Model, study: Study, modules: Modules, members: Members
 ) -> tuple[Model, list[Alert]]:
     """Return a model that counts no term of its hydrodynamic file twice, with alerts.
 
@@ -54,7 +54,7 @@ def counted_once(
     estimates = _estimates(model, study, members) if is_in_doubt else []
     model, stiffness_alerts = _buoyancy_alone(model, study, estimates)
     if is_in_doubt:
-        stiffness_alerts += reference_point_alerts(model, study, deck, estimates)
+        stiffness_alerts += reference_point_alerts(model, study, modules, estimates)
     model, centre_alerts = _with_centre_of_buoyancy(model, study)
     model, additional_alerts = _with_additional(model, study)
     return model, [*stiffness_alerts, *centre_alerts, *additional_alerts]
@@ -120,9 +120,7 @@ def _inferred_centre_alerts(model: Model, centre: np.ndarray) -> list[Alert]:
     return [Alert(severity=severity, code="centre_of_buoyancy", message=text, remedy=remedy)]
 
 
-def ballast_counted_once(
-    model: Model, study: Study, deck: Deck | None
-) -> tuple[Model, list[Alert]]:
+def ballast_counted_once(model: Model, study: Study, modules: Modules) -> tuple[Model, list[Alert]]:
     """Return a model that does not count the ballast of an old deck twice, with an alert.
 
     Before OpenFAST 2.6, the restoring moment of ballast had to be in AddCLin, whereas the model has
@@ -130,7 +128,7 @@ def ballast_counted_once(
     taken to include it, and the moment is subtracted. The alert is a warning unless both terms are
     close to that moment, because other values are ambiguous.
     """
-    ballast = deck.hydrodyn.ballast_stiffness if deck and deck.hydrodyn else None
+    ballast = modules.hydrodyn.ballast_stiffness if modules.hydrodyn else None
     stated = study.parts.stiffness
     if ballast is None or stated is None or not (ballast[4, 4] and np.diag(stated)[3:5].any()):
         return model, []

@@ -12,9 +12,16 @@ from fowtio.alerts import WARNING, Alert
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model, ModelOptions
 from fowtio.errors import CaseError, CheckError, Problem
-from fowtio.formats.deck.coverage.entries import Entry, file_coverage, input_coverage, omissions
+from fowtio.formats.deck.coverage.entries import (
+    Entry,
+    file_coverage,
+    input_coverage,
+    joint_coverage,
+    omissions,
+)
 from fowtio.formats.deck.coverage.rules import NO_EFFECT
 from fowtio.formats.deck.deck import Deck, read_deck
+from fowtio.formats.deck.modules import Modules
 from fowtio.formats.deck.qtf import (
     NoSecondOrderFile,
     deck_drift,
@@ -35,6 +42,7 @@ from fowtio.study.building.parts import (
     study_additional,
     study_hydro,
     study_members,
+    study_modules,
     study_mooring,
     study_turbine,
     study_water,
@@ -95,7 +103,8 @@ def with_coefficients(model: Model, study: Study) -> Model:
     members = with_drag(source.members, rows)
     model = replace(model, source=None, **damping_fields(model, rows))
     if members is not source.members:  # the table sets drag coefficients
-        surface = _surface_drag(model, study, source.deck, members)
+        assert source.modules is not None
+        surface = _surface_drag(model, study, source.modules, members)
         model = replace(model, drag=drag_members(members, model.density), surface_drag=surface)
 
     # The source records how the model was read. Its `original` is the model itself, without a
@@ -120,16 +129,14 @@ def _inputs(source: Source, record: Recording) -> tuple[Entry, ...]:
         entries = input_coverage(
             "main", deck.path, record, has_controller=deck.has_controller, of_study=of_study
         )
-    elif parts.elastodyn:
-        in_file = input_coverage("elastodyn", parts.elastodyn, record, of_study=of_study)
-        # The primary file of FAST v7 has further inputs, which EDFile does not stand for.
-        entries = tuple(entry for entry in in_file if entry.module.startswith("elastodyn"))
+    else:
+        entries = _of_module_files(source.study, record, of_study)
     if parts.aerodyn:
         entries += input_coverage("aerodyn", parts.aerodyn, record)
     entries += tuple(e for e in _of_linearised_decks(source, record) if e not in entries)
 
     # A controller or a mooring system of the study replaces that of the deck.
-    if parts.has_controller:
+    if parts.has_controller or deck is None:
         entries = tuple(_without_controller(entries))
     if parts.controller:
         entries += input_coverage("rosco", parts.controller, record)
@@ -140,11 +147,30 @@ def _inputs(source: Source, record: Recording) -> tuple[Entry, ...]:
     return (*others, *file_coverage(parts.mooring, mooring_format(parts.mooring), record))
 
 
+def _of_module_files(
+    study: Study, record: Recording, of_study: dict[str, float]
+) -> tuple[Entry, ...]:
+    """Return the inputs of the modules that a study without a deck names."""
+    parts = study.parts
+    modules = ("elastodyn", "hydrodyn", "seastate", "subdyn", "servodyn")
+    files = given(**{module: getattr(parts, module) for module in modules})
+    switches = {"Linearize": bool(study.linearisations), "CompMooring": bool(parts.mooring)}
+    entries = joint_coverage(files, record, of_study=of_study | switches)
+
+    # The primary file of FAST v7 has further inputs, which EDFile does not stand for.
+    named = list(files)
+    if parts.hydrodyn:
+        named += ["seastate", "fast7_platform"]
+    if parts.servodyn:
+        named.append("structural_control")
+    return tuple(entry for entry in entries if entry.module.startswith(tuple(named)))
+
+
 def _without_controller(entries: Sequence[Entry]) -> Iterator[Entry]:
     """Yield the entries of a deck whose controller the study replaces."""
     for entry in entries:
         if entry.module == "servodyn" and entry.name.lower().startswith(_CONTROLLER_INPUTS):
-            yield entry._replace(state=NO_EFFECT, effect="The study gives the controller.")
+            yield entry._replace(state=NO_EFFECT, effect="The study chooses the controller.")
         elif entry.module != "rosco":
             yield entry
 
@@ -174,30 +200,32 @@ def _read(study: Study) -> Model:
     original_deck = read_deck(study.deck) if study.deck else None
     # The study may change the water. Linearisations still belong to the deck as it was read.
     deck = replace(original_deck, **study_water(study)) if original_deck else None
+    modules = deck or study_modules(study)
 
-    hydro = study_hydro(study, deck)
-    mooring = study_mooring(study, deck, hydro)
-    turbine = study_turbine(study, deck, files, hydro)
-    model_fields = _of_deck(deck) if deck else _of_single_files(files, turbine)
-    members = study_members(study, deck)
-    model_fields["drag"] = drag_members(members, (deck or hydro).density)
-    model_fields["hull"], hull_notes = study_hull(study, deck, turbine.structure)
-    hull_notes += tower_alerts(deck, model_fields["hull"], turbine.structure.tower)
+    hydro = study_hydro(study, modules)
+    mooring = study_mooring(study, deck, modules)
+    turbine = study_turbine(study, modules, files, hydro)
+    model_fields = _of_modules(modules)
+    model_fields |= _of_deck(deck) if deck else _of_single_files(study, modules, files, turbine)
+    members = study_members(study, modules)
+    model_fields["drag"] = drag_members(members, modules.density)
+    model_fields["hull"], hull_notes = study_hull(study, modules, turbine.structure)
+    hull_notes += tower_alerts(modules, model_fields["hull"], turbine.structure.tower)
     try:
         model = _floater(study, turbine, model_fields | {"hydro": hydro, "mooring": mooring})
     except CheckError as error:
         raise CheckError(error.alerts, study.deck or study.path) from None
 
-    model, ballast_notes = ballast_counted_once(model, study, deck)
+    model, ballast_notes = ballast_counted_once(model, study, modules)
     # The file's hydrostatic stiffness is reduced to buoyancy, so that no term is counted twice.
-    model, hydro_notes = counted_once(model, study, deck, members)
+    model, hydro_notes = counted_once(model, study, modules, members)
     mooring, mooring_notes = with_line_dynamics(mooring, study.options.line_dynamics)
     model = replace(model, mooring=mooring)
     # Compute the cached modal equations of an elastic hull now, so that all load cases and copies
     # of the model share them.
     _ = model.hull_loads
-    model, turbine_notes = with_turbine(model, study, original_deck, turbine, files)
-    model, qtf_notes = _with_second_order(model, study, deck)
+    model, turbine_notes = with_turbine(model, study, original_deck or modules, turbine, files)
+    model, qtf_notes = _with_second_order(model, study, modules)
     model, tower_notes = with_study_tower(model, study)
     cases, case_notes = _load_cases(study, deck, model, waves=hydro.excitation is not None)
     notes = (*case_notes, *hull_notes, *mooring_notes, *turbine.notes, *turbine_notes, *qtf_notes)
@@ -205,6 +233,7 @@ def _read(study: Study) -> Model:
     source = Source(
         study=study,
         deck=original_deck,
+        modules=modules,
         members=members,
         original=model,
         load_cases=cases,
@@ -274,20 +303,36 @@ def model_with(structure: TurbineStructure, options: Options, **values: Any) -> 
     )
 
 
-def _common_dofs(files: Sequence[LinFiles], turbine: KnownTurbine) -> tuple[str, ...]:
-    """Return the platform motions, and the tower modes that all linearisations have."""
-    modes = [of_wind_speed.inputs.modes for of_wind_speed in files]
-    if not files and turbine.elastodyn is not None:
-        modes = [turbine.elastodyn.dofs]
-    return (*PLATFORM_DOFS, *(m for m in TOWER_MODES if all(m in known for known in modes)))
+def _of_modules(modules: Modules) -> dict[str, Any]:
+    """Return the optional arguments of `Model` that modules give, such as damping and current."""
+    controls = modules.servodyn.controls if modules.servodyn else ()
+    values: dict[str, Any] = {
+        "dampers": tuple(Damper(**_values(Damper, c)) for c in controls if c.part != "blade"),
+        "yaw_bearing": modules.yaw_bearing,
+    }
+    if hydrodyn := modules.hydrodyn:
+        values["quadratic_damping"] = hydrodyn.quadratic_damping
+        values["quadratic_motion"] = hydrodyn.quadratic_motion
+        added = (hydrodyn.preload, hydrodyn.stiffness, hydrodyn.damping)
+        if any(np.any(term) for term in added):
+            source = f"{hydrodyn.path.name} (AddF0, AddCLin, AddBLin)"
+            values["additional"] = additional_contribution(*added, source)
+    if sea := modules.sea:
+        values |= {"current": sea.current, "doppler": bool(sea.interaction)}
+    if elastodyn := modules.elastodyn:
+        values |= {"dofs": elastodyn.dofs, "locked_offset": elastodyn.locked_offset}
+    return values
 
 
-def _of_single_files(files: Sequence[LinFiles], turbine: KnownTurbine) -> dict[str, Any]:
-    """Return the optional arguments of `Model` for a study without a deck.
-
-    They are the DOFs and, with ElastoDyn's file, the position of the rotor at standstill.
-    """
-    values: dict[str, Any] = {"dofs": _common_dofs(files, turbine)}
+def _of_single_files(
+    study: Study, modules: Modules, files: Sequence[LinFiles], turbine: KnownTurbine
+) -> dict[str, Any]:
+    """Return the arguments of `Model` that a study without a deck adds to those of its modules."""
+    values = given(air_density=study.parts.air_density)
+    if files:  # the tower has the modes that all linearisations have
+        free = modules.elastodyn.dofs if modules.elastodyn else PLATFORM_DOFS
+        modes = (m for m in TOWER_MODES if all(m in row.inputs.modes for row in files))
+        values["dofs"] = (*(dof for dof in PLATFORM_DOFS if dof in free), *modes)
     if elastodyn := turbine.elastodyn:
         azimuth = elastodyn.locked_azimuth or 0.0
         values["standstill"] = Parked(blade_pitch=elastodyn.blade_pitch, azimuth=azimuth)
@@ -295,33 +340,16 @@ def _of_single_files(files: Sequence[LinFiles], turbine: KnownTurbine) -> dict[s
 
 
 def _of_deck(deck: Deck) -> dict[str, Any]:
-    """Return the optional arguments of `Model` that a deck gives, such as damping and shear."""
-    hydrodyn = deck.hydrodyn
-    assert hydrodyn is not None  # deck_hydro has checked it
-    added = (hydrodyn.preload, hydrodyn.stiffness, hydrodyn.damping)
-    additional = additional_contribution(*added, f"{hydrodyn.path.name} (AddF0, AddCLin, AddBLin)")
-    structural_controls = deck.servodyn.controls if deck.servodyn else ()
+    """Return the arguments of `Model` that a deck adds to those of its modules."""
     # The position of the rotor at standstill
     azimuth = deck.condition.azimuth or 0.0
     pitch = deck.condition.held_pitch
     pitch = deck.elastodyn.blade_pitch if pitch is None else pitch
-
     return {
-        "quadratic_damping": hydrodyn.quadratic_damping,
-        "quadratic_motion": hydrodyn.quadratic_motion,
-        "additional": additional if any(np.any(term) for term in added) else None,
-        "dampers": tuple(
-            Damper(**_values(Damper, c)) for c in structural_controls if c.part != "blade"
-        ),
-        "locked_offset": deck.elastodyn.locked_offset,
         "standstill": Parked(blade_pitch=pitch, azimuth=azimuth),
-        "dofs": deck.elastodyn.dofs,
         "air_density": deck.air_density,
-        "current": deck.sea.current if deck.sea else None,
-        "doppler": bool(deck.sea and deck.sea.interaction),
         "shear": deck.shear,
         "upflow": deck.upflow,
-        "yaw_bearing": deck.yaw_bearing,
     }
 
 
@@ -377,7 +405,7 @@ def _lost_ropes(mooring: MooringSystem) -> Iterator[Alert]:
 
 
 def _with_second_order(
-    model: Model, study: Study, deck: Deck | None
+    model: Model, study: Study, modules: Modules
 ) -> tuple[Model, list[str | Alert]]:
     """Return the model with second-order wave forces and surface drag, with notes.
 
@@ -388,13 +416,13 @@ def _with_second_order(
     if wanted == "none":
         return model, ["second-order wave forces are omitted (WaveDrift none)"]
 
-    from_files = _read_qtfs(model, study, deck)
+    from_files = _read_qtfs(model, study, modules)
 
     # The members give an estimate of the drift forces, on request or for lack of a file.
     notes: list[str | Alert] = []
     members = None
     if wanted == "members" or from_files.missing_drift_file:
-        members = _members_for_drift(model, study, deck)
+        members = _members_for_drift(model, study, modules)
     drift = from_files.drift  # beside members, it supplies the mean drift
     if wanted == "members" and members is None:
         drift = None
@@ -405,7 +433,7 @@ def _with_second_order(
     if file := from_files.missing_sum_file:
         notes.append(_missing_file_alert(file, _FAST_FORCES, estimated=False))
 
-    surface = _surface_drag(model, study, deck, study_members(study, deck))
+    surface = _surface_drag(model, study, modules, study_members(study, modules))
     model = replace(
         model,
         drift=drift,
@@ -426,7 +454,7 @@ class _FileQTFs(NamedTuple):
     missing_sum_file: str
 
 
-def _read_qtfs(model: Model, study: Study, deck: Deck | None) -> _FileQTFs:
+def _read_qtfs(model: Model, study: Study, modules: Modules) -> _FileQTFs:
     """Read the QTFs of the study's DriftFile, and from the deck those that it does not give."""
     # The readers know the approximations "full", "newman" and "mean", but not "members".
     wanted = study.options.wave_drift
@@ -437,21 +465,21 @@ def _read_qtfs(model: Model, study: Study, deck: Deck | None) -> _FileQTFs:
     if path := study.drift_file:
         options = study.hydro_options if study.hydro else None
         drift, sum_forces = file_forces(
-            path, model.hydro, approximation, options, deck, study.hydro
+            path, model.hydro, approximation, options, modules, study.hydro
         )
-    elif deck:
-        drift, missing_drift_file = _from_file(deck_drift, deck, approximation)
-    if deck and sum_forces is None:
-        sum_forces, missing_sum_file = _from_file(deck_sum_forces, deck, approximation)
+    else:
+        drift, missing_drift_file = _from_file(deck_drift, modules, approximation)
+    if sum_forces is None:
+        sum_forces, missing_sum_file = _from_file(deck_sum_forces, modules, approximation)
     return _FileQTFs(drift, sum_forces, missing_drift_file, missing_sum_file)
 
 
-def _members_for_drift(model: Model, study: Study, deck: Deck | None) -> DriftMembers | None:
+def _members_for_drift(model: Model, study: Study, modules: Modules) -> DriftMembers | None:
     """Return the members that estimate the drift forces; None if they do not make up the hull."""
-    members = drift_members(study_members(study, deck), model.hydro)
+    members = drift_members(study_members(study, modules), model.hydro)
     if members is None and study.parts.members:
         # Table DRAG MEMBERS may have only the parts with drag, so the deck's members are tried.
-        return drift_members(deck_members(deck), model.hydro)
+        return drift_members(deck_members(modules), model.hydro)
     return members
 
 
@@ -464,23 +492,27 @@ def _missing_file_alert(file: str, forces: str, *, estimated: bool) -> Alert:
 
 
 def _surface_drag(
-    model: Model, study: Study, deck: Deck | None, members: Members
+    model: Model, study: Study, modules: Modules, members: Members
 ) -> SurfaceDrag | None:
     """Return the drag between still water and the wave surface, if SurfaceDrag selects it."""
-    if has_surface_drag(study.options, deck):
+    if has_surface_drag(study.options, modules):
         return surface_drag(members, model.density, model.gravity, model.depth)
     return None
 
 
-def has_surface_drag(options: Options, deck: Deck | None = None) -> bool:
+def has_surface_drag(options: Options, modules: Modules | None = None) -> bool:
     """Return whether the options select drag between still water and the wave surface."""
     choice = "no" if options.wave_drift in ("none", "mean") else options.surface_drag
-    return choice == "yes" or (choice == "deck" and deck is not None and stretches_waves(deck))
+    return choice == "yes" or (
+        choice == "deck" and modules is not None and stretches_waves(modules)
+    )
 
 
-def _from_file(read: Callable[..., QTF | None], deck: Deck, use: str) -> tuple[QTF | None, str]:
+def _from_file(
+    read: Callable[..., QTF | None], modules: Modules, use: str
+) -> tuple[QTF | None, str]:
     """Return the second-order forces of a file, and the name of the file where it is missing."""
     try:
-        return read(deck, use), ""
+        return read(modules, use), ""
     except NoSecondOrderFile as error:
         return None, error.expected.removeprefix("a ")

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
-from math import isfinite
+from math import inf, isfinite
 from pathlib import Path
 from typing import Any
 
@@ -12,13 +12,18 @@ from fowtio.errors import FormatError, Problem
 from fowtio.formats.deck.deck import Deck, read_deck
 from fowtio.formats.deck.hydro import deck_hydro, file_hydro
 from fowtio.formats.deck.hydrodyn import read_hydrodyn
+from fowtio.formats.deck.modules import Modules, coupled, read_hydrodynamics
+from fowtio.formats.deck.seastate import read_seastate
+from fowtio.formats.deck.subdyn import read_subdyn
 from fowtio.formats.deck.turbine.elastodyn import read_elastodyn
+from fowtio.formats.deck.turbine.servodyn import read_servodyn
 from fowtio.formats.format import Format
 from fowtio.formats.hydro.read import hydro_options, read_hydro
 from fowtio.formats.mooring.fast7 import FAST7_PLATFORM, platform_mooring
 from fowtio.formats.mooring.feamooring import FEAMOORING, feamooring_mooring
 from fowtio.formats.mooring.map import MAP, map_mooring
 from fowtio.formats.mooring.moordyn import MOORDYN, moordyn_mooring
+from fowtio.formats.openfast.input import read_input
 from fowtio.study.schemas.schema import Value
 from fowtio.study.study_file import STUDY_FILE, Study
 from fowtio.study.turbine.lin_files import LinFiles
@@ -27,7 +32,7 @@ from fowtio.study.turbine.structure import (
     identified_structure,
     missing_turbine_inputs,
 )
-from model.conventions import PLATFORM_DOFS
+from model.conventions import PLATFORM_DOFS, STANDARD_GRAVITY
 from model.dynamics.force import ConstantMatrices
 from model.dynamics.rigid_body import RigidBody
 from model.hydro.coefficients import HydroCoefficients, infinite_added_mass, with_members
@@ -41,6 +46,7 @@ MOORINGS: dict[Format, Callable[..., MooringSystem]] = {
     FEAMOORING: feamooring_mooring,
     FAST7_PLATFORM: platform_mooring,
 }
+_USUAL_WATER = {"depth": inf, "density": 1025.0, "gravity": STANDARD_GRAVITY}
 
 
 def given(**values: Any) -> dict[str, Any]:
@@ -51,21 +57,24 @@ def given(**values: Any) -> dict[str, Any]:
 def missing_inputs(study: Study, files: Sequence[LinFiles]) -> Iterator[Problem]:
     """Yield everything that a study without a deck must add, each as "NAME is missing: ..."."""
     parts = study.parts
-    needed: dict[str, object] = {
-        "HydroFile": study.hydro,
-        "MooringFile": parts.mooring or parts.stiffness,
-        "PtfmMass": parts.platform_mass,
-        "PtfmCM": parts.platform_centre,
-        "PtfmIner": parts.platform_inertia,
-    }
-    if study.hydro is not None:
-        water = {k: v for k, v in study_water(study).items() if k in hydro_options(study.hydro)}
-        hydro = read_hydro(study.hydro, **water, **study.hydro_options)
-        needed["HydroVolume"] = hydro.volume
-        if "stiffness" in (study.hydro_additional or ()):
-            del needed["MooringFile"]
-        if "depth" in hydro_options(study.hydro) or not isfinite(hydro.depth):
-            needed["WtrDpth"] = parts.depth
+    modules = study_modules(study)
+    hydrodyn = modules.hydrodyn
+    needed: dict[str, object] = {}
+    if hydrodyn is None or hydrodyn.lacks_coefficients or not hydrodyn.floats:
+        needed["HydroFile"] = study.hydro
+    has_springs = hydrodyn and hydrodyn.stiffness[0, 0]  # a yaw spring is no mooring
+    if not (has_springs or "stiffness" in (study.hydro_additional or ())):
+        needed["MooringFile"] = parts.mooring or parts.stiffness
+    volume = hydrodyn.volume if hydrodyn else None
+    if study.hydro is not None and not volume:
+        volume = needed["HydroVolume"] = _hydro_as_read(study, study_water(study)).volume
+    platform = modules.elastodyn.structure.platform if modules.elastodyn else None
+    if platform is None or is_placeholder(platform, volume):
+        needed["PtfmMass"] = parts.platform_mass
+        needed["PtfmCM"] = parts.platform_centre
+        needed["PtfmIner"] = parts.platform_inertia
+    if (study.hydro or hydrodyn) and not isfinite(modules.depth):
+        needed["WtrDpth"] = None
     for name in (name for name, value in needed.items() if value is None):
         value = STUDY_FILE.items()[name.lower()]
         assert isinstance(value, Value)
@@ -81,24 +90,82 @@ def missing_inputs(study: Study, files: Sequence[LinFiles]) -> Iterator[Problem]
     yield from missing_turbine_inputs(study, files)
 
 
+def is_placeholder(platform: RigidBody, volume: float | None) -> bool:
+    """Return whether ElastoDyn's platform is too light for a hull of a displaced volume [m³].
+
+    Such is the platform of a turbine on land, or of one that is linearised alone.
+    """
+    return platform.mass <= (0.01 * _USUAL_WATER["density"] * volume if volume else 0.0)
+
+
 def study_water(study: Study) -> dict[str, Any]:
     """Return those of depth, density and gravity that a study gives."""
     return given(depth=study.parts.depth, density=study.parts.density, gravity=study.parts.gravity)
 
 
-def study_hydro(study: Study, deck: Deck | None) -> HydroCoefficients:
+def study_modules(study: Study) -> Modules:
+    """Return the modules whose files a study without a deck names, as a deck would have them.
+
+    The water is that of the study, else of the modules, else of the HydroFile. An unknown depth is
+    infinite. Raises FormatError.
+    """
+    parts = study.parts
+    hydrodyn, sea = read_hydrodynamics(parts.hydrodyn) if parts.hydrodyn else (None, None)
+    if hydrodyn and (stem := parts.potential):
+        hydrodyn = hydrodyn.with_coefficients_at(stem.with_suffix("") if stem.is_file() else stem)
+    if parts.seastate:
+        sea = read_seastate(parts.seastate)
+
+    water = given(depth=sea.depth, density=sea.density) if sea else {}
+    if parts.elastodyn:  # before OpenFAST 3
+        water |= given(gravity=read_input(parts.elastodyn).positive("Gravity", None))
+    water |= study_water(study)
+    if study.hydro is not None:
+        hydro = _hydro_as_read(study, water)
+        water = {name: getattr(hydro, name) for name in _USUAL_WATER} | water
+    water = _USUAL_WATER | water
+
+    elastodyn = None
+    if parts.elastodyn:
+        # A study with a platform of its own may name the file of a turbine on land.
+        has_own_platform = parts.platform_mass is not None
+        elastodyn = read_elastodyn(
+            parts.elastodyn, water["gravity"], free_platform=has_own_platform
+        )
+    separate = Modules(
+        path=study.path,
+        is_linearised=bool(study.linearisations),
+        elastodyn=elastodyn,
+        hydrodyn=hydrodyn,
+        sea=sea,
+        servodyn=read_servodyn(parts.servodyn) if parts.servodyn else None,
+        **water,
+    )
+    return coupled(separate, read_subdyn(parts.subdyn) if parts.subdyn else None)
+
+
+def _hydro_as_read(study: Study, water: Mapping[str, float]) -> HydroCoefficients:
+    """Return the HydroFile without any checks, with those of the `water` that its format lacks."""
+    assert study.hydro is not None
+    accepted = {k: v for k, v in water.items() if k in hydro_options(study.hydro)}
+    return read_hydro(study.hydro, **accepted, **study.hydro_options)
+
+
+def _water_of(modules: Modules) -> dict[str, float]:
+    return {name: getattr(modules, name) for name in _USUAL_WATER}
+
+
+def study_hydro(study: Study, modules: Modules) -> HydroCoefficients:
     """Return the hydrodynamic coefficients."""
-    if deck is not None:
-        return deck_hydro(deck, study.hydro, **study.hydro_options)
+    if study.deck or modules.hydrodyn:
+        return deck_hydro(modules, study.hydro, **study.hydro_options)
     assert study.hydro is not None  # see missing_inputs
-    hydro = file_hydro(study.hydro, study_water(study), study.hydro_options)
-    strip_theory = inertia_elements(study_members(study, deck), hydro.density, hydro.gravity)
+    hydro = file_hydro(study.hydro, _water_of(modules), study.hydro_options)
+    strip_theory = inertia_elements(study_members(study, modules), hydro.density, hydro.gravity)
     return hydro if strip_theory is None else with_members(hydro, strip_theory)
 
 
-def study_mooring(
-    study: Study, deck: Deck | None, hydro: HydroCoefficients
-) -> MooringSystem | None:
+def study_mooring(study: Study, deck: Deck | None, modules: Modules) -> MooringSystem | None:
     """Return the mooring in the study's water."""
     path = study.parts.mooring
     if path is None and deck is not None and study_water(study):
@@ -106,8 +173,7 @@ def study_mooring(
     if path is None:
         return deck.mooring if deck else None
     kind = mooring_format(path)
-    water = {name: getattr(deck or hydro, name) for name in ("depth", "density", "gravity")}
-    return MOORINGS[kind](kind.read(path), **water | study_water(study))
+    return MOORINGS[kind](kind.read(path), **_water_of(modules))
 
 
 def mooring_format(path: Path) -> Format:
@@ -119,20 +185,20 @@ def mooring_format(path: Path) -> Format:
     return kind
 
 
-def study_members(study: Study, deck: Deck | None) -> Members:
+def study_members(study: Study, modules: Modules) -> Members:
     """Return the members of the hull; raise FormatError for a MembersFile that cannot be used."""
     if study.parts.members_file is None:
-        return study.parts.members or deck_members(deck)
+        return study.parts.members or deck_members(modules)
     hydrodyn = read_hydrodyn(study.parts.members_file)
     if any(member.diffracts for member in hydrodyn.members.segments):
-        hint = "Their diameter MCFD is an input of SeaState, so name the Deck instead"
+        hint = "Their diameter MCFD is an input of SeaState, so name HydroDynFile and SeaStFile"
         raise FormatError(hydrodyn.path, None, "members without the keyword MCF", "others", hint)
     return hydrodyn.members
 
 
-def deck_members(deck: Deck | None) -> Members:
-    """Return HydroDyn's members; none without a deck."""
-    return deck.hydrodyn.members if deck and deck.hydrodyn else Members()
+def deck_members(modules: Modules) -> Members:
+    """Return HydroDyn's members; none without its file."""
+    return modules.hydrodyn.members if modules.hydrodyn else Members()
 
 
 def study_additional(study: Study, of_deck: ConstantMatrices | None) -> ConstantMatrices | None:
@@ -148,21 +214,19 @@ def study_additional(study: Study, of_deck: ConstantMatrices | None) -> Constant
 
 
 def study_turbine(
-    study: Study, deck: Deck | None, files: Sequence[LinFiles], hydro: HydroCoefficients
+    study: Study, modules: Modules, files: Sequence[LinFiles], hydro: HydroCoefficients
 ) -> KnownTurbine:
     """Return the structure on the study's platform.
 
     Its source is the first of Deck, EDFile, a LinDeck and the linearisation files.
     """
-    parts, gravity = study.parts, (deck or hydro).gravity
+    parts, gravity = study.parts, modules.gravity
     # The platform properties that the study gives replace those of ElastoDyn.
     body = given(
         mass=parts.platform_mass, centre=parts.platform_centre, inertia=parts.platform_inertia
     )
-    if deck is not None:
-        elastodyn = deck.elastodyn
-    elif parts.elastodyn is not None:
-        elastodyn = read_elastodyn(parts.elastodyn, gravity)
+    if modules.elastodyn is not None:
+        elastodyn = modules.elastodyn
     elif decks := [entry.deck for entry in study.linearisations if entry.deck]:
         elastodyn = read_deck(decks[0]).elastodyn
     else:
@@ -174,6 +238,5 @@ def study_turbine(
         gravity=gravity,
         **given(accelerometer=study.geometry.get("accelerometer")),
     )
-    source = f"structure of the turbine from {elastodyn.path}"
-    notes = () if deck else (source, *map(str, elastodyn.replaced))
+    notes = () if study.deck else (f"structure of the turbine from {elastodyn.path}",)
     return KnownTurbine(structure=structure, elastodyn=elastodyn, notes=notes)

@@ -8,7 +8,7 @@ import numpy as np
 
 from fowtio.alerts import WARNING, Alert, severity_of
 from fowtio.analysis.model import Model
-from fowtio.formats.deck.deck import Deck
+from fowtio.formats.deck.modules import Modules
 from fowtio.formats.hydro.read import hydro_options
 from fowtio.study.study_file import Study
 from model.hydro.evidence import (
@@ -25,7 +25,7 @@ _CODE = "reference_point"
 
 
 def reference_point_alerts(
-    model: Model, study: Study, deck: Deck | None, estimates: Sequence[BuoyancyEstimate]
+    model: Model, study: Study, modules: Modules, estimates: Sequence[BuoyancyEstimate]
 ) -> Iterator[Alert]:
     """Yield an alert if the coefficients contradict the geometry, with the point that would fit.
 
@@ -34,7 +34,7 @@ def reference_point_alerts(
     waves = next((estimate for estimate in estimates if estimate.source == WAVES), None)
     geometries = [estimate for estimate in estimates if estimate.source != WAVES]
     if waves is None or not geometries:
-        yield from _without_geometry(model, study, deck)
+        yield from _without_geometry(model, study, modules)
         return
     # A stiffness that agrees with the excitation refers to the same point, and is more accurate.
     heave, *tilt = np.diag(np.asarray(model.hydro.hydrostatic_stiffness))[2:5]
@@ -42,13 +42,13 @@ def reference_point_alerts(
         waves = waves._replace(heave=heave, tilt=np.array(tilt))
     for geometry in geometries:
         if misfit := reference_misfit(model.hydro, geometry, waves):
-            yield _misfit_alert(model, study, deck, geometry, misfit)
+            yield _misfit_alert(model, study, modules, geometry, misfit)
 
 
 def _misfit_alert(
     model: Model,
     study: Study,
-    deck: Deck | None,
+    modules: Modules,
     geometry: BuoyancyEstimate,
     misfit: ReferenceMisfit,
 ) -> Alert:
@@ -83,12 +83,12 @@ def _misfit_alert(
         remedy = (
             "Added mass and excitation seem to refer to another point than the hydrostatic"
             " stiffness. Write them all about the same point. If that is theirs,"
-            f" {_entry(study, deck, misfit.point)}."
+            f" {_entry(study, modules, misfit.point)}."
         )
     elif misfit.is_explained:
         remedy = (
             "The coefficients seem to refer to another point, such as the centre of gravity. Unless"
-            f" the hull differs from {geometry.source}, {_entry(study, deck, misfit.point)}."
+            f" the hull differs from {geometry.source}, {_entry(study, modules, misfit.point)}."
         )
     size = min(abs(expected[axis]), hydro.length_scale)
     effect = float(max(shift, abs(misfit.heights[axis])) / max(size, 1e-3 * hydro.length_scale))
@@ -97,21 +97,21 @@ def _misfit_alert(
     )
 
 
-def _without_geometry(model: Model, study: Study, deck: Deck | None) -> Iterator[Alert]:
+def _without_geometry(model: Model, study: Study, modules: Modules) -> Iterator[Alert]:
     """Yield a warning if the added mass of a deep hull does not act below still water."""
     if (height := implausible_added_mass_height(model.hydro)) is not None:
         text = (
             f"The added mass in surge acts at z = {height:.2f} m (A15 / A11), but that of so deep"
             " a hull acts well below still water. The coefficients seem to refer to a lower point."
         )
-        entry = _entry(study, deck, np.array([0.0, 0.0, model.platform.centre[2]]))
+        entry = _entry(study, modules, np.array([0.0, 0.0, model.platform.centre[2]]))
         remedy = f"Look up the point of each file. If it is PtfmCM for all, {entry}."
         yield Alert(severity=WARNING, code=_CODE, message=text, remedy=remedy)
 
 
-def _entry(study: Study, deck: Deck | None, shift: np.ndarray) -> str:
+def _entry(study: Study, modules: Modules, shift: np.ndarray) -> str:
     """Return the instruction that moves the reference point of the coefficients by a shift [m]."""
-    hydrodyn = deck.hydrodyn if deck and study.hydro is None else None
+    hydrodyn = modules.hydrodyn if study.hydro is None else None
     if hydrodyn is not None:
         points = [body.position for body in hydrodyn.bodies]
     else:

@@ -13,6 +13,8 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.formats.deck.coverage.entries import Entry
 from fowtio.formats.deck.deck import Deck
+from fowtio.formats.deck.hydrodyn import HydroDyn
+from fowtio.formats.deck.modules import Modules
 from fowtio.study.obstacles import why_no_operation
 from fowtio.study.study_file import Study
 from model.describe import brief_repr
@@ -27,6 +29,8 @@ class Source:
     ----------
     deck : Deck or None
         None for a study of single files.
+    modules : Modules or None
+        Those of the deck or of the single files; None for a floater that has no files.
     members : Members
         From which the drag elements were computed.
     original : Model
@@ -43,6 +47,7 @@ class Source:
 
     study: Study
     deck: Deck | None
+    modules: Modules | None = None
     members: Members
     original: Model
     load_cases: tuple[LoadCase, ...]
@@ -70,8 +75,13 @@ class Source:
 
     @property
     def has_subdyn(self) -> bool:
-        """Whether the deck has a hull in SubDyn."""
-        return bool(self.deck and self.deck.hull)
+        """Whether SubDyn gives a hull."""
+        return bool(self.modules and self.modules.hull)
+
+    @property
+    def hydrodyn(self) -> HydroDyn | None:
+        """HydroDyn's file, whether the deck or the study names it."""
+        return self.modules.hydrodyn if self.modules else None
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

@@ -16,7 +16,9 @@ from fowtio.analysis.turbine.tabulated import TabulatedTurbine
 from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.errors import CaseError, FormatError, ModelError, Problem
 from fowtio.formats.deck.deck import Deck, read_deck
+from fowtio.formats.deck.modules import Modules
 from fowtio.formats.deck.turbine.controller import deck_controller, with_generator
+from fowtio.formats.deck.turbine.servodyn import ServoDyn
 from fowtio.formats.openfast.discon import read_discon, read_parameters
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.rotor_table import read_rotor_table
@@ -51,20 +53,21 @@ INERTIA_RTOL = 0.1  # it changes the frequency of the speed loop by 5 %
 
 
 def with_turbine(
-    model: Model, study: Study, deck: Deck | None, known: KnownTurbine, files: Sequence[LinFiles]
+    model: Model, study: Study, modules: Modules, known: KnownTurbine, files: Sequence[LinFiles]
 ) -> tuple[Model, list[str | Alert]]:
     """Return a model with the turbine of a study, and notes on what could not be read.
 
     `known` is the turbine's structure, and `files` are the .lin files of each wind speed. The model
     gets a turbine of tabulated matrices, one with held speed and pitch, or a controlled one.
     """
+    deck = modules if isinstance(modules, Deck) else None
     if study.thrust_table:
         model = replace(model, thrust_table=read_rotor_table(study.thrust_table))
     if study.rotor and study.rotor.path:
         study.require_deck("a RotorTable")
     model, notes = with_blade_data(model, study, deck, known, files)
     model = with_tower_drag(model, study, deck)
-    controller, rotor_table = _controller(study, deck)
+    controller, rotor_table = _controller(study, deck, modules.servodyn)
     closed_loop = isinstance(controller, RotorController) or study.parts.generic_controller
     # `points` has the turbine's matrices at each wind speed of the files, and `rotors` the
     # linearised rotors that a closed loop needs. Base modes are those of an elastic substructure.
@@ -111,7 +114,7 @@ def with_turbine(
         loads=study.options.rotor_loads if closed_loop or study.rotor is None else "table",
         linearised=tuple(rotor.derivatives(torque_ratio) for rotor in rotors),
         inflow=dynamic_inflow(study, deck),
-        control_step=_control_step(deck) if deck else ControlledTurbine.control_step,
+        control_step=_control_step(deck, modules.servodyn),
     )
     if model.aerodynamics is None and rotors:
         controlled = replace(controlled, remainder=_remainder(model, in_wind, rotors))
@@ -122,7 +125,7 @@ def with_turbine(
         model = replace(model, dofs=tuple(dof for dof in model.dofs if dof != GENERATOR))
         if study.parts.generic_controller:
             controller, targets = generic_controller(model, controlled, study.rotor)
-            controller = with_generator(controller, deck.servodyn if deck else None)
+            controller = with_generator(controller, modules.servodyn)
             notes.append(targets)
             if source := study.rotor.rating_source:
                 notes.append(str(Rating(study.rotor.rated_power, study.rotor.rated_speed, source)))
@@ -276,21 +279,23 @@ def _inertia_alerts(model: Model, rotors: Sequence[FreeRotor]) -> Iterator[Alert
             )
 
 
-def _control_step(deck: Deck) -> float:
+def _control_step(deck: Deck | None, servodyn: ServoDyn | None) -> float:
     """Return the interval at which OpenFAST calls the controller library [s]."""
-    step = read_input(deck.path).positive("DT", ControlledTurbine.control_step)
-    if deck.servodyn is None:
+    step = ControlledTurbine.control_step
+    if deck is not None:
+        step = read_input(deck.path).positive("DT", step)
+    if servodyn is None:
         return step
-    servodyn = read_input(deck.servodyn.path)
-    return servodyn.number("DLL_DT", 0.0) or servodyn.positive("DT", step)
+    servo = read_input(servodyn.path)
+    return servo.number("DLL_DT", 0.0) or servo.positive("DT", step)
 
 
 def _controller(
-    study: Study, deck: Deck | None
+    study: Study, deck: Deck | None, servodyn: ServoDyn | None
 ) -> tuple[RotorController | RotorSchedule | None, Path | None]:
     """Return the controller of a study and the path of its rotor table."""
     if path := study.parts.controller:
-        return _of_controller_file(path, study, deck)
+        return _of_controller_file(path, study, deck, servodyn)
     if study.rotor and study.parts.generic_controller:
         if not (study.rotor.path or study.parts.aerodyn or (deck and not deck.blade_error)):
             cause = deck.blade_error if deck else "AeroFile is missing"
@@ -304,7 +309,7 @@ def _controller(
 
 
 def _of_controller_file(
-    path: Path, study: Study, deck: Deck | None
+    path: Path, study: Study, deck: Deck | None, servodyn: ServoDyn | None
 ) -> tuple[RotorController, Path | None]:
     """Return the controller of a DISCON.IN and the path of its rotor table; raise FormatError."""
     discon = read_discon(path)
@@ -313,7 +318,7 @@ def _of_controller_file(
         name = read_parameters(path).text("PerfFileName", "none")
         hint = "Put the table beside this file, or correct PerfFileName"
         raise FormatError(path, None, "the rotor performance table", f"no file {name}", hint)
-    controller = with_generator(discon.controller, deck.servodyn if deck else None)
+    controller = with_generator(discon.controller, servodyn)
     return controller, discon.performance_file
 
 

@@ -8,6 +8,7 @@ from pathlib import Path
 
 from fowtio.errors import FormatError
 from fowtio.formats.format import read_head
+from fowtio.formats.openfast.output import primary_file
 from fowtio.formats.series.read import SERIES_FORMATS
 from fowtio.formats.text import find_paths
 
@@ -65,13 +66,3 @@ def _in_folder(path: Path) -> Iterator[Path]:
             is_output = suffix == ".out" and primary_file(file) is not None
             if is_output or any(f.recognises(file, read_head(file)) for f in SERIES_FORMATS):
                 yield file
-
-
-def primary_file(record: Path) -> Path | None:
-    """Return the primary file of the run that wrote a record, or None.
-
-    OpenFAST gives its output the name of the primary file. `fowtio openfast` keeps the input of
-    each run in a folder with the name of its record.
-    """
-    candidates = record.with_suffix(".fst"), record.with_suffix("") / "main.fst"
-    return next((path for path in candidates if path.is_file()), None)

@@ -18,12 +18,14 @@ from fowtio.analysis.model import Model
 from fowtio.atomic import path_inside, write_file
 from fowtio.errors import FowtioError, ModelError
 from fowtio.formats.openfast.edit import relative_path
+from fowtio.formats.openfast.output import primary_file
 from fowtio.formats.series.record import RecordSetup, read_record
 from fowtio.formats.text import find_paths
 from fowtio.progress import ProgressBar, log
 from fowtio.study import load_cases
 from fowtio.study.building.model import build
 from fowtio.study.building.source import source_of
+from fowtio.study.folder import is_old_copy
 from fowtio.study.obstacles import why_no_operation
 from fowtio.study.references import REFERENCE_TABLES, Reference
 from fowtio.study.schemas.writing import EditedFile, text_by_schema
@@ -40,7 +42,7 @@ from fowtio.validation.inference.conditions import (
     SeaOfRecord,
     WindOfRecord,
 )
-from fowtio.validation.inference.files import find_records, primary_file
+from fowtio.validation.inference.files import find_records
 from fowtio.validation.inference.from_channels import TELLING_CHANNELS, channel_conditions
 from fowtio.validation.inference.from_inputs import with_inputs
 from fowtio.validation.inference.from_turbsim import with_turbsim
@@ -173,7 +175,7 @@ def infer_study(
     FowtioError
         The model cannot be built, or no record can be used.
     """
-    cases, not_compared = _inferred_cases(original, paths, discard)
+    cases, not_compared = _inferred_cases(original, find_records(paths), discard)
     text = _study_text(original, _study_values(cases, folder, tolerance), folder)
     path = _write_beside_edits(folder, f"{original.path.stem}_records", text)
     return InferredStudy(load(path), tuple(cases), tuple(not_compared))
@@ -189,8 +191,10 @@ def record_values(study: Study, location: Path) -> tuple[dict[str, Any], list[st
     FowtioError
         The model cannot be built, or no record can be used.
     """
-    cases, not_compared = _inferred_cases(study, [location], discard=None)
-    notes = []
+    files = find_records([location])
+    current = [file for file in files if not is_old_copy(file, location)] or files
+    cases, not_compared = _inferred_cases(study, current, discard=None)
+    notes = [f"left out as an old copy: {file}" for file in files if file not in current]
     for case in cases:
         names = first_few(record.file.name for record in case.records)
         assumed = f"; assumed: {', '.join(case.assumptions.values())}" if case.assumptions else ""
@@ -200,11 +204,10 @@ def record_values(study: Study, location: Path) -> tuple[dict[str, Any], list[st
 
 
 def _inferred_cases(
-    original: Study, paths: Sequence[str | Path], discard: float | None
+    original: Study, files: Sequence[Path], discard: float | None
 ) -> tuple[list[InferredCase], list[NotCompared]]:
-    """Return the load cases of the records among some paths, and the records that are unusable."""
+    """Return the load cases of some records, and the records that are unusable."""
     original.require_one_floater()
-    files = find_records(paths)
     model = build(replace(original, cases=(steady_case(0.0),)))
 
     usable: dict[str, RecordConditions] = {}  # by the digest of the channels, to find duplicates

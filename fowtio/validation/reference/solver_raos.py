@@ -75,8 +75,8 @@ def _motions(path: Path, model: Model) -> PrintedMotions:
         for name in study_options.keys() & {"length", "frequency", "body", "point"}
     }
     # If the coefficients come from the deck, its first body gives these conventions.
-    if source and source.deck and source.deck.hydrodyn and not source.study.hydro:
-        for file in source.deck.hydrodyn.files[:1]:
+    if source and source.hydrodyn and not source.study.hydro:
+        for file in source.hydrodyn.files[:1]:
             body = file.bodies[0]
             options = {
                 "length": file.length_scale,

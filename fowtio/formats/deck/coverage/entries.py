@@ -118,9 +118,21 @@ def input_coverage(
     FormatError
         The file itself cannot be read. Errors in the files that it names are left to the readers.
     """
+    return joint_coverage({module: path}, record, has_controller=has_controller, of_study=of_study)
+
+
+def joint_coverage(
+    files: Mapping[str, Path],
+    record: Recording | None,
+    *,
+    has_controller: bool = True,
+    of_study: Mapping[str, float] | None,
+) -> tuple[Entry, ...]:
+    """Return the `input_coverage` of files by their modules, whose rules refer to each other."""
     values = {key(name): value for name, value in (of_study or {}).items()}
     deck = _Deck(files={}, record=record, has_controller=has_controller, of_study=values)
-    deck.open(module, path)
+    for module, path in files.items():
+        deck.open(module, path)
     entries = [entry for file in deck.files.values() for entry in file.entries()]
     # Some inputs are only parameters of a feature that is not modelled, and `entry.of` names the
     # switches of that feature. They share the effect of a switch that is on, or else are inactive.
@@ -182,8 +194,10 @@ class _Deck:
         """
         if module == "aerodyn" and is_aerodyn14(read_input(path)):
             module = "aerodyn14"
-        elif module in ("main", "elastodyn") and is_fast7(read_input(path)):
+        elif module in ("main", "elastodyn", "servodyn") and is_fast7(read_input(path)):
             module = "fast7"
+        elif module == "hydrodyn" and read_input(path).has("PtfmLdMod"):
+            module = "fast7_platform"
         if (module, path) in self.files:
             return
         names = self.record.names[path] if self.record else {}

@@ -60,8 +60,6 @@ class ElastoDyn:
         Azimuth of blade 1 from upright [rad]; None unless the rotor is locked at rest.
     notes : tuple of Problem
         What was noticed or simplified.
-    replaced : tuple of Problem
-        Those of the notes that say where a tower or blade file was found instead.
     """
 
     path: Path
@@ -74,14 +72,18 @@ class ElastoDyn:
     blade_pitch: float
     locked_azimuth: float | None
     files: tuple[Path, ...]
-    replaced: tuple[Problem, ...]
     notes: tuple[Problem, ...] = ()
 
     __repr__ = brief_repr
 
 
 def read_elastodyn(
-    path: str | Path, gravity: float = 9.80665, beams: Sequence[Path] = (), *, of_deck: bool = False
+    path: str | Path,
+    gravity: float = 9.80665,
+    beams: Sequence[Path] = (),
+    *,
+    of_deck: bool = False,
+    free_platform: bool = False,
 ) -> ElastoDyn:
     """Return an ElastoDyn deck with its tower and blade files.
 
@@ -97,6 +99,8 @@ def read_elastodyn(
     of_deck : bool
         If true, the paths of tower and blade files must exist, as in OpenFAST. If false, a file of
         the same name beside this one replaces a missing one.
+    free_platform : bool
+        If true, all six platform motions are free, whatever their switches say.
 
     Raises
     ------
@@ -141,9 +145,10 @@ def read_elastodyn(
     )
 
     # A platform motion that is switched off stays at its initial value.
-    dofs = tuple(dof for dof, flag in STRUCTURE_FLAGS.items() if deck.flag(flag))
+    freed = PLATFORM_DOFS if free_platform else ()
+    dofs = tuple(dof for dof, flag in STRUCTURE_FLAGS.items() if deck.flag(flag) or dof in freed)
     initial = [0.0 if d in dofs else deck.number(f"Ptfm{d.title()}", 0.0) for d in PLATFORM_DOFS]
-    if locked := [flag for flag in PLATFORM_FLAGS if not deck.flag(flag)]:
+    if locked := [STRUCTURE_FLAGS[dof] for dof in PLATFORM_DOFS if dof not in dofs]:
         text = (
             f"{', '.join(locked)} off: these motions are locked unless a study lists them in DOFs"
         )
@@ -164,7 +169,6 @@ def read_elastodyn(
         locked_azimuth=locked_azimuth(deck),
         files=(deck.path, tower.path, *dict.fromkeys(blade_files)),
         notes=(*notes, *tower.notes, *replaced.values()),
-        replaced=tuple(replaced.values()),
     )
 
 

@@ -1,0 +1,86 @@
+"""Values of a study that no file states, from the physics of the other files."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Any, NamedTuple
+
+import numpy as np
+from scipy.optimize import brentq
+
+from fowtio.analysis.model import Model
+from fowtio.errors import FormatError
+from fowtio.study.building.coefficients import additional_terms
+from fowtio.study.building.parts import MOORINGS, mooring_format
+from fowtio.study.turbine.lin_files import LinFiles
+from model.conventions import PLATFORM_DOFS, skew
+from model.dynamics.dofs import platform_rotation
+from model.dynamics.rigid_body import RigidBody
+from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
+from model.hydro.evidence import buoyancy_force
+from model.mooring.system import mooring_state
+
+_SAME_DEPTH = 0.1  # relative; panels change the wavenumber by 2 %, and so the depth by 4 %
+
+
+class Sourced(NamedTuple):
+    """A value of a study in SI units, and the file or the reasoning that gives it."""
+
+    value: Any
+    source: str
+
+
+def platform_of_linearisations(
+    linearisations: Sequence[LinFiles], hydro: HydroCoefficients
+) -> Sourced | None:
+    """Return the platform that linearisations contain, as a `RigidBody`; None if they do not tell.
+
+    It is their mass matrix less the added mass at infinite frequency and the turbine, whose mass
+    follows from the outputs of the tower-base loads.
+    """
+    for files in sorted(linearisations, key=lambda files: files.entry.wind_speed):
+        inputs = files.inputs
+        base_height = inputs.geometry().get("base_height") if inputs.complete else None
+        if base_height is None or files.mass is None:
+            continue
+        turbine = inputs.mass_above(base_height)
+        # A turbine has nearly the same inertia in roll as in pitch, and little in yaw.
+        turbine[3, 3] = np.nan_to_num(turbine[3, 3], nan=turbine[4, 4])
+        if np.isnan(turbine[[0, 4], [0, 4]]).any():
+            continue
+        added = inputs.added_mass
+        if added is None:
+            added = infinite_added_mass(hydro) * files.links("HydroDyn")
+        turn = platform_rotation(PLATFORM_DOFS, inputs.axes)
+        matrix = turn.T @ (files.mass[:6, :6] - added) @ turn - np.nan_to_num(turbine)
+        mass = matrix[0, 0]
+        # The rest is a solid only if it has the same mass in all directions.
+        if mass > turbine[0, 0] and np.ptp(np.diag(matrix)[:3]) < 0.005 * mass:
+            centre = matrix[[1, 2, 0], [5, 3, 4]] / mass
+            inertia = matrix[3:, 3:] + mass * skew(centre) @ skew(centre)
+            body = RigidBody(
+                mass=mass, centre=centre.round(2) + 0.0, inertia=np.diag(np.diag(inertia))
+            )
+            return Sourced(body, f"the mass matrix of {files.name}, less turbine and added mass")
+    return None
+
+
+def balanced_depth(model: Model, mooring: Path) -> float | None:
+    """Return the water depth [m] at which the moorings hold a floater at its design draft.
+
+    The result is None unless it is near the depth of the model, which an independent source gives.
+    """
+    kind = mooring_format(mooring)
+    file = kind.read(mooring)
+    weight = model.rigid_mass[2, 2] * model.gravity
+    lift = buoyancy_force(model.hydro) - weight + additional_terms(model).force[2]
+
+    def net_force(depth: float) -> float:
+        system = MOORINGS[kind](file, depth=depth, density=model.density, gravity=model.gravity)
+        return lift + mooring_state(system, np.zeros(6)).force[2]
+
+    try:
+        return brentq(net_force, *model.depth * np.array([1 - _SAME_DEPTH, 1 + _SAME_DEPTH]))
+    except (ValueError, FormatError):  # there is no balance in that range
+        return None
