@@ -8,7 +8,7 @@ files"), of MAP++ for tensions, and of SubDyn for members. See docs/reference/ch
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from enum import Enum, auto
 
@@ -468,6 +468,23 @@ def definition(name: str) -> ChannelDefinition:
     if found := _ROOT_LOAD.fullmatch(name):
         return ChannelDefinition(name, "N" if found[1] == "F" else "N m", Location.BLADE_ROOT, name)
     return ChannelDefinition(name, "", Location.UNKNOWN, name)
+
+
+def channel_index(name: str, names: Sequence[str]) -> int:
+    """Return the index of a channel by its name, or by one of another program, such as FAIRTEN1.
+
+    Raises
+    ------
+    KeyError
+        With the known names.
+    """
+    if name in names:
+        return names.index(name)
+    for k, known in enumerate(names):
+        patterns = filter(None, (re.escape(known), definition(known).aliases))
+        if any(re.fullmatch(pattern, str(name), re.IGNORECASE) for pattern in patterns):
+            return k
+    raise KeyError(f"no channel {name}; there are {', '.join(names)}")
 
 
 def si_units(*names: str) -> dict[str, str]:

@@ -145,6 +145,11 @@ class LoadCase:
         return (self.sea, *self.more_seas)
 
     @property
+    def wave_height(self) -> float:
+        """The significant wave height [m] of all seas together."""
+        return float(np.linalg.norm([sea.height for sea in self.seas]))
+
+    @property
     def operation(self) -> Operation:
         """The conditions other than the sea state, which determine the operating point."""
         inflow = (self.wind_heading, self.yaw_error, self.shear) if self.wind_speed else ()

@@ -12,6 +12,7 @@ from numpy.typing import ArrayLike, NDArray
 
 from fowtio.alerts import require_plausible, with_count
 from fowtio.analysis import validity
+from fowtio.analysis.input_names import INPUT_PATHS, exchanged, input_path
 from fowtio.analysis.load_case import Operation
 from fowtio.analysis.provenance import StudyProvenance
 from fowtio.analysis.turbine_point import TurbinePoint
@@ -125,6 +126,9 @@ class Provenance(StudyProvenance, Protocol):
     @property
     def tower_base_tube(self) -> NDArray | None:
         """Diameter and wall at the tower base [m], if the study gives them."""
+
+    def stated_body(self, part: str) -> RigidBody | None:
+        """Return platform or nacelle as ElastoDyn states it, if the model adds masses to it."""
 
     @property
     def has_subdyn(self) -> bool:
@@ -365,7 +369,8 @@ class Model:
         Parameters
         ----------
         name : str
-            Attribute names and indices, joined by dots, or one of the `gains`. "tower.diameter" and
+            Attribute names and indices, joined by dots; the name of an input of the files, such as
+            "PtfmMass"; or one of the `gains`. "tower.diameter" and
             "tower.wall" are those of the `tower_tube`, and "tower" also takes a `TowerTube`. Mass,
             stiffness, mode shapes and the ballast of a `designed_hull` then follow.
         value : object
@@ -382,9 +387,30 @@ class Model:
 
     def value(self, name: str) -> Any:
         """Return the value with a name that `with_value` takes; None if there is none."""
+        if path := input_path(name):
+            part, _, rest = path.partition(".")
+            return element(self._as_in_files(part), rest) if rest else getattr(self, part)
         if name.startswith(TUBE_VALUES):
             return element(self.tower_tube, name.removeprefix("tower."))
         return self.gains.get(name, element(self, name))
+
+    def _as_in_files(self, part: str) -> Any:
+        """Return an attribute as input files mean it: PtfmMass lacks HydroDyn's ballast."""
+        value = getattr(self, part)
+        if part == "additional":
+            return value or ConstantMatrices("additional linear terms", PLATFORM_DOFS)
+        if self.source is None or (stated := self.source.stated_body(part)) is None:
+            return value
+        return exchanged(stated, getattr(self.source.original, part), value)
+
+    def _with_input(self, path: str, change: Callable[[Any], Any]) -> Model:
+        """Return a copy with a change of the input that has these dotted attributes."""
+        part, _, rest = path.partition(".")
+        whole, old = getattr(self, part), self._as_in_files(part)
+        new = changed(old, rest, change)
+        if isinstance(whole, RigidBody) and old is not whole:
+            new = exchanged(whole, old, new)
+        return replace(self, **{part: new})
 
     @property
     def tower_tube(self) -> TowerTube:
@@ -495,13 +521,17 @@ class Model:
         if name.startswith("source."):
             raise ModelError(f"cannot change {name}: no result depends on the source of a model")
         try:
+            if attributes := input_path(name):
+                return self._with_input(attributes, change)
             if name.startswith(TUBE_VALUES):
                 tube = changed(self.tower_tube, name.removeprefix("tower."), change)
                 return self._with_tube(tube, same_outline=name.startswith("tower.wall"))
             return changed(self, name, change)
         except (TypeError, ValueError) as error:
-            may_be_gain = self.gains and not hasattr(self, name.partition(".")[0])
-            hint = f"; its gains are {', '.join(self.gains)}" if may_be_gain else ""
+            hint = ""
+            if not (input_path(name) or hasattr(self, name.partition(".")[0])):
+                hint = f"; the known inputs of files are {', '.join(INPUT_PATHS)}"
+                hint += f"; its gains are {', '.join(self.gains)}" if self.gains else ""
             if name.startswith("tower.") and self.value(name) is None:
                 hint = f"; {' and '.join(TUBE_VALUES)} resize it"
             raise ModelError(f"cannot change {name}: {error}{hint}") from None

@@ -100,12 +100,7 @@ def drag_errors(drag: DragMembers, quadratic: np.ndarray, depth: float) -> Itera
 
 
 def mooring_errors(mooring: MooringSystem) -> Iterator[Alert]:
-    """Yield anchors above the water and lines without mass or volume."""
-    points = zip(mooring.point_names, mooring.point_kind, mooring.position[:, 2], strict=True)
-    for name, kind, z in points:
-        if kind == "fixed" and z >= 0:
-            text = f"Anchor {name} is {z + mooring.depth:.4g} m above the seabed (z = {z:.4g} m)."
-            yield _error("anchors", text)
+    """Yield lines without mass or volume."""
     for name, values, unit in (
         ("mass", mooring.mass_per_length, "kg/m"),
         ("diameter", mooring.diameter, "m"),

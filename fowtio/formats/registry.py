@@ -18,6 +18,7 @@ from fowtio.formats.deck.subdyn import SUBDYN
 from fowtio.formats.deck.turbine.elastodyn import ELASTODYN
 from fowtio.formats.deck.turbine.servodyn import SERVODYN
 from fowtio.formats.format import Format, Inspection, SeveralBodies, head_lines, read_head
+from fowtio.formats.hdf5 import refuse_foreign_hdf5
 from fowtio.formats.hydro.aqwa_ah1 import AQWA_AH1
 from fowtio.formats.hydro.aqwa_lis import AQWA_LIS
 from fowtio.formats.hydro.aqwa_qtf import AQWA_QTF
@@ -113,7 +114,6 @@ _UNREAD = {
     ".owr": "OrcaWave's binary results are not read; export them as text (.yml)",
     ".xls": "Save the workbook as .xlsx or CSV",
     ".mat": "Matlab files are not read; export them as CSV or netCDF",
-    ".h5": "BEMIO's HDF5 files are not read; give the files they were made of",
 }
 
 
@@ -130,6 +130,7 @@ def recognise(path: str | Path) -> Format:
     """
     path = Path(path)
     head = read_head(path)
+    refuse_foreign_hdf5(path, head)
     for candidate in FORMATS:
         if candidate.recognises(path, head):
             return candidate

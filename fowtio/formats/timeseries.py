@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from itertools import compress
 from pathlib import Path
@@ -13,11 +14,13 @@ import numpy as np
 
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format
+from model.catalogue import channel_index
 from model.describe import brief_repr
 
 if TYPE_CHECKING:
     import pandas as pd
 
+_UNEVEN, _FEWEST_UNEVEN = 0.02, 10  # of the mean time step, and the number of such steps
 _LISTED = 60  # channels in a summary
 
 
@@ -124,6 +127,8 @@ class TimeSeries:
             found = f"NaN or infinity in {name}"
             raise FormatError(self.source, expected="finite numbers", found=found, hint=hint)
         if name.lower() not in lower:
+            with suppress(KeyError):
+                return channel_index(name, self.names)
             raise FormatError(
                 self.source, expected=f"a channel {name}", found=", ".join(self.names[:12]) + " ..."
             )
@@ -154,6 +159,10 @@ def checked_series(
     FormatError
         Time does not ascend, no channel is finite, or a name stands for two different channels.
     """
+    notes: tuple[str, ...] = ()
+    if (uniform := _before_rounding(time)) is not None:
+        time = uniform
+        notes = (f"the times are rounded, and are replaced by steps of {time[1] - time[0]:.6g} s",)
     for k in np.flatnonzero(~(np.diff(time) > 0)):
         raise FormatError(
             path, expected="time that ascends", found=f"{time[k + 1]:g} s after {time[k]:g} s"
@@ -168,14 +177,13 @@ def checked_series(
 
     is_finite = np.isfinite(data).all(axis=0)
     invalid = tuple(compress(names, ~is_finite))
-    notes: tuple[str, ...] = ()
     if invalid:
         if not is_finite.any():
             found = f"NaN or infinity in {invalid[0]}"
             raise FormatError(path, expected="finite numbers", found=found)
         data = data[:, is_finite]
         listed = shorten(", ".join(invalid), 120, placeholder=" …")
-        notes = (f"channels with NaN or infinity are omitted: {listed}",)
+        notes += (f"channels with NaN or infinity are omitted: {listed}",)
     for array in (time, data):
         array.setflags(write=False)
     return TimeSeries(
@@ -187,6 +195,34 @@ def checked_series(
         source=str(path),
         notes=notes,
         invalid=invalid,
+    )
+
+
+def _before_rounding(time: np.ndarray) -> np.ndarray | None:
+    """Return equally spaced times, if the uneven steps of a file come from rounding these."""
+    steps = np.diff(time)
+    if len(steps) < 2 or not (steps >= 0).all():
+        return None
+    # A few uneven steps are repeated or missing rows.
+    if np.count_nonzero(np.abs(steps - steps.mean()) > _UNEVEN * steps.mean()) < _FEWEST_UNEVEN:
+        return None
+
+    def coarsest(unit: np.ndarray) -> np.ndarray:
+        """Divide a unit by ten until all times are multiples of it."""
+        while not np.allclose(time / unit, np.round(time / unit), rtol=1e-12, atol=0.0):
+            unit = unit / 10
+        return unit
+
+    # A file has a fixed number either of significant digits or of decimals.
+    first_digit = 10 ** np.floor(np.log10(np.maximum(np.abs(time), steps.mean())))
+    last_digit = np.maximum(coarsest(first_digit), coarsest(first_digit.max(keepdims=True)))
+    index = np.arange(len(time))
+    uniform = np.polynomial.Polynomial.fit(index, time, deg=1, w=1 / last_digit)(index)
+    # The error of rounding is half a digit, to which that of the fit is added.
+    return (
+        uniform
+        if (np.abs(time - uniform) <= 0.6 * last_digit + 0.01 * steps.mean()).all()
+        else None
     )
 
 

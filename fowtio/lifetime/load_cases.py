@@ -124,7 +124,7 @@ def conditions_label(case: LoadCase) -> str:
     """Return wind, sea and operation of a load case in a few words."""
     seas = case.seas
     parts = [f"{case.wind_speed:.1f} m/s"]
-    heights = [f"{s.significant_height:.2f}" for s in seas if s.significant_height is not None]
+    heights = [f"{s.height:.2f}" for s in seas if s.kind != "still"]
     if heights:
         parts.append(f"Hs {' and '.join(heights)} m")
     periods = [f"{s.peak_period:.1f}" for s in seas if s.peak_period is not None]
@@ -142,15 +142,9 @@ def conditions_label(case: LoadCase) -> str:
     return ", ".join(parts if operation == "operating" else [*parts, operation])
 
 
-def total_height(case: LoadCase) -> float | None:
-    """Return Hs of all seas together [m]; None if no sea states one."""
-    heights = [s.significant_height for s in case.seas if s.significant_height is not None]
-    return float(np.linalg.norm(heights)) if heights else None
-
-
 def dominant_sea(case: LoadCase) -> SeaState:
     """Return the sea with the largest Hs."""
-    return max(case.seas, key=lambda sea: sea.significant_height or 0.0)
+    return max(case.seas, key=lambda sea: sea.height)
 
 
 def operation_label(case: LoadCase) -> str:

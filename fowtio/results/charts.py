@@ -29,6 +29,7 @@ from fowtio.report.quantities import (
     tension_names,
     worth_drawing,
 )
+from model.catalogue import channel_index
 from model.describe import brief_repr
 
 _MAIN = (*MOTIONS[:6], "NcIMUTAxs", "TwrBsMyt")  # the six of the platform, and two loads
@@ -162,9 +163,11 @@ def _channel_units(
         for result in curves
         for name, unit in zip(result.names, result.units, strict=True)
     }
-    shown = [channels] if isinstance(channels, str) else list(channels)
-    if unknown := [name for name in shown if name not in units]:
-        raise ValueError(f"no channel {unknown[0]!r}; there are {', '.join(units)}")
+    wanted, known = [channels] if isinstance(channels, str) else channels, list(units)
+    try:
+        shown = [known[channel_index(name, known)] for name in wanted]
+    except KeyError as error:
+        raise ValueError(*error.args) from None
 
     if not shown:
         shown = _default_channels(curves, units, amplitude)

@@ -29,7 +29,7 @@ from model.conventions import PLATFORM_DOFS, dof_unit
 from model.dynamics.force import ConstantMatrices
 from model.dynamics.modes import Modes
 from model.dynamics.settings import Settings
-from model.environment.sea import moments
+from model.environment.sea import SeaState, moments
 from model.loads.channels import ROTOR_CHANNELS
 from model.loads.line_tension import CableLoads
 from model.loads.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET
@@ -103,21 +103,26 @@ def main_headings(item: LoadCaseResult) -> list[int]:
 
 def conditions_label(case: LoadCase) -> str:
     """Return the sea and the wind of a load case in one line."""
-    sea = case.sea
-    kind = _SEAS.get(sea.kind, sea.kind)
-    parts = [kind[0].upper() + kind[1:]]
-    if sea.significant_height is not None:
-        parts.append(f"Hs {sea.significant_height:.4g} m")
-    if sea.peak_period is not None:
-        parts.append(f"Tp {sea.peak_period:.4g} s")
-    if sea.band is not None:
-        parts.append(f"{sea.band[0]:g} to {sea.band[1]:g} Hz")
-    if sea.kind != "still":
-        parts.append(f"heading {np.degrees(sea.heading):g}°")
     wind = "no wind, parked"
     if case.wind_speed:
         wind = f"wind {point_label(case.wind_speed, case.parked)}, {_turbulence(case)}"
-    return f"{', '.join(parts)}; {wind}"
+    seas = " and ".join(map(sea_label, case.seas))
+    return f"{seas[0].upper()}{seas[1:]}; {wind}"
+
+
+def sea_label(sea: SeaState) -> str:
+    """Return the kind of a sea with its height, period and heading."""
+    if sea.kind == "still":
+        return _SEAS["still"]
+    if sea.regular and sea.period:
+        size = f"regular waves, H {sea.height / np.sqrt(2):.4g} m, T {sea.period:.4g} s"
+    else:
+        size = f"{_SEAS.get(sea.kind, sea.kind)}, Hs {sea.height:.4g} m"
+        if sea.band is not None:
+            size += f", {sea.band[0]:g} to {sea.band[1]:g} Hz"
+        elif sea.period:
+            size += f", Tp {sea.period:.4g} s"
+    return f"{size}, heading {np.degrees(sea.heading):g}°"
 
 
 def _turbulence(case: LoadCase) -> str:
@@ -145,9 +150,9 @@ def conditions(operating_points: OperatingPoints) -> Table:
                 case.name,
                 float(case.wind_speed) or None,
                 _turbulence(case),
-                _SEAS.get(sea.kind, sea.kind),
-                sea.significant_height,
-                sea.peak_period,
+                "regular, H = Hs/√2" if sea.regular else _SEAS.get(sea.kind, sea.kind),
+                None if no_waves else sea.height,
+                None if sea.band and not sea.regular else sea.period,
                 sea.gamma,
                 None if no_waves else float(np.degrees(sea.heading)),
                 "–" if no_waves else spreading,

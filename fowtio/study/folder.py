@@ -39,6 +39,7 @@ _IN_PRIMARY = {  # by input of a study: the switch and the file of that module i
     "SubFile": ("CompSub", "SubFile"),
     "ServoFile": ("CompServo", "ServoFile"),
     "AeroFile": ("CompAero", "AeroFile"),
+    "InflowFile": ("CompInflow", "InflowFile"),
 }
 # Echoes and summaries repeat the inputs of their module, and would be taken for its file.
 _BY_PRODUCT = re.compile(
@@ -47,6 +48,7 @@ _BY_PRODUCT = re.compile(
 _OLD_COPY = re.compile(
     r"(?<![a-z])(old|bak|backups?|copy|orig|archived?|obsolete|unused)(?![a-z])|~$", re.IGNORECASE
 )
+_FOREIGN_RESULTS = (".h5", ".hdf5", ".sim", ".owr", ".xls")
 _SAME_FLOATER = 0.95  # ratio of displaced volumes
 
 
@@ -94,8 +96,11 @@ class InputFolder:
         self._linearisations = paths_below(location, "*.lin")
         for path in paths_below(location, "*"):
             if path.suffix != ".lin" and not _BY_PRODUCT.search(path.name):
-                with suppress(FormatError):  # most folders have files of other programs
+                try:
                     self.formats[path] = recognise(path)
+                except FormatError as error:  # most folders have scripts and documents too
+                    if path.suffix.lower() in _FOREIGN_RESULTS:
+                        self.notes.append(f"not used: {error}")
         decks = self.readable(self.paths(OPENFAST_DECK), lambda path: read_module(path, PRIMARY))
         self.primaries: list[InputFile] = list(decks.values())
         self.primary = self._primary_of_floater()
@@ -219,8 +224,8 @@ class InputFolder:
         has_records, _, is_linearised = evidence[chosen]
         made = "records" if has_records else "linearisations" if is_linearised else ""
         self.notes.append(f"primary file: {chosen}" + (f", which made {made}" if made else ""))
-        # Each record brings its own sea.
-        names = [name for name in _IN_PRIMARY if name != "SeaStFile" or not has_records]
+        of_each_run = ("SeaStFile", "InflowFile") if made else ()
+        names = [name for name in _IN_PRIMARY if name not in of_each_run]
         differences = {}
         for rival in rivals:
             if files := list(self._other_files(primaries[chosen], primaries[rival], names)):
@@ -251,7 +256,7 @@ class InputFolder:
             if own and rival and _differ(name, own, rival):
                 is_copy = own.name == rival.name
                 yield f"another {own.name}" if is_copy else f"{rival.name} for {own.name}"
-            elif rival and not own and name != "AeroFile":
+            elif rival and not own and name not in ("AeroFile", "InflowFile"):
                 yield f"with {rival.name}"
             elif own and not rival and name in ("MooringFile", "SubFile"):
                 yield f"without {own.name}"
@@ -275,8 +280,8 @@ def _inputs_of(primary: InputFile, name: str) -> tuple[str, str]:
 
 
 def _is_on(primary: InputFile, name: str) -> bool:
-    switch, _ = _inputs_of(primary, name)
-    return primary.integer(switch, 0) != 0
+    switch, file = _inputs_of(primary, name)
+    return primary.integer(switch, 0) != 0 and primary.has(file)
 
 
 def _has_drag(hydrodyn: HydroDyn | None) -> bool:

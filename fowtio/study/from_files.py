@@ -20,8 +20,10 @@ from fowtio.formats.deck.coverage.entries import input_coverage, omissions
 from fowtio.formats.deck.deck import Deck, read_deck
 from fowtio.formats.deck.fast7_input import read_module
 from fowtio.formats.deck.hydrodyn import HYDRODYN, HydroDyn
+from fowtio.formats.deck.inflowwind import INFLOWWIND
 from fowtio.formats.deck.layouts import ELASTODYN_MAIN
 from fowtio.formats.deck.modules import read_hydrodynamics
+from fowtio.formats.deck.qtf import asks_for_drift
 from fowtio.formats.deck.seastate import SEASTATE
 from fowtio.formats.deck.subdyn import SUBDYN
 from fowtio.formats.deck.turbine.elastodyn import ELASTODYN, platform_body, read_elastodyn
@@ -272,6 +274,8 @@ def _choose_turbine(draft: _Draft) -> None:
         folder.notes.append(choice_warning(text, "Add them, and repeat the command."))
 
     in_wind = any(entry.wind_speed != 0 for entry in draft.entries)
+    if files.get("aerodyn") and not in_wind:  # linearisations have a shear of their own
+        files["inflowwind"] = choose("InflowFile", folder.paths(INFLOWWIND), INFLOWWIND.read)
     if draft.can_be_controlled and (in_wind or files.get("aerodyn")):
         controllers = folder.paths(DISCON)
         servo = SERVODYN.read(servodyn) if servodyn else None
@@ -346,8 +350,12 @@ def _unused_drift_files(draft: _Draft) -> Iterator[Alert]:
     """Yield a warning on second-order forces that no switch of HydroDyn decides on."""
     folder = draft.folder
     paths = folder.paths(WAMIT_SECOND_ORDER, AQWA_QTF, WAMIT_DRIFT)
-    is_linearised = folder.primary and folder.primary.flag("Linearize", False)  # it forbids them
-    if paths and (is_linearised or draft.files.get("hydro")) and not folder.is_old(paths[0]):
+    is_decided = False
+    if draft.files["hydrodyn"] and not draft.files.get("hydro"):
+        hydrodyn, _ = read_hydrodynamics(draft.files["hydrodyn"])
+        is_linearised = folder.primary and folder.primary.flag("Linearize", False)
+        is_decided = asks_for_drift(hydrodyn) or not is_linearised  # a linearisation forbids them
+    if paths and not is_decided and not folder.is_old(paths[0]):
         text = f"Nothing shows whether the second-order wave forces of {paths[0]} are meant to act."
         remedy = "The study leaves them out; to include slow drift, name the file as DriftFile."
         yield choice_warning(text, remedy)

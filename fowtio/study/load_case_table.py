@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import csv
+import io
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
@@ -14,6 +15,7 @@ import numpy as np
 from fowtio.alerts import INFO, Alert, with_count
 from fowtio.analysis.load_case import LoadCase
 from fowtio.errors import FormatError, ModelError
+from fowtio.formats.csv_file import as_cell, from_cell
 from fowtio.formats.metocean.columns import (
     QUANTITIES,
     measurement_height,
@@ -231,7 +233,9 @@ def load_cases_text(cases: Sequence[LoadCase]) -> str:
     for row in rows:
         cells = ("" if row.get(c.key) is None else c.kind.write(row[c.key]) for c in columns)
         lines.append([f"{number(cell):.{_DIGITS}g}" if is_number(cell) else cell for cell in cells])
-    return "".join(",".join(line) + "\n" for line in lines)
+    text = io.StringIO()
+    csv.writer(text, lineterminator="\n").writerows(map(as_cell, line) for line in lines)
+    return text.getvalue()
 
 
 def _note(text: str) -> Alert:
@@ -443,7 +447,9 @@ def _text(path: Path) -> list[tuple[int, list[str]]]:
     separator = next((s for s in "\t;," if s in heading), ",")
     rows = []
     for line, text in enumerate(lines, start=1):
-        cells = [cell.strip() for cell in next(csv.reader([text], delimiter=separator), [])]
+        cells = [
+            from_cell(cell.strip()) for cell in next(csv.reader([text], delimiter=separator), [])
+        ]
         if any(cells) and not text.startswith("#"):
             rows.append((line, cells))
     return _decimal_points(path, rows) if separator == ";" else rows

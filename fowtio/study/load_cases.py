@@ -318,6 +318,9 @@ def load_case_row(case: LoadCase) -> dict[str, Any]:
         "gamma": sea.gamma,
         "heading": sea.heading,
     }
+    if sea.regular:
+        height = sea.height / np.sqrt(2)
+        row |= {"spectrum": "regular", "significant_height": height, "peak_period": sea.period}
     if sea.spreading is not None:
         row["spreading"] = sea.spreading
     if sea.spreading_range < 2 * np.pi:

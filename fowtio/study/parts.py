@@ -193,6 +193,9 @@ class Parts:
     aerodyn: Path | None = entry(
         "AeroFile", FILE, "blades and aerofoils of AeroDyn 13, 14 or 15; it needs EDFile", None
     )
+    inflowwind: Path | None = entry(
+        "InflowFile", FILE, "InflowWind file, for shear and upflow; it needs AeroFile", None
+    )
     servodyn: Path | None = entry(
         "ServoFile", FILE, "ServoDyn file, for dampers, yaw bearing and generator", None
     )

@@ -678,10 +678,15 @@ def _check_sources(contents: Contents, rotor: RotorEntry | None) -> None:
 def _check_modules(contents: Contents) -> None:
     """Note a problem for each file of a module that would have no effect."""
     names = {value.key: value.name for value in entries(Parts)}
-    for key in ("hydrodyn", "potential", "seastate", "subdyn", "servodyn", "air_density"):
+    needs = {
+        "potential": "hydrodyn",
+        "subdyn": "elastodyn",
+        "servodyn": "elastodyn",
+        "inflowwind": "aerodyn",
+    }
+    for key in ("hydrodyn", "seastate", "air_density", *needs):
         if contents[key] and contents["deck"]:
             contents.problem(key, f"{names[key]} is for a study without a Deck; change the deck")
-    needs = {"potential": "hydrodyn", "subdyn": "elastodyn", "servodyn": "elastodyn"}
     for key, other in needs.items():
         if contents[key] and contents.is_valid(other) and not (contents[other] or contents["deck"]):
             contents.problem(key, f"{names[key]} needs {names[other]}")

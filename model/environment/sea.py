@@ -117,6 +117,34 @@ class SeaState:
             raise ValueError(f"spreading_range is {self.spreading_range}, expected 0 to 2 pi rad")
 
     @property
+    def height(self) -> float:
+        """Hs [m] of any kind of sea: `significant_height`, or else 4 √m0 of the spectrum."""
+        if self.significant_height is not None:
+            return self.significant_height
+        omega = self._frequencies
+        return 4 * float(np.sqrt(np.trapezoid(wave_spectrum(self, omega), omega)))
+
+    @property
+    def period(self) -> float | None:
+        """Tp [s] of any kind of sea: `peak_period`, or else that of the spectrum; None if still.
+
+        The peak of a measured spectrum scatters, so the frequencies are averaged with the weight
+        S⁴ (I. R. Young, Ocean Engineering 22, 1995, 669-686).
+        """
+        if self.peak_period is not None:
+            return self.peak_period
+        omega = self._frequencies
+        weight = wave_spectrum(self, omega) ** 4 * integration_weights(omega)
+        return float(2 * np.pi / np.average(omega, weights=weight)) if weight.any() else None
+
+    @property
+    def _frequencies(self) -> NDArray:
+        """Frequencies [rad/s] that resolve the spectrum."""
+        if self.band is not None:
+            return 2 * np.pi * np.linspace(*self.band, 1000)
+        return np.geomspace(0.02, 100.0, 2000) if self.omega is None else self.omega
+
+    @property
     def regular(self) -> bool:
         """Whether the sea is a `regular_wave`."""
         return self.band is not None and self.band[1] < self.band[0] * (1 + 3 * REGULAR_WIDTH)
@@ -397,6 +425,19 @@ def jonswap_spectra(height: NDArray, period: NDArray, omega: NDArray) -> NDArray
     x = np.maximum(omega / peak, 0.05)  # below this, the shape is zero in double precision
     variance = height[..., None] ** 2 / 16
     return variance / peak * normalisation * _unit_shape(x, n=5, m=4) * _enhancement(x, gamma)
+
+
+def harmonic_variances(sea: SeaState, period: float, count: int) -> NDArray:
+    """Return the variances (count,) [m²] of the harmonics 0, 1, ... of waves with a period [s].
+
+    Each harmonic has the variance of the spectrum around it. A regular wave has a single harmonic.
+    """
+    harmonics = np.arange(count)
+    if sea.regular and sea.period:
+        return np.where(harmonics == round(period / sea.period), sea.height**2 / 16, 0.0)
+    step = 2 * np.pi / period
+    around = harmonics[:, None] + np.linspace(-0.45, 0.45, 10)
+    return np.where(harmonics > 0, wave_spectrum(sea, step * around).mean(axis=1) * step, 0.0)
 
 
 def spectrum_edges(sea: SeaState) -> tuple[float, ...]:

@@ -14,7 +14,7 @@ from typing import Any
 import numpy as np
 from numpy.typing import ArrayLike
 
-from model.catalogue import CHANNELS
+from model.catalogue import CHANNELS, channel_index
 from model.conventions import PLATFORM_DOFS, dof_unit, euler_angles
 from model.describe import brief_repr
 from model.dynamics.dofs import Dofs, reindex
@@ -207,9 +207,7 @@ class ChannelResponse:
 
     def index(self, name: str) -> int:
         """Return the index of a channel; raise KeyError with the known names."""
-        if name not in self.names:
-            raise KeyError(f"no channel {name}; there are {', '.join(self.names)}")
-        return self.names.index(name)
+        return channel_index(name, self.names)
 
 
 def linear_outputs(

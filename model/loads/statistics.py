@@ -13,6 +13,7 @@ from types import SimpleNamespace
 import numpy as np
 from numpy.typing import ArrayLike
 
+from model.catalogue import channel_index
 from model.deprecation import renamed_attribute
 from model.dynamics.dofs import reindex
 from model.frequencies import integration_weights
@@ -219,9 +220,7 @@ class Statistics:
 
     def index(self, name: str) -> int:
         """Return the index of a channel; raise KeyError with the known names."""
-        if name not in self.names:
-            raise KeyError(f"no channel {name}; there are {', '.join(self.names)}")
-        return self.names.index(name)
+        return channel_index(name, self.names)
 
     def take(self, rows: int | list[int]) -> Statistics:
         """Return the statistics of one load case or of several."""

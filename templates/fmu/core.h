@@ -198,16 +198,15 @@ static int fw_elevation_gives_flow(const fw_model *m)
 
 static int fw_flow_is_known(const fw_model *m) { return m->morison || fw_elevation_gives_flow(m); }
 
-/* Whether the parameters of the seas are those of the load case. Importers may round them to single precision. */
+/* Whether the parameters of the seas are those of the load case. */
 static int fw_sea_is_exported(const fw_model *m)
 {
     const fw_sea *s = &m->d.sea;
-    const double *start = m->d.variables.start;
     int i, k;
     for (i = 0; i < s->seas; i++)
         for (k = s->first[i]; k < s->first[i] + SEA_SIZE; k++)
-            if (fabs(m->parameter[k] - start[k]) > 1e-6 * fabs(start[k])) return 0;
-    return s->is_load_case;
+            if (!fw_is_start(s, m->parameter, k)) return 0;
+    return 1;
 }
 
 /* In the sea of the load case, the drag is that which `run` has found. Any other internal sea needs that of the actual flow. */

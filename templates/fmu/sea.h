@@ -1,4 +1,4 @@
-/* The internal seas: JONSWAP spectra, their first-order loads and slow drift; see SeaTable in fowtio/export/fmu/tables.py. */
+/* The internal seas: JONSWAP or tabulated spectra, their first-order loads and slow drift; see SeaTable in fowtio/export/fmu/tables.py. */
 #ifndef FOWTIO_SEA_H
 #define FOWTIO_SEA_H
 
@@ -10,7 +10,10 @@
 enum { SEA_HS, SEA_TP, SEA_GAMMA, SEA_HEADING, SEA_SPREADING, SEA_LOW, SEA_HIGH, SEA_SIZE }; /* parameters of each sea, in order */
 
 typedef struct {
-    int seas, headings, frequencies, columns, drifts, seed, is_load_case;
+    int seas, headings, frequencies, columns, drifts, seed, harmonics;
+    const int *is_tabulated;
+    const double *variance; /* (seas, harmonics) of the tabulated seas, per square of Hs */
+    const double *start;    /* values of all parameters at the export */
     const int *first;  /* parameter of each sea */
     const int *column; /* the six wave forces first */
     const double *heading, *omega, *force; /* force: (headings, frequencies, columns, 2) */
@@ -37,7 +40,10 @@ static void fw_load_sea(fw_file *f, int columns, int parameters, fw_sea *s)
     s->drift_band = fw_array(f, "sea.drift_band", 1, 2);
     s->drift_step = fw_real(f, "sea.drift_step");
     s->top = fw_real(f, "sea.top");
-    s->is_load_case = fw_index(f, "sea.is_load_case", 0, 2);
+    s->is_tabulated = fw_indices(f, "sea.is_tabulated", s->seas, 0, 2);
+    s->harmonics = fw_length(f, "sea.variance", 1, 1);
+    s->variance = fw_array(f, "sea.variance", 2, s->seas, s->harmonics);
+    s->start = fw_array(f, "parameter.start", 1, parameters);
 }
 
 /* For drag in the actual flow; see MorisonTable in fowtio/export/fmu/tables.py. */
@@ -77,6 +83,20 @@ static double fw_jonswap(double f, double height, double period, double gamma)
     double x = f * period, width = x <= 1.0 ? 0.07 : 0.09, q = (x - 1.0) / width;
     return 0.3125 * height * height * period * pow(x, -5.0) * exp(-1.25 * pow(x, -4.0)) * (1.0 - 0.287 * log(gamma))
            * pow(gamma, exp(-0.5 * q * q));
+}
+
+/* Whether parameter k has its value of the export. Importers may round it to single precision. */
+static int fw_is_start(const fw_sea *s, const double *parameter, int k) { return fabs(parameter[k] - s->start[k]) <= 1e-6 * fabs(s->start[k]); }
+
+/* Variance of harmonic k of a sea. A tabulated spectrum holds until its peak period or peak factor is changed. */
+static double fw_wave_variance(const fw_sea *s, const double *parameter, int sea, int k, double period)
+{
+    const int first = s->first[sea];
+    const double *p = parameter + first, f = k / period;
+    if (FW_TURN * f < p[SEA_LOW] || FW_TURN * f > p[SEA_HIGH]) return 0.0;
+    if (s->is_tabulated[sea] && fw_is_start(s, parameter, first + SEA_TP) && fw_is_start(s, parameter, first + SEA_GAMMA))
+        return k < s->harmonics ? p[SEA_HS] * p[SEA_HS] * s->variance[(size_t)sea * (size_t)s->harmonics + (size_t)k] : 0.0;
+    return f * p[SEA_TP] < FW_LOWEST ? 0.0 : fw_jonswap(f, p[SEA_HS], p[SEA_TP], p[SEA_GAMMA]) / period;
 }
 
 /* Add a table's loads of one wave of complex amplitude `wave` to a line; they are linear in frequency and heading. */
@@ -183,15 +203,16 @@ static double fw_direction(const double *below, double number)
 static void fw_add_sea(const fw_sea *s, const fw_morison *w, const double *parameter, int sea, double period, int lines, int columns, double *line, double *wave)
 {
     const double *p = parameter + s->first[sea];
-    const uint64_t seed = fw_seed(parameter[s->seed]), stream = (uint64_t)sea << 33;
+    const uint64_t seed = fw_seed(parameter[s->seed]);
+    const uint64_t stream = (uint64_t)(sea % 2) << 33 | (uint64_t)(sea / 2) << 35; /* bit 34 is that of the directions */
     double below[FW_DIRECTIONS + 1];
     int k;
     fw_spread(p[SEA_SPREADING], below);
     for (k = 0; k < lines; k++, line += 2 * columns, wave += 2) {
         double f = k / period, heading = p[SEA_HEADING], a, phase;
         wave[0] = wave[1] = 0.0;
-        if (f * p[SEA_TP] < FW_LOWEST || FW_TURN * f < p[SEA_LOW] || FW_TURN * f > p[SEA_HIGH]) continue;
-        a = sqrt(2.0 * fw_jonswap(f, p[SEA_HS], p[SEA_TP], p[SEA_GAMMA]) / period);
+        a = sqrt(2.0 * fw_wave_variance(s, parameter, sea, k, period));
+        if (!(a > 0.0)) continue;
         phase = FW_TURN * fw_random(seed, stream + (uint64_t)k);
         wave[0] = a * cos(phase);
         wave[1] = a * sin(phase);

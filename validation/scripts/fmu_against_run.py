@@ -14,7 +14,6 @@ from pathlib import Path
 
 import fowtio
 from fowtio.analysis.load_case_points import assemble_model, named_case
-from fowtio.export.fmu.omissions import fits_internal_sea
 from fowtio.export.fmu.simulation.runner import Runner
 from fowtio.export.fmu.trials.bench import Bench
 from fowtio.export.fmu.trials.load_case import SEEDS, LoadCaseRecords
@@ -32,8 +31,6 @@ def compare(study: Path, name: str, folder: str, hours: int) -> None:
         case = fowtio.LoadCase(name=f"{name} m/s", wind_speed=float(name), turbulence="B", sea=sea)
     else:
         case = named_case(model.source.load_cases, name)
-    if not fits_internal_sea([sea for sea in case.seas if sea.kind != "still"]):
-        sys.exit(f"The JONSWAP spectra of an FMU cannot represent the sea of {case.name!r}.")
     operating_points = assemble_model(model, [case], model.source.study.settings)
     inputs = ["sea", "turbulence"][: 1 + (case.wind_speed > 0)]
     exported = fowtio.export_fmu(

@@ -222,7 +222,9 @@ class DesignModel(ABC):
             **{value.key: getattr(self.settings, value.key) for value in SEARCH_SETTINGS},
             "cases": _rows(cases, folder),
         }
-        if bands := [sea.band for case in cases for sea in case.seas if sea.band is not None]:
+        if bands := [
+            sea.band for case in cases for sea in case.seas if sea.band and not sea.regular
+        ]:
             values["noise_low"], values["noise_high"] = bands[0]
         return values
 
@@ -231,8 +233,8 @@ def _rows(cases: Sequence[LoadCase], folder: Path) -> list[dict[str, Any]]:
     """Return the rows of a study file, one per sea, and write tabulated spectra beside it."""
     rows: list[dict[str, Any]] = []
     for case in cases:
-        for sea in case.seas:
-            row = load_case_row(replace(case, sea=sea))
+        for k, sea in enumerate(case.seas):
+            row = load_case_row(replace(case, sea=sea, name=f"+{case.name}" if k else case.name))
             if sea.omega is not None and sea.spectrum is not None:
                 row["spectrum"] = f"input/spectrum{len(rows) + 1}.txt"
                 # The file is in Hz and m²/Hz.

@@ -49,7 +49,9 @@ def cases_to_cut_out(
     cases = []
     for speed in speeds.round(1).tolist():
         reached = (case for case in given if case.wind_speed < speed + step / 2)
-        roughest = max(reached, key=significant_height, default=given[0] if given else default)
+        roughest = max(
+            reached, key=lambda case: case.wave_height, default=given[0] if given else default
+        )
         case = replace(
             roughest,
             name=f"added, {speed:g} m/s",
@@ -97,13 +99,8 @@ def _in_normal_sea_or_higher(model: Model, case: LoadCase) -> LoadCase:
     height = scale**2 * float(np.interp(case.wind_speed / scale, _NORMAL_WIND, _NORMAL_HEIGHT))
     period = scale * float(np.interp(case.wind_speed / scale, _NORMAL_WIND, _NORMAL_PERIOD))
     has_wave_forces = hydro.members is not None or np.asarray(hydro.excitation).any()
-    if not has_wave_forces or significant_height(case) >= height:
+    if not has_wave_forces or case.wave_height >= height:
         return case
     heading = most_parallel_heading(hydro, case.wind_heading)
     sea = SeaState(significant_height=height, peak_period=period, gamma=1.0, heading=heading)
     return replace(case, sea=sea, more_seas=())
-
-
-def significant_height(case: LoadCase) -> float:
-    """Return the significant wave height [m] of all seas of a load case together."""
-    return float(np.linalg.norm([sea.significant_height or 0.0 for sea in case.seas]))

@@ -14,7 +14,6 @@ from fowtio.alerts import WARNING, Alert
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.wind import turbulence_intensity
 from fowtio.atomic import write_file
-from fowtio.design.tuning.load_cases import significant_height
 from fowtio.design.tuning.tune import Trial, Tuning, discon_path
 from fowtio.formats.openfast.discon import with_gains
 from fowtio.report.chart import (
@@ -152,7 +151,7 @@ def _response_table(tuning: Tuning, trials: dict[str, Trial]) -> Table:
     rows = []
     for case in _by_wind_speed(tuning.before):
         intensity = turbulence_intensity(case, tuning.model.options)
-        conditions = case.name, 100 * intensity, significant_height(case)
+        conditions = case.name, 100 * intensity, case.wave_height
         for label, trial in trials.items():
             rows.append((*conditions, label, *_response_cells(trial, case)))
     return Table(

@@ -16,8 +16,7 @@ from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.wind import turbulence_intensity, wind_grid
 from fowtio.errors import ModelError
-from fowtio.export.fmu.description import MAX_SUBSTEP, SEAS
-from fowtio.export.fmu.omissions import fits_internal_sea, jonswap_sea
+from fowtio.export.fmu.description import MAX_SUBSTEP
 from fowtio.export.fmu.tables import (
     DRIFT_TOP,
     REPEAT_PERIOD,
@@ -276,13 +275,12 @@ def _sea_headings(hydro: HydroCoefficients, case: LoadCase) -> np.ndarray:
 def _sea_table(solved: SolvedCase) -> SeaTable:
     """Tabulate the wave loads over heading and frequency for the waves that the FMU generates.
 
-    The FMU has two JONSWAP seas, whose parameters start at those of the load case.
+    The FMU starts with the seas of the load case, and has at least two.
     """
     result = solved.result
     waves = solved.waves
     first, *others = result.case.seas
     no_swell = SeaState(significant_height=0.0, peak_period=15.0, heading=first.heading)
-    second = others[0] if others else no_swell
 
     # The `nodes` are the frequencies of the hydrodynamic data up to SEA_TOP [Hz]. The table
     # subdivides them into steps of at most SEA_STEP [rad/s], and stays within the solved range.
@@ -302,10 +300,9 @@ def _sea_table(solved: SolvedCase) -> SeaTable:
         heading=heading,
         columns=tuple(map(load_port, waves.names)),
         force=np.stack([waves.at(omega, index) for index in nearest_solved]),
-        start=(jonswap_sea(first), jonswap_sea(second)),
+        start=(first, *(others or [no_swell])),
         drift=drift_table(drift, first.heading),
         drift_band=(0.0, 0.0) if drift is None else (drift.band[0], min(drift.band[1], DRIFT_TOP)),
-        is_load_case=fits_internal_sea([sea for sea in result.case.seas if sea.kind != "still"]),
     )
 
 
@@ -393,7 +390,7 @@ def _force_noise(result: LoadCaseResult, spectra: np.ndarray) -> NoiseTable | No
 
     `spectra` (frequencies, 6, 6) are their cross spectra per rad/s in the sea of the load case.
     """
-    height = _height(result.case)
+    height = result.case.wave_height
     if not (height and spectra.any()):
         return None
     edges = band_edges(result.omega) / (2 * np.pi)
@@ -402,12 +399,6 @@ def _force_noise(result: LoadCaseResult, spectra: np.ndarray) -> NoiseTable | No
     root = spectral_factor(spectra[:bands], result.model.hydro.length_scale)
     factor = np.sqrt(2 * np.pi) * root.swapaxes(1, 2)
     return NoiseTable(columns=WAVE_FORCES, edges=edges[: bands + 1], factor=factor, scale=height)
-
-
-def _height(case: LoadCase) -> float:
-    """Significant height of all seas of a load case that the FMU has inside [m]."""
-    heights = [sea.significant_height or 0.0 for sea in case.seas[: len(SEAS)]]
-    return float(np.hypot.reduce(heights))
 
 
 def drag_of(results: Sequence[LoadCaseResult]) -> HullDrag | None:
@@ -437,7 +428,7 @@ def drag_of(results: Sequence[LoadCaseResult]) -> HullDrag | None:
         drag,
         [result.response for result in results],
         np.stack(third_order),
-        height=_height(results[0].case),
+        height=results[0].case.wave_height,
         intensity=np.array([turbulence_intensity(result.case, options) for result in results]),
     )
 

@@ -23,7 +23,7 @@ from fowtio.export.fmu.names import (
     output_name,
     si_unit,
 )
-from fowtio.export.fmu.tables import SEA_TOP, FmuTables, SeaTable, TurbulenceTable
+from fowtio.export.fmu.tables import SEA_TOP, FmuTables, SeaTable, TurbulenceTable, is_tabulated
 from model.conventions import PLATFORM_DOFS, dof_unit
 from model.environment.sea import default_gamma
 from model.reuse import cached_property
@@ -34,7 +34,7 @@ MAX_SUBSTEP = 0.1  # s: longest part of a step while sea or wind change inside i
 _LARGEST_ANGLE = 0.5  # rad; a larger initial angle was probably meant in degrees
 MAX_SEED = 2**31 - 1
 WIND_MEMORY = 60.0  # s: the operating point follows the wind with this time constant
-SEAS = {"Sea": "internal sea", "Swell": "second internal sea"}
+
 ROUND = 2 * np.pi - 1e-6  # rad: headings that span as much are a full turn
 NARROWEST = 200.0  # exponent of the directions of short-crested seas
 GROUPS = (
@@ -582,7 +582,7 @@ def _integer(name: str, start: int, high: int, text: str) -> FmuVariable:
 
 
 def _sea_parameters(table: SeaTable) -> list[FmuVariable]:
-    """Return the parameters of the sea and swell that the FMU generates, and their common seed.
+    """Return the parameters of the seas that the FMU generates, and their common seed.
 
     Their order must be that of sea.h in the C runtime. `table` has the headings at which wave
     forces are known, and in `start` the sea states that give the default values.
@@ -594,11 +594,13 @@ def _sea_parameters(table: SeaTable) -> list[FmuVariable]:
         low, high = -2 * np.pi, 2 * np.pi
 
     parameters = []
-    for (name, text), sea in zip(SEAS.items(), table.start, strict=True):
-        height = sea.significant_height or 0.0
-        period = sea.peak_period or 10.0
+    for name, sea in table.by_name.items():
+        text = {"Sea": "internal sea", "Swell": "second internal sea"}.get(name, f"sea {name}")
+        height = sea.height
+        period = float(np.clip(sea.period or 10.0, 1.0, 60.0))  # still water has none
+        shaped = f"{text}; another value makes it a JONSWAP sea" if is_tabulated(sea) else text
         gamma = sea.gamma or (default_gamma(height, period) if height else 3.3)
-        gamma = 1.0 if sea.kind == "pierson_moskowitz" else gamma
+        gamma = 1.0 if sea.kind == "pierson_moskowitz" else min(gamma, 7.0)
         top = 2 * np.pi * SEA_TOP
         band = f"frequency of the {text}"
         heading = float(np.clip(sea.heading, low, high))
@@ -608,8 +610,8 @@ def _sea_parameters(table: SeaTable) -> list[FmuVariable]:
         # Each has a name, a unit, a start value, a description, and a lower and an upper limit.
         parameters += [
             _real(f"{name}.Hs", "m", height, f"significant wave height of the {text}", 0.0, 30.0),
-            _real(f"{name}.Tp", "s", period, f"peak period of the {text}", 1.0, 60.0),
-            _real(f"{name}.Gamma", "1", gamma, f"JONSWAP peak factor of the {text}", 1.0, 7.0),
+            _real(f"{name}.Tp", "s", period, f"peak period of the {shaped}", 1.0, 60.0),
+            _real(f"{name}.Gamma", "1", gamma, f"JONSWAP peak factor of the {shaped}", 1.0, 7.0),
             _real(f"{name}.Heading", "rad", heading, heading_text, low, high),
             _real(f"{name}.Spreading", "1", spreading, spreading_text, 0.0, max_spreading),
             _real(

@@ -9,34 +9,12 @@ from fowtio.alerts import INFO, WARNING, Alert
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
-from fowtio.export.fmu.description import SEAS
-from model.environment.sea import SeaState
 from model.state_space.wave_drift import DriftForm
-
-
-def jonswap_sea(sea: SeaState) -> SeaState:
-    """Return a JONSWAP sea unchanged, and for any other a JONSWAP sea of the same height."""
-    if sea.kind in ("jonswap", "pierson_moskowitz"):
-        return sea
-    return SeaState(
-        kind="jonswap",
-        significant_height=sea.significant_height or 0.0,
-        peak_period=sea.peak_period or 10.0,
-        heading=sea.heading,
-        spreading=sea.equivalent_spreading,
-        low_cutoff=sea.low_cutoff,
-        high_cutoff=sea.high_cutoff,
-    )
-
-
-def fits_internal_sea(seas: Collection[SeaState]) -> bool:
-    """Return whether the JONSWAP spectra of an FMU can represent seas, none of which is still."""
-    return len(seas) <= len(SEAS) and all(jonswap_sea(sea) is sea for sea in seas)
 
 
 def has_waves(case: LoadCase) -> bool:
     """Return whether a load case has waves. Without their drag, dynamic lines are undamped."""
-    return any(sea.kind != "still" and sea.significant_height != 0 for sea in case.seas)
+    return case.wave_height > 0
 
 
 def has_drift_forces(result: LoadCaseResult) -> bool:
@@ -95,12 +73,8 @@ def _in_waves(result: LoadCaseResult, groups: Collection[str]) -> Iterator[tuple
     """
     seas = [sea for sea in result.case.seas if sea.kind != "still"]
     internal = "sea" in groups
-    if internal and not fits_internal_sea(seas):
-        yield WARNING, f"represents the sea of the load case by at most {len(SEAS)} JONSWAP spectra"
     if internal and any(sea.equivalent_spreading != sea.spreading for sea in seas):
         yield WARNING, "replaces the range of wave directions by an equivalent spreading over 360°"
-    if internal and any(sea.on_current for sea in seas):
-        yield WARNING, "omits the effect of the current on the wave spectrum"
 
 
 def _in_supplied_waves(

@@ -7,9 +7,11 @@ from collections.abc import Iterator, Sequence
 from itertools import groupby
 
 from fowtio.export.fmu.export import Exported
+from fowtio.export.fmu.tables import is_tabulated
 from fowtio.export.fmu.trials.bench import ChannelError
 from fowtio.report.document import Document, Rows
 from fowtio.report.table import Table, columns
+from fowtio.results.tables import sea_label
 
 
 def export_document(exported: Exported) -> Document:
@@ -78,7 +80,7 @@ def _error_table(errors: Sequence[ChannelError]) -> Table | None:
 
 
 def _export_rows(exported: Exported) -> Iterator[tuple[str, str]]:
-    """Yield the files, platforms and inputs of an export."""
+    """Yield the files, platforms, inputs and seas of an export."""
     for version, path in exported.files.items():
         yield f"FMI {version}", f"{path} ({path.stat().st_size / 1e3:.0f} kB)"
     platforms = ", ".join(exported.platforms)
@@ -87,6 +89,11 @@ def _export_rows(exported: Exported) -> Iterator[tuple[str, str]]:
         platforms += f"; to add Windows, export with --platform {with_windows}"
     yield "runs on", platforms
     yield "inputs", _short([v.name for v in exported.description.of_kind("input")])
+    table = exported.description.tables.sea
+    for name, sea in table.by_name.items() if table else ():
+        if sea.height:
+            change = f"; another {name}.Tp or {name}.Gamma makes it a JONSWAP sea"
+            yield name.lower(), sea_label(sea) + (change if is_tabulated(sea) else "")
     lowest, *others = exported.description.wind_speed
     if others:
         yield "wind speeds", f"{lowest:g} to {others[-1]:g} m/s; beyond, Status.InRange is 0"

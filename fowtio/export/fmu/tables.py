@@ -48,14 +48,12 @@ class SeaTable:
     force : (m, n, l) complex array
         Per metre of amplitude.
     start : tuple of SeaState
-        Seas at the start, at most two, each with height and peak period.
+        The seas of the load case, at least two.
     drift : (k, k, 6) array
         Second-order transfer functions at the difference of uniform frequencies, from DRIFT_STEP
         on, for waves along x; empty without slow drift.
     drift_band : (float, float)
         Difference frequencies with a force [rad/s].
-    is_load_case : bool
-        Whether the seas at the start are those of the load case, so that its drag holds in them.
     """
 
     omega: np.ndarray
@@ -65,7 +63,18 @@ class SeaTable:
     start: tuple[SeaState, ...]
     drift: np.ndarray
     drift_band: tuple[float, float]
-    is_load_case: bool = True
+
+    @property
+    def by_name(self) -> dict[str, SeaState]:
+        """The seas at the start, by the prefix of their parameters."""
+        names = ["Sea", "Swell", *(f"Sea{k + 1}" for k in range(2, len(self.start)))]
+        return dict(zip(names, self.start, strict=True))
+
+
+def is_tabulated(sea: SeaState) -> bool:
+    """Return whether a sea has waves that the JONSWAP formula of the runtime does not give."""
+    is_jonswap = sea.kind in ("jonswap", "pierson_moskowitz") and sea.normalisation == "iec"
+    return sea.height > 0 and not (is_jonswap and sea.on_current is None)
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

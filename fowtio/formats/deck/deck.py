@@ -109,18 +109,16 @@ class Deck(Modules):
         height = self.elastodyn.structure.hub_height
         return self.inflow.at_hub(height, self.duration) if self.inflow else HubWind()
 
-    @property
+    @cached_property
     def shear(self) -> float:
-        """Power-law exponent of the wind; that of the steady wind if a wind file is missing."""
-        try:
-            return self.wind.shear
-        except FormatError:
-            return self.inflow.input.number("PLexp", 0.0) if self.inflow else 0.0
+        """Power-law exponent of the wind."""
+        height = self.elastodyn.structure.hub_height
+        return self.inflow.shear(height, self.duration) if self.inflow else 0.0
 
     @property
     def upflow(self) -> float:
         """Inclination of the wind [rad]."""
-        return float(np.radians(self.inflow.input.number("VFlowAng", 0.0))) if self.inflow else 0.0
+        return self.inflow.upflow if self.inflow else 0.0
 
     def read_aerodynamics(self) -> Aerodynamics:
         """Return the blade sections, wake model and tower drag; raise FormatError."""

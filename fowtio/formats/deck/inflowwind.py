@@ -70,6 +70,18 @@ class InflowWind:
         """The angle by which the wind of its files is turned, counter-clockwise [rad]."""
         return _heading(self.input)
 
+    @property
+    def upflow(self) -> float:
+        """Inclination of the wind [rad]."""
+        return float(np.radians(self.input.number("VFlowAng", 0.0)))
+
+    def shear(self, height: float, duration: float) -> float:
+        """Return the exponent of `at_hub`, or that of the steady wind if a wind file is missing."""
+        try:
+            return self.at_hub(height, duration).shear
+        except FormatError:
+            return self.input.number("PLexp", 0.0)
+
     def at_hub(self, height: float, duration: float) -> HubWind:
         """Return the wind at a height [m] during a run [s]; raise FormatError for its files."""
         return _KINDS[self.input.integer("WindType")][1](self.input, height, duration)

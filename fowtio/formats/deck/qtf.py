@@ -116,6 +116,11 @@ def _with_band(drift: QTF, use: str, modules: Modules) -> QTF:
     return replace(drift, band=band, source=f"{drift.source}, {words}", filled=filled)
 
 
+def asks_for_drift(hydrodyn: HydroDyn) -> bool:
+    """Return whether MnDrift, NewmanApp or DiffQTF is switched on."""
+    return any(hydrodyn.input.integer(name, 0) for name in _ASKED)
+
+
 def stretches_waves(modules: Modules) -> bool:
     """Return whether the deck extends the wave kinematics above still water (WaveStMod)."""
     return modules.sea is not None and modules.sea.input.integer("WaveStMod", 0) != 0

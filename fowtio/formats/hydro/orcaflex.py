@@ -268,7 +268,8 @@ def _stiffness(
     key = "HydrostaticStiffnessz, HydrostaticStiffnessRx, HydrostaticStiffnessRy"
     matrix[2:5, 2:5] = _KILO * _matrix(path, draught_data, key, (3, 3))
     mass = _KILO * _number(path, _get(path, draught_data, "Mass"))
-    centre = _point(path, draught_data, "CentreOfMass")
+    is_old = "CentreOfGravity" in draught_data  # up to OrcaFlex 11.1
+    centre = _point(path, draught_data, "CentreOfGravity" if is_old else "CentreOfMass")
     matrix[2:5, 2:5] -= weight_stiffness(mass, centre - point, STANDARD_GRAVITY)[2:5, 2:5]
     # The buoyancy [N] acts like a negative mass under unit gravity.
     matrix[3:5, 5] = weight_stiffness(-buoyancy_force, buoyancy_centre - point, gravity=1.0)[3:5, 5]

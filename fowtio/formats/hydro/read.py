@@ -9,6 +9,7 @@ from typing import Any
 
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format
+from fowtio.formats.hdf5 import refuse_foreign_hdf5
 from fowtio.formats.hydro.aqwa_ah1 import AQWA_AH1
 from fowtio.formats.hydro.aqwa_lis import AQWA_LIS
 from fowtio.formats.hydro.capytaine import CAPYTAINE
@@ -116,6 +117,7 @@ def _reader(path: Path) -> tuple[Callable[..., HydroCoefficients], str]:
     if path.is_file():
         with open(path, "rb") as file:
             head = file.read(65536)
+        refuse_foreign_hdf5(path, head)
         # A single WAMIT file stands for its whole set, unless it belongs to a HAMS folder.
         if any(f.recognises(path, head) for f in WAMIT_MEMBERS) and not HAMS.recognises(path, head):
             return read_wamit, WAMIT_SET.name

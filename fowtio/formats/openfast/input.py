@@ -34,7 +34,11 @@ _NAME = re.compile(r"[A-Za-z_][\w]*(\([\w, ]+\))?%?")
 # a value of stars, as Fortran writes one too long for its field
 _OVERFLOW = re.compile(r"\*+\s+[A-Za-z_][\w()]*\s+-\s")
 _FLAGS = {"true", "t", ".true.", ".t.", "false", "f", ".false.", ".f."}
-_NAMED = re.compile(r"""\s*(?:"[^"]*"|'[^']*'|\S+)\s+([A-Za-z_][\w()]*)\s+-""")
+_REMNANT = re.compile(r"""[\w./\\(\["'-]\S*[\w"')\]]""")  # such as old.dat" or (1.2e7)
+# A value, perhaps a former one, and a name before its description
+_NAMED = re.compile(
+    r"""\s*(?:"[^"]*"|'[^']*'|\S+)\s+(?:(?=\S*[\d."])\S+\s+)??([A-Za-z_][\w()]*)\s+-"""
+)
 _MISSING = object()
 _TokenisedLine = tuple[int, list[str], tuple[list[str], str] | None]
 """The number of a line, its tokens, and its value and name if it has a name."""
@@ -535,7 +539,11 @@ def named_value(parts: list[str]) -> tuple[list[str], str] | None:
     for i, part in enumerate(parts[1:], start=1):
         if part[0] in "\"'" or _is_number(part) or (part.lower() in _FLAGS and i < 4):
             continue
-        return (parts[:i], part) if _NAME.fullmatch(part) else None
+        if _NAME.fullmatch(part):
+            return parts[:i], part
+        # OpenFAST ignores what an edit has left between the value and its described name.
+        if parts[i + 2 : i + 3] != ["-"] or not _REMNANT.fullmatch(part):
+            return None
     return None
 
 

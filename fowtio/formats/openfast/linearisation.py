@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Sequence
+from itertools import compress
 from pathlib import Path
 
 import numpy as np
@@ -62,6 +63,8 @@ _DOF_NAMES = {
     "DOF_RFrl": "rotor_furl",
     "DOF_TFrl": "tail_furl",
 }
+_OUTPUTS = "Order of outputs:"
+_NOT_FINITE = re.compile(r"[-+]?(nan|inf(inity)?)|\*{3,}", re.IGNORECASE)
 _BLADE_NAMES = {"DOF_BF": "flap", "DOF_BE": "edge"}
 _ROW = re.compile(r"^\s*(\d+)\s+(.*?)\s+([TF])\s+(.*)$")
 _NODE_LOAD = re.compile(r"(?P<body>ED .+) [XYZ] (?P<load>(force|moment), node \d+)")
@@ -95,11 +98,20 @@ def system_files(paths: Iterable[Path]) -> list[Path]:
 
 def has_free_generator(path: Path) -> bool:
     """Return whether the generator turns freely in a linearisation file (GenDOF)."""
+    return _has_dof(path, "DOF_GeAz")
+
+
+def has_pitch_states(path: Path) -> bool:
+    """Return whether the blade pitch is a degree of freedom in a linearisation file (PitchDOF)."""
+    return _has_dof(path, "DOF_BP(1)")
+
+
+def _has_dof(path: Path, index: str) -> bool:
     with path.open(encoding="utf-8", errors="replace") as file:
         for line in file:
             if line.startswith("Order of inputs"):
                 return False
-            if "= DOF_GeAz)" in line:
+            if f"= {index})" in line:
                 return True
     return False
 
@@ -108,7 +120,7 @@ def read_linearisation(path: str | Path) -> Linearisation:
     """Return one OpenFAST linearisation record, of the whole system or of one module.
 
     Without inputs (LinInputs 0) or outputs (LinOutputs 0) the matrices have no columns or rows. The
-    operating point of an orientation is three numbers.
+    operating point of an orientation is three numbers, and that of an output may be NaN.
 
     Returns
     -------
@@ -139,22 +151,25 @@ def read_linearisation(path: str | Path) -> Linearisation:
     inputs, input_point, input_rotating, _ = _signals(
         path, lines, "Order of inputs:", counts["inputs"]
     )
-    outputs, output_point, output_rotating, _ = _signals(
-        path, lines, "Order of outputs:", counts["outputs"]
-    )
+    outputs, output_point, output_rotating, _ = _signals(path, lines, _OUTPUTS, counts["outputs"])
     matrices = _checked(path, lines, _matrices(path, lines), counts)
+    # Outputs without derivatives are left out.
+    is_known = np.isfinite(matrices["C"]).all(axis=1) & np.isfinite(matrices["D"]).all(axis=1)
+    if not is_known.all():
+        matrices = {name: matrices[name] for name in matrices if "dy" not in name.lower()}
+        matrices |= {name: matrices[name][is_known] for name in "CD"}
     has_wind = any(map(WIND_SPEED.search, lines[:60]))  # the header may lack a valid wind speed
     return Linearisation(
         **{name: matrices.pop(name) for name in _SHAPES},
         state_names=states,
         input_names=inputs,
-        output_names=outputs,
+        output_names=tuple(compress(outputs, is_known)),
         state_point=np.array([p[0] if isinstance(p, tuple) else p for p in state_point]),
         input_point=input_point,
-        output_point=output_point,
+        output_point=tuple(compress(output_point, is_known)),
         state_rotating=np.array(state_rotating),
         input_rotating=np.array(input_rotating),
-        output_rotating=np.array(output_rotating),
+        output_rotating=np.array(output_rotating)[is_known],
         state_order=np.array(_orders(path, states, orders)),
         state_dof=tuple(state_dof(name) for name in states),
         state_rate=np.array([RATE in name for name in states]),
@@ -313,9 +328,14 @@ def _signals(
                 )
         orders, names = zip(*parts, strict=True)
     _check_load_components(path, first_line, [name.strip() for name in names])
+    # An output has no value if its module has not computed it, as Wave1Elev with TMax 0.
+    values = (
+        np.nan if title == _OUTPUTS and _NOT_FINITE.search(text) else _point(path, line, text)
+        for line, text in enumerate(points, first_line)
+    )
     return (
         tuple(name.strip() for name in names),
-        tuple(_point(path, first_line + k, point) for k, point in enumerate(points)),
+        tuple(values),
         [flag == "T" for flag in rotating],
         orders,
     )
@@ -405,6 +425,9 @@ def _matrix(
     for k, line in enumerate(block):
         if not line.strip():
             raise FormatError(path, first + k, expected=what, found="a blank line")
+    has_output_rows = name in ("C", "D", "dYdx", "dYdu")
+    is_unknown = [has_output_rows and bool(_NOT_FINITE.search(line)) for line in block]
+    block = ["0 " * shape[1] if bad else line for line, bad in zip(block, is_unknown, strict=True)]
     table, _ = number_table(path, block, first, (shape[1],), what)
     if len(table) != shape[0]:
         raise FormatError(
@@ -414,7 +437,7 @@ def _matrix(
             found="end of file",
             hint="Is the file complete?",
         )
-    return table
+    return np.where(np.array(is_unknown)[:, None], np.nan, table)
 
 
 def _recognises(path: Path, head: bytes) -> bool:

@@ -16,6 +16,7 @@ import numpy as np
 import pandas as pd
 
 from fowtio.errors import FormatError
+from fowtio.formats.csv_file import from_cell
 from fowtio.formats.format import head_lines
 from fowtio.formats.text import number, read_lines
 from fowtio.formats.units import channel_unit, frequency_unit, split_unit
@@ -32,6 +33,7 @@ _TIME_STAMP = re.compile(
 )
 _REMARK = re.compile(r"[#%!]|\W*$|\W*[^\W\d]{2}")  # a comment, a rule, or a line of words
 _SUFFIX = re.compile(r"_(ms|sec|[cm]m|deg|rad|[kM]Nm?|Nm|rpm|[kM]W)$")  # one letter is ambiguous
+_FIRST_HEADING = re.compile(r"\W*(t|time|s|sec)\b(?! (series|histor))|\S+ ?[(\[]m?s[)\]]", re.I)
 _PREAMBLE = 6  # rows of numbers, such as channel numbers and gains
 _SAMPLE = 200  # lines from which the layout is found
 
@@ -80,13 +82,15 @@ class _Layout(NamedTuple):
         numbers.
         """
         line = line.lstrip("#%! ")
-        candidates = [self.cells(line)]
-        if self.separator == " ":
-            # A heading may contain blanks: keep "Surge (m)" whole, or split at wider gaps only.
-            candidates += [re.split(p, line.strip()) for p in (r"\s+(?![\s(\[])", r"\s{2,}")]
+        # A heading may contain blanks: keep "Surge (m)" whole, or split at wider gaps only.
+        at_blanks = [re.split(p, line.strip()) for p in (r"\s+(?![\s(\[])", r"\s{2,}|\t")]
+        candidates = [self.cells(line), *(at_blanks if self.separator == " " else ())]
+        if _FIRST_HEADING.match(line):  # it is no title, so it may have a separator of its own
+            at_signs = (_split(line, sign) for sign in dict.fromkeys((self.separator, *";\t,")))
+            candidates = [*at_signs, *candidates, *at_blanks, line.split()]
         cells = next((c for c in candidates if len(c) == self.width), [])
         is_text = any(map(str.isalpha, line)) and not any(map(_is_value, cells))
-        return [cells[k] for k in self.numeric] if cells and is_text else []
+        return [from_cell(cells[k]).rstrip(",;") for k in self.numeric] if cells and is_text else []
 
 
 def read_columns(source: str | Path | pd.DataFrame, sheet: str = "") -> Columns:

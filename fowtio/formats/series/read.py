@@ -8,6 +8,7 @@ from typing import TypeAlias
 import pandas as pd
 
 from fowtio.formats.format import read_head
+from fowtio.formats.hdf5 import refuse_foreign_hdf5
 from fowtio.formats.openfast.output import OPENFAST_OUT, read_output
 from fowtio.formats.openfast.wave_files import read_elevation
 from fowtio.formats.series.bladed import BLADED
@@ -61,6 +62,7 @@ def read_timeseries(
         if path.suffix.lower() == ".elev":  # its contents do not say what they are
             return read_elevation(path)
         head = read_head(path)
+        refuse_foreign_hdf5(path, head)
         for known in SERIES_FORMATS:
             if known is not SERIES_CSV and known.recognises(path, head):
                 return known.read(path)

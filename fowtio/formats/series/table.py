@@ -11,6 +11,7 @@ import numpy as np
 
 from fowtio.atomic import atomic_file
 from fowtio.errors import FormatError
+from fowtio.formats.csv_file import as_cell
 from fowtio.formats.openfast.output import OPENFAST_OUT
 from fowtio.formats.series.columns import Columns, first_rows, read_columns
 from fowtio.formats.timeseries import Gap, TimeSeries, checked_series, series_format
@@ -140,7 +141,9 @@ def write_series_csv(series: TimeSeries, path: str | Path) -> Path:
     titles = zip(("Time", *series.names), ("s", *series.units), strict=True)
     table = np.column_stack([series.time, series.data])
     with atomic_file(path) as temporary, temporary.open("w", encoding="utf-8", newline="") as file:
-        csv.writer(file, lineterminator="\n").writerow(f"{name} ({unit})" for name, unit in titles)
+        csv.writer(file, lineterminator="\n").writerow(
+            as_cell(f"{name} ({unit})") for name, unit in titles
+        )
         # Python formats numbers twice as fast as pandas does. A missing value is left empty.
         for row in table:
             file.write(",".join(map(repr, row.tolist())).replace("nan", "") + "\n")

@@ -63,7 +63,7 @@ def extremes_doubt(loads: LoadTable) -> str:
     # situations (`NORMAL`); everyday seas have none.
     if all(case.safety < NORMAL or case.shutdown for case in loads.cases):
         return "no extreme load case"
-    highest = max(loads.cases, key=lambda case: (case.sea.significant_height or 0, case.safety))
+    highest = max(loads.cases, key=lambda case: (case.wave_height, case.safety))
     if highest.safety <= 1:
         return "no factor on the highest sea"
     # An intensity of at most 1 % is either absent, or a fraction that was read as per cent.

@@ -12,7 +12,6 @@ from fowtio.lifetime.fatigue.by_wind_speed import WindStatistics, wind_classes
 from fowtio.lifetime.fatigue.members import fatigue_life
 from fowtio.lifetime.fatigue.results import LifetimeLoads, LineFatigue
 from fowtio.lifetime.hindcast.report import hindcast_drawing
-from fowtio.lifetime.load_cases import total_height
 from fowtio.lifetime.moorings.report import watch_circle
 from fowtio.report.chart import (
     BLUE,
@@ -158,7 +157,7 @@ def _damage_by_condition(study: LifetimeLoads) -> Drawing:
 
     cases = list(compress(study.loads.cases, hours))  # those with hours
     speeds = wind_classes([case.wind_speed for case in cases])
-    heights = np.floor([total_height(case) or 0.0 for case in cases]) + 0.5
+    heights = np.floor([case.wave_height for case in cases]) + 0.5
     panels = [
         _shares(f"{part} [%]", label, classes, width, by_case[hours > 0], hours[hours > 0])
         for label, classes, width in ((_WIND_SPEED, speeds, 2.0), ("Hs [m]", heights, 1.0))

@@ -25,7 +25,6 @@ from fowtio.lifetime.load_cases import (
     dominant_sea,
     operation_label,
     produces_power,
-    total_height,
 )
 from fowtio.report.document import Document, Verbatim
 from fowtio.report.table import Table, table_of
@@ -127,7 +126,7 @@ def coverage_table(rows: Sequence[DesignCaseStatus], *, with_status: bool = True
         "Situation": [STANDARD.get(row.name, "Load cases of the user") for row in rows],
         "Load cases": [len(row.cases) or None for row in rows],
         "Wind speed [m/s]": [_span(case.wind_speed for case in row.cases) for row in rows],
-        "Hs [m]": [_span(total_height(case) or 0.0 for case in row.cases) for row in rows],
+        "Hs [m]": [_span(case.wave_height for case in row.cases) for row in rows],
     }
     if with_status:
         cells["Status"] = [row.status for row in rows]
@@ -157,7 +156,7 @@ def condition_columns(cases: Sequence[LoadCase], model: Model) -> dict[str, Iter
             100 * float(turbulence_intensity(case, model.options)) if case.wind_speed else None
             for case in cases
         ],
-        "Hs [m:.2f]": map(total_height, cases),
+        "Hs [m:.2f]": [case.wave_height for case in cases],
         "Tp [s]": [sea.peak_period for sea in seas],
         "Wave heading [deg:.0f]": np.degrees([sea.heading for sea in seas]),
         "Wind heading [deg:.0f]": np.degrees([case.wind_heading for case in cases]),

@@ -288,12 +288,20 @@ def _averaging_warnings(
         text = "the averaged torque depends on the azimuth; the modes omit this column of A."
         yield "periodicity", text, "Remove the azimuth state from A before designing a controller."
     is_beamdyn_state = [name.startswith("BD") for name in record.state_names]
+    if record.state_rotating[is_beamdyn_state].any():
+        yield (
+            "beamdyn_states",
+            "OpenFAST 5.0 marks BeamDyn's states as rotating, but writes their matrices in a frozen"
+            " frame (its issue 3394). Frequencies then fall with the rotor speed, that of the"
+            " tower's side-side mode by 2 to 8 % at rated speed.",
+            "Check the modes against those at standstill, or with CompElast 1.",
+        )
     if point.blades < 3:
         text = "a rotor with fewer than three blades remains periodic in any coordinates."
         yield "periodicity", text, "The averaged modes are approximate; use a Floquet analysis."
     elif not record.state_rotating[is_beamdyn_state].all():
         text = "BeamDyn's states are not in the rotating frame, so they are not transformed."
-        yield "periodicity", text, "Linearise with RotStates True."
+        yield "periodicity", text, "Check the modes against a linearisation with CompElast 1."
     elif (point.variation > _MAX_VARIATION).any():
         k = point.variation.argmax()
         yield (

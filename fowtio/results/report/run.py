@@ -177,7 +177,7 @@ def _source(study: str, deck: str) -> str:
 
 def _second_order_file(results: StudyResults) -> dict[str, Callable[[Path], None]]:
     """Return the writer of the members' QTF in the highest sea; empty without such a QTF."""
-    highest = max(results, key=lambda item: item.case.sea.significant_height or 0.0)
+    highest = max(results, key=lambda item: item.case.wave_height)
     if results.model.drift_members is None or highest.drift is None:
         return {}
     return {"second_order.12d": partial(write_member_drift, highest.drift, results.model.hydro)}

@@ -29,6 +29,7 @@ from fowtio.formats.deck.qtf import (
     file_forces,
     stretches_waves,
 )
+from fowtio.formats.openfast.linearisation import has_pitch_states
 from fowtio.formats.recording import Recording, recording
 from fowtio.progress import log
 from fowtio.study.building.coefficients import coefficient_problems, damping_fields, with_drag
@@ -131,9 +132,12 @@ def _inputs(source: Source, record: Recording) -> tuple[Entry, ...]:
         )
     else:
         entries = _of_module_files(source.study, record, of_study)
-    if parts.aerodyn:
-        entries += input_coverage("aerodyn", parts.aerodyn, record)
     entries += tuple(e for e in _of_linearised_decks(source, record) if e not in entries)
+
+    if any(
+        row.wind_speed and has_pitch_states(row.files[0]) for row in source.study.linearisations
+    ):
+        entries = tuple(map(_with_linearised_actuator, entries))
 
     # A controller or a mooring system of the study replaces that of the deck.
     if parts.has_controller or deck is None:
@@ -152,7 +156,7 @@ def _of_module_files(
 ) -> tuple[Entry, ...]:
     """Return the inputs of the modules that a study without a deck names."""
     parts = study.parts
-    modules = ("elastodyn", "hydrodyn", "seastate", "subdyn", "servodyn")
+    modules = ("elastodyn", "hydrodyn", "seastate", "subdyn", "servodyn", "aerodyn", "inflowwind")
     files = given(**{module: getattr(parts, module) for module in modules})
     switches = {"Linearize": bool(study.linearisations), "CompMooring": bool(parts.mooring)}
     entries = joint_coverage(files, record, of_study=of_study | switches)
@@ -161,9 +165,17 @@ def _of_module_files(
     named = list(files)
     if parts.hydrodyn:
         named += ["seastate", "fast7_platform"]
+    if parts.aerodyn:
+        named.append("aerofoil")
     if parts.servodyn:
         named.append("structural_control")
     return tuple(entry for entry in entries if entry.module.startswith(tuple(named)))
+
+
+def _with_linearised_actuator(entry: Entry) -> Entry:
+    if "PitchDOF" not in (entry.name, *entry.of):
+        return entry
+    return entry._replace(state=NO_EFFECT, effect="The linearisations give the pitch actuator.")
 
 
 def _without_controller(entries: Sequence[Entry]) -> Iterator[Entry]:

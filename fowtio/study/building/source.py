@@ -18,6 +18,7 @@ from fowtio.formats.deck.modules import Modules
 from fowtio.study.obstacles import why_no_operation
 from fowtio.study.study_file import Study
 from model.describe import brief_repr
+from model.dynamics.rigid_body import RigidBody
 from model.hydro.strip.members import Members
 
 
@@ -72,6 +73,16 @@ class Source:
     def tower_base_tube(self) -> NDArray | None:
         """Diameter and wall at the tower base [m], if the study gives them."""
         return self.study.parts.tower_tube
+
+    def stated_body(self, part: str) -> RigidBody | None:
+        """Return platform or nacelle as ElastoDyn states it, if the model adds masses to it."""
+        if self.modules is None or (elastodyn := self.modules.elastodyn) is None:
+            return None
+        bodies = {"nacelle": elastodyn.nacelle_alone}
+        if self.study.parts.platform_mass is None:  # that of a study includes all ballast
+            bodies["platform"] = elastodyn.own_structure.platform
+        body = bodies.get(part)
+        return body if body and body.mass != getattr(elastodyn.structure, part).mass else None
 
     @property
     def has_subdyn(self) -> bool:

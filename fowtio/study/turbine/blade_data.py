@@ -19,6 +19,7 @@ from fowtio.formats.deck.aerodyn import (
     read_tower_drag,
 )
 from fowtio.formats.deck.deck import Deck
+from fowtio.formats.deck.inflowwind import read_inflowwind
 from fowtio.formats.openfast.input import read_input
 from fowtio.study.study_file import Study
 from fowtio.study.turbine.lin_files import LinFiles
@@ -48,6 +49,10 @@ def with_blade_data(
         return model, []
     assert known.elastodyn is not None  # see missing_inputs
     shear, notes = _linearised_shear(study, files)
+    if study.parts.inflowwind:
+        inflow = read_inflowwind(study.parts.inflowwind)
+        shear, notes = inflow.shear(model.structure.hub_height, study.settings.duration), []
+        model = replace(model, upflow=inflow.upflow)
     model = replace(
         model,
         aerodynamics=read_aerodyn(study.parts.aerodyn, known.elastodyn.path),

@@ -18,6 +18,7 @@ from model.conventions import PLATFORM_DOFS
 from model.dynamics.dofs import reindex
 from model.reuse import cached_property
 from model.turbine.linearisation.load_inputs import LoadInputs
+from model.turbine.linearisation.pitch import with_prescribed_pitch
 from model.turbine.linearisation.state_space import Linearisation
 from model.turbine.linearisation.substructure import subdyn_states, with_rigid_hull
 from model.turbine.linearisation.turbine import (
@@ -50,6 +51,11 @@ class LinFiles:
     @cached_property
     def elastic_records(self) -> list[Linearisation]:
         """One record per azimuth, in the model's axes, with any states of SubDyn."""
+        return [with_prescribed_pitch(record) for record in self.whole_records]
+
+    @cached_property
+    def whole_records(self) -> list[Linearisation]:
+        """The `elastic_records` with any states of the blade pitch too."""
         return [in_model_axes(r, has_euler_angles(r)) for r in entry_records(self.entry)]
 
     @cached_property
@@ -90,7 +96,7 @@ class LinFiles:
         """The relative rounding error of the accelerations, from the digits in the state matrix."""
         if "M" in self.records[0].jacobians:  # the reader has computed them from M, C and K
             return 0.0
-        record = self.elastic_records[0]
+        record = self.whole_records[0]
         dofs, positions, rates = mechanical_dofs(record)
         # The digits are counted in the accelerations per unit displacement. The platform rotations
         # are left out, because the conversion to the model's axes has changed their entries.
@@ -152,7 +158,10 @@ def entry_records(entry: LinearisationEntry) -> list[Linearisation]:
     records = [record for path in entry.files for record in read_records(path)]
     first = records[0]
     if any(name.startswith("BeamDyn") for name in first.modules):
-        hint = "Linearise with CompElast 1"
+        hint = (
+            "Linearise with CompElast 1 (fowtio linearise DECK --set CompElast=1), or name the Deck"
+            " without linearisations. fowtio mbc gives the modes of these files"
+        )
         raise FormatError(first.source, None, "blades of ElastoDyn", "BeamDyn", hint)
     try:
         mechanical_dofs(first)

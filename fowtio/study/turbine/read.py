@@ -44,6 +44,7 @@ from fowtio.study.turbine.structure import KnownTurbine, tower_alerts
 from model.turbine.aero.performance import spinning_inertia
 from model.turbine.control.controller import RotorController
 from model.turbine.control.schedule import RotorSchedule
+from model.turbine.linearisation.pitch import pitch_actuator
 from model.turbine.linearisation.rotor import FreeRotor
 from model.turbine.linearisation.turbine import GENERATOR
 from model.turbine.structure.kinematics import ROTOR_DOFS
@@ -131,11 +132,27 @@ def with_turbine(
                 notes.append(str(Rating(study.rotor.rated_power, study.rotor.rated_speed, source)))
         elif frees_generator:
             controller = controlled.tuned(model, controller)
+    if isinstance(controller, RotorController):
+        controller, actuator_notes = _with_actuator(controller, files[calm_count:])
+        notes += actuator_notes
     if study.parts.controller and rotor_table:
         notes.append(f"the rotor performance table of the controller is {rotor_table}")
     notes += _inertia_alerts(model, rotors)
     turbines: tuple[TurbineModel, ...] = (*tabulated, controlled)
     return replace(model, turbines=turbines, controller=controller), notes
+
+
+def _with_actuator(
+    controller: RotorController, files: Sequence[LinFiles]
+) -> tuple[RotorController, list[str]]:
+    """Return a controller that the pitch actuator of the linearisations follows, with a note."""
+    actuators = (pitch_actuator(row.whole_records[0]) for row in files)
+    if controller.pitch is None or (actuator := next(filter(None, actuators), None)) is None:
+        return controller, []
+    lag = controller.pitch.actuator.then(actuator)
+    hertz = np.sqrt(actuator.denominator[-1]) / (2 * np.pi)
+    note = f"the closed loop has the pitch actuator of the linearisations, of {hertz:.3g} Hz"
+    return replace(controller, pitch=replace(controller.pitch, actuator=lag)), [note]
 
 
 def _tabulated(

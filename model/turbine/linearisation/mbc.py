@@ -399,6 +399,8 @@ def quasi_static(record: Linearisation) -> Linearisation:
 @shared_results(16384)  # the records of a run have the same signals
 def _blade_of(name: str) -> tuple[str, int]:
     """Return a name with # for its blade number, and this number; 0 if it names no blade."""
+    # The pitch states name their blade only in the index.
+    name = re.sub(r"\(internal DOF index = DOF_BP\((\d)\)\)", r"of blade \1", name)
     name = re.sub(r" \(internal DOF index = \S+\)", "", name)
     for pattern in _BLADE_NUMBERS:
         if match := re.search(pattern, name):

@@ -188,6 +188,7 @@ def input_columns(record: Linearisation, pattern: str) -> list[int]:
 
 
 def output_index(record: Linearisation, channel: str) -> int | None:
-    """Return the row of an output channel, given as a regular expression; None without it."""
+    """Return the row of an output channel, given as a regular expression; None if unknown."""
     match = re.compile(rf"(\w+ )?({channel})\b", re.IGNORECASE).match  # after OpenFAST's module
-    return next((k for k, name in enumerate(record.output_names) if match(name)), None)
+    rows = (k for k, name in enumerate(record.output_names) if match(name))
+    return next((k for k in rows if np.isfinite(record.output_point[k]).all()), None)

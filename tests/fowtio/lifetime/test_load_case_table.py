@@ -23,7 +23,7 @@ from fowtio.lifetime.fatigue.study import fatigue_study
 from fowtio.lifetime.fatigue.tables import design_table
 from fowtio.lifetime.fatigue.tower import base_station
 from fowtio.lifetime.interpolation.results import Interpolation
-from fowtio.lifetime.load_cases import conditions_label, dominant_sea, total_height
+from fowtio.lifetime.load_cases import conditions_label, dominant_sea
 from fowtio.lifetime.load_table import Failure, load_table
 from fowtio.lifetime.moorings.settings import LineSpecification
 from fowtio.report.folder import write_document
@@ -463,4 +463,4 @@ def test_a_load_case_with_wind_sea_and_swell_is_described_by_both():
     )
     label = "12.0 m/s, Hs 3.00 and 4.00 m, Tp 7.0 and 13.0 s, waves 0° and 30°"
     assert conditions_label(case) == label
-    assert (total_height(case), dominant_sea(case)) == (pytest.approx(5.0), swell)
+    assert (case.wave_height, dominant_sea(case)) == (pytest.approx(5.0), swell)

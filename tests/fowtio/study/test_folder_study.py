@@ -2,14 +2,20 @@
 
 import re
 import shutil
+from dataclasses import replace
+from pathlib import Path
 
 import numpy as np
 import pytest
 
 import fowtio
+from fowtio.alerts import Alert
 from fowtio.errors import FowtioError
+from fowtio.formats.deck.coverage.entries import omissions
 from fowtio.resources import case_folder
 from fowtio.study.from_files import write_files_study
+from model.values import differences
+from tests.support.folders import change, flat_copy
 from tests.support.models import shared_model
 
 OC4, SPAR = case_folder("oc4_deepcwind"), case_folder("oc3_spar")
@@ -34,7 +40,7 @@ def test_the_files_of_oc4_give_its_floater(tmp_path):
     assert model.depth == pytest.approx(200, abs=0.5)
     assert model.platform.inertia == pytest.approx(deck.platform.inertia)
     assert model.drag.factor == pytest.approx(deck.drag.factor)
-    assert re.search(r"PtfmMass .*; from ElastoDyn.dat", path.read_text())
+    assert re.search(r"WtrDpth .*; from the balance", path.read_text())
 
 
 @pytest.mark.extended
@@ -82,3 +88,89 @@ def test_a_folder_becomes_a_passed_validation(tmp_path, cli, case, patterns):
     found = cli("validate", tmp_path / "study.fowt", "-o", tmp_path / "out", "--no-figures")
     assert found.code == 0
     assert "Validation: pass" in found.out
+
+
+@pytest.fixture
+def primary(tmp_path):
+    """The deck with MoorDyn in a folder of its own, beside a MAP++ file."""
+    flat_copy(OC4 / "input/MAP.dat", tmp_path / "files")
+    path = flat_copy(OC4 / "input/moordyn.fst", tmp_path / "files")
+    change(path.with_name("SeaState.dat"), WtrDpth=200)
+    return path
+
+
+def written(primary):
+    """Return the text of the study for the folder of a primary file, and its warnings by code."""
+    path, notes = write_files_study(primary.parent, primary.parents[1])
+    warnings = {note.code: note.message for note in notes if isinstance(note, Alert)}
+    return path.read_text("utf-8"), warnings
+
+
+def named(text, name):
+    return re.search(rf"(?m)^\"?(?:files/)?(\S+?)\"? +{name} ", text)[1]
+
+
+def with_map(primary, name="a.fst"):
+    other = shutil.copyfile(primary, primary.with_name(name))
+    return change(other, CompMooring=1, MooringFile='"MAP.dat"')
+
+
+def test_the_primary_file_of_the_records_comes_first(primary):
+    with_map(primary)
+    shutil.copyfile(OC4 / "reference/decay_heave.outb", primary.with_suffix(".outb"))
+    text, warnings = written(primary)
+    assert (named(text, "Deck"), warnings) == ("moordyn.fst", {})
+
+
+def test_the_primary_file_of_the_linearisations_comes_first(primary):
+    other = with_map(primary, "z.fst")
+    shutil.copyfile(OC4 / "linearisation/parked/main.1.lin", other.with_suffix(".1.lin"))
+    text, warnings = written(primary)
+    assert (named(text, "MooringFile"), warnings) == ("MAP.dat", {})
+
+
+@pytest.mark.parametrize("undecide", [with_map, Path.unlink])
+def test_an_undecided_choice_names_both_files(primary, undecide):
+    undecide(primary)
+    _, warnings = written(primary)
+    assert {"MAP.dat", "MoorDyn.dat"} <= set(re.findall(r"\w+\.dat", warnings["file_choice"]))
+
+
+def test_old_copies_and_echoes_decide_nothing(primary):
+    primary.unlink()
+    for name in ("A.MAP.sum", "A.MD.ech", "MAP.dat.bak"):
+        shutil.copyfile(primary.with_name("MAP.dat"), primary.with_name(name))
+    primary.with_name("MoorDyn.dat").rename(primary.with_name("MoorDyn - Copy.dat"))
+    text, warnings = written(primary)
+    assert (named(text, "MooringFile"), warnings) == ("MAP.dat", {})
+
+
+def test_an_unreadable_file_is_named_and_not_replaced(primary):
+    moordyn = primary.with_name("MoorDyn.dat")
+    moordyn.write_text(moordyn.read_text()[:600])
+    text, warnings = written(primary)
+    assert named(text, "MooringFile") == "UNKNOWN"
+    assert str(moordyn) in warnings["unreadable_file"]
+
+
+@pytest.mark.parametrize("remnant", ["1.2e7", 'old.dat"', "(1.2e7)"])
+def test_a_remnant_before_a_name_is_ignored_as_in_openfast(primary, remnant):
+    primary.unlink()
+    elastodyn = primary.with_name("ElastoDyn.dat")
+    elastodyn.write_text(elastodyn.read_text().replace(" PtfmMass ", f" {remnant} PtfmMass "))
+    assert fowtio.read(elastodyn).structure.platform.mass == pytest.approx(1.3473e7)
+
+
+@pytest.mark.extended
+def test_the_modules_mean_the_same_without_their_deck(primary, tmp_path):
+    shutil.copyfile(OC4 / "input/second_order.12d", primary.with_name("oc4.12d"))
+    change(primary.with_name("HydroDyn.dat"), DiffQTF=12, ExctnDisp=1, RdtnMod=0, PtfmCOBxt=0.1)
+    change(primary.with_name("SeaState.dat"), WvHiCOffD=0.4, WaveStMod=1, CurrMod=1, CurrDIV=0.5)
+    change(primary.with_name("ElastoDyn.dat"), PtfmYDOF=False, PtfmYaw=2)
+    deck = fowtio.build(primary)
+    primary.unlink()
+    written(primary)
+    model = fowtio.build(tmp_path / "study.fowt")
+    assert differences(replace(model, source=None), replace(deck, source=None)) == []
+    assert model.drift.band[1] == 0.4
+    assert {entry.name for entry in omissions(model.source.inputs)} >= {"ExctnDisp", "WaveStMod"}

@@ -10,7 +10,7 @@ import numpy as np
 from numpy.typing import ArrayLike
 
 from fowtio.errors import ModelError
-from fowtio.export.fmu.description import SEAS, WIND_MEMORY, Description, FmuVariable
+from fowtio.export.fmu.description import WIND_MEMORY, Description, FmuVariable
 from fowtio.export.fmu.names import COMMAND_MODE, COMMANDS, MEASURED_WIND, STATUS
 from fowtio.export.fmu.runtime.rotor_arrays import grouped, indices, rotor_arrays
 from fowtio.export.fmu.tables import (
@@ -22,8 +22,10 @@ from fowtio.export.fmu.tables import (
     PeriodicTable,
     SeaTable,
     ValidRange,
+    is_tabulated,
 )
 from model.catalogue import Location, located_at
+from model.environment.sea import harmonic_variances
 from model.state_space.equations import WINDS
 from model.state_space.exciting_drag import EXCITING_DRAG
 from model.state_space.hull_drag import HullDrag
@@ -173,9 +175,13 @@ def _sea(d: Description, sea: SeaTable) -> dict:
     The wave elevation is appended to the loads (headings, frequencies, loads), with the gain 1.
     """
     names = list(_parameters(d))
+    variance = np.zeros((len(sea.start), 1 + round(SEA_TOP * REPEAT_PERIOD)))  # per Hs²
+    for row, waves in zip(variance, sea.start, strict=True):
+        if is_tabulated(waves):
+            row[:] = harmonic_variances(waves, REPEAT_PERIOD, len(row)) / waves.height**2
     return {
         # These are the indices of each sea's first parameter, Hs, and of the seed.
-        "first": [names.index(f"{name}.Hs") for name in SEAS],
+        "first": [names.index(f"{name}.Hs") for name in sea.by_name],
         "seed": names.index("Sea.Seed"),
         "heading": sea.heading,
         "omega": sea.omega,
@@ -188,7 +194,8 @@ def _sea(d: Description, sea: SeaTable) -> dict:
         "drift_band": sea.drift_band,
         "drift_step": DRIFT_STEP,
         "top": SEA_TOP,
-        "is_load_case": sea.is_load_case,
+        "is_tabulated": list(map(is_tabulated, sea.start)),
+        "variance": variance,
     }
 
 

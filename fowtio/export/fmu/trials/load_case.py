@@ -21,9 +21,8 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.simulation import Realisation, simulate_channels
 from fowtio.errors import ModelError
-from fowtio.export.fmu.description import SEAS
 from fowtio.export.fmu.linear_model import Linearised
-from fowtio.export.fmu.omissions import fits_internal_sea, has_waves, jonswap_sea
+from fowtio.export.fmu.omissions import has_waves
 from fowtio.export.fmu.tables import REPEAT_PERIOD
 from fowtio.export.fmu.transient import transient_duration
 from fowtio.export.fmu.trials.bench import (
@@ -226,15 +225,10 @@ def accuracy_statement(errors: Sequence[ChannelError], hours: int) -> str:
 def _case_inside(linearised: Linearised) -> tuple[LoadCase, str]:
     """Return the load case that the FMU generates, and how it differs from the exported one."""
     case, tables = linearised.case, linearised.tables
-    seas = [sea for sea in case.seas if sea.kind != "still"]
     differences = []
     if has_waves(case) and tables.sea is None:
         case = replace(case, sea=SeaState(kind="still"), more_seas=())
         differences.append("it has no sea inside")
-    elif not fits_internal_sea(seas) or any(sea.on_current for sea in seas):
-        first, *others = (replace(jonswap_sea(sea), on_current=None) for sea in seas[: len(SEAS)])
-        case = replace(case, sea=first, more_seas=tuple(others))
-        differences.append("its internal sea has another spectrum")
     if linearised.point.wind is not None and tables.turbulence is None:
         case = replace(case, turbulence=None)
         differences.append("it has no turbulence inside")

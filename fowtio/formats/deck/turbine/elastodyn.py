@@ -50,6 +50,8 @@ class ElastoDyn:
         Likewise of yaw bearing, drivetrain and blades. BeamDyn's blades have all three modes.
     locked_offset : (6,) array
         Initial values of the platform motions that are switched off, otherwise zero [m, rad].
+    nacelle_alone : RigidBody
+        NacMass as a point mass, without the yaw bearing.
     own_structure : TurbineStructure
         That of the files alone, where `structure` has dampers, ballast or a substructure besides.
     rotor_speed : float
@@ -68,6 +70,7 @@ class ElastoDyn:
     rotor_dofs: tuple[str, ...]
     locked_offset: np.ndarray
     own_structure: TurbineStructure
+    nacelle_alone: RigidBody
     rotor_speed: float
     blade_pitch: float
     locked_azimuth: float | None
@@ -164,6 +167,11 @@ def read_elastodyn(
         ),
         locked_offset=np.append(initial[:3], np.radians(initial[3:])),
         own_structure=structure,
+        nacelle_alone=RigidBody(
+            mass=deck.number("NacMass"),
+            centre=deck.vector("NacCMxn", "NacCMyn", "NacCMzn"),
+            inertia=np.zeros((3, 3)),
+        ),
         rotor_speed=deck.number("RotSpeed") * np.pi / 30,
         blade_pitch=np.radians(deck.number("BlPitch(1)")),
         locked_azimuth=locked_azimuth(deck),
