@@ -37,6 +37,7 @@ from model.state_space.sensitivity import largest_of_unit
 _TOLERANCE = 0.015  # root mean square error of a direct term, over σ of its channel
 _MINOR = 0.01  # of the largest σ of the same unit: smaller channels are compared with this part
 _SHORT_SEA = 0.4  # of the end of the band: a peak period of 5 s at full scale
+_LONG_WAVES = 0.08  # of the end of the band: a period of 25 s at full scale
 _NODES = 3200  # up to twice the end of the band; their step is 0.002 rad/s at full scale
 _MAX_ADDED, _PATIENCE = 32, 8  # pairs of poles: in all, and without a tenth of improvement
 # Candidate poles: decays in steps of the nodes, and distances from the largest error in decays
@@ -157,8 +158,10 @@ def _with_missed_responses(
     fitted_raos = (gain @ reindex(loads, waves.names, tuple(fitted.loads))[..., None])[..., 0]
 
     _, band_top = fitted.band
-    in_band = omega[:, None] < band_top
-    missed = (raos - fitted_raos) * in_band
+    # The error is largest at the slow resonances of the floater, where there are no waves. It is
+    # not causal there, so that an attempt to fit it would spoil the fit at all other frequencies.
+    onset = np.sin(np.pi / 2 * np.clip(2 * omega / (_LONG_WAVES * band_top) - 1, 0, 1)) ** 2
+    missed = (raos - fitted_raos) * np.where(omega < band_top, onset, 0.0)[:, None]
     matters = np.linalg.norm(missed * weight, axis=0) > _TOLERANCE
     names = tuple(compress(channel_signals(fitted.outputs), matters))
     return waves.plus(column, names, missed[:, matters])

@@ -253,22 +253,27 @@ def fit_proper(
     rounds: int = 6,
     *,
     min_damping: float = MIN_DAMPING,
+    start: NDArray | None = None,
+    sufficient: float = 0.0,
 ) -> tuple[RationalFit, float]:
     """Return a vector fit with an even number of poles, and its largest weighted error.
 
     `values` and `weight` have the shape (frequencies, responses). Unlike in `fit_rational`, the
     functions may approach their constant as 1/s. The best of some `rounds` of pole relocation and
-    reweighting is taken. `min_damping` is the smallest damping ratio of a pole.
+    reweighting is taken. `min_damping` is the smallest damping ratio of a pole. The first
+    round keeps the poles `start`, if they are given, and a `sufficient` error ends the rounds.
     """
-    # The starting pairs of poles are spread evenly among the given frequencies.
+    # By default, the starting pairs of poles are spread evenly among the given frequencies.
     quantiles = np.linspace(0, 1, order // 2 + 2)[1:-1]
     poles = (1j - _SMOOTH_START_DAMPING) * np.quantile(omega, quantiles)
+    if start is not None:
+        poles = start
     part_weights = np.stack([weight, weight])  # of real and imaginary parts
     error = np.abs(values) * weight
     leading = np.zeros(0, dtype=int)
     fits = []
     for iteration in range(rounds if order else 2):  # order 0 fits only a constant
-        if order:
+        if order and (iteration or start is None):
             # To save time, only the responses that have had the largest errors move the poles.
             count = _LEADING if iteration < 2 else 1
             leading = np.union1d(leading, np.argsort(-error.max(axis=0))[:count])
@@ -281,6 +286,8 @@ def fit_proper(
         fit = _least_squares(omega, values, part_weights, RationalBasis(poles, steep=False))
         error = np.abs(fit(omega) - values) * weight
         fits.append((fit, float(error.max())))
+        if error.max() < sufficient:
+            break
         if iteration > 0 and error.any():
             part_weights = reweighted(part_weights, error)
     return min(fits, key=lambda f: f[1])

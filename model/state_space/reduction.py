@@ -30,6 +30,7 @@ from model.state_space.lead_time import fit_with_lead
 from model.state_space.radiation.fit import RadiationFit, fit_radiation
 from model.state_space.remainder import (
     RemainderFitter,
+    Searches,
     line_loads,
     missed_line_loads,
     with_exact_tensions,
@@ -65,6 +66,8 @@ class Reduction:
         By the name of the wave elevation input.
     remainder, wind_lag, rotor : Block or None
         Fits of these terms of the equations.
+    searches : mapping
+        Their poles, from which the fits at another operating point start.
     """
 
     equations: LinearEquations
@@ -74,6 +77,7 @@ class Reduction:
     remainder: Block | None = None
     wind_lag: Block | None = None
     rotor: Block | None = None
+    searches: Searches = field(default_factory=dict)
 
     @property
     def time_advance(self) -> float:
@@ -297,13 +301,19 @@ def reduce_equations(
         Calls the fits of radiation and waves with their arguments, and may do so through a cache.
     """
     indices = list(columns.values())
-    fitter = RemainderFitter(equations, waves.omega, waves.loads(equations, waves.omega, indices))
+    wave_loads = waves.loads(equations, waves.omega, indices)
+    fitter = RemainderFitter(equations, waves.omega, wave_loads, like.searches if like else None)
     remainder = fitter.remainder()
     rotor = fitter.rotor() if fit_rotor else None
     wind_lag = fitter.wind_lag() if equations.wind_lag else None
     if like is not None:  # only the fits above depend on the operating point
         return replace(
-            like, equations=equations, remainder=remainder, wind_lag=wind_lag, rotor=rotor
+            like,
+            equations=equations,
+            remainder=remainder,
+            wind_lag=wind_lag,
+            rotor=rotor,
+            searches=fitter.searches,
         )
     radiation = _radiation_fit(equations, waves, indices, data, natural, call)
 
@@ -341,7 +351,9 @@ def reduce_equations(
         for name, column in inputs.items():
             raos = _channel_raos(equations, exact_waves, column)
             excitation[name] = with_direct_loads(excitation[name], fitted, waves, column, raos, sea)
-    return Reduction(equations, radiation, waves, excitation, remainder, wind_lag, rotor)
+    return Reduction(
+        equations, radiation, waves, excitation, remainder, wind_lag, rotor, fitter.searches
+    )
 
 
 def _channel_raos(equations: LinearEquations, waves: WaveForce, column: int) -> NDArray:

@@ -9,8 +9,11 @@ Theory: docs/theory/fmu_model.md#frequency-dependent-forces
 
 from __future__ import annotations
 
+from collections.abc import Callable, Mapping
 from dataclasses import replace
+from functools import partial
 from itertools import compress
+from typing import NamedTuple
 
 import numpy as np
 from numpy.typing import NDArray
@@ -42,6 +45,17 @@ _SPEED_DECAY = 0.1  # of the highest frequency of the band; the fit can cancel a
 _ABOVE_BAND, _LINES_ABOVE_BAND = 0.3, 0.03
 
 
+class PoleSearch(NamedTuple):
+    """A fit, and the weighted error that the last full search for its poles has reached."""
+
+    fit: RationalFit
+    error: float
+
+
+Searches = Mapping[str, PoleSearch]
+"""The searches of an operating point, by their fit and input."""
+
+
 class RemainderFitter:
     """Fits frequency-dependent loads, with weights that are their effect on the responses.
 
@@ -56,9 +70,18 @@ class RemainderFitter:
         The largest relative change of a response per unit error of each load.
     first_wind : int
         Index of the wind speed among the excitations.
+    searches : Searches
+        The results of the searches for poles, beginning with the `similar` ones of another
+        operating point. A fit starts from these, and searches only if it stays less accurate.
     """
 
-    def __init__(self, equations: LinearEquations, omega: NDArray, wave_loads: NDArray) -> None:
+    def __init__(
+        self,
+        equations: LinearEquations,
+        omega: NDArray,
+        wave_loads: NDArray,
+        similar: Searches | None = None,
+    ) -> None:
         """Solve the equations for all excitations, and weight each load by its effect on them.
 
         The excitations are the `wave_loads` (frequencies, loads, headings), the wind inputs, the
@@ -68,6 +91,7 @@ class RemainderFitter:
         """
         self.equations = equations
         self.omega = omega
+        self.searches = dict(similar or {})
         self.first_wind = wave_loads.shape[2]
         loads = np.concatenate([wave_loads, equations.wind_loads(omega)], axis=2)
         if equations.rotor is not None:
@@ -199,12 +223,17 @@ class RemainderFitter:
             # Weakly damped resonances of the mooring lines need more poles.
             resonant = self.equations.resonant and name.removesuffix("_velocity") in PLATFORM_DOFS
             search = _resonant_poles if resonant and matters.any() else _fewest_poles
-            fit = search(self.omega, values[:, matters, k], weight[:, matters])
+            key = f"{prefix}_{name}"
+            similar = self.searches.get(key)
+            self.searches[key] = search(
+                self.omega, values[:, matters, k], weight[:, matters], similar
+            )
+            fit = self.searches[key].fit
 
             # The state space [[A, B], [C, D]] from this input to the outputs that matter.
             a, b = realisation(fit.poles)
             matrix = np.block([[a, b[:, None]], [fit.coefficients.T, fit.constant[:, None]]])
-            states = numbered(f"{prefix}_{name}", len(a))
+            states = numbered(key, len(a))
             fitted_outputs = dict(compress(outputs.items(), matters))
             blocks.append(Block.of(matrix, states, {name: unit}, fitted_outputs))
         return connect(blocks, inputs, outputs)
@@ -258,10 +287,15 @@ def missed_line_loads(
     return (error * equations.drive(omega)) @ receptance @ loads
 
 
-def _fewest_poles(omega: NDArray, values: NDArray, weight: NDArray) -> RationalFit:
+def _fewest_poles(
+    omega: NDArray, values: NDArray, weight: NDArray, similar: PoleSearch | None = None
+) -> PoleSearch:
     """Fit values (frequencies, responses) with more poles until they suffice or no longer help."""
     if not values.size:
-        return RationalFit(poles=np.zeros(0), coefficients=np.zeros((0, 0)), constant=np.zeros(0))
+        empty = np.zeros(0)
+        return PoleSearch(
+            RationalFit(poles=empty, coefficients=np.zeros((0, 0)), constant=empty), 0
+        )
 
     # The frequencies are thinned to the centres of bins. The values are smooth, unlike the weights,
     # so each bin takes its largest weight.
@@ -269,9 +303,12 @@ def _fewest_poles(omega: NDArray, values: NDArray, weight: NDArray) -> RationalF
     nodes = (bin_starts + np.append(bin_starts[1:], len(omega))) // 2
     weight = np.maximum.reduceat(weight, bin_starts)
 
+    fit_of_order = partial(fit_proper, omega[nodes], values[nodes], weight)
+    if adapted := _adapted(similar, fit_of_order):
+        return adapted
     fits = []
     for order in _ORDERS:
-        fits.append(fit_proper(omega[nodes], values[nodes], weight, order))
+        fits.append(fit_of_order(order))
         errors = [error for _, error in fits]
         earlier_best = min(errors[:-_PATIENCE], default=np.inf)  # before the last few orders
         stalled = _IMPROVEMENT * min(errors) > earlier_best
@@ -280,7 +317,9 @@ def _fewest_poles(omega: NDArray, values: NDArray, weight: NDArray) -> RationalF
     return _first_sufficient(fits)
 
 
-def _resonant_poles(omega: NDArray, values: NDArray, weight: NDArray) -> RationalFit:
+def _resonant_poles(
+    omega: NDArray, values: NDArray, weight: NDArray, similar: PoleSearch | None = None
+) -> PoleSearch:
     """Fit values (frequencies, responses) that have the sharp resonances of mooring lines.
 
     The number of poles rises until the error is within the tolerance. Unlike `_fewest_poles`, the
@@ -288,16 +327,30 @@ def _resonant_poles(omega: NDArray, values: NDArray, weight: NDArray) -> Rationa
     poles. Even if no fit meets the tolerance, the result is the one with the fewest poles whose
     error is close to the smallest.
     """
+    fit_of_order = partial(fit_proper, omega, values, weight, min_damping=_LINE_DAMPING)
+    if adapted := _adapted(similar, fit_of_order):
+        return adapted
     fits = []
     for order in _LINE_ORDERS:
-        fit, error = fit_proper(omega, values, weight, order, min_damping=_LINE_DAMPING)
+        fit, error = fit_of_order(order)
         fits.append((fit, error))
         if error < _TOLERANCE:
             break
     return _first_sufficient(fits)
 
 
-def _first_sufficient(fits: list[tuple[RationalFit, float]]) -> RationalFit:
+def _adapted(
+    similar: PoleSearch | None, fit_of_order: Callable[..., tuple[RationalFit, float]]
+) -> PoleSearch | None:
+    """Return the fit that starts from the poles of a similar one, if it becomes as accurate."""
+    if similar is None:
+        return None
+    enough = max(_TOLERANCE, _IMPROVEMENT * similar.error)
+    fit, error = fit_of_order(similar.fit.order, start=similar.fit.poles, sufficient=enough)
+    return PoleSearch(fit, similar.error) if error < enough else None
+
+
+def _first_sufficient(fits: list[tuple[RationalFit, float]]) -> PoleSearch:
     """Return the first of some (fit, error) whose error is close to the smallest."""
     enough = _IMPROVEMENT * min(error for _, error in fits)
-    return next(fit for fit, error in fits if error <= enough)
+    return next(PoleSearch(fit, error) for fit, error in fits if error <= enough)

@@ -4,6 +4,7 @@ The limits are the project's requirements: 2 % for periods, 5 % for σ, and 10 %
 error for the FMU.
 """
 
+import re
 import shutil
 import subprocess
 from dataclasses import replace
@@ -11,6 +12,7 @@ from dataclasses import replace
 import pytest
 
 import fowtio
+from fowtio.export.fmu.trials.load_case import LoadCaseRecords
 from fowtio.formats.mooring.map import write_map
 from fowtio.formats.mooring.moordyn import write_moordyn
 from fowtio.formats.openfast.input import read_input
@@ -18,6 +20,7 @@ from fowtio.openfast.version5 import is_version_5, write_version_5
 from model.conventions import PLATFORM_DOFS
 from model.mooring.network import usual_dynamics
 from tests.support import ROOT
+from tests.support.benches import bench_of
 from tests.support.folders import change, flat_copy, with_load_cases
 from validation.tools.third_party import SHARED
 
@@ -43,7 +46,9 @@ PARKED = {  # a short run that needs no controller, and writes all echoes and su
     **dict.fromkeys(("RotSpeed", "PCMode", "VSContrl", "YCMode", "Wake_Mod", "UA_Mod"), 0),
     **dict.fromkeys(("MnDrift", "NewmanApp", "DiffQTF", "SumQTF", "TStart", "WvLowCOffD"), 0),
     **{f"{name}({k})": 90 for name in ("BlPitch", "PitNeut") for k in (1, 2, 3)},
-    **{"TMax": 1, "GenDOF": False, "TimGenOn": 9999, "GenTiStr": True, "WindType": 1},
+    **{"TMax": 0.1, "GenDOF": False, "TimGenOn": 9999, "GenTiStr": True, "WindType": 1},
+    **{"Linearize": False, "HWindSpeed": 35, "SIG_PORt": 2},
+    **dict.fromkeys(("GenModel", "SIG_SlPc", "SIG_SySp", "SIG_RtTq", "RdtnMod", "ExctnMod"), 1),
     **{"WaveMod": 2, "WaveHs": 3, "WaveTp": 9, "WaveTMax": 100, "WvHiCOffD": 1},
     **{"WvLowCOff": 0.35, "WvHiCOff": 1.4, "WaveDirMod": 0},  # within all QTFs
 }
@@ -65,12 +70,13 @@ def simulated_deck(name, mooring, switch, tmp_path):
     main.file("MooringFile").unlink()
     lines = deck.mooring
     dynamics = lines.dynamics or usual_dynamics(lines.mass_per_length, lines.diameter)
-    write_moordyn(replace(lines, dynamics=dynamics), folder / "MoorDyn.dat")
+    moordyn = write_moordyn(replace(lines, dynamics=dynamics), folder / "MoorDyn.dat", segments=8)
+    moordyn.write_text(re.sub(r"(OPTIONS.*\n)", r"\g<1>0 TmaxIC\n", moordyn.read_text()))
     write_map(replace(lines, dynamics=None), folder / "MAP.dat")
     module = {"CompMooring": 1 if mooring == "MAP" else 3, "MooringFile": f'"{mooring}.dat"'}
     change(primary, **PARKED, **module)
     done = subprocess.run(["openfast", primary.name], cwd=folder, capture_output=True, text=True)
-    assert done.returncode == 0, done.stdout[-1500:]
+    assert done.returncode == 0, done.stdout[-500:]
     return primary
 
 
@@ -122,9 +128,11 @@ def test_a_folder_gives_the_model_of_its_deck_and_its_fmu(case, tmp_path, cli):
     results = fowtio.analyse(model)
     errors = [results["storm"].statistics[n].std / expected[n].std - 1 for n in channels]
 
-    exported = fowtio.export_fmu(results, tmp_path / "storm.fmu", inputs=["sea", "turbulence"])
+    exported = fowtio.export_fmu(results, tmp_path, inputs=["sea", "turbulence"], check=None)
+    with bench_of(exported) as bench:
+        records = LoadCaseRecords(replace(bench, thorough=False), exported.linearised.case)
+        measured = {error.channel: error for error in records.errors(hours=6)}
     of_export = exported.linearised.result.statistics
-    measured = {e.channel: e for e in exported.errors if e.statistic == "σ"}
     of_binary = {
         n: of_export[n].std * (1 + measured[n].error) / expected[n].std - 1 for n in channels
     }

@@ -24,6 +24,7 @@ from fowtio.export.fmu.names import (
     si_unit,
 )
 from fowtio.export.fmu.tables import SEA_TOP, FmuTables, SeaTable, TurbulenceTable, is_tabulated
+from fowtio.parallel import in_threads
 from model.conventions import PLATFORM_DOFS, dof_unit
 from model.environment.sea import default_gamma
 from model.reuse import cached_property
@@ -260,7 +261,7 @@ def describe(
     if tables.valid_range is not None:
         spaces = tuple(map(_with_status, spaces))
     space = spaces[case_index]
-    points = tuple(map(modal_form, spaces))
+    points = tuple(in_threads(modal_form, spaces))
     extra = _extra_states(scheduled=len(points) > 1, tables=tables)
     starts = zip(space.inputs, space.start, strict=True)
     return Description(

@@ -373,19 +373,21 @@ def _reductions(
     )
     # The other wind speeds reuse these fits (`like`), with the drag in each wave filter scaled by
     # its growth. Their remaining forces are fitted anew, for the heading with most wave energy.
-    reductions = []
-    for k, case in enumerate(solved):
+    # These fits start from the poles of the next wind speed towards that of the load case.
+    reductions: dict[int, Reduction] = {}
+    for k in sorted(range(len(solved)), key=lambda k: abs(k - case_index)):
+        case = solved[k]
         main_heading = int(case.result.response.excitation.wave_spectrum.sum(axis=1).argmax())
         filters = {
             name: grown_filter(fit, growth[k]) for name, fit in exported_fits.excitation.items()
         }
-        shared_fits = replace(exported_fits, excitation=filters)
-        reductions.append(
-            shared_fits
-            if k == case_index
-            else case.reduced({"elevation": main_heading}, like=shared_fits)
-        )
-    return reductions
+        if k == case_index:
+            reductions[k] = replace(exported_fits, excitation=filters)
+        else:
+            neighbour = reductions[k + 1 if k < case_index else k - 1]
+            like = replace(neighbour, excitation=filters)
+            reductions[k] = case.reduced({"elevation": main_heading}, like=like)
+    return [reductions[k] for k in range(len(solved))]
 
 
 def _with_fairleads(

@@ -163,8 +163,9 @@ def _set_time_step(job: Job) -> float:
     of revolutions. Both are based on the time scale √(hub height / g).
     """
     run, scale = job.run, _time_scale(job.model)
-    # BeamDyn blades (CompElast 2) keep the time step of the deck.
-    step = scale / _STEPS if run[MAIN].integer("CompElast") == 1 else run[MAIN].positive("DT")
+    # BeamDyn blades (CompElast 2) and pitch actuators need the time step of the deck.
+    is_stiff = run[MAIN].integer("CompElast") != 1 or run[ED].flag("PitchDOF", False)
+    step = run[MAIN].positive("DT") if is_stiff else scale / _STEPS
     if AERO in run.texts and run[AERO].integer("UA_Mod"):
         step = min(step, scale / _UNSTEADY_STEPS)
 

@@ -53,6 +53,11 @@ def test_the_conventions_that_the_file_states(tmp_path, conventions):
     assert_equal(got, synthetic(), ROUNDING)
 
 
+def test_the_centre_of_gravity_of_version_11_0(tmp_path):
+    text = orcaflex_text(synthetic(), centre=CENTRE).replace("CentreOfMass", "CentreOfGravity")
+    assert_equal(read_orcaflex(write(tmp_path / "a.yml", text)), synthetic(), ROUNDING)
+
+
 def test_wave_phase_at_another_origin(tmp_path):
     text = orcaflex_text(synthetic(depth=np.inf)).replace(
         "PhaseOrigin: [~, ~, ~]", "PhaseOrigin: [0, 2, 0]"

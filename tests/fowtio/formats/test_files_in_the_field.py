@@ -1,0 +1,93 @@
+"""Files as basins and today's programs write them, and names as spreadsheets read them."""
+
+import csv
+import re
+
+import h5py
+import numpy as np
+import pandas as pd
+import pytest
+
+import fowtio
+from fowtio.errors import FormatError
+from fowtio.formats.csv_file import write_csv
+from fowtio.formats.hydro.read import read_hydro
+from fowtio.formats.openfast.linearisation import read_linearisation
+from fowtio.study.load_case_table import load_cases_text, read_load_cases
+from model.environment.sea import regular_wave
+from model.turbine.linearisation.turbine import output_index
+
+TIME = 850 + 0.005 * np.sqrt(70) * np.arange(7000)  # 200 Hz at a scale of 1:70
+
+
+def record(tmp_path, times, heading="Time (s),Pitch (deg)", separator=","):
+    path = tmp_path / "record.txt"
+    rows = (f"{time}{separator}{np.cos(k):.3f}" for k, time in enumerate(times))
+    path.write_text("\n".join([heading, *rows, ""]))
+    return fowtio.read_timeseries(path)
+
+
+@pytest.mark.parametrize("digits", [".5g", ".1f", ".2f", ".3e"])
+def test_rounded_times_become_equally_spaced(tmp_path, digits):
+    series = record(tmp_path, [format(time, digits) for time in TIME])
+    assert series.time == pytest.approx(TIME, abs=0.004)  # a tenth of a step
+
+
+@pytest.mark.parametrize("times", [np.delete(TIME, np.s_[500:520]), np.repeat(TIME / 10, 3)])
+def test_a_gap_or_repeated_rows_are_not_taken_for_rounding(tmp_path, times):
+    with pytest.raises(FormatError, match="ascends"):
+        record(tmp_path, [f"{time:.5g}" if time > 500 else f"{time:.4f}" for time in times])
+
+
+@pytest.mark.parametrize("separator", ["\t", ",", ";", "  "])
+@pytest.mark.parametrize(
+    "heading", ["Time (s) Pitch (deg)", "Time Pitch\n[s] [deg]", "Time (s), Pitch (deg)"]
+)
+def test_headings_may_have_another_separator_than_the_rows(tmp_path, heading, separator):
+    series = record(tmp_path, np.arange(20) / 8, heading, separator)
+    assert (series.names, series.units) == (("Pitch",), ("deg",))
+
+
+@pytest.mark.parametrize("read", [fowtio.read, fowtio.read_timeseries, read_hydro])
+@pytest.mark.parametrize(
+    ("program", "name", "attributes"),
+    [
+        ("SIMA", "Condition/Dynamic/Surge", {"start": 0.0, "delta": 0.1}),
+        ("HAWC2", "block0000/data", {}),
+        ("BEMIO", "simulation_parameters/w", {}),
+    ],
+)
+def test_the_program_of_an_hdf5_file_is_named(tmp_path, read, program, name, attributes):
+    with h5py.File(tmp_path / "results.h5", "w") as file:
+        file.create_dataset(name, data=np.ones(9)).attrs.update(attributes)
+    with pytest.raises(FormatError, match=f"HDF5 file of {program}"):
+        read(tmp_path / "results.h5")
+
+
+@pytest.mark.parametrize("before", [r"Order of outputs:\n.*\n.*\n +1 +", r"\nC: .*\n *"])
+def test_an_output_with_nan_is_unknown(oc4_folder, tmp_path, before):
+    source = oc4_folder / "linearisation/turbine/U08/m.1.lin"
+    (tmp_path / "m.lin").write_text(re.sub(rf"({before})\S+", r"\1NaN", source.read_text()))
+    original, found = read_linearisation(source), read_linearisation(tmp_path / "m.lin")
+    first, second = (name.split()[1].strip(",") for name in original.output_names[:2])
+    assert output_index(found, first) is None
+    assert np.array_equal(found.C[output_index(found, second)], original.C[1])
+
+
+def test_no_name_becomes_a_formula(tmp_path):
+    table = pd.DataFrame({"@name": ["=2+3", "+a", "-b", "-", "c"], "value": -1.5})
+    rows = list(csv.reader(write_csv(table, tmp_path / "a.csv").read_text().splitlines()))
+    assert [row[0] for row in rows] == ["'@name", "'=2+3", "'+a", "'-b", "-", "c"]
+    assert rows[1][1] == "-1.5"
+
+
+def test_guarded_names_are_read_back(tmp_path):
+    record(tmp_path, np.arange(20) / 8, "Time (s),-PtfmPitch (deg)")
+    fowtio.convert(tmp_path / "record.txt", tmp_path / "a.csv")
+    assert "'-PtfmPitch" in (tmp_path / "a.csv").read_text()
+    assert fowtio.read_timeseries(tmp_path / "a.csv").names == ("-PtfmPitch",)
+
+    case = fowtio.LoadCase(name="=a,b", wind_speed=0, turbulence=None, sea=regular_wave(2, 9))
+    (tmp_path / "b.csv").write_text(load_cases_text([case]))
+    (found,) = read_load_cases(tmp_path / "b.csv")
+    assert (found.name, found.sea.band) == (case.name, pytest.approx(case.sea.band))
