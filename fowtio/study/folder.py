@@ -226,7 +226,7 @@ class InputFolder:
         self.notes.append(f"primary file: {chosen}" + (f", which made {made}" if made else ""))
         of_each_run = ("SeaStFile", "InflowFile") if made else ()
         names = [name for name in _IN_PRIMARY if name not in of_each_run]
-        differences = {}
+        differences: dict[str, Path] = {}
         for rival in rivals:
             if files := list(self._other_files(primaries[chosen], primaries[rival], names)):
                 differences.setdefault(", ".join(files), rival)

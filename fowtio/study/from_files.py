@@ -104,7 +104,8 @@ class _Draft:
     @property
     def study(self) -> Study:
         """The study with the files and values that have been found so far."""
-        values = {key: found.value for key, found in self.values.items()} | self.files
+        values: dict[str, Any] = {key: found.value for key, found in self.values.items()}
+        values |= self.files
         parts = {item.name: values[item.name] for item in fields(Parts) if item.name in values}
         return Study(
             path=self.path,
@@ -333,11 +334,12 @@ def _whole_deck(draft: _Draft) -> Deck | None:
             f"the study names single files, as the deck is not whole: {error}"
         )
         return None
+    calls_library = deck.servodyn and "library" in deck.servodyn.controller
     lacks_files = (
         (deck.hydrodyn and deck.hydrodyn.lacks_coefficients)
         or (files.get("aerodyn") and deck.blade_error)
         or (files.get("servodyn") and not deck.servodyn)
-        or (files.get("controller") and deck.servodyn and not deck.can_operate)
+        or (files.get("controller") and calls_library and not deck.can_operate)
     )
     # Linearisations give the turbine, but only a deck has the controllers that need no file.
     adds_controller = (

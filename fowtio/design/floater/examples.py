@@ -78,7 +78,8 @@ def start_study(
     >>> path, notes = fowtio.start_study("spar", "oc3_spar")
     """
     if deck is not None:
-        return write_deck_study(deck, folder)
+        path, notes = write_deck_study(deck, folder)
+        return path, list(map(str, notes))
     folder = Path(folder)
     if folder.exists() and (not folder.is_dir() or any(folder.iterdir())):
         raise FowtioError(f"{folder} exists and is not empty; name a new folder")

@@ -33,7 +33,6 @@ def closed_loop(folder):
 def assert_same_statistics(found, expected, tolerance):
     found, expected = (fowtio.analyse(model)["c"].statistics for model in (found, expected))
     for name in ("RotSpeed", "BldPitch1", "PtfmPitch", "TwrBsMyt"):
-        print(name, found[name].std / expected[name].std)
         assert found[name].std == pytest.approx(expected[name].std, rel=tolerance), name
 
 
