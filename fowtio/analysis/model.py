@@ -409,6 +409,8 @@ class Model:
         whole, old = getattr(self, part), self._as_in_files(part)
         new = changed(old, rest, change)
         if isinstance(whole, RigidBody) and old is not whole:
+            if min(new.mass, *np.diag(new.inertia)) < -1e-9 * whole.mass:
+                raise ValueError("a mass or a moment of inertia cannot be negative")
             new = exchanged(whole, old, new)
         return replace(self, **{part: new})
 

@@ -150,8 +150,10 @@ def conditions(operating_points: OperatingPoints) -> Table:
                 case.name,
                 float(case.wind_speed) or None,
                 _turbulence(case),
-                "regular, H = Hs/√2" if sea.regular else _SEAS.get(sea.kind, sea.kind),
-                None if no_waves else sea.height,
+                f"regular, H {sea.height / np.sqrt(2):.4g} m"
+                if sea.regular
+                else _SEAS.get(sea.kind, sea.kind),
+                None if no_waves or sea.regular else sea.height,
                 None if sea.band and not sea.regular else sea.period,
                 sea.gamma,
                 None if no_waves else float(np.degrees(sea.heading)),

@@ -85,12 +85,15 @@ class InputFolder:
         The primary file of the floater.
     primaries : list of InputFile
         All primary files, also those of a turbine alone.
+    choices : list of str
+        A line on each file that has been chosen.
     notes : list of str or Alert
-        On every choice so far, and on every file that could not be read.
+        On every choice in doubt, and on every file that could not be read.
     """
 
     def __init__(self, location: Path) -> None:
         self.location = location
+        self.choices: list[str] = []
         self.notes: list[str | Alert] = []
         self.formats: dict[Path, Format] = {}
         self._linearisations = paths_below(location, "*.lin")
@@ -163,7 +166,7 @@ class InputFolder:
         if path := self.named(primary, name):
             if not self.readable([path], read):
                 return None
-            self.notes.append(f"{name}: {path}, as {primary.path.name} names it")
+            self.choices.append(f"{name}: {path}, as {primary.path.name} names it")
             return path
 
         other = self.best(name, candidates, read, evidence)
@@ -192,7 +195,7 @@ class InputFolder:
         chosen = max(paths, key=rank.__getitem__)
         others = [path for path in paths if path != chosen]
         unused = f"; not used: {first_few(map(str, others))}" if others else ""
-        self.notes.append(f"{name}: {chosen}{unused}")
+        self.choices.append(f"{name}: {chosen}{unused}")
         if rivals := [p for p in others if rank[p] == rank[chosen] and _differ(name, chosen, p)]:
             text = (
                 f"The study names {chosen}, but nothing shows that it is meant rather than"
@@ -223,7 +226,7 @@ class InputFolder:
 
         has_records, _, is_linearised = evidence[chosen]
         made = "records" if has_records else "linearisations" if is_linearised else ""
-        self.notes.append(f"primary file: {chosen}" + (f", which made {made}" if made else ""))
+        self.choices.append(f"primary file: {chosen}" + (f", which made {made}" if made else ""))
         of_each_run = ("SeaStFile", "InflowFile") if made else ()
         names = [name for name in _IN_PRIMARY if name not in of_each_run]
         differences: dict[str, Path] = {}

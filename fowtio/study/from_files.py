@@ -17,7 +17,7 @@ from fowtio.atomic import slug, write_file
 from fowtio.errors import FormatError, FowtioError
 from fowtio.formats.deck.aerodyn import is_aerodyn, read_aerodyn
 from fowtio.formats.deck.coverage.entries import input_coverage, omissions
-from fowtio.formats.deck.deck import Deck, read_deck
+from fowtio.formats.deck.deck import Deck, read_deck, refuse_modules
 from fowtio.formats.deck.fast7_input import read_module
 from fowtio.formats.deck.hydrodyn import HYDRODYN, HydroDyn
 from fowtio.formats.deck.inflowwind import INFLOWWIND
@@ -148,6 +148,8 @@ def write_files_study(
     entries, linearisation_notes = find_linearisations(location, unknown=True)
     draft = _Draft(path, InputFolder(location), entries)
     notes = draft.folder.notes
+    if primary := draft.folder.primary:
+        refuse_modules(primary)
     _choose_floater(draft)
     if not (entries or any(draft.files.values())):
         expected = "a folder with linearisation (.lin), mooring or coefficient files"
@@ -160,9 +162,9 @@ def write_files_study(
     remarks = ""
     if deck := _whole_deck(draft):
         values, deck_notes, remarks = deck_values(deck, path.parent, location if entries else None)
-        notes += [f"these files make a whole deck, so the study names {deck.path}", *deck_notes]
+        notes += [f"{deck.path} is a whole deck, so the study names it", *deck_notes]
     else:
-        notes += linearisation_notes
+        notes += [*draft.folder.choices, *linearisation_notes]
         _add_values(draft)
         needed = draft.missing()
         notes += _omissions(draft)
@@ -352,13 +354,14 @@ def _unused_drift_files(draft: _Draft) -> Iterator[Alert]:
     """Yield a warning on second-order forces that no switch of HydroDyn decides on."""
     folder = draft.folder
     paths = folder.paths(WAMIT_SECOND_ORDER, AQWA_QTF, WAMIT_DRIFT)
+    is_linearised = folder.primary and folder.primary.flag("Linearize", False)
     is_decided = False
     if draft.files["hydrodyn"] and not draft.files.get("hydro"):
         hydrodyn, _ = read_hydrodynamics(draft.files["hydrodyn"])
-        is_linearised = folder.primary and folder.primary.flag("Linearize", False)
-        is_decided = asks_for_drift(hydrodyn) or not is_linearised  # a linearisation forbids them
+        is_decided = asks_for_drift(hydrodyn) or not is_linearised
     if paths and not is_decided and not folder.is_old(paths[0]):
-        text = f"Nothing shows whether the second-order wave forces of {paths[0]} are meant to act."
+        text = f"Nothing shows whether the second-order wave forces of {paths[0]} are meant to act"
+        text += ", because a deck for linearisation cannot have them." if is_linearised else "."
         remedy = "The study leaves them out; to include slow drift, name the file as DriftFile."
         yield choice_warning(text, remedy)
 

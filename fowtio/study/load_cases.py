@@ -76,10 +76,15 @@ def read_columns(path: Path, expected: str, count: int) -> np.ndarray:
 
 
 def _read_spectrum(path: Path) -> dict[str, np.ndarray]:
-    """Frequencies [rad/s] and spectrum [m²/(rad/s)] of a file in Hz and m²/Hz."""
+    """Frequencies [rad/s] and spectrum [m²/(rad/s)] of a file.
+
+    It is in Hz and m²/Hz, unless its heading or a comment has the unit rad/s and not Hz.
+    """
     expected = "two numbers, frequency in Hz and spectrum in m2/Hz"
     frequency, density = read_columns(path, expected, 2)
-    return {"omega": 2 * np.pi * frequency, "spectrum": density / (2 * np.pi)}
+    text = " ".join(read_lines(path)).lower()
+    factor = 1.0 if "rad/s" in text and "hz" not in text else 2 * np.pi
+    return {"omega": factor * frequency, "spectrum": density / factor}
 
 
 _FILE = opened(_read_spectrum)
@@ -100,7 +105,8 @@ def _read_sea(written: str, folder: Path) -> Any:
 
 
 _SPECTRUM = Kind(
-    expected=f"{_NAMED.expected}, a deck (.fst), or a file of frequency (Hz) and spectrum (m2/Hz)",
+    expected=f"{_NAMED.expected}, a deck (.fst), or a file of frequency (Hz) and spectrum (m2/Hz),"
+    " or of both in rad/s if its heading says so",
     read=_read_sea,
     options=_NAMED.options,
     path=True,

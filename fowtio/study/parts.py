@@ -62,7 +62,12 @@ def _read_stem(written: str, folder: Path) -> Path:
     raise ValueError(f"neither {folder / name} nor {folder / name}.* exists")
 
 
-STEM = Kind(expected="existing files", read=_read_stem, write=FILE.write, path=True)
+STEM = Kind(
+    expected="existing files, or the root name of WAMIT's",
+    read=_read_stem,
+    write=FILE.write,
+    path=True,
+)
 MATRIX, FORCE = matrix(6, "SI"), vector(6, "N, N m")
 _POINT, _TUBE, _INERTIA = vector(3, "m"), vector(2, "m"), matrix(3, "kg m2")
 _MASS = number("kg", above=0)

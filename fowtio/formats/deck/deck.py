@@ -253,7 +253,7 @@ def read_deck(path: str | Path, *, floater: bool = True) -> Deck:
     primary = read_module(path, PRIMARY)
     if not primary.has("EDFile"):
         raise FormatError(path, None, "an OpenFAST primary file (.fst) with EDFile", "none")
-    _refuse_modules(primary)
+    refuse_modules(primary)
 
     # Every module is read even if another fails, so that the user sees all errors at once.
     errors = _Errors()
@@ -371,7 +371,7 @@ def _blades(primary: InputFile) -> Path | None:
         return None
 
 
-def _refuse_modules(primary: InputFile) -> None:
+def refuse_modules(primary: InputFile) -> None:
     """Raise FormatError for modules that describe another kind of machine or floater."""
     for name, (meanings, allowed) in _REFUSED.items():
         value = primary.integer(name, allowed[0])

@@ -499,7 +499,8 @@ def _missing_file_alert(file: str, forces: str, *, estimated: bool) -> Alert:
     """Return the warning that second-order forces are estimated or omitted for lack of a file."""
     how = "estimated from the members of the hull" if estimated else "left out"
     text = f"There is no {file}, so the {forces}, are {how}."
-    remedy = "Add the file, or set WaveDrift to none."
+    switch = "SumQTF to 0 in HydroDyn's file" if forces == _FAST_FORCES else "WaveDrift to none"
+    remedy = f"Add the file, or set {switch}."
     return Alert(severity=WARNING, code="second_order_file", message=text, remedy=remedy)
 
 

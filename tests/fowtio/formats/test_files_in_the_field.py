@@ -91,3 +91,11 @@ def test_guarded_names_are_read_back(tmp_path):
     (tmp_path / "b.csv").write_text(load_cases_text([case]))
     (found,) = read_load_cases(tmp_path / "b.csv")
     assert (found.name, found.sea.band) == (case.name, pytest.approx(case.sea.band))
+
+
+@pytest.mark.parametrize(("heading", "period"), [("f (Hz) S", 2.0), ("ω (rad/s) S", 4 * np.pi)])
+def test_the_heading_of_a_spectrum_gives_its_unit(tmp_path, heading, period):
+    (tmp_path / "sea.txt").write_text(f"{heading}\n0.4 0\n0.5 10\n0.6 0\n", "utf-8")
+    (tmp_path / "a.csv").write_text("Name,WindSpeed,Spectrum\na,0,sea.txt\n")
+    (case,) = read_load_cases(tmp_path / "a.csv")
+    assert (case.sea.height, case.sea.period) == pytest.approx((4.0, period))
