@@ -49,4 +49,7 @@ def input_path(name: str) -> str | None:
 def exchanged(whole: RigidBody, old: RigidBody, new: RigidBody) -> RigidBody:
     """Return a rigid body in which one part is replaced by another."""
     removed = replace(old, mass=-old.mass, inertia=-old.inertia)
+    mass = whole.mass - old.mass + new.mass
+    if abs(mass) <= 1e-12 * old.mass:  # nothing remains that would have a centre
+        return replace(whole, mass=0.0)
     return joined([whole, removed, new])

@@ -127,6 +127,10 @@ class Provenance(StudyProvenance, Protocol):
     def tower_base_tube(self) -> NDArray | None:
         """Diameter and wall at the tower base [m], if the study gives them."""
 
+    @property
+    def ballast_stiffness(self) -> NDArray | float:
+        """The restoring moment of the ballast that AddCLin of an old HydroDyn file includes."""
+
     def stated_body(self, part: str) -> RigidBody | None:
         """Return platform or nacelle as ElastoDyn states it, if the model adds masses to it."""
 
@@ -398,7 +402,9 @@ class Model:
         """Return an attribute as input files mean it: PtfmMass lacks HydroDyn's ballast."""
         value = getattr(self, part)
         if part == "additional":
-            return value or ConstantMatrices("additional linear terms", PLATFORM_DOFS)
+            terms = value or ConstantMatrices("additional linear terms", PLATFORM_DOFS)
+            ballast = self.source.ballast_stiffness if self.source else 0.0
+            return replace(terms, stiffness=terms.stiffness + ballast)
         if self.source is None or (stated := self.source.stated_body(part)) is None:
             return value
         return exchanged(stated, getattr(self.source.original, part), value)
@@ -412,6 +418,8 @@ class Model:
             if min(new.mass, *np.diag(new.inertia)) < -1e-9 * whole.mass:
                 raise ValueError("a mass or a moment of inertia cannot be negative")
             new = exchanged(whole, old, new)
+        if part == "additional" and self.source:
+            new = replace(new, stiffness=new.stiffness - self.source.ballast_stiffness)
         return replace(self, **{part: new})
 
     @property

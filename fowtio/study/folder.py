@@ -7,6 +7,7 @@ gives a warning if that does not decide it.
 
 from __future__ import annotations
 
+import glob
 import re
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
@@ -22,7 +23,8 @@ from fowtio.formats.deck.layouts import PRIMARY
 from fowtio.formats.deck.modules import read_hydrodynamics
 from fowtio.formats.deck.turbine.elastodyn import read_elastodyn
 from fowtio.formats.format import Format, read_head
-from fowtio.formats.openfast.input import InputFile, is_rule, tokens
+from fowtio.formats.openfast.edit import named_path
+from fowtio.formats.openfast.input import OPENFAST_INPUT, InputFile, is_rule, tokens, unquote
 from fowtio.formats.openfast.linearisation import root_name
 from fowtio.formats.openfast.output import primary_file
 from fowtio.formats.registry import recognise
@@ -46,9 +48,16 @@ _BY_PRODUCT = re.compile(
     r"\.(ech|echo|sum|fsm|opt|log|chkp|dbg\d?|vt[kp])(\.yaml)?$", re.IGNORECASE
 )
 _OLD_COPY = re.compile(
-    r"(?<![a-z])(old|bak|backups?|copy|orig|archived?|obsolete|unused)(?![a-z])|~$", re.IGNORECASE
+    r"(?<![a-z])(old|bak|backups?|copy|archived?|obsolete|unused)(?![a-z])|(~|\.orig)$",
+    re.IGNORECASE,
 )
 _FOREIGN_RESULTS = (".h5", ".hdf5", ".sim", ".owr", ".xls")
+_INPUT_SUFFIXES = (".dat", ".fst", ".in", ".inp", ".ipt")
+_CONSTANTS = ("Gravity", "AirDens", "WtrDens", "WtrDpth", "MSL2SWL")
+_MODULE_TITLE = re.compile(
+    rb"\W*(OpenFAST|FAST|HydroDyn|SeaState|ServoDyn|SubDyn|MoorDyn)\b(?!.*(driver|tower|blade|lin))",
+    re.IGNORECASE,
+)
 _SAME_FLOATER = 0.95  # ratio of displaced volumes
 
 
@@ -58,7 +67,7 @@ def paths_below(location: Path, pattern: str) -> list[Path]:
     Hidden files and folders are skipped: `linearise` keeps the files of an incomplete run in one.
     """
     levels = (sorted(location.glob("[!.]*/" * depth + pattern)) for depth in range(4))
-    return [path for level in levels for path in level if not path.name.startswith(".")]
+    return [path for level in levels for path in level if path.name[0] != "." and path.exists()]
 
 
 def is_old_copy(path: Path, location: Path) -> bool:
@@ -69,6 +78,13 @@ def is_old_copy(path: Path, location: Path) -> bool:
 def choice_warning(message: str, remedy: str) -> Alert:
     """Return the warning that a study may not have the file that its user expects."""
     return Alert(severity=WARNING, code="file_choice", message=message, remedy=remedy)
+
+
+def unreadable_warning(path: Path, error: FormatError) -> Alert:
+    """Return the warning that a study lacks a file, with the reason."""
+    text = f"{path} is not used, because it cannot be read: {str(error).rstrip('.')}."
+    remedy = "Correct it, and repeat the command."
+    return Alert(severity=WARNING, code="unreadable_file", message=text, remedy=remedy)
 
 
 def displaces_water(hydrodyn: HydroDyn) -> bool:
@@ -104,7 +120,10 @@ class InputFolder:
                 except FormatError as error:  # most folders have scripts and documents too
                     if path.suffix.lower() in _FOREIGN_RESULTS:
                         self.notes.append(f"not used: {error}")
-        decks = self.readable(self.paths(OPENFAST_DECK), lambda path: read_module(path, PRIMARY))
+                is_of_no_module = self.formats.get(path) in (None, OPENFAST_INPUT)
+                if is_of_no_module and path.suffix.lower() in _INPUT_SUFFIXES and path.is_file():
+                    self.readable([path], _refuse_fragment)
+        decks = self.readable(self.paths(OPENFAST_DECK), _read_primary)
         self.primaries: list[InputFile] = list(decks.values())
         self.primary = self._primary_of_floater()
 
@@ -124,10 +143,8 @@ class InputFolder:
             try:
                 contents[path] = read(path)
             except FormatError as error:
-                text = f"{path} is not used, because it cannot be read: {str(error).rstrip('.')}."
-                remedy = "Correct it, and repeat the command."
-                alert = Alert(severity=WARNING, code="unreadable_file", message=text, remedy=remedy)
-                self.notes.append(text if self.is_old(path) else alert)
+                alert = unreadable_warning(path, error)
+                self.notes.append(alert.message if self.is_old(path) else alert)
         return contents
 
     def named(self, primary: InputFile, name: str) -> Path | None:
@@ -196,6 +213,9 @@ class InputFolder:
         others = [path for path in paths if path != chosen]
         unused = f"; not used: {first_few(map(str, others))}" if others else ""
         self.choices.append(f"{name}: {chosen}{unused}")
+        if self.is_old(chosen):
+            text = f"The study names {chosen}, which seems to be an old copy, for lack of another."
+            self.notes.append(choice_warning(text, f"Check {name} in the study."))
         if rivals := [p for p in others if rank[p] == rank[chosen] and _differ(name, chosen, p)]:
             text = (
                 f"The study names {chosen}, but nothing shows that it is meant rather than"
@@ -254,6 +274,9 @@ class InputFolder:
 
     def _other_files(self, one: InputFile, other: InputFile, names: Sequence[str]) -> Iterator[str]:
         """Yield a phrase for each of some inputs of a study in which two primary files differ."""
+        for name in _CONSTANTS:
+            if one.number(name, 0.0) != other.number(name, 0.0):
+                yield f"another {name}"
         for name in names:
             own, rival = (self.named(p, name) if _is_on(p, name) else None for p in (one, other))
             if own and rival and _differ(name, own, rival):
@@ -274,6 +297,23 @@ def require_one_floater(modules: Sequence[HydroDyn]) -> None:
             f"{large.path} displaces {large.volume:g} m³, but {small.path} {small.volume:g} m³."
             " Name a folder that holds the files of one floater only, or a deck with --deck."
         )
+
+
+def _read_primary(path: Path) -> InputFile:
+    """Return a primary file; raise FormatError unless its switches and constants can be read."""
+    primary = read_module(path, PRIMARY)
+    primary.text("EDFile")
+    for name in (*_CONSTANTS, *(switch for switch, _ in _IN_PRIMARY.values())):
+        primary.number(name, 0.0)
+    return primary
+
+
+def _refuse_fragment(path: Path) -> None:
+    """Raise FormatError if a file of no module is empty, or has the title of a module's file."""
+    head = read_head(path)
+    if not head.strip() or _MODULE_TITLE.match(head):
+        found = "only its beginning" if head.strip() else "an empty file"
+        raise FormatError(path, None, "the whole input file of a module", found)
 
 
 def _inputs_of(primary: InputFile, name: str) -> tuple[str, str]:
@@ -307,13 +347,22 @@ def _differ(name: str, one: Path, other: Path) -> bool:
         return True
 
 
-def _values(name: str, path: Path) -> object:
-    """Return the numbers and flags of a file, without its title, descriptions and comments."""
+def _values(name: str, path: Path, parents: tuple[Path, ...] = ()) -> object:
+    """Return the numbers and flags of a file and of those that it names, without any comments."""
     if name == "EDFile":  # every run has its own initial conditions
         elastodyn = read_elastodyn(path)
         return fingerprint(elastodyn.structure, elastodyn.dofs)
-    lines = (re.split(r" - |!", line)[0] for line in read_lines(path)[2:] if not is_rule(line))
-    words = (word.lower() for line in lines for word in tokens(line))
-    return [
-        number(w) if is_number(w) else w for w in words if is_number(w) or w in ("true", "false")
-    ]
+    values: list[object] = []
+    for line in read_lines(path)[2:]:
+        for word in [] if is_rule(line) else tokens(re.split(r" - |!", line)[0]):
+            if is_number(word):
+                values.append(number(word))
+            elif word.lower() in ("true", "false"):
+                values.append(word.lower())
+            elif word[0] == '"' and (named := named_path(path.parent, unquote(word), line)):
+                if named.suffix.lower() in _INPUT_SUFFIXES and named not in parents:
+                    values.append(_values("", named, (*parents, path)))
+                else:  # a library, a wind field or the stem of WAMIT's files
+                    files = sorted(named.parent.glob(f"{glob.escape(named.name)}.[13]")) or [named]
+                    values += map(read_head, files)
+    return values

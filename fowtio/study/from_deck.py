@@ -180,7 +180,12 @@ def find_linearisations(
     """
     entries: list[LinearisationEntry] = []
     notes: list[str | Alert] = []
+    current = (path for kind in ("*.lin", "*.fst") for path in paths_below(location, kind))
+    has_current = any(not is_old_copy(path, location) for path in current)
     for pattern, files in _runs_by_preference(location).items():
+        if has_current and is_old_copy(pattern, location):
+            notes.append(f"{pattern}: left out as an old copy")
+            continue
         speed = _header_speed(files[0])
         origin = ""
         if speed is None:
@@ -195,7 +200,7 @@ def find_linearisations(
             )
         elif taken := [e.files[0] for e in entries if abs(speed - e.wind_speed) < SAME_SPEED]:
             text = f"{pattern}: left out, because {_pattern(taken[0])} is at {speed:g} m/s too"
-            is_copy = is_old_copy(pattern, location) or read_bytes(files[0]) == read_bytes(taken[0])
+            is_copy = read_bytes(files[0]) == read_bytes(taken[0])
             remedy = "Check table LINEARISATIONS."
             notes.append(text if is_copy else choice_warning(f"{text}.", remedy))
         else:
@@ -212,18 +217,18 @@ def _runs_by_preference(location: Path) -> dict[Path, tuple[Path, ...]]:
     """Return the .lin files of each run below a folder, by the pattern of their names.
 
     Runs whose folder has the most sibling folders with runs come first, and among these the runs
-    with the most azimuths. Old copies come last.
+    with the most azimuths.
     """
     files_by_pattern: dict[Path, list[Path]] = {}
-    for file in system_files(paths_below(location, "*.lin")):
+    for file in system_files(filter(Path.is_file, paths_below(location, "*.lin"))):
         files_by_pattern.setdefault(_pattern(file), []).append(file)
     run_folders = {pattern.parent for pattern in files_by_pattern}
     folders_by_parent = Counter(folder.parent for folder in run_folders)
 
-    def rank(pattern: Path) -> tuple[bool, int, int]:
+    def rank(pattern: Path) -> tuple[int, int]:
         siblings = folders_by_parent[pattern.parent.parent]
         azimuths = len(files_by_pattern[pattern])
-        return is_old_copy(pattern, location), -siblings, -azimuths
+        return -siblings, -azimuths
 
     patterns = sorted(files_by_pattern, key=rank)
     return {pattern: tuple(files_by_pattern[pattern]) for pattern in patterns}

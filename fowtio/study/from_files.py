@@ -12,7 +12,7 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.alerts import Alert, first_few
+from fowtio.alerts import WARNING, Alert, first_few
 from fowtio.atomic import slug, write_file
 from fowtio.errors import FormatError, FowtioError
 from fowtio.formats.deck.aerodyn import is_aerodyn, read_aerodyn
@@ -31,7 +31,7 @@ from fowtio.formats.deck.turbine.servodyn import SERVODYN
 from fowtio.formats.format import SeveralBodies
 from fowtio.formats.hydro.aqwa_qtf import AQWA_QTF
 from fowtio.formats.hydro.read import HYDRO_FORMATS, read_hydro
-from fowtio.formats.hydro.wamit import WAMIT_RADIATION
+from fowtio.formats.hydro.wamit import WAMIT_EXCITATION, WAMIT_RADIATION
 from fowtio.formats.hydro.wamit_qtf import WAMIT_DRIFT, WAMIT_SECOND_ORDER
 from fowtio.formats.mooring.fast7 import FAST7_PLATFORM
 from fowtio.formats.mooring.feamooring import FEAMOORING
@@ -39,6 +39,7 @@ from fowtio.formats.mooring.map import MAP
 from fowtio.formats.mooring.moordyn import MOORDYN, moordyn_mooring
 from fowtio.formats.openfast.discon import DISCON
 from fowtio.formats.openfast.edit import relative_path
+from fowtio.formats.openfast.fast7 import read_records
 from fowtio.formats.openfast.input import OPENFAST_INPUT, read_input
 from fowtio.formats.openfast.linearisation import has_free_generator
 from fowtio.formats.openfast.rotor_table import ROTOR_TABLE
@@ -146,7 +147,10 @@ def write_files_study(
     if path.exists():
         raise FowtioError(f"{path} exists; name another folder")
     entries, linearisation_notes = find_linearisations(location, unknown=True)
-    draft = _Draft(path, InputFolder(location), entries)
+    files = InputFolder(location)
+    # The last file of a run is the one that an interruption cuts short.
+    entries = tuple(entry for entry in entries if files.readable(entry.files[-1:], read_records))
+    draft = _Draft(path, files, entries)
     notes = draft.folder.notes
     if primary := draft.folder.primary:
         refuse_modules(primary)
@@ -156,7 +160,7 @@ def write_files_study(
         reasons = " ".join(note.message for note in notes if isinstance(note, Alert))
         raise FormatError(location, None, expected, "none", reasons)
     _choose_turbine(draft)
-    notes += _unused_drift_files(draft)
+    notes += [*_unused_drift_files(draft), *_moved_excitation(draft)]
 
     needed: dict[str, str] = {}
     remarks = ""
@@ -366,6 +370,18 @@ def _unused_drift_files(draft: _Draft) -> Iterator[Alert]:
         yield choice_warning(text, remedy)
 
 
+def _moved_excitation(draft: _Draft) -> Iterator[Alert]:
+    """Yield a warning on exciting forces that have been separated from their WAMIT files."""
+    folder = draft.folder
+    stems = {path.with_suffix("") for path in folder.paths(WAMIT_RADIATION)}
+    forces = [path for path in folder.paths(WAMIT_EXCITATION) if not folder.is_old(path)]
+    for stem in sorted(stems - {path.with_suffix("") for path in forces}):
+        for path in forces:
+            if path.stem == stem.name and path.with_suffix("") not in stems:
+                text = f"{stem}.1 has no exciting forces, because {path} is in another folder."
+                yield choice_warning(text, "Put them together, and repeat the command.")
+
+
 def _omissions(draft: _Draft) -> Iterator[str | Alert]:
     """Yield a note or a warning on each part that a study of single files lacks."""
     folder, modules = draft.folder, study_modules(draft.study)
@@ -373,8 +389,21 @@ def _omissions(draft: _Draft) -> Iterator[str | Alert]:
         yield "the platform has no drag yet; give table DRAG MEMBERS, AddBQuad or AddBLin"
     if not draft.can_be_controlled and (controllers := folder.paths(DISCON)):
         yield f"{controllers[0]} is not used, because the linearisations have no free generator"
+    elif modules.servodyn and modules.servodyn.names_baseline:
+        text = (
+            f"The study lacks the controller of {modules.servodyn.path}, which needs a whole deck."
+        )
+        yield choice_warning(text, "Complete the deck, or name a DISCON.IN as ControllerFile.")
     elif "controller" in draft.files and draft.files["controller"] is None:
         yield "the study has no controller; to close the loop, name a DISCON.IN as ControllerFile"
+    if modules.sea and not (modules.sea.density or "density" in draft.values):
+        yield Alert(
+            severity=WARNING,
+            code="constants",
+            message=f"{modules.sea.input.path} leaves the water density to a primary file that is"
+            f" missing, so the study assumes {modules.density:g} kg/m³.",
+            remedy="If they are not the usual ones, give WtrDens, AirDens and Gravity.",
+        )
     if primary := folder.primary:
         lacking = omissions(input_coverage("main", primary.path))
         names = [e.name for e in lacking if (e.module, e.part, e.code) == ("main", "always", "")]
@@ -494,6 +523,8 @@ def _single_file_values(draft: _Draft, needed: Collection[str]) -> dict[str, Any
 def _study_text(draft: _Draft, values: Mapping[str, Any], needed: Collection[str]) -> str:
     """Return the text of a study, in which the inputs that are named in `needed` are UNKNOWN."""
     text = text_by_schema(STUDY_FILE, draft.study.title, values)
+    if name := re.search(r"\S*[\udc80-\udcff]\S*", text):  # bytes of a name in another encoding
+        raise FowtioError(f"a study cannot name {name[0]!a}, which is not UTF-8. Rename it.")
     keys = {item.name: item.key for item in STUDY_FILE.items().values()}
 
     # The source of a value follows its description, in a line `value  Name  - description`.

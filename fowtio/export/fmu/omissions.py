@@ -25,6 +25,12 @@ def has_drift_forces(result: LoadCaseResult) -> bool:
     return bool(drift.mean.any() or (drift.transfer is not None and drift.transfer.any()))
 
 
+def has_mean_root_moments(result: LoadCaseResult) -> bool:
+    """Return whether the rotor rests at an unknown azimuth, so that an FMU has no blade 1."""
+    turbine = result.point.system.linear_turbine
+    return bool(turbine.rotates and not turbine.matrices.rotor_speed)
+
+
 def omission_alerts(
     model: Model, result: LoadCaseResult, groups: Collection[str], drift: DriftForm | None
 ) -> Iterator[Alert]:
@@ -104,7 +110,6 @@ def _in_forces(result: LoadCaseResult, groups: Collection[str]) -> Iterator[tupl
     Each text completes "The FMU ...". `groups` has "turbulence" if the FMU generates its own.
     """
     point = result.point
-    turbine = point.system.linear_turbine
     forces = []
     if result.response.lines is not None:
         forces.append("the forces of the dynamic lines")
@@ -115,5 +120,6 @@ def _in_forces(result: LoadCaseResult, groups: Collection[str]) -> Iterator[tupl
         yield INFO, f"keeps {', '.join(forces)} as linearised in the sea of its load case"
     if point.wind is not None and "turbulence" not in groups:
         yield WARNING, "has no turbulence inside, so it lacks the loads of rotational sampling"
-    if turbine.rotates and not turbine.matrices.rotor_speed:
-        yield INFO, "has the root moments of the resting rotor as means over its blades"
+    if has_mean_root_moments(result):
+        text = "has the root moments of the resting rotor as means over its blades, which vary less"
+        yield WARNING if point.wind else INFO, f"{text}; for those of blade 1, give its Azimuth"

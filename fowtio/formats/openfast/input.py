@@ -34,10 +34,10 @@ _NAME = re.compile(r"[A-Za-z_][\w]*(\([\w, ]+\))?%?")
 # a value of stars, as Fortran writes one too long for its field
 _OVERFLOW = re.compile(r"\*+\s+[A-Za-z_][\w()]*\s+-\s")
 _FLAGS = {"true", "t", ".true.", ".t.", "false", "f", ".false.", ".f."}
-_REMNANT = re.compile(r"""[\w./\\(\["'-]\S*[\w"')\]]""")  # such as old.dat" or (1.2e7)
+_REMNANT = re.compile(r"""([\w./\\(\["']|[!#]-?\d)\S*""")  # such as old.dat", (was 2e7) or !2e7
 # A value, perhaps a former one, and a name before its description
 _NAMED = re.compile(
-    r"""\s*(?:"[^"]*"|'[^']*'|\S+)\s+(?:(?=\S*[\d."])\S+\s+)??([A-Za-z_][\w()]*)\s+-"""
+    r"""\s*(?:"[^"]*"|'[^']*'|\S+)\s+(?:(?=\S*[\d."(])\S+\s+){0,2}?([A-Za-z_][\w()]*)\s+-"""
 )
 _MISSING = object()
 _TokenisedLine = tuple[int, list[str], tuple[list[str], str] | None]
@@ -542,8 +542,10 @@ def named_value(parts: list[str]) -> tuple[list[str], str] | None:
         if _NAME.fullmatch(part):
             return parts[:i], part
         # OpenFAST ignores what an edit has left between the value and its described name.
-        if parts[i + 2 : i + 3] != ["-"] or not _REMNANT.fullmatch(part):
-            return None
+        for j in (i + 1, i + 2) if _REMNANT.fullmatch(part) else ():
+            if parts[j + 1 : j + 2] == ["-"] and _NAME.fullmatch(parts[j]):
+                return parts[:j], parts[j]
+        return None
     return None
 
 

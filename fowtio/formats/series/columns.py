@@ -33,7 +33,9 @@ _TIME_STAMP = re.compile(
 )
 _REMARK = re.compile(r"[#%!]|\W*$|\W*[^\W\d]{2}")  # a comment, a rule, or a line of words
 _SUFFIX = re.compile(r"_(ms|sec|[cm]m|deg|rad|[kM]Nm?|Nm|rpm|[kM]W)$")  # one letter is ambiguous
-_FIRST_HEADING = re.compile(r"\W*(t|time|s|sec)\b(?! (series|histor))|\S+ ?[(\[]m?s[)\]]", re.I)
+_FIRST_HEADING = re.compile(
+    r"\W*(t|time|m?s|sec(onds)?|min|h)\b(?! (series|histor))|\S+ ?[(\[]m?s[)\]]", re.I
+)
 _PREAMBLE = 6  # rows of numbers, such as channel numbers and gains
 _SAMPLE = 200  # lines from which the layout is found
 

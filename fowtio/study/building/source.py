@@ -74,6 +74,13 @@ class Source:
         """Diameter and wall at the tower base [m], if the study gives them."""
         return self.study.parts.tower_tube
 
+    @property
+    def ballast_stiffness(self) -> NDArray | float:
+        """The restoring moment of the ballast that AddCLin of an old HydroDyn file includes."""
+        hydrodyn = self.hydrodyn if self.study.parts.stiffness is None else None
+        stiffness = hydrodyn.ballast_stiffness if hydrodyn else None
+        return 0.0 if stiffness is None else stiffness
+
     def stated_body(self, part: str) -> RigidBody | None:
         """Return platform or nacelle as ElastoDyn states it, if the model adds masses to it."""
         if self.modules is None or (elastodyn := self.modules.elastodyn) is None:

@@ -144,13 +144,13 @@ def test_what_does_not_fit_is_refused(tmp_path, old, new, words):
 @pytest.mark.parametrize("bad", ["NaN", "Infinity", "**********", "1.2E+00-", ""])
 def test_a_bad_number_is_named_with_its_line(tmp_path, bad):
     lines = SAMPLE.split("\n")
-    at = next(i for i, line in enumerate(lines) if line.startswith("C: ")) + 2
+    at = next(i for i, line in enumerate(lines) if line.startswith("A: ")) + 2
     parts = lines[at].split()
     lines[at] = "  ".join([*parts[:2], bad, *parts[3:]])
     with pytest.raises(FormatError) as error:
         read(tmp_path, "\n".join(lines))
     assert error.value.line == at + 1
-    assert "a row of C" in str(error.value)
+    assert "a row of A" in str(error.value)
 
 
 @pytest.mark.parametrize("text", ["", "\n\n", "Linearized model: one line", "1 2 3\n" * 50])

@@ -17,6 +17,7 @@ from fowtio.study.from_files import write_files_study
 from model.values import differences
 from tests.support.folders import change, flat_copy
 from tests.support.models import shared_model
+from validation.tools.third_party import SHARED
 
 OC4, SPAR = case_folder("oc4_deepcwind"), case_folder("oc3_spar")
 MODULES = ("MAP", "ElastoDyn", "ElastoDyn_Tower", "ElastoDyn_Blade", "HydroDyn", "SeaState")
@@ -95,7 +96,7 @@ def primary(tmp_path):
     """The deck with MoorDyn in a folder of its own, beside a MAP++ file."""
     flat_copy(OC4 / "input/MAP.dat", tmp_path / "files")
     path = flat_copy(OC4 / "input/moordyn.fst", tmp_path / "files")
-    change(path.with_name("SeaState.dat"), WtrDpth=200)
+    change(path.with_name("SeaState.dat"), WtrDpth=200, WtrDens=1025)
     return path
 
 
@@ -153,7 +154,7 @@ def test_an_unreadable_file_is_named_and_not_replaced(primary):
     assert str(moordyn) in warnings["unreadable_file"]
 
 
-@pytest.mark.parametrize("remnant", ["1.2e7", 'old.dat"', "(1.2e7)"])
+@pytest.mark.parametrize("remnant", ["1.2e7", 'old.dat"', "(was 1.2e7)", "!0"])
 def test_a_remnant_before_a_name_is_ignored_as_in_openfast(primary, remnant):
     primary.unlink()
     elastodyn = primary.with_name("ElastoDyn.dat")
@@ -174,3 +175,35 @@ def test_the_modules_mean_the_same_without_their_deck(primary, tmp_path):
     assert differences(replace(model, source=None), replace(deck, source=None)) == []
     assert model.drift.band[1] == 0.4
     assert {entry.name for entry in omissions(model.source.inputs)} >= {"ExctnDisp", "WaveStMod"}
+
+
+def test_a_primary_file_with_other_water_is_a_rival(primary):
+    change(shutil.copyfile(primary, primary.with_name("a.fst")), Gravity=9.7)
+    assert "Gravity" in written(primary)[1]["file_choice"]
+
+
+def test_files_that_name_other_files_are_rivals(primary):
+    for name in (primary.name, "MAP.dat"):
+        primary.with_name(name).unlink()
+    flat_copy(next((SPAR / "input/hydro").glob("*.1")).with_suffix(""), primary.parent / "spar")
+    (radiation,) = primary.parent.glob("spar/*.1")
+    other = shutil.copyfile(primary.with_name("HydroDyn.dat"), primary.with_name("Other.dat"))
+    change(other, PotFile=f'"spar/{radiation.stem}"')
+    assert "Other.dat" in written(primary)[1]["file_choice"]
+
+
+@pytest.mark.parametrize("source", ["input/ServoDyn.dat", "linearisation/parked/main.1.lin"])
+def test_a_fragment_is_named_and_stops_nothing(primary, source):
+    fragment = primary.with_name(Path(source).name)
+    fragment.write_bytes((OC4 / source).read_bytes()[:300])
+    text, warnings = written(primary)
+    assert named(text, "Deck") == primary.name
+    assert fragment.name in warnings["unreadable_file"]
+
+
+@pytest.mark.reference("decks")
+def test_addclin_of_an_old_deck_includes_the_ballast_as_its_file_does():
+    model = fowtio.build(SHARED / "decks/fastv8_certtest/Test25.fst")
+    assert model.value("AddCLin.4.4") == pytest.approx(1451298897)
+    same = model.with_value("AddCLin.4.4", 1451298897)
+    assert same.additional.stiffness == pytest.approx(model.additional.stiffness)

@@ -22,7 +22,7 @@ from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.simulation import Realisation, simulate_channels
 from fowtio.errors import ModelError
 from fowtio.export.fmu.linear_model import Linearised
-from fowtio.export.fmu.omissions import has_waves
+from fowtio.export.fmu.omissions import has_mean_root_moments, has_waves
 from fowtio.export.fmu.tables import REPEAT_PERIOD
 from fowtio.export.fmu.transient import transient_duration
 from fowtio.export.fmu.trials.bench import (
@@ -283,6 +283,8 @@ class LoadCaseRecords:
         known = result.statistics
         names = [known.names[k] for k in compared_channels(known.names, known.units, known.std)]
         names = [name for name in names if name in bench.outputs]
+        if has_mean_root_moments(result):  # `run` has those of one blade; an alert says so
+            names = [name for name in names if definition(name).location is not Location.BLADE_ROOT]
         variance, of_square = _spectral_integrals(result, names)
         # For a single mode this is 1 / (ζ ω), the time in which its response builds up.
         build_up = 2 * np.pi * of_square / variance**2
