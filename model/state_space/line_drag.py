@@ -50,15 +50,18 @@ class LineDrag:
 
     @property
     def filtered_names(self) -> tuple[str, ...]:
-        """Names (2 tensions,) of the fast parts, then of their quadratures."""
-        return tuple(f"{name}_{part}" for part in ("fast", "quadrature") for name in self.outputs)
+        """Names (3 tensions,) of the fast parts, of their quadratures, and of the surpluses."""
+        return tuple(
+            f"{name}_{part}" for part in ("fast", "quadrature", "surplus") for name in self.outputs
+        )
 
     def filtered(self, space: StateSpace) -> StateSpace:
         """Append the fast parts of the tensions and their quadratures to a state space.
 
         Each tension T gets two states. The high-pass filter is fast = T − slow, with
         slow' = corner fast. The all-pass filter is quadrature = fast − 2 lag, with
-        lag' = centre (fast − lag). T itself loses the variance that the nonlinearity will add.
+        lag' = centre (fast − lag). The linear T includes the variance that the nonlinearity adds.
+        That share of it is the surplus, which is subtracted only while the nonlinearity acts.
 
         The fast part and its quadrature give the envelope of T, which the quadratic drag of the
         line raises to the power 1 + `growth`.
@@ -69,24 +72,25 @@ class LineDrag:
         # The columns of all these matrices are the old states, the added states and the inputs.
         old_rates = np.hstack([space.a, np.zeros((space.order, added)), space.b])
         outputs = np.hstack([space.c, np.zeros((len(space.c), added)), space.d])
-        outputs[tensions] /= np.sqrt(nonlinear_variance_factor(1 + self.growth))[:, None]
+        plain = outputs[tensions] / np.sqrt(nonlinear_variance_factor(1 + self.growth))[:, None]
+        surplus = outputs[tensions] - plain
         added_states = np.eye(added, outputs.shape[1], k=space.order)
         slow, lag = np.split(added_states, 2)
-        fast = outputs[tensions] - slow
+        fast = plain - slow
         quadrature = fast - 2 * lag
         rates = np.vstack([old_rates, self.corner * fast, self.centre[:, None] * (fast - lag)])
 
         a, b = np.hsplit(rates, [space.order + added])
-        c, d = np.hsplit(np.vstack([outputs, fast, quadrature]), [space.order + added])
+        c, d = np.hsplit(np.vstack([outputs, fast, quadrature, surplus]), [space.order + added])
         return replace(
             space,
             a=a,
             b=b,
             c=c,
             d=d,
-            mean=np.pad(space.mean, (0, added)),
+            mean=np.pad(space.mean, (0, len(self.filtered_names))),
             outputs=(*space.outputs, *self.filtered_names),
-            output_units=(*space.output_units, *["N"] * added),
+            output_units=(*space.output_units, *["N"] * len(self.filtered_names)),
             initial=np.pad(space.initial, ((0, added), (0, 0))),
             shared=np.pad(space.shared, ((0, 0), (0, added))),
         )

@@ -791,12 +791,12 @@ static int fw_lines_with_drag(const fw_model *m) { return fw_parameter(m, P_LINE
 static double fw_line_drag_tension(fw_model *m, int k, const double *change)
 {
     const fw_line_drag *g = &m->d.line_drag;
-    const int fast = g->row[g->count + k], quadrature = g->row[2 * g->count + k];
+    const int fast = g->row[g->count + k], quadrature = g->row[2 * g->count + k], surplus = g->row[3 * g->count + k];
     const double x = fw_linear_output(m, fast), y = fw_linear_output(m, quadrature), envelope = sqrt(x * x + y * y);
     const double growth = fw_scheduled(m, g->growth, k), slope = growth * fw_scheduled(m, g->inverse_amplitude, k);
     const double gain = fmax(slope * envelope - growth, -fabs(growth));
-    if (!change) return gain * x;
-    return gain * change[fast] + (gain > -fabs(growth) && envelope > 0.0 ? slope * x * (x * change[fast] + y * change[quadrature]) / envelope : 0.0);
+    if (!change) return gain * x - fw_linear_output(m, surplus);
+    return gain * change[fast] - change[surplus] + (gain > -fabs(growth) && envelope > 0.0 ? slope * x * (x * change[fast] + y * change[quadrature]) / envelope : 0.0);
 }
 
 /* The root moment BLADE_EDGE or BLADE_FLAP of a rigid blade 1, from the air, its inertia and its weight. */

@@ -51,7 +51,7 @@ typedef struct {
 /* See LineDrag in model/state_space/line_drag.py. */
 typedef struct {
     int count;
-    const int *row;                           /* (3, count): tensions, their fast parts, and the quadratures of these */
+    const int *row;                           /* (4, count): tensions, their fast parts, the quadratures of these, and the surpluses */
     const double *growth, *inverse_amplitude; /* (count, points) */
 } fw_line_drag;
 
@@ -163,7 +163,7 @@ static void fw_load_line_drag(fw_file *f, const fw_data *d, fw_line_drag *g)
     g->count = fw_length(f, "line_drag.growth", 0, 0);
     g->growth = fw_array(f, "line_drag.growth", 2, g->count, d->points);
     g->inverse_amplitude = fw_array(f, "line_drag.inverse_amplitude", 2, g->count, d->points);
-    g->row = fw_indices(f, "line_drag.row", 3 * g->count, 0, d->rows);
+    g->row = fw_indices(f, "line_drag.row", 4 * g->count, 0, d->rows);
 }
 
 static void fw_load_periodic(fw_file *f, const fw_data *d, fw_periodic *p)

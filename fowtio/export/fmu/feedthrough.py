@@ -84,5 +84,5 @@ def _composed_outputs(tables: FmuTables) -> Iterator[Sequence[str]]:
         yield from tables.periodic.blade
     if tables.line_drag is not None:
         lines = tables.line_drag[0]
-        fast, quadrature = np.reshape(lines.filtered_names, (2, -1)).tolist()
-        yield from zip(lines.outputs, fast, quadrature, strict=True)
+        parts = np.reshape(lines.filtered_names, (-1, len(lines.outputs))).tolist()
+        yield from zip(lines.outputs, *parts, strict=True)

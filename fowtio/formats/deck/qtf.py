@@ -65,7 +65,7 @@ def file_forces(
     hydro: HydroCoefficients,
     use: str,
     options: Mapping[str, Any] | None,
-    modules: Modules,
+    modules: Modules | None,
     hydro_file: Path | None = None,
 ) -> tuple[QTF, QTF | None]:
     """Return the QTFs of a study's DriftFile at difference and at sum frequencies.
@@ -86,6 +86,7 @@ def file_forces(
     if use == "full" and not path.suffix.lower().endswith("d"):  # it has mean drift forces only
         use = "newman"
     if options is None:
+        assert modules is not None
         assert modules.hydrodyn is not None
         if len(modules.hydrodyn.bodies) == 1:
             return _with_band(_of_bodies(modules, [path], use), use, modules), None
@@ -103,10 +104,10 @@ def file_forces(
     return _with_band(drift, use, modules), None
 
 
-def _with_band(drift: QTF, use: str, modules: Modules) -> QTF:
+def _with_band(drift: QTF, use: str, modules: Modules | None) -> QTF:
     """Return difference-frequency forces with the band of a deck and of their use."""
     band = (0.0, 0.0 if use == "mean" else np.inf)
-    if use == "full" and (water := modules.sea or modules.hydrodyn):
+    if use == "full" and modules and (water := modules.sea or modules.hydrodyn):
         band = water.input.number("WvLowCOffD", 0.0), water.input.number("WvHiCOffD", np.inf)
     words = _WORDS[use]
     filled = drift.filled if use == "full" else None
