@@ -447,7 +447,7 @@ def test_tower_and_blade_files_are_found_beside_an_edfile_but_not_in_a_deck(stud
     path = fowtio.read_deck(folder / "oc4.fst").elastodyn.path
     path.write_text(re.sub(r'"(?=\S+" +(Bld|Twr)File)', '"../absent/', path.read_text()))
     model = fowtio.build(study(FLOATER | {"EDFile": path}))
-    assert sum("beside this one" in str(note) for note in model.source.notes) == 2
+    assert sum("beside this one" in str(note) for note in model.source.modules.notes) == 2
     assert {"elastodyn_blade", "elastodyn_tower"} <= {e.module for e in model.source.inputs}
     with pytest.raises(FormatError, match="an existing file for TwrFile"):
         fowtio.read_deck(folder / "oc4.fst")
