@@ -100,32 +100,39 @@ def write_deck_study(
     if path.exists():
         raise FowtioError(f"{path} exists; name another folder")
 
-    values, notes, remarks = deck_values(
-        parsed_deck, folder, files, generic_controller=generic_controller
-    )
-    text = text_by_schema(STUDY_FILE, parsed_deck.title or parsed_deck.path.stem, values)
-    write_file(path, text + remarks)
-    return path, notes
-
-
-def deck_values(
-    deck: Deck, folder: Path, files: str | Path | None, *, generic_controller: bool = False
-) -> tuple[dict[str, Any], list[str | Alert], str]:
-    """Return the inputs of the study of a deck by their keys, notes, and comment lines for it.
-
-    See `write_deck_study` for the arguments and the errors.
-    """
     # Linearisations that merely lie near the deck do not replace a working controller.
-    entries, file_notes = find_linearisations(Path(files or deck.path.parent))
+    entries, file_notes = find_linearisations(Path(files or parsed_deck.path.parent))
     if files and not entries:
         raise FormatError(files, None, "a folder with linearisation files (.lin)", "none")
     speeds = [entry.wind_speed for entry in entries if entry.wind_speed > 0]
-    if entries and not files and (deck.can_operate or generic_controller):
+    if entries and not files and (parsed_deck.can_operate or generic_controller):
         entries, file_notes = (), [_CONTROLLER_KEPT]
-    elif deck.servodyn and any(
+    elif parsed_deck.servodyn and any(
         e.wind_speed and not has_free_generator(e.files[0]) for e in entries
     ):
         file_notes.append(_CONTROLLER_REPLACED)
+
+    values, notes, remarks = deck_values(
+        parsed_deck, folder, entries, speeds, generic_controller=generic_controller
+    )
+    text = text_by_schema(STUDY_FILE, parsed_deck.title or parsed_deck.path.stem, values)
+    write_file(path, text + remarks)
+    return path, [*file_notes, *notes]
+
+
+def deck_values(
+    deck: Deck,
+    folder: Path,
+    entries: Sequence[LinearisationEntry],
+    speeds: Sequence[float],
+    *,
+    generic_controller: bool = False,
+) -> tuple[dict[str, Any], list[str], str]:
+    """Return the inputs of the study of a deck by their keys, notes, and comment lines for it.
+
+    `speeds` [m/s] are those of the load cases in operation; without any, the turbine gives them.
+    See `write_deck_study` for the other arguments and the errors.
+    """
     linearisations = linearisation_rows(entries, folder)
     tabulated = bool(entries and speeds)  # linearisations give the turbine in wind
 
@@ -163,7 +170,7 @@ def deck_values(
     values["cases"], case_notes = _load_case_rows(deck, speeds, sea, at_any_wind=at_any_wind)
     # A later reader of the study must learn where its row "deck" departs from the deck.
     remarks = "".join(f"! Load case deck: {note}\n" for note in case_notes)
-    return values, [*file_notes, *notes, *case_notes, *sea_notes], remarks
+    return values, [*notes, *case_notes, *sea_notes], remarks
 
 
 # --- linearisations -------------------------------------------------------------------------------

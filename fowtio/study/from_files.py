@@ -160,15 +160,16 @@ def write_files_study(
         reasons = " ".join(note.message for note in notes if isinstance(note, Alert))
         raise FormatError(location, None, expected, "none", reasons)
     _choose_turbine(draft)
-    notes += [*_unused_drift_files(draft), *_moved_excitation(draft)]
+    notes += [*_unused_drift_files(draft), *_moved_excitation(draft), *linearisation_notes]
 
     needed: dict[str, str] = {}
     remarks = ""
     if deck := _whole_deck(draft):
-        values, deck_notes, remarks = deck_values(deck, path.parent, location if entries else None)
+        speeds = [entry.wind_speed for entry in entries if entry.wind_speed > 0]
+        values, deck_notes, remarks = deck_values(deck, path.parent, entries, speeds)
         notes += [f"{deck.path} is a whole deck, so the study names it", *deck_notes]
     else:
-        notes += [*draft.folder.choices, *linearisation_notes]
+        notes += draft.folder.choices
         _add_values(draft)
         needed = draft.missing()
         notes += _omissions(draft)

@@ -16,6 +16,7 @@ from fowtio.formats.openfast.linearisation import read_linearisation
 from fowtio.study.load_case_table import load_cases_text, read_load_cases
 from model.environment.sea import regular_wave
 from model.turbine.linearisation.turbine import output_index
+from tests.support.models import shared_model
 
 TIME = 850 + 0.005 * np.sqrt(70) * np.arange(7000)  # 200 Hz at a scale of 1:70
 
@@ -99,3 +100,27 @@ def test_the_heading_of_a_spectrum_gives_its_unit(tmp_path, heading, period):
     (tmp_path / "a.csv").write_text("Name,WindSpeed,Spectrum\na,0,sea.txt\n")
     (case,) = read_load_cases(tmp_path / "a.csv")
     assert (case.sea.height, case.sea.period) == pytest.approx((4.0, period))
+
+
+@pytest.mark.extended
+def test_a_horizontal_basin_mooring_has_the_stiffness_of_its_springs(oc4_folder):
+    """Three taut lines above the water give 3/2 (EA / L0 + T / L) in surge."""
+    model = shared_model(oc4_folder / "input/oc4.fst")
+    position = np.array(model.mooring.position)
+    position[:, 2] = 10.0
+    span = np.ptp(np.hypot(*position[:, :2].T))
+    for name, value in (("MassDen", 0.1), ("Diam", 0.001), ("EA", 2e7), ("UnstrLen", span - 30)):
+        model = model.with_value(name, value)
+    model = model.with_value("mooring.position", position)
+    spring = 2e7 / (span - 30)
+    (result,) = fowtio.analyse(model)
+    expected = 1.5 * spring * (1 + 30 / span)
+    assert result.point.matrices.stiffness[0, 0] == pytest.approx(expected, rel=1e-3)  # the sag
+
+
+@pytest.mark.extended
+def test_mbc_warns_of_the_rotating_states_of_beamdyn(oc4_folder, tmp_path, cli):
+    for file in (oc4_folder / "linearisation/floating/U18").glob("*.lin"):
+        text = re.sub(r"ED (?=.*bending-mode DOF of blade (\d))", r"BD_\1 ", file.read_text())
+        (tmp_path / file.name).write_text(re.sub(r"(?<=DOF) of blade \d", "", text))
+    assert '"beamdyn_states"' in cli("mbc", tmp_path, "--json", "-o", tmp_path / "out").out

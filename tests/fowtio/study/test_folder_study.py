@@ -195,9 +195,10 @@ def test_files_that_name_other_files_are_rivals(primary):
 @pytest.mark.parametrize("source", ["input/ServoDyn.dat", "linearisation/parked/main.1.lin"])
 def test_a_fragment_is_named_and_stops_nothing(primary, source):
     fragment = primary.with_name(Path(source).name)
-    fragment.write_bytes((OC4 / source).read_bytes()[:300])
+    fragment.write_bytes((OC4 / source).read_bytes()[:900])
     text, warnings = written(primary)
     assert named(text, "Deck") == primary.name
+    assert "LinFiles" not in text
     assert fragment.name in warnings["unreadable_file"]
 
 
