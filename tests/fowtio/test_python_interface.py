@@ -131,7 +131,7 @@ def test_a_statistic_has_one_name_everywhere(oc4, oc4_loads):
         assert data[name].sel(case="storm", channel="TwrBsMyt") == expected
     assert results.rao.dims == ("case", "channel", "heading", "frequency")
     with pytest.raises(KeyError, match="there are PtfmSurge"):
-        results["storm"].statistics["Pitch"]
+        results["storm"].statistics["Pitching"]
 
 
 @pytest.mark.extended
