@@ -342,7 +342,7 @@ def test_many_weakly_damped_resonances_are_all_fitted():
         return (s / (s**2 + 0.006 * natural * s + natural**2)).sum(axis=1, keepdims=True)
 
     omega, between = np.linspace(0.05, 3.5, 400), np.linspace(0.1, 3.4, 3001)
-    fit = _resonant_poles(omega, impedance(omega), 1 / np.abs(impedance(omega)))
+    fit = _resonant_poles(omega, impedance(omega), 1 / np.abs(impedance(omega))).fit
     assert fit(between) == pytest.approx(impedance(between), rel=0.01)
 
 
