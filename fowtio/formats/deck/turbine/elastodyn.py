@@ -150,7 +150,10 @@ def read_elastodyn(
     # A platform motion that is switched off stays at its initial value.
     freed = PLATFORM_DOFS if free_platform else ()
     dofs = tuple(dof for dof, flag in STRUCTURE_FLAGS.items() if deck.flag(flag) or dof in freed)
-    initial = [0.0 if d in dofs else deck.number(f"Ptfm{d.title()}", 0.0) for d in PLATFORM_DOFS]
+    initial = [
+        0.0 if deck.flag(STRUCTURE_FLAGS[dof]) else deck.number(f"Ptfm{dof.title()}", 0.0)
+        for dof in PLATFORM_DOFS
+    ]
     if locked := [STRUCTURE_FLAGS[dof] for dof in PLATFORM_DOFS if dof not in dofs]:
         text = (
             f"{', '.join(locked)} off: these motions are locked unless a study lists them in DOFs"
