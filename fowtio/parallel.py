@@ -85,6 +85,8 @@ def run_tasks(
     files: Sequence[Path | None] | None = None,
     message: str = "",
     sizes: Sequence[int] | None = None,
+    efforts: Sequence[float] | None = None,
+    on_result: Callable[[Any], object] = lambda result: None,
 ) -> list:
     """Return the results of a function for every task, in order, on the workers in use.
 
@@ -101,26 +103,33 @@ def run_tasks(
     sizes : sequence of int, optional
         The amount of work in each task, such as its number of load cases. The message then counts
         these instead of tasks, and shows a bar and the time left.
+    efforts : sequence of float, optional
+        The expected time of each task in any unit, if it is not proportional to its size.
+    on_result : callable, optional
+        It receives each new result as soon as that is known.
     """
     files = [None] * len(tasks) if files is None else files
     pending = [k for k, file in enumerate(files) if file is None or not file.exists()]
     counts = sizes or [1] * len(tasks)
     results = [None] * len(tasks)
-    bar = ProgressBar(message, sum(counts) - sum(counts[k] for k in pending), sum(counts))
+    efforts = efforts or counts
+    done = sum(counts) - sum(counts[k] for k in pending)
+    bar = ProgressBar(message, done, sum(counts), sum(efforts[k] for k in pending))
 
     work = (delayed(_run_task)(k, function, tasks[k]) for k in pending)
     finished = Parallel(return_as="generator_unordered")(work)
     while True:
         if message:
             log.info(str(bar) if sizes else message % (bar.done, bar.total))
-        with prefixed(str(bar) if sizes else ""):  # with a single job, `next` runs the task
+        with prefixed(bar if sizes else ""):  # with a single job, `next` runs the task
             k, result = next(finished, (None, {}))
         if k is None:  # all tasks have finished
             return [
                 in_memory if path is None else _load(path)
                 for in_memory, path in zip(results, files, strict=True)
             ]
-        bar.done += counts[k]
+        bar.advance(counts[k], efforts[k])
+        on_result(result)
         if (file := files[k]) is None:
             results[k] = result
         else:

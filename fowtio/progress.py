@@ -1,4 +1,7 @@
-"""The logger "fowtio": iterations at level DEBUG, steps at INFO, and notices at WARNING."""
+"""The logger "fowtio": iterations at level DEBUG, steps at INFO, and notices at WARNING.
+
+Results that are known before a command ends have the level RESULT, between the last two.
+"""
 
 import functools
 import logging
@@ -16,12 +19,15 @@ P = ParamSpec("P")
 R = TypeVar("R")
 Progress = Callable[[str], object]  # receives the text of each message
 
+RESULT = logging.INFO + 5
+
 log = logging.getLogger("fowtio")
-_prefix = ContextVar("prefix", default="")
+_labels: ContextVar[tuple[object, ...]] = ContextVar("labels", default=())
 
 
 def _add_prefix(record: logging.LogRecord) -> bool:
-    record.msg, record.args = _prefix.get() + record.getMessage(), ()
+    prefix = "".join(f"{label}: " for label in _labels.get() if label)
+    record.msg, record.args = prefix + record.getMessage(), ()
     return True
 
 
@@ -63,13 +69,13 @@ def silenced() -> AbstractContextManager[None]:
 
 
 @contextmanager
-def prefixed(label: str) -> Iterator[None]:
-    """Begin the messages of a block with a label, unless it is empty."""
-    token = _prefix.set(_prefix.get() + (f"{label}: " if label else ""))
+def prefixed(label: "str | ProgressBar") -> Iterator[None]:
+    """Begin the messages of a block with a label unless it is empty, or with a current bar."""
+    token = _labels.set((*_labels.get(), label))
     try:
         yield
     finally:
-        _prefix.reset(token)
+        _labels.reset(token)
 
 
 class ProgressBar:
@@ -77,20 +83,34 @@ class ProgressBar:
 
     WIDTH = 20  # characters
 
-    def __init__(self, message: str, done: int, total: int) -> None:
+    def __init__(self, message: str, done: int, total: int, effort: float | None = None) -> None:
+        """Begin to count; `effort` is the expected time of the rest, by default 1 for each item."""
         self.message, self.done, self.total = message, done, total
-        self._start = time.monotonic(), done
+        self._effort = total - done if effort is None else effort
+        self._spent = 0.0
+        self._start = self._end = time.monotonic()
+
+    def advance(self, count: int = 1, effort: float | None = None) -> None:
+        """Count finished items, with the part of the expected `effort` that belongs to them."""
+        self.done += count
+        self._spent += count if effort is None else effort
+        if self._spent:
+            self._end = self._start + (time.monotonic() - self._start) * self._effort / self._spent
+
+    @contextmanager
+    def step(self) -> Iterator[None]:
+        """Begin the messages of a block with this bar, and then count one item."""
+        with prefixed(self):
+            yield
+        self.advance()
 
     def __str__(self) -> str:
-        """Return bar and message, and the time left once a rate of progress is known."""
+        """Return bar and message, and the time left unless it is unknown or has run out."""
         filled = self.WIDTH * self.done // max(self.total, 1)
         text = f"[{'#' * filled:{self.WIDTH}}] {self.message % (self.done, self.total)}"
-        start, done_at_start = self._start
-        if not done_at_start < self.done < self.total:
+        seconds_left = self._end - time.monotonic()
+        if seconds_left <= 0:
             return text
-        seconds_left = (
-            (time.monotonic() - start) * (self.total - self.done) / (self.done - done_at_start)
-        )
         if seconds_left > 7200:
             unit, unit_seconds = "h", 3600
         elif seconds_left > 120:

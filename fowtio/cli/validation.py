@@ -1,6 +1,7 @@
 """Commands that compare results."""
 
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 from typing import Annotated
 
@@ -61,26 +62,25 @@ def compare(
     from fowtio.report.folder import write_document
     from fowtio.validation.compare.comparison import compare, is_model
     from fowtio.validation.compare.report import comparison_document
-    from fowtio.validation.report import validation_document
+    from fowtio.validation.report import reported_early, validation_document
     from fowtio.validation.study import validate_records
 
     folder = output_folder(out, "comparison")
+    write = partial(write_document, folder=folder, figures=figures, images=images)
     models = [path for path in sources if is_model(path)]
     # A folder without results.nc holds time series, against which a single model is validated.
     if len(models) == 1 and any(p.is_dir() and not (p / "results.nc").exists() for p in sources):
         refuse_options(context, "case", "each record of a folder has its own load case")
         records = [path for path in sources if path not in models]
-        validation = validate_records(models[0], records, folder, discard=discard)
+        validation = validate_records(models[0], records, folder, discard=discard, causes=False)
+        validation = reported_early(validation, write)
         # Unlike fowtio validate, this command does not turn the verdict into an exit status.
-        document = replace(validation_document(validation), passed=True)
-        return write_document(document, folder, figures=figures, images=images)
+        return write(replace(validation_document(validation), passed=True))
 
     comparison = compare(sources, case=case, discard=discard)
     option_values = {"case": case, "discard": discard}
     options = [f"--{name}={value}" for name, value in option_values.items() if value is not None]
-    return write_document(
-        comparison_document(comparison, options), folder, figures=figures, images=images
-    )
+    return write(comparison_document(comparison, options))
 
 
 @app.command(
@@ -138,12 +138,12 @@ def validate(
     The conditions of each record come from the input files beside it, or else from its channels,
     and the equivalent study is written. Without RECORDS, the study names time series, spectra, RAOs
     or decay tests. RAO, mean, standard deviation and DEL are evaluated for the prediction of
-    fowtio run, and for a replay of the recorded waves and wind. The verdict is pass, fail (exit
-    status 3) or inconclusive.
+    fowtio run, and for a replay of the recorded waves and wind. Platform motions, tower, moorings,
+    rotor and controller each get a verdict: pass, fail (exit status 3) or inconclusive.
     """
     from fowtio.report.folder import write_document
     from fowtio.study.study_file import load
-    from fowtio.validation.report import validation_document
+    from fowtio.validation.report import reported_early, validation_document
     from fowtio.validation.study import validate_records, validate_study
 
     folder = output_folder(out, f"{model.stem}_validation")
@@ -155,16 +155,18 @@ def validate(
             discard=discard,
             tolerance=tolerance / 100,
             quadratic_drag=quadratic_drag,
-            causes=causes,
+            causes=False,
             jobs=jobs,
         )
     else:
         refuse_options(context, "discard tolerance", "a study gives it in table REFERENCES")
         validation = validate_study(
-            load(model), quadratic_drag=quadratic_drag, causes=causes, jobs=jobs
+            load(model), quadratic_drag=quadratic_drag, causes=False, jobs=jobs
         )
-    document = validation_document(validation, strict=strict)
-    return write_document(document, folder, figures=figures, images=images, pdf=pdf)
+    write = partial(write_document, folder=folder, figures=figures, images=images, pdf=pdf)
+    if causes:
+        validation = reported_early(validation, write, jobs)
+    return write(validation_document(validation, strict=strict))
 
 
 @app.command(
@@ -302,5 +304,7 @@ def openfast(
     runs.require_whole_deck(study)
     tool = None if input_only else runs.find_program(program)
     announce = None if context.params["quiet"] or context.params["json"] else print_document
-    document = report.run_openfast(study, folder, plan, tool, jobs=jobs, announce=announce)
-    return write_document(document, folder, figures=figures, images=images)
+    write = partial(write_document, folder=folder, figures=figures, images=images)
+    return write(
+        report.run_openfast(study, folder, plan, tool, jobs=jobs, announce=announce, write=write)
+    )

@@ -28,7 +28,7 @@ from fowtio.report.document import Bullets, Cover, Document, Section, Verbatim
 from fowtio.report.table import Table, table_of
 from fowtio.simulation.report import event_document
 from fowtio.study.study_file import Study
-from fowtio.validation.report import validation_document
+from fowtio.validation.report import reported_early, validation_document
 from fowtio.validation.study import validate_study
 
 _CONVERSION = "conversion to OpenFAST 5"
@@ -125,11 +125,12 @@ def run_openfast(
     *,
     jobs: int,
     announce: Callable[[Document], None] | None,
+    write: Callable[[Document], Document],
 ) -> Document:
     """Write the input files, run them if there is a program, and compare the records.
 
     `announce` receives the native libraries that OpenFAST will load, before it starts. Without it,
-    they are logged as warnings.
+    they are logged as warnings. `write` receives a failing report before its causes are sought.
     """
     study, runs = write_runs(study, folder, plan)
     summary = summarise(study, runs, folder)
@@ -154,7 +155,7 @@ def run_openfast(
     if reason := why_not_compared(runs, plan):
         lead = f"OpenFAST completed all runs of {runs[0].duration:g} s. {reason}"
         return with_changes(_input_document(study, runs, folder, lead), summary)
-    return with_changes(_comparison_document(study), summary)
+    return with_changes(_comparison_document(study, write), summary)
 
 
 def event_record(folder: Path, run: Run) -> TimeSeries:
@@ -191,9 +192,9 @@ def _section(summary: InputSummary) -> Section:
     )
 
 
-def _comparison_document(study: Study) -> Document:
+def _comparison_document(study: Study, write: Callable[[Document], Document]) -> Document:
     """Validate a study against the new records, and append the table that names them."""
-    document = validation_document(validate_study(study))
+    document = validation_document(reported_early(validate_study(study, causes=False), write))
     table = reference_table(study, study.path.parent)
     return replace(
         document,

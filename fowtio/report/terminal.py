@@ -18,7 +18,7 @@ from pathlib import Path
 import numpy as np
 
 from fowtio.alerts import ERROR, by_cause, first_few, notes_of, with_count
-from fowtio.progress import handled_by, log
+from fowtio.progress import RESULT, handled_by, log
 from fowtio.report.document import EXPLORER, Block, Bullets, Document, Rows, Verbatim
 from fowtio.report.table import MARK, Table, has_mark, marked
 
@@ -34,7 +34,7 @@ _ASCII = {
 
 
 class _ProgressLine(logging.Handler):
-    """Prints the current step on standard error; warnings remain visible.
+    """Prints the current step on standard error; results and warnings remain visible.
 
     On a terminal the line is replaced. Elsewhere a line is printed after two seconds, and then
     every ten seconds at most.
@@ -46,10 +46,10 @@ class _ProgressLine(logging.Handler):
         self.visible = False
 
     def emit(self, record: logging.LogRecord) -> None:
-        """Print a warning as a lasting line, and any other record as the current step."""
+        """Print a result or warning as a lasting line, and any other record as the current step."""
         text = record.getMessage()
         self.flush()
-        if record.levelno >= logging.WARNING:
+        if record.levelno >= RESULT:
             print(text, file=sys.stderr, flush=True)
         elif sys.stderr.isatty():
             room = shutil.get_terminal_size().columns - 5

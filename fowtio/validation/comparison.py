@@ -30,11 +30,10 @@ from fowtio.progress import Progress, entry_point, log
 from fowtio.results.checks import loads_alerts
 from fowtio.study.building.source import source_of
 from fowtio.study.references import Reference
-from fowtio.validation.criteria import Check, mean_error
+from fowtio.validation.criteria import SMALL_MEAN, Check, mean_error
 from fowtio.validation.evaluation import (
     channel_errors,
     negligible_quantities,
-    sampling_figures,
     unable_to_pass,
     with_checks,
 )
@@ -81,6 +80,7 @@ from fowtio.validation.results import (
 )
 from fowtio.validation.tables import channel_tables
 from fowtio.validation.tabulated import compare_table
+from fowtio.validation.uncertainty import replay_figures, rotor_widths, sampling_figures
 from model.system.assemble import Modes
 from model.timeseries.errors import (
     BANDS,
@@ -487,9 +487,7 @@ def _compare(
         "correlation_same_waves": correlations,
     }
     if replay.random_fraction is not None:
-        figures["interval_in_records"] = _replay_interval(
-            figures["interval"], replay.random_fraction
-        )
+        figures |= replay_figures(stationary, replay, figures)
         errors_by_record = [
             channel_errors(a, b, datum)
             for a, b in zip(replay.statistics_by_record, by_record, strict=True)
@@ -512,15 +510,6 @@ def _compare(
             model, records, replay.rotor_wind, model.wind * resolved_share
         ),
     )
-
-
-def _replay_interval(record_interval: np.ndarray, random_fraction: np.ndarray) -> np.ndarray:
-    """Return the sampling interval (channels,) of the difference in σ between replay and records.
-
-    A fraction r of the variance is independent between them, so their correlation is ρ = 1 - r.
-    The interval is then √(2 (1 - ρ²)) = √(2 r (2 - r)) times that of a record.
-    """
-    return record_interval * np.sqrt(2 * random_fraction * (2 - random_fraction))
 
 
 def _band(model: TransferModel) -> tuple[float, float]:
@@ -581,8 +570,7 @@ def _validation_fields(
         for k, name in enumerate(records.names)
     }
     for constant in records.at_rest:
-        constant_errors = _errors_at_rest(constant, prediction, means_only=kind == MEAN)
-        fields[constant.name] = asdict(constant_errors) | {"prediction": constant_errors}
+        fields[constant.name] = _fields_at_rest(constant, prediction, records, kind)
 
     # `small` has the negligible pairs of channel and quantity, such as ("PtfmSway", "std").
     # `small_differences` has the difference of the means that is negligible in each channel.
@@ -598,15 +586,17 @@ def _validation_fields(
         at_rest = fields[finding.subject]
         at_rest["prediction"] = replace(at_rest["prediction"], std_error=np.inf)
 
-    def channel(name: str, kind: str) -> ChannelComparison:
-        comparison = ChannelComparison(
+    def channel(name: str) -> ChannelComparison:
+        return ChannelComparison(
             name=name,
             unit=predicted.units[predicted.index(name)],
             name_in_files=records.origins[name].name,
             tolerance=reference.tolerance_of(name),
             **fields[name],
         )
-        return with_checks(comparison, kind, reference, small, small_differences[name])
+
+    kinds = {channel(name): kind if name in records.names else MEAN for name in fields}
+    checked = with_checks(kinds, reference, small, small_differences)
 
     copied_from_records = (
         "files",
@@ -617,33 +607,41 @@ def _validation_fields(
         "time_scale",
         "unmatched",
         "missing",
+        "lacking",
     )
     return {key: getattr(records, key) for key in copied_from_records} | {
         "case": reference.case,
         "kind": kind,
         "reference": reference,
-        "channels": tuple(channel(name, kind) for name in records.names),
-        "constant": tuple(channel(c.name, MEAN) for c in records.at_rest),
+        "channels": tuple(checked[name] for name in records.names),
+        "constant": tuple(checked[c.name] for c in records.at_rest),
         "findings": records.findings + inactive,
         "prediction_duration": prediction.settings.duration,
     }
 
 
-def _errors_at_rest(
-    recorded: Constant, prediction: LoadCaseResult, *, means_only: bool
-) -> ChannelErrors:
-    """Compare the mean of a channel at rest, counted from its `datum`, the zero of the records.
+def _fields_at_rest(
+    recorded: Constant, prediction: LoadCaseResult, records: Records, kind: str
+) -> dict[str, Any]:
+    """Compare the mean of a channel at rest, and return the fields of its `ChannelComparison`.
 
-    With `means_only`, the model's mean is that of the operating point, and it has no σ.
+    The means count from the zero of the records. In a comparison of the `kind` MEAN, the model's
+    mean is that of the operating point, and it has no σ.
     """
     name, mean, std, datum = recorded
-    if means_only:
+    if kind == MEAN:
         model_mean = prediction.point.outputs.select([name]).mean[0]
-        return _mean_errors(model_mean - datum, mean - datum, std)
-    predicted = prediction.statistics
-    model_std = predicted.std[predicted.index(name)]
-    model_mean = predicted.select([name]).mean[0]
-    return _mean_errors(model_mean - datum, mean - datum, std, model_std)
+        errors = _mean_errors(model_mean - datum, mean - datum, std)
+        return asdict(errors) | {"prediction": errors}
+
+    predicted = prediction.statistics.select([name])
+    errors = _mean_errors(predicted.mean[0] - datum, mean - datum, std, predicted.std[0])
+    (width,), _ = rotor_widths(prediction, (name,), records.total_duration)
+    if width:  # the controller holds a limit throughout these records, but would not in all
+        scale = max(abs(errors.mean_reference), SMALL_MEAN * errors.std)
+        errors = replace(errors, mean_error=(errors.mean - errors.mean_reference) / scale)
+        width /= scale
+    return asdict(errors) | {"prediction": errors, "mean_interval": float(width)}
 
 
 def _statistics_by_record(records: Records) -> list[SampleStatistics]:

@@ -2,16 +2,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
-from dataclasses import dataclass
+from collections import Counter
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, replace
 
 import numpy as np
 from numpy.typing import ArrayLike
 
 from fowtio.alerts import FAIL, INCONCLUSIVE, PASS
 from fowtio.report.quantities import SECONDARY, main_component
-from model.describe import reported
+from model.catalogue import Location, definition
+from model.describe import internal, reported
+from model.reuse import cached_property
 from model.timeseries.errors import relative_mean_error
+from model.timeseries.sampling import SamplingError
 
 NOT_EVALUATED = "not evaluated"
 RAO = "rao"
@@ -22,7 +26,22 @@ SMALL_MEAN = 0.25  # of σ; such a mean is 7 % of the expected one-hour extreme
 RESOLUTION = 1e-3  # of σ over the mean, and of the blade pitch [rad]
 SMALL_DIFFERENCE = 0.01  # of the range of a channel; a design margin is ten times as large
 EXTREME = 4.0  # σ, the largest deviation of a Gaussian response in three hours
-WIDEST = 0.3  # uncertainty that still allows a pass: that of σ from ten independent values
+EXCLUDED = 2.0  # tolerances; a check passes only if the records exclude so large an error
+TOO_SHORT = "the records are too short to exclude twice the tolerance"
+WITHIN_UNCERTAINTY = "the excess over the tolerance may be chance in records of this length"
+MOTIONS, TOWER, MOORINGS = "platform motions", "tower", "moorings"
+ROTOR, CONTROLLER, HULL, OTHER = "rotor", "controller", "hull loads", "other channels"
+GROUPS = (MOTIONS, TOWER, MOORINGS, ROTOR, CONTROLLER, HULL, OTHER)
+_GROUP_AT = {
+    **dict.fromkeys((Location.PLATFORM, Location.AIR_GAP), MOTIONS),
+    **dict.fromkeys((Location.TOWER_BASE, Location.TOWER_SECTION, Location.TOWER_TOP), TOWER),
+    **dict.fromkeys((Location.YAW_BEARING, Location.NACELLE), TOWER),
+    **dict.fromkeys((Location.FAIRLEAD, Location.ANCHOR), MOORINGS),
+    **dict.fromkeys((Location.ROTOR, Location.BLADE_ROOT, Location.BLADE_TIP), ROTOR),
+    Location.DRIVETRAIN: CONTROLLER,
+    Location.MEMBER: HULL,
+}
+_EXACT = SamplingError()
 _LABELS = {"std": "σ", "equivalent": "DEL", "rao": "RAO", "same_waves": "σ with quadratic drag"}
 
 
@@ -38,8 +57,12 @@ class Check:
         Such as "mean", "std", "equivalent" (DEL), "rao" or "period".
     tolerance : float or None
         None if the study excludes the quantity.
-    uncertainty : float
-        Half-width of the 95 % interval of the error.
+    sampling : SamplingError
+        How the error scatters in records of this length.
+    simultaneous : int
+        The number of checks that are judged together, none of which may fail by chance.
+    settled_by : str
+        The other stage, if it passes this quantity and this check is too uncertain to object.
     negligible : bool
         The quantity is too small for a relative error in both model and reference, or a mean
         exceeds its tolerance by a difference that is too small to matter.
@@ -52,7 +75,9 @@ class Check:
     quantity: str
     error: float
     tolerance: float | None
-    uncertainty: float = 0.0
+    sampling: SamplingError = internal(_EXACT)
+    simultaneous: int = 1
+    settled_by: str = ""
     negligible: bool = False
     obstacle: str = ""
 
@@ -66,25 +91,97 @@ class Check:
         """What identifies the same check in the comparison of another model."""
         return self.stage, self.channel, self.quantity
 
+    @property
+    def is_relevant(self) -> bool:
+        """Whether the error is neither negligible nor attributed to chance."""
+        return not self.negligible and not (self.settled_by and self.verdict == NOT_EVALUATED)
+
+    @reported
+    def group(self) -> str:
+        """The one of the `GROUPS` to which the channel belongs."""
+        return group_of(self.channel)
+
+    @reported
+    def interval(self) -> tuple[float, float]:
+        """The 95 % interval of the error that infinitely long records would give."""
+        return self.sampling.interval(self.error)
+
+    @reported
+    def uncertainty(self) -> float:
+        """The distance from the error to the end of its interval that favours the model."""
+        low, high = self.interval
+        if not np.isfinite(self.error):
+            return 0.0
+        return self.error - low if self.error > 0 else high - self.error
+
+    @cached_property
+    def largest_error(self) -> float:
+        """The magnitude above which the records exclude an error."""
+        return max(map(abs, self.interval))
+
+    @cached_property
+    def smallest_error(self) -> float:
+        """The magnitude that the error has at least, allowing for the number of checks."""
+        low, high = self.sampling.interval(self.error, self.simultaneous)
+        return max(low, -high, 0.0)
+
     @reported
     def verdict(self) -> str:
         """PASS, INCONCLUSIVE, FAIL or NOT_EVALUATED."""
         if self.negligible or self.tolerance is None:
             return NOT_EVALUATED
-        # An obstacle is a reason why the reference data allow no conclusion.
         if self.obstacle or np.isnan(self.error):
             return INCONCLUSIVE
-        if abs(self.error) <= self.tolerance:
-            return PASS
-        return INCONCLUSIVE if abs(self.error) <= self.tolerance + self.uncertainty else FAIL
+        if self.smallest_error > self.tolerance:
+            return FAIL
+        is_within = abs(self.error) <= self.tolerance
+        if self.settled_by:
+            return PASS if is_within else NOT_EVALUATED
+        is_resolved = self.largest_error <= EXCLUDED * self.tolerance
+        return PASS if is_within and is_resolved else INCONCLUSIVE
 
     @reported
     def reason(self) -> str:
         """Why the check neither passes nor fails."""
-        if self.verdict == NOT_EVALUATED:
+        if self.negligible or self.tolerance is None:
             return "negligible" if self.negligible else "excluded by the study"
-        sampling = "the excess is within the sampling uncertainty"
-        return (self.obstacle or sampling) if self.verdict == INCONCLUSIVE else ""
+        if self.verdict == NOT_EVALUATED:
+            return f"the error may be chance, and the {self.settled_by} passes"
+        if self.verdict != INCONCLUSIVE:
+            return ""
+        is_within = abs(self.error) <= self.tolerance
+        return self.obstacle or (TOO_SHORT if is_within else WITHIN_UNCERTAINTY)
+
+
+def group_of(channel: str) -> str:
+    """Return the one of the `GROUPS` to which a channel belongs."""
+    return _GROUP_AT.get(definition(channel).location, OTHER)
+
+
+def failing_groups(checks: Sequence[Check]) -> list[str]:
+    """Return the groups with failed checks, beginning with that of the largest share of them."""
+    evaluated = Counter(check.group for check in checks if check.verdict != NOT_EVALUATED)
+    failed = Counter(check.group for check in checks if check.verdict == FAIL)
+    return sorted(failed, key=lambda group: -failed[group] / evaluated[group])
+
+
+def judged_together(checks: Sequence[Check]) -> list[Check]:
+    """Return the checks of one load case, of which each allows for the others.
+
+    Prediction and replay measure the same quantities, and either may have the smaller uncertainty.
+    A pass in one settles the other if its error is within the tolerance, or may be chance alone.
+    """
+    count = sum(check.verdict != NOT_EVALUATED for check in checks)
+    checks = [replace(check, simultaneous=max(count, 1)) for check in checks]
+    passing_stage = {(c.channel, c.quantity): c.stage for c in checks if c.verdict == PASS}
+
+    def settled(check: Check) -> Check:
+        may_be_right = check.reason == TOO_SHORT or check.smallest_error == 0
+        if check.verdict != INCONCLUSIVE or not may_be_right:
+            return check
+        return replace(check, settled_by=passing_stage.get((check.channel, check.quantity), ""))
+
+    return list(map(settled, checks))
 
 
 def mean_error(model: ArrayLike, reference: ArrayLike, std: ArrayLike) -> np.ndarray:

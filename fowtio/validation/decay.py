@@ -20,6 +20,7 @@ from fowtio.validation.results import Case, as_flag, verdict_of
 from model.describe import internal, quantity, reported
 from model.loads.channels import MOTION_CHANNELS
 from model.timeseries.decay import Decay, ModelDecay, free_decay, model_decay
+from model.timeseries.sampling import SamplingError
 
 AMPLITUDES = 6  # at which the model is evaluated
 DOF_OF = {channel: dof for dof, (channel, _) in MOTION_CHANNELS.items()}
@@ -104,7 +105,7 @@ class DecayComparison:
             quantity="damping",
             error=float(self.level_errors[worse]),
             tolerance=allowed,
-            uncertainty=float(abs(1.96 * scatter[worse] * (1 + self.level_errors[worse]))),
+            sampling=SamplingError(abs(1.96 * scatter[worse] * (1 + self.level_errors[worse]))),
         )
         if damping.verdict == PASS and 1.96 * scatter.max() > (allowed or 0.0):
             damping = replace(damping, obstacle="the noise of the decay exceeds the tolerance")

@@ -7,7 +7,7 @@ from math import floor, isfinite, isnan, log10
 
 import numpy as np
 
-from fowtio.alerts import FAIL, INCONCLUSIVE
+from fowtio.alerts import FAIL, INCONCLUSIVE, first_few
 from fowtio.report.quantities import display_unit
 from fowtio.report.table import number
 from fowtio.validation.criteria import PREDICTION, RAO, REPLAY, Check
@@ -67,21 +67,23 @@ def importance(comparison: Compared, check: Check) -> tuple[bool, bool, bool, fl
 
 
 def decisive(comparison: Compared, checks: Iterable[Check]) -> Check | None:
-    """Return the most important of some checks; None if all are negligible."""
-    relevant = (check for check in checks if not check.negligible)
+    """Return the most important of some checks; None if all are negligible or settled."""
+    relevant = (check for check in checks if check.is_relevant)
     return max(relevant, key=lambda check: importance(comparison, check), default=None)
 
 
 def case_remark(comparison: Compared) -> str:
     """Return the largest difference of a case in sentences, and why it is inconclusive if so."""
     sentences = ["The reference data have an error."] if comparison.evidence.has_errors else []
+    if lacking := [lack.part for lack in comparison.evidence.lacking]:
+        sentences.append(f"The model lacks {first_few(lacking)}.")
     check = decisive(comparison, comparison.checks)
     if check is None:
         return " ".join([*sentences, "No quantity is large enough to be evaluated."])
     text = difference_text(comparison, check)
     sentences.append(f"{text[0].upper()}{text[1:]}.")
     if check.verdict == INCONCLUSIVE:
-        sentences.append(f"This is inconclusive, because {why_inconclusive(check)}.")
+        sentences.append(f"This is inconclusive, because {check.reason}.")
     elif check.tolerance is None:
         sentences.append("The study excludes this quantity.")
     if check.verdict in (FAIL, INCONCLUSIVE) and isinstance(comparison, Validation):
@@ -97,13 +99,6 @@ def _effect_of_drag(channel: ChannelComparison, check: Check) -> Iterator[str]:
     elif check.quantity in ("std", "equivalent") and isfinite(channel.std_error_quadratic_drag):
         error = percent(channel.std_error_quadratic_drag, signed=True)
         yield f"In a replay with quadratic drag, σ differs by {error} %."
-
-
-def why_inconclusive(check: Check) -> str:
-    """Return a clause that says why a check neither passes nor fails."""
-    if check.obstacle:
-        return f"{check.obstacle}, however small the error"
-    return "the excess over the tolerance may be chance in records of this length"
 
 
 def percent(fraction: float, *, signed: bool = False) -> str:

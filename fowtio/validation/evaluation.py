@@ -1,8 +1,8 @@
-"""Errors of the model against records, their sampling uncertainty, and the resulting checks."""
+"""Errors of the model against records, and the resulting checks."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 
 import numpy as np
@@ -15,16 +15,13 @@ from fowtio.validation.criteria import (
     PREDICTION,
     RAO,
     REPLAY,
-    SMALL_MEAN,
-    WIDEST,
     Check,
+    judged_together,
     mean_error,
     negligible,
     small_difference,
 )
-from fowtio.validation.reference.records import Records
 from fowtio.validation.reference.sample_statistics import SampleStatistics
-from fowtio.validation.replay.transfer import uniform_spectra
 from fowtio.validation.results import (
     REGULAR,
     SPECTRA,
@@ -33,12 +30,10 @@ from fowtio.validation.results import (
     ChannelComparison,
     ChannelErrors,
 )
-from model.loads.statistics import ESTIMATES, Statistics
-from model.timeseries.errors import deviation_interval, seen_by_record
-from model.timeseries.sampling import half_width, ratio
+from model.loads.statistics import Statistics
+from model.timeseries.sampling import SamplingError
 
-BATCHES = 6  # of a record, for the interval of its mean
-TOO_SHORT = "the records are too short for this quantity"
+_Error = tuple[str, float, SamplingError]  # the quantity, its error, and how that scatters
 
 
 def channel_errors(
@@ -78,78 +73,6 @@ def channel_errors(
     ]
 
 
-def sampling_figures(prediction: LoadCaseResult, records: Records) -> dict[str, np.ndarray]:
-    """Return the errors due to finite records and time steps, by field of `ChannelComparison`.
-
-    All are fractions of the shape (channels,), and intervals are half widths at the 95 % level.
-    The DEL is nearly proportional to σ of the spectrum weighted by f^(2/m) (Larsen and Lutes 1991,
-    single-moment method), and has the same relative interval.
-
-    The three intervals are those of σ, the DEL and the mean. `record_bias` is the excess of the
-    true σ over that in a record of finite length, and `step_bias` the excess of the true peaks over
-    the sampled ones.
-    """
-    statistics = prediction.statistics.select(records.names)
-    series = records.cut_channels
-    total_duration = sum(map(len, series)) * records.step
-
-    # A record misses the response that is slow compared with its length.
-    spacing = 0.25 / records.duration  # Hz
-    hertz = np.arange(1, prediction.omega[-1] / (2 * np.pi * spacing)) * spacing
-    predicted = uniform_spectra(prediction, records.names, hertz)
-    resolved = predicted * seen_by_record(hertz, records.duration)[:, None]
-    del_spectra = resolved * hertz[:, None] ** (2 / statistics.exponent)
-
-    # A prediction with a simulated rotor has an independent sampling error of its own.
-    model_intervals = dict(zip(ESTIMATES, 1.96 * statistics.standard_error.T, strict=True))
-
-    def interval(spectrum: np.ndarray, name: str) -> np.ndarray:
-        """Combine the relative intervals of records and model for the statistic `name`."""
-        recorded = np.nan_to_num(deviation_interval(spectrum, spacing, total_duration))
-        return np.hypot(recorded, ratio(model_intervals[name], getattr(statistics, name)))
-
-    slow_variance = (predicted - resolved).sum(axis=0) * spacing / len(series)
-    mean_interval = np.hypot(_mean_interval(series, slow_variance), model_intervals["mean"])
-    return {
-        "interval": interval(resolved, "std"),
-        "equivalent_interval": interval(del_spectra, "equivalent_range"),
-        "mean_interval": mean_interval / _mean_scale(series, records.datum),
-        "record_bias": np.sqrt(ratio(predicted.sum(axis=0), resolved.sum(axis=0))).clip(1) - 1,
-        "step_bias": _step_bias(statistics, records.step),
-    }
-
-
-def _mean_interval(series: Sequence[np.ndarray], slow_variance: np.ndarray) -> np.ndarray:
-    """Return the 95 % half width (channels,) of the mean of records, each (samples, channels).
-
-    It follows from the scatter of the means of consecutive parts (batches). In a short record these
-    are not independent, so it is at least that of `slow_variance`: the variance of the mean due to
-    the response that is too slow for the records.
-    """
-    batch_means = np.array([[b.mean(axis=0) for b in np.array_split(y, BATCHES)] for y in series])
-    return np.maximum(half_width(batch_means), 1.96 * np.sqrt(slow_variance))
-
-
-def _mean_scale(series: Sequence[np.ndarray], datum: np.ndarray) -> np.ndarray:
-    """Return the size (channels,) of the mean of records above their datum, to scale its error.
-
-    A mean near zero is no usable scale, so a fraction of σ is the lower limit.
-    """
-    pooled = np.concatenate(series)  # (samples, channels)
-    mean = pooled.mean(axis=0) - datum
-    return np.maximum(np.abs(mean), SMALL_MEAN * pooled.std(axis=0))
-
-
-def _step_bias(statistics: Statistics, step: float) -> np.ndarray:
-    """Return the relative excess (channels,) of the true peaks over those sampled at a step [s].
-
-    On average, samples reach sinc(f Δt) of the peak of a sine. Here f is (m4 / m0)^¼.
-    """
-    m0, _, _, m4 = statistics.moments.T
-    cycles_per_step = np.sqrt(np.sqrt(ratio(m4, m0))) * step
-    return 1 / np.sinc(cycles_per_step.clip(0, 0.5)) - 1
-
-
 def negligible_quantities(
     prediction: LoadCaseResult, reference: Reference, errors: Mapping[str, ChannelErrors]
 ) -> tuple[set[tuple[str, str]], dict[str, float]]:
@@ -177,100 +100,99 @@ def negligible_quantities(
 
 
 def with_checks(
-    channel: ChannelComparison,
-    kind: str,
+    kinds: Mapping[ChannelComparison, str],
     reference: Reference,
     small: set[tuple[str, str]],
-    difference: float,
-) -> ChannelComparison:
-    """Return a compared channel with a check of each of its errors against the tolerance.
+    differences: Mapping[str, float],
+) -> dict[str, ChannelComparison]:
+    """Return the channels of a load case by name, each with the checks of its errors.
 
-    `kind` is that of the `Validation`. `small` holds the negligible (channel, quantity) pairs, and
-    `difference` is the largest negligible difference of the means; see `negligible_quantities`.
+    `kinds` gives each channel the kind of its `Validation`. `small` holds the negligible (channel,
+    quantity) pairs, and `differences` the largest negligible difference of the means by channel;
+    see `negligible_quantities`.
     """
-    has_mean = reference.zero != MEAN_REMOVED or channel.name in NEVER_ZEROED
-    # Each stage lists (quantity, error, uncertainty). The prediction uses the load case alone, and
-    # the replay the recorded waves and wind.
-    stages: dict[str, Iterable[tuple[str, float, float]]] = {}
+    checks = judged_together(
+        [
+            Check(
+                stage=stage,
+                channel=channel.name,
+                quantity=quantity,
+                error=error,
+                tolerance=channel.tolerance.allowed(quantity),
+                sampling=replace(sampling, width=float(np.nan_to_num(sampling.width))),
+                negligible=(channel.name, "mean" if quantity == "mean" else "std") in small,
+            )
+            for channel, kind in kinds.items()
+            for stage, errors in _errors_by_stage(channel, kind).items()
+            for quantity, error, sampling in errors
+            if not np.isnan(error) and (quantity != "mean" or _has_mean(channel, reference))
+        ]
+    )
+
+    def unless_small(channel: ChannelComparison, check: Check) -> Check:
+        if check.quantity != "mean" or check.verdict not in (FAIL, INCONCLUSIVE):
+            return check
+        means = getattr(channel, check.stage)  # channel.prediction or channel.replay
+        difference = abs(means.mean - means.mean_reference)
+        return replace(check, negligible=bool(difference <= differences[channel.name]))
+
+    return {
+        channel.name: replace(
+            channel,
+            checks=tuple(unless_small(channel, c) for c in checks if c.channel == channel.name),
+        )
+        for channel in kinds
+    }
+
+
+def _has_mean(channel: ChannelComparison, reference: Reference) -> bool:
+    return reference.zero != MEAN_REMOVED or channel.name in NEVER_ZEROED
+
+
+def _errors_by_stage(channel: ChannelComparison, kind: str) -> dict[str, Iterable[_Error]]:
+    """Return the errors of a channel that a comparison of this `kind` has."""
+    stages: dict[str, Iterable[_Error]] = {}
     if kind in (WAVES, REGULAR, TABLE):
-        stages[RAO] = [("rao", channel.rao_error, channel.rao_uncertainty)]
+        stages[RAO] = [("rao", channel.rao_error, SamplingError(channel.rao_uncertainty))]
     stages[PREDICTION] = _predicted(channel)
     if kind in (WAVES, SPECTRA):
         stages[REPLAY] = _replayed(channel)
-
-    def judged(stage: str, quantity: str, error: float, uncertainty: float) -> Check:
-        """Return the check of an error, allowing for short records and negligible differences."""
-        check = Check(
-            stage=stage,
-            channel=channel.name,
-            quantity=quantity,
-            error=error,
-            tolerance=channel.tolerance.allowed(quantity),
-            uncertainty=float(np.nan_to_num(uncertainty)),
-            negligible=(channel.name, "mean" if quantity == "mean" else "std") in small,
-        )
-        if check.uncertainty > max(WIDEST, check.tolerance or 0.0):
-            # So wide an uncertainty allows no pass, but a clear failure remains one.
-            check = _obstructed(check, TOO_SHORT)
-        if quantity == "mean" and check.verdict in (FAIL, INCONCLUSIVE):
-            means = getattr(channel, stage)  # channel.prediction or channel.replay
-            if abs(means.mean - means.mean_reference) <= difference:
-                return replace(check, negligible=True)
-        return check
-
-    checks = [
-        judged(stage, quantity, error, uncertainty)
-        for stage, errors in stages.items()
-        for quantity, error, uncertainty in errors
-        if not np.isnan(error) and (has_mean or quantity != "mean")
-    ]
-    return replace(channel, checks=tuple(checks))
+    return stages
 
 
-def _predicted(c: ChannelComparison) -> Iterator[tuple[str, float, float]]:
-    """Yield quantity, error and uncertainty of the predicted mean, σ and DEL of a channel.
-
-    Finite records and time steps lower the reference, so their bias adds only to the uncertainty of
-    a positive error.
-    """
-    yield "mean", c.prediction.mean_error, c.mean_interval
-    for quantity, error, interval, bias in (
+def _predicted(c: ChannelComparison) -> Iterator[_Error]:
+    """Yield the errors of the predicted mean, σ and DEL of a channel."""
+    yield "mean", c.prediction.mean_error, SamplingError(c.mean_interval)
+    for quantity, error, width, bias in (
         ("std", c.prediction.std_error, c.interval, c.record_bias),
         ("equivalent", c.prediction.equivalent_error, c.equivalent_interval, c.step_bias),
     ):
-        # The intervals are 95 % half widths due to the record length. `start_interval` is that due
-        # to the initial state, from which a lightly damped channel may still ring.
-        sampling = np.fmax(interval * (1 + error), c.start_interval)
-        yield quantity, error, sampling + bias * (error > 0)
+        # A lightly damped channel may still ring from its initial state.
+        yield quantity, error, SamplingError(np.fmax(width, c.start_interval), "chi", bias)
 
 
-def _replayed(c: ChannelComparison) -> Iterator[tuple[str, float, float]]:
-    """Yield quantity, error and uncertainty of the replayed mean, σ and DEL of a channel.
+def _replayed(c: ChannelComparison) -> Iterator[_Error]:
+    """Yield the errors of the replayed mean, σ and DEL of a channel.
 
     The replay is the response of the model to the recorded waves and wind, so their sampling error
-    cancels. The quantity "equivalent" is the DEL. "same_waves" is the σ of a replay in time with
-    quadratic drag, which is judged only if the channel has a tolerance for it.
-
-    Intervals are half widths at the 95 % level. `interval` (σ) and `equivalent_interval` (DEL) are
-    due to the record length, `start_interval` to the unknown initial state, and
-    `interval_in_records` to the response that follows neither the recorded waves nor the wind.
+    cancels. "same_waves" is the σ of a replay in time with quadratic drag, which is judged only if
+    the channel has a tolerance for it.
     """
     if c.in_each_record:  # the replay is a simulation of each record
-        std_uncertainty = c.interval_in_records
-        # The replay narrows the interval of the DEL by the same factor as that of σ.
-        del_uncertainty = c.equivalent_interval * std_uncertainty / (c.interval or 1.0)
+        of_mean = SamplingError(c.mean_interval_in_records)
+        of_std = SamplingError(c.interval_in_records, "lognormal")
+        of_del = SamplingError(c.equivalent_interval_in_records, "lognormal")
     else:  # the replay is calculated from the spectra of the records
+        of_mean = SamplingError(c.mean_interval)
         # Its gap to the linear model driven by the time series shows the error of these spectra.
         spectral_error = abs(c.std_error - c.std_error_same_waves)
-        std_uncertainty = np.fmin(spectral_error, c.interval) + c.start_interval
-        del_uncertainty = max(c.equivalent_interval, c.start_interval)
-        # Samples miss peaks and so lower the reference's DEL, which can explain a positive error.
-        del_uncertainty += c.step_bias * (c.equivalent_error > 0)
-    yield "mean", c.mean_error, c.mean_interval
-    yield "std", c.std_error, std_uncertainty
-    yield "equivalent", c.equivalent_error, del_uncertainty
+        of_std = SamplingError(np.fmin(spectral_error, c.interval) + c.start_interval, "lognormal")
+        of_del = SamplingError(max(c.equivalent_interval, c.start_interval), "chi", c.step_bias)
+    yield "mean", c.mean_error, of_mean
+    yield "std", c.std_error, of_std
+    yield "equivalent", c.equivalent_error, of_del
     if c.tolerance.same_waves is not None:
-        yield "same_waves", c.std_error_quadratic_drag, 0.0
+        yield "same_waves", c.std_error_quadratic_drag, SamplingError()
 
 
 def unable_to_pass(channel: ChannelComparison, reason: str) -> ChannelComparison:

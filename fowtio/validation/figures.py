@@ -48,6 +48,7 @@ from fowtio.validation.results import (
     TableValidation,
     Validation,
 )
+from model.frequencies import in_band
 from model.timeseries.decay import amplitude_history
 from model.timeseries.estimation import Estimate
 
@@ -55,6 +56,7 @@ MOTIONS = ("PtfmSurge", "PtfmHeave", "PtfmPitch")
 ROTOR = ("TwrBsMyt", "RotSpeed", "BldPitch1", "GenPwr")  # beside them in histories
 TOWER = ("TTDspFA", "TwrBsFxt", "TwrBsMyt", "NcIMUTAxs")
 WINDOW = 600.0  # s of a history
+_DETAILED_POINTS = 70  # of an extracted RAO
 _COHERENCE = Axis(low=0.0, high=1.05, step=1.0, label="γ²")
 
 
@@ -192,8 +194,8 @@ def _rao_figure(
     caption = (
         f"Load case {comparison.title}: {_records(comparison)} of {comparison.duration:.0f} s,"
         f" {estimate.averages:.0f} independent averages of {estimate.segment:g} s. Magnitude"
-        " √(Syy/Sηη) with 95 % bounds, phase of Sηy/Sηη, coherence γ². The magnitude of the model"
-        " is estimated in the same way, from its response to the recorded waves."
+        " √(Syy/Sηη) with 95 % bounds, phase of Sηy/Sηη, coherence γ². The error refers to the"
+        " light line, which is estimated in the same way from the model's response to these waves."
     )
     drawing = _drawing(
         comparison, label, f"RAOs: {label}", caption, _panels(comparison, names, panel)
@@ -220,29 +222,58 @@ def _magnitude(
 
     `factor` converts the channel from SI to its display unit.
     """
-    estimate, replay = comparison.estimate, comparison.replay
-    f = estimate.frequency[inside]
-    low, high = (bound[inside, k] * factor for bound in estimate.energy_bounds())
-    curves = [Curve(x=f, y=high, low=low, label="reference, 95 %", colour=GREY)]
-    shown = [  # label, RAOs, colour, dash, line width
-        ("model, unsmoothed", raos.unsmoothed, BLUE, DOTTED, 0.8),
-        ("model", raos.magnitude, SKY, "", 2.8),
-    ]
+    line, bars, points = rao_curves(comparison, k, factor, ("model", "reference"), _DETAILED_POINTS)
+    estimated = [("model, estimated like the reference", raos.magnitude, SKY, "")]
     # The model may also have been run in the recorded waves with these further effects.
     for name, text, dash in (
         ("quadratic_drag", "quadratic drag", DASHED),
         ("memory", "and HydroDyn's memory", DASH_DOTTED),
     ):
-        if name in replay.responses and (rao := replay.responses[name].rao) is not None:
-            shown.append((text, rao, BLUE, dash, 1.0))
-    shown.append(("reference", estimate.energy_rao, INK, "", 1.0))
-    curves += [
-        Curve(x=f, y=rao[inside, k] * factor, label=text, colour=colour, dash=dash, width=width)
-        for text, rao, colour, dash, width in shown
+        if name in comparison.replay.responses:
+            estimated.append((text, comparison.replay.responses[name].rao, BLUE, dash))
+    hertz = comparison.estimate.frequency[inside]
+    others = [
+        Curve(x=hertz, y=rao[inside, k] * factor, label=text, colour=colour, dash=dash, width=1.0)
+        for text, rao, colour, dash in estimated
     ]
-    # The sharp peaks of the unsmoothed RAO may leave the plot.
-    smoothed = np.concatenate([c.y for c in curves if c.label != "model, unsmoothed"])
-    return Plot(curves=curves, y=magnitude_axis(smoothed), height=150)
+    return Plot(curves=[*others, line, bars, points], y=rao_axis(line, points), height=150)
+
+
+def rao_curves(
+    comparison: SpectralValidation, k: int, factor: float, labels: tuple[str, str], count: int
+) -> tuple[Curve, Curve, Curve]:
+    """Return the model's RAO of channel k as a line, and the extracted one as bars and points.
+
+    `factor` converts the channel to its display unit, and `labels` name model and reference. Up to
+    `count` points are spread evenly over the logarithmic frequency axis.
+    """
+    raos, estimate = comparison.replay.rao, comparison.estimate
+    assert raos is not None
+    model, reference = labels
+    inside = in_band(raos.hertz, comparison.band)
+    line = Curve(x=raos.hertz[inside], y=factor * raos.own[inside, k], label=model)
+
+    first, *_, last = np.flatnonzero(in_band(estimate.frequency, comparison.band))
+    shown = np.unique(np.geomspace(first, last, count).round().astype(int))
+    hertz = estimate.frequency[shown]
+    low, high = (factor * bound[shown, k] for bound in estimate.energy_bounds())
+    ends_and_gaps = np.column_stack([low, high, np.full(len(shown), np.nan)]).ravel()
+    bars = Curve(x=hertz.repeat(3), y=ends_and_gaps, colour=INK, width=0.8)
+    points = Curve(
+        x=hertz,
+        y=factor * estimate.energy_rao[shown, k],
+        label=f"{reference}, with 95 % intervals",
+        colour=INK,
+        width=3.6,
+        marker="circle",
+        hollow=True,
+    )
+    return line, bars, points
+
+
+def rao_axis(line: Curve, points: Curve) -> Axis:
+    """Return the axis of two of the `rao_curves`; the sharp troughs of the line may leave it."""
+    return magnitude_axis(np.append(points.y, line.y.max()))
 
 
 def _phase_and_coherence(

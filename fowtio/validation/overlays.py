@@ -16,11 +16,11 @@ from fowtio.report.chart import (
     frequency_axis,
     linear_axis,
     log_axis,
-    magnitude_axis,
     single_panel,
 )
 from fowtio.report.drawing import Drawing
 from fowtio.report.quantities import display_unit, panel_label, squared, tension_names
+from fowtio.validation.figures import rao_axis, rao_curves
 from fowtio.validation.results import (
     ChannelComparison,
     RegularValidation,
@@ -32,6 +32,11 @@ from fowtio.validation.study import StudyValidation
 MODEL = "fowtio"
 OVER_WIND, IN_REGULAR_WAVES = "validation_over_wind_speed", "validation_regular_waves"
 _PANELS, _COLUMNS, _HEIGHT = 6, 3, 96
+_POINTS = 36  # of an extracted RAO; more would merge into a line
+_RAO_CAPTION = (
+    "The line is the RAO of the frequency-domain model. The points are extracted from the records,"
+    " which lowers and widens narrow peaks; the verdict allows for that."
+)
 _FEWEST_WIND_SPEEDS = 3
 _TENSION = "the fairlead tension that varies most"
 _MAIN = (  # in the order of their importance
@@ -68,12 +73,13 @@ def overlay(comparison: SpectralValidation, program: str) -> Drawing:
     shown = [names.index(name) for name in main_channels([comparison])[:_PANELS]]
     has_raos = comparison.replay.rao is not None
     inputs = "waves and wind" if comparison.replay.rotor_wind_source else "waves"
+    of_spectra = f"This is the replay: the model is driven by the recorded {inputs}."
     panel = _rao_panel if has_raos else _spectrum_panel
     return Drawing(
         name=overlay_name(comparison),
         group="overlays",
         title=f"{'RAOs' if has_raos else 'Spectra'} in load case {comparison.title}",
-        caption=f"This is the replay: the model is driven by the recorded {inputs}.",
+        caption=_RAO_CAPTION if has_raos else of_spectra,
         figure=Chart(panels=[panel(comparison, k, program) for k in shown], columns=_COLUMNS),
     )
 
@@ -91,16 +97,12 @@ def _points(x: np.ndarray, y: np.ndarray, program: str) -> Curve:
 
 def _rao_panel(comparison: SpectralValidation, k: int, program: str) -> Panel:
     """Plot the RAO magnitude of channel k for the model and for the reference `program`."""
-    assert comparison.replay.rao is not None
-    channel, estimate = comparison.channels[k], comparison.estimate
+    channel = comparison.channels[k]
     unit, factor = display_unit(channel.unit)
-    inside = estimate.frequency == estimate.frequency.clip(*comparison.band)
-    hertz = estimate.frequency[inside]
-    model = factor * comparison.replay.rao.magnitude[inside, k]
-    reference = factor * estimate.energy_rao[inside, k]
-    axes = frequency_axis(hertz[0], hertz[-1]), magnitude_axis([model, reference])
+    line, bars, points = rao_curves(comparison, k, factor, (MODEL, program), _POINTS)
+    axes = frequency_axis(*comparison.band), rao_axis(line, points)
     title = f"{panel_label(channel.name)} [{unit}/m]"
-    return single_panel(title, _lines(hertz, model, reference, program), *axes, height=_HEIGHT)
+    return single_panel(title, [line, bars, points], *axes, height=_HEIGHT)
 
 
 def _spectrum_panel(comparison: SpectralValidation, k: int, program: str) -> Panel:

@@ -31,7 +31,7 @@ _LEGEND = {
     "high": "up to the tolerance",
     ATTENTION: INCONCLUSIVE,
     FAILED: FAIL,
-    "": "excluded by the study",
+    "": "not evaluated",
 }
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
@@ -14,6 +14,7 @@ from fowtio import __version__
 from fowtio.alerts import FAIL, INCONCLUSIVE, first_few, notes_of, with_count
 from fowtio.atomic import slug
 from fowtio.formats.csv_file import write_csv
+from fowtio.progress import RESULT, log
 from fowtio.report.document import (
     Block,
     Bullets,
@@ -41,6 +42,7 @@ from fowtio.validation.causes import report as causes
 from fowtio.validation.criteria import DECAY, PREDICTION, RAO, REPLAY, Check, largest
 from fowtio.validation.differences import Compared
 from fowtio.validation.figures import drawings
+from fowtio.validation.groups import group_table, group_verdicts
 from fowtio.validation.inference import report as inferred
 from fowtio.validation.overview import case_overview, heat_map, tolerances
 from fowtio.validation.results import Case, SpectralValidation, Validation, as_flag
@@ -49,16 +51,16 @@ from fowtio.validation.statements import (
     METHOD,
     PREDICTION_AND_REPLAY,
     brief_verdict,
-    compared,
     headline,
     limits,
     reference_program,
 )
-from fowtio.validation.study import StudyValidation
+from fowtio.validation.study import StudyValidation, explained
 from model.environment.current import current_velocity
 
 MEANING = {
-    "verdict": "pass, fail or inconclusive: the worst of the checks of all validation cases",
+    "verdict": "pass, fail or inconclusive: the worst of the groups in all validation cases",
+    "lacking": "what the records have and the model lacks; its group cannot pass",
     "passed": "true for pass, false for fail, otherwise null",
     "rao_error": (
         "error of the RAO magnitudes, both estimated in the recorded waves; in turbulence or"
@@ -74,10 +76,11 @@ MEANING = {
         " only an established one is stated as the cause"
     ),
     "in_each_record": "the replay of each file",
-    "interval_in_records": (
-        "95 % interval of std_error, due to the response that is incoherent with the inputs"
+    "interval_in_records": "1.96 standard errors of std_error",
+    "interval": (
+        "of a check, the 95 % interval of its error; of a channel, 1.96 standard errors of"
+        " prediction.std_error"
     ),
-    "interval": "95 % interval of prediction.std_error that the length of the records allows",
 }
 _DETAILED_CASES = 8  # have figures of all channels; a report with more would be too large to send
 _CASES_BESIDE_FIGURE = 5  # with more, the first page has no room for a figure
@@ -103,6 +106,7 @@ def validation_document(study: StudyValidation, *, strict: bool = False) -> Docu
     fitted = study.cases(CALIBRATION)
     cases = study.cases() + fitted
     verdicts = [brief_verdict(study), *([headline(study, CALIBRATION)] if fitted else [])]
+    groups = group_table(study.groups)
     deck = f", OpenFAST deck {source.deck.path.name}" if source.deck else ""
     return Document(
         name="validation",
@@ -113,7 +117,7 @@ def validation_document(study: StudyValidation, *, strict: bool = False) -> Docu
             commission=source.study.commission,
             lead=_lead(study),
             verdicts=verdicts,
-            tables=[_overview(study), Figures(names=[_portrait(study)])],
+            tables=[groups, _overview(study), Figures(names=[_portrait(study)])],
             one_page=True,
             inputs=inputs,
             command=repeat_command(study.operating_points, "validate", "validation"),
@@ -126,6 +130,7 @@ def validation_document(study: StudyValidation, *, strict: bool = False) -> Docu
             tables.findings(cases),
             PREDICTION_AND_REPLAY,
             tables.summary(_all_compared(study)),
+            groups,
             causes.causes_table(study.comparisons),
             *(f"{v.title}. {v.reason}" for v in verdicts[::-1]),
         ],
@@ -146,12 +151,28 @@ def validation_document(study: StudyValidation, *, strict: bool = False) -> Docu
     )
 
 
+def reported_early(
+    study: StudyValidation, write: Callable[[Document], Document], jobs: int = 1
+) -> StudyValidation:
+    """Return a validation with the causes of its failures, after announcing it without them.
+
+    The search takes long, so `write` receives the report first, and an interruption loses nothing.
+    """
+    if not any(comparison.failures for comparison in study.comparisons):
+        return study
+    verdict = brief_verdict(study)
+    log.log(RESULT, f"{verdict.title}. {verdict.reason}")
+    report = next(f for f in write(validation_document(study)).files if f.suffix == ".html")
+    log.log(RESULT, f"{report} is written. The search for causes follows, and may be interrupted.")
+    return explained(study, jobs)
+
+
 def _validation_first(study: StudyValidation) -> list[Validation]:
     return sorted(study.comparisons, key=lambda c: c.reference.use == CALIBRATION)
 
 
 def _all_compared(study: StudyValidation) -> list[Compared]:
-    return [*compared(study, VALIDATION), *compared(study, CALIBRATION)]
+    return [*study.compared(VALIDATION), *study.compared(CALIBRATION)]
 
 
 def _overview(study: StudyValidation) -> HeatMap:
@@ -308,7 +329,7 @@ def _case_section(study: StudyValidation, comparison: Validation) -> Section:
 def _sheets(study: StudyValidation, cases: Sequence[Case], inputs: Sequence[Path]) -> list[Sheet]:
     """Return the sheets of the workbook, each as its title and its contents."""
     sheets: list[Sheet] = [
-        ("Overview", [tables.summary(_all_compared(study))]),
+        ("Overview", [group_table(study.groups), tables.summary(_all_compared(study))]),
         ("Checks", [tables.all_checks(cases)]),
         ("Causes", [causes.causes_table(study.comparisons)]),
         (
@@ -353,7 +374,8 @@ def _data(study: StudyValidation) -> dict:
         "channels": references[0]["channels"] if references else {},
         "verdict": study.verdict,
         "passed": as_flag(study.verdict),
-        "headline": headline(study).reason,
+        "headline": f"{brief_verdict(study).reason} {headline(study).reason}",
+        "groups": {verdict.group: verdict for verdict in study.groups},
         "largest_errors": {
             quantity: {"case": title, "channel": check.channel, "error": check.error}
             for quantity, (title, check) in _largest_errors(study.cases()).items()
@@ -378,6 +400,8 @@ def _reference(comparison: Validation) -> dict:
         "use": comparison.reference.use,
         "verdict": comparison.verdict,
         "passed": as_flag(comparison.verdict),
+        "groups": {verdict.group: verdict for verdict in group_verdicts([comparison])},
+        "lacking": comparison.lacking,
         "tolerance": comparison.reference.tolerance,
         "provenance": dict(tables.provenance(comparison)),
         "files": comparison.files,
@@ -389,6 +413,7 @@ def _reference(comparison: Validation) -> dict:
         "differences": comparison.differences,
         "causes": comparison.causes,
         "changes_tried": comparison.search.tried if comparison.search else (),
+        "changes_not_tried": comparison.search.untried if comparison.search else (),
         "prediction_duration": comparison.prediction_duration,
         "replay_takes_from_reference": spectral.replay.from_reference if spectral else (),
         "averages": spectral and spectral.estimate.averages,

@@ -15,7 +15,8 @@ from fowtio.formats.series.channels import ERROR, ChannelFinding, FileChannel
 from fowtio.formats.series.spectra import FrequencyTable
 from fowtio.report.table import Table
 from fowtio.study.references import Reference, Tolerance
-from fowtio.validation.criteria import PREDICTION, REPLAY, Check, worst
+from fowtio.validation.criteria import GROUPS, NOT_EVALUATED, PREDICTION, REPLAY, Check, worst
+from fowtio.validation.reference.lacking import Lack
 from fowtio.validation.replay.responses import Replay
 from model.describe import brief_repr, internal, quantity, reported
 from model.timeseries.estimation import Estimate
@@ -33,6 +34,26 @@ class Case(NamedTuple):
     use: str
     checks: tuple[Check, ...]
     findings: tuple[ChannelFinding, ...]
+    lacking: tuple[Lack, ...] = ()
+
+    @property
+    def groups(self) -> dict[str, str]:
+        """The verdict of each of the `GROUPS` that has one.
+
+        A group cannot pass if the model lacks a part of it, or if the data have an error that
+        concerns all channels.
+        """
+        channels = {check.channel for check in self.checks}
+        is_faulty = any(f.severity == ERROR and f.subject not in channels for f in self.findings)
+        verdicts = {}
+        for group in GROUPS:
+            verdict = worst(check.verdict for check in self.checks if check.group == group)
+            is_lacking = any(lack.group == group for lack in self.lacking)
+            if is_lacking or (is_faulty and verdict == PASS):
+                verdict = worst([verdict, INCONCLUSIVE])
+            if verdict != NOT_EVALUATED:
+                verdicts[group] = verdict
+        return verdicts
 
     @property
     def has_errors(self) -> bool:
@@ -128,12 +149,15 @@ class CauseSearch:
         The changes that help, the best first.
     tried : tuple of str
         The subjects of all changes that were solved.
+    untried : tuple of str
+        The subjects that were left out, because the cause was found or the trials were used up.
     unsolved : tuple of str
         The settings with which the model could not be built or solved.
     """
 
     causes: tuple[Cause, ...]
     tried: tuple[str, ...]
+    untried: tuple[str, ...]
     unsolved: tuple[str, ...]
 
 
@@ -141,7 +165,7 @@ def verdict_of(cases: Sequence[Case]) -> str:
     """Return the worst verdict: FAIL with an error in the data, INCONCLUSIVE without any check."""
     if any(case.has_errors for case in cases):
         return FAIL
-    return worst((check.verdict for case in cases for check in case.checks), INCONCLUSIVE)
+    return worst((verdict for case in cases for verdict in case.groups.values()), INCONCLUSIVE)
 
 
 def as_flag(verdict: str) -> bool | None:
@@ -206,15 +230,13 @@ class ChannelComparison(ChannelErrors):
     prediction : ChannelErrors
         The result of `fowtio run`, with nothing taken from the records.
     interval : float
-        Half width of the 95 % interval of `prediction.std_error` that the length of the records
-        allows.
+        1.96 standard errors of `prediction.std_error` in records of this length.
     record_bias : float
         The `prediction.std_error` of a perfect model, because a record omits slower variations.
     equivalent_interval, step_bias : float
         The same two for the DEL; the bias is due to peaks between the samples.
-    interval_in_records : float
-        The interval of `std_error` of a simulation: for the part that follows neither
-        waves nor wind of the records.
+    interval_in_records, equivalent_interval_in_records, mean_interval_in_records : float
+        The intervals of the errors of σ, DEL and mean in a simulated replay.
     std_error_same_waves : float
         Error with the linear model driven by the records of the waves themselves.
     std_error_quadratic_drag, std_error_memory : float
@@ -262,6 +284,8 @@ class ChannelComparison(ChannelErrors):
     equivalent_interval: float = NAN
     interval: float = NAN
     interval_in_records: float = NAN
+    equivalent_interval_in_records: float = NAN
+    mean_interval_in_records: float = NAN
     std_error_same_waves: float = NAN
     std_error_quadratic_drag: float = quantity(key="std_error_nonlinear", default=NAN)
     std_error_memory: float = NAN
@@ -346,6 +370,8 @@ class Validation:
         Distinguishes several references of one load case.
     unmatched, missing : tuple of str
         Channels of the files that are not compared, and of the model that the files do not have.
+    lacking : tuple of Lack
+        What the records have and the model lacks.
     findings : tuple of ChannelFinding
         Remarks on the reference data.
     prediction_duration : float
@@ -374,6 +400,7 @@ class Validation:
     suffix: str = ""
     unmatched: tuple[str, ...]
     missing: tuple[str, ...]
+    lacking: tuple[Lack, ...] = ()
     findings: tuple[ChannelFinding, ...]
     prediction_duration: float
     alerts: tuple[Alert, ...] = ()
@@ -415,7 +442,12 @@ class Validation:
     @property
     def evidence(self) -> Case:
         """What the verdict depends on."""
-        return Case(self.title, self.reference.use, self.checks, self.findings)
+        return Case(self.title, self.reference.use, self.checks, self.findings, self.lacking)
+
+    @property
+    def groups(self) -> dict[str, str]:
+        """The verdict of each group of channels, such as "tower" or "moorings"."""
+        return self.evidence.groups
 
     @property
     def verdict(self) -> str:

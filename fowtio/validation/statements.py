@@ -7,12 +7,13 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from textwrap import shorten
 
-from fowtio.alerts import FAIL, INCONCLUSIVE, PASS, VERDICTS, Verdict, first_few, with_count
+from fowtio.alerts import FAIL, INCONCLUSIVE, VERDICTS, Verdict, first_few, with_count
 from fowtio.report.quantities import SECONDARY
 from fowtio.study.references import CALIBRATION, DEL_ALLOWANCE, VALIDATION
 from fowtio.validation.causes import report as causes
-from fowtio.validation.criteria import NOT_EVALUATED, RAO, RESOLUTION, SMALL_DIFFERENCE, WIDEST
-from fowtio.validation.differences import Compared, difference_text, importance, why_inconclusive
+from fowtio.validation.criteria import NOT_EVALUATED, RAO, RESOLUTION, SMALL_DIFFERENCE
+from fowtio.validation.differences import Compared, difference_text, importance
+from fowtio.validation.groups import group_summary
 from fowtio.validation.overview import STAGE_NAMES
 from fowtio.validation.reference.records import LIMIT
 from fowtio.validation.results import MEAN, REGULAR, SPECTRA, TABLE, Validation, verdict_of
@@ -41,9 +42,14 @@ CRITERIA = (
         " between spectral fatigue methods and rainflow counting."
     ),
     (
-        "A check passes if the error is within the tolerance. It fails if the error exceeds the"
-        " tolerance by more than the sampling uncertainty (95 %). Otherwise it is inconclusive."
-        f" Each check has its own uncertainty, and cannot pass if that exceeds {100 * WIDEST:g} %."
+        "A check passes if its error is within the tolerance, and its 95 % interval excludes twice"
+        " the tolerance. It fails if the whole interval lies beyond the tolerance; for this, the"
+        " intervals are widened so that all of a load case hold together with 95 % (Bonferroni)."
+        " Otherwise the check is inconclusive."
+    ),
+    (
+        "Prediction and replay measure the same quantities. If one passes, the other is not"
+        " inconclusive as long as its error is within the tolerance or may be chance alone."
     ),
     (
         "A quantity is not evaluated if it is negligible in both model and reference: below"
@@ -53,15 +59,16 @@ CRITERIA = (
         " the channel or of the motion for which floaters are designed."
     ),
     (
-        "The overall verdict is the worst of all checks of the validation cases. An error in their"
-        " reference data makes it fail. Calibration cases do not count."
+        "A group of channels has the worst verdict of its checks, and cannot pass if the records"
+        " have a part of it that the model lacks. The overall verdict is that of the worst group."
+        " An error in the reference data makes it fail. Calibration cases do not count."
     ),
 )
 METHOD = (
     (
-        "The prediction is the result of fowtio run. Its sampling uncertainty is that of a Gaussian"
-        " process with the predicted spectrum; for means it follows from batch means of the"
-        " records."
+        "The prediction is the result of fowtio run. Its sampling uncertainty is the largest of"
+        " three estimates: that of a Gaussian process with the predicted spectrum, a block"
+        " jackknife of the records, and the scatter of the model's own simulations of the rotor."
     ),
     (
         "The replay drives the model with the recorded waves and, if possible, the rotor-effective"
@@ -92,12 +99,6 @@ METHOD = (
 )
 
 
-def compared(study: StudyValidation, use: str = VALIDATION) -> list[Compared]:
-    """Return the load cases and decay tests of validation or of calibration."""
-    everything: list[Compared] = [*study.comparisons, *study.decays]
-    return [comparison for comparison in everything if comparison.evidence.use == use]
-
-
 def headline(study: StudyValidation, use: str = VALIDATION) -> Verdict:
     """Return the verdict on the validation cases or the calibration cases, with its reasons."""
     cases = study.cases(use)
@@ -112,7 +113,7 @@ def headline(study: StudyValidation, use: str = VALIDATION) -> Verdict:
     faulty = [case.title for case in cases if case.has_errors]
     if faulty:
         parts.append(f"The reference data have errors: {'; '.join(faulty)}.")
-    parts += _largest_differences(compared(study, use))
+    parts += _largest_differences(study.compared(use))
     for kind in (INCONCLUSIVE, NOT_EVALUATED):
         reasons = Counter(c.reason for c in checks if c.verdict == kind)
         if reasons:
@@ -122,16 +123,11 @@ def headline(study: StudyValidation, use: str = VALIDATION) -> Verdict:
     return Verdict(result=COLOURS[verdict], title=f"{title}: {verdict}", reason=" ".join(parts))
 
 
-def _largest_differences(comparisons: Sequence[Compared], *, brief: bool = False) -> Iterator[str]:
-    """Yield a sentence on the most important difference of a statistic, and one on the RAOs.
-
-    With `brief`, the second is omitted if a statistic fails.
-    """
-    relevant = [(c, check) for c in comparisons for check in c.checks if not check.negligible]
+def _largest_differences(comparisons: Sequence[Compared]) -> Iterator[str]:
+    """Yield a sentence on the most important difference of a statistic, and one on the RAOs."""
+    relevant = [(c, check) for c in comparisons for check in c.checks if check.is_relevant]
     statistics = [(c, check) for c, check in relevant if check.stage != RAO]
     raos = [(c, check) for c, check in relevant if check.stage == RAO]
-    if brief and any(check.verdict == FAIL for _, check in statistics):
-        raos = []
     kinds = {FAIL: "failing ", INCONCLUSIVE: "inconclusive "}
     for candidates in (statistics, raos):
         if candidates:
@@ -147,26 +143,13 @@ def _largest_differences(comparisons: Sequence[Compared], *, brief: bool = False
 def brief_verdict(study: StudyValidation) -> Verdict:
     """Return the verdict on the validation cases for a reader who sees only the first page."""
     cases = study.cases()
-    checks = [c for case in cases for c in case.checks if c.verdict != NOT_EVALUATED]
-    count = Counter(check.verdict for check in checks)
-    parts = [f"Of {len(checks)} checks, {count[PASS]} are within their tolerances."]
-    if not cases:
-        parts = [headline(study).reason]
-    if count[FAIL]:  # the rows of the cases give the channels and the reasons
-        parts = [
-            f"Of {len(checks)} checks, {count[PASS]} pass, {count[FAIL]} fail and"
-            f" {count[INCONCLUSIVE]} are inconclusive."
-        ]
-    else:
-        inconclusive = Counter(why_inconclusive(c) for c in checks if c.verdict == INCONCLUSIVE)
-        for reason, n in inconclusive.items():
-            verb = "is" if n == 1 else "are"
-            parts.append(f"{with_count(n, 'check')} {verb} inconclusive, because {reason}.")
+    parts = list(group_summary(study.groups)) or [headline(study).reason]
+    if lacking := dict.fromkeys(lack.part for case in cases for lack in case.lacking):
+        parts.append(f"The records have {first_few(lacking)}, which the model lacks.")
     if wrong := [case.title for case in cases if case.has_errors]:
         parts.append(f"The reference data have errors in {first_few(wrong)}.")
     if left_out := sum(len(records.files) for records in study.not_compared):
         parts.append(f"{with_count(left_out, 'record')} could not be compared.")
-    parts += _largest_differences(compared(study), brief=True)
     parts += causes.summary(study.comparisons)
     title = f"Validation: {study.verdict}"
     return Verdict(result=COLOURS[study.verdict], title=title, reason=" ".join(parts))

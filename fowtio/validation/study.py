@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 from math import inf
@@ -22,7 +22,7 @@ from fowtio.alerts import (
 from fowtio.analysis.load_case_points import OperatingPoints, assemble_model
 from fowtio.errors import CaseError, FormatError, FowtioError, Problem
 from fowtio.parallel import workers
-from fowtio.progress import Progress, entry_point
+from fowtio.progress import RESULT, Progress, entry_point, log
 from fowtio.results.checks import operating_point_alerts
 from fowtio.study.building.model import build
 from fowtio.study.references import CALIBRATION, VALIDATION, DecayReference, Reference
@@ -30,12 +30,17 @@ from fowtio.study.study_file import Study, load
 from fowtio.validation.causes.search import with_causes
 from fowtio.validation.comparison import validate
 from fowtio.validation.decay import DecayComparison, compare_decay
+from fowtio.validation.differences import Compared
+from fowtio.validation.groups import GroupVerdict, case_line, group_verdicts
 from fowtio.validation.inference.study import InferredCase, infer_study
 from fowtio.validation.reference.records import check_recorded_sea
 from fowtio.validation.replay.responses import ReplayError
 from fowtio.validation.results import Case, NotCompared, Validation, verdict_of
 from fowtio.validation.tables import channel_tables
 from model.describe import brief_repr
+
+MOST_SEARCHED = 4  # failing load cases; further ones usually repeat their causes
+_TURBULENT_EFFORT = 10.0  # time of a simulated replay over that of a linear one
 
 Outcome = Validation | DecayComparison | NotCompared
 Row = TypeVar("Row", Reference, DecayReference)
@@ -79,6 +84,16 @@ class StudyValidation:
     def cases(self, use: str = VALIDATION) -> list[Case]:
         """Return the references and decay tests of validation or of calibration."""
         return [case for case in self.evidence if case.use == use]
+
+    def compared(self, use: str = VALIDATION) -> list[Compared]:
+        """Return the results of the load cases and decay tests of validation or of calibration."""
+        everything: list[Compared] = [*self.comparisons, *self.decays]
+        return [comparison for comparison in everything if comparison.evidence.use == use]
+
+    @property
+    def groups(self) -> list[GroupVerdict]:
+        """The verdict of each group of channels, such as the tower, in the validation cases."""
+        return group_verdicts(self.compared())
 
     @property
     def cases_without_reference(self) -> list[str]:
@@ -171,30 +186,20 @@ def validate_records(
     paths = [records] if isinstance(records, str | Path) else records
     inferred = infer_study(load(model), paths, Path(folder), discard=discard, tolerance=tolerance)
     validation = validate_study(
-        inferred.study,
-        quadratic_drag=quadratic_drag,
-        causes=causes,
-        known={case.name: case.known for case in inferred.cases},
-        jobs=jobs,
+        inferred.study, quadratic_drag=quadratic_drag, causes=False, jobs=jobs
     )
-    return replace(
+    validation = replace(
         validation,
         not_compared=(*inferred.not_compared, *validation.not_compared),
         inferred=inferred.cases,
     )
+    return explained(validation, jobs) if causes else validation
 
 
 def validate_study(
-    study: Study,
-    *,
-    quadratic_drag: bool | None = None,
-    causes: bool = True,
-    known: Mapping[str, Collection[str]] | None = None,
-    jobs: int = 1,
+    study: Study, *, quadratic_drag: bool | None = None, causes: bool = True, jobs: int = 1
 ) -> StudyValidation:
     """Compare a study with all references that it names; see `validate_records`.
-
-    `known` names, by load case, the conditions that the search for causes must not vary.
 
     Raises
     ------
@@ -227,23 +232,63 @@ def validate_study(
         if row.case not in errors
     ]
     tasks += [(operating_points, decay) for decay in decays]
-    sizes = [len(row.files) for _, row in tasks]
     with workers(min(jobs, max(len(tasks), 1))) as run:
-        compare = partial(
-            _compare_row, quadratic_drag=quadratic_drag, causes=causes, known=known or {}
+        by_row = run(
+            partial(_compare_row, quadratic_drag=quadratic_drag),
+            tasks,
+            message="%d of %d records compared",
+            sizes=[len(row.files) for _, row in tasks],
+            efforts=[_effort(*task) for task in tasks],
+            on_result=_announce,
         )
-        for row_outcomes in run(compare, tasks, message="%d of %d records compared", sizes=sizes):
-            outcomes += row_outcomes
+    outcomes += (outcome for row_outcomes in by_row for outcome in row_outcomes)
 
     not_compared = tuple(outcome for outcome in outcomes if isinstance(outcome, NotCompared))
     if len(not_compared) == len(outcomes):
         raise not_compared[0].error
-    return StudyValidation(
+    validation = StudyValidation(
         operating_points=operating_points,
         comparisons=tuple(outcome for outcome in outcomes if isinstance(outcome, Validation)),
         decays=tuple(outcome for outcome in outcomes if isinstance(outcome, DecayComparison)),
         not_compared=not_compared,
     )
+    return explained(validation, jobs) if causes else validation
+
+
+def explained(validation: StudyValidation, jobs: int = 1) -> StudyValidation:
+    """Return a validation with the search for causes in the load cases that fail most checks."""
+    failing = sorted((c for c in validation.comparisons if c.failures), key=lambda c: -c.failures)
+    searched = failing[:MOST_SEARCHED]
+    if not searched:
+        return validation
+    points = validation.operating_points
+    known = {case.name: case.known for case in validation.inferred}
+    tasks = [
+        (points.with_cases([points.named_case(c.case)]), c, known.get(c.case, ())) for c in searched
+    ]
+    with workers(min(jobs, len(tasks))) as run:
+        results = run(_search, tasks, message="%d of %d failing load cases searched")
+    found = dict(zip(searched, results, strict=True))
+    return replace(validation, comparisons=tuple(found.get(c, c) for c in validation.comparisons))
+
+
+def _search(task: tuple[OperatingPoints, Validation, Collection[str]]) -> Validation:
+    return with_causes(*task)
+
+
+def _effort(points: OperatingPoints, row: Reference | DecayReference) -> float:
+    """Return the expected time of a comparison, relative to that of one record of waves alone."""
+    if isinstance(row, DecayReference):
+        return 1.0
+    in_turbulence = points.point_of(points.named_case(row.case)).wind is not None
+    # The prediction takes about as long as the replay of one record.
+    return (1 + len(row.files)) * (_TURBULENT_EFFORT if in_turbulence else 1.0)
+
+
+def _announce(outcomes: Sequence[Outcome]) -> None:
+    for outcome in outcomes:
+        if not isinstance(outcome, NotCompared):
+            log.log(RESULT, case_line(outcome))
 
 
 def _assembled(study: Study) -> tuple[OperatingPoints, dict[str, FowtioError]]:
@@ -261,10 +306,7 @@ def _assembled(study: Study) -> tuple[OperatingPoints, dict[str, FowtioError]]:
 
 
 def _compare_row(
-    task: tuple[OperatingPoints, Reference | DecayReference],
-    quadratic_drag: bool | None,
-    causes: bool,
-    known: Mapping[str, Collection[str]],
+    task: tuple[OperatingPoints, Reference | DecayReference], quadratic_drag: bool | None
 ) -> list[Outcome]:
     """Compare the model with one reference or decay test, omitting seeds that cause an error."""
     operating_points, row = task
@@ -281,10 +323,8 @@ def _compare_row(
         # Try again without the faulty seed.
         files, fields = (paths[:seed] + paths[seed + 1 :] for paths in (row.files, row.wind_fields))
         others = operating_points, replace(row, files=files, wind_fields=fields)
-        outcomes = _compare_row(others, quadratic_drag, causes, known)
+        outcomes = _compare_row(others, quadratic_drag)
         return [NotCompared((row.files[seed],), error), *outcomes]
-    if causes:
-        comparison = with_causes(operating_points, comparison, known.get(row.case, ()))
     return [comparison]
 
 

@@ -49,7 +49,7 @@ def compare_table(
     curves = {name: _curve(result, name, name in table.raos) for name in names}
     errors = {n: _errors(result, table, n, units[n], curves[n]) for n in names}
 
-    small, _ = negligible_quantities(prediction, reference, errors)
+    small, differences = negligible_quantities(prediction, reference, errors)
     channels = []
     for name, channel_errors in errors.items():
         channel = ChannelComparison(
@@ -61,7 +61,8 @@ def compare_table(
             rao_error=_rao_error(result, table, name, curves[name]),
             **asdict(channel_errors),
         )
-        channels.append(with_checks(channel, TABLE, reference, small, difference=0.0))
+        channels.append(channel)
+    checked = with_checks(dict.fromkeys(channels, TABLE), reference, small, differences)
     return TableValidation(
         case=reference.case,
         kind=TABLE,
@@ -69,7 +70,7 @@ def compare_table(
         files=(table.source,),
         description=table.description,
         origins=table.origins,
-        channels=tuple(channels),
+        channels=tuple(checked.values()),
         unmatched=table.unmatched,
         missing=tuple(name for name in units if name not in names),
         findings=tuple(_findings(result, table, [n for n in names if (n, "std") not in small])),

@@ -80,6 +80,8 @@ class RotorSimulation:
     ----------
     damage : (signals, c) array
         See `Sample.damage`; for the Wöhler exponent `exponent`.
+    scatter : (2, signals) array
+        See `Sample.scatter`.
     omega, linear_spectra : (frequencies,) and (signals, frequencies) arrays
         PSDs of the `ROTOR_SIGNALS` in the linear response to the inputs of the simulation, per
         rad/s. These are the reference sea and the rotor-effective wind speed.
@@ -97,6 +99,7 @@ class RotorSimulation:
     signals: RotorStatistics
     damage: NDArray
     exponent: float
+    scatter: NDArray
     omega: NDArray
     linear_spectra: NDArray
     cumulants: ThrustCumulants
@@ -140,6 +143,7 @@ def summarise(solution: ClosedLoopSolution, exponent: int) -> RotorSimulation:
         signals=rotor_statistics(sample),
         damage=sample.damage(exponent),
         exponent=exponent,
+        scatter=sample.scatter(),
         omega=response.excitation.omega,
         linear_spectra=_signal_spectra(response),
         cumulants=thrust_cumulants(slow_omega, response.excitation.omega, to_wind, groups),

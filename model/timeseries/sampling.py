@@ -9,12 +9,83 @@ Theory: docs/reference/validation_measures.md
 
 from __future__ import annotations
 
+from dataclasses import dataclass
+from typing import Literal
+
 import numpy as np
 import scipy
 
 from model import fourier
 
-_QUANTILE = 0.975  # two-sided 95 % interval
+LEVEL = 0.95  # of all intervals
+_QUANTILE = (1 + LEVEL) / 2
+NORMAL_WIDTH = 1.959964  # half width of that interval of a normal distribution, in standard errors
+_FEWEST_FREEDOM = 0.2  # of a χ² distribution; one record in 20 then has most of the variance
+
+
+@dataclass(frozen=True)
+class SamplingError:
+    """How the relative error of a model against finite records scatters about its true value.
+
+    Attributes
+    ----------
+    width : float
+        `NORMAL_WIDTH` times the relative standard error.
+    distribution : str
+        "normal" suits a mean, and "lognormal" the ratio of two sampled σ or DELs. "chi" suits one
+        sampled σ or DEL, which is more often too small than too large. Its square is taken as χ²
+        distributed, with the degrees of freedom that give it the right variance (F. E.
+        Satterthwaite, Biometrics Bulletin 2, 1946).
+    bias : float
+        The fraction by which the true statistic may exceed what such records show on average.
+    """
+
+    width: float = 0.0
+    distribution: Literal["normal", "lognormal", "chi"] = "normal"
+    bias: float = 0.0
+
+    def interval(self, error: float, simultaneous: int = 1) -> tuple[float, float]:
+        """Return the 95 % interval of the true error, given model / record - 1 as the `error`.
+
+        A number of `simultaneous` intervals all hold with that probability (Bonferroni).
+        """
+        tail = (1 - _QUANTILE) / simultaneous
+        standard_error = self.width / NORMAL_WIDTH
+        deviations = scipy.special.ndtri(tail) * standard_error * np.array([1.0, -1.0])
+        if self.distribution == "normal" or not self.width or np.isinf(error):
+            low, high = error + deviations
+        elif self.distribution == "lognormal":
+            low, high = (1 + error) * np.exp(deviations.clip(max=50.0)) - 1
+        else:
+            freedom = max(0.5 / standard_error**2, _FEWEST_FREEDOM)
+            record_over_true = np.sqrt(scipy.special.chdtri(freedom, [1 - tail, tail]) / freedom)
+            low, high = (1 + error) * record_over_true - 1
+        if self.bias:
+            low = (1 + low) / (1 + self.bias) - 1
+        return float(low), float(high)
+
+
+def log_standard_error(blocks: np.ndarray, paired: np.ndarray | None = None) -> np.ndarray:
+    """Return the standard error (channels,) of the logarithm of a sum over blocks of records.
+
+    The blocks are left out one at a time (block jackknife; H. R. Künsch, Annals of Statistics 17,
+    1989). This assumes no distribution, so it also suits a channel that moves in a few events.
+
+    Parameters
+    ----------
+    blocks : (blocks, channels) array
+        What each block adds to a non-negative sum, such as its squares or its fatigue damage.
+    paired : (blocks, channels) array, optional
+        The same of another response to the same inputs. The result is then that of the ratio of
+        the two sums, in which their common scatter cancels.
+    """
+
+    def without_each(values: np.ndarray) -> np.ndarray:
+        remaining_share = 1 - ratio(values, values.sum(axis=0))
+        return np.log(remaining_share.clip(1e-4))  # one block may have the whole sum
+
+    replicates = without_each(blocks) - (0.0 if paired is None else without_each(paired))
+    return np.sqrt(len(blocks) - 1) * replicates.std(axis=0)
 
 
 def half_width(batches: np.ndarray, factor: np.ndarray | float = 1.0) -> np.ndarray:

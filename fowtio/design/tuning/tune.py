@@ -360,9 +360,7 @@ def _search(evaluator: _Evaluator, limits: Tuning, critical: Sequence[LoadCase])
             feedback=float(1 + feedback_change) * evaluator.usual_feedback,
             corner=float(corner * np.exp(log_corner)),
         )
-        progress = str(bar)
-        bar.done += 1
-        with prefixed(progress), suppress(ModelError):  # very unstable gains have no solution
+        with bar.step(), suppress(ModelError):  # very unstable gains have no solution
             trial = _with_responses(evaluator.trial(targets), critical)
             if np.isfinite(trial.overspeed):
                 trials.append(trial)

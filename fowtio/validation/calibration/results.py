@@ -141,7 +141,7 @@ class Calibration:
                 c for c in evidence[k].checks if c.channel in names and c.stage != REPLAY
             )
             checks = tuple(c for c in fitted_checks if c.quantity in ("std", "period", "damping"))
-            cases.append(evidence[k]._replace(checks=checks))
+            cases.append(evidence[k]._replace(checks=checks, lacking=()))
         return cases
 
     @property

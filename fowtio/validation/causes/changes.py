@@ -20,6 +20,7 @@ from fowtio.study.load_cases import STILL, TURBULENCE_CLASSES
 from fowtio.study.schemas.schema import entries
 from fowtio.study.study_file import Options, Study
 from fowtio.study.turbine.blade_data import dynamic_inflow
+from fowtio.validation.criteria import CONTROLLER, HULL, MOORINGS, MOTIONS, ROTOR, TOWER
 from model.conventions import PLATFORM_DOFS
 from model.environment.current import Current, current_velocity
 from model.loads.channels import MOTION_CHANNELS
@@ -31,6 +32,32 @@ _COEFFICIENT_SUFFIXES = (".1", ".nc", ".ah1", ".lis")
 _DRIFT_PATTERNS = ("*.12d", "*.11d", "*.10d", "*.qtf", "*.9", "*.8")  # the most complete first
 _SEAS_OF_HS = ("jonswap", "pierson_moskowitz")
 _SPREADING = 4.0  # exponent s, usual for a wind sea (DNV-RP-C205)
+_OF_WIND = ("turbulence", "yaw error", "wind direction", "wind shear")
+TYPICAL_SUBJECTS = {
+    MOTIONS: (
+        *("second-order wave forces", "free motions of the platform", "drag above still water"),
+        *(
+            "tower drag",
+            "line dynamics",
+            "current",
+            "wave heading",
+            "wave spreading",
+            "wave height",
+        ),
+    ),
+    TOWER: (
+        *("flexibility of the tower", "flexibility of the turbine", "flexibility of the blades"),
+        *("elasticity of the hull", "tower drag", *_OF_WIND),
+    ),
+    MOORINGS: ("line dynamics", "second-order wave forces", "drag above still water", "current"),
+    ROTOR: (
+        *("flexibility of the blades", "flexibility of the turbine", "dynamic inflow"),
+        *("rotor state", "blade pitch", *_OF_WIND),
+    ),
+    CONTROLLER: ("dynamic inflow", "flexibility of the blades", *_OF_WIND),
+    HULL: ("elasticity of the hull", "wave heading", "wave spreading"),
+}
+"""The subjects that are tried first if a group of channels fails."""
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -72,6 +99,11 @@ class VariedCondition:
     changes: tuple[StudyChange, ...]
     coordinates: np.ndarray
     probes: np.ndarray
+
+    @property
+    def subject(self) -> str:
+        """What is changed, such as "yaw error"."""
+        return self.changes[0].subject
 
 
 def switches(result: LoadCaseResult, constant: Collection[str]) -> Iterator[StudyChange]:
@@ -198,7 +230,7 @@ def conditions(result: LoadCaseResult, known: Collection[str]) -> Iterator[Varie
             possible.append(_shear(case, shear_exponent(case, model.shear)))
         if case.parked is not None:
             possible.append(_blade_pitch(case, case.parked))
-    yield from (c for c in possible if c.changes[0].subject not in known)
+    yield from (c for c in possible if c.subject not in known)
 
 
 def _scalar(

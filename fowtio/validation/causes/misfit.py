@@ -24,7 +24,7 @@ class Misfit:
     ----------
     checks : tuple of Check
     model, reference, allowed : (checks,) array
-        The two values, and the largest difference that does not fail, in SI units. For an RAO they
+        The two values, and the sum of tolerance and uncertainty, in SI units. For an RAO they
         are its error, zero and the largest error.
     follows_turbulence : (checks,) bool array
         False for a replay in a recorded wind, on which the stated turbulence has no effect.
@@ -53,7 +53,7 @@ class Misfit:
         return np.log1p(self.relative(values) ** 2).sum(axis=-1)
 
     def relative(self, values: np.ndarray) -> np.ndarray:
-        """Return the differences of values (..., checks); above 1, a check fails."""
+        """Return the differences of values (..., checks); a failure is above 1."""
         return np.abs(values - self.reference) / self.allowed
 
     def values_in(self, comparison: Validation) -> np.ndarray:

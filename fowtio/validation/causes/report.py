@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from fowtio.alerts import FAIL, first_few
 from fowtio.report.quantities import display_unit
 from fowtio.report.table import Table, columns, table_of, transposed
-from fowtio.validation.criteria import RAO
+from fowtio.validation.criteria import NOT_EVALUATED, RAO, failing_groups
 from fowtio.validation.differences import difference_text
 from fowtio.validation.results import Cause, Improvement, Validation
 
@@ -34,7 +34,8 @@ def causes_table(comparisons: Sequence[Validation]) -> Table | None:
             finding = _finding(cause)
             rows.append((comparison.title, cause.subject, finding, counts, largest, cause.setting))
         if not comparison.causes:
-            rows.append((comparison.title, "–", UNEXPLAINED, str(comparison.failures), "–", "–"))
+            finding = f"{UNEXPLAINED}; {_concentration([comparison])}"
+            rows.append((comparison.title, "–", finding, str(comparison.failures), "–", "–"))
     if not rows:
         return None
     note = (
@@ -77,10 +78,31 @@ def tried(comparisons: Sequence[Validation]) -> list[str]:
     for comparison in _searched(comparisons):
         assert comparison.search is not None
         text = f"{comparison.title}: {', '.join(comparison.search.tried) or 'nothing'}."
+        if untried := comparison.search.untried:
+            text += f" Not tried: {', '.join(untried)}."
         if unsolved := comparison.search.unsolved:
             text += f" The model has no solution with: {'; '.join(unsolved)}."
         sentences.append(text)
-    return sentences
+    return [*sentences, *_not_searched(comparisons)]
+
+
+def _not_searched(comparisons: Sequence[Validation]) -> list[str]:
+    """Return a sentence on the failing load cases that a search left out, if there are any."""
+    titles = [c.title for c in comparisons if c.failures and c.search is None]
+    if not titles or not _searched(comparisons):
+        return []
+    return [f"No cause was sought in {first_few(titles)}; validate such a case by itself."]
+
+
+def _concentration(comparisons: Sequence[Validation]) -> str:
+    """Return a clause on the group in which the largest share of the checks fails."""
+    checks = [check for comparison in comparisons for check in comparison.checks]
+    group, *others = failing_groups(checks)
+    if not others:
+        return f"all failures are in the {group}"
+    verdicts = [c.verdict for c in checks if c.group == group and c.verdict != NOT_EVALUATED]
+    share = f"{verdicts.count(FAIL)} of {len(verdicts)} checks"
+    return f"the failures are concentrated in the {group} ({share})"
 
 
 def differences_table(comparisons: Sequence[Validation], verdict: str) -> Table | None:
@@ -136,7 +158,7 @@ def summary(comparisons: Sequence[Validation]) -> list[str]:
         for cause in established:
             by_subject.setdefault(cause.subject, {})[comparison.title] = cause
         if not established:
-            unexplained.append(comparison.title)
+            unexplained.append(comparison)
     sentences = []
     for subject, by_case in by_subject.items():
         before = sum(cause.failed_before for cause in by_case.values())
@@ -146,5 +168,8 @@ def summary(comparisons: Sequence[Validation]) -> list[str]:
             f" to {after}."
         )
     if unexplained:
-        sentences.append(f"No cause was established for {first_few(unexplained)}.")
-    return sentences
+        titles = first_few(comparison.title for comparison in unexplained)
+        sentences.append(f"No cause was established for {titles}; {_concentration(unexplained)}.")
+    if untried := dict.fromkeys(s for c in unexplained if c.search for s in c.search.untried):
+        sentences.append(f"The search ended before it tried {first_few(untried)}.")
+    return [*sentences, *_not_searched(comparisons)]

@@ -1,6 +1,7 @@
-"""The search: all changes are screened by a fast prediction, and the best are compared in full.
+"""The search: changes are screened by a fast prediction, and the best are compared in full.
 
-Only a full comparison with the records can name a cause.
+The switches that are typical of the failing groups come first, and end the search if one of them
+removes all failures. Only a full comparison with the records can name a cause.
 """
 
 from __future__ import annotations
@@ -21,6 +22,7 @@ from fowtio.formats.series.channels import WAVE
 from fowtio.progress import log, silenced
 from fowtio.study.building.model import build
 from fowtio.validation.causes.changes import (
+    TYPICAL_SUBJECTS,
     StudyChange,
     VariedCondition,
     conditions,
@@ -29,9 +31,11 @@ from fowtio.validation.causes.changes import (
 )
 from fowtio.validation.causes.misfit import Misfit, misfit_of
 from fowtio.validation.comparison import validate
+from fowtio.validation.criteria import failing_groups
 from fowtio.validation.results import Cause, CauseSearch, Improvement, Validation
 from model.dynamics.settings import MINIMUM_COUNTS, Settings
 
+MOST_TRIALS = 30  # fast predictions for one load case
 _REFINEMENTS = 3  # secant steps for the value of a condition
 _MOST_COMPARED = 3  # changes that are compared in full
 _SMALLEST_GAIN = 0.5  # of the misfit; a check adds 0.7 to it when it just fails
@@ -74,7 +78,16 @@ def with_causes(
     if WAVE in comparison.origins:  # their height is recorded
         known = {*known, "waves"}
     experiments = _Experiments(points, comparison)
-    screened = experiments.screen_all(known)
+    candidates = experiments.candidates(known)
+    typical = TYPICAL_SUBJECTS.get(failing_groups(comparison.checks)[0], ())
+    first = [c for c in candidates if isinstance(c, StudyChange) and c.subject in typical]
+    rest = [candidate for candidate in candidates if candidate not in first]
+
+    screened = experiments.screen(first)
+    if experiments.settle(screened):
+        experiments.untried += (candidate.subject for candidate in rest)
+    else:
+        screened += experiments.screen(rest)
     compared = list(experiments.compare_best(screened))
     misfit = experiments.misfit
     helpful = [c for c in compared if _helps(c, misfit, failed)]
@@ -83,9 +96,12 @@ def with_causes(
     best = {c.change.subject: c for c in reversed(helpful)}
     helpful = [c for c in helpful if best[c.change.subject] is c]
     causes = tuple(_cause(c, helpful, misfit, comparison, failed) for c in helpful)
-    subjects = dict.fromkeys(s.change.subject for s in screened)
-    unsolved = dict.fromkeys(experiments.unsolved)
-    search = CauseSearch(causes=causes, tried=tuple(subjects), unsolved=tuple(unsolved))
+    search = CauseSearch(
+        causes=causes,
+        tried=tuple(dict.fromkeys(s.change.subject for s in screened)),
+        untried=tuple(dict.fromkeys(experiments.untried)),
+        unsolved=tuple(dict.fromkeys(experiments.unsolved)),
+    )
     return replace(comparison, search=search)
 
 
@@ -96,6 +112,9 @@ class _Experiments:
     points: OperatingPoints
     comparison: Validation
     unsolved: list[str] = field(default_factory=list)
+    untried: list[str] = field(default_factory=list)
+    trials: int = 0
+    in_full: dict[StudyChange, _Compared | None] = field(default_factory=dict)
     models: dict[StudyChange, Model] = field(default_factory=dict)
 
     def __post_init__(self) -> None:
@@ -122,7 +141,9 @@ class _Experiments:
 
     def _shift(self, change: StudyChange) -> np.ndarray | None:
         """Return by how much a change moves the model's values (checks,); None if it fails."""
-        log.info(f"seeking the cause in {self.comparison.case}: {change.subject}")
+        self.trials += 1
+        count = f"trial {self.trials} of at most {MOST_TRIALS}"
+        log.info(f"seeking the cause in {self.comparison.case}, {count}: {change.subject}")
         try:
             shift = self.misfit.predicted(self._solved(change)) - self.before
         except FowtioError:
@@ -132,21 +153,43 @@ class _Experiments:
             shift *= self.misfit.follows_turbulence
         return np.nan_to_num(shift)
 
-    def screen_all(self, known: Collection[str]) -> list[_Screened]:
-        """Return each switch, and the best value of each condition, with the expected values."""
+    def candidates(self, known: Collection[str]) -> list[StudyChange | VariedCondition]:
+        """Return all that can be tried, beginning with what is typical of the failing groups."""
         # An infinite error of σ marks a channel that moves only in the model.
         constant = [c.name for c in self.comparison.constant if np.isinf(c.prediction.std_error)]
-        screened = []
-        for change in (
+        candidates: list[StudyChange | VariedCondition] = [
             *switches(self.unchanged, constant),
             *other_states(self.unchanged.case, known),
-        ):
-            if (shift := self._shift(change)) is not None:
-                screened.append(_Screened(change, self.misfit.expected(self.before, shift)))
-        for condition in conditions(self.unchanged, known):
-            if tried := self._fitted(condition):
-                screened.append(min(tried, key=lambda s: float(self.misfit.of(s.values))))
+            *conditions(self.unchanged, known),
+        ]
+        groups = failing_groups(self.comparison.checks)
+        order = [s for g in groups for s in TYPICAL_SUBJECTS.get(g, ())]
+        order += (candidate.subject for candidate in candidates)
+        return sorted(candidates, key=lambda candidate: order.index(candidate.subject))
+
+    def screen(self, candidates: Sequence[StudyChange | VariedCondition]) -> list[_Screened]:
+        """Return each switch, and the best value of each condition, with the expected values."""
+        screened = []
+        for candidate in candidates:
+            needed = len(candidate.probes) if isinstance(candidate, VariedCondition) else 1
+            if self.trials + needed > MOST_TRIALS:
+                self.untried.append(candidate.subject)
+            elif isinstance(candidate, VariedCondition):
+                if tried := self._fitted(candidate):
+                    screened.append(min(tried, key=lambda s: float(self.misfit.of(s.values))))
+            elif (shift := self._shift(candidate)) is not None:
+                screened.append(_Screened(candidate, self.misfit.expected(self.before, shift)))
         return screened
+
+    def settle(self, screened: Sequence[_Screened]) -> bool:
+        """Compare the best change in full if it promises to be the cause; return whether it is."""
+        misfit = self.misfit
+        needed = _ESTABLISHED * misfit.fails.sum()
+        strong = [s for s in screened if _mended(s.values, misfit).sum() >= needed]
+        best = next(self.compare_best(strong), None)
+        if best is None:
+            return False
+        return not best.failed and not best.objection and best.removed.sum() >= needed
 
     def _fitted(self, condition: VariedCondition) -> list[_Screened]:
         """Seek the value of a condition with the least misfit, by Broyden's secant method."""
@@ -161,7 +204,7 @@ class _Experiments:
         for _ in range(_REFINEMENTS):
             values = misfit.expected(self.before, shift + (coordinates - position) @ slopes)
             best = int(misfit.of(values).argmin())
-            if best in shifts or not _promises(values[best], misfit):
+            if best in shifts or self.trials == MOST_TRIALS or not _promises(values[best], misfit):
                 break
             if (solved := self._shift(condition.changes[best])) is None:
                 break
@@ -188,9 +231,9 @@ class _Experiments:
                 and not (_mended(values, misfit) & ~other.removed).any()
                 for other in compared
             )
-            if len(compared) == _MOST_COMPARED or is_outdone:
-                continue
-            if result := self._compared(change):
+            if change not in self.in_full and len(self.in_full) < _MOST_COMPARED and not is_outdone:
+                self.in_full[change] = self._compared(change)
+            if result := self.in_full.get(change):
                 compared.append(result)
                 yield result
 

@@ -16,7 +16,7 @@ from fowtio.errors import FormatError, FowtioError, ModelError
 from fowtio.formats.deck.deck import deck_inflow, read_deck_condition, read_deck_sea
 from fowtio.formats.deck.fast7_input import read_module
 from fowtio.formats.deck.inflowwind import HubWind
-from fowtio.formats.deck.layouts import ELASTODYN_MAIN, PRIMARY
+from fowtio.formats.deck.layouts import PRIMARY
 from fowtio.study.building.source import source_of
 from fowtio.validation.inference.conditions import (
     CHANNELS,
@@ -31,6 +31,7 @@ from fowtio.validation.inference.conditions import (
     WindOfRecord,
 )
 from fowtio.validation.inference.from_turbsim import with_turbsim
+from fowtio.validation.reference.lacking import deck_switches
 from model.environment.current import Current
 from model.environment.sea import SeaState, wave_spectrum
 from model.turbine.aero.aerodynamics import Parked
@@ -38,11 +39,6 @@ from model.turbine.aero.aerodynamics import Parked
 _SEA_MISMATCH = 0.1  # relative, at least; second-order waves and cut-offs change a sea by less
 _HEADING_MISMATCH = np.radians(25.0)  # a floater in a cross wind yaws by less
 _AT_HUB = 0.03  # of the hub height; the mean wind speed then differs by 0.5 %
-_MODULES = ("CompElast", "CompSub", "CompMooring")
-_DOFS = (
-    *("PtfmSgDOF", "PtfmSwDOF", "PtfmHvDOF", "PtfmRDOF", "PtfmPDOF", "PtfmYDOF"),
-    *("TwFADOF1", "TwFADOF2", "TwSSDOF1", "TwSSDOF2", "FlapDOF1", "FlapDOF2", "EdgeDOF"),
-)
 
 
 def with_inputs(conditions: RecordConditions, primary: Path, model: Model) -> RecordConditions:
@@ -277,23 +273,16 @@ def _with_rotor(conditions: RecordConditions, primary: Path, model: Model) -> Re
 def _with_switches(conditions: RecordConditions, primary: Path, model: Model) -> RecordConditions:
     """Add the modules and DOFs of the deck `primary`, and a remark if the model's deck differs."""
     try:
-        of_run = _switches(primary)
+        of_run = deck_switches(primary)
     except FormatError:
         return conditions  # the remark on the rotor names the file
     conditions = replace(conditions, switches=of_run)
     source = source_of(model)
     if source is None or source.deck is None:
         return conditions
-    of_model = _switches(source.deck.path)
+    of_model = deck_switches(source.deck.path)
     differing = [f"{name} {value}" for name, value in of_run.items() if value != of_model[name]]
     if not differing:
         return conditions
     remark = f"Unlike the deck of the model, the run has {', '.join(differing)}."
     return replace(conditions, remarks=(*conditions.remarks, remark))
-
-
-def _switches(primary: Path) -> dict[str, int | bool]:
-    main = read_module(primary, PRIMARY)
-    elastodyn = read_module(main.file("EDFile"), ELASTODYN_MAIN)
-    modules = {name: main.integer(name, 0) for name in _MODULES}
-    return modules | {name: elastodyn.flag(name, False) for name in _DOFS}

@@ -213,7 +213,7 @@ def _inferred_cases(
     usable: dict[str, RecordConditions] = {}  # by the digest of the channels, to find duplicates
     not_compared = []
     bar = ProgressBar("%d of %d records read", 0, len(files))
-    for bar.done, file in enumerate(files):
+    for file in files:
         log.info(str(bar))
         try:
             conditions = _conditions(file, original, model, discard)
@@ -222,6 +222,7 @@ def _inferred_cases(
                 log.warning(f"{file} is left out, because it repeats {first.file}.")
         except FowtioError as error:
             not_compared.append(NotCompared((file,), error))
+        bar.advance()
     if not usable:
         raise ModelError("\n".join(["no record can be compared.", *map(str, not_compared)]))
     return _cases(list(usable.values())), not_compared

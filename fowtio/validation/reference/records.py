@@ -34,6 +34,7 @@ from fowtio.formats.series.record import (
     read_record,
 )
 from fowtio.study.references import Reference
+from fowtio.validation.reference.lacking import Lack, lacking_parts
 from model.catalogue import si_units
 from model.environment.sea import SeaState
 from model.loads.channels import MOTION_CHANNELS, ROTOR_CHANNELS
@@ -101,6 +102,8 @@ class Records:
         Channels that hardly vary.
     findings : tuple of ChannelFinding
         Remarks on files, time axes and units.
+    lacking : tuple of Lack
+        What the records have and the model lacks.
     """
 
     files: tuple[str, ...]
@@ -122,11 +125,17 @@ class Records:
     missing: tuple[str, ...]
     at_rest: tuple[Constant, ...]
     findings: tuple[ChannelFinding, ...]
+    lacking: tuple[Lack, ...] = ()
 
     @property
     def duration(self) -> float:
         """Length of the shortest record without its transient [s]."""
         return (min(len(w) for w in self.waves) - self.start) * self.step
+
+    @property
+    def total_duration(self) -> float:
+        """Length of all records together, without their transients [s]."""
+        return sum(map(len, self.cut_waves)) * self.step
 
     @property
     def cut_waves(self) -> list[np.ndarray]:
@@ -187,7 +196,8 @@ def reference_records(
             f"{first.source} has none of the model's channels ({', '.join(units)}) in motion."
             f" Assign its channels ({', '.join(first.names_in_file[:20])}) in table CHANNELS"
         )
-    return replace(records, findings=(*records.findings, *findings))
+    lacking = lacking_parts(result, reference, sources[0], realisations[0])
+    return replace(records, findings=(*records.findings, *findings), lacking=lacking)
 
 
 def _with_wind_at_hub(records: Records, height: float, result: LoadCaseResult) -> Records:

@@ -74,6 +74,8 @@ class ModelRaos:
         have the same leakage and the same scatter due to these waves.
     smoothed, unsmoothed : (n, c) array
         The expected value of that estimate in any waves, and the magnitude without the window.
+    hertz, own : (k,) and (k, c) array
+        Finer frequencies [Hz], and the magnitudes that `fowtio run` gives there.
     phase : (n, c) array
         [rad]
     """
@@ -81,6 +83,8 @@ class ModelRaos:
     magnitude: np.ndarray
     smoothed: np.ndarray
     unsmoothed: np.ndarray
+    hertz: np.ndarray
+    own: np.ndarray
     phase: np.ndarray
     coherence: np.ndarray
 
@@ -114,6 +118,8 @@ class Replay:
         Rotor-effective wind speed in each record [m/s].
     rotor_wind_source : str
         Channels that it was found from.
+    needs_wind_field : bool
+        Whether the wind field of the records would make the replay follow them more closely.
     """
 
     statistics: Statistics | SampleStatistics
@@ -128,6 +134,7 @@ class Replay:
     other_starts: tuple[RecordsResponse, ...] = ()
     rotor_wind: list[np.ndarray] | None = None
     rotor_wind_source: str = ""
+    needs_wind_field: bool = False
 
 
 def replay_waves(model: TransferModel, records: Records, reference: Estimate) -> Replay:
@@ -182,6 +189,8 @@ def replay_waves(model: TransferModel, records: Records, reference: Estimate) ->
             magnitude=same_waves.rao,
             smoothed=smoothed,
             unsmoothed=unsmoothed,
+            hertz=model.frequency,
+            own=np.abs(to_wave),
             phase=np.angle(model.at_estimate(to_wave)),
             coherence=model.coherence,
         ),
@@ -261,6 +270,7 @@ def replay_simulated(
         series=series,
         rotor_wind=[one["RotorWind"] for one in simulated] if source else None,
         rotor_wind_source=source,
+        needs_wind_field=lacks_field and model.point.system.linear_turbine.turbulence is not None,
     )
 
 

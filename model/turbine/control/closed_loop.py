@@ -172,6 +172,14 @@ class Sample:
         signals = self.varying.transpose(1, 2, 0)
         return np.array([record_damage(s.astype(float, order="C"), exponent) for s in signals])
 
+    def scatter(self) -> NDArray:
+        """Return the σ (2, signals) of mean and variance from one record to the next."""
+        means = self.varying.mean(axis=0)
+        squares = np.einsum("tsr,tsr->sr", self.varying, self.varying) / len(self.varying)
+        moments = np.array([means, squares], dtype=float)
+        probability = self.records.probability
+        return np.sqrt((moments - (moments @ probability)[..., None]) ** 2 @ probability)
+
     @property
     def equal_weights(self) -> NDArray:
         """Equal probabilities (groups,) for all groups of records."""
