@@ -204,6 +204,9 @@ class NonlinearForce:
         This suits one that takes too long to be evaluated in every iteration.
     damps : bool
         Whether it changes the rate of a free decay, in which it therefore does not count as weak.
+    instants : int
+        If a repeated residual depends only on the present position and velocity, the number of
+        even instants of a period at which it was evaluated; it must then have `change_at`.
     """
 
     linear_part = LinearTerms()
@@ -211,6 +214,7 @@ class NonlinearForce:
     weak = False
     repeated = False
     damps = False
+    instants = 0
 
     def residual(self, motion: np.ndarray) -> np.ndarray:
         """Return what the linear terms lack, as Fourier amplitudes (harmonics, dofs + channels).
@@ -219,6 +223,16 @@ class NonlinearForce:
         less its static value and less its `linear_part`; the others belong to the `names`.
         """
         raise NotImplementedError(f"{type(self).__name__} needs a method residual(motion)")
+
+    def change_at(
+        self, instants: np.ndarray, position: np.ndarray, velocity: np.ndarray
+    ) -> np.ndarray:
+        """Evaluate the residual again at some `instants`, given by their indices.
+
+        The result is its change since the last evaluation there. Like `position` and `velocity`, it
+        has the shape (instants, dofs).
+        """
+        raise NotImplementedError(f"{type(self).__name__} has instants, and needs change_at")
 
     def final_channels(self, motion: np.ndarray) -> dict[str, np.ndarray]:
         """Return better residuals (harmonics,) for some of the `names`, in the converged motion.

@@ -17,7 +17,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
-from typing import Any
+from typing import Any, Protocol
 
 import numpy as np
 from numpy.typing import NDArray
@@ -27,6 +27,7 @@ from model.conventions import dof_unit
 from model.dynamics import batch
 from model.dynamics.dofs import Dofs, reindex
 from model.dynamics.force import Force, LinearTerms, NonlinearForce, with_static_stiffness
+from model.dynamics.marching import march
 from model.dynamics.motion import as_real
 from model.dynamics.periodic_record import PeriodicRecord
 from model.interpolation import interpolate
@@ -34,7 +35,9 @@ from model.interpolation import interpolate
 TOLERANCES = (3e-2, 3e-3)  # of the two passes: last correction of each motion over its size
 MAX_ITERATIONS = 250  # in each pass; ten suffice, unless a motion is both large and lightly damped
 PASS_TOLERANCE = 2e-2  # the same for the further passes of `NonlinearForce.repeated`
-MAX_PASSES = 200  # operating blades usually need five, and an hour in stall up to about a hundred
+MAX_PASSES = 100  # operating blades usually need five
+_MAX_MARCHES = 12  # passes that each solve in the order of time; three are usual
+_STAGNATION = 40  # iterations that must lower the smallest correction by a tenth
 _NEGLIGIBLE = 1e-2  # of the largest motion of the same unit; in head waves, sway is rounding noise
 _DEPTH = 150  # earlier iterations that Anderson's method combines
 _MIXING = 0.5  # share of the remaining correction that is applied
@@ -43,8 +46,13 @@ _PATIENCE = 6  # passes within which Anderson's method must halve the correction
 PULL_DURATION = 120.0  # s at full scale, at the end of a period that has an `InitialState`
 _PULL_RISE = PULL_DURATION / 12  # s; before that duration, the pull is below 0.02 % of its peak
 _EFFORT = 0.03  # weight of the motion during the pull, beside the errors in a lead-in
+_FIRST_WEIGHT = 0.3  # of the first instant of a lead-in, relative to the last
 _TRIAL_DAMPING = 0.05  # of critical; about that of drag in a decay test
 _TRIAL_DECAYS = 8.0  # time constants of that damping in one period, at most
+_ADVICE = (
+    "This is a limit of the method, and does not show that the floater is unstable. A shorter"
+    " record or another seed may converge."
+)
 
 
 @dataclass(frozen=True, eq=False)
@@ -122,7 +130,9 @@ class LeadIn:
 
     def _weighted(self, values: NDArray) -> NDArray:
         # The first instants count least, because the rotor of the record starts in its own state.
-        ramp = np.linspace(0.0, 1.0, len(values))[:, None]
+        # They must still count. Otherwise, the fit imitates a late gust that the model lacks
+        # by a free decay, which in a damped motion begins at many times the recorded amplitude.
+        ramp = np.linspace(_FIRST_WEIGHT, 1.0, len(values))[:, None]
         return (ramp * values / self._size).ravel()
 
 
@@ -144,6 +154,7 @@ class PeriodicResponse:
     channels: dict[str, NDArray]
 
 
+@np.errstate(over="ignore", invalid="ignore")  # a divergence is reported as an error
 def solve_periodic(
     forces: Sequence[Force],
     dofs: Dofs,
@@ -227,16 +238,13 @@ def solve_periodic(
     for tolerance in TOLERANCES:
         next_pass(motion, tolerance)
     if any(part.repeated for part in nonlinear):  # some weak residuals need further passes
-        _fixed_point(
-            next_pass,
-            motion,
-            dofs,
-            PASS_TOLERANCE,
-            _AndersonUntilStagnant(motion.shape, _PASS_MIXING),
-            MAX_PASSES,
-            report_pass,
-            name="outer harmonic balance",
-        )
+        method: _Steps = _AndersonUntilStagnant(motion.shape, _PASS_MIXING)
+        limit = MAX_PASSES
+        if stalling := next((part for part in nonlinear if part.instants), None):
+            method = _MarchingSteps(stalling, nonlinear[stalling], dofs, receptance, record)
+            limit = min(limit, _MAX_MARCHES)
+        name = "outer harmonic balance"
+        _fixed_point(next_pass, motion, dofs, PASS_TOLERANCE, method, limit, report_pass, name=name)
 
     return PeriodicResponse(motion, _channel_residuals(residuals, nonlinear, motion, dofs))
 
@@ -261,7 +269,7 @@ def _channel_residuals(
 
 
 def _residual(force: NonlinearForce, motion: NDArray) -> NDArray:
-    """Return the residual of a force, and blame the motion if the force has no value there.
+    """Return the residual of a force, and blame the iteration if the force has no value there.
 
     The force's own message would blame its input, such as the length of a mooring line.
     """
@@ -269,8 +277,7 @@ def _residual(force: NonlinearForce, motion: NDArray) -> NDArray:
         return force.residual(motion)
     except ValueError as error:
         raise ValueError(
-            "the simulation diverges: the motion grows beyond the range of a force, as it does if a"
-            " mode of the floater or the blades is unstable"
+            f"the iteration diverges, and leaves the range of a force model. {_ADVICE}"
         ) from error
 
 
@@ -378,12 +385,17 @@ def _pull_to_start(
     return lambda x: x + responses @ (pull_per_error @ (target - start.measured(x, record)))
 
 
+class _Steps(Protocol):
+    def step(self, motion: NDArray, correction: NDArray, size: NDArray) -> NDArray:
+        """Return the next motion (harmonics, dofs), given the correction of the present one."""
+
+
 def _fixed_point(
     update: Callable[[NDArray], NDArray],
     motion: NDArray,
     dofs: Dofs,
     tolerance: float,
-    method: _AndersonSteps,
+    method: _Steps,
     limit: int,
     report: Callable[[str], object],
     name: str = "harmonic balance",
@@ -393,10 +405,11 @@ def _fixed_point(
     Raises
     ------
     ValueError
-        After `limit` iterations, the relative correction of a DOF still exceeds the tolerance.
+        The relative correction of a DOF stagnates, or exceeds the tolerance after `limit` steps.
     """
     units = [dof_unit(dof) for dof in dofs]
     same_unit = np.equal.outer(units, units)
+    smallest, last_progress = np.inf, 0
     for count in range(1, limit + 1):
         proposed = update(motion)
         size = np.linalg.norm(proposed, axis=0)
@@ -408,13 +421,17 @@ def _fixed_point(
             trace.iteration(name, count, errors.max(), tolerance)
         if errors.max() <= tolerance:
             return proposed
-        if np.isnan(errors.max()):
+        if not np.isfinite(errors).all():
+            raise ValueError(f"the iteration does not converge, but overflows. {_ADVICE}")
+        if errors.max() < 0.9 * smallest:
+            smallest, last_progress = errors.max(), count
+        if count in (limit, last_progress + _STAGNATION):
             break
         motion = method.step(motion, proposed - motion, size)
 
     raise ValueError(
         f"the iteration does not converge: {dofs[errors.argmax()]} still changes by "
-        f"{100 * errors.max():.2g} %. A shorter record or another seed may converge."
+        f"{100 * errors.max():.2g} %. {_ADVICE}"
     )
 
 
@@ -472,7 +489,7 @@ class _AndersonSteps:
 class _AndersonUntilStagnant(_AndersonSteps):
     """Anderson's method as long as it makes progress, and plain steps from then on.
 
-    Where gusts stall a blade, its damping is negative for a while. Each plain step then follows the
+    Where gusts stall an operating blade, its damping is negative. Each plain step then follows the
     growing vibration a little further in time, and reaches its end because the motion is causal.
     The correction first grows on that way, which Anderson's method does not allow: it stagnates.
     """
@@ -490,3 +507,36 @@ class _AndersonUntilStagnant(_AndersonSteps):
         if self.is_stagnant:
             return motion + _MIXING * correction
         return super().step(motion, correction, size)
+
+
+@dataclass(eq=False)
+class _MarchingSteps:
+    """Steps that solve for the residual of one `force` in the order of time; see `march`."""
+
+    force: NonlinearForce
+    force_dofs: Dofs
+    dofs: Dofs
+    receptance: NDArray
+    record: PeriodicRecord
+    count: int = 0  # steps so far
+
+    def step(self, motion: NDArray, correction: NDArray, size: NDArray) -> NDArray:
+        """Return the next motion (harmonics, dofs); see `_AndersonSteps.step`."""
+        unsettled = np.linalg.norm(correction, axis=0) > PASS_TOLERANCE * size
+        # The first step need not be exact, because the other forces will still change the motion.
+        tolerance = PASS_TOLERANCE / self.count if self.count else 4 * PASS_TOLERANCE
+        self.count += 1
+        return march(
+            self._change_at,
+            self.force.instants,
+            self.receptance,
+            self.record,
+            motion,
+            motion + correction,
+            unsettled,
+            tolerance,
+        )
+
+    def _change_at(self, instants: NDArray, *state: NDArray) -> NDArray:
+        local = (reindex(values, self.dofs, self.force_dofs) for values in state)
+        return reindex(self.force.change_at(instants, *local), self.force_dofs, self.dofs)

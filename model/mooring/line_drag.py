@@ -280,11 +280,16 @@ class _LegsInRecord:
         linear_load = -(self.imposed_to_modes @ imposed[..., None])[..., 0]
 
         # A relaxed fixed-point iteration, which continues from the residual of the last call.
+        relaxation, size_before = _RELAXATION, np.inf
         for _ in range(_MAX_ITERATIONS):
             modal = self._modal_response(linear_load + self.residual[..., modes])
             change = self._residual_drag(np.concatenate([modal, imposed], axis=2)) - self.residual
-            self.residual += _RELAXATION * change
-            if np.linalg.norm(change) * _RELAXATION <= _TOLERANCE * np.linalg.norm(self.residual):
+            size = float(np.linalg.norm(change))
+            if size > size_before:  # in a fast motion, the drag is so steep that the step overshot
+                relaxation /= 2
+            size_before = size
+            self.residual += relaxation * change
+            if size * _RELAXATION <= _TOLERANCE * np.linalg.norm(self.residual):
                 break
         else:
             raise ValueError("the drag of the mooring lines does not converge")

@@ -146,7 +146,7 @@ def validated(
 
 
 def covered(record: Validation, whole: Validation) -> Iterator[tuple[str, bool]]:
-    """Yield the group of each predicted quantity, and whether its interval has the long-run value."""
+    """Yield the group of each prediction, and whether its interval has the long-run value."""
     long_run_of = {channel.name: channel.prediction for channel in whole.channels}
     for channel in (c for c in (*record.channels, *record.constant) if c.name in long_run_of):
         errors, true = channel.prediction, long_run_of[channel.name]

@@ -21,7 +21,7 @@ from fowtio.analysis.turbine.controlled import ControlledTurbine
 from fowtio.design.tuning.load_cases import cases_to_cut_out, evenly_spread, pitching_cases
 from fowtio.errors import ModelError, require_type
 from fowtio.formats.openfast.discon import has_floating_feedback
-from fowtio.progress import Progress, ProgressBar, entry_point, log, prefixed
+from fowtio.progress import Progress, ProgressBar, entry_point, log
 from model.blocks import Block
 from model.catalogue import STEEL_EXPONENT
 from model.describe import brief_repr

@@ -65,8 +65,8 @@ class AirInTime:
     def generalised_loads(self, time: NDArray, coordinates: NDArray, rates: NDArray) -> NDArray:
         """Return the generalised loads (instants, rows) of the air on blades and tower.
 
-        `coordinates` and `rates` (instants, coordinates) give the motion in the `COORDINATES`. The
-        times [s] cover one period in even steps.
+        `coordinates` and `rates` (instants, coordinates) give the motion in the `COORDINATES`. For
+        an operating rotor, the times [s] must cover one period in even steps.
         """
         step = time[1] - time[0]
         blocks = [slice(k, k + _BLOCK) for k in range(0, len(time), _BLOCK)]
@@ -83,7 +83,7 @@ class AirInTime:
 
         def loads(block: slice) -> NDArray:
             # The aerofoils have a short memory, for which the blocks overlap.
-            lead_in = min(block.start, _LEAD_IN)
+            lead_in = min(block.start, _LEAD_IN) if self.air.operating else 0
             flows = flow[block.start - lead_in : block.stop + _LEAD_OUT].swapaxes(0, 1)
             force = np.stack([self._forces(blade_flow, step) for blade_flow in flows], axis=1)
             force = force[lead_in : lead_in + _BLOCK]

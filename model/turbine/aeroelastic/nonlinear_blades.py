@@ -102,25 +102,49 @@ class NonlinearBlades(Force, NonlinearForce):
         They are evaluated in the time series of the motion (frequencies, dofs). The rows are the
         generalised forces and section loads of `Kinematics.load_names`.
         """
+        turbine, record = self.turbine, self.record
+        position = record.series(motion, WIND_STEP)
+        velocity = record.series(record.rate(motion), WIND_STEP)
+        loads = self._of_air(slice(None), position, velocity)
+        if not self.air.air.operating:  # without wake and unsteady aerofoils, it has no memory
+            self.instants = len(loads)
+            self.last_excess = self._excess(loads, position, velocity)
+
+        if turbine.rotates:  # the part of the blades' weight loads that varies with the azimuth
+            orders, amplitudes = turbine.periodic_weight
+            loads += (np.exp(1j * np.outer(self.wind.azimuth, orders)) @ amplitudes).real
+        return record.amplitudes(loads)
+
+    def change_at(self, instants: NDArray, position: NDArray, velocity: NDArray) -> NDArray:
+        """Return the change (instants, dofs) of the loads of the air, less their linear part."""
+        # The last column is the correction of the wind, which only a controller needs.
+        position, velocity = position[:, :-1] + self.wind.offset, velocity[:, :-1]
+        excess = self._excess(self._of_air(instants, position, velocity), position, velocity)
+        change = excess - self.last_excess[instants]
+        self.last_excess[instants] = excess
+        return np.pad(change, ((0, 0), (0, 1)))
+
+    def _of_air(self, instants: NDArray | slice, position: NDArray, velocity: NDArray) -> NDArray:
+        """Return the loads (instants, rows) of the air in a motion (instants, dofs)."""
         turbine = self.turbine
-        record = self.record
-        azimuth = self.wind.azimuth
         # These matrices P, V, W turn the DOFs y into ElastoDyn's coordinates x = P y and their
         # rates x' = V y + W y'. V is needed because the DOF `rotor_speed` is itself a rate.
-        position, velocity, per_rate = turbine.coordinate_matrices
-        coordinates = turbine.state.coordinates + record.series(motion @ position.T, WIND_STEP)
-        rates = record.series(motion @ velocity.T + record.rate(motion) @ per_rate.T, WIND_STEP)
+        to_coordinates, to_rates, per_rate = turbine.coordinate_matrices
+        coordinates = turbine.state.coordinates + position @ to_coordinates.T
+        rates = position @ to_rates.T + velocity @ per_rate.T
         rates[:, GENERATOR] += turbine.state.rotor_speed
-
-        weight = 0.0  # the part of the blades' weight loads that varies with the azimuth
         if turbine.rotates:
-            coordinates[:, GENERATOR] = azimuth - turbine.kinematics.azimuth[0]
+            coordinates[:, GENERATOR] = self.wind.azimuth[instants] - turbine.kinematics.azimuth[0]
             coordinates[:, DRIVETRAIN] = 0.0  # the azimuth includes the twist of the shaft
-            orders, amplitudes = turbine.periodic_weight
-            weight = (np.exp(1j * np.outer(azimuth, orders)) @ amplitudes).real
-        return record.amplitudes(
-            self.air.generalised_loads(self.wind.time, coordinates, rates) + weight
-        )
+        return self.air.generalised_loads(self.wind.time[instants], coordinates, rates)
+
+    def _excess(self, loads: NDArray, position: NDArray, velocity: NDArray) -> NDArray:
+        """Return the forces (instants, dofs) of loads of the air, less stiffness and damping."""
+        turbine = self.turbine
+        stiffness = turbine.with_air.stiffness - turbine.without_air.stiffness
+        damping = turbine.with_air.damping - turbine.without_air.damping
+        excess = loads + position @ stiffness.T + velocity @ damping.T
+        return excess @ turbine.row_selection[: len(turbine.dofs)].T
 
     def _linear(self, loads: LinearLoads, motion: NDArray) -> NDArray:
         """Return the amplitudes (frequencies, rows) of f - K x - B x' - M x'' in a motion x."""

@@ -230,5 +230,11 @@ class ResidualOnHull(Force, NonlinearForce):
     def residual(self, motion: NDArray) -> NDArray:
         """Return the loads (frequencies, dofs + channels) of a motion (frequencies, dofs)."""
         loads = self.force.residual(motion @ self.motion_transformation.T)
+        self.instants = self.force.instants
         forces, channels = np.hsplit(loads, [len(self.motion_transformation)])
         return np.hstack([forces @ self.motion_transformation, channels])
+
+    def change_at(self, instants: NDArray, position: NDArray, velocity: NDArray) -> NDArray:
+        """Return the change (instants, dofs) of the residual; see `NonlinearForce.change_at`."""
+        to_base = self.motion_transformation
+        return self.force.change_at(instants, position @ to_base.T, velocity @ to_base.T) @ to_base

@@ -7,11 +7,11 @@ import pytest
 from fowtio.alerts import ATTENTION, FAILED
 from fowtio.study.references import Reference
 from fowtio.validation import tables
-from fowtio.validation.criteria import PREDICTION, Check
+from fowtio.validation.criteria import PREDICTION, TOO_SHORT, Check
 from fowtio.validation.differences import case_remark, difference_text, relative_difference
-from fowtio.validation.evaluation import TOO_SHORT
 from fowtio.validation.overview import case_overview
 from fowtio.validation.results import SPECTRA, ChannelComparison, ChannelErrors, Validation
+from model.timeseries.sampling import SamplingError
 
 SIGMA = Check(stage=PREDICTION, channel="PtfmSurge", quantity="std", error=0.049, tolerance=0.1)
 MEAN = replace(SIGMA, quantity="mean", error=6.3)
@@ -81,6 +81,6 @@ def test_of_many_cases_the_worst_remain(count, rows):
 
 
 def test_a_small_error_that_is_inconclusive_has_its_reason():
-    short = case("short", replace(SIGMA, obstacle=TOO_SHORT))
+    short = case("short", replace(SIGMA, sampling=SamplingError(0.3)))
     assert case_overview([short], []).cells["short", "", "Verdict"].level == ATTENTION
     assert TOO_SHORT in case_remark(short)

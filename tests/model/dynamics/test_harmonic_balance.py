@@ -83,5 +83,5 @@ def test_a_force_without_a_value_is_not_blamed_for_the_motion(monkeypatch):
         raise ValueError("the line cannot reach")
 
     monkeypatch.setattr(Stall, "residual", out_of_range)
-    with pytest.raises(ValueError, match=r"motion grows.*unstable$"):
+    with pytest.raises(ValueError, match=r"the iteration diverges"):
         periodic_solution()
