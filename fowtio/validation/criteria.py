@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 import numpy as np
@@ -62,7 +62,9 @@ class Check:
     simultaneous : int
         The number of checks that are judged together, none of which may fail by chance.
     settled_by : str
-        The other stage, if it passes this quantity and this check is too uncertain to object.
+        What passes this quantity, such as the replay, if this check is too uncertain to object.
+    unresolved : bool
+        The error may be chance, in a secondary channel that follows a wind which was not recorded.
     negligible : bool
         The quantity is too small for a relative error in both model and reference, or a mean
         exceeds its tolerance by a difference that is too small to matter.
@@ -78,6 +80,7 @@ class Check:
     sampling: SamplingError = internal(_EXACT)
     simultaneous: int = 1
     settled_by: str = ""
+    unresolved: bool = False
     negligible: bool = False
     obstacle: str = ""
 
@@ -94,7 +97,13 @@ class Check:
     @property
     def is_relevant(self) -> bool:
         """Whether the error is neither negligible nor attributed to chance."""
-        return not self.negligible and not (self.settled_by and self.verdict == NOT_EVALUATED)
+        return not self.negligible and (self.tolerance is None or self.verdict != NOT_EVALUATED)
+
+    @property
+    def may_be_right(self) -> bool:
+        """Whether it is inconclusive, although its error is small or may be chance alone."""
+        is_chance = self.reason == WITHIN_UNCERTAINTY and self.smallest_error == 0
+        return is_chance or self.reason == TOO_SHORT
 
     @reported
     def group(self) -> str:
@@ -128,7 +137,7 @@ class Check:
     @reported
     def verdict(self) -> str:
         """PASS, INCONCLUSIVE, FAIL or NOT_EVALUATED."""
-        if self.negligible or self.tolerance is None:
+        if self.negligible or self.unresolved or self.tolerance is None:
             return NOT_EVALUATED
         if self.obstacle or np.isnan(self.error):
             return INCONCLUSIVE
@@ -145,6 +154,8 @@ class Check:
         """Why the check neither passes nor fails."""
         if self.negligible or self.tolerance is None:
             return "negligible" if self.negligible else "excluded by the study"
+        if self.unresolved:
+            return "the error may be chance, because the records lack the cross wind"
         if self.verdict == NOT_EVALUATED:
             return f"the error may be chance, and the {self.settled_by} passes"
         if self.verdict != INCONCLUSIVE:
@@ -165,23 +176,42 @@ def failing_groups(checks: Sequence[Check]) -> list[str]:
     return sorted(failed, key=lambda group: -failed[group] / evaluated[group])
 
 
-def judged_together(checks: Sequence[Check]) -> list[Check]:
+def judged_together(checks: Sequence[Check], in_same_waves: Collection[str] = ()) -> list[Check]:
     """Return the checks of one load case, of which each allows for the others.
 
     Prediction and replay measure the same quantities, and either may have the smaller uncertainty.
     A pass in one settles the other if its error is within the tolerance, or may be chance alone.
+    So does a passing RAO for σ and DEL of the channels whose σ agrees `in_same_waves`, and which
+    therefore have no large difference outside the frequencies of the RAO.
     """
     count = sum(check.verdict != NOT_EVALUATED for check in checks)
     checks = [replace(check, simultaneous=max(count, 1)) for check in checks]
     passing_stage = {(c.channel, c.quantity): c.stage for c in checks if c.verdict == PASS}
+    for channel in (name for name in in_same_waves if (name, "rao") in passing_stage):
+        for quantity in ("std", "equivalent"):
+            passing_stage.setdefault((channel, quantity), "RAO")
 
     def settled(check: Check) -> Check:
-        may_be_right = check.reason == TOO_SHORT or check.smallest_error == 0
-        if check.verdict != INCONCLUSIVE or not may_be_right:
+        if not check.may_be_right:
             return check
         return replace(check, settled_by=passing_stage.get((check.channel, check.quantity), ""))
 
     return list(map(settled, checks))
+
+
+def without_unresolved(checks: Sequence[Check], secondary: Collection[str]) -> list[Check]:
+    """Return checks of which those of `secondary` channels do not delay their group by chance.
+
+    They can still fail, and they count in full in a group that has no other channel.
+    """
+    evaluated = (c for c in checks if c.verdict != NOT_EVALUATED)
+    with_main_channel = {c.group for c in evaluated if c.channel not in secondary}
+    return [
+        replace(check, unresolved=check.may_be_right)
+        if check.channel in secondary and check.group in with_main_channel
+        else check
+        for check in checks
+    ]
 
 
 def mean_error(model: ArrayLike, reference: ArrayLike, std: ArrayLike) -> np.ndarray:

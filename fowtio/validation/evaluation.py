@@ -10,6 +10,7 @@ import numpy as np
 from fowtio.alerts import FAIL, INCONCLUSIVE
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.formats.series.record import MEAN_REMOVED, NEVER_ZEROED
+from fowtio.report.quantities import tension_names
 from fowtio.study.references import Reference
 from fowtio.validation.criteria import (
     PREDICTION,
@@ -20,6 +21,7 @@ from fowtio.validation.criteria import (
     mean_error,
     negligible,
     small_difference,
+    without_unresolved,
 )
 from fowtio.validation.reference.sample_statistics import SampleStatistics
 from fowtio.validation.results import (
@@ -30,9 +32,15 @@ from fowtio.validation.results import (
     ChannelComparison,
     ChannelErrors,
 )
+from model.loads.channels import ROTOR_CHANNELS
 from model.loads.statistics import Statistics
 from model.timeseries.sampling import SamplingError
 
+_MAIN_CHANNELS = (
+    *("PtfmSurge", "PtfmHeave", "PtfmPitch", "TwrBsFxt", "TwrBsMyt", "TTDspFA", "RootMyb1"),
+    *ROTOR_CHANNELS,
+)
+_CROSS_WIND = 0.05  # of the variance; the replay then keeps nearly half of the scatter of a record
 _Error = tuple[str, float, SamplingError]  # the quantity, its error, and how that scatters
 
 
@@ -126,7 +134,8 @@ def with_checks(
             for stage, errors in _errors_by_stage(channel, kind).items()
             for quantity, error, sampling in errors
             if not np.isnan(error) and (quantity != "mean" or _has_mean(channel, reference))
-        ]
+        ],
+        [c.name for c in kinds if abs(c.std_error_same_waves) <= (c.tolerance.std or 0.0)],
     )
 
     def unless_small(channel: ChannelComparison, check: Check) -> Check:
@@ -136,13 +145,28 @@ def with_checks(
         difference = abs(means.mean - means.mean_reference)
         return replace(check, negligible=bool(difference <= differences[channel.name]))
 
+    channels = {channel.name: channel for channel in kinds}
+    checks = [unless_small(channels[check.channel], check) for check in checks]
+    checks = without_unresolved(checks, _in_cross_wind(channels, reference))
     return {
-        channel.name: replace(
-            channel,
-            checks=tuple(unless_small(channel, c) for c in checks if c.channel == channel.name),
-        )
-        for channel in kinds
+        name: replace(channel, checks=tuple(check for check in checks if check.channel == name))
+        for name, channel in channels.items()
     }
+
+
+def _in_cross_wind(channels: Mapping[str, ChannelComparison], reference: Reference) -> list[str]:
+    """Return the secondary channels that follow the unrecorded lateral wind and gradients.
+
+    Sway, yaw and the side lines would otherwise need ten or more hours, in any model.
+    """
+    lines = tension_names(channels)
+    most_loaded = max(lines, key=lambda name: channels[name].mean_reference, default="")
+    main = (*_MAIN_CHANNELS, most_loaded, *(row.channel for row in reference.tolerances))
+    return [
+        name
+        for name, channel in channels.items()
+        if channel.cross_wind_share > _CROSS_WIND and name.lower() not in map(str.lower, main)
+    ]
 
 
 def _has_mean(channel: ChannelComparison, reference: Reference) -> bool:

@@ -122,7 +122,8 @@ def _findings(found: Sequence[_Found], *, names_case: bool) -> Iterator[str]:
         return f"{clause[0].upper()}{clause[1:]}."
 
     failed, undecided = having(FAIL), having(INCONCLUSIVE)
-    doubtful = {check.channel for _, check in (*failed, *undecided)}
+    unresolved = [(comparison, check) for comparison, check in found if check.unresolved]
+    doubtful = {check.channel for _, check in (*failed, *undecided, *unresolved)}
     if agreeing := [check for _, check in having(PASS) if check.channel not in doubtful]:
         names = dict.fromkeys(check.channel for check in agreeing)
         largest = percent(max(abs(check.error) for check in agreeing))
@@ -142,6 +143,13 @@ def _findings(found: Sequence[_Found], *, names_case: bool) -> Iterator[str]:
         clause = f"the records exclude only a difference above {bound} % in the {check.label}"
         yield sentence(comparison, f"{clause} of {check.channel}")
         yield _remedy(comparison, check)
+    elif unresolved:
+        names = dict.fromkeys(check.channel for _, check in unresolved)
+        bound = percent(max(check.largest_error for _, check in _sharpest(unresolved)))
+        yield (
+            f"The verdict does not cover {first_few(names)}, where only the wind field could"
+            f" exclude differences below {bound} %."
+        )
     elif settled := [check for _, check in having(NOT_EVALUATED) if check.settled_by]:
         check = max(settled, key=lambda check: abs(check.error))
         yield (

@@ -237,6 +237,8 @@ class ChannelComparison(ChannelErrors):
         The same two for the DEL; the bias is due to peaks between the samples.
     interval_in_records, equivalent_interval_in_records, mean_interval_in_records : float
         The intervals of the errors of σ, DEL and mean in a simulated replay.
+    cross_wind_share : float
+        The share of the variance due to lateral wind and gradients, which the records lack.
     std_error_same_waves : float
         Error with the linear model driven by the records of the waves themselves.
     std_error_quadratic_drag, std_error_memory : float
@@ -286,6 +288,7 @@ class ChannelComparison(ChannelErrors):
     interval_in_records: float = NAN
     equivalent_interval_in_records: float = NAN
     mean_interval_in_records: float = NAN
+    cross_wind_share: float = 0.0
     std_error_same_waves: float = NAN
     std_error_quadratic_drag: float = quantity(key="std_error_nonlinear", default=NAN)
     std_error_memory: float = NAN

@@ -49,7 +49,10 @@ CRITERIA = (
     ),
     (
         "Prediction and replay measure the same quantities. If one passes, the other is not"
-        " inconclusive as long as its error is within the tolerance or may be chance alone."
+        " inconclusive as long as its error is within the tolerance or may be chance alone. The"
+        " same holds for σ and DEL if the RAO passes and σ agrees in the recorded waves."
+        " Without the wind field, such a check is not evaluated in a secondary channel that follows"
+        " the cross wind, such as sway, yaw or the tension of a side line."
     ),
     (
         "A quantity is not evaluated if it is negligible in both model and reference: below"
@@ -146,6 +149,8 @@ def brief_verdict(study: StudyValidation) -> Verdict:
     parts = list(group_summary(study.groups)) or [headline(study).reason]
     if lacking := dict.fromkeys(lack.part for case in cases for lack in case.lacking):
         parts.append(f"The records have {first_few(lacking)}, which the model lacks.")
+    if names := dict.fromkeys(c.channel for case in cases for c in case.checks if c.unresolved):
+        parts.append(f"Without the wind field, {first_few(names)} cannot be resolved.")
     if wrong := [case.title for case in cases if case.has_errors]:
         parts.append(f"The reference data have errors in {first_few(wrong)}.")
     if left_out := sum(len(records.files) for records in study.not_compared):

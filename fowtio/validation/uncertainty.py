@@ -31,6 +31,9 @@ from model.timeseries.errors import deviation_interval, seen_by_record
 from model.timeseries.sampling import NORMAL_WIDTH, half_width, log_standard_error, ratio
 
 BLOCKS = 8  # of each record; more would be shorter than the slow motions in ten minutes
+# Even the replay of the model's own record misses about this share of the wind's variance. It
+# matters for a channel that leaves its limit in a single lull, of which blocks tell nothing.
+_WIND_MISMATCH = 0.01
 
 
 class _Blocks(NamedTuple):
@@ -137,16 +140,19 @@ def replay_figures(
     # A fraction r of the variance is independent in replay and records, so their correlation is
     # ρ = 1 - r. Their ratio then scatters √(2 (1 - ρ²)) times as much as a record.
     assert replay.random_fraction is not None
-    narrowing = np.sqrt(2 * replay.random_fraction * (2 - replay.random_fraction))
+    in_wind = bool(replay.rotor_wind_source)
+    random = np.maximum(replay.random_fraction, _WIND_MISMATCH if in_wind else 0.0)
+    narrowing = np.sqrt(2 * random * (2 - random))
     block_std, block_del = _block_widths(records, replay.series)
     differences = list(map(np.subtract, replay.series, records.cut_channels))
     return {
+        "cross_wind_share": replay.cross_wind_share + np.zeros(len(records.names)),
         "interval_in_records": np.maximum(narrowing * unpaired["interval"], block_std),
         "equivalent_interval_in_records": np.maximum(
             narrowing * unpaired["equivalent_interval"], block_del
         ),
         "mean_interval_in_records": np.maximum(
-            np.sqrt(replay.random_fraction) * unpaired["mean_interval"],
+            np.sqrt(random) * unpaired["mean_interval"],
             _mean_width(differences) / _mean_scale(records),
         ),
     }

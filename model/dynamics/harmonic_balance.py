@@ -35,7 +35,7 @@ from model.interpolation import interpolate
 TOLERANCES = (3e-2, 3e-3)  # of the two passes: last correction of each motion over its size
 MAX_ITERATIONS = 250  # in each pass; ten suffice, unless a motion is both large and lightly damped
 PASS_TOLERANCE = 2e-2  # the same for the further passes of `NonlinearForce.repeated`
-MAX_PASSES = 100  # operating blades usually need five
+MAX_PASSES = 200  # operating blades usually need five to fifteen
 _MAX_MARCHES = 12  # passes that each solve in the order of time; three are usual
 _STAGNATION = 40  # iterations that must lower the smallest correction by a tenth
 _NEGLIGIBLE = 1e-2  # of the largest motion of the same unit; in head waves, sway is rounding noise

@@ -170,6 +170,12 @@ SHORT_FORMS = [
         writes=["docs/figures/campbell.png"],
     ),
     ShortForm("compare network", "network # # #"),
+    ShortForm(
+        "error_rates right wrong openfast",
+        "all # #... white noise ... fail ... tower # # #",
+        {"FLOATERS": "FLOATERS[1:2]", "CASES": "CASES[1:2]", "PLANTED": "PLANTED[:1]"}
+        | {"LONG": 1200.0, "LENGTHS": (600.0,), "OPENFAST_STUDIES": "[SEMI_10MW]"},
+    ),
     ShortForm("planted_causes oc4_rigid_tower", "flexibility of the tower, established"),
     ShortForm(
         "compare --moordyn network",

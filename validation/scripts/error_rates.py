@@ -29,10 +29,12 @@ from scipy.optimize import brentq
 import fowtio
 from fowtio.alerts import FAIL, INCONCLUSIVE, PASS
 from fowtio.analysis.load_case_points import assemble_model
+from fowtio.analysis.simulation import Realisation, simulate_channels
 from fowtio.atomic import write_file
 from fowtio.formats.openfast.output import write_outb
 from fowtio.formats.series.channels import WAVE
 from fowtio.formats.timeseries import TimeSeries
+from fowtio.results.simulation import in_openfast_units
 from fowtio.study.references import Reference
 from fowtio.validation.criteria import GROUPS, PREDICTION, REPLAY, SMALL_MEAN, group_of
 from fowtio.validation.differences import decisive, difference_text
@@ -45,7 +47,7 @@ EXAMPLES, STORED = ROOT / "validation", ROOT / "results/error_rates"
 PAGE = ROOT / "docs/validation/error_rates.md"
 FLOATERS = ("semi_5mw", "spar_5mw", "semi_15mw")  # of the scorecard
 VOLTURNUS = "volturnus_16/deck/IEA-15-240-RWT-UMaineSemi/IEA-15-240-RWT-UMaineSemi.fst"
-LONG, LEAD_IN, STEP = 14400.0, 200.0, 0.1  # s
+LONG, IN_FIELD, LEAD_IN, STEP = 21600.0, 400.0, 200.0, 0.1  # s
 LENGTHS = (1800.0, 3600.0, 1200.0, 600.0, 600.0)  # s, of the records of each long simulation
 WIND_SPEEDS = range(4, 25, 2)  # m/s
 TOLERANCE = Reference.tolerance
@@ -112,13 +114,26 @@ def model_of(floater: str) -> fowtio.Model:
     return fowtio.build(EXAMPLES / "scorecard" / floater / "study.fowt")
 
 
+def simulated(model: fowtio.Model, case: fowtio.LoadCase, duration: float, seed: int) -> TimeSeries:
+    """Return a record with all nonlinear forces but those of the blade elements.
+
+    These would take ten times as long. They are omitted if a rotor-effective wind is given, of
+    which here only the mean is known.
+    """
+    (result,) = fowtio.analyse(model, [case])
+    count = round(duration / STEP)
+    # A constant would be taken for a wind that repeats, and so would shorten the period.
+    mean_wind = case.wind_speed + np.linspace(-1.0, 1.0, count)
+    given = Realisation(count=count, step=STEP, seed=seed, rotor_wind=mean_wind, known_below=1e-9)
+    return in_openfast_units(result, STEP * np.arange(count), simulate_channels(result, given), "")
+
+
 def long_run(floater: str, case: fowtio.LoadCase) -> TimeSeries:
     """Return the long simulation of a load case, each of which has a seed of its own."""
     path = STORED / f"{floater}_{case.wind_speed:g}.outb"
     if not path.exists():
         seed = 100 * FLOATERS.index(floater) + round(case.wind_speed)
-        series = fowtio.simulate(model_of(floater), case, duration=LONG, step=STEP, seed=seed)
-        write_outb(series, path)
+        write_outb(simulated(model_of(floater), case, LONG, seed), path)
     return fowtio.read_timeseries(path)
 
 
@@ -272,13 +287,14 @@ def replay() -> str:
 
 
 def converges(model: fowtio.Model, case: fowtio.LoadCase) -> bool:
-    """Return whether a load case can be simulated in a wind field, and replayed without that."""
-    duration, seed = 1.5 * LEAD_IN + LENGTHS[0], round(case.wind_speed)
+    """Return whether a load case can be simulated in a wind field, and a record replayed."""
+    seed = round(case.wind_speed)
     try:
-        series = fowtio.simulate(model, case, duration=duration, step=STEP, seed=seed)
+        fowtio.simulate(model, case, duration=IN_FIELD, step=STEP, seed=seed)
+        record = next(cut(simulated(model, case, 2 * LEAD_IN + LENGTHS[0], seed)))
     except fowtio.ModelError:
         return False
-    return any(check.stage == REPLAY for check in validated(model, case, next(cut(series))).checks)
+    return any(check.stage == REPLAY for check in validated(model, case, record).checks)
 
 
 def main(*names: str) -> None:

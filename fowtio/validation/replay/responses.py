@@ -118,6 +118,8 @@ class Replay:
         Rotor-effective wind speed in each record [m/s].
     rotor_wind_source : str
         Channels that it was found from.
+    cross_wind_share : (c,) array or 0
+        If only the rotor-effective wind is known, the share of the variance due to the other wind.
     needs_wind_field : bool
         Whether the wind field of the records would make the replay follow them more closely.
     """
@@ -134,6 +136,7 @@ class Replay:
     other_starts: tuple[RecordsResponse, ...] = ()
     rotor_wind: list[np.ndarray] | None = None
     rotor_wind_source: str = ""
+    cross_wind_share: np.ndarray | float = 0.0
     needs_wind_field: bool = False
 
 
@@ -270,6 +273,7 @@ def replay_simulated(
         series=series,
         rotor_wind=[one["RotorWind"] for one in simulated] if source else None,
         rotor_wind_source=source,
+        cross_wind_share=ratio(model.std(random_wind), statistics.std) ** 2 if source else 0.0,
         needs_wind_field=lacks_field and model.point.system.linear_turbine.turbulence is not None,
     )
 

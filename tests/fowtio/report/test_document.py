@@ -23,6 +23,7 @@ from fowtio.report.terminal import to_text
 from fowtio.validation.criteria import PREDICTION, Check
 from fowtio.validation.overview import heat_map, tolerances
 from fowtio.validation.results import Case
+from model.timeseries.sampling import SamplingError
 from tests.support.browser import needs_chromium
 
 
@@ -156,7 +157,7 @@ def test_the_heat_map_colours_errors_by_their_tolerance():
             quantity="std",
             error=e,
             tolerance=0.06,
-            uncertainty=0.02,
+            sampling=SamplingError(0.02),
         )
         for k, e in enumerate(errors)
     ]

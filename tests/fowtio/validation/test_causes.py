@@ -65,7 +65,34 @@ def test_a_wrong_mass_is_unexplained(storm, tmp_path):
     assert comparison.failures
     assert not any(cause.established for cause in comparison.causes)
     assert {"current", "line dynamics"} <= set(comparison.search.tried)
-    assert summary([comparison]) == [f"No cause was established for {comparison.title}."]
+    assert summary([comparison])[0].startswith(f"No cause was established for {comparison.title};")
+    assert "platform motions" in summary([comparison])[0]
+
+
+@pytest.mark.extended
+def test_an_interrupted_search_leaves_the_report(cli, storm, tmp_path, monkeypatch):
+    def interrupt(*_):
+        raise KeyboardInterrupt
+
+    monkeypatch.setattr(search, "_Experiments", interrupt)
+    record, study_with = storm
+    study = study_with("quasi_static  LineDynamics")
+    result = cli(
+        "validate", study, record, "--no-figures", "--no-quadratic", "-o", tmp_path / "out"
+    )
+    assert "moorings: fail" in result.err
+    assert "Validation: fail" in (tmp_path / "out/validation.html").read_text("utf-8")
+
+
+@pytest.mark.extended
+def test_the_only_trial_is_that_of_the_failing_group(storm, tmp_path, monkeypatch):
+    monkeypatch.setattr(search, "MOST_TRIALS", 1)
+    record, study_with = storm
+    study = study_with("quasi_static  LineDynamics")
+    (found,) = fowtio.validate_records(study, record, tmp_path, quadratic_drag=False).comparisons
+    assert found.search.tried == ("line dynamics",)
+    assert "current" in found.search.untried
+    assert found.causes[0].established
 
 
 @pytest.mark.extended

@@ -60,6 +60,12 @@ def test_a_well_damped_motion_gets_no_large_pull():
     assert np.abs(motion).max() < 5
 
 
+def test_an_unknown_gust_is_not_imitated_by_a_large_decay():
+    """This gave VolturnUS-S an initial yaw of 50°, with which its replay diverged."""
+    _, motion = started_like(lambda t: np.exp(-(((t - 60) / 15) ** 2)), 0.14, damping_ratio=0.2)
+    assert np.abs(motion).max() < 1.5
+
+
 @pytest.mark.slow
 def test_a_part_of_a_record_of_openfast_is_followed_from_100_s(tmp_path):
     """The part does not repeat, and begins with the floater in motion."""

@@ -17,6 +17,7 @@ from fowtio.validation.differences import percent
 from fowtio.validation.reference.records import reference_records
 from fowtio.validation.report import validation_document
 from fowtio.validation.study import StudyValidation, validate_study
+from model.timeseries.sampling import SamplingError
 from tests.support import ROOT
 from validation.tools.third_party import SHARED
 
@@ -121,10 +122,12 @@ def test_headline_table_json_and_exit_status_agree(results, frame, factor, rows,
         errors = [e for q in ("σ", "DEL") for e in table.column(f"{q} error") if e]
         assert f"{percent(max(map(abs, errors)) / 100)} %" in headline.reason
     if verdict == "inconclusive":
-        assert re.search(r"inconclusive difference .* \d.* instead of .*\d %", headline.reason)
+        assert re.search(r"inconclusive difference .* \d.* instead of .*\d %", keys["headline"])
     if verdict == "fail":
         assert table.column("Verdict")[-1] == "fail: mean"
-        assert re.search(r"mean of T\[2\] is 1.1\d\d kN instead of 1.4\d\d kN", headline.reason)
+        assert re.search(r"mean of T\[2\] is 1.1\d\d kN instead of 1.4\d\d kN", keys["headline"])
+        groups = {name: group["verdict"] for name, group in keys["groups"].items()}
+        assert groups["moorings"] == "fail" != groups["platform motions"]
 
 
 @pytest.mark.parametrize(
@@ -132,7 +135,9 @@ def test_headline_table_json_and_exit_status_agree(results, frame, factor, rows,
     [(-0.09, "pass"), (0.14, "inconclusive"), (-0.16, "fail"), (np.nan, "inconclusive")],
 )
 def test_verdict_of_a_check(error, verdict):
-    check = Check(stage="", channel="", quantity="", error=error, tolerance=0.1, uncertainty=0.05)
+    check = Check(
+        stage="", channel="", quantity="", error=error, tolerance=0.1, sampling=SamplingError(0.05)
+    )
     assert check.verdict == verdict
     assert replace(check, obstacle="poor fit").verdict == "inconclusive"
 

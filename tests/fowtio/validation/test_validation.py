@@ -427,7 +427,8 @@ def test_names_by_pattern(name, present, expected):
 
 def test_without_a_wave_channel_there_is_no_replay(oc4, good, perfect):
     found = compare(oc4, [replace(s, names=("Nothing", *s.names[1:])) for s in good])
-    assert found.checks == tuple(c for c in perfect.checks if c.stage == "prediction")
+    predicted = [(c.key, c.error, c.sampling) for c in perfect.checks if c.stage == "prediction"]
+    assert [(c.key, c.error, c.sampling) for c in found.checks] == predicted
     assert [(f.severity, f.subject) for f in found.findings] == [("limit", "Wave1Elev")]
 
 

@@ -43,19 +43,36 @@ class Stall(Force, NonlinearForce):
         return self.record.amplitudes((load(time) + stall_force(time, velocity))[:, None])
 
 
-def periodic_solution():
+class StallAtInstants(Stall):
+    """The same force, which can be evaluated again at single instants."""
+
+    def residual(self, motion):
+        time = self.record.time()
+        self.instants = len(time)
+        self.last = stall_force(time, self.record.series(self.record.rate(motion))[:, 0])
+        return super().residual(motion)
+
+    def change_at(self, instants, position, velocity):
+        change = stall_force(self.record.time()[instants], velocity[:, 0]) - self.last[instants]
+        self.last[instants] += change
+        return change[:, None]
+
+
+def periodic_solution(force=Stall):
     record = PeriodicRecord(PERIOD, np.zeros(1), np.zeros((2000, 1), complex))
     oscillator = ConstantMatrices(
         "mode", DOFS, mass=[[1.0]], damping=[[DAMPING]], stiffness=[[1.0]]
     )
-    forces = [oscillator, Stall(record)]
+    forces = [oscillator, force(record)]
     solved = harmonic_balance.solve_periodic(forces, DOFS, np.zeros(1), record, {})
     return record.time(), record.series(solved.motion)[:, 0]
 
 
 @pytest.mark.extended
-def test_a_vibration_that_grows_in_gusts_is_that_of_a_time_integration():
-    time, motion = periodic_solution()
+@pytest.mark.parametrize(("force", "passes"), [(Stall, 60), (StallAtInstants, 4)])
+def test_a_vibration_that_grows_in_gusts_is_that_of_a_time_integration(force, passes, monkeypatch):
+    monkeypatch.setattr(harmonic_balance, "MAX_PASSES", passes)
+    time, motion = periodic_solution(force)
 
     def rates(t, state):
         position, velocity = state
@@ -85,3 +102,20 @@ def test_a_force_without_a_value_is_not_blamed_for_the_motion(monkeypatch):
     monkeypatch.setattr(Stall, "residual", out_of_range)
     with pytest.raises(ValueError, match=r"the iteration diverges"):
         periodic_solution()
+
+
+@pytest.mark.filterwarnings("error")
+@pytest.mark.parametrize("growth", [1.0, 1e30], ids=["stagnation", "overflow"])
+def test_a_hopeless_iteration_ends_early_and_without_warnings(growth):
+    sizes, random = [1.0], np.random.default_rng(0)
+
+    class Erratic(Stall):
+        weak = repeated = False
+
+        def residual(self, motion):
+            sizes.append(growth * sizes[-1])
+            return sizes[-1] * random.normal(size=motion.shape)
+
+    with pytest.raises(ValueError, match="does not converge"):
+        periodic_solution(Erratic)
+    assert len(sizes) < harmonic_balance.MAX_ITERATIONS / 2
