@@ -24,7 +24,7 @@ from fowtio.validation.results import Case
 
 STAGE_NAMES = {RAO: "RAOs", DECAY: "decay tests"}
 _VERDICT_LEVELS = {FAIL: FAILED, INCONCLUSIVE: ATTENTION, PASS: "low"}  # the worst comes first
-_CHANNELS, _CASES, _LINES = 6, 30, 32  # of the overview, so that the first page holds it
+_CHANNELS, _LINES = 6, 32  # of the overview, so that the first page holds it
 _LEGEND = {
     "low": "pass, up to ⅓ of the tolerance",
     "medium": "up to ⅔",
@@ -60,15 +60,18 @@ def heat_map(cases: Sequence[Case], stage: str) -> HeatMap:
     )
 
 
-def case_overview(comparisons: Sequence[Compared], channels: Sequence[str]) -> HeatMap:
+def case_overview(
+    comparisons: Sequence[Compared], channels: Sequence[str], lines: int = _LINES
+) -> HeatMap:
     """Return the table of the first page, with one row for each case.
 
-    Of very many cases, those with the worst verdicts keep their rows and their remarks.
+    Of very many cases, those with the worst verdicts keep their rows and their remarks, so that
+    the table has at most this number of `lines`.
     """
     worst_first = sorted(comparisons, key=lambda c: list(_VERDICT_LEVELS).index(c.verdict))
-    shown = [c for c in comparisons if c in worst_first[:_CASES]]
+    shown = [c for c in comparisons if c in worst_first[: lines - 2]]
     # A remark may need two lines.
-    remarked = worst_first[: (_LINES - len(shown)) // 2]
+    remarked = worst_first[: (lines - len(shown)) // 2]
     main = list(channels[:_CHANNELS])
     # Decay tests of several channels in one file have the same title.
     titles = [_name(comparison.evidence) for comparison in comparisons]

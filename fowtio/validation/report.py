@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
+from math import ceil
 from pathlib import Path
 
 import numpy as np
@@ -83,7 +84,9 @@ MEANING = {
     ),
 }
 _DETAILED_CASES = 8  # have figures of all channels; a report with more would be too large to send
-_CASES_BESIDE_FIGURE = 5  # with more, the first page has no room for a figure
+# The printed first page has this many lines for its tables and its figure, and for that alone.
+_PAGE_LINES, _FIGURE_LINES = 38, 21
+_FINDING_WIDTH = 105  # characters in a line of the table of the groups
 _NOT_PRINTED = (
     "The PDF omits the sections on the single load cases, which give the errors, RAOs, spectra and"
     " time histories of all channels. They are in the HTML version of this report, and their"
@@ -177,7 +180,13 @@ def _all_compared(study: StudyValidation) -> list[Compared]:
 
 def _overview(study: StudyValidation) -> HeatMap:
     channels = [*overlays.main_channels(study.comparisons), *(d.channel for d in study.decays)]
-    return case_overview(_all_compared(study), list(dict.fromkeys(channels)))
+    return case_overview(_all_compared(study), list(dict.fromkeys(channels)), _room(study))
+
+
+def _room(study: StudyValidation) -> int:
+    """Return the lines that the verdicts of the groups leave on the first page."""
+    lines = sum(0.5 + ceil(len(group.statement) / _FINDING_WIDTH) for group in study.groups)
+    return max(_PAGE_LINES - ceil(lines), 8)
 
 
 def _title(validation: StudyValidation, study: Study) -> str:
@@ -214,7 +223,7 @@ def _portrait(study: StudyValidation) -> str:
 
     It shows the load case with the most failures, or else that with the longest records.
     """
-    if len(study.evidence) > _CASES_BESIDE_FIGURE:
+    if 2 * len(study.evidence) + _FIGURE_LINES > _room(study):
         return ""
     if spectral := _spectral(study):
         validating = [c for c in spectral if c.reference.use == VALIDATION] or spectral

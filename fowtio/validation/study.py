@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
-from functools import partial
+from functools import cached_property, partial
 from math import inf
 from pathlib import Path
 from typing import TypeVar
@@ -90,7 +90,7 @@ class StudyValidation:
         everything: list[Compared] = [*self.comparisons, *self.decays]
         return [comparison for comparison in everything if comparison.evidence.use == use]
 
-    @property
+    @cached_property
     def groups(self) -> list[GroupVerdict]:
         """The verdict of each group of channels, such as the tower, in the validation cases."""
         return group_verdicts(self.compared())

@@ -91,7 +91,7 @@ OC4, SEMI_10MW = "oc4_deepcwind/oc4.fowt", "semi_10mw/openfast.fowt"
 PLANTED = (
     Planted(OC4, "PtfmHeave", "hydro.excitation", 1.6),
     Planted(OC4, "PtfmSurge", "mooring.length", 0.96),
-    Planted(OC4, "PtfmPitch", "platform.inertia", 3.0),
+    Planted(OC4, "PtfmPitch", "hydro.excitation", 1.6),
     Planted(OC4, "TTDspFA", "tower.stiffness_fa", 1.6),
     Planted(OC4, "T[2]", "mooring.length", 1.02),
     Planted(SEMI_10MW, "PtfmPitch", "hydro.excitation", 0.5),
