@@ -28,6 +28,7 @@ from fowtio.formats.series.spectra import is_frequency_table
 from fowtio.formats.timeseries import TimeSeries
 from fowtio.progress import Progress, entry_point, log
 from fowtio.results.checks import loads_alerts
+from fowtio.results.rainflow import rainflow_del
 from fowtio.study.building.source import source_of
 from fowtio.study.references import Reference
 from fowtio.validation.criteria import SMALL_MEAN, Check, mean_error
@@ -81,6 +82,7 @@ from fowtio.validation.results import (
 from fowtio.validation.tables import channel_tables
 from fowtio.validation.tabulated import compare_table
 from fowtio.validation.uncertainty import replay_figures, rotor_widths, sampling_figures
+from model.loads.fatigue import wohler_exponents
 from model.system.assemble import Modes
 from model.timeseries.errors import (
     BANDS,
@@ -93,6 +95,7 @@ from model.timeseries.errors import (
 )
 from model.timeseries.estimation import FEWEST, Estimate, choose_segment, estimate
 from model.timeseries.reconstruct import correlation
+from model.timeseries.sampling import ratio
 
 STILL_WATER = 0.05  # m, σ of the noise of a wave probe: 1 mm at 1:50
 SHORTEST_SEGMENT = 50.0  # s, five wave periods
@@ -166,7 +169,9 @@ def validate(
     if has_errors(alerts):
         reason = "the prediction has an error alert"
         validation = replace(
-            validation, channels=tuple(unable_to_pass(c, reason) for c in validation.channels)
+            validation,
+            channels=tuple(unable_to_pass(c, reason) for c in validation.channels),
+            constant=tuple(unable_to_pass(c, reason) for c in validation.constant),
         )
     validation = _reconciled(validation)
     validation = replace(validation, differences=differences(validation, prediction))
@@ -486,6 +491,9 @@ def _compare(
         **_record_figures(model, stationary, spectra),
         "correlation_same_waves": correlations,
     }
+    if linear := replay.responses.get("same_waves"):
+        dels = rainflow_del(linear.series, records.step, wohler_exponents(records.names))
+        figures["equivalent_error_same_waves"] = ratio(dels, recorded.equivalent_range) - 1
     if replay.random_fraction is not None:
         figures |= replay_figures(stationary, replay, figures)
         errors_by_record = [

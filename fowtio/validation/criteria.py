@@ -155,7 +155,7 @@ class Check:
         if self.negligible or self.tolerance is None:
             return "negligible" if self.negligible else "excluded by the study"
         if self.unresolved:
-            return "the error may be chance, because the records lack the cross wind"
+            return "the error may be chance, because the wind field is not known"
         if self.verdict == NOT_EVALUATED:
             return f"the error may be chance, and the {self.settled_by} passes"
         if self.verdict != INCONCLUSIVE:
@@ -176,25 +176,31 @@ def failing_groups(checks: Sequence[Check]) -> list[str]:
     return sorted(failed, key=lambda group: -failed[group] / evaluated[group])
 
 
-def judged_together(checks: Sequence[Check], in_same_waves: Collection[str] = ()) -> list[Check]:
+def judged_together(
+    checks: Sequence[Check], in_same_waves: Collection[tuple[str, str]] = ()
+) -> list[Check]:
     """Return the checks of one load case, of which each allows for the others.
 
     Prediction and replay measure the same quantities, and either may have the smaller uncertainty.
     A pass in one settles the other if its error is within the tolerance, or may be chance alone.
-    So does a passing RAO for σ and DEL of the channels whose σ agrees `in_same_waves`, and which
-    therefore have no large difference outside the frequencies of the RAO.
+    So does a passing RAO for the pairs of channel and quantity that agree `in_same_waves`, and so
+    have no large difference outside the frequencies of the RAO.
     """
     count = sum(check.verdict != NOT_EVALUATED for check in checks)
     checks = [replace(check, simultaneous=max(count, 1)) for check in checks]
-    passing_stage = {(c.channel, c.quantity): c.stage for c in checks if c.verdict == PASS}
-    for channel in (name for name in in_same_waves if (name, "rao") in passing_stage):
-        for quantity in ("std", "equivalent"):
-            passing_stage.setdefault((channel, quantity), "RAO")
+    passing = {(c.channel, c.quantity): c for c in checks if c.verdict == PASS}
 
     def settled(check: Check) -> Check:
+        subject = check.channel, check.quantity
         if not check.may_be_right:
             return check
-        return replace(check, settled_by=passing_stage.get((check.channel, check.quantity), ""))
+        # An excess in the more certain check must not be dismissed by the less certain one.
+        other = passing.get(subject)
+        if other and (check.reason == TOO_SHORT or other.sampling.width <= check.sampling.width):
+            return replace(check, settled_by=other.stage)
+        if subject in in_same_waves and (check.channel, "rao") in passing:
+            return replace(check, settled_by="RAO")
+        return check
 
     return list(map(settled, checks))
 

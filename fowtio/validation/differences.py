@@ -98,7 +98,8 @@ def _effect_of_drag(channel: ChannelComparison, check: Check) -> Iterator[str]:
         yield f"In a replay with quadratic drag, it differs by {error} %."
     elif check.quantity in ("std", "equivalent") and isfinite(channel.std_error_quadratic_drag):
         error = percent(channel.std_error_quadratic_drag, signed=True)
-        yield f"In a replay with quadratic drag, σ differs by {error} %."
+        linear = percent(channel.std_error_same_waves, signed=True)
+        yield f"In a replay with quadratic drag, σ differs by {error} % instead of {linear} %."
 
 
 def percent(fraction: float, *, signed: bool = False) -> str:

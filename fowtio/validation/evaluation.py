@@ -13,6 +13,7 @@ from fowtio.formats.series.record import MEAN_REMOVED, NEVER_ZEROED
 from fowtio.report.quantities import tension_names
 from fowtio.study.references import Reference
 from fowtio.validation.criteria import (
+    EXCLUDED,
     PREDICTION,
     RAO,
     REPLAY,
@@ -135,7 +136,7 @@ def with_checks(
             for quantity, error, sampling in errors
             if not np.isnan(error) and (quantity != "mean" or _has_mean(channel, reference))
         ],
-        [c.name for c in kinds if abs(c.std_error_same_waves) <= (c.tolerance.std or 0.0)],
+        [(c.name, quantity) for c in kinds for quantity in _agreeing_in_same_waves(c)],
     )
 
     def unless_small(channel: ChannelComparison, check: Check) -> Check:
@@ -152,6 +153,15 @@ def with_checks(
         name: replace(channel, checks=tuple(check for check in checks if check.channel == name))
         for name, channel in channels.items()
     }
+
+
+def _agreeing_in_same_waves(channel: ChannelComparison) -> Iterator[str]:
+    """Yield "std" and "equivalent" if the linear model's time series would pass in them."""
+    for quantity in ("std", "equivalent"):
+        error = abs(getattr(channel, f"{quantity}_error_same_waves"))
+        tolerance = channel.tolerance.allowed(quantity) or 0.0
+        if error <= tolerance and error + channel.start_interval <= EXCLUDED * tolerance:
+            yield quantity
 
 
 def _in_cross_wind(channels: Mapping[str, ChannelComparison], reference: Reference) -> list[str]:
@@ -192,7 +202,7 @@ def _predicted(c: ChannelComparison) -> Iterator[_Error]:
         ("equivalent", c.prediction.equivalent_error, c.equivalent_interval, c.step_bias),
     ):
         # A lightly damped channel may still ring from its initial state.
-        yield quantity, error, SamplingError(np.fmax(width, c.start_interval), "chi", bias)
+        yield quantity, error, SamplingError(width, "chi", bias, c.start_interval)
 
 
 def _replayed(c: ChannelComparison) -> Iterator[_Error]:
@@ -210,8 +220,10 @@ def _replayed(c: ChannelComparison) -> Iterator[_Error]:
         of_mean = SamplingError(c.mean_interval)
         # Its gap to the linear model driven by the time series shows the error of these spectra.
         spectral_error = abs(c.std_error - c.std_error_same_waves)
-        of_std = SamplingError(np.fmin(spectral_error, c.interval) + c.start_interval, "lognormal")
-        of_del = SamplingError(max(c.equivalent_interval, c.start_interval), "chi", c.step_bias)
+        of_std = SamplingError(np.fmin(spectral_error, c.interval) + c.start_interval)
+        of_del = SamplingError(
+            c.equivalent_interval_in_records, "chi", c.step_bias, c.start_interval
+        )
     yield "mean", c.mean_error, of_mean
     yield "std", c.std_error, of_std
     yield "equivalent", c.equivalent_error, of_del

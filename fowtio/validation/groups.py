@@ -49,10 +49,12 @@ def group_verdicts(comparisons: Sequence[Compared]) -> list[GroupVerdict]:
             continue
         found = [(c, check) for c in cases for check in c.checks if check.group == group]
         passed = [abs(check.error) for _, check in found if check.verdict == PASS]
-        sentences = [*_lacking(cases, group), *_findings(found, names_case=len(comparisons) > 1)]
         verdict = worst(cases.values())
+        obstacles = list(_lacking(cases, group))
         if verdict == INCONCLUSIVE and any(c.evidence.has_errors for c in cases):
-            sentences.insert(0, "The reference data have an error.")
+            obstacles.append("Correct the error in the reference data first.")
+        findings = _findings(found, names_case=len(comparisons) > 1, advises=not obstacles)
+        sentences = [*obstacles, *findings]
         if verdict != PASS and (passes := list(cases.values()).count(PASS)):
             sentences.append(f"The group passes in {passes} of {len(cases)} cases.")
         verdicts.append(
@@ -107,11 +109,11 @@ def _lacking(comparisons: Iterable[Compared], group: str) -> Iterator[str]:
     """Yield a sentence on the parts of a group that only the records have, if there are any."""
     lacks = (lack for c in comparisons for lack in c.evidence.lacking if lack.group == group)
     if parts := list(dict.fromkeys(map(str, lacks))):
-        yield f"The records have {_joined(parts)}, which the model lacks."
+        yield f"The records have {_joined(parts)}, which must be added to the model."
 
 
-def _findings(found: Sequence[_Found], *, names_case: bool) -> Iterator[str]:
-    """Yield the sentences on the checks of one group."""
+def _findings(found: Sequence[_Found], *, names_case: bool, advises: bool) -> Iterator[str]:
+    """Yield the sentences on the checks of one group; `advises` adds what would settle it."""
 
     def having(verdict: str) -> list[_Found]:
         return [(comparison, check) for comparison, check in found if check.verdict == verdict]
@@ -126,8 +128,12 @@ def _findings(found: Sequence[_Found], *, names_case: bool) -> Iterator[str]:
     doubtful = {check.channel for _, check in (*failed, *undecided, *unresolved)}
     if agreeing := [check for _, check in having(PASS) if check.channel not in doubtful]:
         names = dict.fromkeys(check.channel for check in agreeing)
-        largest = percent(max(abs(check.error) for check in agreeing))
-        yield f"{first_few(names)} {'agree' if len(names) > 1 else 'agrees'} within {largest} %."
+        check = max(agreeing, key=lambda check: abs(check.error))
+        yield (
+            f"{first_few(names)} {'agree' if len(names) > 1 else 'agrees'} within"
+            f" {percent(abs(check.error))} % ({check.label} of {check.channel}; tolerance"
+            f" {100 * (check.tolerance or 0.0):g} %)."
+        )
 
     if failed:
         comparison, check = max(failed, key=lambda pair: importance(*pair))
@@ -138,23 +144,32 @@ def _findings(found: Sequence[_Found], *, names_case: bool) -> Iterator[str]:
         comparison, check = obstructed[0]
         yield sentence(comparison, f"{check.channel} cannot be judged, because {check.obstacle}")
     elif undecided:
-        comparison, check = max(_sharpest(undecided), key=lambda pair: pair[1].largest_error)
-        bound = percent(check.largest_error)
-        clause = f"the records exclude only a difference above {bound} % in the {check.label}"
-        yield sentence(comparison, f"{clause} of {check.channel}")
-        yield _remedy(comparison, check)
-    elif unresolved:
+        comparison, check = max(_sharpest(undecided), key=lambda pair: needed_length(pair[1]))
+        error, bound = percent(abs(check.error)), percent(check.largest_error)
+        subject = f"the {check.label} of {check.channel}"
+        yield sentence(
+            comparison, f"{subject} differs by {error} %, and by at most {bound} % in the long run"
+        )
+        if advises:
+            yield _remedy(comparison, check)
+    else:
+        yield from _reservations(having(NOT_EVALUATED))
+
+
+def _reservations(found: Sequence[_Found]) -> Iterator[str]:
+    """Yield what a passing group attributes to chance, given its checks without a verdict."""
+    if settled := [check for _, check in found if check.settled_by]:
+        check = max(settled, key=lambda check: abs(check.error))
+        yield (
+            f"The {check.stage} of {check.channel} differs by {percent(abs(check.error))} %, which"
+            f" may be chance, as its {check.settled_by} passes."
+        )
+    if unresolved := [(comparison, check) for comparison, check in found if check.unresolved]:
         names = dict.fromkeys(check.channel for _, check in unresolved)
         bound = percent(max(check.largest_error for _, check in _sharpest(unresolved)))
         yield (
-            f"The verdict does not cover {first_few(names)}, where only the wind field could"
-            f" exclude differences below {bound} %."
-        )
-    elif settled := [check for _, check in having(NOT_EVALUATED) if check.settled_by]:
-        check = max(settled, key=lambda check: abs(check.error))
-        yield (
-            f"Where the {check.settled_by} decides, the {check.stage} differs by up to"
-            f" {percent(abs(check.error))} %, which may be chance."
+            f"Without the wind field, the verdict does not cover {first_few(names)}, which may differ"
+            f" by up to {bound} %."
         )
 
 
@@ -174,7 +189,7 @@ def needed_length(check: Check) -> float:
     assert check.tolerance is not None
     size = abs(check.error)
     if size <= check.uncertainty:
-        present, needed = check.sampling.width, _MARGIN * check.tolerance
+        present, needed = max(check.sampling.width, check.sampling.floor), _MARGIN * check.tolerance
     elif size <= check.tolerance:
         present, needed = check.largest_error - size, EXCLUDED * check.tolerance - size
     else:
@@ -190,15 +205,15 @@ def _remedy(comparison: Compared, check: Check) -> str:
     if WAVE not in comparison.origins:
         remedies.append("the wave elevation")
     elif isinstance(comparison, SpectralValidation) and comparison.replay.needs_wind_field:
-        remedies.append("the wind field of the run")
+        remedies.append("TurbSim's wind field (column WindFields)")
+    elif any(finding.subject == "record length" for finding in comparison.findings):
+        return "To settle it, give a longer record, which allows a replay."
     factor = needed_length(check)
     if factor <= _MOST_RECORDS:
         seeds = ceil(factor * len(comparison.files))
-        remedies.append(f"about {seeds} seeds of {comparison.duration:.0f} s")
+        remedies.append(f"about {seeds} seeds of {comparison.duration:.0f} s in all")
     if remedies:
         return f"To settle it, give {', or '.join(remedies)}."
     if check.sampling.width < (check.tolerance or 0.0):
-        return (
-            f"Its error of {percent(abs(check.error))} % is too near the tolerance to be settled."
-        )
+        return "This is too near the tolerance for more records to settle it."
     return f"It scatters so much that {_MOST_RECORDS:.0f} times as many seeds would not settle it."

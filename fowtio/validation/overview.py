@@ -83,8 +83,8 @@ def case_overview(
     caption = (
         "Each cell gives the worst check of a channel in per cent, with a plus sign if fowtio is"
         " above the reference. A difference of means is shown relative to the channel's largest"
-        " value, but is judged relative to the mean. A line below a case gives its largest"
-        " difference with that verdict. The replay is shown only where its verdict is worse."
+        " value, but is judged relative to the mean. The line below a case gives the"
+        " difference that decides its verdict. The replay is shown only where its verdict is worse."
         " σ: standard deviation; DEL: damage-equivalent load; RAO: response amplitude operator;"
         " T[k]: tension of line k."
     )

@@ -236,11 +236,11 @@ class ChannelComparison(ChannelErrors):
     equivalent_interval, step_bias : float
         The same two for the DEL; the bias is due to peaks between the samples.
     interval_in_records, equivalent_interval_in_records, mean_interval_in_records : float
-        The intervals of the errors of σ, DEL and mean in a simulated replay.
+        The intervals of the errors of σ, DEL and mean in the replay.
     cross_wind_share : float
         The share of the variance due to lateral wind and gradients, which the records lack.
-    std_error_same_waves : float
-        Error with the linear model driven by the records of the waves themselves.
+    std_error_same_waves, equivalent_error_same_waves : float
+        Errors with the linear model driven by the records of the waves themselves.
     std_error_quadratic_drag, std_error_memory : float
         Besides, with quadratic drag, and with the radiation memory of HydroDyn as well.
     scatter : float
@@ -290,6 +290,7 @@ class ChannelComparison(ChannelErrors):
     mean_interval_in_records: float = NAN
     cross_wind_share: float = 0.0
     std_error_same_waves: float = NAN
+    equivalent_error_same_waves: float = NAN
     std_error_quadratic_drag: float = quantity(key="std_error_nonlinear", default=NAN)
     std_error_memory: float = NAN
     scatter: float = NAN

@@ -12,7 +12,7 @@ from fowtio.report.quantities import SECONDARY
 from fowtio.study.references import CALIBRATION, DEL_ALLOWANCE, VALIDATION
 from fowtio.validation.causes import report as causes
 from fowtio.validation.criteria import NOT_EVALUATED, RAO, RESOLUTION, SMALL_DIFFERENCE
-from fowtio.validation.differences import Compared, difference_text, importance
+from fowtio.validation.differences import Compared, difference_text, importance, percent
 from fowtio.validation.groups import group_summary
 from fowtio.validation.overview import STAGE_NAMES
 from fowtio.validation.reference.records import LIMIT
@@ -50,7 +50,7 @@ CRITERIA = (
     (
         "Prediction and replay measure the same quantities. If one passes, the other is not"
         " inconclusive as long as its error is within the tolerance or may be chance alone. The"
-        " same holds for σ and DEL if the RAO passes and σ agrees in the recorded waves."
+        " same holds for σ and DEL if the RAO passes and they agree in the recorded waves."
         " Without the wind field, such a check is not evaluated in a secondary channel that follows"
         " the cross wind, such as sway, yaw or the tension of a side line."
     ),
@@ -149,8 +149,12 @@ def brief_verdict(study: StudyValidation) -> Verdict:
     parts = list(group_summary(study.groups)) or [headline(study).reason]
     if lacking := dict.fromkeys(lack.part for case in cases for lack in case.lacking):
         parts.append(f"The records have {first_few(lacking)}, which the model lacks.")
-    if names := dict.fromkeys(c.channel for case in cases for c in case.checks if c.unresolved):
-        parts.append(f"Without the wind field, {first_few(names)} cannot be resolved.")
+    checks = (check for case in cases for check in case.checks)
+    if by_chance := [abs(c.error) for c in checks if not (c.is_relevant or c.negligible)]:
+        parts.append(
+            f"This leaves out {with_count(len(by_chance), 'check')} with differences of up to"
+            f" {percent(max(by_chance))} % that may be chance."
+        )
     if wrong := [case.title for case in cases if case.has_errors]:
         parts.append(f"The reference data have errors in {first_few(wrong)}.")
     if left_out := sum(len(records.files) for records in study.not_compared):

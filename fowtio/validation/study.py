@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
-from functools import cached_property, partial
+from functools import partial
 from math import inf
 from pathlib import Path
 from typing import TypeVar
@@ -38,6 +38,7 @@ from fowtio.validation.replay.responses import ReplayError
 from fowtio.validation.results import Case, NotCompared, Validation, verdict_of
 from fowtio.validation.tables import channel_tables
 from model.describe import brief_repr
+from model.reuse import cached_property
 
 MOST_SEARCHED = 4  # failing load cases; further ones usually repeat their causes
 _TURBULENT_EFFORT = 10.0  # time of a simulated replay over that of a linear one

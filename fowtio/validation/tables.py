@@ -60,17 +60,17 @@ def summary(comparisons: Sequence[Compared]) -> Table:
 
 
 def all_checks(cases: Sequence[Case]) -> Table:
-    """Return every error with its tolerance, uncertainty and verdict."""
+    """Return every error with its tolerance, 95 % interval and verdict."""
     rows = []
     for case in cases:
         # The RAOs come first, and the replay last.
         for c in sorted(case.checks, key=lambda check: (check.stage != RAO, check.stage == REPLAY)):
             subject = case.title, case.use, c.stage, c.channel, c.label
-            numbers = (None, None, None) if c.negligible else (c.error, c.tolerance, c.uncertainty)
+            numbers = (None,) * 4 if c.negligible else (c.error, c.tolerance, *c.interval)
             rows.append((*subject, *map(_in_percent, numbers), c.verdict, c.reason))
     headings = columns(
         "Case | Use | Stage | Channel | Quantity | Error [%:.1f] | Tolerance [%:.1f]",
-        "Uncertainty [±%:.1f] | Verdict | Reason",
+        "Interval from [%:.1f] | to [%:.1f] | Verdict | Reason",
     )
     return Table(name="checks", title="All checks", columns=headings, rows=tuple(rows))
 

@@ -124,6 +124,8 @@ def sampling_figures(prediction: LoadCaseResult, records: Records) -> dict[str, 
     return {
         "interval": np.hypot(of_std, ratio(of_model["std"], statistics.std)),
         "equivalent_interval": np.hypot(of_del, model_del),
+        # In the same waves, an event that only the records have is a difference and no chance.
+        "equivalent_interval_in_records": gaussian_del,
         "mean_interval": np.hypot(of_mean, of_model["mean"]) / _mean_scale(records),
         "record_bias": np.sqrt(ratio(predicted.sum(axis=0), resolved.sum(axis=0))).clip(1) - 1,
         "step_bias": _step_bias(statistics, records.step),

@@ -38,11 +38,14 @@ class SamplingError:
         Satterthwaite, Biometrics Bulletin 2, 1946).
     bias : float
         The fraction by which the true statistic may exceed what such records show on average.
+    floor : float
+        The smallest half width of the interval, whatever the error is.
     """
 
     width: float = 0.0
     distribution: Literal["normal", "lognormal", "chi"] = "normal"
     bias: float = 0.0
+    floor: float = 0.0
 
     def interval(self, error: float, simultaneous: int = 1) -> tuple[float, float]:
         """Return the 95 % interval of the true error, given model / record - 1 as the `error`.
@@ -62,7 +65,7 @@ class SamplingError:
             low, high = (1 + error) * record_over_true - 1
         if self.bias:
             low = (1 + low) / (1 + self.bias) - 1
-        return float(low), float(high)
+        return float(min(low, error - self.floor)), float(max(high, error + self.floor))
 
 
 def log_standard_error(blocks: np.ndarray, paired: np.ndarray | None = None) -> np.ndarray:

@@ -102,7 +102,7 @@ PLANTED = (
     Planted(("semi_5mw", ABOVE), "PtfmHeave", "hydro.excitation", 0.6),
     Planted(("spar_5mw", BELOW), "TTDspFA", "tower.stiffness_fa", 1.6),
     Planted(("spar_5mw", ABOVE), "TwrBsMyt", "hydro.excitation", 1.8),
-    Planted(("spar_5mw", PARKED), "PtfmPitch", "hydro.excitation", 0.6),
+    Planted(("spar_5mw", PARKED), "PtfmHeave", "hydro.excitation", 1.6),
     Planted(("semi_15mw", BELOW), "PtfmPitch", "hydro.hydrostatic_stiffness", 1.5),
     Planted(("semi_15mw", ABOVE), "RotSpeed", "controller.pitch.proportional", 2.0),
 )

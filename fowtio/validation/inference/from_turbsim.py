@@ -70,7 +70,9 @@ def with_turbsim(
         names = first_few(nominal.path.name for nominal in fitting)
         remark = f"TurbSim's files are not used, because several different ones fit: {names}."
         return _with_remarks(conditions, remark)
-    remark = f"The wind is taken from {fitting[0].path.name}, because its speed and σ fit."
+    remark = (
+        f"The wind conditions are taken from {fitting[0].path.name}, because its speed and σ fit."
+    )
     return _with_nominal(_with_remarks(conditions, remark), fitting[0], hub_height, inflow)
 
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 from typing import NamedTuple
@@ -89,10 +88,14 @@ def lacking_parts(
     """
     absent = dict(_absent_parts(result))
     values = dict(record.values)
-    for channel in absent.keys() - values.keys():
-        if find_channel(channel, record.names_in_file, reference.channels):
-            with suppress(FormatError):  # a channel that is not compared may be unreadable
+    found = []
+    for channel in sorted(absent.keys() - values.keys()):
+        names = (*record.names_in_file, *(finding.subject for finding in record.findings))
+        if find_channel(channel, names, reference.channels):
+            try:
                 values |= read_record(source, reference, si_units(channel)).values
+            except FormatError:  # a channel that is not compared must not stop the validation
+                found.append((channel, absent[channel], f"{channel} is recorded, but unreadable"))
     start = round(reference.discard / record.step)
     std = {name: float(series[start:].std()) for name, series in values.items()}
 
@@ -104,7 +107,7 @@ def lacking_parts(
         )
         return std[channel] > smallest and not at_rest(factor * std[channel], unit)
 
-    found = [(c, part, f"{c} varies") for c, part in absent.items() if c in std and varies(c)]
+    found += [(c, part, f"{c} varies") for c, part in absent.items() if c in std and varies(c)]
     switches = _switches_of_run(Path(record.source))
     for part in _PARTS:
         on = [name for name in part.dofs if switches.get(name)]

@@ -196,7 +196,10 @@ def reference_records(
             f"{first.source} has none of the model's channels ({', '.join(units)}) in motion."
             f" Assign its channels ({', '.join(first.names_in_file[:20])}) in table CHANNELS"
         )
-    lacking = lacking_parts(result, reference, sources[0], realisations[0])
+    seeds = zip(sources, realisations, strict=True)
+    lacking = tuple(
+        dict.fromkeys(x for seed in seeds for x in lacking_parts(result, reference, *seed))
+    )
     return replace(records, findings=(*records.findings, *findings), lacking=lacking)
 
 

@@ -78,7 +78,9 @@ def test_a_secondary_channel_can_fail_but_does_not_delay_its_group_by_chance():
 def test_an_rao_settles_nothing_outside_its_frequencies():
     checks = [check(-0.25, 0.3), check(0.01, 0.02, RAO)]
     assert judged_together(checks)[0].verdict == "inconclusive"
-    assert judged_together(checks, in_same_waves=["PtfmSurge"])[0].verdict == "not evaluated"
+    assert (
+        judged_together(checks, in_same_waves=[("PtfmSurge", "std")])[0].verdict == "not evaluated"
+    )
 
 
 @pytest.mark.parametrize(("error", "width", "verdict"), [(0.05, 0.4, "pass"), (0.15, 0.1, "fail")])
@@ -109,6 +111,19 @@ def test_a_rigid_tower_cannot_pass_beside_a_flexible_one(oc4_folder):
 
     accepted = replace(reference, tolerances=(Tolerance(channel="TTDspFA", std=None),))
     assert fowtio.validate(model, accepted, quadratic_drag=False).groups["tower"] == "pass"
+
+
+@pytest.mark.extended
+def test_ringing_that_the_model_lacks_is_not_taken_for_chance(oc4_folder):
+    """One burst above the frequencies of the RAO widens the interval of the record's own DEL."""
+    study = fowtio.load(oc4_folder / "oc4.fowt")
+    record = fowtio.read_timeseries(oc4_folder / "reference/wn7_s1.outb").to_pandas()
+    time = record.index.to_numpy() - 5000
+    burst = np.exp(-((time / 12) ** 2)) * np.sin(2 * np.pi * 0.43 * time)
+    record["TwrBsMyt"] += 10 * record["TwrBsMyt"].std() * burst
+    reference = Reference(case="white_noise", discard=2000.0)
+    found = fowtio.validate(fowtio.build(study), reference, series=record, quadratic_drag=False)
+    assert (found.groups["platform motions"], found.groups["tower"]) == ("pass", "fail")
 
 
 @pytest.mark.extended
