@@ -15,6 +15,7 @@ from concurrent.futures import ThreadPoolExecutor
 import numpy as np
 
 import fowtio
+from fowtio.lifetime.fatigue.settings import FatigueSettings
 from fowtio.lifetime.fatigue.study import fatigue_study
 from fowtio.study.site import load_site
 from model.environment.metocean.contours import iform_surface, reliability_index
@@ -115,7 +116,9 @@ def main() -> None:
     if options.study:
         study = fowtio.load(options.study)
         found = timed(
-            "whole lifetime study with ultimate loads", lambda: fatigue_study(study, site), 1
+            "whole lifetime study with ultimate loads",
+            lambda: fatigue_study(study, site, settings=FatigueSettings(as_is=True)),
+            1,
         )
         print(f"{'':4s}{len(found.loads.cases)} load cases")
 

@@ -50,6 +50,7 @@ TOLERANCE = 0.01  # of the interpolation whose accuracy is measured
 def command(folder: Path, *words: object) -> tuple[float, float, float, dict]:
     """Run `fowtio loads`; return elapsed and processor time [s], peak memory [MB] and its JSON."""
     arguments = [*map(str, (sys.executable, "-m", "fowtio", "loads", *words)), "--no-figures"]
+    arguments.append("--as-is")  # the times remain comparable with those of earlier versions
     own = {"PYTHONPATH": str(ROOT), "FOWTIO_CACHE": mkdtemp(dir=folder)}  # no earlier results
     environment, start = os.environ | ONE_THREAD | own, time.monotonic()
     with subprocess.Popen(
@@ -114,12 +115,14 @@ def jobs(options: argparse.Namespace, folder: Path) -> None:
 def solved_once(model: Model, record: Hindcast, work: Work) -> Callable[..., FatigueStudy]:
     """Solve all rows; return a function of tolerance and seed that evaluates them."""
     study, cases = model.source.study, record.cases()
-    with_stations = with_design_channels(model, fowtio.FatigueSettings())
+    with_stations = with_design_channels(model, fowtio.FatigueSettings(as_is=True))
     rows = solve_rows(with_stations, cases, study.settings, (), work, with_gains=True)
     known = {case.name: row for case, row in zip(cases, rows, strict=True)}
 
     def evaluate(tolerance: float, seed: int = 0) -> FatigueStudy:
-        settings = fowtio.FatigueSettings(tolerance=tolerance, heel_limit=np.radians(4.0))
+        settings = fowtio.FatigueSettings(
+            as_is=True, tolerance=tolerance, heel_limit=np.radians(4.0)
+        )
         seeded = replace(study, settings=replace(study.settings, seed=seed))
         with (
             patch.object(

@@ -7,7 +7,7 @@ controller, large rotations and blade elements add their residuals; see `harmoni
 from __future__ import annotations
 
 import math
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 
 import numpy as np
@@ -44,7 +44,6 @@ from model.loads.channels import (
     join_outputs,
 )
 from model.loads.resultants import components
-from model.loads.statistics import Statistics
 from model.mooring.line_force import DynamicMooring
 from model.system.response import system_forces
 from model.turbine.control.forces import RotorFeedback, TurbulentWind
@@ -477,22 +476,12 @@ def _channels(
     return amplitudes + reindex(nonlinear, tuple(solved.channels), outputs.names)
 
 
-def simulated_statistics(result: LoadCaseResult, count: int) -> Statistics:
-    """Return the statistics of a result, with the extremes taken from time simulations.
-
-    The load case is simulated with `count` seeds. The means of their maxima and minima replace the
-    expected extremes of the frequency domain; all other statistics are unchanged.
-    """
-    linear = result.all_statistics
+def simulated_extremes(result: LoadCaseResult, names: Sequence[str], seed: int) -> np.ndarray:
+    """Return minima and maxima (2, channels) in one record of the duration of the extremes."""
     step = _EXTREMES_STEP * result.model.time_scale
-    ranges = []
-    for seed in range(1, count + 1):
-        log.info(f"simulating record {seed} of {count} of {result.case.name}")
-        given = Realisation(count=round(linear.duration / step), step=step, seed=seed)
-        series = simulate_channels(result, given)
-        for name in linear.cross_moments:  # a resultant is the magnitude of two channels
-            x, y = (series.get(part, 0.0) for part in components(name))
-            series[name] = np.hypot(x, y)
-        ranges.append([(series[name].min(), series[name].max()) for name in linear.names])
-    lowest, highest = np.mean(ranges, axis=0).T
-    return replace(linear, extreme=highest - linear.mean, extreme_below=linear.mean - lowest)
+    given = Realisation(count=round(result.settings.duration / step), step=step, seed=seed)
+    series = simulate_channels(result, given)
+    for name in result.all_statistics.cross_moments:  # a resultant is the magnitude of two channels
+        x, y = (series.get(part, 0.0) for part in components(name))
+        series[name] = np.hypot(x, y)
+    return np.transpose([(series[name].min(), series[name].max()) for name in names])

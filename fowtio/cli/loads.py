@@ -209,8 +209,14 @@ def loads(
         str, option("load cases to repeat without each line: none, governing or all")
     ] = "none",
     simulate: Annotated[
-        int, option("nonlinear records of each load case that governs an extreme")
+        int, option("most nonlinear records of each load case that can change the verdict")
     ] = 0,
+    as_is: Annotated[
+        bool,
+        typer.Option(
+            "--as-is", help="do not add line dynamics, wave drift and other omitted physics"
+        ),
+    ] = False,
     uls_factors: Annotated[
         tuple[float, float], option("factors on mean and dynamic tension, intact")
     ] = (1.3, 1.75),
@@ -221,7 +227,9 @@ def loads(
     return_period: Annotated[
         float, typer.Option("--return-period", help="return period of the ultimate loads [years]")
     ] = 50.0,
-    jobs: Annotated[int, typer.Option(min=1, help="number of processes")] = 1,
+    jobs: Annotated[
+        int | None, typer.Option(min=1, help="processes; default: 1, with --simulate all cores")
+    ] = None,
     dask: Annotated[str | None, option("address of a Dask scheduler (host:port)")] = None,
     figures: FIGURES = True,
     images: IMAGES = False,
@@ -236,9 +244,12 @@ def loads(
     The exit status is 3 if a load case has an error, or if you state a design life or a limit and
     the design fails.
     """
+    from joblib import cpu_count
+
     from fowtio.alerts import FAILED
     from fowtio.formats.recording import recording
     from fowtio.lifetime.design_cases import BinWidths
+    from fowtio.lifetime.fatigue.physics import with_design_physics
     from fowtio.lifetime.fatigue.plan import write_plan
     from fowtio.lifetime.fatigue.report import fatigue_document
     from fowtio.lifetime.fatigue.settings import FatigueSettings
@@ -254,6 +265,7 @@ def loads(
     from fowtio.study.site import load_site
     from fowtio.study.study_file import load
 
+    jobs = jobs or (cpu_count() if simulate else 1)
     if (plan or bins) and (site is None or cases):
         raise typer.BadParameter("--plan and --bins need --site, without --cases")
     settings = FatigueSettings(
@@ -286,6 +298,7 @@ def loads(
         rope_factor=rope_factor,
         broken_lines=broken_lines,
         simulations=simulate,
+        as_is=as_is,
     )
 
     with recording() as record:  # the study and the tables can name further files
@@ -318,6 +331,10 @@ def loads(
             command += f" --return-period {return_period:g}"
         if pdf:
             command += " --pdf"
+        if as_is:
+            command += " --as-is"
+        else:
+            model, _ = with_design_physics(model)
         return write_plan(load_cases, model, site_data, folder, command, jobs)
 
     unfinished = path_inside(folder, "unfinished")

@@ -12,6 +12,7 @@ from fowtio.alerts import INFO, Alert, with_count
 from fowtio.analysis.load_case import LoadCase
 from fowtio.atomic import write_file
 from fowtio.formats.openfast.edit import relative_path
+from fowtio.lifetime.fatigue.physics import ADDED
 from fowtio.lifetime.fatigue.study import FatigueStudy
 from fowtio.lifetime.load_cases import within_turbine_data
 from fowtio.lifetime.load_table import Failure, LoadTable, load_table
@@ -57,6 +58,8 @@ class Handover:
         Changed load cases that have no result and are left out.
     obstacles : tuple of str
         Why OpenFAST cannot run these load cases, or why they do not stand for the lifetime.
+    unsettled : tuple of str
+        Names of the load cases that decide an open criterion.
     """
 
     study: Study
@@ -66,6 +69,7 @@ class Handover:
     changed: tuple[str, ...]
     failed: tuple[Failure, ...]
     obstacles: tuple[str, ...] = ()
+    unsettled: tuple[str, ...] = ()
 
     def text(self, folder: Path) -> str:
         """Return the text of a study with these load cases, with paths valid from `folder`."""
@@ -128,17 +132,27 @@ def hand_over(lifetime: FatigueStudy, work: Work | None = None) -> Handover | No
         },
         changed=tuple(changed),
         failed=table.failed if changed else (),
-        obstacles=tuple(_obstacles(loads)),
+        obstacles=tuple(_obstacles(lifetime)),
+        unsettled=tuple(case.name for case in _unsettled(lifetime)),
     )
 
 
-def _obstacles(loads: LoadTable) -> Iterator[str]:
+def _obstacles(lifetime: FatigueStudy) -> Iterator[str]:
+    loads = lifetime.loads
+    if any(alert.code == ADDED for alert in lifetime.site_alerts):
+        yield "OpenFAST runs the deck as it is, so add to it the physics that fowtio loads added."
     source = source_of(loads.model)
     deck = source and source.deck
     if deck and deck.blades is None and any(case.wind_speed for case in loads.cases):
         yield "OpenFAST 5 needs the files of AeroDyn 15 for wind, and the deck lacks them."
     if doubt := loads.doubt():
         yield f"{doubt} The selection lacks these loads."
+
+
+def _unsettled(lifetime: FatigueStudy) -> list[LoadCase]:
+    """Return the load cases in which only OpenFAST can settle a criterion."""
+    cases = (row.for_openfast for row in lifetime.criteria.values())
+    return list(dict.fromkeys(filter(None, cases)))
 
 
 def _governing(lifetime: FatigueStudy) -> dict[LoadCase, list[str]]:
@@ -158,7 +172,7 @@ def _governing(lifetime: FatigueStudy) -> dict[LoadCase, list[str]]:
     )
     ranked = (BASE_MOMENT, *lines[:3], OFFSET, HEEL, NACELLE_ACCELERATION, *ROTOR_LOADS, *lines[3:])
     # After `MAX_EXTREMES` load cases, a channel is added only if one of them governs it.
-    channels_by_case: dict[LoadCase, list[str]] = {}
+    channels_by_case: dict[LoadCase, list[str]] = {case: [] for case in _unsettled(lifetime)}
     for name in ranked:
         if name in governing and (
             governing[name] in channels_by_case or len(channels_by_case) < MAX_EXTREMES
@@ -272,7 +286,10 @@ def with_handover(document: Document, handover: Handover | None, folder: Path) -
         "governs": dict(handover.governs),
         "del_errors": dict(handover.errors),
         "changed": handover.changed,
+        "unsettled": handover.unsettled,
     }
+    options = "".join(f' --case "{name}"' for name in handover.unsettled)
+    closing = [Verbatim(f'For the open criteria: fowtio openfast "{path}"{options}')]
     return replace(
         document,
         alerts=[
@@ -280,6 +297,7 @@ def with_handover(document: Document, handover: Handover | None, folder: Path) -
             *(Alert(severity=INFO, code="handover", message=x) for x in notes),
         ],
         details=[*document.details, Bullets("Hand-over", notes), Verbatim(command)],
+        closing=[*document.closing, *(closing if options else [])],
         attachments={
             **document.attachments,
             FILE: lambda to: write_file(to, handover.text(folder)),

@@ -22,7 +22,6 @@ from fowtio.analysis.members import member_stresses
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import check_headings
 from fowtio.analysis.results import LoadCaseResult
-from fowtio.analysis.simulation import simulated_statistics
 from fowtio.atomic import path_inside
 from fowtio.cache import input_key
 from fowtio.errors import FowtioError
@@ -66,6 +65,13 @@ class Work:
     run: Callable[..., list] = run_tasks
     folder: Path | None = None
 
+    def files(self, tasks: Sequence, model: Model, *inputs: object) -> list[Path] | None:
+        """Return the file of each task, named after all its inputs; None if nothing is kept."""
+        key = self.folder and input_key(replace(model, source=None), *inputs)
+        if not (self.folder and key):
+            return None
+        return [path_inside(self.folder, f"{input_key(key, task)}.npz") for task in tasks]
+
 
 @dataclass(frozen=True, eq=False)
 class Row:
@@ -76,7 +82,6 @@ class Row:
     alerts: tuple[Alert, ...] = ()
     failure: str = ""
     gains: Gains | None = None
-    simulated: Statistics | None = None
     members: Statistics | None = None
     contemporaneous: Contemporaneous | None = None
 
@@ -86,7 +91,7 @@ class _Extras(NamedTuple):
 
     ropes: Sequence[int] | None
     gains: bool
-    simulations: int
+    simulated: Statistics | None
 
 
 def solve_rows(
@@ -97,14 +102,14 @@ def solve_rows(
     work: Work | None = None,
     *,
     with_gains: bool = False,
-    simulations: int = 0,
+    simulated: Statistics | None = None,
 ) -> list[Row]:
     """Solve load cases, and return for each a `Row` with its statistics or its failure.
 
     Wind speeds are limited to the range of the turbine data. `ropes` are the indices of the fibre
     ropes, or None to omit the mooring loads. `work` runs the tasks and may store their results.
     `with_gains` keeps the `Gains` for interpolation, about 0.3 MB or twenty times the rest of a
-    row. With a number of `simulations`, the extremes include those of `simulated_statistics`.
+    row. The extremes include the `simulated` ones.
 
     Raises
     ------
@@ -113,7 +118,7 @@ def solve_rows(
     """
     work = work or Work()
     cases, _ = within_turbine_data(model, cases)
-    extras = _Extras(ropes, with_gains, simulations)
+    extras = _Extras(ropes, with_gains, simulated)
 
     # A task of a worker is a list of groups, and a group has load cases at one operating point.
     # `indices[task][group]` lists their indices in `cases`. The tasks ascend in wind speed.
@@ -124,15 +129,7 @@ def solve_rows(
         has_lowest_wind = task is indices[0]
         tasks.append((groups, has_lowest_wind))
 
-    # The files are named after their inputs, so that an interrupted run finds them again.
-    files = None
-    if work.folder:
-        model_key = input_key(replace(model, source=None), settings, *extras)
-        if model_key:
-            files = [
-                path_inside(work.folder, f"{input_key(model_key, task)}.npz") for task in tasks
-            ]
-
+    files = work.files(tasks, model, settings, *extras)
     solve = partial(_solve_task, model, settings, extras)
     case_counts = [sum(map(len, task)) for task in indices]
     packed = work.run(solve, tasks, files, "%d of %d load cases", case_counts)
@@ -263,17 +260,9 @@ def _rows(operating_points: OperatingPoints, extras: _Extras) -> Iterator[tuple[
             locked_loads[case].append(of_any_blade(locked))
 
     for result in iter_results(operating_points, observe):
-        simulated = None
-        if extras.simulations:
-            try:
-                simulated = simulated_statistics(result, extras.simulations)
-            except FowtioError as error:
-                yield result.case, Row(failure=str(error))
-                continue
-            # Widen the spectral extremes to include those of the time-domain simulations.
-            result = replace(
-                result, all_statistics=result.all_statistics.envelope_with([simulated])
-            )
+        if extras.simulated is not None:
+            enveloped = result.all_statistics.envelope_with([extras.simulated])
+            result = replace(result, all_statistics=enveloped)
 
         alerts = loads_alerts(operating_points.model, [result])
         errors = [alert.message for alert in alerts if alert.severity == ERROR]
@@ -282,7 +271,7 @@ def _rows(operating_points: OperatingPoints, extras: _Extras) -> Iterator[tuple[
             yield result.case, Row(failure=" ".join(errors), alerts=alerts)
             continue
 
-        row = replace(_row(result, alerts, extras), simulated=simulated)
+        row = _row(result, alerts, extras)
         # Load cases for ultimate loads also keep the values of all channels at the extremes of
         # each, as an envelope over the positions of a locked rotor.
         if result.case.safety or is_extrapolated(result.case):

@@ -160,6 +160,7 @@ def write_input(
     pitch: float,
     folder: Path,
     controller: ControllerChoice | None,
+    hydrodyn: Mapping[str, str] | None = None,
 ) -> None:
     """Write the input files of a run.
 
@@ -173,6 +174,8 @@ def write_input(
         Receives the main file `MAIN` and the changed files beside it.
     controller : ControllerChoice or None
         None if the run loads no library.
+    hydrodyn : mapping, optional
+        Values that replace those of HydroDyn's file.
 
     Raises
     ------
@@ -200,8 +203,9 @@ def write_input(
             else _no_library(deck.servodyn, active_controls(deck), folder)
         )
         modules["ServoFile"] = modules.get("ServoFile", {}) | library
-    if switches := {missing.name: missing.value for missing in missing_hydrodynamics(deck)}:
-        modules["HydroFile"] = switches
+    switches = {missing.name: missing.value for missing in missing_hydrodynamics(deck)}
+    if switches or hydrodyn:
+        modules["HydroFile"] = switches | dict(hydrodyn or {})
 
     # The output channels by module. Up to OpenFAST 3, the waves are part of HydroDyn's file.
     channels = dict(_CHANNELS)

@@ -13,6 +13,7 @@ from pathlib import Path
 
 import numpy as np
 
+from fowtio.analysis.excitation import wave_drift
 from fowtio.analysis.load_case import SAME_SPEED, LoadCase
 from fowtio.analysis.load_case_points import (
     OperatingPoint,
@@ -22,11 +23,12 @@ from fowtio.analysis.load_case_points import (
 )
 from fowtio.analysis.model import ALL_DOFS
 from fowtio.analysis.wind import shear_exponent, turbulence_intensity
-from fowtio.atomic import move_file, path_inside, program_log, work_folder, write_file
+from fowtio.atomic import copy_path, move_file, path_inside, program_log, work_folder, write_file
 from fowtio.errors import ModelError
 from fowtio.events import Event, Release, event_case, event_duration, require_possible, wind_of
 from fowtio.formats.deck.deck import Deck, read_deck
 from fowtio.formats.deck.turbine.elastodyn import ROTOR_FLAGS
+from fowtio.formats.hydro.wamit_qtf import write_member_drift
 from fowtio.formats.openfast.discon import external_controllers
 from fowtio.formats.openfast.edit import relative_path
 from fowtio.formats.openfast.native import (
@@ -284,10 +286,41 @@ def _write_run(
     controller = _controller(source.deck, operating, plan, folder)
     if not has_record or not (run_folder / MAIN).exists():
         pitch = held_pitch(source.study, deck, run.case, point)
-        write_input(run, deck, point, pitch, run_folder, controller)
+        hydrodyn = _member_drift(operating_points, source, run.case, run_folder)
+        write_input(run, deck, point, pitch, run_folder, controller, hydrodyn)
         write_file(run_folder / "description.txt", description)
     libraries = _libraries(run_folder, controller, has_record or plan.allow_deck_libraries)
     return replace(run, deck=deck.path, libraries=libraries)
+
+
+def _member_drift(
+    points: OperatingPoints, source: Source, case: LoadCase, folder: Path
+) -> dict[str, str]:
+    """Replace a deck's QTF by that of the members in a load case, if the study does so.
+
+    The result has the values of HydroDyn's file. The QTF has one heading, so a sea with several
+    headings is run without it.
+    """
+    model, hydrodyn = points.model, source.hydrodyn
+    if source.study.options.wave_drift != "members" or hydrodyn is None:
+        return {}
+    is_plain = len(hydrodyn.bodies) == 1 and hydrodyn.length_scale == 1
+    if not (is_plain and hydrodyn.input.integer("DiffQTF", 0)):
+        return {}
+    drift = wave_drift(model, points.point_of(case), case)
+    if drift is None or drift.transfer is None:
+        return {"DiffQTF": "0"}
+    if len(drift.heading) > 1:
+        log.warning(
+            f"OpenFAST runs {case.name} without wave drift, because it has several headings."
+        )
+        return {"DiffQTF": "0"}
+    # HydroDyn expects the QTF beside the first-order coefficients.
+    stem = hydrodyn.files[0].coefficients
+    for suffix in (".1", ".3", ".hst"):
+        copy_path(stem.with_name(stem.name + suffix), folder / f"hull{suffix}")
+    write_member_drift(drift, model.hydro, folder / "hull.12d")
+    return {"PotFile": '"hull"', "DiffQTF": "12"}
 
 
 def _controller(deck: Deck, operating: bool, plan: Plan, folder: Path) -> ControllerChoice | None:

@@ -21,6 +21,7 @@ from fowtio.formats.openfast.linearisation import has_free_generator, root_name,
 from fowtio.formats.series.channels import ChannelName
 from fowtio.formats.turbine_table import read_turbine_table
 from fowtio.study.farm import FARM, FarmLayout, deck_layout, read_layout
+from fowtio.study.line_strength import LINE_STRENGTH, LineSpecification, line_specification
 from fowtio.study.load_cases import LOAD_CASES, NOISE_BAND, parse_load_cases, read_columns
 from fowtio.study.obstacles import why_no_operation
 from fowtio.study.parts import (
@@ -344,6 +345,8 @@ class Study:
         Names, units and signs in their files.
     published : tuple
         Mode and published natural period [s].
+    line_strength : tuple of LineSpecification
+        For the design verdict.
     farm : FarmLayout or None
         The floaters of a farm. The other attributes then apply to each of them.
     """
@@ -393,6 +396,7 @@ class Study:
     decays: tuple[DecayReference, ...] = ()
     channels: tuple[ChannelName, ...] = ()
     published: tuple[tuple[str, float], ...] = ()
+    line_strength: tuple[LineSpecification, ...] = ()
     limits: DesignLimits = field(default_factory=DesignLimits)
     commission: Commission = field(default_factory=Commission)
     farm: FarmLayout | None = None
@@ -565,6 +569,7 @@ STUDY_FILE = Schema(
             TableSchema("NPub", "published", "PUBLISHED PERIODS", _PERIODS),
         ),
         "REFERENCES": REFERENCE_TABLES,
+        "LINE STRENGTH": (LINE_STRENGTH,),
         "DESIGN LIMITS": entries(DesignLimits),
         "REPORT": entries(Commission),
     },
@@ -611,6 +616,7 @@ def load(path: str | Path) -> Study:
     rotor = rotor_entry(contents, generic=bool(contents["generic_controller"]))
     geometry, members = read_geometry(contents), read_members(contents)
     coefficients = contents.rows("coefficients", Coefficient)
+    line_strength = contents.rows("line_strength", line_specification)
     hydro_options = _hydro_options(contents)
 
     # Check the inputs against each other.
@@ -651,6 +657,7 @@ def load(path: str | Path) -> Study:
         channels=channels,
         rotor=rotor,
         published=tuple((row["mode"], row["period"]) for row in contents["published"]),
+        line_strength=line_strength,
         limits=contents.make(DesignLimits),
         commission=contents.make(Commission),
         farm=farm,

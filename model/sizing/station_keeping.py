@@ -35,12 +35,16 @@ SIZES = np.arange(0.04, 0.301, 0.005)  # m
 
 @dataclass(frozen=True, kw_only=True)
 class LineSection:
-    """Part of a leg: "chain", "wire" or "polyester", with nominal diameter, length and MBL (SI)."""
+    """Part of a leg: "chain", "wire" or "polyester", with nominal diameter, length and MBL (SI).
+
+    These are `assumed` for a line of which only mass and stiffness are known.
+    """
 
     kind: str
     diameter: float
     length: float
     breaking_load: float
+    assumed: bool = False
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -119,7 +123,9 @@ def likely_section(line: LineType, length: float) -> LineSection:
     kind = next((kind for kind in LINES if kind in name), "polyester")
     diameter = COMPONENTS[name].diameter(line.mass_per_length)
     strength = COMPONENTS[name].breaking_load(diameter)
-    return LineSection(kind=kind, diameter=diameter, length=length, breaking_load=strength)
+    return LineSection(
+        kind=kind, diameter=diameter, length=length, breaking_load=strength, assumed=True
+    )
 
 
 def line_section(line: LineType, kind: str, length: float) -> LineSection:

@@ -7,13 +7,18 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
 from functools import partial
+from itertools import cycle, islice
 from pathlib import Path
 from typing import Any
 
 import numpy as np
 
+from fowtio.analysis.excitation import wave_drift
+from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
+from fowtio.analysis.operating_point import solve_operating_points
 from fowtio.atomic import path_inside, write_file
 from fowtio.design.floater.model import drag_cylinders
 from fowtio.design.floater.turbine import Turbine
@@ -21,6 +26,7 @@ from fowtio.design.floater.turbine_files import TOWER_FILE, copy_turbine
 from fowtio.formats.deck.layouts import ELASTODYN_MAIN, SERVO, TOWER
 from fowtio.formats.deck.turbine.elastodyn import STRUCTURE_FLAGS
 from fowtio.formats.hydro.wamit import write_wamit
+from fowtio.formats.hydro.wamit_qtf import write_member_drift
 from fowtio.formats.mooring.map import write_map
 from fowtio.formats.mooring.moordyn import write_moordyn
 from fowtio.formats.openfast.edit import set_matrix, set_table, set_values
@@ -29,9 +35,13 @@ from fowtio.formats.text import read_text
 from fowtio.openfast.forms import form
 from fowtio.study.schemas.writing import text_by_schema
 from fowtio.study.study_file import STUDY_FILE
+from model.dynamics.settings import Settings
+from model.environment.sea import SeaState
 from model.mooring.system import MooringSystem
+from model.sizing.components import COMPONENTS
 from model.sizing.hull import Hull, Member
 from model.sizing.rope_moorings import SEGMENT
+from model.sizing.station_keeping import LineSection
 from model.turbine.control.schedule import RotorSchedule
 from model.turbine.structure.tower import Tower
 from model.turbine.structure.tube import tube_of
@@ -60,6 +70,10 @@ _FLOATING = {
     "HydroFile": '"HydroDyn.dat"',
     "MooringFile": '"MAP.dat"',
 }
+_COMPONENTS = {"chain": "studless_chain", "wire": "spiral_strand_wire", "polyester": "polyester"}
+# Diameter and wall [m] of towers whose mass is not that of the usual density (NREL/TP-5000-76773)
+_TOWER_BASES = {"iea15mw": (10.0, 0.083)}
+_DRIFT_SEA = SeaState(significant_height=6.0, peak_period=10.0)  # in which the drag is linearised
 _DRIFT = 30.0  # m that the grid of the wave kinematics reaches beyond the hull
 
 
@@ -72,6 +86,7 @@ def write_study(
     title: str,
     hull_text: str,
     values: Mapping[str, Any],
+    sections: Sequence[LineSection] = (),
 ) -> None:
     """Write a study file and, in the folder "input" beside it, the deck of `write_deck`.
 
@@ -84,6 +99,8 @@ def write_study(
         the name that the `values` give as "hull".
     values : mapping
         Inputs of the study file by key. A load case in white noise is added to its "cases".
+    sections : sequence of LineSection
+        Those of one leg or of all lines, for their strength.
     """
     title = f"{turbine.title} on {title}"
     deck = Path("input", f"{path.stem}.fst")
@@ -94,20 +111,44 @@ def write_study(
     contents = {
         "deck": deck,
         "low_frequency_excitation": model.options.low_frequency_excitation,
+        **({"wave_drift": "members"} if model.drift_members else {}),
+        "line_strength": _strength_rows(model, sections),
         **values,
         "cases": cases,
     }
     # The deck has cylinders in place of rectangular members, so the drawings need the hull file.
     if hull.family == "barge" or any(member.sides for member in hull.members):
         contents.setdefault("hull", Path("hull.toml"))
-    if model.tower.material:
+    if model.tower.material or turbine.deck is None:
         tube = tube_of(model.tower)
         contents["tower_tube"] = np.array([tube.diameter[0], tube.wall[0]]).round(9)
+    if not model.tower.material and turbine.name in _TOWER_BASES:
+        contents["tower_tube"] = np.array(_TOWER_BASES[turbine.name])
     if isinstance(rating := turbine.controller, RotorSchedule):  # the deck's is unknown
         contents |= {"rated_power": rating.rated_power, "rated_speed": rating.rated_speed}
         contents |= {"generic_controller": True, "torque_law": "constant_torque"}
     write_file(path, text_by_schema(STUDY_FILE, title, contents))
     write_file(path.parent / contents.get("hull", "hull.toml"), hull_text)
+
+
+def _strength_rows(model: Model, sections: Sequence[LineSection]) -> list[dict[str, Any]]:
+    """Return the rows of table LINE STRENGTH, one for each kind of line that is known."""
+    assert model.mooring is not None
+    # The files number the lines, of which each leg has the same sections.
+    numbers = defaultdict(list)
+    for number, section in enumerate(islice(cycle(sections), len(model.mooring.line_names)), 1):
+        if not section.assumed:
+            numbers[replace(section, length=0.0)].append(str(number))
+    return [
+        {
+            "lines": tuple(lines),
+            "component": _COMPONENTS[section.kind],
+            "diameter": round(section.diameter, 6),
+            "breaking_load": round(section.breaking_load / 1e3),
+            "source": COMPONENTS[_COMPONENTS[section.kind]].source,
+        }
+        for section, lines in numbers.items()
+    ]
 
 
 def write_deck(model: Model, hull: Hull, turbine: Turbine, path: Path, title: str) -> None:
@@ -132,6 +173,9 @@ def write_deck(model: Model, hull: Hull, turbine: Turbine, path: Path, title: st
     write_file(folder / "InflowWind.dat", form("InflowWind.dat"))
     write_file(folder / "SeaState.dat", _seastate(hull, model.depth))
     hydrodyn = _hydrodyn(model, hull, path.stem, form("HydroDyn.dat"))
+    if model.drift_members is not None:
+        _write_drift(model, path_inside(folder, "hydro", f"{path.stem}.12d"))
+        hydrodyn = set_values(hydrodyn, {"DiffQTF": "12"})
     write_file(folder / "HydroDyn.dat", _titled(hydrodyn, f"{title}: potential flow and drag"))
 
     def edit(name: str, change: Callable[[str], str]) -> None:
@@ -155,6 +199,15 @@ def write_deck(model: Model, hull: Hull, turbine: Turbine, path: Path, title: st
     }
     main = set_values(main, _FLOATING | values)
     write_file(path, _titled(main, f"{title}, with its controller, JONSWAP sea"))
+
+
+def _write_drift(model: Model, path: Path) -> None:
+    """Write the QTF of the members in a head sea; `fowtio openfast` renews it for each run."""
+    case = LoadCase(name="drift", wind_speed=0.0, turbulence=None, sea=_DRIFT_SEA)
+    (point,) = solve_operating_points(model, [case], Settings())
+    drift = wave_drift(model, point, case)
+    assert drift is not None
+    write_member_drift(drift, model.hydro, path)
 
 
 def _seastate(hull: Hull, depth: float) -> str:

@@ -23,7 +23,7 @@ from fowtio.design.floater.hull_moorings import (
     propose_moorings,
     water_load,
 )
-from fowtio.design.floater.model import HULL_OPTIONS, model_of
+from fowtio.design.floater.model import DESIGN_OPTIONS, model_of
 from fowtio.design.floater.turbine import Turbine, read_turbine
 from fowtio.design.tuning.report import outcome, tuning_alerts
 from fowtio.design.tuning.tune import discon_path
@@ -42,6 +42,7 @@ from model.environment.sea import shortest_period
 from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
 from model.mooring.system import mooring_state
 from model.reuse import cached_property
+from model.sizing.components import ROPES
 from model.sizing.cost import CostItem, floater_cost
 from model.sizing.floater import MooredHull, float_hull
 from model.sizing.station_keeping import YAW_MARGIN, StationKeeping, yaw_stiffness_in_wind
@@ -184,7 +185,7 @@ class NewStudy:
             )
         return (*notes, *self.tuning)
 
-    def model(self, options: Options = HULL_OPTIONS) -> Model:
+    def model(self, options: Options = DESIGN_OPTIONS) -> Model:
         """Return the model, whose tower has the mode shapes on this floater by finite elements."""
         # This is the yaw stiffness that the delta connections (crowfeet) of the lines add.
         legs = leg_stiffness(self.moorings, self.legs)
@@ -320,6 +321,7 @@ def new_study(
             title=new.hull.title + ("" if coefficients == "bem" else f", {APPROXIMATE}"),
             hull_text=file.text,
             values={"cases": cases, "hull": Path(f"hull{file.path.suffix}"), "reballast": True},
+            sections=new.moorings.sections,
         )
         if tune:
             notes, alerts = _tune_controller(temporary / new.study.name)
@@ -334,7 +336,13 @@ def _tune_controller(study: Path) -> tuple[tuple[str, ...], tuple[Alert, ...]]:
     """
     remedy = "The study is written. Run fowtio tune on it before you use its results in wind."
     try:
-        model = build(load(study))
+        # Line dynamics and wave drift would triple the time, and only add damping and slow motion.
+        whole = load(study)
+        has_ropes = any(row.component in ROPES for row in whole.line_strength)
+        lines = "deck" if has_ropes else "quasi_static"  # ropes need their dynamic stiffness
+        model = build(
+            replace(whole, options=replace(whole.options, line_dynamics=lines, wave_drift="none"))
+        )
         path = discon_path(model)
         tuning = tuned(model, search=path is not None)
     except FowtioError as error:  # the study itself is still of use, and its run explains more

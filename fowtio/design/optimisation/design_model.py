@@ -151,6 +151,7 @@ class DesignModel(ABC):
                 title=title,
                 hull_text=self._hull_text(dimensions, hull, title),
                 values=values,
+                sections=foundation.sections,
             )
         return folder / study
 

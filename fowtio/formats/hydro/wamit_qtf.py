@@ -15,6 +15,8 @@ from fowtio.atomic import write_file
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format, span
 from fowtio.formats.hydro.wamit import as_period, check_polar, recogniser, wamit_table
+from model.hydro.coefficients import HydroCoefficients
+from model.hydro.qtf import QTF
 
 _NEGLIGIBLE = 1e-4  # of the largest force or moment: what is below is zero by symmetry
 
@@ -196,6 +198,13 @@ def write_wamit_second_order(
         for value in [complex(force[m, i, j, mode])]
     ]
     return write_file(path, "\n".join(rows) + "\n")
+
+
+def write_member_drift(drift: QTF, hydro: HydroCoefficients, path: Path) -> None:
+    """Write the QTF of `drift_of_members` as a WAMIT .12d file, at every second frequency."""
+    assert drift.transfer is not None
+    transfer = drift.transfer[:, ::2, ::2] / (hydro.density * hydro.gravity)
+    write_wamit_second_order(path, drift.omega[::2], drift.heading, transfer)
 
 
 def _mirrored(force: np.ndarray, headings: np.ndarray, kind: str) -> np.ndarray:

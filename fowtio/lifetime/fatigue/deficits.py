@@ -1,20 +1,25 @@
 """Known deficits of the model that can make a design load or a damage too low.
 
-Each is recognised by the code of its warning. docs/reference/design_criteria.md lists them.
+Each is recognised by the code of its warning, or is a part of the physics that the model omits.
+docs/reference/design_criteria.md lists them with the evidence for their sizes.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Collection, Iterator
 from dataclasses import dataclass
 
 import numpy as np
 
 from fowtio.alerts import WARNING
 from fowtio.analysis.load_case import LoadCase
+from fowtio.analysis.model import Model
 from fowtio.lifetime.fatigue.design_loads import DesignLoads
+from fowtio.lifetime.fatigue.physics import FIRST_TOWER_MODES, has_slow_drift, locked
+from fowtio.lifetime.load_cases import produces_power
 from fowtio.lifetime.load_table import LoadTable
 from model.catalogue import Location, definition
+from model.conventions import PLATFORM_DOFS
 from model.loads.resultants import COMPONENTS, HEEL, NACELLE_ACCELERATION, OFFSET
 from model.mooring.channels import is_tension
 from model.turbine.structure.kinematics import ACCELERATIONS
@@ -25,6 +30,7 @@ MINOR_DAMAGE = 0.1  # share of a damage that load cases with a deficit may have
 
 _NACELLE = {*ACCELERATIONS, NACELLE_ACCELERATION}
 _ABOVE_BASE = (Location.TOWER_SECTION, Location.YAW_BEARING)
+_AXIAL = {"YawBrFzp", "YawBrMzp"}
 _EDGEWISE = {"RootMxb1", "RootFyb1", "IPDefl1"}
 _MOTIONS = {OFFSET, HEEL, *COMPONENTS[OFFSET], *COMPONENTS[HEEL], "PtfmYaw"}
 
@@ -36,25 +42,39 @@ class Deficit:
     Attributes
     ----------
     codes : tuple of str
-        The warnings that report it.
+        The warnings that report it, unless the load case has one of `graver_codes`.
+    is_omitted : callable, optional
+        Whether a model omits the effect in a load case, although `remedy` could add it.
     in_extreme, in_damage : callable
         Whether the extreme or the fatigue damage of a channel can be too low.
     size : str
         What is known about the error.
+    extreme_factor, del_factor : float
+        The largest factors on the distance of an extreme from the mean, and on a DEL.
+    shakes_tower_top : bool
+        Whether the tower gets only the additional moment at its top; see `bounds.widened`.
     is_simulated : bool
         Whether a simulation of the model has the effect.
     """
 
     name: str
-    codes: tuple[str, ...]
+    codes: tuple[str, ...] = ()
+    graver_codes: tuple[str, ...] = ()
+    is_omitted: Callable[[Model, LoadCase], bool] | None = None
+    remedy: str = ""
     in_extreme: Callable[[str], bool]
     in_damage: Callable[[str], bool]
     size: str
-    is_simulated: bool = True
+    extreme_factor: float = np.inf
+    del_factor: float = np.inf
+    shakes_tower_top: bool = False
+    is_simulated: bool = False
 
     def cases(self, loads: LoadTable) -> list[LoadCase]:
-        """Return the stationary load cases that have this deficit."""
-        names = _warned(loads, self.codes)
+        """Return the load cases that have this deficit."""
+        if self.is_omitted is not None:
+            return [case for case in loads.cases if self.is_omitted(loads.model, case)]
+        names = warned(loads, self.codes) - warned(loads, self.graver_codes)
         return [case for case in loads.cases if case.name in names and case.shutdown is None]
 
 
@@ -66,32 +86,82 @@ def _is_tower(channel: str) -> bool:
     return definition(channel).location in (Location.TOWER_BASE, *_ABOVE_BASE)
 
 
-def _is_tower_top(channel: str) -> bool:
-    """Return whether a channel is a load of the tower above its base, or the torsion."""
-    return channel == "TwrBsMzt" or definition(channel).location in _ABOVE_BASE
+def _is_shaken_by_blades(channel: str) -> bool:
+    """Return whether an edgewise vibration reaches a channel; the tower base hardly feels it."""
+    is_bending = definition(channel).location in _ABOVE_BASE and channel not in _AXIAL
+    return is_bending or channel in _EDGEWISE | _NACELLE
+
+
+def _follows_motion(channel: str) -> bool:
+    is_air_gap = definition(channel).location is Location.AIR_GAP
+    return channel in _MOTIONS or _is_line(channel) or is_air_gap
+
+
+def _follows_offset(channel: str) -> bool:
+    return _is_line(channel) or channel in (OFFSET, HEEL, *COMPONENTS[OFFSET], *COMPONENTS[HEEL])
+
+
+def _always(channel: str) -> bool:
+    return True
+
+
+def _never(channel: str) -> bool:
+    return False
+
+
+def _has_static_lines(model: Model, case: LoadCase) -> bool:
+    return model.mooring is not None and model.mooring.dynamics is None and case.wave_height > 0
+
+
+def _has_rigid_tower(model: Model, case: LoadCase) -> bool:
+    return bool(locked(model, FIRST_TOWER_MODES)) and not model.tower_in_subdyn
+
+
+def _lacks_tower_drag(model: Model, case: LoadCase) -> bool:
+    """In operation, the thrust is ten or more times that drag."""
+    has_drag = model.aerodynamics is not None and model.aerodynamics.tower is not None
+    return case.parked is not None and case.wind_speed > 0 and not has_drag
 
 
 DEFICITS = (
     Deficit(
         name="blades stall",
-        codes=("blade_stall", "edgewise"),
-        in_extreme=lambda channel: channel in _EDGEWISE | _NACELLE or _is_tower_top(channel),
+        codes=("edgewise",),
+        in_extreme=_is_shaken_by_blades,
         in_damage=lambda channel: channel in _EDGEWISE or _is_tower(channel),
-        size="If a blade vibrates, these loads can be several times the stated ones.",
+        size="Their vibration can make the dynamic loads at the tower top ten times as large.",
+        extreme_factor=10.0,
+        shakes_tower_top=True,
+        is_simulated=True,
+    ),
+    Deficit(
+        name="gusts stall the blades",
+        codes=("blade_stall",),
+        graver_codes=("edgewise",),
+        in_extreme=_is_shaken_by_blades,
+        in_damage=_is_shaken_by_blades,
+        size="In bursts, the dynamic loads at the tower top can be four times as large.",
+        extreme_factor=4.0,
+        shakes_tower_top=True,
+        is_simulated=True,
     ),
     Deficit(
         name="a line is pulled taut",
         codes=("taut_line",),
         in_extreme=_is_line,
         in_damage=_is_line,
-        size="The tensions can be a third too low.",
+        size="The tensions can be a third too low, and their dynamic part by half.",
+        extreme_factor=2.0,
+        del_factor=2.0,
+        is_simulated=True,
     ),
     Deficit(
         name="a line changes its shape",
         codes=("line_shape", "fixed_line_shape"),
-        in_extreme=lambda channel: False,
+        in_extreme=_never,
         in_damage=_is_line,
         size="The DELs can be a fifth too low.",
+        del_factor=1.25,
     ),
     Deficit(
         name="a line goes slack",
@@ -99,25 +169,71 @@ DEFICITS = (
         in_extreme=_is_line,
         in_damage=_is_line,
         size="Snap loads are omitted, and their size is unknown.",
-        is_simulated=False,
     ),
     Deficit(
         name="tower resonance",
         codes=("tower_resonance",),
-        in_extreme=lambda channel: False,
+        in_extreme=_never,
         in_damage=_is_tower,
         size="The DELs can be a quarter too low.",
+        del_factor=4 / 3,
     ),
     Deficit(
         name="large motions",
         codes=("large_motion",),
-        in_extreme=lambda channel: (
-            channel in _MOTIONS
-            or _is_line(channel)
-            or definition(channel).location is Location.AIR_GAP
-        ),
+        in_extreme=_follows_motion,
         in_damage=_is_line,
-        size="The motions are beyond the range in which the model was validated.",
+        size="The dynamic part of a motion can be three times as large.",
+        extreme_factor=3.0,
+        is_simulated=True,
+    ),
+    Deficit(
+        name="no line dynamics",
+        is_omitted=_has_static_lines,
+        remedy="LineDynamics dynamic",
+        in_extreme=_is_line,
+        in_damage=_is_line,
+        size="In a storm, OC4's design tension is 30 % too low, and its damage 13 times.",
+    ),
+    Deficit(
+        name="no wave drift",
+        is_omitted=lambda model, case: not has_slow_drift(model) and case.wave_height > 0,
+        remedy="WaveDrift members, or a DriftFile",
+        in_extreme=_follows_offset,
+        in_damage=_is_line,
+        size="In a storm, OC4's offset is 40 % too low.",
+    ),
+    Deficit(
+        name="no tower drag",
+        is_omitted=_lacks_tower_drag,
+        remedy="TowerDrag yes, with a tower in AeroDyn",
+        in_extreme=lambda channel: _follows_motion(channel) or _is_tower(channel),
+        in_damage=_never,
+        size="The tower has about half of the wind load on a parked turbine.",
+    ),
+    Deficit(
+        name="rigid tower",
+        is_omitted=_has_rigid_tower,
+        remedy="DOFs with tower_fa1 and tower_ss1",
+        in_extreme=lambda channel: _is_tower(channel) or channel in _NACELLE,
+        in_damage=_is_tower,
+        size="The resonance of the tower is missing in one direction or in both.",
+    ),
+    Deficit(
+        name="locked motions",
+        is_omitted=lambda model, case: bool(locked(model, PLATFORM_DOFS)),
+        remedy="DOFs with all six motions",
+        in_extreme=_always,
+        in_damage=_always,
+        size="The loads due to these motions are missing.",
+    ),
+    Deficit(
+        name="no controller",
+        is_omitted=lambda model, case: produces_power(case) and not model.closed_loop,
+        remedy="a ControllerFile, or GenericController",
+        in_extreme=_always,
+        in_damage=_always,
+        size="A controller changes the thrust, and can remove its damping of the platform.",
     ),
 )
 
@@ -139,29 +255,22 @@ class LowerBounds:
     command: str
 
 
-def cases_to_simulate(loads: LoadTable) -> list[LoadCase]:
-    """Return the load cases with a safety factor whose extremes a simulation can correct."""
-    deficits = (d for d in DEFICITS if d.is_simulated)
-    affecting = (d for d in deficits if any(map(d.in_extreme, loads.statistics.names)))
-    return [case for deficit in affecting for case in deficit.cases(loads) if case.safety]
-
-
 def lower_bounds(
-    loads: LoadTable, design: DesignLoads, *, simulated: bool
+    loads: LoadTable, design: DesignLoads, simulated: Collection[LoadCase]
 ) -> Iterator[LowerBounds]:
     """Yield the deficits that concern a design extreme, or more than a minor part of a damage.
 
-    A load case counts for the extremes if it has a safety factor or governs one. With `simulated`,
-    the extremes of these load cases include simulations, except where those have failed.
+    A load case counts for the extremes if it has a safety factor or governs one. The extremes of
+    the `simulated` ones have the effects that a simulation includes.
     """
     governing = {extreme.case for extreme in design.governing_extremes.values()}
-    not_simulated = _warned(loads, (FAILED_SIMULATION,))
+    not_simulated = warned(loads, (FAILED_SIMULATION,))
     for deficit in DEFICITS:
         cases = deficit.cases(loads)
         severe = [case for case in cases if case.safety or case in governing]
-        can_be_simulated = deficit.is_simulated and not simulated
-        if deficit.is_simulated and simulated:
-            severe = [case for case in severe if case.name in not_simulated]
+        if deficit.is_simulated:
+            severe = [case for case in severe if case not in simulated]
+        can_be_simulated = deficit.is_simulated and not_simulated.isdisjoint(c.name for c in severe)
         extremes = tuple(filter(deficit.in_extreme, design.channels)) if severe else ()
 
         flagged = set(cases)
@@ -175,11 +284,12 @@ def lower_bounds(
                 extremes=extremes,
                 damages=damages,
                 # The DELs of `loads` stay linear.
-                command=SIMULATE if can_be_simulated and not damages else OPENFAST,
+                command=deficit.remedy
+                or (SIMULATE if can_be_simulated and not damages else OPENFAST),
             )
 
 
-def _warned(loads: LoadTable, codes: tuple[str, ...]) -> set[str]:
+def warned(loads: LoadTable, codes: tuple[str, ...]) -> set[str]:
     """Return the names of the load cases that have a warning with one of these codes."""
     warnings = (a for a in loads.alerts if a.code in codes and a.severity == WARNING)
     return {name for alert in warnings for name in alert.states}

@@ -15,6 +15,7 @@ from fowtio.lifetime.fatigue.design_loads import DesignLoads
 from fowtio.lifetime.fatigue.fatigue_extremes import missing_design_cases
 from fowtio.lifetime.fatigue.governing import governing_cases
 from fowtio.lifetime.fatigue.members import fatigue_life
+from fowtio.lifetime.fatigue.physics import ADDED
 from fowtio.lifetime.fatigue.plan import (
     DesignCaseStatus,
     condition_columns,
@@ -106,7 +107,10 @@ def fatigue_document(study: FatigueStudy, files: Sequence[Path] = ()) -> Documen
     if study.hindcast is not None:
         count_text += f", with the record {study.hindcast.record.path.name}"
     missing = (alert.message for alert in missing_design_cases(study.loads, study.design))
-    scope = " ".join([scope_sentence(_coverage(study)), *missing])
+    added = [alert.message for alert in study.site_alerts if alert.code == ADDED]
+    scope = " ".join([scope_sentence(_coverage(study)), *missing, *added])
+    advised = (row for row in study.criteria.values() if row.advice)
+    advice = Bullets("Next steps", [f"{row.name}: {row.advice}" for row in advised])
     # The row of the frequency margin gives the tower's frequency in operation, if there is any.
     has_tower_frequency = bool(study.criteria["Frequency margin"].where)
     periods = tables.period_table(study.operating_point, with_tower=not has_tower_frequency)
@@ -118,7 +122,7 @@ def fatigue_document(study: FatigueStudy, files: Sequence[Path] = ()) -> Documen
             origin=f"Study {source.path.name}, {count_text}",
             commission=source.commission,
             verdicts=[study.verdict],
-            tables=[scope, sheets["Verdict"], Figures(["system"]), periods],
+            tables=[scope, sheets["Verdict"], advice, Figures(["system"]), periods],
             one_page=True,
             for_client=True,
             inputs=[*_input_files(study), *files],
@@ -127,6 +131,8 @@ def fatigue_document(study: FatigueStudy, files: Sequence[Path] = ()) -> Documen
         summary=[
             f"{study.verdict.title} {study.verdict.reason}",
             verdict_table(study.criteria.values(), lambda governing: governing.name),
+            advice,
+            " ".join(added),
             *(_main_rows(study, sheets[name], title) for name, title in _SUMMARY if name in sheets),
         ],
         details=[
@@ -349,6 +355,7 @@ _UNITS = {
     "worst_angle": "rad",
     "diameter": "m",
     "wall": "m",
+    "needed_wall": "m",
     "height": "m",
     "stress": "Pa",
     "strength": "Pa",
@@ -363,7 +370,17 @@ _UNITS = {
 
 def _criterion(row: Criterion) -> dict:
     """Return a row of the design verdict as JSON data."""
-    keys = "name", "where", "value", "limit", "unit", "utilisation", "result", "doubt"
+    keys: tuple[str, ...] = (
+        "name",
+        "where",
+        "value",
+        "limit",
+        "unit",
+        "utilisation",
+        "result",
+        "doubt",
+    )
+    keys += "at_most", "advice"
     return {key: getattr(row, key) for key in keys} | {"load_case": row.case and row.case.name}
 
 
@@ -414,6 +431,7 @@ def _station(study: FatigueStudy, station: TowerStation) -> dict:
         "height": station.height,
         "diameter": station.section.diameter,
         "wall": station.section.thickness,
+        "needed_wall": study.needed_wall(station),
         "stress": station.stress,
         "strength": station.strength,
         "load_case": station.case.name,

@@ -11,13 +11,14 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.operating_point import OperatingPoint, solve_operating_points
 from fowtio.errors import ModelError
 from fowtio.lifetime.fatigue.basis import basis_alerts, total_hours
+from fowtio.lifetime.fatigue.bounds import SimulatedCase, at_worst, utilisations
 from fowtio.lifetime.fatigue.by_wind_speed import WindStatistics, wind_statistics
 from fowtio.lifetime.fatigue.deficits import LowerBounds, lower_bounds
 from fowtio.lifetime.fatigue.design_loads import DesignLoads
 from fowtio.lifetime.fatigue.extreme_table import SectionExtreme, section_extremes
 from fowtio.lifetime.fatigue.members import MemberFatigue, member_fatigue
 from fowtio.lifetime.fatigue.settings import FatigueSettings
-from fowtio.lifetime.fatigue.simulated import SimulatedExtreme
+from fowtio.lifetime.fatigue.simulated import SimulatedExtreme, largest_simulated
 from fowtio.lifetime.fatigue.tower import TowerStation
 from fowtio.lifetime.fatigue.ultimate import UltimateLoads
 from fowtio.lifetime.hindcast.results import HindcastLoads
@@ -83,8 +84,8 @@ class LifetimeLoads:
         Further results if the load cases are those of a hindcast record.
     interpolation : Interpolation, or None
         None if all rows were solved. Otherwise the hours in `loads` stand for all rows.
-    simulated : dict of str to SimulatedExtreme
-        By channel; empty without `FatigueSettings.simulations`.
+    simulated_cases : dict of LoadCase to SimulatedCase
+        Empty without `FatigueSettings.simulations`.
     site_alerts : tuple of Alert
         How the site and the load cases differ from what the model and settings cover.
     """
@@ -99,7 +100,7 @@ class LifetimeLoads:
     lines: tuple[LineFatigue, ...]
     moorings: MooringChecks | None
     ultimate: UltimateLoads | None
-    simulated: dict[str, SimulatedExtreme]
+    simulated_cases: dict[LoadCase, SimulatedCase]
     hindcast: HindcastLoads | None = None
     interpolation: Interpolation | None = None
     site_alerts: tuple[Alert, ...] = ()
@@ -111,6 +112,10 @@ class LifetimeLoads:
     def weakest_station(self) -> TowerStation:
         """The station of the tower with the largest fatigue damage."""
         return max(self.stations, key=lambda station: station.damage.total.max())
+
+    def needed_wall(self, station: TowerStation) -> float:
+        """Return the wall [m] with which a station would bear its loads, but at least its own."""
+        return max(station.yield_wall, station.fatigue_wall if self.has_verdict else 0.0)
 
     @property
     def tower(self) -> Damage:
@@ -204,8 +209,18 @@ class LifetimeLoads:
     @cached_property
     def lower_bounds(self) -> tuple[LowerBounds, ...]:
         """The known deficits of the model, with the results that each can make too low."""
-        simulated = bool(self.settings.simulations)
-        return tuple(lower_bounds(self.loads, self.design, simulated=simulated))
+        return tuple(lower_bounds(self.loads, self.design, self.simulated_cases))
+
+    @cached_property
+    def worst_utilisations(self) -> dict[str, np.ndarray]:
+        """The utilisations (load cases,) by criterion if the deficits have their largest size."""
+        worst = at_worst(self.loads, self.simulated_cases)
+        return utilisations(worst, self.settings, self.strengths)
+
+    @cached_property
+    def simulated(self) -> dict[str, SimulatedExtreme]:
+        """The linear and the nonlinear extreme of each channel in the simulated load cases."""
+        return largest_simulated(self.simulated_cases)
 
     @cached_property
     def by_wind_speed(self) -> WindStatistics | None:

@@ -10,7 +10,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from fowtio.errors import ModelError
-from fowtio.lifetime.moorings.settings import MooringSettings, require_positive
+from fowtio.lifetime.moorings.settings import MooringSettings
+from fowtio.study.line_strength import require_positive
 from model.hull.stress import YIELD_STRENGTH
 from model.loads.fatigue import RAINFLOW, RANGE_METHODS, TubeSection
 from model.loads.sn_curves import sn_curve
@@ -61,8 +62,11 @@ class FatigueSettings(MooringSettings):
         Bound of the relative error of the lifetime DELs of a hindcast or a long table, whose rows
         are interpolated; 0 solves every row.
     simulations : int
-        Number of nonlinear records of each load case that governs an extreme. The design extreme is
-        then the larger of the linear one and their mean.
+        Largest number of nonlinear records of each load case that can change the verdict. Its
+        extreme is then the larger of the linear one and their mean.
+    as_is : bool
+        Keep the physics of the deck, instead of adding line dynamics, wave drift, tower drag and
+        locked degrees of freedom. The criteria that need them then cannot pass.
     mooring, mooring_diameter : str, float or None
         Component and nominal diameter [m] of all lines; None: assumed from the mooring file.
     line_strength : tuple of LineSpecification
@@ -95,6 +99,7 @@ class FatigueSettings(MooringSettings):
     method: str = RAINFLOW
     tolerance: float = 0.01
     simulations: int = 0
+    as_is: bool = False
 
     def __post_init__(self) -> None:
         """Raise ModelError for a number out of range, or an unknown S-N curve or method."""

@@ -16,12 +16,14 @@ from fowtio.errors import ModelError, require_type
 from fowtio.lifetime.contours.record_fit import record_alerts
 from fowtio.lifetime.design_cases import site_load_cases
 from fowtio.lifetime.fatigue.basis import basis_alerts
+from fowtio.lifetime.fatigue.bounds import SimulatedCase
 from fowtio.lifetime.fatigue.design_loads import design_loads
 from fowtio.lifetime.fatigue.fatigue_extremes import missing_design_cases, with_loads_at_extremes
 from fowtio.lifetime.fatigue.governing import assumption_alerts, lifetime_alerts, merged_notes
+from fowtio.lifetime.fatigue.physics import with_design_physics
 from fowtio.lifetime.fatigue.results import LifetimeLoads, LineFatigue
 from fowtio.lifetime.fatigue.settings import FatigueSettings
-from fowtio.lifetime.fatigue.simulated import SimulatedExtreme, with_simulations
+from fowtio.lifetime.fatigue.simulated import with_simulations
 from fowtio.lifetime.fatigue.tower import (
     TowerStation,
     base_station,
@@ -173,6 +175,7 @@ def fatigue_study(
     if source:
         limits = source.study.limits.given_limits | settings.given_limits
         settings = replace(settings, **limits)
+    model, additions = (model, ()) if settings.as_is else with_design_physics(model)
     model = with_design_channels(model, settings)
     if cases is None and site is None:
         cases = study_cases
@@ -180,7 +183,8 @@ def fatigue_study(
         (*site_alerts(model, site), *record_alerts(site, return_period)) if site else ()
     )
     site = site and replace(site, hub_height=model.structure.hub_height)
-    strengths = line_strengths(model.mooring, settings) if model.mooring else ()
+    of_study = source.study.line_strength if source else ()
+    strengths = line_strengths(model.mooring, settings, of_study) if model.mooring else ()
     ropes = [line.index for line in strengths if line.is_rope]
     if settings.method == RAINFLOW and not solver_settings.rainflow:
         settings = replace(settings, method=solver_settings.del_method)
@@ -205,15 +209,10 @@ def fatigue_study(
     alerts += interpolation.alerts if interpolation else ()
     _, wind_range_alerts = within_turbine_data(model, loads.all_cases)
     alerts += wind_range_alerts
-    design_loads_of = partial(
-        design_loads, return_period=return_period, mooring_factors=settings.uls_factors
-    )
-    simulated: dict[str, SimulatedExtreme] = {}
+    simulated: dict[LoadCase, SimulatedCase] = {}
     if settings.simulations:
-        loads, simulated = with_simulations(
-            loads, design_loads_of(loads), settings.simulations, ropes, work
-        )
-    design = design_loads_of(loads)
+        loads, simulated = with_simulations(loads, settings, strengths, work or Work())
+    design = design_loads(loads, return_period, mooring_factors=settings.uls_factors)
     loads = with_loads_at_extremes(loads, design, ropes, work)
 
     log.info("damage")
@@ -232,7 +231,7 @@ def fatigue_study(
         settings=settings,
         loads=loads,
         design=design,
-        simulated=simulated,
+        simulated_cases=simulated,
         stations=stations,
         strengths=strengths,
         lines=tuple(_line_fatigue(loads, strengths, settings)),
@@ -240,7 +239,7 @@ def fatigue_study(
         ultimate=ultimate,
         hindcast=hindcast,
         interpolation=interpolation,
-        site_alerts=(*alerts_of_site, *alerts),
+        site_alerts=(*additions, *alerts_of_site, *alerts),
         notes=merged_notes(loads.alerts),
     )
 

@@ -8,7 +8,7 @@ from itertools import compress, groupby
 
 import numpy as np
 
-from fowtio.alerts import Alert, with_count
+from fowtio.alerts import Alert
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.lifetime.fatigue.basis import listed_cases, total_hours, turbulence_summary
 from fowtio.lifetime.fatigue.by_wind_speed import WindStatistics
@@ -194,6 +194,7 @@ def tower_table(study: LifetimeLoads) -> Table:
         "Height [m:.2f]": [station.height for station in stations],
         "Diameter [m:.2f]": [station.section.diameter for station in stations],
         "Wall [mm]": [1e3 * station.section.thickness for station in stations],
+        "Needed wall [mm]": [1e3 * study.needed_wall(station) for station in stations],
         "Stress [MPa:.0f]": [station.stress * MEGA for station in stations],
         "Strength [MPa:.0f]": [station.strength * MEGA for station in stations],
         "Stress over strength [:.2f]": [station.stress_utilisation for station in stations],
@@ -282,7 +283,7 @@ def deficit_table(bounds: Sequence[LowerBounds]) -> Table:
         "Size": [bound.deficit.size for bound in bounds],
         "Settled by": [bound.command for bound in bounds],
     }
-    note = "The criteria of these channels cannot pass."
+    note = "A criterion of these channels passes only if it does so with the largest known size."
     return table_of("lower_bounds", "Results that are lower bounds", cells, note)
 
 
@@ -400,7 +401,7 @@ def wind_table(table: WindStatistics) -> Table:
 
 
 def simulated_table(study: LifetimeLoads) -> Table:
-    """Return the linear and the nonlinear extreme of every channel in its governing load case."""
+    """Return the linear and the nonlinear extreme of every channel in the simulated load cases."""
     extremes = study.simulated.values()
     units, factors = _display_units([extreme.unit for extreme in extremes])
     cells: dict[str, Iterable] = {
@@ -409,10 +410,11 @@ def simulated_table(study: LifetimeLoads) -> Table:
         "Linear": factors * [extreme.linear for extreme in extremes],
         "Nonlinear": factors * [extreme.nonlinear for extreme in extremes],
         "Load case": [extreme.case.name for extreme in extremes],
+        "Records": [study.simulated_cases[extreme.case].records for extreme in extremes],
     }
     note = (
         "Without safety factors. The nonlinear extreme is the mean of"
-        f" {with_count(study.settings.simulations, 'record')}; that of one record scatters by about"
+        " its records; that of one record scatters by about"
         " 8 % of its distance from the mean. Design loads and verdict take the larger value."
     )
     return table_of("simulated", "Simulated extremes", cells, note)

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from dataclasses import dataclass
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, replace
 
 import numpy as np
 import scipy
@@ -42,6 +42,7 @@ MATERIAL_FACTOR = 1.1  # IEC 61400-1, 7.6.2
 _STUB = 0.2  # of the height of the top; a shorter tower on one in SubDyn only carries the nacelle
 _STOCKIEST, _MOST_SLENDER = 90, 600  # diameter over wall; the reference towers have 200 to 400
 _ROUNDNESS = 0.2  # relative difference of the two bending stiffnesses
+_THICKEST = 0.2  # of the diameter; a thicker wall hardly adds to the section modulus
 _STEP = 1e-3  # of the length; stations this close are the two sides of a step in the wall
 
 
@@ -63,6 +64,8 @@ class TowerStation:
         Largest von Mises stress with its safety factor, and the design strength [Pa].
     case : LoadCase
         The load case of that stress.
+    fatigue_wall, yield_wall : float
+        The walls that meet the two criteria in the same loads, but at least the present one [m].
     """
 
     height: float
@@ -73,6 +76,8 @@ class TowerStation:
     stress: float
     strength: float
     case: LoadCase
+    fatigue_wall: float
+    yield_wall: float
 
     @property
     def stress_utilisation(self) -> float:
@@ -107,12 +112,62 @@ def tower_stations(loads: LoadTable, settings: FatigueSettings) -> tuple[TowerSt
     ModelError
         The model has no turbine.
     """
-    tower, heights = loads.model.tower, loads.model.options.extras.tower_moments
+    return tuple(_stations(loads, settings, *_sections(loads.model)))
+
+
+def _sections(model: Model) -> tuple[Sequence[str], np.ndarray, np.ndarray]:
+    """Return the resultant moments, their fractions of the length, and those of the stations."""
+    tower, heights = model.tower, model.options.extras.tower_moments
     if not heights:
-        return (base_station(loads, settings),)
-    moments = tower_resultants(loads.model)
+        return [BASE_MOMENT], np.zeros(1), np.zeros(1)
     known = np.array([0.0, *((np.array(heights) - tower.base_height) / tower.length), 1.0])
-    return tuple(_stations(loads, settings, moments, known, evaluated_stations(tower)))
+    return tower_resultants(model), known, evaluated_stations(tower)
+
+
+def stress_utilisations(loads: LoadTable, settings: FatigueSettings) -> np.ndarray:
+    """Return the stress over the strength (load cases,) at the worst station of the tower."""
+    moments, known, wanted = _sections(loads.model)
+    tubes = (equal_tube(loads.model.tower, station, settings.section) for station in wanted)
+    pairs = zip(tubes, _factored_loads(loads, moments, known, wanted), strict=True)
+    return np.max([_yielding(tube, of_station, settings) for tube, of_station in pairs], axis=0)
+
+
+def _factored_loads(
+    loads: LoadTable, moments: Sequence[str], known: np.ndarray, wanted: np.ndarray
+) -> np.ndarray:
+    """Return bending moment, axial force and torsion (stations, 3, load cases) for yielding."""
+    bending = largest_moments(loads.statistics, moments, known, wanted)
+    safety = [for_extremes(case).safety if loads.has_design_cases else 1.0 for case in loads.cases]
+    return np.stack([bending, *_axial_loads(loads, wanted)], axis=1) * safety
+
+
+def _strength(tube: TubeSection, settings: FatigueSettings) -> float:
+    return settings.tower_strength or yield_strength(tube.thickness) / MATERIAL_FACTOR
+
+
+def _yielding(tube: TubeSection, factored: np.ndarray, settings: FatigueSettings) -> np.ndarray:
+    """Return the stress over the strength (load cases,) in the `_factored_loads` of a station."""
+    return equivalent_stress(tube, *factored) / _strength(tube, settings)
+
+
+def _range_factor(tube: TubeSection, curve: SNCurve, settings: FatigueSettings) -> float:
+    """Return the factor on stress ranges; by default, a girth weld is as wide as the wall."""
+    weld = weld_concentration(tube.thickness, tube.diameter, tube.thickness)
+    return (settings.concentration or weld) * thickness_factor(curve, tube.thickness)
+
+
+def _needed_wall(tube: TubeSection, utilisation: Callable[[TubeSection], float]) -> float:
+    """Return the wall [m] that a tube needs for a utilisation of 1, but at least its own."""
+
+    def excess(wall: float) -> float:
+        return float(np.log(utilisation(replace(tube, thickness=wall)) + 1e-300))
+
+    thickest = max(_THICKEST * tube.diameter, tube.thickness)
+    if excess(tube.thickness) <= 0:
+        return tube.thickness
+    if excess(thickest) > 0:
+        return thickest
+    return scipy.optimize.brentq(excess, tube.thickness, thickest, rtol=1e-3)
 
 
 def base_station(loads: LoadTable, settings: FatigueSettings) -> TowerStation:
@@ -148,36 +203,42 @@ def _stations(
     dels = range_factors * damage_equivalent_load(ranges, STEEL_EXPONENT)
     station_dels = interpolated_loads(known, dels, wanted)
 
-    # These have the axes (stations, load cases).
-    bending = largest_moments(statistics, moments, known, wanted)
-    axial_force, torsion = _axial_loads(loads, wanted)
-    safety = [for_extremes(case).safety if loads.has_design_cases else 1.0 for case in loads.cases]
+    factored = _factored_loads(loads, moments, known, wanted)
 
-    stations = []
-    for k, label in enumerate(_labels(loads.model, wanted)):
-        tube = equal_tube(tower, wanted[k], settings.section)
+    def station(k: int, label: str) -> TowerStation:
         nearest = np.abs(known - wanted[k]).argmin()
-        scale = station_dels[k] / np.where(dels[nearest] > 0, dels[nearest], np.inf) / tube.modulus
-        # By default a girth weld that is as wide as the wall is thick.
-        weld = weld_concentration(tube.thickness, tube.diameter, tube.thickness)
-        factor = (settings.concentration or weld) * thickness_factor(curve, tube.thickness)
-        stress_moments = spectral_moments[nearest] * scale[..., None] ** 2
-        damage = part_fatigue(
-            stress_moments, loads, curve, factor, settings, nonlinearity, range_factors[nearest]
-        )
-        stress = equivalent_stress(tube, bending[k], axial_force[k], torsion[k]) * safety
-        station = TowerStation(
+        del_ratio = station_dels[k] / np.where(dels[nearest] > 0, dels[nearest], np.inf)
+
+        def fatigue(tube: TubeSection, points: slice = slice(None)) -> Damage:
+            scale = del_ratio[:, points, None] / tube.modulus
+            of_stress = spectral_moments[nearest][:, points] * scale**2
+            factor, counted = (
+                _range_factor(tube, curve, settings),
+                range_factors[nearest][:, points],
+            )
+            return part_fatigue(of_stress, loads, curve, factor, settings, nonlinearity, counted)
+
+        tube = equal_tube(tower, wanted[k], settings.section)
+        damage, stress = fatigue(tube), equivalent_stress(tube, *factored[k])
+        worst = slice(damage.total.argmax(), damage.total.argmax() + 1)
+        return TowerStation(
             height=float(tower.base_height + wanted[k] * tower.length),
             label=label,
             section=tube,
-            factor=factor,
+            factor=_range_factor(tube, curve, settings),
             damage=damage,
             stress=float(stress.max()),
-            strength=settings.tower_strength or yield_strength(tube.thickness) / MATERIAL_FACTOR,
+            strength=_strength(tube, settings),
             case=loads.cases[stress.argmax()],
+            fatigue_wall=_needed_wall(
+                tube, lambda other: settings.design_factor * fatigue(other, worst).total.item()
+            ),
+            yield_wall=_needed_wall(
+                tube, lambda other: _yielding(other, factored[k], settings).max()
+            ),
         )
-        stations.append(station)
-    return stations
+
+    return [station(k, label) for k, label in enumerate(_labels(loads.model, wanted))]
 
 
 def _axial_loads(loads: LoadTable, wanted: np.ndarray) -> np.ndarray:

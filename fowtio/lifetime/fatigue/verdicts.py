@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
+from functools import partial
+from operator import attrgetter
 
 import numpy as np
 
@@ -13,8 +15,10 @@ from fowtio.analysis.operating_point import solve_operating_points
 from fowtio.analysis.resonance import controlled_speeds, tower_margin
 from fowtio.analysis.turbine.selection import underestimated_channels
 from fowtio.errors import ModelError
+from fowtio.lifetime.fatigue.advice import larger_by, thicker_line, thicker_walls
 from fowtio.lifetime.fatigue.basis import FAILED_CASES, extremes_doubt
-from fowtio.lifetime.fatigue.deficits import LowerBounds
+from fowtio.lifetime.fatigue.bounds import AIR_GAP, LINE_TENSION, MOTIONS, TOWER_STRESS
+from fowtio.lifetime.fatigue.deficits import OPENFAST, LowerBounds
 from fowtio.lifetime.fatigue.members import MemberFatigue, fatigue_life, two_digits
 from fowtio.lifetime.fatigue.results import LifetimeLoads
 from fowtio.lifetime.fatigue.tower import is_steel_tube
@@ -27,6 +31,7 @@ from fowtio.report.table import Table, table_of
 from fowtio.results.report.members import MemberCheck
 from model.loads.lifetime import Damage
 from model.loads.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET, TOP_MOMENT
+from model.loads.sn_curves import SNCurve
 
 NO_LIMIT = "no limit"
 LOWER_BOUND = "lower bound"
@@ -34,6 +39,13 @@ NO_BLADE_DATA = "no blade data"
 ASSUMED = "strength assumed"
 IN_SUBDYN = "tower in SubDyn"
 BASE_ONLY = "base only"
+_SHORTER_ROPE = "Replace about {:.0f} m of the rope by chain, or raise the pretension."
+_NOTABLE = 1.05  # a deficit that raises a utilisation by less, and not beyond 1, leaves no mark
+_AGAINST_MOTION = {
+    OFFSET: "the stiffness of the moorings, with heavier lines or more pretension,",
+    HEEL: "the restoring moment, with a wider hull or lower ballast,",
+    NACELLE_ACCELERATION: "the inertia of the hull in surge and pitch, at the same wave load,",
+}
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -51,7 +63,13 @@ class Criterion:
     where : str
         The line or point with this value.
     doubt : str
-        Why the criterion cannot pass, in a few words; empty if it can.
+        Why the value is not reliable, in a few words; empty if it is.
+    at_most : float or None
+        The utilisation if the deficits of that doubt have their largest size; None if unknown.
+    advice : str
+        What to change if the criterion fails, or what settles a deficit that keeps it open.
+    for_openfast : LoadCase or None
+        The most critical load case with a deficit that only OpenFAST can settle.
     """
 
     name: str
@@ -62,18 +80,24 @@ class Criterion:
     case: LoadCase | None = None
     where: str = ""
     doubt: str = ""
+    at_most: float | None = None
+    advice: str = ""
+    for_openfast: LoadCase | None = None
 
     @property
     def result(self) -> str:
-        """PASSED, FAILED or ATTENTION. A doubt prevents a pass, but does not excuse a failure."""
+        """PASSED, FAILED or ATTENTION. A doubt can prevent a pass, but excuses no failure."""
         if self.utilisation is not None and self.utilisation > 1:
             return FAILED
-        return ATTENTION if self.doubt else PASSED
+        is_harmless = self.at_most is not None and self.at_most <= 1
+        return ATTENTION if self.doubt and not is_harmless else PASSED
 
     @property
     def remark(self) -> str:
         """The result with its sign, and the doubt."""
         words = [self.doubt] if self.result == ATTENTION else [VERDICTS[self.result], self.doubt]
+        if self.at_most is not None and self.result != FAILED:
+            words.append(f"at most {self.at_most:.2f}")
         return f"{SIGNS[self.result]} {', '.join(filter(None, words))}"
 
 
@@ -84,38 +108,37 @@ def design_criteria(study: LifetimeLoads) -> Iterator[Criterion]:
     severe = loads.take(lambda case: case.safety > 0) if loads.has_design_cases else loads
     doubt = extremes_doubt(severe)  # why no criterion of extremes can pass, or empty
 
-    def doubt_of(channel: str) -> str:
-        return doubt or _lower_bound(b for b in study.lower_bounds if channel in b.extremes)
-
     yield _tower_fatigue(study)
     if study.strengths:  # of the mooring lines
         yield _line_fatigue(study)
     if study.has_tower_stress or not (study.members and study.members.tower):
-        yield _tower_stress(study, doubt_of(TOP_MOMENT), severe)
+        yield _bounded(study, _tower_stress(study, doubt, severe), TOP_MOMENT, BASE_MOMENT)
     if study.members is not None:
         # The loads of the lines and of the rotor pass through the members.
         of_members = doubt or _lower_bound(b for b in study.lower_bounds if b.extremes)
         yield from _members(study, study.members, of_members)
     if study.moorings is not None:
-        yield from _moorings(study.moorings, doubt_of(study.strengths[0].channel))
+        tension = _strength(LINE_TENSION, study.moorings.intact, doubt)
+        yield _bounded(study, tension, study.strengths[0].channel)
+        of_lines = (b for b in study.lower_bounds if study.strengths[0].channel in b.extremes)
+        yield from _moorings(study.moorings, doubt or _lower_bound(of_lines))
     elif study.strengths:
-        yield Criterion(name="Line tension", doubt=doubt)
+        yield Criterion(name=LINE_TENSION, doubt=doubt)
 
     model = loads.model
     offset = Criterion(name="Offset", limit=limits.offset_limit, where="of the reference point")
-    yield _motion(offset, OFFSET, loads, doubt_of(OFFSET))
+    yield _motion(study, offset, doubt)
     body = f"tower at {model.tower.base_height:g} m" if model.tower_in_subdyn else "platform"
     heel = Criterion(name="Heel", limit=limits.heel_limit, where=f"of the {body}")
-    yield _motion(heel, HEEL, loads, doubt_of(HEEL))
-    nacelle_doubt = doubt_of(NACELLE_ACCELERATION)
-    nacelle_doubt = nacelle_doubt or (NO_BLADE_DATA if _lacks_rotor_loads(severe) else "")
+    yield _motion(study, heel, doubt)
+    nacelle_doubt = doubt or (NO_BLADE_DATA if _lacks_rotor_loads(severe) else "")
     acceleration = Criterion(
         name="Nacelle acceleration",
         limit=limits.acceleration_limit,
         where=f"at {model.tower.top_height + model.accelerometer[2]:.1f} m",
     )
-    yield _motion(acceleration, NACELLE_ACCELERATION, loads, nacelle_doubt)
-    yield _air_gap(limits.air_gap_limit, loads, doubt_of("RelElev1"))
+    yield _motion(study, acceleration, nacelle_doubt)
+    yield _bounded(study, _air_gap(limits.air_gap_limit, loads, doubt), "RelElev1")
     yield frequency_criterion(loads, limits.frequency_margin)
 
 
@@ -125,10 +148,73 @@ def _lower_bound(bounds: Iterable[LowerBounds], subject: str = LOWER_BOUND) -> s
     return names and f"{subject}: {names}"
 
 
-def _damage_doubt(study: LifetimeLoads, *channels: str) -> str:
-    """Return the doubt of a life if the damage of any channel can be too low; empty otherwise."""
-    bounds = (bound for bound in study.lower_bounds if set(channels) & set(bound.damages))
-    return _lower_bound(bounds, "upper bound")
+def _advised(row: Criterion, advice: Callable[[float], str]) -> Criterion:
+    """Return a criterion with the advice for its utilisation, if it fails."""
+    return replace(row, advice=advice(row.utilisation or 0.0)) if row.result == FAILED else row
+
+
+def _bounded(study: LifetimeLoads, row: Criterion, *channels: str) -> Criterion:
+    """Return a criterion of extremes with the deficits of its channels that can change it."""
+    bounds = [bound for bound in study.lower_bounds if set(channels) & set(bound.extremes)]
+    if bounds and row.doubt == NO_LIMIT:
+        return replace(row, doubt=f"{NO_LIMIT}, {LOWER_BOUND}")
+    if not bounds or row.doubt:
+        return row
+    by_case = study.worst_utilisations[row.name]
+    unbounded = [bound for bound in bounds if np.isinf(bound.deficit.extreme_factor)]
+    at_most = None if unbounded else float(by_case.max())
+    return _marked(study, row, unbounded or bounds, at_most, by_case)
+
+
+def _bounded_life(
+    study: LifetimeLoads,
+    row: Criterion,
+    damages: Sequence[Damage],
+    curve: SNCurve,
+    channels: Sequence[str],
+) -> Criterion:
+    """Return the criterion of a life with the deficits of its channels that can change it."""
+    bounds = [bound for bound in study.lower_bounds if set(channels) & set(bound.damages)]
+    if not bounds or row.doubt or not row.utilisation:
+        return row
+    by_case = np.hstack([damage.by_case for damage in damages])  # (load cases, points)
+    if unbounded := [bound for bound in bounds if np.isinf(bound.deficit.del_factor)]:
+        return _marked(study, row, unbounded, None, by_case.max(axis=1))
+    del_factors = dict.fromkeys(study.loads.cases, 1.0)
+    for bound in bounds:
+        for case in bound.cases:
+            del_factors[case] *= bound.deficit.del_factor
+    factors = np.array([del_factors[case] for case in study.loads.cases])
+    worst = factors ** (curve.second_slope or curve.slope) @ by_case
+    at_most = row.utilisation * worst.max() / by_case.sum(axis=0).max()
+    at_most *= (1 + study.damage_error) / study.coverage
+    return _marked(study, row, bounds, float(at_most), by_case.max(axis=1))
+
+
+def _marked(
+    study: LifetimeLoads,
+    row: Criterion,
+    bounds: Sequence[LowerBounds],
+    at_most: float | None,
+    severity: np.ndarray,
+) -> Criterion:
+    """Return a criterion with the mark of deficits that can raise its utilisation to `at_most`.
+
+    If they leave its verdict open, it says what settles them. `severity` ranks the load cases.
+    """
+    doubt = _lower_bound(bounds, "upper bound" if row.unit == "years" else LOWER_BOUND)
+    marked = replace(row, doubt=doubt, at_most=at_most)
+    if marked.result != ATTENTION:
+        is_slight = at_most is not None and at_most <= _NOTABLE * (row.utilisation or 0.0)
+        return row if is_slight else marked
+
+    commands = dict.fromkeys(bound.command for bound in bounds)
+    advice = f"To settle it, use {' and '.join(commands)}."
+    rank = dict(zip(study.loads.cases, severity, strict=True))
+    unsettled = (case for bound in bounds if bound.command == OPENFAST for case in bound.cases)
+    if critical := max(unsettled, key=rank.__getitem__, default=None):
+        advice += f" The load case for OpenFAST is {critical.name}."
+    return replace(marked, advice=advice, for_openfast=critical)
 
 
 def design_verdict(criteria: Collection[Criterion]) -> Verdict:
@@ -143,7 +229,7 @@ def design_verdict(criteria: Collection[Criterion]) -> Verdict:
         return Verdict(result=FAILED, title="The design fails:", reason=f"{reasons}.")
     doubts: dict[str, list[str]] = {}
     for row in criteria:
-        if row.doubt:
+        if row.result == ATTENTION:
             doubt = NO_LIMIT if row.doubt.startswith(NO_LIMIT) else row.doubt
             doubts.setdefault(doubt, []).append(row.name.lower())
     # The limits of the motions are the user's choice, so a design can pass without them.
@@ -256,6 +342,7 @@ def _tower_fatigue(study: LifetimeLoads) -> Criterion:
         _unevaluated_part(study),
     )
     row = replace(row, where=study.weakest_station.label, doubt=next(filter(None, doubts), ""))
+    row = _advised(row, lambda _: thicker_walls(study.stations, attrgetter("fatigue_wall")))
     if study.loads.model.tower_in_subdyn and study.members and study.members.tower:
         tube = _tube_life(name, study, *study.members.tower)
         rows = [tube, row] if study.has_tower_stress else [tube]
@@ -264,9 +351,8 @@ def _tower_fatigue(study: LifetimeLoads) -> Criterion:
         )
     elif not study.has_tower_stress:
         return Criterion(name=name, doubt=IN_SUBDYN)
-    return replace(
-        row, doubt=row.doubt or _damage_doubt(study, *tower_resultants(study.loads.model))
-    )
+    damages = [station.damage for station in study.stations]
+    return _bounded_life(study, row, damages, study.curve, tower_resultants(study.loads.model))
 
 
 def _unevaluated_part(study: LifetimeLoads) -> str:
@@ -285,13 +371,14 @@ def _tower_stress(study: LifetimeLoads, doubt: str, severe: LoadTable) -> Criter
 
     `doubt` is a reason why the criterion cannot pass, or empty. `severe` has the design load cases.
     """
-    name = "Tower stress"
+    name = TOWER_STRESS
     if not study.has_tower_stress:
         return Criterion(name=name, doubt=IN_SUBDYN)
     worst = max(study.stations, key=lambda station: station.stress_utilisation)
     doubt = doubt or (NO_BLADE_DATA if _lacks_rotor_loads(severe) else _unevaluated_part(study))
     row = Criterion(name=name, unit="Pa", limit=worst.strength, where=worst.label, doubt=doubt)
-    return _below(row, worst.stress, worst.case)
+    row = _below(row, worst.stress, worst.case)
+    return _advised(row, lambda _: thicker_walls(study.stations, attrgetter("yield_wall")))
 
 
 def _lacks_rotor_loads(loads: LoadTable) -> bool:
@@ -311,13 +398,17 @@ def _line_fatigue(study: LifetimeLoads) -> Criterion:
         return Criterion(name=name, doubt="no fatigue curve")
     worst = min(study.lines, key=lambda x: fatigue_life(x.damage, x.line.fatigue_factor))
     row = _life(name, study, worst.damage, worst.line.fatigue_factor)
-    doubt = row.doubt or _damage_doubt(study, worst.line.channel)
+    doubt = row.doubt
     if any(line.curve is None for line in study.strengths):
         doubt = "no fatigue curve"
     elif any(line.fatigue_assumed for line in study.strengths):
         doubt = ASSUMED
     where = f"line {worst.line.name}, {worst.distance[worst.worst]:.0f} m from end A"
-    return replace(row, where=where, doubt=doubt)
+    curve = worst.line.curve
+    assert curve is not None
+    row = replace(row, where=where, doubt=doubt)
+    row = _advised(row, lambda damage: thicker_line(worst.line, damage ** (1 / curve.slope)))
+    return _bounded_life(study, row, [worst.damage], curve, [worst.line.channel])
 
 
 def _tube_life(name: str, study: LifetimeLoads, check: MemberCheck, damage: Damage) -> Criterion:
@@ -325,6 +416,7 @@ def _tube_life(name: str, study: LifetimeLoads, check: MemberCheck, damage: Dama
     row = _life(name, study, damage, study.settings.design_factor)
     if not row.doubt and study.settings.member_concentration is None:
         row = replace(row, doubt="no stress concentration")
+    row = _advised(row, lambda damage: larger_by("the wall of this tube", damage ** (1 / 3)))
     return replace(row, where=check.end.name if row.value else "")
 
 
@@ -334,13 +426,14 @@ def _members(study: LifetimeLoads, members: MemberFatigue, doubt: str) -> Iterat
     `doubt` is a reason why criteria of extremes cannot pass, or empty.
     """
     life = _tube_life("Member fatigue life", study, members.weakest, members.damage)
-    yield replace(life, doubt=life.doubt or _damage_doubt(study, BASE_MOMENT))
+    yield _bounded_life(study, life, [members.damage], study.curve, [BASE_MOMENT])
     worst = max(members.checks, key=lambda c: c.stress)
     strength = study.settings.member_strength
     row = Criterion(
         name="Member stress", unit="Pa", limit=strength, where=worst.end.name, doubt=doubt
     )
-    yield _below(row, worst.stress, worst.case)
+    row = _below(row, worst.stress, worst.case)
+    yield _advised(row, partial(larger_by, "the wall of this tube"))
 
 
 def _strength(name: str, loads: Sequence[LineLoad], doubt: str) -> Criterion:
@@ -353,7 +446,7 @@ def _strength(name: str, loads: Sequence[LineLoad], doubt: str) -> Criterion:
     worst = max(loads, key=lambda load: load.utilisation)
     if not doubt and any(load.line.strength_assumed for load in loads):
         doubt = ASSUMED
-    return Criterion(
+    row = Criterion(
         name=name,
         unit="N",
         value=float(worst.design.max()),
@@ -363,14 +456,14 @@ def _strength(name: str, loads: Sequence[LineLoad], doubt: str) -> Criterion:
         where=f"line {worst.line.name}, end {'AB'[worst.end]}",
         doubt=doubt,
     )
+    return _advised(row, partial(thicker_line, worst.line))
 
 
 def _moorings(checks: MooringChecks, doubt: str) -> Iterator[Criterion]:
-    """Yield the criteria of line tension and ropes on the seabed, then those of a broken line.
+    """Yield the criterion of ropes on the seabed, then those of a broken line.
 
     `doubt` is the reason why no criterion of extremes can pass; it is empty if there is none.
     """
-    yield _strength("Line tension", checks.intact, doubt)
     ropes = [load for load in checks.ropes if load.condition == INTACT]
     if ropes:
         # The worst rope has most length on the seabed, or else comes closest to it.
@@ -383,6 +476,7 @@ def _moorings(checks: MooringChecks, doubt: str) -> Iterator[Criterion]:
             utilisation=np.inf if worst.grounded_length > 0 else 0.0,
             case=worst.case,
             where=f"line {worst.line.name}",
+            advice=_SHORTER_ROPE.format(worst.grounded_length) if worst.grounded_length else "",
             doubt=doubt,
         )
 
@@ -411,7 +505,7 @@ def _moorings(checks: MooringChecks, doubt: str) -> Iterator[Criterion]:
     if not doubt and farthest.result != PASSED:
         doubt = f"drifts {farthest.value:.0f} m"
     yield _strength(name, checks.damaged, doubt)
-    yield farthest
+    yield _advised(farthest, lambda _: "Add lines, so that each has a neighbour that takes over.")
 
 
 def _below(row: Criterion, value: float, case: LoadCase) -> Criterion:
@@ -422,17 +516,20 @@ def _below(row: Criterion, value: float, case: LoadCase) -> Criterion:
     return replace(row, value=value, case=case, utilisation=value / row.limit)
 
 
-def _motion(row: Criterion, channel: str, table: LoadTable, doubt: str) -> Criterion:
+def _motion(study: LifetimeLoads, row: Criterion, doubt: str) -> Criterion:
     """Compare the largest expected maximum of a motion, such as the heel, with its limit.
 
     `doubt` is a reason why the criterion cannot pass, or empty.
     """
+    table, channel = study.loads, MOTIONS[row.name]
     if channel not in table.statistics.names:
         return Criterion(name=row.name, doubt=doubt or "not modelled")
     k = table.statistics.index(channel)
     largest = np.abs(table.statistics.largest[:, k])
     row = replace(row, unit=table.statistics.units[k], doubt=doubt)
-    return _below(row, float(largest.max()), table.cases[largest.argmax()])
+    row = _below(row, float(largest.max()), table.cases[largest.argmax()])
+    row = _advised(row, partial(larger_by, _AGAINST_MOTION[channel]))
+    return _bounded(study, row, channel)
 
 
 def _air_gap(limit: float | None, loads: LoadTable, doubt: str) -> Criterion:
@@ -441,7 +538,7 @@ def _air_gap(limit: float | None, loads: LoadTable, doubt: str) -> Criterion:
     The utilisation is the part of the point's height that the crest and the limit take. `doubt` is
     a reason why the criterion cannot pass, or empty.
     """
-    row = Criterion(name="Air gap", unit="m", limit=limit, doubt=doubt)
+    row = Criterion(name=AIR_GAP, unit="m", limit=limit, doubt=doubt)
     if limit is None:
         row = replace(row, doubt=NO_LIMIT)
     gaps = []
@@ -456,7 +553,7 @@ def _air_gap(limit: float | None, loads: LoadTable, doubt: str) -> Criterion:
                 case=loads.cases[crests.argmax()],
                 where=f"at {x:.3g}, {y:.3g}, {height:.3g} m",
             )
-            gaps.append(gap)
+            gaps.append(_advised(gap, partial(larger_by, "the height of this point")))
     unknown = replace(row, doubt=row.doubt or "no point above water")
     return min(gaps, key=lambda gap: gap.value or 0.0, default=unknown)
 
@@ -464,8 +561,8 @@ def _air_gap(limit: float | None, loads: LoadTable, doubt: str) -> Criterion:
 def frequency_criterion(loads: LoadTable, required: float) -> Criterion:
     """Compare the margin of the tower modes to 1P and blade passing with the fraction `required`.
 
-    A resonance at the highest speed fails, because the rotor stays there. At a lower speed a
-    controller can avoid it, which is not modelled.
+    The rotor stays at its highest speed. A resonance at a lower speed fails too, but with a remark,
+    because a controller may avoid it in a way that is not modelled.
     """
     model = loads.model
     row = Criterion(name="Frequency margin", unit="%", limit=100 * required or None)
@@ -509,6 +606,10 @@ def frequency_criterion(loads: LoadTable, required: float) -> Criterion:
     row = replace(row, value=100 * max(margin.value, 0.0), where=where)
     if not required:
         return replace(row, doubt=NO_LIMIT)
+    row = replace(row, utilisation=required / margin.value if margin.value else np.inf)
+    stiff = (1 + required) * margin.order * max(rotor_speeds) / (2 * np.pi)
+    advice = f"Raise the tower's frequency above {stiff:.3f} Hz; it grows with the diameter."
     if margin.value < required <= at_highest.value:
-        return replace(row, doubt="part-load resonance")
-    return replace(row, utilisation=required / margin.value if margin.value else np.inf)
+        row = replace(row, doubt="part-load resonance")
+        advice += " If the controller avoids this speed, give --frequency-margin 0."
+    return _advised(row, lambda _: advice)

@@ -2,16 +2,20 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 
 import numpy as np
 
 from fowtio.errors import ModelError
-from fowtio.lifetime.moorings.settings import LineSpecification, MooringSettings
+from fowtio.lifetime.moorings.settings import MooringSettings
+from fowtio.study.line_strength import LineSpecification
 from model.loads.sn_curves import MEGAPASCAL, SNCurve, tension_curve
 from model.mooring.system import MooringSystem
 from model.sizing.components import COMPONENTS, ROPES, fatigue_curve, likely_component
 from model.sizing.damage import power_cables
+
+_SAME_DIAMETER = 1.03  # the masses of equal lines differ by up to 6 % between makers
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -60,8 +64,12 @@ class LineStrength:
         return f"{COMPONENTS[self.component].label} of {1e3 * self.diameter:.0f} mm"
 
 
-def line_strengths(system: MooringSystem, settings: MooringSettings) -> tuple[LineStrength, ...]:
+def line_strengths(
+    system: MooringSystem, settings: MooringSettings, of_study: Sequence[LineSpecification] = ()
+) -> tuple[LineStrength, ...]:
     """Return the strength of all lines other than power cables.
+
+    The `settings` take precedence over the rows `of_study`.
 
     Raises
     ------
@@ -70,13 +78,11 @@ def line_strengths(system: MooringSystem, settings: MooringSettings) -> tuple[Li
         the same strength.
     """
     lines = {str(system.line_names[k]): int(k) for k in np.flatnonzero(~power_cables(system))}
-    specified: dict[str, LineSpecification] = {}
-    for row in settings.line_strength:
-        for name in row.lines:
-            if name not in lines or name in specified:
-                problem = "twice" if name in specified else f"but the lines are {', '.join(lines)}"
-                raise ModelError(f"the table of line strengths names line {name}, {problem}")
-            specified[name] = row
+    specified = _by_line(settings.line_strength, lines)
+    if not (settings.mooring or settings.mooring_diameter):
+        in_study = _by_line(of_study, lines).items()
+        mass = dict(zip(system.line_names, system.mass_per_length, strict=True))
+        specified = {name: row for name, row in in_study if _fits(row, mass[name])} | specified
 
     # Guess the component of each line from its properties in the mooring file.
     properties = system.mass_per_length, system.diameter, system.axial_stiffness
@@ -95,6 +101,27 @@ def line_strengths(system: MooringSystem, settings: MooringSettings) -> tuple[Li
         _strength(system, k, guessed[name], specified.get(name, settings.all_lines), settings)
         for name, k in lines.items()
     )
+
+
+def _by_line(
+    rows: Sequence[LineSpecification], lines: Collection[str]
+) -> dict[str, LineSpecification]:
+    """Return rows by the names of their lines; raise ModelError for an unknown or repeated one."""
+    specified: dict[str, LineSpecification] = {}
+    for row in rows:
+        for name in row.lines:
+            if name not in lines or name in specified:
+                problem = "twice" if name in specified else f"but the lines are {', '.join(lines)}"
+                raise ModelError(f"the table of line strengths names line {name}, {problem}")
+            specified[name] = row
+    return specified
+
+
+def _fits(row: LineSpecification, mass_per_length: float) -> bool:
+    """Whether a row can still describe a line, which may have been made thinner since."""
+    if not (row.component and row.diameter):
+        return True
+    return row.diameter <= _SAME_DIAMETER * COMPONENTS[row.component].diameter(mass_per_length)
 
 
 def _strength(

@@ -16,7 +16,7 @@ from fowtio.analysis.members import member_stresses
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.turbine.selection import underestimated_channels
 from fowtio.errors import require_type
-from fowtio.formats.hydro.wamit_qtf import write_wamit_second_order
+from fowtio.formats.hydro.wamit_qtf import write_member_drift
 from fowtio.formats.results import write_netcdf
 from fowtio.progress import Progress, entry_point
 from fowtio.report.document import Bullets, Card, Cover, Document, Figures, Rows, Section
@@ -40,8 +40,6 @@ from fowtio.results.tables import cable_data, cable_table
 from fowtio.study.building.source import source_of
 from model.conventions import dof_unit
 from model.hull.stress import YIELD_STRENGTH
-from model.hydro.coefficients import HydroCoefficients
-from model.hydro.qtf import QTF
 from model.loads.channels import ROTOR_CHANNELS
 from model.loads.resultants import BASE_MOMENT, HEEL, OFFSET
 from model.loads.statistics import stack
@@ -379,10 +377,3 @@ def load_case_data(item: LoadCaseResult) -> dict[str, Any]:
     if item.cables:
         out["cables"] = cable_data(item)
     return out
-
-
-def write_member_drift(drift: QTF, hydro: HydroCoefficients, path: Path) -> None:
-    """Write the QTF of `drift_of_members` as a WAMIT .12d file, at every second frequency."""
-    assert drift.transfer is not None
-    transfer = drift.transfer[:, ::2, ::2] / (hydro.density * hydro.gravity)
-    write_wamit_second_order(path, drift.omega[::2], drift.heading, transfer)

@@ -71,6 +71,7 @@ from model.turbine.structure.tower import TOWER_MODES
 from model.turbine.structure.turbine import TurbineStructure, YawBearing
 
 _CONTROLLER_INPUTS = ("pcmode", "vscontrl", "vs_", "dll_filename", "dll_infile")
+QUASI_STATIC_NOTE = "mooring lines are quasi-static"
 _SLOW_FORCES = "difference-frequency wave forces, which drive offset and slow drift"
 _FAST_FORCES = "sum-frequency wave forces, which excite tower modes and tendons"
 
@@ -386,7 +387,7 @@ def with_line_dynamics(
         # Power cables are identified before the dynamic properties of the lines are dropped.
         cables = np.array(mooring.line_names)[power_cables(mooring)]
         chosen = replace(chosen, cable_names=tuple(cables.tolist()))
-        return chosen, ["mooring lines are quasi-static", *_lost_ropes(mooring)]
+        return chosen, [QUASI_STATIC_NOTE, *_lost_ropes(mooring)]
 
     # The note lists the distinct values of each coefficient.
     names = {"drag": "Cd", "axial_drag": "CdAx", "added_mass": "Ca", "axial_added_mass": "CaAx"}
@@ -481,6 +482,8 @@ def _read_qtfs(model: Model, study: Study, modules: Modules) -> _FileQTFs:
         )
     else:
         drift, missing_drift_file = _from_file(deck_drift, modules, approximation)
+        if wanted == "members" and drift is not None and drift.transfer is not None:
+            drift = None  # the members replace a whole QTF, and improve only on mean forces
     if sum_forces is None:
         sum_forces, missing_sum_file = _from_file(deck_sum_forces, modules, approximation)
     return _FileQTFs(drift, sum_forces, missing_drift_file, missing_sum_file)

@@ -7,9 +7,8 @@ import pytest
 
 import fowtio
 from fowtio.analysis.analyse import solve_cases
-from fowtio.formats.hydro.wamit_qtf import write_wamit_drift
+from fowtio.formats.hydro.wamit_qtf import write_member_drift, write_wamit_drift
 from fowtio.results.checks import operating_point_alerts
-from fowtio.results.report.run import write_member_drift
 from fowtio.study.building.operating_points import assemble_study
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.excitation import input_spectra

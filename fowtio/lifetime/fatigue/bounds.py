@@ -1,0 +1,124 @@
+"""How far the deficits of the model can raise the utilisations of the design verdict."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from typing import NamedTuple
+
+import numpy as np
+
+from fowtio.analysis.load_case import LoadCase
+from fowtio.lifetime.fatigue.deficits import DEFICITS, Deficit
+from fowtio.lifetime.fatigue.settings import FatigueSettings
+from fowtio.lifetime.fatigue.tower import stress_utilisations
+from fowtio.lifetime.load_cases import for_extremes
+from fowtio.lifetime.load_table import LoadTable
+from fowtio.lifetime.moorings.checks import design_tension, intact_factors
+from fowtio.lifetime.moorings.strength import LineStrength
+from fowtio.lifetime.sections import tower_resultants
+from model.catalogue import Location, definition
+from model.loads.resultants import HEEL, NACELLE_ACCELERATION, OFFSET, TOP_MOMENT, components
+from model.loads.statistics import Statistics
+from model.mooring.system import tension_names
+
+TOWER_STRESS, LINE_TENSION, AIR_GAP = "Tower stress", "Line tension", "Air gap"
+MOTIONS = {"Offset": OFFSET, "Heel": HEEL, "Nacelle acceleration": NACELLE_ACCELERATION}
+
+
+class SimulatedCase(NamedTuple):
+    """The statistics of a load case without and with the mean extremes of some `records`."""
+
+    records: int
+    linear: Statistics
+    nonlinear: Statistics
+
+
+def utilisations(
+    loads: LoadTable, settings: FatigueSettings, strengths: Sequence[LineStrength]
+) -> dict[str, np.ndarray]:
+    """Return the utilisation (load cases,) of each criterion of extremes that has a limit."""
+    statistics, model = loads.statistics, loads.model
+    found = {TOWER_STRESS: stress_utilisations(loads, settings)}
+    limits = settings.offset_limit, settings.heel_limit, settings.acceleration_limit
+    for (name, channel), limit in zip(MOTIONS.items(), limits, strict=True):
+        if limit and channel in statistics.names:
+            found[name] = np.abs(statistics.select([channel]).largest[:, 0]) / limit
+
+    points = enumerate(model.options.extras.air_gap_points, start=1)
+    heights = {f"RelElev{k}": height for k, (_, _, height) in points if height > 0}
+    if settings.air_gap_limit and heights:
+        needed = statistics.select(list(heights)).maximum + settings.air_gap_limit
+        found[AIR_GAP] = (needed / list(heights.values())).max(axis=1)
+
+    if strengths and model.mooring:
+        ends = np.reshape(tension_names(len(model.mooring.line_names)), (2, -1))
+        capacity = {
+            str(name): settings.capacity_factor * line.breaking_load
+            for line in strengths
+            for name in ends[:, line.index]
+            if name in statistics.names
+        }
+        tensions = statistics.select(list(capacity))
+        safety = (for_extremes(case).safety for case in loads.cases)
+        factors = np.transpose([intact_factors(one, settings.uls_factors) for one in safety])
+        design = design_tension(tensions.mean, tensions.maximum, factors[..., None])
+        found[LINE_TENSION] = (design / list(capacity.values())).max(axis=1)
+    return found
+
+
+def at_worst(loads: LoadTable, simulated: Mapping[LoadCase, SimulatedCase]) -> LoadTable:
+    """Return a table with the largest extremes that the deficits of known size allow."""
+    for deficit in DEFICITS:
+        if np.isfinite(deficit.extreme_factor) and (flagged := set(deficit.cases(loads))):
+            factors = [_factor(deficit, c, simulated) if c in flagged else 1.0 for c in loads.cases]
+            loads = widened(loads, np.array(factors), deficit)
+    return loads
+
+
+def _factor(deficit: Deficit, case: LoadCase, simulated: Mapping[LoadCase, SimulatedCase]) -> float:
+    """Return the factor on the dynamic loads that a deficit still allows in a load case."""
+    if deficit.is_simulated and case in simulated:
+        return 1.0
+    if not deficit.shakes_tower_top:
+        return deficit.extreme_factor
+    # The stall depends on the wind and the rotor, so a simulation also holds in other seas.
+    measured = [
+        float(_top_moment(run.nonlinear) / _top_moment(run.linear))
+        for other, run in simulated.items()
+        if _inflow(other) == _inflow(case)
+    ]
+    return max(*measured, 1.0) if measured else deficit.extreme_factor
+
+
+def _inflow(case: LoadCase) -> tuple:
+    return case.wind_speed, case.turbulence, case.shear, case.parked
+
+
+def _top_moment(statistics: Statistics) -> np.ndarray:
+    """Return the largest deviation (...) of a bending moment at the yaw bearing from its mean."""
+    moments = statistics.select(components(TOP_MOMENT))
+    return np.maximum(moments.extreme, moments.extreme_below).max(axis=-1)
+
+
+def widened(loads: LoadTable, factors: np.ndarray, deficit: Deficit | None = None) -> LoadTable:
+    """Return a table whose extremes lie farther from the means, by `factors` (load cases,).
+
+    They apply to the channels of a `deficit`, or else to all.
+    """
+    statistics = loads.statistics
+    is_affected = [deficit is None or deficit.in_extreme(name) for name in statistics.names]
+    dynamic = np.array([statistics.extreme, statistics.extreme_below])
+    wide = dynamic * np.where(is_affected, factors[:, None], 1.0)
+    if deficit is not None and deficit.shakes_tower_top:
+        # The inertia of the nacelle takes up the forces of vibrating blades, so only their moment
+        # reaches the tower. It does not grow downwards, and is independent of the other loads.
+        vibration = np.sqrt(factors**2 - 1) * _top_moment(statistics)
+        moments = [n for name in tower_resultants(loads.model) for n in (name, *components(name))]
+        is_moment = np.isin(statistics.names, moments)
+        wide = np.where(is_moment, np.hypot(dynamic, vibration[:, None]), wide)
+        # The acceleration is mostly that of the floater, and was at most doubled in simulations.
+        is_nacelle = [definition(n).location is Location.NACELLE for n in statistics.names]
+        wide = np.where(is_nacelle, dynamic * np.sqrt(factors)[:, None], wide)
+    above, below = wide
+    return replace(loads, statistics=replace(statistics, extreme=above, extreme_below=below))

@@ -1,0 +1,115 @@
+"""The physics that design loads need, where a deck omits it and its data allow it to be added.
+
+A deck is often simplified for another purpose. A choice in the study or in Python is deliberate,
+and stays. Whatever the model still lacks is one of the `deficits`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import replace
+
+from fowtio.alerts import INFO, Alert
+from fowtio.analysis.model import ALL_DOFS, Model
+from fowtio.errors import FowtioError
+from fowtio.formats.deck.qtf import file_forces
+from fowtio.formats.text import find_file
+from fowtio.study.building.model import QUASI_STATIC_NOTE, with_line_dynamics
+from fowtio.study.building.source import Source, source_of
+from fowtio.study.turbine.blade_data import with_tower_drag
+from model.conventions import PLATFORM_DOFS
+from model.hydro.strip.inertia import drift_members
+
+ADDED = "design_physics"  # the code of the note
+FIRST_TOWER_MODES = ("tower_fa1", "tower_ss1")
+_DRIFT_SUFFIXES = (".12d", ".11d", ".10d", ".9", ".8")  # the most complete first
+_Added = tuple[Model, str] | None  # the new model, and what it has gained
+
+
+def with_design_physics(model: Model) -> tuple[Model, tuple[Alert, ...]]:
+    """Return a model with the physics that its deck omits, and a note if it adds any."""
+    source = source_of(model)
+    if source is None:
+        return model, ()
+    # Each addition is omitted if Python has changed one of these values.
+    additions: dict[Callable[[Model, Source], _Added], tuple[str, ...]] = {
+        _line_dynamics: ("mooring.dynamics",),
+        _wave_drift: ("drift",),
+        _tower_drag: ("aerodynamics.tower",),
+        _free_motions: ("dofs",),
+    }
+    changes, original, texts = model.changes, source.original, []
+    for add, values in additions.items():
+        is_chosen = any(change.startswith(values) for change in changes)
+        if not is_chosen and (added := add(model, source)):
+            model, text = added
+            original, _ = add(original, source) or (original, "")  # so that it is no `changes`
+            texts.append(text)
+    if not texts:
+        return model, ()
+    if model.mooring and model.mooring.dynamics:
+        source = replace(source, notes=tuple(n for n in source.notes if n != QUASI_STATIC_NOTE))
+    message = f"Unlike the input files, these loads include {'; '.join(texts)}."
+    note = Alert(severity=INFO, code=ADDED, message=message)
+    return replace(model, source=replace(source, original=original)), (note,)
+
+
+def has_slow_drift(model: Model) -> bool:
+    """Return whether a model has wave drift forces that vary with the wave groups."""
+    return model.drift_members is not None or (model.drift is not None and model.drift.band[1] > 0)
+
+
+def locked(model: Model, dofs: tuple[str, ...]) -> tuple[str, ...]:
+    """Return those of some degrees of freedom that a model lacks."""
+    return () if model.dofs == ALL_DOFS else tuple(dof for dof in dofs if dof not in model.dofs)
+
+
+def _line_dynamics(model: Model, source: Source) -> _Added:
+    if not model.mooring or model.mooring.dynamics or source.study.options.line_dynamics != "deck":
+        return None
+    mooring, _ = with_line_dynamics(model.mooring, "dynamic")
+    return replace(model, mooring=mooring), "line dynamics, with the drag of DNV-OS-E301"
+
+
+def _wave_drift(model: Model, source: Source) -> _Added:
+    """Estimate the forces from the members, which cover all headings, or else read a file."""
+    study = source.study
+    if has_slow_drift(model) or study.options.wave_drift in ("none", "mean"):
+        return None
+    if members := drift_members(source.members, model.hydro):
+        return replace(model, drift_members=members), "wave drift, estimated from the members"
+
+    coefficients = {file for file in source.files if file.suffix == ".1"}
+    beside = (find_file(f.parent, f.stem + end) for f in coefficients for end in _DRIFT_SUFFIXES)
+    path = next(filter(None, beside), None)
+    if path is None or len(coefficients) > 1:
+        return None
+    options = study.hydro_options if study.hydro else None
+    try:
+        drift, _ = file_forces(path, model.hydro, "full", options, source.modules, study.hydro)
+    except FowtioError:  # the deck does not name this file, so it must not stop the analysis
+        return None
+    return replace(model, drift=drift), f"the wave drift of {path.name}"
+
+
+def _tower_drag(model: Model, source: Source) -> _Added:
+    study = source.study
+    if not model.aerodynamics or model.aerodynamics.tower or study.options.tower_drag != "deck":
+        return None
+    wanted = replace(study, options=replace(study.options, tower_drag="yes"))
+    try:
+        return with_tower_drag(model, wanted, source.deck), "the wind load on AeroDyn's tower"
+    except FowtioError:  # AeroDyn's file has no tower
+        return None
+
+
+def _free_motions(model: Model, source: Source) -> _Added:
+    """Free platform and tower, unless matrices of the turbine fix its degrees of freedom."""
+    study = source.study
+    if study.dofs is not None or study.linearisations or study.turbine or not model.mooring:
+        return None
+    tower = () if model.tower_in_subdyn else FIRST_TOWER_MODES
+    if not (freed := locked(model, (*PLATFORM_DOFS, *tower))):
+        return None
+    dofs = tuple(dict.fromkeys((*PLATFORM_DOFS, *model.dofs, *freed)))
+    return replace(model, dofs=dofs), f"the degrees of freedom {', '.join(freed)}"
