@@ -151,6 +151,7 @@ nav:
       - Elastic hull: validation/hull_validation.md
       - One input at a time: validation/differential.md
       - Planted causes: validation/causes.md
+      - Design verdict: validation/design_verdict.md
       - Error rates of the validation: validation/error_rates.md
       - Hydrodynamics and mooring: validation/validation_examples.md
       - Ropes, cables and shared moorings: validation/mooring_validation.md

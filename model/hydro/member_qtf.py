@@ -419,7 +419,8 @@ def _cylinder_far_field(ka: NDArray, angle: NDArray) -> tuple[NDArray, NDArray]:
     radiated : (frequencies, strips) complex array
         1 / H_1'(ka), for a cylinder that moves horizontally.
     """
-    d_hankel = scipy.special.h1vp(_ORDERS, ka[..., None]).conj()
+    distinct, index = np.unique(ka, return_inverse=True)  # the strips of a column are alike
+    d_hankel = scipy.special.h1vp(_ORDERS, distinct[:, None]).conj()[index]
     epsilon = np.where(_ORDERS == 0, 1, 2)
-    terms = epsilon * scipy.special.jvp(_ORDERS, ka[..., None]) / d_hankel
+    terms = epsilon * scipy.special.jvp(_ORDERS, distinct[:, None])[index] / d_hankel
     return terms @ np.cos(np.outer(_ORDERS, angle)), 1 / d_hankel[..., 1]

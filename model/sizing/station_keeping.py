@@ -142,6 +142,7 @@ def catenary_mooring(
     *,
     depth: float,
     offset: float,
+    diameter: float | None = None,
     density: float = 1025.0,
     gravity: float = 9.80665,
 ) -> StationKeeping:
@@ -157,6 +158,8 @@ def catenary_mooring(
         Water depth [m].
     offset : float
         Mean surge that the load may cause [m].
+    diameter : float, optional
+        The only nominal diameter to try [m].
     density, gravity : float
         Water density [kg/m³] and acceleration of gravity [m/s²].
 
@@ -171,7 +174,7 @@ def catenary_mooring(
     # `DYNAMICS` is the peak load over the steady one. The upwind line carries more than that peak,
     # because the other lines pull with the load.
     horizontal = _UPWIND_FACTOR * DYNAMICS * load
-    for size in SIZES:
+    for size in SIZES if diameter is None else [diameter]:
         line, strength = chain(float(size))
         weight = gravity * (line.mass_per_length - density * np.pi / 4 * line.diameter**2)
 
@@ -183,8 +186,9 @@ def catenary_mooring(
         mooring = _spread_for_offset(fairleads, length, load, offset, line, water)
         if mooring is not None and _holds(mooring, DYNAMICS * load, strength):
             return _summary("chain", mooring, load, float(size), strength)
+    sizes = f"up to {SIZES[-1] * 1e3:.0f}" if diameter is None else f"of {1e3 * diameter:g}"
     raise ValueError(
-        f"no chain up to {SIZES[-1] * 1e3:.0f} mm holds {load / 1e3:.0f} kN in {depth:g} m of"
+        f"no chain {sizes} mm holds {load / 1e3:.0f} kN in {depth:g} m of"
         f" water within {offset:.1f} m; allow a larger offset or more lines"
     )
 

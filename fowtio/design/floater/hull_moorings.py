@@ -76,7 +76,11 @@ def _centred_moorings(
     layout = {"anchor_radius": settings["anchor_radius"], "length": settings["line_length"]}
     if None in layout.values():
         return catenary_mooring(
-            fairleads, load, offset=settings["offset"] * water["depth"], **water
+            fairleads,
+            load,
+            offset=settings["offset"] * water["depth"],
+            diameter=settings["line_diameter"],
+            **water,
         )
     if settings["line_mass"]:
         stated, section = stated_line(settings)

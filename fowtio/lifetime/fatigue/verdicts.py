@@ -144,7 +144,9 @@ def design_criteria(study: LifetimeLoads) -> Iterator[Criterion]:
 
 def _lower_bound(bounds: Iterable[LowerBounds], subject: str = LOWER_BOUND) -> str:
     """Return the doubt of a value that some deficits can make too low; empty without any."""
-    names = ", ".join(bound.deficit.name for bound in bounds)
+    deficits = [bound.deficit for bound in bounds]
+    codes = {code for deficit in deficits for code in deficit.codes}
+    names = ", ".join(d.name for d in deficits if codes.isdisjoint(d.graver_codes))
     return names and f"{subject}: {names}"
 
 
@@ -606,7 +608,7 @@ def frequency_criterion(loads: LoadTable, required: float) -> Criterion:
     row = replace(row, value=100 * max(margin.value, 0.0), where=where)
     if not required:
         return replace(row, doubt=NO_LIMIT)
-    row = replace(row, utilisation=required / margin.value if margin.value else np.inf)
+    row = replace(row, utilisation=required / margin.value if margin.value > 0 else np.inf)
     stiff = (1 + required) * margin.order * max(rotor_speeds) / (2 * np.pi)
     advice = f"Raise the tower's frequency above {stiff:.3f} Hz; it grows with the diameter."
     if margin.value < required <= at_highest.value:

@@ -62,7 +62,7 @@ from model.hydro.qtf import QTF
 from model.hydro.strip.drag import drag_members, surface_drag
 from model.hydro.strip.inertia import drift_members
 from model.hydro.strip.members import Members
-from model.mooring.network import MooringSystem, usual_dynamics
+from model.mooring.network import MooringSystem, assumed_dynamics
 from model.sizing.damage import power_cables
 from model.turbine.aero.aerodynamics import Parked
 from model.turbine.structure.contributions import additional_contribution
@@ -380,7 +380,7 @@ def with_line_dynamics(
     source = "the deck"
     dynamics = None if choice == "quasi_static" else mooring.dynamics
     if choice == "dynamic" and dynamics is None:
-        dynamics = usual_dynamics(mooring.mass_per_length, mooring.diameter)
+        dynamics = assumed_dynamics(mooring)
         source = "DNV-OS-E301, the deck has none"
     chosen = replace(mooring, dynamics=dynamics)
     if dynamics is None:

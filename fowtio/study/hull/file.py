@@ -255,7 +255,7 @@ _MOORING = (
     named(
         "line_diameter",
         LENGTH,
-        "nominal diameter of such lines, or of the rope; by default the smallest that holds",
+        "nominal diameter of the lines, or of the rope; by default the smallest that holds",
         None,
     ),
     named(

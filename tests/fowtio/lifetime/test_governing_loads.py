@@ -8,8 +8,13 @@ import pytest
 import fowtio
 from fowtio.alerts import ATTENTION, FAILED, PASSED, WARNING, Alert
 from fowtio.lifetime.design_cases import site_load_cases
-from fowtio.lifetime.fatigue.deficits import OPENFAST, SIMULATE, cases_to_simulate
+from fowtio.lifetime.fatigue.bounds import SimulatedCase
+from fowtio.lifetime.fatigue.deficits import OPENFAST, SIMULATE
 from fowtio.lifetime.fatigue.report import fatigue_document
+from fowtio.lifetime.fatigue.simulated import critical_cases
+from fowtio.lifetime.fatigue.tower import tower_stations
+from fowtio.lifetime.handover import hand_over
+from fowtio.study.line_strength import LineSpecification
 from model.loads.resultants import COMPONENTS
 from tests.support.models import shared_model
 
@@ -25,6 +30,7 @@ def case(name, wind_speed, height, **values):
 RATED = case("rated", 11.0, 2.0, hours=8766.0, safety=0.0, design_case="1.2")
 SEVERE = case("severe", 11.0, 1.0, safety=1.35, design_case="1.6")
 STORM = case("storm", 0.0, 8.0, safety=1.35, design_case="6.1")
+HS_9 = replace(STORM, sea=fowtio.SeaState(significant_height=9.0, peak_period=13.0, gamma=3.3))
 LIMITS = fowtio.FatigueSettings(offset_limit=40.0, heel_limit=0.3, acceleration_limit=5.0)
 
 
@@ -74,35 +80,102 @@ def warned(lifetime, code, state, **settings):
     return replace(lifetime, loads=loads, settings=replace(lifetime.settings, **settings))
 
 
+@pytest.fixture(scope="module")
+def storm(oc4_folder):
+    """The deck with MAP++ in the storm of the records with MoorDyn."""
+    chain = LineSpecification(lines=("1", "2", "3"), breaking_load=6e6)
+    settings = replace(LIMITS, line_strength=(chain,))
+    return fowtio.fatigue_study(
+        shared_model(oc4_folder / "input/oc4.fst"), cases=[HS_9], settings=settings
+    )
+
+
+def test_a_deck_gets_line_dynamics_and_wave_drift(storm):
+    """With both, one hour of OpenFAST 5.0 gives 3255 kN and 7.3 m; it scatters by about 10 %."""
+    tension, offset = storm.criteria["Line tension"], storm.criteria["Offset"]
+    assert (tension.value, offset.value) == pytest.approx((3255e3, 7.3), rel=0.15)
+    assert offset.result == PASSED
+    assert not storm.loads.model.physical_changes
+
+
+@pytest.mark.extended
 @pytest.mark.parametrize(
-    ("code", "simulations", "result", "command"),
+    ("options", "as_is", "still_open"),
     [
-        ("large_motion", 0, ATTENTION, SIMULATE),
-        ("large_motion", 1, PASSED, None),
-        ("large_motion failed_simulation", 1, ATTENTION, OPENFAST),
-        ("slack_line", 1, PASSED, OPENFAST),  # which concerns the tensions only
+        ({}, True, {"Line tension", "Offset", "Tower stress"}),
+        ({"line_dynamics": "quasi_static"}, False, {"Line tension"}),
+        ({"wave_drift": "none"}, False, {"Line tension", "Offset"}),
     ],
 )
-def test_a_deficit_prevents_a_pass_until_it_is_simulated(
-    lifetime, code, simulations, result, command
-):
-    assert lifetime.criteria["Offset"].result == PASSED
-    flagged = warned(lifetime, code, "storm", simulations=simulations)
-    assert flagged.criteria["Offset"].result == result
-    assert [bound.command for bound in flagged.lower_bounds] == ([command] if command else [])
+def test_criteria_cannot_pass_without_their_physics(storm, options, as_is, still_open):
+    study = replace(storm.source, options=replace(storm.source.options, **options))
+    found = fowtio.fatigue_study(study, cases=[HS_9], settings=replace(storm.settings, as_is=as_is))
+    names = "Line tension", "Offset", "Tower stress"
+    assert {name for name in names if found.criteria[name].result != PASSED} == still_open
 
 
-def test_a_deficit_does_not_excuse_a_failure(lifetime):
-    flagged = warned(lifetime, "blade_stall", "storm", acceleration_limit=0.01)
+def test_an_operating_turbine_cannot_pass_without_a_controller(lifetime):
+    assert "no controller" in lifetime.criteria["Offset"].doubt
+    assert lifetime.criteria["Offset"].result == ATTENTION
+
+
+def simulated(study):
+    """Return a study of one load case as if six records had confirmed its extremes."""
+    statistics = study.loads.statistics.take(0)
+    return replace(study, simulated_cases={HS_9: SimulatedCase(6, statistics, statistics)})
+
+
+def test_a_deficit_prevents_a_pass_only_if_it_can_change_the_verdict(storm):
+    far, near = (warned(storm, "large_motion", "storm", offset_limit=m) for m in (40.0, 12.0))
+    assert far.criteria["Offset"].result == PASSED
+    assert far.criteria["Offset"].doubt == "lower bound: large motions"
+    assert near.criteria["Offset"].result == ATTENTION
+    assert SIMULATE in near.criteria["Offset"].advice
+    assert simulated(near).criteria["Offset"].result == PASSED
+
+
+@pytest.mark.parametrize(
+    ("code", "name"), [("slack_line", "Line tension"), ("large_motion failed_simulation", "Offset")]
+)
+def test_what_no_simulation_settles_is_handed_over(storm, code, name):
+    flagged = warned(storm, code, "storm", offset_limit=12.0)
+    assert flagged.criteria[name].result == ATTENTION
+    assert OPENFAST in flagged.criteria[name].advice
+    assert hand_over(flagged).unsettled == ("storm",)
+
+
+def test_simulations_end_when_the_verdict_cannot_change(storm):
+    def critical(study):
+        return critical_cases(study.loads, study.settings, study.strengths, study.simulated_cases)
+
+    offset = storm.criteria["Offset"].value
+    assert critical(warned(storm, "", "", simulations=8, offset_limit=1.1 * offset)) == {
+        "Offset": HS_9
+    }
+    for margin, is_open in ((0.5, False), (0.98, True), (1.02, True), (1.5, False)):
+        study = simulated(warned(storm, "", "", simulations=8, offset_limit=margin * offset))
+        assert bool(critical(study)) == is_open
+
+
+def test_a_deficit_does_not_excuse_a_failure(storm):
+    flagged = warned(storm, "edgewise", "storm", acceleration_limit=0.01)
     row = flagged.criteria["Nacelle acceleration"]
     assert (row.result, row.doubt) == (FAILED, "lower bound: blades stall")
-    assert cases_to_simulate(flagged.loads) == [STORM]
+
+
+def test_the_advised_wall_bears_the_stress(storm):
+    """The stress of a thin tube is inversely proportional to its wall, to within t / D."""
+    base = storm.stations[0]
+    weak = replace(storm.settings, tower_strength=base.stress / 2)
+    needed = tower_stations(storm.loads, weak)[0].yield_wall
+    assert needed == pytest.approx(2 * base.section.thickness, rel=0.02)
 
 
 @pytest.mark.parametrize(("state", "is_marked"), [("rated", True), ("storm", False)])
 def test_a_resonance_marks_the_damage_only_of_load_cases_with_hours(lifetime, state, is_marked):
     bounds = warned(lifetime, "tower_resonance", state).lower_bounds
-    assert any("TwrBsMyt" in bound.damages for bound in bounds) == is_marked
+    of_resonance = (bound for bound in bounds if bound.deficit.name == "tower resonance")
+    assert any("TwrBsMyt" in bound.damages for bound in of_resonance) == is_marked
 
 
 @pytest.mark.parametrize(("hours", "speed", "std"), [(1.0, 47.5, 5.7), (1 / 6, 50.0, 5.5)])
