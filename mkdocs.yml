@@ -60,6 +60,7 @@ nav:
       - Couple the FMU to ROSCO and MoorDyn: tutorials/rosco_and_moordyn.md
       - A spar from a drawing: tutorials/spar_from_a_drawing.md
       - Your own floater: tutorials/own_floater.md
+      - A design that passes: tutorials/passing_design.md
       - From a deck to a design verdict: tutorials/client_report.md
       - Notebooks:
           - tutorials/notebooks/README.md

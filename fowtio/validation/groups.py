@@ -168,8 +168,8 @@ def _reservations(found: Sequence[_Found]) -> Iterator[str]:
         names = dict.fromkeys(check.channel for _, check in unresolved)
         bound = percent(max(check.largest_error for _, check in _sharpest(unresolved)))
         yield (
-            f"Without the wind field, the verdict does not cover {first_few(names)}, which may differ"
-            f" by up to {bound} %."
+            f"Without the wind field, the verdict does not cover {first_few(names)}, which may"
+            f" differ by up to {bound} %."
         )
 
 

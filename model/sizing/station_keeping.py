@@ -30,6 +30,7 @@ _UPWIND_FACTOR = 1.15  # of the load in the first line: the others pull with the
 YAW_MARGIN = 1.2  # added yaw stiffness over the minimum with which a turbine is stable in wind
 _NEUTRAL = 1e-4  # 1/s; the wind leaves heave undamped, and any drag prevents so slow a growth
 LONGEST = 5.0  # line length over the height of the fairleads above the seabed
+_RESERVES = np.arange(11, 21) / 10  # line length over the length that hangs at the peak load
 SIZES = np.arange(0.04, 0.301, 0.005)  # m
 
 
@@ -174,13 +175,15 @@ def catenary_mooring(
     # `DYNAMICS` is the peak load over the steady one. The upwind line carries more than that peak,
     # because the other lines pull with the load.
     horizontal = _UPWIND_FACTOR * DYNAMICS * load
-    for size in SIZES if diameter is None else [diameter]:
+    # A chain that is heavier than needed has more pretension, and so more length off the seabed.
+    of_any_size = [(size, _RESERVES[0]) for size in SIZES]
+    for size, reserve in [(diameter, r) for r in _RESERVES] if diameter else of_any_size:
         line, strength = chain(float(size))
         weight = gravity * (line.mass_per_length - density * np.pi / 4 * line.diameter**2)
 
         # A catenary of height h hangs over the length √(h² + 2 h H / w), with the top tension
-        # H + w h. The line is 10 % longer.
-        length = 1.1 * float(np.sqrt(height**2 + 2 * height * horizontal / weight))
+        # H + w h.
+        length = reserve * float(np.sqrt(height**2 + 2 * height * horizontal / weight))
         if length > LONGEST * height or SAFETY * (horizontal + weight * height) > strength:
             continue
         mooring = _spread_for_offset(fairleads, length, load, offset, line, water)

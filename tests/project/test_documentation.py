@@ -39,6 +39,7 @@ TUTORIALS = (
     "code_to_code",
     "own_floater",
     "tower_design",
+    "passing_design",
 )
 COUPLING = "rosco_and_moordyn"
 # The Python blocks or commands of these pages repeat long tests, and run only before a release.
@@ -117,8 +118,8 @@ def test_tutorial_runs(name, cli, tmp_path, monkeypatch, capsys):
             assert set(text.splitlines()) <= set(printed.splitlines())
         for line in text.splitlines() if kind == "console" else ():
             printed += _run(cli, _command(line.removeprefix("fowtio ")))
-    workbook = {"code_to_code": "validation", "tower_design": "loads"}.get(name, "results")
-    assert list(Path("results").glob(f"*/{workbook}.xlsx"))
+    workbook = {"code_to_code": "validation", "tower_design": "loads", "passing_design": "loads"}
+    assert list(Path("results").glob(f"*/{workbook.get(name, 'results')}.xlsx"))
 
 
 def test_readme_runs_in_order(cli, oc4_folder, tmp_path, monkeypatch):

@@ -185,8 +185,11 @@ class NewStudy:
             )
         return (*notes, *self.tuning)
 
-    def model(self, options: Options = DESIGN_OPTIONS) -> Model:
-        """Return the model, whose tower has the mode shapes on this floater by finite elements."""
+    def model(self, options: Options | None = None) -> Model:
+        """Return the model, whose tower has the mode shapes on this floater by finite elements.
+
+        Without `options`, it is that of the written study, with line dynamics and wave drift.
+        """
         # This is the yaw stiffness that the delta connections (crowfeet) of the lines add.
         legs = leg_stiffness(self.moorings, self.legs)
         hydro, platform = self.hydro, self.platform
@@ -195,7 +198,9 @@ class NewStudy:
         stiffness = buoyancy + platform.at_rest.stiffness + legs
         tower = tower_on_floater(structure, infinite_added_mass(hydro), stiffness)
         turbine = replace(self.turbine, structure=replace(structure, tower=tower))
-        return model_of(self.platform, self.hydro, turbine, options, legs)
+        model = model_of(platform, hydro, turbine, options or DESIGN_OPTIONS, legs)
+        # MoorDyn's friction would also damp the lines, which the model cannot represent.
+        return model if options else model.scaled("mooring.seabed_friction", 0.0)
 
     @property
     def _offset_at_rest(self) -> float:

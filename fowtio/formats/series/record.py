@@ -192,7 +192,7 @@ def read_record(
         time=time,
         values=values,
         origins=origins,
-        names_in_file=series.names,
+        names_in_file=(*series.names, *series.invalid),
         findings=tuple(findings),
     )
 

@@ -90,8 +90,7 @@ def lacking_parts(
     values = dict(record.values)
     found = []
     for channel in sorted(absent.keys() - values.keys()):
-        names = (*record.names_in_file, *(finding.subject for finding in record.findings))
-        if find_channel(channel, names, reference.channels):
+        if find_channel(channel, record.names_in_file, reference.channels):
             try:
                 values |= read_record(source, reference, si_units(channel)).values
             except FormatError:  # a channel that is not compared must not stop the validation
