@@ -22,6 +22,7 @@ from model.dynamics.periodic_record import PeriodicRecord
 WINDOW = 12.0  # s at full scale
 SPACING = 300.0  # s at full scale between windows; within it, a vibration forgets its past
 _MOST_VISITS = 16  # of one instant by one window
+_DIVERGED = 300.0  # times the largest standard deviation of a velocity; beyond any limit cycle
 
 ChangeOfForce = Callable[[NDArray, NDArray, NDArray], NDArray]
 """See `NonlinearForce.change_at`."""
@@ -53,6 +54,11 @@ def march(
         The DOFs whose velocities tell whether an instant has settled.
     tolerance : float
         The change of such a velocity, over its size, up to which it has.
+
+    Raises
+    ------
+    ValueError
+        The vibration grows without bound.
     """
 
     def series(amplitudes: NDArray) -> NDArray:
@@ -68,8 +74,15 @@ def march(
     receptance = receptance.astype(np.complex64)
     known = series(record.rate(evaluated))[:, watched]
     size = known.std(axis=0)
+    largest = _DIVERGED * series(record.rate(motion)).std(axis=0).max()
     while True:
         velocity = series(record.rate(motion))
+        if not np.abs(velocity).max() <= largest:
+            raise ValueError(
+                "the iteration does not converge, because the vibration of the stalled blades"
+                " does not decay between gusts. Only an integration in time, as in OpenFAST,"
+                " gives its size."
+            )
         allowed = tolerance * (size + np.abs(known))
         is_stale = (np.abs(velocity[:, watched] - known) > allowed).any(axis=1)
         # A window moves on to the next instant that has not settled.
