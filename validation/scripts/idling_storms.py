@@ -30,8 +30,8 @@ PAGE, RUNS = ROOT / "docs/validation/design_verdict.md", ROOT / "results/idling_
 DURATION, TRANSIENT = 900.0, 100.0  # s
 STORMS = (  # floater, wind speed [m/s], yaw error [deg], and whether OpenFAST runs it
     ("spar_5mw", 44.0, 12.0, True),
-    ("spar_5mw", 36.0, -15.0, True),
-    ("spar_5mw", 38.0, 20.0, False),
+    ("spar_5mw", 36.0, -15.0, False),
+    ("spar_5mw", 38.0, 20.0, True),
     ("semi_10mw", 46.0, -5.0, False),
     ("semi_10mw", 34.0, 16.0, False),
     ("semi_15mw", 45.0, 4.0, False),

@@ -8,7 +8,7 @@ from math import ceil
 from fowtio.lifetime.fatigue.tower import TowerStation
 from fowtio.lifetime.moorings.strength import LineStrength
 
-_THICKEST_WALL = 0.15  # m, beyond which plates are hardly rolled
+_MUCH_THICKER = 1.5  # factor on a wall whose weight changes the stability of the floater
 _THICKEST_CHAIN = 0.22  # m, about the largest that is made
 
 
@@ -22,12 +22,17 @@ def thicker_walls(stations: Sequence[TowerStation], needed: Callable[[TowerStati
         f"Thicken the wall at {worst.height:.1f} m from {1e3 * worst.section.thickness:.0f} to"
         f" about {ceil(1e3 * needed(worst))} mm"
     )
-    if max(map(needed, thin)) > _THICKEST_WALL:
-        text += ", or rather widen the tower"
+    if (factor := needed(worst) / worst.section.thickness) > _MUCH_THICKER:
+        scale = factor ** (1 / 3)  # of a similar tube with the same section modulus
+        text += (
+            f". A tube of {scale * worst.section.diameter:.1f} m by"
+            f" {ceil(1e3 * scale * worst.section.thickness)} mm is as strong, stiffer and lighter,"
+            f" but the hull must still carry {scale**2:.1f} times the present weight there"
+        )
     if len(thin) == 1:
         return f"{text}."
     span = f"from {thin[0].height:.0f} to {thin[-1].height:.0f} m"
-    return f'{text}. {len(thin)} stations {span} are too thin; the table "Tower" gives their walls.'
+    return f"{text}. {len(thin)} stations {span} are too thin; sheet Tower gives their walls."
 
 
 def thicker_line(line: LineStrength, area_factor: float) -> str:
@@ -39,7 +44,7 @@ def thicker_line(line: LineStrength, area_factor: float) -> str:
     )
     if diameter > _THICKEST_CHAIN and not line.is_rope:
         return f"{text}, which is not made, or rather add lines or lower their pretension."
-    return f"{text}; a heavier line also attracts more load."
+    return f"{text}, in its file and in a table of its strength. A heavier line attracts more load."
 
 
 def larger_by(subject: str, factor: float) -> str:

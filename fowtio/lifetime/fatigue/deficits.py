@@ -22,6 +22,7 @@ from model.catalogue import Location, definition
 from model.conventions import PLATFORM_DOFS
 from model.loads.resultants import COMPONENTS, HEEL, NACELLE_ACCELERATION, OFFSET
 from model.mooring.channels import is_tension
+from model.sizing.floater import has_tendons
 from model.turbine.structure.kinematics import ACCELERATIONS
 
 FAILED_SIMULATION = "failed_simulation"
@@ -117,6 +118,16 @@ def _has_rigid_tower(model: Model, case: LoadCase) -> bool:
     return bool(locked(model, FIRST_TOWER_MODES)) and not model.tower_in_subdyn
 
 
+def _lacks_drift(model: Model, case: LoadCase) -> bool:
+    return not has_slow_drift(model) and case.wave_height > 0
+
+
+def _lacks_coupling_of_tendons(model: Model, case: LoadCase) -> bool:
+    """On tendons, pitch and tower bending are one mode, which loads both tower and tendons."""
+    is_incomplete = _has_rigid_tower(model, case) or _lacks_drift(model, case)
+    return is_incomplete and model.mooring is not None and has_tendons(model.mooring)
+
+
 def _lacks_tower_drag(model: Model, case: LoadCase) -> bool:
     """In operation, the thrust is ten or more times that drag."""
     has_drag = model.aerodynamics is not None and model.aerodynamics.tower is not None
@@ -197,7 +208,7 @@ DEFICITS = (
     ),
     Deficit(
         name="no wave drift",
-        is_omitted=lambda model, case: not has_slow_drift(model) and case.wave_height > 0,
+        is_omitted=_lacks_drift,
         remedy="WaveDrift members, or a DriftFile",
         in_extreme=_follows_offset,
         in_damage=_is_line,
@@ -218,6 +229,14 @@ DEFICITS = (
         in_extreme=lambda channel: _is_tower(channel) or channel in _NACELLE,
         in_damage=_is_tower,
         size="The resonance of the tower is missing in one direction or in both.",
+    ),
+    Deficit(
+        name="pitch mode on tendons",
+        is_omitted=_lacks_coupling_of_tendons,
+        remedy="a flexible tower with wave drift",
+        in_extreme=_always,
+        in_damage=_always,
+        size="Without either, the loads of tower or tendons of the MIT/NREL TLP are 14 % lower.",
     ),
     Deficit(
         name="locked motions",

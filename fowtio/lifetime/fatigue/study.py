@@ -52,7 +52,7 @@ from fowtio.lifetime.load_cases import (
 from fowtio.lifetime.load_table import LoadTable, load_table
 from fowtio.lifetime.moorings.broken import broken_lines
 from fowtio.lifetime.moorings.checks import MooringChecks
-from fowtio.lifetime.moorings.strength import LineStrength, line_strengths
+from fowtio.lifetime.moorings.strength import LineStrength, line_strengths, strength_alerts
 from fowtio.lifetime.streaming import Work
 from fowtio.progress import Progress, entry_point, log
 from fowtio.report.html import alerts_html
@@ -185,6 +185,7 @@ def fatigue_study(
     site = site and replace(site, hub_height=model.structure.hub_height)
     of_study = source.study.line_strength if source else ()
     strengths = line_strengths(model.mooring, settings, of_study) if model.mooring else ()
+    stale = strength_alerts(model.mooring, of_study) if model.mooring else ()
     ropes = [line.index for line in strengths if line.is_rope]
     if settings.method == RAINFLOW and not solver_settings.rainflow:
         settings = replace(settings, method=solver_settings.del_method)
@@ -239,7 +240,7 @@ def fatigue_study(
         ultimate=ultimate,
         hindcast=hindcast,
         interpolation=interpolation,
-        site_alerts=(*additions, *alerts_of_site, *alerts),
+        site_alerts=(*additions, *stale, *alerts_of_site, *alerts),
         notes=merged_notes(loads.alerts),
     )
 

@@ -37,10 +37,12 @@ from model.loads.tower_profile import (
     yield_strength,
 )
 from model.turbine.structure.tower import Tower
+from model.turbine.structure.tube import material_of
 
 MATERIAL_FACTOR = 1.1  # IEC 61400-1, 7.6.2
 _STUB = 0.2  # of the height of the top; a shorter tower on one in SubDyn only carries the nacelle
 _STOCKIEST, _MOST_SLENDER = 90, 600  # diameter over wall; the reference towers have 200 to 400
+_STEEL_MODULI = 180e9, 230e9  # Pa; tower files use 200 to 210 GPa
 _ROUNDNESS = 0.2  # relative difference of the two bending stiffnesses
 _THICKEST = 0.2  # of the diameter; a thicker wall hardly adds to the section modulus
 _STEP = 1e-3  # of the length; stations this close are the two sides of a step in the wall
@@ -100,6 +102,15 @@ def is_steel_tube(stations: Sequence[TowerStation], tower: Tower, *, is_given: b
         return False
     slenderness = np.median([s.section.diameter / s.section.thickness for s in stations])
     return is_given or bool(_STOCKIEST < slenderness < _MOST_SLENDER)
+
+
+def has_other_stiffness(base: TubeSection, model: Model) -> bool:
+    """Return whether a steel tube cannot be the base of a tower, which may have changed since."""
+    if not has_stations(model) or model.tower.material:
+        return False
+    _, modulus = material_of(model.tower, base.diameter, base.thickness)
+    lowest, highest = _STEEL_MODULI
+    return not lowest < modulus < highest
 
 
 def tower_stations(loads: LoadTable, settings: FatigueSettings) -> tuple[TowerStation, ...]:

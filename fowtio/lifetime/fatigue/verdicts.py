@@ -21,7 +21,7 @@ from fowtio.lifetime.fatigue.bounds import AIR_GAP, LINE_TENSION, MOTIONS, TOWER
 from fowtio.lifetime.fatigue.deficits import OPENFAST, LowerBounds
 from fowtio.lifetime.fatigue.members import MemberFatigue, fatigue_life, two_digits
 from fowtio.lifetime.fatigue.results import LifetimeLoads
-from fowtio.lifetime.fatigue.tower import is_steel_tube
+from fowtio.lifetime.fatigue.tower import has_other_stiffness, is_steel_tube
 from fowtio.lifetime.load_cases import produces_power, within_turbine_data
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.moorings.checks import INTACT, LineLoad, MooringChecks
@@ -42,8 +42,8 @@ BASE_ONLY = "base only"
 _SHORTER_ROPE = "Replace about {:.0f} m of the rope by chain, or raise the pretension."
 _NOTABLE = 1.05  # a deficit that raises a utilisation by less, and not beyond 1, leaves no mark
 _AGAINST_MOTION = {
-    OFFSET: "the stiffness of the moorings, with heavier lines or more pretension,",
-    HEEL: "the restoring moment, with a wider hull or lower ballast,",
+    OFFSET: "the stiffness of the moorings, with more pretension ([mooring] offset of a hull),",
+    HEEL: "the restoring moment, with a wider hull or deeper ballast,",
     NACELLE_ACCELERATION: "the inertia of the hull in surge and pitch, at the same wave load,",
 }
 
@@ -97,7 +97,7 @@ class Criterion:
         """The result with its sign, and the doubt."""
         words = [self.doubt] if self.result == ATTENTION else [VERDICTS[self.result], self.doubt]
         if self.at_most is not None and self.result != FAILED:
-            words.append(f"at most {self.at_most:.2f}")
+            words.append(f"utilisation up to {self.at_most:.2f}")
         return f"{SIGNS[self.result]} {', '.join(filter(None, words))}"
 
 
@@ -106,7 +106,8 @@ def design_criteria(study: LifetimeLoads) -> Iterator[Criterion]:
     limits = study.settings
     loads = study.loads
     severe = loads.take(lambda case: case.safety > 0) if loads.has_design_cases else loads
-    doubt = extremes_doubt(severe)  # why no criterion of extremes can pass, or empty
+    # Why no criterion of extremes can pass. A failed fatigue load case might have governed one.
+    doubt = extremes_doubt(severe) or (FAILED_CASES if loads.failed else "")
 
     yield _tower_fatigue(study)
     if study.strengths:  # of the mooring lines
@@ -204,7 +205,8 @@ def _marked(
 
     If they leave its verdict open, it says what settles them. `severity` ranks the load cases.
     """
-    doubt = _lower_bound(bounds, "upper bound" if row.unit == "years" else LOWER_BOUND)
+    is_too_large = row.unit == "years" or row.name == AIR_GAP
+    doubt = _lower_bound(bounds, "upper bound" if is_too_large else LOWER_BOUND)
     marked = replace(row, doubt=doubt, at_most=at_most)
     if marked.result != ATTENTION:
         is_slight = at_most is not None and at_most <= _NOTABLE * (row.utilisation or 0.0)
@@ -363,6 +365,8 @@ def _unevaluated_part(study: LifetimeLoads) -> str:
     tower = study.loads.model.tower
     if study.has_tower_stress and not is_steel_tube(study.stations, tower, is_given=is_given):
         return "not a steel tube"
+    if is_given and has_other_stiffness(study.stations[0].section, study.loads.model):
+        return "tube differs from the tower"
     if study.loads.model.tower_in_subdyn:
         return "" if study.members and study.members.tower else IN_SUBDYN
     return "" if len(study.stations) > 1 else BASE_ONLY
@@ -410,7 +414,8 @@ def _line_fatigue(study: LifetimeLoads) -> Criterion:
     assert curve is not None
     row = replace(row, where=where, doubt=doubt)
     row = _advised(row, lambda damage: thicker_line(worst.line, damage ** (1 / curve.slope)))
-    return _bounded_life(study, row, [worst.damage], curve, [worst.line.channel])
+    alike = [line.damage for line in study.lines if line.line.is_rope == worst.line.is_rope]
+    return _bounded_life(study, row, alike, curve, [worst.line.channel])
 
 
 def _tube_life(name: str, study: LifetimeLoads, check: MemberCheck, damage: Damage) -> Criterion:

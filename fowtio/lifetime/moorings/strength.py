@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 import numpy as np
 
+from fowtio.alerts import WARNING, Alert
 from fowtio.errors import ModelError
 from fowtio.lifetime.moorings.settings import MooringSettings
 from fowtio.study.line_strength import LineSpecification
@@ -16,6 +17,7 @@ from model.sizing.components import COMPONENTS, ROPES, fatigue_curve, likely_com
 from model.sizing.damage import power_cables
 
 _SAME_DIAMETER = 1.03  # the masses of equal lines differ by up to 6 % between makers
+_BEST_GRADE = 1.35  # the MBL of the strongest steel over the assumed one, with a margin
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -80,9 +82,9 @@ def line_strengths(
     lines = {str(system.line_names[k]): int(k) for k in np.flatnonzero(~power_cables(system))}
     specified = _by_line(settings.line_strength, lines)
     if not (settings.mooring or settings.mooring_diameter):
-        in_study = _by_line(of_study, lines).items()
-        mass = dict(zip(system.line_names, system.mass_per_length, strict=True))
-        specified = {name: row for name, row in in_study if _fits(row, mass[name])} | specified
+        for name, row in _by_line(of_study, lines).items():
+            credible = _credible(row, float(system.mass_per_length[lines[name]]))
+            specified[name] = _completed(specified.get(name, credible), credible)
 
     # Guess the component of each line from its properties in the mooring file.
     properties = system.mass_per_length, system.diameter, system.axial_stiffness
@@ -117,11 +119,43 @@ def _by_line(
     return specified
 
 
-def _fits(row: LineSpecification, mass_per_length: float) -> bool:
-    """Whether a row can still describe a line, which may have been made thinner since."""
-    if not (row.component and row.diameter):
-        return True
-    return row.diameter <= _SAME_DIAMETER * COMPONENTS[row.component].diameter(mass_per_length)
+def _credible(row: LineSpecification, mass_per_length: float) -> LineSpecification:
+    """Return a row without the values that are too large for a line, which may have changed."""
+    if not row.component:
+        return row
+    component = COMPONENTS[row.component]
+    diameter = component.diameter(mass_per_length)
+    largest = np.inf if row.component in ROPES else _BEST_GRADE * component.breaking_load(diameter)
+    if row.diameter and row.diameter > _SAME_DIAMETER * diameter:
+        row, largest = replace(row, diameter=None), component.breaking_load(diameter)
+    return replace(row, breaking_load=None) if (row.breaking_load or 0.0) > largest > 0 else row
+
+
+def _completed(row: LineSpecification, of_study: LineSpecification) -> LineSpecification:
+    """Return a row with the study's line, if it gives only a fatigue curve or factor."""
+    if row.component or row.diameter or row.breaking_load:
+        return row
+    return replace(
+        row,
+        component=of_study.component,
+        diameter=of_study.diameter,
+        breaking_load=of_study.breaking_load,
+    )
+
+
+def strength_alerts(system: MooringSystem, rows: Sequence[LineSpecification]) -> tuple[Alert, ...]:
+    """Return a warning if a study states more strength than the mass of some lines allows."""
+    mass = dict(zip(map(str, system.line_names), system.mass_per_length, strict=True))
+    known = ((name, row) for row in rows for name in row.lines if name in mass)
+    names = ", ".join(name for name, row in known if _credible(row, mass[name]) != row)
+    alert = Alert(
+        severity=WARNING,
+        code="line_properties",
+        message="Table LINE STRENGTH gives a diameter or an MBL that is too large for the mass in"
+        f" the mooring file. That value is not used for these lines: {names}.",
+        remedy="Update the table, or confirm its values with --strength.",
+    )
+    return (alert,) if names else ()
 
 
 def _strength(

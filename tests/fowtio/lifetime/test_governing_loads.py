@@ -12,9 +12,11 @@ from fowtio.lifetime.fatigue.bounds import SimulatedCase
 from fowtio.lifetime.fatigue.deficits import OPENFAST, SIMULATE
 from fowtio.lifetime.fatigue.report import fatigue_document
 from fowtio.lifetime.fatigue.simulated import critical_cases
-from fowtio.lifetime.fatigue.tower import tower_stations
+from fowtio.lifetime.fatigue.tower import has_other_stiffness, tower_stations
 from fowtio.lifetime.handover import hand_over
+from fowtio.lifetime.moorings.strength import line_strengths, strength_alerts
 from fowtio.study.line_strength import LineSpecification
+from model.loads.fatigue import TubeSection
 from model.loads.resultants import COMPONENTS
 from tests.support.models import shared_model
 
@@ -112,6 +114,34 @@ def test_criteria_cannot_pass_without_their_physics(storm, options, as_is, still
     found = fowtio.fatigue_study(study, cases=[HS_9], settings=replace(storm.settings, as_is=as_is))
     names = "Line tension", "Offset", "Tower stress"
     assert {name for name in names if found.criteria[name].result != PASSED} == still_open
+
+
+@pytest.mark.parametrize(
+    ("diameter", "load", "is_used", "warns"),
+    [
+        (0.076, 6.5e6, True, False),
+        (0.12, 7e6, False, True),
+        (0.076, 12e6, False, True),
+        (0.12, 3e6, True, True),
+    ],
+)
+def test_a_study_cannot_overstate_the_strength_of_a_chain(storm, diameter, load, is_used, warns):
+    """The chain of OC4 has a diameter of 76.6 mm, which breaks at 6.1 MN in grade R4."""
+    row = LineSpecification(
+        lines=("1",), component="studless_chain", diameter=diameter, breaking_load=load
+    )
+    lines = storm.loads.model.mooring
+    factor = replace(LIMITS, line_strength=(LineSpecification(lines=("1",), fatigue_factor=4.0),))
+    for settings in (LIMITS, factor):
+        assert (line_strengths(lines, settings, [row])[0].breaking_load == load) == is_used
+    assert bool(strength_alerts(lines, [row])) == warns
+    assert line_strengths(lines, storm.settings, [row])[0].breaking_load == 6e6
+
+
+@pytest.mark.parametrize(("wall", "differs"), [(0.027, False), (0.054, True), (0.02, True)])
+def test_a_given_tube_must_be_that_of_the_tower(model, wall, differs):
+    """OC4's tower base is 6.5 m by 27 mm (NREL/TP-5000-60601)."""
+    assert has_other_stiffness(TubeSection(diameter=6.5, thickness=wall), model) == differs
 
 
 def test_an_operating_turbine_cannot_pass_without_a_controller(lifetime):

@@ -119,3 +119,12 @@ def test_a_hopeless_iteration_ends_early_and_without_warnings(growth):
     with pytest.raises(ValueError, match="does not converge"):
         periodic_solution(Erratic)
     assert len(sizes) < harmonic_balance.MAX_ITERATIONS / 2
+
+
+def test_a_vibration_without_bound_is_left_to_a_time_integration():
+    class Undamped(StallAtInstants):
+        def change_at(self, instants, position, velocity):
+            return velocity
+
+    with pytest.raises(ValueError, match="does not decay between gusts"):
+        periodic_solution(Undamped)
