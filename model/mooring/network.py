@@ -43,7 +43,6 @@ _PER_POINT: dict[str, tuple[int, ...]] = {
     "point_added_mass": (2,),
     "point_axis": (3,),
 }
-_STEEL_DENSITY = 7900.0  # kg/m³, at most
 _SEGMENT_SHARE = 0.8 / 20  # gives the damping of a usual MoorDyn file: BA -0.8 with 20 segments
 _CHAIN_DENSITY = 5000.0  # kg/m³; steel has 7850, ropes with their voids less than 4500
 _ZEROS: Any = None  # default of an optional array, which the constructor fills
@@ -563,14 +562,6 @@ def refuse_lines(system: MooringSystem, bad: NDArray, problem: str) -> None:
 def assumed_dynamics(mooring: MooringSystem) -> LineDynamics:
     """Return the `usual_dynamics` of quasi-static lines, with internal damping."""
     usual = usual_dynamics(mooring.mass_per_length, mooring.diameter)
-    # Many files of MAP++ give the nominal diameter of a chain, which could not hold its steel.
-    of_steel = np.sqrt(mooring.mass_per_length / (_STEEL_DENSITY * np.pi / 4))
-    wider = np.maximum(of_steel / np.where(mooring.diameter > 0, mooring.diameter, np.inf), 1.0)
     # Without internal damping, the axial modes of a line would have unbounded resonances.
     impedance = np.sqrt(mooring.axial_stiffness * mooring.mass_per_length)
-    return replace(
-        usual,
-        drag=wider * usual.drag,
-        axial_drag=wider * usual.axial_drag,
-        damping=_SEGMENT_SHARE * mooring.length * impedance,
-    )
+    return replace(usual, damping=_SEGMENT_SHARE * mooring.length * impedance)

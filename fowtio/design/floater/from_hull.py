@@ -199,8 +199,11 @@ class NewStudy:
         tower = tower_on_floater(structure, infinite_added_mass(hydro), stiffness)
         turbine = replace(self.turbine, structure=replace(structure, tower=tower))
         model = model_of(platform, hydro, turbine, options or DESIGN_OPTIONS, legs)
+        if options:
+            return model
         # MoorDyn's friction would also damp the lines, which the model cannot represent.
-        return model if options else model.scaled("mooring.seabed_friction", 0.0)
+        model = model.scaled("mooring.seabed_friction", 0.0)
+        return model.with_value("mooring.dynamics.in_waves", False)  # MoorDyn's water is still
 
     @property
     def _offset_at_rest(self) -> float:

@@ -68,7 +68,8 @@ def _line_dynamics(model: Model, source: Source) -> _Added:
     if not model.mooring or model.mooring.dynamics or source.study.options.line_dynamics != "deck":
         return None
     mooring, _ = with_line_dynamics(model.mooring, "dynamic")
-    return replace(model, mooring=mooring), "line dynamics, with the drag of DNV-OS-E301"
+    text = "line dynamics, with the drag of DNV-OS-E301 for volume-equivalent diameters"
+    return replace(model, mooring=mooring), text
 
 
 def _wave_drift(model: Model, source: Source) -> _Added:

@@ -242,14 +242,14 @@ def test_the_verdict_of_a_line_says_that_its_strength_is_assumed(linear, study):
         given = FatigueSettings(mooring="studless_chain", mooring_diameter=size)
         found = fatigue_study(linear, cases=study.loads.cases[:2], settings=given)
         rows.append(found.criteria["Line fatigue life"])
-    assert [row.doubt for row in rows] == ["", ""]
+    assert [row.doubt for row in rows] == 2 * ["upper bound: no controller"]
     # stress over the area, slope 3 of chains
     assert rows[1].value == pytest.approx(4**3 * rows[0].value)
     damage = found.lines[1].damage.total.max()
     assert rows[1].utilisation == pytest.approx(found.settings.mooring_factor * damage)
 
 
-def test_the_design_passes_only_if_every_criterion_is_judged_and_met(linear, study):
+def test_the_design_passes_only_if_every_criterion_is_judged_and_met(study):
     """The limits of the study apply unless the settings have their own."""
     chain = LineSpecification(
         lines=("1", "2", "3"), component="studless_chain", diameter=0.2, breaking_load=3e7
@@ -257,7 +257,7 @@ def test_the_design_passes_only_if_every_criterion_is_judged_and_met(linear, stu
     limits = DesignLimits(offset_limit=30.0, heel_limit=1e-3, acceleration_limit=5.0)
     settings = FatigueSettings(years=0.1, line_strength=(chain,), heel_limit=0.2, air_gap_limit=1.0)
     found = fatigue_study(
-        replace(linear, limits=limits), cases=study.loads.cases, settings=settings
+        replace(study.source, limits=limits), cases=study.loads.cases, settings=settings
     )
     assert [row.result for row in found.criteria.values()] == 9 * ["passed"]
     assert found.verdict.result == "passed"

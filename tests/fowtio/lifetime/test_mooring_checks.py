@@ -55,15 +55,15 @@ def channel(study, name):
     return study.loads.statistics.select([name]).take(0)
 
 
-def test_utilisation_and_verdict_follow_from_the_factors_and_the_mbl(model, study):
-    found = channel(study, "T[2]")
+def test_utilisation_and_verdict_follow_from_the_factors_and_the_mbl(model):
+    found = channel(fowtio.fatigue_study(model, cases=[WAVES]), "T[2]")
     design = (1.2 * found.mean + 2.0 * found.extreme).item()
     for factor, result in ((1.01, "passed"), (0.99, "failed")):
         given = LineSpecification(lines=("1", "2", "3"), breaking_load=factor * design / 0.9)
         settings = FatigueSettings(
             line_strength=(given,), uls_factors=(1.2, 2.0), capacity_factor=0.9
         )
-        own = fowtio.fatigue_study(model, cases=[SEVERE], settings=settings)
+        own = fowtio.fatigue_study(model, cases=[WAVES], settings=settings)
         row = own.criteria["Line tension"]
         assert own.moorings.intact[1].utilisation == pytest.approx(1 / factor)
         assert (row.result, row.where, row.doubt) == (result, "line 2, end B", "")
@@ -225,7 +225,8 @@ def test_the_command_checks_broken_lines(cli, oc4_folder, tmp_path):
     assert (upwind["broken"], upwind["position"][0] > 700) == ("line 2", True)
     rows = {row["name"]: row for row in json.loads(done.out)["criteria"]}
     tension, offset = rows["Tension with a broken line"], rows["Offset with a broken line"]
-    assert (offset["value"], offset["doubt"]) == (upwind["maximum_offset"], "no limit")
+    assert offset["value"] == upwind["maximum_offset"]
+    assert offset["doubt"] == "no limit, lower bound"  # the study has no controller
     assert (tension["utilisation"] < 1, tension["result"]) == (True, "attention")
     dynamic = first["maximum_tension"] - first["mean_tension"]
     assert first["utilisation"] == pytest.approx(

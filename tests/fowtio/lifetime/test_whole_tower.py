@@ -92,8 +92,9 @@ def test_the_stress_ranges_are_those_of_the_section_s_own_channels(stepped):
 def test_the_stress_is_judged_against_the_given_strength(stepped, margin, result):
     settings = replace(stepped.settings, tower_strength=margin * stepped.weakest_station.stress)
     stations = tower_stations(stepped.loads, settings)
-    found = replace(stepped, stations=stations, loads=replace(stepped.loads, alerts=()))
-    assert found.criteria["Tower stress"].result == result
+    row = replace(stepped, stations=stations).criteria["Tower stress"]
+    assert row.utilisation == pytest.approx(1 / margin)
+    assert replace(row, doubt="").result == result  # the study has no controller
 
 
 @pytest.mark.extended

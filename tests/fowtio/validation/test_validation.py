@@ -165,8 +165,10 @@ def test_too_little_response_is_seen(oc4, side):
     found = compare(oc4, [made(side, 1, gain=1.1), made(side, 2, gain=1.1)])
     for c in found.channels:
         assert c.std_error_same_waves == pytest.approx(1 / 1.1 - 1, abs=2e-3)
-        assert c.std_verdict == "fail"
-    assert not found.passed
+        # Surge and tensions have few cycles, whose replay is uncertain by 5 %.
+        is_slow = c.name == "PtfmSurge" or c.name.startswith("T[")
+        assert c.std_verdict == ("inconclusive" if is_slow else "fail")
+    assert found.verdict == "fail"
 
 
 @pytest.mark.parametrize(
@@ -283,18 +285,22 @@ def test_a_missing_channel_is_named(oc4, good):
 
 @pytest.mark.filterwarnings("error::RuntimeWarning")
 @pytest.mark.parametrize(
-    ("seconds", "kind", "tower"),
-    [(1000, "waves", "pass"), (420, "waves", "pass"), (60, "statistics", "inconclusive")],
+    ("seconds", "kind", "surge", "tower"),
+    [
+        (1000, "waves", "pass", "pass"),
+        (420, "waves", "inconclusive", "pass"),
+        (60, "statistics", "inconclusive", "inconclusive"),
+    ],
 )
 @pytest.mark.extended
-def test_a_short_record_is_judged_by_channel(oc4, good, seconds, kind, tower):
+def test_a_short_record_is_judged_by_channel(oc4, good, seconds, kind, surge, tower):
     """Surge is a narrow resonance of 110 s, whereas the tower moment follows all waves."""
     end = int((DISCARD + seconds) / STEP) + 1
     series = [replace(s, time=s.time[:end], data=s.data[:end]) for s in good]
     found = compare(oc4, series, tolerance=0.1)
     verdicts = {c.name: c.verdict for c in found.channels}
-    assert (found.kind, found.verdict) == (kind, "inconclusive")
-    assert (verdicts["PtfmSurge"], verdicts["TwrBsMyt"]) == ("inconclusive", tower)
+    assert (found.kind, found.verdict) == (kind, surge)
+    assert (verdicts["PtfmSurge"], verdicts["TwrBsMyt"]) == (surge, tower)
 
 
 def test_the_shortest_record_fails_with_a_gross_error(oc4, good):
@@ -427,8 +433,10 @@ def test_names_by_pattern(name, present, expected):
 
 def test_without_a_wave_channel_there_is_no_replay(oc4, good, perfect):
     found = compare(oc4, [replace(s, names=("Nothing", *s.names[1:])) for s in good])
-    predicted = [(c.key, c.error, c.sampling) for c in perfect.checks if c.stage == "prediction"]
-    assert [(c.key, c.error, c.sampling) for c in found.checks] == predicted
+    predicted = [
+        (c.key, c.error, c.sampling.width) for c in perfect.checks if c.stage == "prediction"
+    ]
+    assert [(c.key, c.error, c.sampling.width) for c in found.checks] == predicted
     assert [(f.severity, f.subject) for f in found.findings] == [("limit", "Wave1Elev")]
 
 

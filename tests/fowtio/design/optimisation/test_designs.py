@@ -102,7 +102,8 @@ def test_the_search_equals_run_and_loads_on_the_exported_study(tmp_path, name, c
         for quantity, (names, kind) in REPORTED.items()
         for result in results
     }
-    lifetime = fowtio.fatigue_study(exported, cases=study.cases[1:])
+    as_is = fowtio.FatigueSettings(as_is=True)
+    lifetime = fowtio.fatigue_study(exported, cases=study.cases[1:], settings=as_is)
     dels = dict(zip(lifetime.design.channels, lifetime.design.equivalent_range, strict=True))
     expected["damage"] = lifetime.stations[0].damage.total.max()  # at the tower base
     expected["equivalent_moment"] = dels["TwrBsMxyt"]
