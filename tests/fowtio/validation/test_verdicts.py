@@ -117,7 +117,7 @@ def test_a_rigid_tower_cannot_pass_beside_a_flexible_one(oc4_folder):
 def test_ringing_that_the_model_lacks_is_not_taken_for_chance(oc4_folder):
     """One burst above the frequencies of the RAO widens the interval of the record's own DEL."""
     study = fowtio.load(oc4_folder / "oc4.fowt")
-    record = fowtio.read_timeseries(oc4_folder / "reference/wn7_s1.outb").to_pandas()
+    record = fowtio.read_timeseries(oc4_folder / "reference/wn7_s1.outb").to_pandas().copy()
     time = record.index.to_numpy() - 5000
     burst = np.exp(-((time / 12) ** 2)) * np.sin(2 * np.pi * 0.43 * time)
     record["TwrBsMyt"] += 10 * record["TwrBsMyt"].std() * burst
@@ -148,5 +148,5 @@ def test_a_torque_that_rests_at_its_limit_has_a_wide_interval(oc4_folder):
     (torque,) = (c for c in found.checks if c.key == (PREDICTION, "GenTq", "std"))
     low, high = torque.interval
     assert low < (1 + torque.error) * 302 / 451 - 1
-    assert high > 0
+    assert high > (1 + torque.error) * 2 - 1  # the long-run σ may be less than half the record's
     assert found.groups["controller"] == "inconclusive"
