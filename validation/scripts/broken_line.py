@@ -81,7 +81,7 @@ def compare(study, heading):
         wind_heading=np.radians(heading),
     )
     found = fowtio.fatigue_study(
-        model, cases=[case], settings=fowtio.FatigueSettings(broken_lines="all")
+        model, cases=[case], settings=fowtio.FatigueSettings(broken_lines="all", as_is=True)
     )
     calm, intact = fowtio.analyse(model, [replace(case, wind_speed=0.0), case])
     for broken in found.moorings.broken:

@@ -32,7 +32,7 @@ from model.loads.synthesis import range_factor
 from validation.tools.gaussian import gaussian_histories
 
 SLOPES = np.array([3.0, 4.0, 5.0])  # of the S-N curves
-SETTINGS = FatigueSettings(method="dirlik")
+SETTINGS = FatigueSettings(method="dirlik", as_is=True)
 MAX_CASES = 10
 STEP = 0.1  # s
 

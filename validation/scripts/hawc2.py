@@ -84,7 +84,7 @@ def hawc2_dels() -> pd.Series:
 
 def fowtio_dels(assumed: Assumptions) -> pd.Series:
     """Return the lifetime DELs [MN m] of `fowtio loads` by channel, for `CYCLES` cycles."""
-    settings = fowtio.FatigueSettings(years=YEARS)
+    settings = fowtio.FatigueSettings(years=YEARS, as_is=True)
     model = fowtio.build(DECK)
     damping = model.tower.damping_ratio * np.repeat([1.0, assumed.side_side_damping], 2)
     model = model.with_value("tower.damping_ratio", damping)
