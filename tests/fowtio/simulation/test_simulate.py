@@ -87,7 +87,8 @@ def test_design_loads_take_the_larger_of_linear_and_simulated_extremes(parked):
     sea = fowtio.SeaState(significant_height=7.0, peak_period=12.0, heading=0.5)
     case = fowtio.LoadCase(name="calm", wind_speed=0.0, turbulence=None, sea=sea, safety=1.35)
     results = fowtio.analyse(parked, [case], fowtio.Settings(duration=600.0))
-    lifetime = fowtio.fatigue_study(results, settings=fowtio.FatigueSettings(simulations=1))
+    settings = fowtio.FatigueSettings(simulations=1, as_is=True)
+    lifetime = fowtio.fatigue_study(results, settings=settings)
     series = fowtio.simulate(parked, case, duration=600.0, step=0.05)
     design, exceeded = lifetime.design, 0
     for name in ("TwrBsFxt", "TwrBsFzt", "TwrBsMxt", "TwrBsMyt", "YawBrMyp"):

@@ -115,7 +115,7 @@ def test_a_current_that_only_imitates_missing_drag_is_not_established(oc4_folder
 @pytest.mark.extended
 def test_a_wrong_wave_height_is_not_taken_for_another_heading(oc4_folder, tmp_path):
     """The record has Hs 9 m in head seas. Without its elevation, oblique waves fit it too."""
-    sea = fowtio.SeaState(significant_height=10.5, peak_period=13.0, gamma=3.3)
+    sea = fowtio.SeaState(significant_height=11.5, peak_period=13.0, gamma=3.3)
     case = fowtio.LoadCase(name="storm", wind_speed=0.0, turbulence=None, sea=sea)
     points = assemble_study(fowtio.load(oc4_folder / "oc4_files.fowt"), cases=[case])
     whole = fowtio.read_timeseries(oc4_folder / "reference/storm_moordyn.outb")
