@@ -86,6 +86,7 @@ def test_an_angle_in_degrees_gives_a_warning(spar):
     assert any("yaw error of 'sea' is 458" in str(a) for a in fowtio.analyse(spar, [case]).alerts)
 
 
+@pytest.mark.extended
 def test_a_gain_of_the_wrong_sign(spar):
     model = spar.scaled("controller.pitch.proportional", -1.0)
     case = replace(CASE, wind_speed=18.0, turbulence="B")

@@ -200,6 +200,7 @@ def test_results_of_a_model_without_files_are_written(oc4, mixed, tmp_path):
         fowtio.write_results(mixed.case_results, tmp_path)
 
 
+@pytest.mark.extended
 def test_solved_batches_are_released(oc4, monkeypatch):
     monkeypatch.setattr("fowtio.analysis.batches.BATCH_FREQUENCIES", 1)
     operating_points = oc4.with_cases(

@@ -78,6 +78,7 @@ def test_heavy_cable():
     assert np.abs(found / wanted - 1).min() < 0.01
 
 
+@pytest.mark.extended
 def test_drag_at_the_moving_end_of_a_taut_line():
     """A stiff line turns about its anchor: ½ ρ Cd D sqrt(8/π) σ L / 4 damps the end, and no
     more.
