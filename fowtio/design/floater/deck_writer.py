@@ -144,7 +144,7 @@ def _strength_rows(model: Model, sections: Sequence[LineSection]) -> list[dict[s
             "lines": tuple(lines),
             "component": _COMPONENTS[section.kind],
             "diameter": round(section.diameter, 6),
-            "breaking_load": round(section.breaking_load / 1e3),
+            "breaking_load": round(section.breaking_load / 1e3, 1),
             "source": COMPONENTS[_COMPONENTS[section.kind]].source,
         }
         for section, lines in numbers.items()

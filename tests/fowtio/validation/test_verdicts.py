@@ -147,6 +147,6 @@ def test_a_torque_that_rests_at_its_limit_has_a_wide_interval(oc4_folder):
     found = fowtio.validate(model, reference, series=record)
     (torque,) = (c for c in found.checks if c.key == (PREDICTION, "GenTq", "std"))
     low, high = torque.interval
-    assert low < (1 + torque.error) * 302 / 451 - 1
-    assert high > (1 + torque.error) * 2 - 1  # the long-run σ may be less than half the record's
+    for long_run in (2 * 302 - 451, 2 * 302 - 57):  # the basic interval of that bootstrap
+        assert low < (1 + torque.error) * 302 / long_run - 1 < high
     assert found.groups["controller"] == "inconclusive"
