@@ -509,16 +509,20 @@ class _AndersonUntilStagnant(_AndersonSteps):
         return super().step(motion, correction, size)
 
 
-@dataclass(eq=False)
 class _MarchingSteps:
     """Steps that solve for the residual of one `force` in the order of time; see `march`."""
 
-    force: NonlinearForce
-    force_dofs: Dofs
-    dofs: Dofs
-    receptance: NDArray
-    record: PeriodicRecord
-    count: int = 0  # steps so far
+    def __init__(
+        self,
+        force: NonlinearForce,
+        force_dofs: Dofs,
+        dofs: Dofs,
+        receptance: NDArray,
+        record: PeriodicRecord,
+    ) -> None:
+        self.force, self.force_dofs, self.dofs = force, force_dofs, dofs
+        self.receptance, self.record = receptance, record
+        self.count = 0  # steps so far
 
     def step(self, motion: NDArray, correction: NDArray, size: NDArray) -> NDArray:
         """Return the next motion (harmonics, dofs); see `_AndersonSteps.step`."""
