@@ -104,7 +104,7 @@ def loads():
     """The lifetime DELs and the factored extremes."""
     cases = [replace(RATED, hours=8000.0, safety=1.35), replace(STORM, hours=766.0, safety=1.1)]
     study = replace(fowtio.load(OC4 / "oc4_operating.fowt"), settings=COARSE)
-    lifetime = fowtio.fatigue_study(study, cases=cases)
+    lifetime = fowtio.fatigue_study(study, cases=cases, settings=fowtio.FatigueSettings(as_is=True))
     design = lifetime.design
     columns = {
         "std": lifetime.loads.statistics.std.max(axis=0),

@@ -93,9 +93,10 @@ def test_run(command, expected):
 
 def test_loads(command, study, expected):
     """The lifetime DEL is that of the operating case, which has all hours of the year."""
-    design = command("loads", "--no-figures")["design"]
+    design = command("loads", "--as-is", "--no-figures")["design"]
     assert_agree("loads, lifetime", design, expected["operating"], ["equivalent_range"])
-    table = fowtio.fatigue_study(fowtio.load(study)).loads.statistics
+    as_is = fowtio.FatigueSettings(as_is=True)
+    table = fowtio.fatigue_study(fowtio.load(study), settings=as_is).loads.statistics
     for k, name in enumerate(CASES):
         assert_agree(f"loads, {name}", by_channel(table.take(k)), expected[name])
 
