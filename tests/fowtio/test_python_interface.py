@@ -48,10 +48,11 @@ def test_a_command_is_given_only_if_it_repeats_the_analysis(spar):
 @pytest.mark.extended
 def test_fatigue_takes_the_changed_model_and_its_settings(taut):
     expected = taut.statistics["T[1]"]
-    found = fowtio.fatigue_study(taut).loads.statistics["T[1]"]
+    as_is = fowtio.FatigueSettings(as_is=True)
+    found = fowtio.fatigue_study(taut, settings=as_is).loads.statistics["T[1]"]
     assert found.expected_maximum == pytest.approx(expected.expected_maximum)
     for model in (taut.model, replace(taut.model, source=None)):
-        study = fowtio.fatigue_study(model, cases=[CASE])
+        study = fowtio.fatigue_study(model, cases=[CASE], settings=as_is)
         assert study.loads.statistics["T[1]"].std == pytest.approx(expected.std)
 
 

@@ -76,8 +76,8 @@ def mixed(oc4):
 @pytest.mark.extended
 def test_run_loads_and_python_agree(cli, study, results, tmp_path):
     run, loads = (
-        json.loads(cli(name, study.path, "--json", "--no-figures", "-o", tmp_path / name).out)
-        for name in ("run", "loads")
+        json.loads(cli(name, study.path, *own, "--json", "--no-figures", "-o", tmp_path / name).out)
+        for name, *own in (["run"], ["loads", "--as-is"])
     )
     for (name, channel), row in results.to_pandas(resultants=True).iterrows():
         state, design = run["states"][name], loads["design"][channel]

@@ -70,11 +70,9 @@ def test_a_resonance_is_a_warning_at_rated_speed_only(controlled, factor, wind_s
 
 
 @pytest.mark.extended
-@pytest.mark.parametrize(
-    ("factor", "result"), [(1.0, "attention"), (1.9, "failed"), (3.0, "passed")]
-)
+@pytest.mark.parametrize(("factor", "result"), [(1.0, "failed"), (1.9, "failed"), (3.0, "passed")])
 def test_the_verdict_covers_all_speeds_of_the_controller(controlled, factor, result):
     study = fowtio.fatigue_study(stiffened(controlled, factor), cases=[steady(18.0)])
     row = study.criteria["Frequency margin"]
     assert row.result == result
-    assert (row.value == 0) == (result == "attention")
+    assert (row.value == 0) == (row.doubt == "part-load resonance") == (factor == 1)
