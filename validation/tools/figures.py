@@ -59,6 +59,14 @@ OF_COMMANDS = {
         ],
         "tower.png",
     ),
+    "passing_design": (
+        [
+            "init final --hull final.toml --site sardinia --no-tune",
+            "loads final/final.fowt --site sardinia --dlc 1.2,1.6,6.1 --jobs 2 --offset-limit 40"
+            " --heel-limit 12 --acceleration-limit 4 --air-gap-limit 1.5",
+        ],
+        "loads.html",
+    ),
     "client_report": (
         [
             "loads my_study/oc4.fowt --cases scatter.csv --weibull 10.5 2.2 --turbulence B"
