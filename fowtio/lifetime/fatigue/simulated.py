@@ -54,7 +54,12 @@ def largest_simulated(simulated: Mapping[LoadCase, SimulatedCase]) -> dict[str, 
 
 
 def with_simulations(
-    loads: LoadTable, settings: FatigueSettings, strengths: Sequence[LineStrength], work: Work
+    loads: LoadTable,
+    settings: FatigueSettings,
+    strengths: Sequence[LineStrength],
+    work: Work,
+    *,
+    design_fails: bool = False,
 ) -> tuple[LoadTable, dict[LoadCase, SimulatedCase]]:
     """Simulate the most critical load cases in rounds, until no criterion can change its verdict.
 
@@ -71,7 +76,7 @@ def with_simulations(
     linear = loads.statistics
     records: dict[LoadCase, list[np.ndarray]] = {}
     simulated: dict[LoadCase, SimulatedCase] = {}
-    while critical := critical_cases(loads, settings, strengths, simulated):
+    while critical := critical_cases(loads, settings, strengths, simulated, design_fails):
         tasks = [
             (case, seed + 1)
             for case in dict.fromkeys(critical.values())
@@ -103,10 +108,12 @@ def critical_cases(
     settings: FatigueSettings,
     strengths: Sequence[LineStrength],
     simulated: Mapping[LoadCase, SimulatedCase],
+    design_fails: bool = False,
 ) -> dict[str, LoadCase]:
     """Return the load case to simulate next, for each criterion whose verdict can still change.
 
     If there is none from the start, the load case of the largest utilisation is simulated.
+    A design that fails must be changed anyway, so only its known deficits are then settled.
     """
     failed = warned(loads, (FAILED_SIMULATION,))
     counts = np.array([simulated[c].records if c in simulated else 0 for c in loads.cases])
@@ -118,7 +125,9 @@ def critical_cases(
 
     narrowing = (counts > 0) / np.sqrt(counts.clip(1))
     errors = np.where(counts, _SCATTER * narrowing, _LINEAR_ERROR)
-    worst = widened(at_worst(loads, simulated), 1 + errors)
+    worst = at_worst(loads, simulated)
+    if not design_fails:
+        worst = widened(worst, 1 + errors)
     for deficit in (d for d in DEFICITS if d.shakes_tower_top and d.cases(loads)):
         stalls = np.isin(
             [case.name for case in loads.cases], [c.name for c in deficit.cases(loads)]

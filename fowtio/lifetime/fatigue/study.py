@@ -8,7 +8,7 @@ from functools import partial
 
 import numpy as np
 
-from fowtio.alerts import INFO, Alert, Verdict, by_severity
+from fowtio.alerts import FAILED, INFO, Alert, Verdict, by_severity
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.model import Model
@@ -210,16 +210,38 @@ def fatigue_study(
     alerts += interpolation.alerts if interpolation else ()
     _, wind_range_alerts = within_turbine_data(model, loads.all_cases)
     alerts += wind_range_alerts
-    simulated: dict[LoadCase, SimulatedCase] = {}
+
+    assess = partial(
+        _assessed, settings, strengths, site=site, return_period=return_period, work=work
+    )
+    result = assess(loads, {})
     if settings.simulations:
-        loads, simulated = with_simulations(loads, settings, strengths, work or Work())
+        fails = result.verdict.result == FAILED
+        result = assess(
+            *with_simulations(loads, settings, strengths, work or Work(), design_fails=fails)
+        )
+    alerts = (*additions, *stale, *alerts_of_site, *alerts, *result.site_alerts)
+    return replace(result, hindcast=hindcast, interpolation=interpolation, site_alerts=alerts)
+
+
+def _assessed(
+    settings: FatigueSettings,
+    strengths: tuple[LineStrength, ...],
+    loads: LoadTable,
+    simulated: dict[LoadCase, SimulatedCase],
+    *,
+    site: Site | None,
+    return_period: float,
+    work: Work | None,
+) -> FatigueStudy:
+    """Return the design loads, damages and mooring checks of solved load cases."""
+    ropes = [line.index for line in strengths if line.is_rope]
     design = design_loads(loads, return_period, mooring_factors=settings.uls_factors)
     loads = with_loads_at_extremes(loads, design, ropes, work)
 
     log.info("damage")
     stations = tower_stations(loads, settings)
-    if has_stations(model):
-        alerts += (Alert(severity=INFO, code="assumption", message=_tube_note(stations, settings)),)
+    tube = Alert(severity=INFO, code="assumption", message=_tube_note(stations, settings))
     # The long-term method takes the fatigue load cases, and the contour method the severe seas.
     life = loads.take(lambda case: case.design_cases[-1] in (FATIGUE, FATIGUE_PARKED))
     severe = loads.take(lambda case: case.design_case == "1.6")
@@ -238,9 +260,7 @@ def fatigue_study(
         lines=tuple(_line_fatigue(loads, strengths, settings)),
         moorings=_mooring_checks(loads, strengths, settings, ropes),
         ultimate=ultimate,
-        hindcast=hindcast,
-        interpolation=interpolation,
-        site_alerts=(*additions, *stale, *alerts_of_site, *alerts),
+        site_alerts=(tube,) if has_stations(loads.model) else (),
         notes=merged_notes(loads.alerts),
     )
 

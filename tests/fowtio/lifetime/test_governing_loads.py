@@ -185,6 +185,8 @@ def test_simulations_end_when_the_verdict_cannot_change(storm):
     for margin, is_open in ((0.5, False), (0.98, True), (1.02, True), (1.5, False)):
         study = simulated(warned(storm, "", "", simulations=8, offset_limit=margin * offset))
         assert bool(critical(study)) == is_open
+        inputs = study.loads, study.settings, study.strengths, study.simulated_cases
+        assert not critical_cases(*inputs, design_fails=True)
 
 
 def test_a_deficit_does_not_excuse_a_failure(storm):
