@@ -10,7 +10,7 @@ from __future__ import annotations
 import sys
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import nullcontext
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from functools import partial
 from itertools import permutations, product
 from typing import Any, Literal, NamedTuple
@@ -20,23 +20,27 @@ import numpy as np
 import xarray as xr
 from numpy.typing import ArrayLike
 
-from fowtio.alerts import ERROR
+from fowtio.alerts import ERROR, FAILED
 from fowtio.analysis.load_case import LoadCase
+from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.locked_rotors import locked_rotors
 from fowtio.analysis.model import TUBE_VALUES, Model
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.variants import analyse_variant
 from fowtio.cache import forget, memory_cached
-from fowtio.design.tower import TOWER_UNITS, TowerAssessment, assess_tower, warn_of_doubtful_life
+from fowtio.design.floater.variants import HullVariants
 from fowtio.errors import CaseError, CheckError, ModelError, require_type
 from fowtio.formats.results import variable
+from fowtio.lifetime.fatigue.basis import basis_alerts
+from fowtio.lifetime.fatigue.bounds import TOWER_STRESS
 from fowtio.lifetime.fatigue.settings import FatigueSettings
-from fowtio.lifetime.fatigue.study import with_design_channels
+from fowtio.lifetime.fatigue.study import fatigue_study
 from fowtio.parallel import workers
-from fowtio.progress import Progress, entry_point, log
+from fowtio.progress import Progress, entry_point, log, silenced
 from fowtio.report.quantities import compared_channels
 from fowtio.report.terminal import progress_line
 from fowtio.results.study_results import analyse
+from model.conventions import HOURS_PER_YEAR
 from model.dynamics.settings import Settings
 from model.loads.channels import ROTOR_CHANNELS
 from model.loads.statistics import ESTIMATES, STATISTIC_KEYS, Statistics, stack
@@ -49,6 +53,14 @@ _REFERENCES = "reference design"  # the name of the cache of its results
 _NEARLY_CONSTANT = 0.02  # σ over the mean of a rotor signal that mostly rests at a limit
 _NEAR = 0.1  # of the largest offsets; a corner this near the reference design needs no check
 _NEAR_MISS = 1.25  # of the tolerance; up to this error, interpolation may replace a second check
+_WHOLE_YEAR = 0.95  # of its hours; the rest may be calm air or standstill
+_VERDICT = {
+    "tower_mass": "kg",
+    "tower_life": "years",
+    "weakest_height": "m",
+    "tower_utilisation": "-",
+    "frequency_margin": "-",
+}
 
 _Method = Literal["reuse", "full", "both"]
 _Variant = tuple[int, ...]  # the index of the value of each parameter
@@ -61,7 +73,7 @@ class _Parameter(NamedTuple):
     name: str
     values: list[Any]
     reference: Any  # the value that leaves the model unchanged
-    apply: Callable[[Model, Any], Model]
+    apply: Callable[[Model, Any], Model] | None  # None for a number of the hull file
 
 
 class _Task(NamedTuple):
@@ -84,7 +96,6 @@ class _Outcome:
     reused: bool = False
     error: float = np.nan
     periods: Mapping[str, float] = field(default_factory=dict)
-    with_resultants: Statistics | None = None  # only if the tower is assessed
 
 
 @dataclass(frozen=True, eq=False)
@@ -95,25 +106,46 @@ class _Solver:
     cases: Sequence[LoadCase]
     settings: Settings
     parameters: Sequence[_Parameter]
-    fatigue: FatigueSettings | None  # None if the tower is not assessed
+    fatigue: FatigueSettings | None  # None if the variants are not judged
+    hull: HullVariants | None
     token: str = field(default_factory=lambda: uuid4().hex)
 
     def variant(self, indices: _Variant) -> Model:
         """Return the model with one value of each parameter."""
-        model = self.model
+        model = self.hull.model(self._dimensions(indices)) if self.hull else self.model
         for parameter, index in zip(self.parameters, indices, strict=True):
-            model = parameter.apply(model, parameter.values[index])
-        return with_design_channels(model, self.fatigue) if self.fatigue else model
+            if parameter.apply:
+                model = parameter.apply(model, parameter.values[index])
+        return model
 
-    def tower(self, solved: tuple[_Variant, list[Statistics | None]]) -> TowerAssessment:
-        """Assess the tower of a variant from its statistics, unless a load case has none."""
-        indices, by_case = solved
-        statistics = [item for item in by_case if item is not None]
-        if self.fatigue is None or len(statistics) < len(by_case):
-            return TowerAssessment()
-        return assess_tower(
-            self.variant(indices), self.cases, statistics, self.settings, self.fatigue
-        )
+    def judged(self, indices: _Variant) -> dict[str, Any]:
+        """Return the verdict of a variant by the names of `_VERDICT`, and its utilisations."""
+        try:
+            model = self.variant(indices)
+            inputs = OperatingPoints(
+                model=model, settings=self.settings, cases=tuple(self.cases), points=()
+            )
+            with silenced():
+                loads = fatigue_study(inputs, settings=self.fatigue)
+        except _NO_SOLUTION as error:
+            return {"verdict": FAILED, "verdict_reason": str(error), "utilisation": {}}
+        rows = loads.criteria
+        life, per_cent = rows["Tower fatigue life"].value, rows["Frequency margin"].value
+        return {
+            "verdict": loads.verdict.result,
+            "verdict_reason": loads.verdict.reason,
+            "utilisation": {name: row.utilisation for name, row in rows.items()},
+            "tower_mass": model.tower.mass,
+            "tower_life": life,
+            "weakest_height": life and loads.weakest_station.height,
+            "tower_utilisation": rows[TOWER_STRESS].utilisation if TOWER_STRESS in rows else None,
+            "frequency_margin": per_cent and per_cent / 100,
+            "cost": self.hull and self.hull.cost(self._dimensions(indices)),
+        }
+
+    def _dimensions(self, indices: _Variant) -> dict[str, float]:
+        pairs = zip(self.parameters, indices, strict=True)
+        return {p.name: p.values[index] for p, index in pairs if p.apply is None}
 
     def __call__(self, task: _Task) -> _Outcome:
         """Solve one variant in one load case: by reuse, in full, or both ways to find the error.
@@ -130,8 +162,7 @@ class _Solver:
         except _NO_SOLUTION as error:
             return _Outcome(reason=str(error))
         error_of_reuse = reuse_error(reused.statistics, full.statistics) if reused else np.nan
-        outcome = _Outcome(full.statistics, error=error_of_reuse, periods=_periods(full))
-        return replace(outcome, with_resultants=full.all_statistics) if self.fatigue else outcome
+        return _Outcome(full.statistics, error=error_of_reuse, periods=_periods(full))
 
     def _in_full(self, model: Model, case: int) -> LoadCaseResult:
         results = analyse(model, [self.cases[case]], self.settings)
@@ -174,6 +205,7 @@ def sweep(
     parameters: Mapping[str, Iterable[Any]] | None = None,
     settings: Settings | None = None,
     *,
+    hull: Mapping[str, Iterable[float]] | None = None,
     factors: Mapping[str, Iterable[Any]] | None = None,
     ballast: Iterable[float] | None = None,
     ballast_position: ArrayLike | None = None,
@@ -200,6 +232,9 @@ def sweep(
         The values in SI units, by the names that `Model.with_value` takes.
     settings : Settings, optional
         The default is that of the model's study.
+    hull : mapping of str to values, optional
+        Further parameters: numbers of the study's hull file in its units, such as a named parameter
+        or "mooring.line_diameter". Each variant gets new ballast, moorings and coefficients.
     factors : mapping of str to values, optional
         Further parameters, as factors on the model's values; see `Model.scaled`.
     ballast : iterable of float, optional
@@ -207,8 +242,8 @@ def sweep(
     ballast_position : (3,) array, optional
         Where the ballast is added [m]; required with `ballast`.
     fatigue : FatigueSettings, optional
-        The settings with which the tower is assessed. It is also assessed, with the defaults, if
-        its diameter or wall is varied. All variants are then solved in full.
+        The settings with which each variant is judged. That is also done, with the defaults, if the
+        hull or the tower's tube is varied. All variants are then solved in full.
     tolerance : float
         Relative error that the reuse may have at the corners. With 0, nothing is reused.
     jobs : int
@@ -225,9 +260,10 @@ def sweep(
         each parameter, `case` and `channel`, in SI units. A variant without a solution has NaN and
         a `reason`. `reused` tells which variants were not solved in full, and `reuse_error` holds
         the errors of those that were solved both ways. `natural_period` [s] has the dimension
-        `mode` in place of `channel`. An assessed tower adds `tower_mass` [kg], `tower_life` [years,
-        divided by the design fatigue factor] with its `weakest_height` [m], `tower_utilisation` in
-        yielding, and `frequency_margin` to 1P and blade passing, each over the parameters.
+        `mode` in place of `channel`. Judged variants have the `verdict` of `fatigue_study` with
+        its `verdict_reason`, the `utilisation` of each `criterion`, `tower_mass` [kg], `tower_life`
+        [years] with its `weakest_height` [m], `tower_utilisation` and `frequency_margin`. Variants
+        of a `hull` also have their `cost` [EUR].
 
     Raises
     ------
@@ -243,7 +279,10 @@ def sweep(
     """
     require_type("model", model, Model, "the Model that fowtio.build(study) returns")
     cases = (cases,) if isinstance(cases, LoadCase) else tuple(cases)
-    varied = [*_by_value(model, parameters), *_by_factor(model, factors)]
+    require_type("hull", hull, Mapping | None, 'a dictionary, {"draft": values}')
+    hulls = HullVariants.of(model, hull) if hull else None
+    varied = [_Parameter(n, _listed(n, values), None, None) for n, values in (hull or {}).items()]
+    varied += [*_by_value(model, parameters), *_by_factor(model, factors)]
     if ballast is not None or ballast_position is not None:
         varied.append(_by_ballast(model, ballast, ballast_position))
     names = [parameter.name for parameter in varied]
@@ -251,28 +290,28 @@ def sweep(
 
     axes = [_axes(parameter.reference, parameter.values) for parameter in varied]
     require_type("fatigue", fatigue, FatigueSettings | None, "fowtio.FatigueSettings")
-    if any(map(_is_tube, varied)):
+    if hulls or any(map(_is_tube, varied)):
         if fatigue and fatigue.section:
-            raise ModelError("the sweep varies the tower, so fatigue must not give its section")
+            raise ModelError("the sweep can vary the tower, so fatigue must not give its section")
         fatigue = fatigue or FatigueSettings()
     if fatigue:
-        warn_of_doubtful_life(cases)
+        _warn_of_doubtful_life(cases)
     if fatigue or any(name.partition(".")[0] not in (*FLOATER, "ballast") for name in names):
         tolerance = 0.0  # the turbine may vary, so nothing is reused
     settings = settings or model.settings
-    solver = _Solver(model, cases, settings, varied, fatigue)
+    solver = _Solver(model, cases, settings, varied, fatigue, hulls)
     with (
         workers(jobs, cluster) as mapper,
         progress_line() if sys.stderr.isatty() else nullcontext(),
     ):
         outcomes = _solve(solver, axes, tolerance, mapper)
-        towers = _towers(solver, outcomes, mapper) if fatigue else {}
+        verdicts = _verdicts(solver, mapper) if fatigue else {}
     forget(_REFERENCES)  # they are large, and no later sweep can use them
 
     dataset = _dataset({parameter.name: parameter.values for parameter in varied}, cases, outcomes)
     if failed := [outcome.reason for outcome in outcomes.values() if outcome.reason]:
         log.warning(f"{len(failed)} of {len(outcomes)} results are NaN. The first: {failed[0]}")
-    return dataset.assign(towers).assign_attrs(reuse_tolerance=tolerance)
+    return dataset.assign(verdicts).assign_attrs(reuse_tolerance=tolerance)
 
 
 def _is_tube(parameter: _Parameter) -> bool:
@@ -281,21 +320,37 @@ def _is_tube(parameter: _Parameter) -> bool:
     return has_tubes or parameter.name.startswith(TUBE_VALUES)
 
 
-def _towers(
-    solver: _Solver, outcomes: Mapping[tuple[int, ...], _Outcome], mapper: Callable[..., list]
-) -> dict[str, Any]:
-    """Return the variables of the dataset that assess the tower of each variant."""
+def _verdicts(solver: _Solver, mapper: Callable[..., list]) -> xr.Dataset:
+    """Return the variables of the dataset that hold the design verdict of each variant."""
     shape = tuple(len(parameter.values) for parameter in solver.parameters)
-    tasks = [
-        (variant, [outcomes[*variant, case].with_resultants for case in range(len(solver.cases))])
-        for variant in np.ndindex(shape)
-    ]
-    columns = np.array(mapper(solver.tower, tasks, message="tower %d of %d")).T
     dims = " ".join(parameter.name for parameter in solver.parameters)
-    return {
-        name: variable(dims, column.reshape(shape), units=unit)
-        for (name, unit), column in zip(TOWER_UNITS.items(), columns, strict=True)
+    rows = mapper(solver.judged, list(np.ndindex(shape)), message="verdict %d of %d")
+    variables = {
+        name: variable(dims, np.reshape([row[name] for row in rows], shape))
+        for name in ("verdict", "verdict_reason")
     }
+    for name, unit in (_VERDICT | ({"cost": "EUR"} if solver.hull else {})).items():
+        values = np.array([row.get(name) for row in rows], dtype=float)  # None becomes NaN
+        variables[name] = variable(dims, values.reshape(shape), units=unit)
+    criteria = list(dict.fromkeys(name for row in rows for name in row["utilisation"]))
+    table = np.array([[*map(row["utilisation"].get, criteria)] for row in rows], dtype=float)
+    table = table.reshape(*shape, len(criteria))
+    variables["utilisation"] = variable(f"{dims} criterion", table, units="-")
+    return xr.Dataset(variables, {"criterion": criteria})
+
+
+def _warn_of_doubtful_life(cases: Sequence[LoadCase]) -> None:
+    """Log a warning if the load cases give no life, or do not make up a year."""
+    hours = sum(case.hours for case in cases)
+    if not hours:
+        log.warning("No load case has hours, so the fatigue lives are NaN.")
+    elif objections := basis_alerts(cases):
+        log.warning(f"The fatigue lives are NaN. {objections[0].message}")
+    elif hours < _WHOLE_YEAR * HOURS_PER_YEAR:
+        log.warning(
+            f"The load cases have {hours:g} of the {HOURS_PER_YEAR:g} hours of a year. The fatigue"
+            " lives lack the damage of the others."
+        )
 
 
 def reuse_error(reused: Statistics, full: Statistics) -> float:

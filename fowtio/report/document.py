@@ -170,6 +170,8 @@ class Document:
 
     Attributes
     ----------
+    lead : str
+        Paragraphs that the terminal shows even before the alerts.
     summary, closing : sequence of Block
         What the terminal shows before and after the line about the files. It shortens their tables
         to fit one screen, and omits the notes below the tables.
@@ -201,6 +203,7 @@ class Document:
     """
 
     title: str = ""
+    lead: str = ""
     alerts: Sequence[Alert] = ()
     summary: Sequence[Block] = ()
     details: Sequence[Block] = ()

@@ -147,6 +147,7 @@ def _text(document: Document, width: int, limit: int | None, *, is_part: bool = 
     notes = notes_of(dict.fromkeys(document.alerts))
     texts = [
         _wrapped(document.title, width),
+        *(_wrapped(paragraph, width) for paragraph in document.lead.split("\n\n")),
         _alert_box(document, width, limit),
         *(_text(part, width, limit, is_part=True) for part in document.parts[:limit]),
         *blocks,

@@ -295,11 +295,7 @@ SHUTDOWN_COLUMNS = (
 LOAD_CASES = TableSchema("NStates", "cases", "LOAD CASES", (*_COLUMNS, *_LOAD_CASE))
 DESIGN_LOAD_CASES = replace(
     LOAD_CASES,
-    columns=(
-        *_COLUMNS,
-        *(c for c in _LOAD_CASE if c.key not in ("hours", "safety", "design_case")),
-        _SHARE,
-    ),
+    columns=(*_COLUMNS, *(c for c in _LOAD_CASE if c.key not in ("hours", "design_case")), _SHARE),
 )
 NOISE_BAND = (
     Value("NoiseLow", "noise_low", number("Hz"), "lowest frequency of white noise", 0.005),

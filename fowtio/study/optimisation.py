@@ -14,7 +14,7 @@ from fowtio.errors import FowtioError
 from fowtio.formats.text import find_file, is_number
 from fowtio.formats.text import number as read_number
 from fowtio.study.cost import CostFile, read_cost
-from fowtio.study.hull.file import hull_dimensions
+from fowtio.study.hull.file import dimension_named, hull_dimensions, read_hull
 from fowtio.study.load_cases import DESIGN_LOAD_CASES, NOISE_BAND, parse_load_cases
 from fowtio.study.schemas.kinds import (
     FILE,
@@ -24,7 +24,6 @@ from fowtio.study.schemas.kinds import (
     WORDS,
     Kind,
     choice,
-    nearest,
     number,
     numbers,
 )
@@ -38,7 +37,7 @@ from fowtio.study.schemas.schema import (
     read_by_schema,
 )
 from fowtio.study.site import Site, load_site
-from fowtio.study.study_file import SETTINGS, Options
+from fowtio.study.study_file import SETTINGS, DesignLimits, Options
 from model.conventions import HOURS_PER_YEAR
 from model.describe import brief_repr
 from model.dynamics.settings import DEL_METHODS, Settings
@@ -47,10 +46,11 @@ from model.environment.sea import SeaState, shortest_period
 from model.hydro.drag.linearisation import DRAG_MODELS
 from model.loads.sn_curves import ENVIRONMENTS
 from model.reuse import cached_property
-from model.sizing.quantities import LIFE, check_name, level_of
+from model.sizing.quantities import LIFE, QUANTITIES, check_name, level_of
 from model.sizing.space import DIMENSIONS, DesignVariable
+from model.turbine.structure.resonance import REQUIRED_MARGIN
 
-METHODS = ("ga", "nsga2", "grid")
+METHODS = ("cobyla", "ga", "nsga2", "grid")
 TURBINES = ("dtu10mw", "nrel5mw", "iea15mw", "iea22mw")
 
 
@@ -60,6 +60,14 @@ def _read_cost(written: str, folder: Path) -> CostFile:
 
 def _read_site(written: str, folder: Path) -> Site:
     return load_site(find_file(folder, written) or written)
+
+
+def _read_turbine(written: str, folder: Path) -> str:
+    if written.lower() in TURBINES:
+        return written.lower()
+    if (deck := find_file(folder, written)) is None:
+        raise ValueError
+    return str(deck.resolve())
 
 
 def _read_limit(written: str, folder: Path) -> tuple[float, str | None]:
@@ -77,6 +85,10 @@ def _read_limit(written: str, folder: Path) -> tuple[float, str | None]:
 
 _COST = Kind(expected="a cost file, or the name of one that comes with fowtio", read=_read_cost)
 _SITE = Kind(expected="a site file, or the name of one that comes with fowtio", read=_read_site)
+_TURBINE = Kind(expected=f"{', '.join(TURBINES)} or a deck (.fst)", read=_read_turbine)
+_DEFAULT_PRICES = "tuscany"  # the cost file that has them
+_ONLY_SPACE = "designs"
+_FINE_STEPS = 200  # at least, over the range of a variable without a Spacing
 _LIMIT = Kind(expected="a number, reference, reference*0.98, or STAGE*1.15", read=_read_limit)
 _WIND_STEP, _HEIGHTS, _MIN_PROBABILITY = 3.0, (0.0, 1.0, 2.0, 3.5, 20.0), 1e-3
 """Bins of the load cases of a site: wind speed [m/s], edges of Hs [m], minimum probability."""
@@ -101,7 +113,7 @@ class ConstraintEntry:
         That design: "reference", or the optimum of the stage of this name.
     """
 
-    stage: str = entry("Stage", TEXT, "stage, or all")
+    stage: str = entry("Stage", TEXT, "stage, or all", "all")
     quantity: str = entry("Quantity", TEXT, "quantity, or quantity:NAME in the load case NAME")
     relation: str = entry("Relation", choice(("<=", ">=")), "relation of the quantity to the limit")
     factor: float
@@ -114,9 +126,13 @@ class Stage:
     """One search, and its line in the file."""
 
     name: str = entry("Stage", TEXT, "name of the search")
-    space: str = entry("Space", TEXT, "space of designs, or reduced:STAGE around its picks")
-    method: str = entry("Method", choice(METHODS), "genetic algorithms, or every design")
-    objectives: tuple[str, ...] = entry("Objectives", WORDS, "quantities to minimise")
+    space: str = entry(
+        "Space", TEXT, "space of designs, or reduced:STAGE around its picks", _ONLY_SPACE
+    )
+    method: str = entry(
+        "Method", choice(METHODS), "local search, genetic algorithms, or every design", "cobyla"
+    )
+    objectives: tuple[str, ...] = entry("Objectives", WORDS, "quantities to minimise", ("cost",))
     relative_to: str | None = entry(
         "RelativeTo", TEXT, "reference, or stage whose optimum divides them", None
     )
@@ -128,6 +144,9 @@ class Stage:
     crossover: float = entry("Crossover", _PART, "fraction of a generation by crossover", 0.8)
     elite: int = entry("Elite", _WHOLE, "best designs that are kept in the next generation", 0)
     seed: int = entry("Seed", _WHOLE, "seed of the random numbers", 1)
+    designs: int | None = entry(
+        "Designs", _COUNT, "most designs of cobyla in a round; DEFAULT: 10 and 6 per variable", None
+    )
     line: int
 
 
@@ -204,19 +223,43 @@ class OptimisationStudy:
         " DEFAULT: parametric semisubmersibles",
         None,
     )
-    turbine: str = entry("Turbine", choice(TURBINES), "turbine on the platform", TURBINES[0])
+    turbine: str = entry("Turbine", _TURBINE, "turbine on the platform", TURBINES[0])
     cost: CostFile = entry(
-        "CostFile", _COST, "cost file with hull, depth, lines, anchors and prices"
+        "CostFile",
+        _COST,
+        "cost file with hull, depth, lines, anchors and prices; optional with a HullFile",
+        None,
     )
     cost_case: str = entry(
-        "CostState", TEXT, "load case that sizes the anchors; DEFAULT: the first", None
+        "CostState",
+        TEXT,
+        "load case that sizes the anchors; DEFAULT: the first, or with a HullFile the steady load",
+        None,
     )
     site: Site | None = entry(
         "Site",
         _SITE,
-        "site whose winds and seas in operation join the load cases, for the fatigue",
+        "site whose design load cases give the verdict, and the lifetime quantities",
         None,
     )
+    dlcs: tuple[str, ...] = entry("DLCs", WORDS, "design load cases of the site; DEFAULT: all", ())
+    must_pass: bool = entry(
+        "MustPass",
+        FLAG,
+        "the criteria of the verdict are constraints; DEFAULT: with a Site, a Share or a Safety",
+        None,
+    )
+    tune: bool = entry("Tune", FLAG, "tune the controller; otherwise it is only checked", True)
+    coefficients: str = entry(
+        "Coefficients", choice(("quick", "bem")), "hydrodynamics of the verified designs", "quick"
+    )
+    frequency_margin: float = entry(
+        "FrequencyMargin",
+        number("%", minimum=0, maximum=50),
+        "required margin of the tower modes to 1P and blade passing",
+        REQUIRED_MARGIN,
+    )
+    limits: DesignLimits
     database: Path | None = entry("Database", FILE, "database of hydrodynamic coefficients", None)
     dimensions: dict[str, tuple[float | None, str]]
     reference: tuple[float | None, float | None]
@@ -238,7 +281,10 @@ class OptimisationStudy:
         "DragModel", choice(DRAG_MODELS), "linearisation of quadratic drag", "third_order"
     )
     line_dynamics: bool = entry(
-        "LineDynamics", FLAG, "dynamic instead of quasi-static mooring", False
+        "LineDynamics",
+        FLAG,
+        "dynamic instead of quasi-static mooring; DEFAULT: with a HullFile",
+        None,
     )
     options: dict[str, str]
     polish: bool = entry("Polish", FLAG, "also search the neighbours of the results", True)
@@ -263,7 +309,9 @@ class OptimisationStudy:
 
 _OPTIONS = tuple(v for v in entries(Options) if v.key in ("wave_drift", "surface_drag"))
 SEARCH_SETTINGS = tuple(value for value in SETTINGS if not value.key.startswith("frequenc"))
+_MOTION_LIMITS = tuple(v for v in entries(DesignLimits) if v.key != "broken_offset_limit")
 _FURTHER = (
+    *_MOTION_LIMITS,
     *_OPTIONS,
     *(value for value in SEARCH_SETTINGS if value.key != "del_method"),
     Value(
@@ -291,17 +339,17 @@ _FURTHER = (
     Value("TowerWall", "tower_wall", LENGTH, "wall thickness of the tower base", None),
 )
 _VARIABLES = (
-    Value("Space", "space", TEXT, "name of the space of designs"),
+    Value("Space", "space", TEXT, "name of the space of designs", _ONLY_SPACE),
     Value(
         "Variable",
         "name",
         TEXT,
         f"dimension that varies: {', '.join(DIMENSIONS)}; or a number of the hull file, such as"
-        " draft or mooring.offset",
+        " a parameter, draft or mooring.offset",
     ),
     Value("Lower", "lower", _PLAIN, "smallest value"),
     Value("Upper", "upper", _PLAIN, "largest value"),
-    Value("Spacing", "spacing", LENGTH, "step between values"),
+    Value("Spacing", "spacing", LENGTH, "step between values; DEFAULT: continuous", None),
     Value("RelativeTo", "relative_to", TEXT, "dimension that is added to the value", None),
 )
 _LIMITS = Value("Limit", "limit", _LIMIT, "limit, also by the reference or the optimum of a stage")
@@ -324,7 +372,7 @@ OPTIMISATION_FILE = Schema(
                 "NConstraints", "constraints", "CONSTRAINTS", (*entries(ConstraintEntry), _LIMITS)
             ),
         ),
-        "STAGES": (TableSchema("NStages", "stages", "STAGES", entries(Stage), minimum=1),),
+        "STAGES": (TableSchema("NStages", "stages", "STAGES", entries(Stage)),),
         "PUBLISHED": (
             TableSchema(
                 "NPublished",
@@ -367,7 +415,9 @@ def load_optimisation(name: str | Path) -> OptimisationStudy:
     contents = read_by_schema(OPTIMISATION_FILE, name)
     cases = _load_cases(contents)
     probabilities = {r["name"]: r["share"] for r in contents["cases"] if r["share"] is not None}
-    if contents.is_valid("site") and contents["site"] is not None:
+    has_hull = contents["hull"] is not None
+    has_design_cases = any(probabilities.values()) or any(case.safety > 1 for case in cases)
+    if contents["site"] and (not has_hull or _names_lifetime(contents)):
         of_site = site_cases(contents["site"])
         cases = (*cases, *(case for case, _ in of_site))
         probabilities |= {case.name: probability for case, probability in of_site}
@@ -379,7 +429,9 @@ def load_optimisation(name: str | Path) -> OptimisationStudy:
         text = "give TowerDiameter and TowerWall of the tower base, or neither"
         contents.problem("tower_wall", text)
     spaces = _spaces(contents, dimensions)
-    stages = contents.rows("stages", Stage)
+    stages = contents.rows("stages", Stage) or (
+        Stage(name="best", space=next(iter(spaces), ""), line=0),
+    )
     constraints = contents.rows("constraints", _constraint)
 
     _check_bands(contents)
@@ -395,15 +447,25 @@ def load_optimisation(name: str | Path) -> OptimisationStudy:
     settings["del_method"] = settings["del_method"] or (
         "rainflow" if contents["hull"] else "dirlik"
     )
+    options = {option.key: contents[option.key] for option in _OPTIONS}
+    if has_hull and options["wave_drift"] == "deck":
+        options["wave_drift"] = "members"
+    defaults = {
+        "line_dynamics": has_hull,
+        "must_pass": has_hull and (has_design_cases or contents["site"] is not None),
+        "cost_case": "" if has_hull else case_names[0],
+    }
     # All other fields are the file's values of the same names.
     return contents.make(
         OptimisationStudy,
         path=contents.path,
         title=contents.title,
-        cost_case=contents["cost_case"] or case_names[0],
+        **{key: value for key, value in defaults.items() if contents[key] is None},
+        cost=contents["cost"] or _default_cost(contents["hull"], contents["site"]),
+        limits=DesignLimits(**{limit.key: contents[limit.key] for limit in _MOTION_LIMITS}),
         dimensions=dimensions,
         settings=Settings(**settings),
-        options={option.key: contents[option.key] for option in _OPTIONS},
+        options=options,
         reference=(contents["anchor_radius"], contents["line_length"]),
         cases=cases,
         probabilities=probabilities,
@@ -414,6 +476,24 @@ def load_optimisation(name: str | Path) -> OptimisationStudy:
         bands=contents.rows("bands", _band) or DEFAULT_BANDS,
         section=None if None in tower else tower,
     )
+
+
+def _default_cost(hull: Path, site: Site | None) -> CostFile:
+    """Return the default prices, in the water depth that `fowtio init` takes."""
+    file = read_hull(hull)
+    depth = site.depth if site and file.lines is None else None
+    return replace(read_cost(_DEFAULT_PRICES), depth=depth or file.bem["depth"])
+
+
+def _named_quantities(contents: Contents) -> list[tuple[str, str, int]]:
+    """Return table, name and line of the quantity of each constraint and objective."""
+    named = [("constraints", row["quantity"], row["line"]) for row in contents["constraints"]]
+    return named + [("stages", q, r["line"]) for r in contents["stages"] for q in r["objectives"]]
+
+
+def _names_lifetime(contents: Contents) -> bool:
+    names = (name for _, name, _ in _named_quantities(contents) if name in QUANTITIES)
+    return any(level_of(name) == LIFE for name in names)
 
 
 def _dimensions(contents: Contents) -> dict[str, tuple[float | None, str]]:
@@ -427,10 +507,16 @@ def _dimensions(contents: Contents) -> dict[str, tuple[float | None, str]]:
     if contents["hull"] is None:
         if contents["anchor_radius"] is None and contents.is_valid("anchor_radius"):
             contents.problem("anchor_radius", "RefAnchorRadius is missing")
+        if contents["cost"] is None and contents.is_valid("cost"):
+            contents.problem("cost", "CostFile is missing")
+        for key in contents.lines.keys() & {"must_pass", "tune", "coefficients", "dlcs"}:
+            contents.problem(key, "this input needs a HullFile")
         if contents["turbine"] != TURBINES[0]:
             text = f"parametric semisubmersibles carry {TURBINES[0]}; give a HullFile for others"
             contents.problem("turbine", text)
         return dict.fromkeys(DIMENSIONS, (None, "m"))
+    if contents["dlcs"] and contents["site"] is None and contents.is_valid("site"):
+        contents.problem("dlcs", "DLCs selects from the load cases of a Site; name one")
     for key, name in (("bands", "table FREQUENCIES"), ("published", "table PUBLISHED DESIGNS")):
         if contents[key]:
             text = f"{name} is for parametric semisubmersibles; leave it out with a HullFile"
@@ -486,7 +572,8 @@ def _load_cases(contents: Contents) -> tuple[LoadCase, ...]:
     """
     cases = parse_load_cases(contents)
     # An empty table is reported only if no other problem has been noted for it.
-    if not cases and contents.is_valid("cases"):
+    has_site_cases = contents["hull"] and contents["site"]
+    if not (cases or has_site_cases) and contents.is_valid("cases", "hull", "site"):
         contents.problem("cases", "the file names no load cases")
     if contents["hull"]:
         return cases
@@ -523,10 +610,14 @@ def _spaces(
 
     def add(space: str, line: int, **values: Any) -> None:
         """Add the variable of a row to `spaces`; raise ValueError if it is invalid."""
-        for name in (values["name"], values["relative_to"]):
-            if name not in (None, *dimensions) and dimensions:
-                hint = nearest(name, dimensions) or f"there are {', '.join(dimensions)}"
-                raise ValueError(f"unknown dimension {name!r}; {hint}")
+        for key in ("name", "relative_to"):
+            if values[key] is not None and dimensions:
+                values[key] = dimension_named(values[key], dimensions)
+        if values["spacing"] is None:
+            if (span := values["upper"] - values["lower"]) <= 0:
+                raise ValueError(f"the Upper bound of {values['name']} must exceed its Lower")
+            decimal = 10 ** np.floor(np.log10(span / _FINE_STEPS))
+            values |= {"spacing": span / round(span / decimal), "is_continuous": True}
         _, unit = dimensions.get(values["name"], (None, "m"))
         variable = DesignVariable(**values, unit=unit)
         known = spaces.get(space, ())
@@ -557,9 +648,7 @@ def _check_quantities(contents: Contents, cases: Sequence[str], has_probabilitie
         text = f"CostState is {contents['cost_case']!r}; load cases are {', '.join(cases)}"
         contents.problem("cost_case", text)
 
-    quantities = [("constraints", r["quantity"], r["line"]) for r in contents["constraints"]]
-    quantities += [("stages", q, r["line"]) for r in contents["stages"] for q in r["objectives"]]
-    for key, quantity, line in quantities:
+    for key, quantity, line in _named_quantities(contents):
         if message := check_name(quantity, cases):
             contents.problem(key, message, line)
         elif level_of(quantity) == LIFE and not has_probabilities:
@@ -579,6 +668,10 @@ def _check_stages(contents: Contents, stages: Sequence[Stage]) -> None:
     for k, stage in enumerate(stages):
         for text in _stage_problems(stage, [s.name for s in stages[:k]], spaces):
             contents.problem("stages", f"stage {stage.name!r}: {text}", stage.line)
+        rows = (row for row in contents["spaces"] if row["space"] == stage.space)
+        for row in (row for row in rows if row["spacing"] is None and stage.method != "cobyla"):
+            text = f"{row['name']} needs a Spacing for the method {stage.method}"
+            contents.problem("spaces", text, row["line"])
 
 
 def _stage_problems(stage: Stage, before: Sequence[str], spaces: set[str] | None) -> Iterator[str]:
@@ -590,7 +683,7 @@ def _stage_problems(stage: Stage, before: Sequence[str], spaces: set[str] | None
     if stage.name in before:
         yield "another stage has this name"
     if (count > 1) != (stage.method == "nsga2"):
-        yield f"{count} objectives with {stage.method}; ga and grid take one, nsga2 two or more"
+        yield f"{count} objectives with {stage.method}; nsga2 takes two or more, the others one"
     if stage.picks is not None and len(stage.picks) != count:
         yield f"Picks needs one number for each of the {count} objectives"
     if stage.elite >= stage.population:

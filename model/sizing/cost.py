@@ -24,6 +24,7 @@ from model.sizing.anchors import SAFETY, drag_anchor_mass, suction_pile_size
 from model.sizing.floater import MooredHull
 from model.sizing.hull import Plating
 from model.sizing.station_keeping import LineSection
+from model.turbine.structure.tube import TowerTube
 
 # submerged arc welding, double K butt weld (Zhou et al. 2021, in [1] eq. 8.5): minutes per metre at
 # a width in mm
@@ -268,6 +269,21 @@ def floater_cost(
         prices=prices,
         layout=layout,
     )
+
+
+def tower_cost(
+    tube: TowerTube, prices: Prices | None = None, layout: PlateLayout | None = None
+) -> CostItem:
+    """Return the cost of a tower, whose material, welding and paint are priced as a hull's."""
+    diameter, wall = ((values[1:] + values[:-1]) / 2 for values in (tube.diameter, tube.wall))
+    areas = np.pi * (diameter - wall) * np.diff(tube.height)
+    cans = [
+        Plating(name="tower", area=area, thickness=thickness, density=tube.density)
+        for area, thickness in zip(areas.tolist(), wall.tolist(), strict=True)
+    ]
+    items = cost_items(cans, ballast=0.0, lines={}, anchor_mass=0.0, prices=prices, layout=layout)
+    mass = sum(can.mass for can in cans)
+    return CostItem(name="Tower", quantity=mass, unit="kg", price=total_cost(items) / mass)
 
 
 def total_cost(items: Sequence[CostItem]) -> float:

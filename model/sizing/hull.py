@@ -15,7 +15,7 @@ from dataclasses import dataclass, field, replace
 
 import numpy as np
 from numpy.typing import NDArray
-from scipy.optimize import brentq
+from scipy.optimize import brentq, linprog
 
 from model.hydro.long_waves import panel_radius
 from model.hydro.strip.members import Joint, Members, StripMember
@@ -98,7 +98,10 @@ class Plating:
 
 @dataclass(frozen=True, kw_only=True)
 class Tank:
-    """The ballast in a member: density [kg/m³], mass and capacity [kg], and its top [m]."""
+    """The ballast in a member: density [kg/m³], mass and capacity [kg], and its top [m].
+
+    `centre` is the position of the full tank in plan [m].
+    """
 
     member: str
     density: float
@@ -106,6 +109,7 @@ class Tank:
     capacity: float
     level: float
     is_variable: bool = True
+    centre: tuple[float, float] = (0.0, 0.0)
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -119,6 +123,27 @@ class Ballast:
     def water_mass(self) -> float:
         """The part of its mass that is water [kg]."""
         return sum(tank.mass for tank in self.tanks if tank.density < _DENSEST_WATER)
+
+    @property
+    def reserve(self) -> float:
+        """The fraction by which all variable tanks could stay away from both empty and full.
+
+        The ballast may move between them, but keeps its mass and its trimming moments.
+        """
+        tanks = [tank for tank in self.tanks if tank.is_variable]
+        capacity, mass = np.transpose([(tank.capacity, tank.mass) for tank in tanks])
+
+        balance = np.transpose([(1.0, *tank.centre) for tank in tanks]) * capacity / capacity.sum()
+        # The variables are the filled fractions, followed by the reserve.
+        count = len(tanks)
+        solution = linprog(
+            np.append(np.zeros(count), -1.0),
+            A_ub=np.column_stack([np.vstack([-np.eye(count), np.eye(count)]), np.ones(2 * count)]),
+            b_ub=np.repeat([0.0, 1.0], count),
+            A_eq=np.column_stack([balance, np.zeros(3)]),
+            b_eq=balance @ (mass / capacity),
+        )
+        return max(float(solution.x[-1]), 0.0) if solution.success else 0.0
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -239,6 +264,11 @@ class Hull:
         return float(self.lightship[3, 3])
 
     @property
+    def concrete_mass(self) -> float:
+        """The part of that mass that lies in walls of concrete [kg]."""
+        return sum(part.mass for part in self.plating if part.is_concrete)
+
+    @property
     def plating(self) -> tuple[Plating, ...]:
         """The walls and plates by part, thickness and material."""
         masses: dict[tuple[str, float, float], float] = defaultdict(float)
@@ -261,9 +291,20 @@ class Hull:
         """
         level, moments = self.ballast(mass)
         tank = Tank(
-            member="", density=self.ballast_density, mass=mass, capacity=np.nan, level=level
+            member="",
+            density=self.ballast_density,
+            mass=mass,
+            capacity=self.ballast_capacity,
+            level=level,
         )
         return Ballast(moments=moments, tanks=(tank,))
+
+    @cached_property
+    def ballast_capacity(self) -> float:
+        """The mass of ballast that fills all tanks [kg]."""
+        tanks = _Solids([m for m in self.members if m.ballast])
+        volumes = tanks.moments(first=0.0, last=1.0, inset=tanks.sign * tanks.wall)[:, 3, 3]
+        return float(self.ballast_density * tanks.sign @ volumes)
 
     def ballast(self, mass: float) -> tuple[float, NDArray]:
         """Fill the tanks from the keel up with a mass [kg].
@@ -303,8 +344,7 @@ class Hull:
             )
 
         top = (bottom + height).max()
-        capacity = filled(top)[3, 3]
-        if mass > capacity:
+        if mass > (capacity := self.ballast_capacity):
             raise ValueError(
                 f"{mass / 1000.0:.0f} t of ballast of {self.ballast_density:g} kg/m3 do not fit"
                 f" into the hull, only {capacity / 1000.0:.0f} t; use a denser ballast or a"

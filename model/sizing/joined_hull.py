@@ -84,6 +84,7 @@ class _TankTable:
             capacity=self.capacity,
             level=float(np.interp(mass, self.moments[:, 3, 3], self.height)),
             is_variable=self.compartment.is_variable,
+            centre=tuple((self.moments[-1, 3, :2] / self.capacity).round(6).tolist()),
         )
 
 

@@ -17,7 +17,7 @@ from typing import Protocol
 
 import numpy as np
 
-from model.catalogue import Location, located_at
+from model.catalogue import STEEL_EXPONENT, Location, located_at
 from model.loads.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET
 from model.loads.statistics import Statistics
 from model.mooring.system import MooringState
@@ -25,7 +25,23 @@ from model.sizing.cost import CostItem, total_cost
 from model.sizing.floater import MooredHull
 from model.sizing.station_keeping import LineSection
 
-REST, RESPONSE, LIFE = range(3)
+REST, RESPONSE, LIFE, VERDICT = range(4)
+LIVES = ("tower_life_utilisation", "line_life_utilisation")
+SLACK, BALLAST_RESERVE, CONTROLLER_MARGIN = "slack_utilisation", "ballast_reserve", "loop_margin"
+CRITERIA = {
+    "tower_life_utilisation": "Tower fatigue life",
+    "line_life_utilisation": "Line fatigue life",
+    "stress_utilisation": "Tower stress",
+    "tension_utilisation": "Line tension",
+    SLACK: "Slack of a line",
+    "rope_utilisation": "Rope length on the seabed",
+    "offset_utilisation": "Offset",
+    "heel_utilisation": "Heel",
+    "acceleration_utilisation": "Nacelle acceleration",
+    "air_gap_utilisation": "Air gap",
+    "resonance_utilisation": "Frequency margin",
+}
+"""The criteria of the design verdict by quantity. A slack line leaves the tension undecided."""
 _FROM_SI = {
     **dict.fromkeys(("t", "kN", "kN/m"), 1e-3),
     **dict.fromkeys(("MN m", "MEUR"), 1e-6),
@@ -65,7 +81,7 @@ class AnalysedDesign(Protocol):
         """Return the frequency of the mode that is named after a DOF."""
 
     def frequency_margin(self, case: str) -> float:
-        """Return the margin of the tower modes to 1P and blade passing, up to the rated speed."""
+        """Return the margin of the tower modes to 1P and blade passing."""
 
     def rao_peak(self, case: str, dof: str) -> float:
         """Return the largest motion per metre of wave amplitude."""
@@ -74,7 +90,13 @@ class AnalysedDesign(Protocol):
         """Return the DELs over the fatigue table, by channel."""
 
     def damage(self) -> float:
-        """Return the fatigue damage of the tower base."""
+        """Return the fatigue damage of the tower at its weakest station."""
+
+    def utilisation(self, quantity: str) -> float:
+        """Return one of the `CRITERIA`."""
+
+    def loop_margin(self) -> float:
+        """Return the least modulus margin of the controller's speed loop."""
 
     def energy_cost(self) -> float:
         """Return the levelised cost of energy."""
@@ -130,6 +152,10 @@ def _peak(dof: str) -> Getter:
     return lambda design, case: design.rao_peak(case, dof)
 
 
+def _utilisation(quantity: str) -> Getter:
+    return lambda design, _: design.utilisation(quantity)
+
+
 def _slack(design: AnalysedDesign, _: str) -> float:
     """Return the largest length of a leg over the distance from its anchor to its fairlead."""
     mooring = design.floater.mooring
@@ -181,8 +207,14 @@ QUANTITIES = {
     "total_mass": _rest(
         "mass of platform and lines", "t", lambda d, _: d.floater.body.mass + d.floater.mooring_mass
     ),
+    "hull_mass": _rest("mass without ballast", "t", lambda d, _: d.floater.hull.steel_mass),
     "steel_mass": _rest(
-        "mass of the platform's steel", "t", lambda d, _: d.floater.hull.steel_mass
+        "the same without walls of concrete",
+        "t",
+        lambda d, _: d.floater.hull.steel_mass - d.floater.hull.concrete_mass,
+    ),
+    BALLAST_RESERVE: _rest(
+        "reserve of the tanks for draft and trim", "-", lambda d, _: d.floater.ballast.reserve
     ),
     "ballast_mass": _rest("mass of the ballast", "t", lambda d, _: d.floater.ballast_mass),
     "metacentric_height": _rest(
@@ -268,7 +300,7 @@ QUANTITIES = {
     "air_gap": _response(
         "column freeboard less the expected maximum relative wave elevation", "m", _air_gap
     ),
-    "damage": _life("fatigue damage of the tower base over the life", "-", lambda d, _: d.damage()),
+    "damage": _life("fatigue damage of the tower over the life", "-", lambda d, _: d.damage()),
     "equivalent_moment": _life(
         "lifetime DEL of the tower-base moment at 1 Hz", "MN m", _lifetime_del(BASE_MOMENT)
     ),
@@ -276,6 +308,8 @@ QUANTITIES = {
         "lifetime DEL of the fairlead tension at 1 Hz", "kN", _lifetime_del(Location.FAIRLEAD)
     ),
     "energy_cost": _life("levelised cost of energy", "EUR/MWh", lambda d, _: d.energy_cost()),
+    **{name: Quantity(VERDICT, text, "-", _utilisation(name)) for name, text in CRITERIA.items()},
+    CONTROLLER_MARGIN: Quantity(VERDICT, "modulus margin", "-", lambda d, _: d.loop_margin()),
 }
 """Quantities that a study may name; those of a load case as `name:case`."""
 
@@ -339,6 +373,17 @@ class Constraint:
         sign = 1.0 if self.relation == "<=" else -1.0
         over = sign * (np.asarray(value) - self.limit)
         return np.maximum(over, 0.0) / max(abs(self.limit), 1e-3)
+
+    def slack(self, value: np.ndarray | float) -> np.ndarray:
+        """Return the distance from the limit, negative beyond it, as a relative change of a load.
+
+        A utilisation is nearly a power of each dimension, so its logarithm is nearly linear.
+        """
+        sign = 1.0 if self.relation == "<=" else -1.0
+        if self.quantity in CRITERIA and self.limit > 0:
+            exponent = STEEL_EXPONENT if self.quantity in LIVES else 1.0
+            return sign * np.log(self.limit / np.maximum(value, 1e-6)) / exponent
+        return sign * (self.limit - np.asarray(value)) / (abs(self.limit) or 1.0)
 
     def reason(self, value: float) -> str:
         """Return why a value breaks the bound."""

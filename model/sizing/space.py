@@ -5,6 +5,7 @@ Theory: docs/reference/optimisation_reference.md#methods
 
 from __future__ import annotations
 
+import math
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 
@@ -25,6 +26,8 @@ class DesignVariable:
     ----------
     lower, upper, spacing : float
         Bounds and step of the grid, in `unit`.
+    is_continuous : bool
+        Whether the spacing was left open, and only rounds the values.
     relative_to : str or None
         Dimension whose value is added.
     """
@@ -35,6 +38,7 @@ class DesignVariable:
     spacing: float
     relative_to: str | None = None
     unit: str = "m"
+    is_continuous: bool = False
 
     @property
     def count(self) -> int:
@@ -66,7 +70,7 @@ class DesignSpace:
     @property
     def size(self) -> int:
         """Number of designs in the space."""
-        return int(self.counts.prod())
+        return math.prod(self.counts.tolist())
 
     @property
     def counts(self) -> np.ndarray:

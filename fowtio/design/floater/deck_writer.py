@@ -33,13 +33,15 @@ from fowtio.formats.openfast.edit import set_matrix, set_table, set_values
 from fowtio.formats.openfast.input import input_of_lines
 from fowtio.formats.text import read_text
 from fowtio.openfast.forms import form
+from fowtio.study.building.source import Source
+from fowtio.study.line_strength import line_specification
 from fowtio.study.schemas.writing import text_by_schema
-from fowtio.study.study_file import STUDY_FILE
+from fowtio.study.study_file import STUDY_FILE, Study
 from model.dynamics.settings import Settings
 from model.environment.sea import SeaState
 from model.mooring.system import MooringSystem
 from model.sizing.components import COMPONENTS
-from model.sizing.hull import Hull, Member
+from model.sizing.hull import Hull, Member, morison_members
 from model.sizing.rope_moorings import SEGMENT
 from model.sizing.station_keeping import LineSection
 from model.turbine.control.schedule import RotorSchedule
@@ -119,16 +121,40 @@ def write_study(
     # The deck has cylinders in place of rectangular members, so the drawings need the hull file.
     if hull.family == "barge" or any(member.sides for member in hull.members):
         contents.setdefault("hull", Path("hull.toml"))
-    if model.tower.material or turbine.deck is None:
-        tube = tube_of(model.tower)
-        contents["tower_tube"] = np.array([tube.diameter[0], tube.wall[0]]).round(9)
-    if not model.tower.material and turbine.name in _TOWER_BASES:
-        contents["tower_tube"] = np.array(_TOWER_BASES[turbine.name])
+    if (tube := _tower_base(model, turbine)) is not None:
+        contents["tower_tube"] = tube
     if isinstance(rating := turbine.controller, RotorSchedule):  # the deck's is unknown
         contents |= {"rated_power": rating.rated_power, "rated_speed": rating.rated_speed}
         contents |= {"generic_controller": True, "torque_law": "constant_torque"}
     write_file(path, text_by_schema(STUDY_FILE, title, contents))
     write_file(path.parent / contents.get("hull", "hull.toml"), hull_text)
+
+
+def as_if_written(
+    model: Model, hull: Hull, turbine: Turbine, sections: Sequence[LineSection], study: Study
+) -> Model:
+    """Return a model with a `study` that has the strengths which `write_study` would state."""
+    rows = tuple(line_specification(line=0, **row) for row in _strength_rows(model, sections))
+    if (tube := _tower_base(model, turbine)) is not None:
+        study = replace(study, parts=replace(study.parts, tower_tube=tube))
+    source = Source(
+        study=replace(study, line_strength=rows),
+        deck=None,
+        members=morison_members(drag_cylinders(hull)),
+        original=model,
+        load_cases=study.cases,
+    )
+    return replace(model, source=source)
+
+
+def _tower_base(model: Model, turbine: Turbine) -> np.ndarray | None:
+    """Return diameter and wall [m] at the base; None for the tower of a user's deck."""
+    if not model.tower.material and turbine.name in _TOWER_BASES:
+        return np.array(_TOWER_BASES[turbine.name])
+    if not model.tower.material and turbine.deck is not None:
+        return None
+    tube = tube_of(model.tower)
+    return np.array([tube.diameter[0], tube.wall[0]]).round(9)
 
 
 def _strength_rows(model: Model, sections: Sequence[LineSection]) -> list[dict[str, Any]]:

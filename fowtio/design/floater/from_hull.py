@@ -40,14 +40,15 @@ from model.environment.metocean.bins import expected_sea
 from model.environment.metocean.contours import highest_sea, level_range, reliability_index
 from model.environment.sea import shortest_period
 from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
-from model.mooring.system import mooring_state
+from model.mooring.system import MooringState, mooring_state
 from model.reuse import cached_property
 from model.sizing.components import ROPES
-from model.sizing.cost import CostItem, floater_cost
+from model.sizing.cost import CostItem, floater_cost, tower_cost
 from model.sizing.floater import MooredHull, float_hull
 from model.sizing.station_keeping import YAW_MARGIN, StationKeeping, yaw_stiffness_in_wind
 from model.turbine.control.schedule import RotorSchedule
 from model.turbine.structure.tower_fe import tower_on_floater
+from model.turbine.structure.tube import tube_of
 from model.turbine.structure.turbine import platform_matrices
 
 COEFFICIENTS = ("quick", "bem", "database")
@@ -116,8 +117,13 @@ class NewStudy:
     def cost_items(self) -> tuple[CostItem, ...]:
         """Cost items at the default prices, with anchors for the steady load."""
         moorings = self.moorings
-        loaded = mooring_state(moorings.mooring, [moorings.offset, 0.0, 0.0, 0.0, 0.0, 0.0])
-        return floater_cost(self.platform, moorings.sections, moorings.kind, loaded)
+        floater = floater_cost(self.platform, moorings.sections, moorings.kind, self.loaded_lines)
+        return (*floater, tower_cost(tube_of(self.turbine.structure.tower)))
+
+    @property
+    def loaded_lines(self) -> MooringState:
+        """The moorings under the steady `load`."""
+        return mooring_state(self.moorings.mooring, [self.moorings.offset, 0.0, 0.0, 0.0, 0.0, 0.0])
 
     @property
     def alerts(self) -> tuple[Alert, ...]:
@@ -185,7 +191,7 @@ class NewStudy:
             )
         return (*notes, *self.tuning)
 
-    def model(self, options: Options | None = None) -> Model:
+    def model(self, options: Options = DESIGN_OPTIONS) -> Model:
         """Return the model, whose tower has the mode shapes on this floater by finite elements.
 
         Without `options`, it is that of the written study, with line dynamics and wave drift.
@@ -198,8 +204,8 @@ class NewStudy:
         stiffness = buoyancy + platform.at_rest.stiffness + legs
         tower = tower_on_floater(structure, infinite_added_mass(hydro), stiffness)
         turbine = replace(self.turbine, structure=replace(structure, tower=tower))
-        model = model_of(platform, hydro, turbine, options or DESIGN_OPTIONS, legs)
-        if options:
+        model = model_of(platform, hydro, turbine, options, legs)
+        if options.line_dynamics != "dynamic":
             return model
         # MoorDyn's friction would also damp the lines, which the model cannot represent.
         model = model.scaled("mooring.seabed_friction", 0.0)
@@ -337,6 +343,24 @@ def new_study(
     return new
 
 
+def tuning_model(study: Path) -> Model:
+    """Return the model of a study without line dynamics and wave drift.
+
+    They would triple the time of a tuning, and only add damping and slow motion.
+    """
+    whole = load(study)
+    has_ropes = any(row.component in ROPES for row in whole.line_strength)
+    lines = "deck" if has_ropes else "quasi_static"  # ropes need their dynamic stiffness
+    options = replace(whole.options, line_dynamics=lines, wave_drift="none")
+    return build(replace(whole, options=options))
+
+
+def write_gains(study: Path, gains: Mapping[str, Any]) -> None:
+    """Replace gains in the input file of a study's ROSCO."""
+    if gains and (path := discon_path(tuning_model(study))):
+        write_file(path, with_gains(path, gains))
+
+
 def _tune_controller(study: Path) -> tuple[tuple[str, ...], tuple[Alert, ...]]:
     """Replace the gains in ROSCO's input of a new study; return the notes and the warnings.
 
@@ -344,20 +368,14 @@ def _tune_controller(study: Path) -> tuple[tuple[str, ...], tuple[Alert, ...]]:
     """
     remedy = "The study is written. Run fowtio tune on it before you use its results in wind."
     try:
-        # Line dynamics and wave drift would triple the time, and only add damping and slow motion.
-        whole = load(study)
-        has_ropes = any(row.component in ROPES for row in whole.line_strength)
-        lines = "deck" if has_ropes else "quasi_static"  # ropes need their dynamic stiffness
-        model = build(
-            replace(whole, options=replace(whole.options, line_dynamics=lines, wave_drift="none"))
-        )
+        model = tuning_model(study)
         path = discon_path(model)
         tuning = tuned(model, search=path is not None)
     except FowtioError as error:  # the study itself is still of use, and its run explains more
         text = f"The controller could not be tuned: {error}"
         return (), (Alert(severity=WARNING, code="margin", message=text, remedy=remedy),)
-    if tuning.after and path:
-        write_file(path, with_gains(path, tuning.after.gains))
+    if tuning.after:
+        write_gains(study, tuning.after.gains)
     kept = "" if path else "Only ROSCO's gains can be written, so it keeps its own. "
     alerts = (replace(alert, remedy=remedy) for alert in tuning_alerts(tuning))
     return (f"controller: {kept}{outcome(tuning)}",), tuple(alerts)
@@ -367,8 +385,9 @@ def propose_study(
     path: str | Path,
     turbine: Turbine,
     depth: float | None,
-    wave_height: float,
+    wave_height: float | None = None,
     *,
+    site: Site | None = None,
     current: float = 0.5,
     changes: Mapping[str, float] | None = None,
 ) -> NewStudy:
@@ -376,12 +395,16 @@ def propose_study(
 
     Parameters
     ----------
-    wave_height : float
-        Significant wave height at rated wind, for the load on the moorings [m].
+    wave_height : float, optional
+        Significant wave height at rated wind, for the load on the moorings [m]; by default that
+        which `new_study` takes at the `site`.
     changes : mapping, optional
         Numbers that replace those of the hull file, by names such as "draft".
     """
-    return _proposal(_read_for(path, turbine, changes), turbine, depth, wave_height, current)
+    file = _read_for(path, turbine, changes)
+    if wave_height is None:
+        wave_height = initial_cases(_mounted(turbine, file), site)[1]["significant_height"]
+    return _proposal(file, turbine, depth, wave_height, current)
 
 
 def _deck_height(turbine: Turbine) -> float:

@@ -21,7 +21,7 @@ from model.turbine.structure.contributions import additional_contribution
 HULL_OPTIONS = Options(low_frequency_excitation="hydrostatic")
 """The options of a designed floater, unless its study sets others."""
 DESIGN_OPTIONS = replace(HULL_OPTIONS, line_dynamics="dynamic", wave_drift="members")
-"""Those with the physics that design loads need, which a search is too slow for."""
+"""Those with the physics that design loads need."""
 
 
 def model_of(

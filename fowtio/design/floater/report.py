@@ -16,7 +16,7 @@ from model.sizing.cost import total_cost
 from model.sizing.hull import Tank
 
 FAMILIES = ("spar", "semi", "semi_pontoons", "barge", "tlp", "members")
-_TANK_UNITS = {"density": "kg/m3", "mass": "kg", "capacity": "kg", "level": "m"}
+_TANK_UNITS = {"density": "kg/m3", "mass": "kg", "capacity": "kg", "level": "m", "centre": "m"}
 
 
 def write_examples(folder: Path) -> list[Path]:
@@ -106,9 +106,11 @@ def _quantities(new: NewStudy) -> list[tuple[str, str, float, str]]:
             "m",
         ),
     ]
+    concrete = platform.hull.concrete_mass / 1e3
     rows = (
         ("displaced_volume", "displaced volume", platform.hull.volume, "m3"),
-        ("steel_mass", "steel mass", platform.hull.steel_mass / 1e3, "t"),
+        ("steel_mass", "steel mass", abs(round(platform.hull.steel_mass / 1e3 - concrete, 6)), "t"),
+        *([("concrete_mass", "concrete mass of the walls", concrete, "t")] if concrete else ()),
         ("ballast_mass", "ballast mass", platform.ballast_mass / 1e3, "t"),
         ("ballast_level", "ballast level", platform.ballast_level, "m"),
         ("platform_mass", "platform mass", platform.body.mass / 1e3, "t"),

@@ -25,7 +25,8 @@ class Archive:
     Attributes
     ----------
     digest : str
-        Of everything on which the results depend. A file with another digest is refused.
+        Of everything on which the results depend. A file with another digest is refused, unless
+        the archive `replaces_other` histories.
     path : Path or None
         History file.
     part : int or None
@@ -44,6 +45,7 @@ class Archive:
     digest: str = ""
     path: Path | None = None
     part: int | None = None
+    replaces_other: bool = False
     indices: np.ndarray = field(init=False)
     designs: np.ndarray = field(init=False)
     values: np.ndarray = field(init=False)
@@ -77,7 +79,7 @@ class Archive:
             if self.part:
                 self.save()
         self.evaluated += len(new)
-        design_rows = np.array([self.row_by_design[k] for k in keys])
+        design_rows = np.array([self.row_by_design[k] for k in keys], dtype=int)
         self.visited.update(design_rows.tolist())
         return design_rows
 
@@ -169,6 +171,8 @@ class Archive:
                 f"{path}: not a readable history ({error}); remove it or give another folder"
             ) from None
         if data.attrs.get("digest") != self.digest or tuple(data["quantity"].values) != self.names:
+            if self.replaces_other:
+                return
             raise ModelError(
                 f"{path}: the history belongs to another study or version (its file, cost"
                 " file, coefficients or fowtio changed); give another folder with -o, or --fresh"

@@ -2,24 +2,27 @@
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
-from fowtio.atomic import output_folder, path_inside, safe_name
+from fowtio.atomic import atomic_folder, copy_path, output_folder, path_inside, safe_name
 from fowtio.design.optimisation.report import optimisation_document
 from fowtio.design.optimisation.run import optimise_study
 from fowtio.design.optimisation.sensitivity import findings_of
 from fowtio.errors import FileInUseError
 from fowtio.export.fmu.export import export_study
 from fowtio.lifetime.fatigue.report import fatigue_document
+from fowtio.lifetime.fatigue.settings import FatigueSettings
 from fowtio.parallel import workers
 from fowtio.progress import log
-from fowtio.report.document import Document, Rows
+from fowtio.report.document import Document, Rows, Verbatim
 from fowtio.report.folder import write_document
-from fowtio.study.optimisation import load_optimisation
+from fowtio.resources import case_folder
+from fowtio.study.optimisation import OptimisationStudy, load_optimisation
 
 
 def run_optimisation(
@@ -62,24 +65,51 @@ def run_optimisation(
         with _noting_file_in_use(in_use):
             files += write(document, folder).files
         for stage_name, stage in result.stages.items():
-            if stage.optimum is None:  # a stage with several objectives has none
-                continue
             log.info(f"writing the design of stage {stage_name}")
             target = path_inside(folder, "designs", safe_name(stage_name))
             with _noting_file_in_use(in_use):
-                designs[stage_name] = result.model.export(stage_name, stage.optimum, target)
-                if fmu:
+                if verified := stage.verification:
+                    with atomic_folder(target) as temporary:
+                        copy_path(verified.study.path.parent, temporary)
+                    designs[stage_name] = target / verified.study.path.name
+                    report = fatigue_document(verified.loads)
+                    files += write(report, path_inside(target, "loads")).files
+                elif stage.optimum is not None:  # a stage with several objectives has none
+                    designs[stage_name] = result.model.export(stage_name, stage.optimum, target)
+                if fmu and stage_name in designs:
                     _export_fmu(designs[stage_name])
-            lifetime = findings.shown[stage_name].site_loads
-            if lifetime is not None:
-                with _noting_file_in_use(in_use):
-                    files += write(fatigue_document(lifetime), path_inside(target, "loads")).files
     if in_use:
         raise FileInUseError("\n".join(in_use))
     studies = Rows("studies of the designs", [(stage, str(p)) for stage, p in designs.items()])
+    repeats = [Verbatim(_loads_command(study, path)) for path in designs.values() if study.hull]
     return replace(
-        document, files=files, closing=[studies], data={**document.data, "designs": designs}
+        document,
+        files=files,
+        closing=[studies, *repeats],
+        data={**document.data, "designs": designs},
     )
+
+
+def _loads_command(study: OptimisationStudy, design: Path) -> str:
+    """Return the command that repeats a verdict, with the settings that a study cannot hold."""
+    words = ["fowtio", "loads", str(design)]
+    if site := study.site:
+        is_bundled = site.path.parent == case_folder("sites")
+        words += ["--site", site.path.stem if is_bundled else str(site.path)]
+    if study.dlcs:
+        words += ["--dlc", ",".join(study.dlcs)]
+    for option, name in (
+        ("--curve", "detail"),
+        ("--environment", "environment"),
+        ("--life", "years"),
+    ):
+        if getattr(study, name) != getattr(FatigueSettings, name):
+            words += [option, str(getattr(study, name))]
+    if study.frequency_margin != FatigueSettings.frequency_margin:
+        words += ["--frequency-margin", f"{100 * study.frequency_margin:g}"]
+    if study.section:
+        words += ["--diameter", str(study.section[0]), "--wall", str(study.section[1])]
+    return f"to repeat the verdict: {shlex.join(words)}"
 
 
 @contextmanager

@@ -10,18 +10,28 @@ import numpy as np
 from fowtio.analysis.analyse import analyse
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
-from fowtio.analysis.resonance import tower_margin
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.variants import analyse_designs, can_batch
-from fowtio.design.floater.turbine import read_turbine
-from fowtio.errors import FowtioError
+from fowtio.design.floater.deck_writer import as_if_written
+from fowtio.design.floater.from_hull import NewStudy
+from fowtio.design.floater.turbine import Turbine
+from fowtio.design.optimisation.criteria import SearchBasis, utilisations
+from fowtio.design.tuning.tune import tune
+from fowtio.errors import FowtioError, ModelError
 from fowtio.lifetime.fatigue.settings import FatigueSettings
-from fowtio.lifetime.fatigue.study import tower_section
-from fowtio.lifetime.fatigue.tower import base_station
+from fowtio.lifetime.fatigue.study import (
+    FatigueStudy,
+    fatigue_study,
+    tower_section,
+    with_design_channels,
+    with_section,
+)
+from fowtio.lifetime.fatigue.tower import tower_stations
+from fowtio.lifetime.fatigue.verdicts import frequency_criterion
 from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.moorings.line_loads import mooring_loads
 from fowtio.study.optimisation import OptimisationStudy
-from fowtio.study.study_file import Options
+from fowtio.study.study_file import Options, Study
 from model.conventions import HOURS_PER_YEAR, PLATFORM_DOFS
 from model.describe import brief_repr
 from model.dynamics.settings import Settings
@@ -32,11 +42,12 @@ from model.loads.sections import ExtraOutputs
 from model.loads.statistics import Statistics, stack
 from model.mooring.system import MooringState, mooring_state
 from model.reuse import cached_property
-from model.sizing.cost import CostItem, anchor_design_load, floater_cost, total_cost
+from model.sizing.cost import CostItem, anchor_design_load, floater_cost, total_cost, tower_cost
 from model.sizing.energy import PowerCurve, levelised_cost, yearly_energy
 from model.sizing.floater import MooredHull
 from model.sizing.quantities import quantity_value
 from model.sizing.station_keeping import LineSection
+from model.turbine.structure.tube import tube_of
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -51,12 +62,15 @@ class Foundation:
     model : callable
         Returns the model with some options. It computes the hydrodynamic coefficients, which a
         design that fails at rest does not need.
+    proposal : NewStudy or None
+        What `new_study` makes of the hull file, if the design has one.
     """
 
     floater: MooredHull
     line_kind: str
     sections: tuple[LineSection, ...]
     model: Callable[[Options], Model]
+    proposal: NewStudy | None = None
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -76,8 +90,10 @@ class Design:
     study: OptimisationStudy
     dimensions: dict[str, float]
     foundation: Foundation
+    turbine: Turbine
     options: Options
     settings: Settings
+    basis: SearchBasis
     results: dict[str, LoadCaseResult] = field(default_factory=dict, init=False)
     mean_moorings: dict[str, MooringState] = field(default_factory=dict, init=False)
 
@@ -97,7 +113,42 @@ class Design:
     def model(self) -> Model:
         """The model, with the air gap at the deck among its channels."""
         extras = ExtraOutputs(air_gap_points=tuple(map(tuple, self.floater.hull.deck_points)))
-        return self.foundation.model(replace(self.options, extras=extras))
+        model = self.foundation.model(replace(self.options, extras=extras))
+        if self.foundation.proposal is None:  # the source thesis evaluates only the tower base
+            return model
+        return with_design_channels(model, fatigue_settings(self.study))
+
+    @cached_property
+    def _with_study(self) -> Model:
+        """The model with the load cases, settings and strengths of its exported study."""
+        study = Study(
+            path=self.study.path,
+            title=self.study.title,
+            cases=self.basis.cases,
+            settings=self.settings,
+            options=self.options,
+        )
+        hull, sections = self.floater.hull, self.foundation.sections
+        return as_if_written(self.model, hull, self.turbine, sections, study)
+
+    @cached_property
+    def lifetime(self) -> FatigueStudy:
+        """What `fowtio loads` gives in the load cases of the `basis`."""
+        return fatigue_study(self._with_study, settings=fatigue_settings(self.study))
+
+    @cached_property
+    def _utilisations(self) -> dict[str, float]:
+        for failure in self.lifetime.loads.failed:
+            raise ModelError(failure.reason)
+        return utilisations(self.lifetime, smooth=True)
+
+    def utilisation(self, quantity: str) -> float:
+        """Return a criterion, corrected to all load cases; NaN if the verdict has no value."""
+        return self._utilisations.get(quantity, np.nan) * self.basis.factors.get(quantity, 1.0)
+
+    def loop_margin(self) -> float:
+        """Return the least modulus margin of the speed loop, as `fowtio tune` gives it."""
+        return tune(self._with_study, search=False).before.margin
 
     def analyse(self, cases: Sequence[LoadCase]) -> list[LoadCaseResult]:
         """Return the results of load cases of the study; see `fowtio.analyse` for the errors."""
@@ -147,15 +198,10 @@ class Design:
         return dict(zip(modes.names, modes.frequency, strict=True)).get(dof, np.nan)
 
     def frequency_margin(self, case: str) -> float:
-        """Return the margin of the tower modes to 1P and blade passing; NaN if parked.
-
-        It covers the rotor speeds from that of the load case to rated. At one speed alone, a search
-        could move a mode into resonance at the rated speed.
-        """
-        point = self.result(case).point
-        rated = read_turbine(self.study.turbine).schedule.rotor_speed.max()
-        margin = tower_margin(self.model, point, [point.turbine.rotor_speed, rated])
-        return margin.value if margin else np.nan
+        """Return the margin of the design verdict in one load case; NaN if that is parked."""
+        table = self._table((self.study.named_cases[case],))
+        per_cent = frequency_criterion(table, required=0.0).value
+        return np.nan if per_cent is None else per_cent / 100
 
     def rao_peak(self, case: str, dof: str) -> float:
         """Return the resonance peak of the RAO at the wave heading with the most energy."""
@@ -170,29 +216,39 @@ class Design:
     @property
     def anchor_design_load(self) -> float:
         """The load for which the anchors of the `cost_items` are sized."""
-        loaded = self.moorings(self.study.cost_case)
-        return anchor_design_load(self.floater, loaded, self.study.cost.safety)
+        return anchor_design_load(self.floater, self._loaded_lines, self.study.cost.safety)
+
+    @property
+    def _loaded_lines(self) -> MooringState:
+        proposal, case = self.foundation.proposal, self.study.cost_case
+        return proposal.loaded_lines if proposal and not case else self.moorings(case)
 
     @cached_property
     def cost_items(self) -> tuple[CostItem, ...]:
-        """Cost items of hull, lines and anchors. Tendons and taut legs have suction piles."""
+        """Cost items of hull, lines and anchors, and of the tower if the design has a hull file."""
         file = self.study.cost
-        return floater_cost(
+        items = floater_cost(
             self.floater,
             self.foundation.sections,
             self.foundation.line_kind,
-            self.moorings(self.study.cost_case),
+            self._loaded_lines,
             anchor=file.anchor,
             soil=file.soil,
             safety=file.safety,
             prices=file.prices,
             layout=file.layout,
         )
+        if (proposal := self.foundation.proposal) is None:
+            return items
+        tube = tube_of(proposal.turbine.structure.tower)
+        return (*items, tower_cost(tube, file.prices, file.layout))
 
     @cached_property
     def loads(self) -> LoadTable:
         """Statistics of the load cases that have a Share of the time."""
-        cases = self.study.fatigue_cases
+        return self._table(self.study.fatigue_cases)
+
+    def _table(self, cases: tuple[LoadCase, ...]) -> LoadTable:
         statistics = stack([result.all_statistics for result in self.analyse(cases)])
         return LoadTable(
             model=self.model, settings=self.settings, cases=cases, statistics=statistics
@@ -205,12 +261,13 @@ class Design:
         return dict(zip(statistics.names, dels, strict=True))
 
     def damage(self) -> float:
-        """Return the fatigue damage at the worst point of the tower base, as `loads` gives it."""
-        return float(base_station(self.loads, fatigue_settings(self.study)).damage.total.max())
+        """Return the fatigue damage at the worst point of the tower, as `loads` gives it."""
+        settings = with_section(fatigue_settings(self.study), self._with_study)
+        return float(max(s.damage.total.max() for s in tower_stations(self.loads, settings)))
 
     def energy_cost(self) -> float:
         """Return the levelised cost of energy, with the power curve of steady operation."""
-        turbine = read_turbine(self.study.turbine)
+        turbine = self.turbine
         loads = self.loads
         power = turbine.efficiency * turbine.schedule.power
         # Parked load cases produce nothing, and the mean heel reduces the wind along the shaft.
@@ -246,10 +303,13 @@ def analyse_together(designs: Sequence[Design], case: LoadCase) -> None:
 
 
 def fatigue_settings(study: OptimisationStudy) -> FatigueSettings:
-    """Return the S-N curve, design life and tower section of a study; raise ModelError."""
+    """Return the settings of a study's design verdict; raise ModelError."""
     return FatigueSettings(
         detail=study.detail,
         environment=study.environment,
         years=study.years,
         section=study.section and tower_section(*study.section),
+        frequency_margin=study.frequency_margin,
+        as_is=study.hull is None,
+        **study.limits.given_limits,
     )

@@ -18,10 +18,10 @@ from fowtio.design.bem.sources import HEADINGS
 from fowtio.design.floater.deck_writer import write_study
 from fowtio.design.floater.from_hull import APPROXIMATE
 from fowtio.design.floater.model import HULL_OPTIONS
-from fowtio.design.floater.turbine import read_turbine
+from fowtio.design.floater.turbine import Turbine, read_turbine
+from fowtio.design.optimisation.criteria import SearchBasis
 from fowtio.design.optimisation.design import Design, Foundation, fatigue_settings
 from fowtio.errors import ModelError
-from fowtio.lifetime.fatigue.study import FatigueStudy
 from fowtio.study.load_cases import load_case_row
 from fowtio.study.optimisation import SEARCH_SETTINGS, OptimisationStudy
 from fowtio.study.study_file import Options
@@ -29,6 +29,7 @@ from model.dynamics.excitation import wave_headings
 from model.dynamics.settings import Settings
 from model.reuse import cached_property
 from model.sizing.hull import Hull
+from model.sizing.quantities import Constraint
 from model.sizing.space import DesignSpace, DesignVariable
 from model.values import fingerprint
 
@@ -89,7 +90,7 @@ class DesignModel(ABC):
 
     @cached_property
     def settings(self) -> Settings:
-        """Numerical settings of every analysis, and of the exported studies."""
+        """Numerical settings of every analysis."""
         return replace(self.study.settings, frequencies=())
 
     @cached_property
@@ -97,19 +98,29 @@ class DesignModel(ABC):
         """Physical options of every analysis, and of the exported studies."""
         return replace(HULL_OPTIONS, **self._chosen_options)
 
+    @cached_property
+    def turbine(self) -> Turbine:
+        """The turbine of the study, before it stands on a hull."""
+        return read_turbine(self.study.turbine)
+
+    @cached_property
+    def basis(self) -> SearchBasis:
+        """The load cases in which the search judges designs."""
+        return SearchBasis(cases=tuple(self.study.named_cases.values()), is_complete=True)
+
     @property
+    def constraints(self) -> tuple[Constraint, ...]:
+        """Those that hold beside the constraints of the optimisation file."""
+        return ()
+
+    @cached_property
     def digest(self) -> str:
         """Digest of everything on which the quantities of a design depend."""
         study = self.study
         inputs = fingerprint(
             __version__,
             self._hull_inputs(),
-            (
-                read_turbine(study.turbine).structure,
-                self.options,
-                self.settings,
-                fatigue_settings(study),
-            ),
+            (self.turbine.structure, self.options, self.settings, fatigue_settings(study)),
             # Line numbers, and the path, title and designs of the cost file, change no result.
             [replace(case, line=0) for case in study.named_cases.values()],
             replace(study.cost, path=Path(), title="", designs=()),
@@ -136,9 +147,10 @@ class DesignModel(ABC):
         # The deck has wave headings every 30°, and those of the load cases.
         foundation = self._foundation(dimensions, np.union1d(HEADINGS[::3], self._headings))
         hull = foundation.floater.hull
-        title = f"{name}, found by fowtio optimise {APPROXIMATE}"
-        # The deck has the lines as they were designed; the study file selects their dynamics.
-        model = foundation.model(HULL_OPTIONS)
+        has_bem = foundation.proposal and foundation.proposal.source
+        title = f"{name}, found by fowtio optimise" + ("" if has_bem else f" {APPROXIMATE}")
+        # The decks of the thesis have MAP++ in any case; the study file selects line dynamics.
+        model = foundation.model(self.options if foundation.proposal else HULL_OPTIONS)
         study = f"{name}.fowt"
         with atomic_folder(folder) as temporary:
             values = self._study_values(temporary)
@@ -146,7 +158,7 @@ class DesignModel(ABC):
             write_study(
                 model,
                 hull,
-                read_turbine(self.study.turbine),
+                self.turbine,
                 temporary / study,
                 title=title,
                 hull_text=self._hull_text(dimensions, hull, title),
@@ -154,10 +166,6 @@ class DesignModel(ABC):
                 sections=foundation.sections,
             )
         return folder / study
-
-    def site_loads(self, design: Design) -> FatigueStudy | None:
-        """Return the result of `fowtio loads` at the site, if the designs are verified by it."""
-        return None
 
     def line_slack(self, designs: np.ndarray) -> np.ndarray:
         """Return the line length over the straight distance; NaN if it is not a dimension."""
@@ -194,14 +202,16 @@ class DesignModel(ABC):
             study=self.study,
             dimensions=self._named(dimensions),
             foundation=foundation,
+            turbine=self.turbine,
             options=self.options,
             settings=self.settings,
+            basis=self.basis,
         )
 
     @cached_property
     def _headings(self) -> np.ndarray:
         """The wave headings of all load cases [rad], so that none is interpolated."""
-        headings = np.concatenate([wave_headings(case.seas) for case in self.study.cases])
+        headings = np.array([h for case in self.study.cases for h in wave_headings(case.seas)])
         return np.radians(
             np.union1d(np.angle(np.exp(1j * headings), deg=True).round(3), [-180, 180])
         )
@@ -220,7 +230,8 @@ class DesignModel(ABC):
         cases = list(self.study.named_cases.values())
         values = {
             **self._chosen_options,
-            **{value.key: getattr(self.settings, value.key) for value in SEARCH_SETTINGS},
+            **{value.key: getattr(self.study.settings, value.key) for value in SEARCH_SETTINGS},
+            **self.study.limits.given_limits,
             "cases": _rows(cases, folder),
         }
         if bands := [
@@ -241,5 +252,5 @@ def _rows(cases: Sequence[LoadCase], folder: Path) -> list[dict[str, Any]]:
                 # The file is in Hz and m²/Hz.
                 pairs = zip(sea.omega / (2 * np.pi), 2 * np.pi * sea.spectrum, strict=True)
                 write_file(folder / row["spectrum"], "".join(f"{f} {s}\n" for f, s in pairs))
-            rows.append(row | {"hours": case.hours})
+            rows.append(row | {"hours": case.hours, "safety": case.safety})
     return rows

@@ -18,7 +18,7 @@ from fowtio.errors import CaseError, FowtioError
 from fowtio.study.optimisation import OptimisationStudy
 from model.sizing.quantities import LIFE, RESPONSE, Constraint, Evaluation, level_of, split_name
 
-_IMPOSSIBLE = 1e5  # violation of a design that cannot be built or solved
+IMPOSSIBLE = 1e5  # violation of a design that cannot be built or solved
 
 
 def evaluate(
@@ -27,15 +27,17 @@ def evaluate(
     names: Sequence[str],
     constraints: Sequence[Constraint] = (),
     mapper: Callable = map,
+    complete: bool = False,
 ) -> Evaluation:
     """Return the named and the constrained quantities of `designs` (designs, dimensions).
 
-    `mapper` applies a function to chunks of designs, possibly in other processes.
+    `mapper` applies a function to chunks of designs, possibly in other processes. A `complete`
+    evaluation goes on after a design has violated a constraint.
     """
     names = tuple(dict.fromkeys([*(c.quantity for c in constraints), *names]))
     size = model.effort.chunk
     chunks = [designs[k : k + size] for k in range(0, len(designs), size)]
-    task = partial(_evaluate_chunk, model, names, constraints)
+    task = partial(_evaluate_chunk, model, names, constraints, complete)
     done = mapper(task, chunks) if len(chunks) > 1 else map(task, chunks)
     outcomes = [outcome for chunk in done for outcome in chunk]
     return Evaluation(
@@ -59,22 +61,26 @@ class _DesignOutcome:
         """Make the design infeasible on an error, whose first clause is the reason."""
         try:
             yield
-        except FowtioError as error:
+        except (FowtioError, ValueError, ArithmeticError) as error:
             text = str(error.problems[0] if isinstance(error, CaseError) else error)
             self.reason = re.sub(r"^.*\.toml(, line \d+)?: ", "", text).split(";")[0]
-            self.violation = _IMPOSSIBLE
+            self.violation = IMPOSSIBLE
 
     def check(self, constraints: Sequence[Constraint], weight: float) -> None:
         """Apply the constraints whose quantities are known."""
         known = [(c, self.values[c.quantity]) for c in constraints if c.quantity in self.values]
         if violated := [(c, value) for c, value in known if c.excess(value) != 0]:
             excess = np.nan_to_num([c.excess(value) for c, value in violated], nan=1.0)
-            self.violation = weight * (1 + excess.sum())
+            self.violation = min(weight * (1 + excess.sum()), IMPOSSIBLE / 2)
             self.reason = Constraint.reason(*violated[0])
 
 
 def _evaluate_chunk(
-    model: DesignModel, names: Sequence[str], constraints: Sequence[Constraint], chunk: np.ndarray
+    model: DesignModel,
+    names: Sequence[str],
+    constraints: Sequence[Constraint],
+    complete: bool,
+    chunk: np.ndarray,
 ) -> list[_DesignOutcome]:
     """Return the quantities and the violation of each design of a chunk (designs, dimensions).
 
@@ -101,9 +107,10 @@ def _evaluate_chunk(
             with outcome.recording_errors():
                 design.analyse(cases)
                 outcome.values |= {name: design.value(name) for name in quantities}
-                # The levels are integers that rise with the effort, up to LIFE (lifetime loads).
+                # The levels are integers that rise with the effort.
                 # A design that fails one level earlier gets a violation ten times as large.
-                outcome.check(constraints, weight=10.0 ** (LIFE - level))
+                if not complete or len(outcome.values) == len(names):
+                    outcome.check(constraints, weight=10.0 ** (LIFE - level))
         feasible = {outcome: design for outcome, design in feasible.items() if not outcome.reason}
     return outcomes
 

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 import numpy as np
+import scipy
 
 from fowtio.design.optimisation.run import OptimisationResult
 from fowtio.design.optimisation.sensitivity import Findings
@@ -22,7 +23,6 @@ from fowtio.report.chart import (
     Axis,
     Chart,
     Curve,
-    circle,
     line_style,
     linear_axis,
     paths,
@@ -33,15 +33,14 @@ from fowtio.report.drawing import Drawing
 from model.sizing.hull import Member
 
 _WIDTH = 440.0  # of two panels in a row [px]
-_SQUARE = np.array([[-1, -1], [1, -1], [1, 1], [-1, 1], [-1, -1]])
 
 
 def drawings(result: OptimisationResult, findings: Findings) -> Iterator[Drawing]:
     """Yield all figures of an optimisation."""
     for name, stage in result.stages.items():
-        if stage.stage.method != "grid":
+        if stage.stage.method != "grid" and stage.archive.feasible.any():
             yield evolution(result, name)
-        if len(stage.stage.objectives) > 1:
+        if len(stage.front):
             yield pareto(result, name)
     yield hulls(findings)
 
@@ -59,7 +58,8 @@ def evolution(result: OptimisationResult, name: str) -> Drawing:
         # Each objective and each dimension of these designs has a panel.
         histories = {_with_unit(n): archive.value(n, rows) for n in objectives}
         for d, (dimension, length_unit) in enumerate(result.dimensions.items()):
-            histories[f"{dimension_label(dimension)} [{length_unit}]"] = archive.designs[rows, d]
+            heading = f"{dimension_label(dimension)} [{length_unit}]".removesuffix(" []")
+            histories[heading] = archive.designs[rows, d]
         for title, values in histories.items():
             line = Curve(
                 x=generations,
@@ -69,8 +69,9 @@ def evolution(result: OptimisationResult, name: str) -> Drawing:
             )
             curves[title] += [line, replace(line, marker="circle", width=4)]
 
+    step = "Design" if result.stages[name].stage.method == "cobyla" else "Generation"
     count = max(len(archive.generations), 2)
-    x = Axis(low=0.7, high=count + 0.3, step=1 + count // 6, label="Generation")
+    x = Axis(low=0.7, high=count + 0.3, step=1 + count // 6, label=step)
     panels = [
         single_panel(
             title, drawn, x, linear_axis(np.hstack([c.y for c in drawn]), zero=False), width=_WIDTH
@@ -81,7 +82,7 @@ def evolution(result: OptimisationResult, name: str) -> Drawing:
         name=f"evolution_{name}",
         group=name,
         title=f"Stage {name}: the search",
-        caption="Objectives and dimensions of the best feasible design of every generation.",
+        caption=f"Objectives and dimensions of the best feasible design after each {step.lower()}.",
         figure=Chart(panels=panels, columns=2),
     )
 
@@ -142,29 +143,17 @@ def hulls(findings: Findings) -> Drawing:
         name="hulls",
         group="designs",
         title="Hulls of the optima and of the reference design",
-        caption="Without loads. Members that are not upright are drawn as their axes. Waves and "
-        "wind are along x.",
+        caption="Without loads. Waves and wind are along x.",
         figure=Chart(panels=panels, columns=2),
     )
 
 
 def _outlines(member: Member) -> tuple[np.ndarray, np.ndarray]:
     """Return the outlines (points, 2) of a member from above and from the side."""
-    ends = np.stack([member.start, member.end])
-    # A member that is not upright is drawn as its axis, in (x, y) and in (x, z).
-    if not np.allclose(ends[0, :2], ends[1, :2]):
-        return ends[:, :2], ends[:, ::2]
-    if member.sides is None:
-        top = member.diameter if member.end_diameter is None else member.end_diameter
-        half_widths = np.array([member.diameter, top]) / 2
-        section = circle(half_widths.max())
-    else:
-        half_widths = np.full(2, member.sides[0] / 2)
-        section = _SQUARE * member.sides / 2
+    corners = member.panels(48).reshape(-1, 3)
 
-    # The side view is a trapezium, made from the closed outline of the square with the corners
-    # (±1, ±1). Its lower corners go to the member's start (0), and its upper ones to its end (1).
-    end_of_corner = (_SQUARE[:, 1] > 0).astype(int)
-    x = ends[end_of_corner, 0] + _SQUARE[:, 0] * half_widths[end_of_corner]
-    side = np.column_stack([x, ends[end_of_corner, 2]])
-    return ends[0, :2] + section, side
+    def outline(points: np.ndarray) -> np.ndarray:
+        vertices = scipy.spatial.ConvexHull(points).vertices
+        return points[[*vertices, vertices[0]]]
+
+    return outline(corners[:, :2]), outline(corners[:, ::2])

@@ -1,36 +1,61 @@
-"""Designs of an optimisation study that varies the dimensions in a hull file."""
+"""Designs of an optimisation study that varies the numbers in a hull file."""
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
+from collections.abc import Mapping
+from dataclasses import dataclass, field, replace
+from functools import partial
 from pathlib import Path
+from typing import Any
 
 import numpy as np
 
-from fowtio.alerts import require_plausible
-from fowtio.design.bem.sources import HEADINGS
-from fowtio.design.floater.from_hull import NewStudy, initial_cases, propose_study
-from fowtio.design.floater.model import drag_cylinders
-from fowtio.design.floater.turbine import read_turbine
-from fowtio.design.optimisation.design import Design, Foundation, fatigue_settings
+from fowtio.analysis.load_case import LoadCase
+from fowtio.analysis.model import Model
+from fowtio.design.bem.sources import HEADINGS, bem_coefficients
+from fowtio.design.floater.from_hull import NewStudy, initial_cases, propose_study, write_gains
+from fowtio.design.optimisation.criteria import SearchBasis, first_basis
+from fowtio.design.optimisation.design import Foundation
 from fowtio.design.optimisation.design_model import DesignModel, SearchEffort
-from fowtio.lifetime.fatigue.study import FatigueStudy, fatigue_study
-from fowtio.study.building.model import with_line_dynamics
-from fowtio.study.building.source import Source
+from fowtio.lifetime.design_cases import site_load_cases
+from fowtio.lifetime.fatigue.basis import basis_alerts
+from fowtio.lifetime.load_cases import produces_power
 from fowtio.study.hull.file import changed_hull
-from fowtio.study.study_file import Study
+from fowtio.study.study_file import Options
+from model.dynamics.settings import Settings
 from model.reuse import cached_property
-from model.sizing.hull import Hull, morison_members
+from model.sizing.hull import Hull
+from model.sizing.quantities import BALLAST_RESERVE, CONTROLLER_MARGIN, LIVES, SLACK, Constraint
+
+_SEARCH_RECORDS = 64  # of wind; all designs have the same, so their differences are accurate
+# A search in few load cases keeps a reserve for the error of its factors.
+_LIFE_LIMIT, _EXTREME_LIMIT = 0.95, 0.99
+_LEAST_MARGIN = 0.02  # of a loop that counts as stable in a search
 
 
 @dataclass(frozen=True, eq=False)
 class HullFileDesigns(DesignModel):
-    """Hull, moorings, coefficients and controller are those that `new_study` makes of a hull file.
+    """Hull, moorings and coefficients are those that `new_study` makes of a hull file.
 
     The reference is the hull in that file.
+
+    Attributes
+    ----------
+    gains : mapping
+        Those that differ from the turbine's controller, by ROSCO's names.
+    verified_basis : SearchBasis or None
+        From the last design that was verified.
+    checks_loop : bool
+        Whether every design needs a margin of its speed loop, because no gains suited a winner.
+    bem_folder : Path or None
+        If it is given, Capytaine computes the coefficients, and keeps its results there.
     """
 
     hull_file: Path
+    gains: Mapping[str, np.ndarray] = field(default_factory=dict)
+    verified_basis: SearchBasis | None = None
+    checks_loop: bool = False
+    bem_folder: Path | None = None
 
     # A design in closed loop takes seconds.
     effort = SearchEffort(
@@ -44,39 +69,78 @@ class HullFileDesigns(DesignModel):
         varied = {name for v in variables for name in (v.name, v.relative_to)}
         return tuple(name for name in self.study.dimensions if name in varied)
 
-    def site_loads(self, design: Design) -> FatigueStudy | None:
-        """Run `fowtio loads` at the site on a design; None if the study has no site."""
-        if self.study.site is None:
-            return None
-        model = design.foundation.model(self.options)
-        # The optimisation file is the study of this model: it gives the settings, and the title
-        # of the report.
-        study = Study(
-            path=self.study.path,
-            title=self.study.title,
-            cases=self.study.cases,
-            settings=self.settings,
-        )
-        members = morison_members(drag_cylinders(design.floater.hull))
-        _, notes = with_line_dynamics(design.floater.mooring, self.options.line_dynamics)
-        source = Source(
-            study=study,
-            deck=None,
-            members=members,
-            original=model,
-            load_cases=(),
-            notes=tuple(notes),
-        )
-        settings = fatigue_settings(self.study)
-        lifetime = fatigue_study(replace(model, source=source), self.study.site, settings=settings)
-        require_plausible(lifetime.loads.failure_alerts)
-        return lifetime
+    @cached_property
+    def settings(self) -> Settings:
+        """The settings of the search, which has few wind records unless the study sets them."""
+        settings = self.study.settings
+        return replace(settings, realisations=settings.realisations or _SEARCH_RECORDS)
+
+    @cached_property
+    def basis(self) -> SearchBasis:
+        """The load cases in which the search judges designs."""
+        if self.verified_basis is not None:
+            return self.verified_basis
+        model = self._reference[1].model(self.options)
+        return first_basis(self.design_cases(model), self.turbine.rated_wind)
+
+    def design_cases(self, model: Model) -> tuple[LoadCase, ...]:
+        """Return all load cases of the verdict: those of the site, or else those of the study."""
+        study = self.study
+        listed = tuple(study.named_cases.values())
+        if study.site is None:
+            return listed
+        further = (replace(case, hours=0.0) for case in listed if case.safety > 1)
+        return (*site_load_cases(study.site, model=model, design_cases=study.dlcs), *further)
+
+    @property
+    def constraints(self) -> tuple[Constraint, ...]:
+        """The criteria of the design verdict that the load cases and the limits can decide."""
+        study, basis = self.study, self.basis
+        floats = Constraint(quantity=BALLAST_RESERVE, relation=">=", limit=0.0)
+        stable = Constraint(quantity=CONTROLLER_MARGIN, relation=">=", limit=_LEAST_MARGIN)
+        always = (floats, stable) if self.checks_loop else (floats,)
+        if not study.must_pass:
+            return always
+        has_life = any(case.hours for case in basis.cases) and not basis_alerts(basis.cases)
+        applies = {
+            **dict.fromkeys(LIVES, has_life),
+            **dict.fromkeys(("stress_utilisation", "tension_utilisation", SLACK), True),
+            "rope_utilisation": any(s.kind == "polyester" for s in self._reference[1].sections),
+            "offset_utilisation": study.limits.offset_limit,
+            "heel_utilisation": study.limits.heel_limit,
+            "acceleration_utilisation": study.limits.acceleration_limit,
+            "air_gap_utilisation": study.limits.air_gap_limit,
+            "resonance_utilisation": study.frequency_margin
+            and any(map(produces_power, basis.cases)),
+        }
+
+        def criterion(name: str) -> Constraint:
+            limit = _LIFE_LIMIT if name in LIVES else _EXTREME_LIMIT
+            return Constraint(
+                quantity=name, relation="<=", limit=1.0 if basis.is_complete else limit
+            )
+
+        return (*(criterion(name) for name in applies if applies[name]), *always)
 
     def proposal(self, dimensions: dict[str, float]) -> NewStudy:
         """Return what `new_study` makes of the hull file with other dimensions."""
-        turbine = read_turbine(self.study.turbine)
-        depth = self.study.cost.depth
-        return propose_study(self.hull_file, turbine, depth, self._rated_height, changes=dimensions)
+        new = propose_study(
+            self.hull_file,
+            self.turbine,
+            self.study.cost.depth,
+            site=self.study.site,
+            changes=dimensions,
+        )
+        if self.bem_folder is None:
+            return new
+        solver = partial(bem_coefficients, file=new.hull, folder=self.bem_folder, jobs=2)
+        return replace(new, source=solver)
+
+    def export(self, name: str, dimensions: np.ndarray, folder: Path) -> Path:
+        """Write a design as hull file, deck and study, with the gains of the search."""
+        study = super().export(name, dimensions, folder)
+        write_gains(study, self.gains)
+        return study
 
     def _foundation(self, dimensions: np.ndarray, headings: np.ndarray) -> Foundation:
         """Return the floater of these dimensions; its coefficients always cover all headings."""
@@ -85,7 +149,8 @@ class HullFileDesigns(DesignModel):
             floater=new.platform,
             line_kind=new.moorings.kind,
             sections=new.moorings.sections,
-            model=new.model,
+            model=partial(_with_gains, new, self.gains),
+            proposal=new,
         )
 
     @cached_property
@@ -94,13 +159,22 @@ class HullFileDesigns(DesignModel):
         return dimensions, self._foundation(dimensions, HEADINGS)
 
     def _hull_inputs(self) -> tuple:
-        return self._rated_height, self.hull_file.read_text(encoding="utf-8")
+        text = self.hull_file.read_text(encoding="utf-8")
+        cases = [replace(case, line=0) for case in self.basis.cases]
+        turbine = self.turbine.schedule, self._reference[1].model(self.options).gains
+        return text, self.proposal({}).load, turbine, cases, self.basis.factors
 
     def _hull_text(self, dimensions: np.ndarray, hull: Hull, title: str) -> str:
         return changed_hull(self.hull_file, self._named(dimensions))
 
-    @cached_property
-    def _rated_height(self) -> float:
-        """Significant wave height for which moorings are proposed [m]."""
-        cases = initial_cases(read_turbine(self.study.turbine), self.study.site)
-        return cases[1]["significant_height"]
+    def _study_values(self, folder: Path) -> dict[str, Any]:
+        values = super()._study_values(folder) | {"hull": Path("hull.toml"), "reballast": True}
+        cases = values["cases"] or initial_cases(self.proposal({}).turbine, self.study.site)
+        return values | {"cases": cases}
+
+
+def _with_gains(new: NewStudy, gains: Mapping[str, np.ndarray], options: Options) -> Model:
+    model = new.model(options)
+    for name, value in gains.items():
+        model = model.with_value(name, value)
+    return model

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 import numpy as np
 
-from fowtio.alerts import INFO, WARNING, Alert, by_severity
+from fowtio.alerts import FAILED, INFO, WARNING, Alert, by_severity, with_count
 from fowtio.analysis.load_case import LoadCase
 from fowtio.design.optimisation import tables
 from fowtio.design.optimisation.archive import failed_constraints
@@ -15,10 +15,20 @@ from fowtio.design.optimisation.design import Design
 from fowtio.design.optimisation.evaluate import needed_cases
 from fowtio.design.optimisation.run import OptimisationResult, StageResult, relative_values
 from fowtio.design.optimisation.sensitivity import Findings, Sensitivity, Shown
-from fowtio.design.optimisation.statements import assumptions, sensitivity_statement, signed
+from fowtio.design.optimisation.statements import (
+    OF_THESIS,
+    active_limits,
+    assumptions,
+    outcome_statement,
+    sensitivity_statement,
+    signed,
+    stage_verdict,
+)
 from fowtio.design.optimisation.tables import label, percent, unit
 from fowtio.lifetime.fatigue.basis import basis_alerts
-from fowtio.report.document import Bullets, Card, Cover, Document, Figures, Section
+from fowtio.lifetime.fatigue.report import criterion_data, next_steps
+from fowtio.lifetime.fatigue.verdicts import verdict_table
+from fowtio.report.document import Block, Bullets, Card, Cover, Document, Figures, Section
 from fowtio.report.drawing import Drawing
 from fowtio.report.table import Table, number
 from fowtio.results.checks import all_alerts
@@ -34,7 +44,9 @@ _SI = {
     "MEUR": "EUR",
 }
 _UNITS = {
-    **dict.fromkeys(("ga_gap", "relative", "margin", "effect", *tables.CHECKED), "-"),
+    **dict.fromkeys(
+        ("ga_gap", "relative", "margin", "effect", "utilisation", "at_most", *tables.CHECKED), "-"
+    ),
     **dict.fromkeys(
         ("generations", "seed", "realisations", "sampling_tolerance", "wind_grid"), "-"
     ),
@@ -55,21 +67,42 @@ def optimisation_document(result: OptimisationResult, findings: Findings) -> Doc
     """Return the searches, optima and cost of an optimisation."""
     sheets = _report_tables(result, findings)
     optima, searches, *_ = sheets["Optima"]
+    verdicts = [stage_verdict(result, findings, name) for name in result.stages]
+    lead = [f"{verdict.title} {verdict.reason}" for verdict in verdicts]
+    summary: list[Block] = [replace(optima, whole=True)]
+    if result.study.hull is None:
+        outcomes = [OF_THESIS]
+        lead, summary = [], [*summary, searches, " ".join([OF_THESIS, *lead])]
+    else:
+        outcomes = [outcome_statement(result, findings, name) for name in result.stages]
+        lead = list(map("{} {}".format, lead, outcomes))
+        for name, shown in findings.shown.items():
+            summary += [_verdict_table(name, shown), next_steps(shown.loads)]
     return Document(
         name="optimisation",
         title=result.study.title,
         cover=Cover(
             kind="Design optimisation",
             origin=f"Optimisation file {result.study.path.name}",
+            verdicts=verdicts,
+            tables=[*outcomes, *(summary if lead else ())],
             cards=_cards(result),
         ),
         alerts=_alerts(result, findings),
-        summary=[replace(optima, whole=True), searches],
+        lead="\n\n".join(lead),
+        summary=summary,
+        passed=all(stage.passes for stage in result.stages.values()),
         sections=_sections(result, findings, sheets),
         sheets=list(sheets.items()),
         drawings=lambda: _drawings(result, findings),
         data=_data(result, findings),
     )
+
+
+def _verdict_table(name: str, shown: Shown) -> Table:
+    table = verdict_table(shown.loads.criteria.values(), lambda case: case.name)
+    count = with_count(len(shown.loads.loads.all_cases), "load case")
+    return replace(table, name=f"verdict_{name}", title=f"Stage {name}: design verdict in {count}")
 
 
 def _alerts(result: OptimisationResult, findings: Findings) -> list[Alert]:
@@ -90,7 +123,10 @@ def _alerts(result: OptimisationResult, findings: Findings) -> list[Alert]:
     for name, shown in findings.shown.items():
         design = shown.analysed
         cases = needed_cases(result.study, result.stages[name].archive.names)
-        of_run = all_alerts(design.model, design.analyse(cases))
+        if shown.verification:
+            of_run = [*shown.loads.alerts, *_failed_verdict(shown)]
+        else:
+            of_run = [*all_alerts(design.model, design.analyse(cases))]
         for alert in (*of_run, *_overloaded_anchors(design, cases)):
             remedy = alert.remedy
             if "FreqFile" in remedy and design.settings.frequencies:
@@ -103,6 +139,13 @@ def _alerts(result: OptimisationResult, findings: Findings) -> list[Alert]:
     # The terminal has room for few alerts, so faults of the designs lead among those of one rank.
     alerts.sort(key=lambda alert: alert.code not in ("tower_resonance", "anchor_load"))
     return by_severity(alerts)
+
+
+def _failed_verdict(shown: Shown) -> Iterator[Alert]:
+    if shown.verdict.result == FAILED:
+        failed = [row.name.lower() for row in shown.loads.criteria.values() if row.result == FAILED]
+        message = f"The design fails its verdict: {', '.join(failed) or 'unstable controller'}."
+        yield Alert(severity=WARNING, code="no_design", message=message)
 
 
 def _overloaded_anchors(design: Design, cases: Sequence[LoadCase]) -> Iterator[Alert]:
@@ -130,7 +173,7 @@ def _report_tables(result: OptimisationResult, findings: Findings) -> dict[str, 
         "Optima": [
             tables.optima_table(result, findings),
             tables.search_table(result),
-            *filter(None, [tables.load_case_table(result, findings)]),
+            *(_verdict_table(name, shown) for name, shown in findings.shown.items()),
         ],
         **stages,
         "Cost": [tables.cost_table(findings)],
@@ -141,6 +184,7 @@ def _stage_tables(result: OptimisationResult, findings: Findings, name: str) -> 
     """Return the tables of a stage: selected designs, constraints, Pareto front and failures."""
     stage = result.stages[name]
     limits = [tables.constraint_table(result, findings, name)] if stage.constraints else []
+    limits += [tables.rounds_table(result, name)] if stage.rounds else []
     failures = tables.failure_table(stage)
     if stage.best is not None:  # one objective, and so no Pareto front
         return [*limits, failures]
@@ -158,9 +202,10 @@ def _sections(
     result: OptimisationResult, findings: Findings, sheets: dict[str, list[Table]]
 ) -> list[Section]:
     """Return the sections of the report; `sheets` has its tables, as from `_report_tables`."""
-    optima, searches, *site_loads = sheets["Optima"]
+    optima, searches, *verdicts = sheets["Optima"]
     title = "Optima and reference design"
-    sections = [Section(title, (optima, *site_loads, Figures(["hulls"]), searches))]
+    not_on_cover = () if result.study.hull else (optima, *verdicts)
+    sections = [Section(title, (*not_on_cover, Figures(["hulls"]), searches))]
     for name, stage in result.stages.items():
         group = sheets[f"Stage {name}"]
         # The last tables are folded away: the failures and, if there is one, the Pareto front.
@@ -189,7 +234,8 @@ def _cards(result: OptimisationResult) -> list[Card]:
             # Equal ends of a range are written once.
             change = " to ".join(dict.fromkeys(signed(percent(v, reference)) for v in value_ends))
             value_range = " to ".join(dict.fromkeys(map(number, value_ends)))
-            kind = "optimum" if stage.best is not None else f"{len(values)} picks"
+            best = "optimum" if stage.passes else "not passed"
+            kind = best if stage.best is not None else f"{len(values)} picks"
             cards.append(
                 Card(
                     label=f"{label(objective, case=False)} ({name})",
@@ -197,14 +243,14 @@ def _cards(result: OptimisationResult) -> list[Card]:
                     note=f"{kind}, {change} from the reference",
                 )
             )
-    total = sum(len(s.archive.violation) for s in result.stages.values())
+    searches = [search for stage in result.stages.values() for search in stage.rounds or [stage]]
+    total = sum(len(search.archive.violation) for search in searches)
     cards.append(
         Card(
             label="Designs evaluated",
             value=number(total, "", decimals=0),
             note=(
-                f"in {sum(s.seconds for s in result.stages.values()):.0f} s, including designs"
-                " of earlier runs"
+                f"in {sum(s.seconds for s in searches):.0f} s, including designs of earlier runs"
             ),
         )
     )
@@ -256,7 +302,8 @@ def _dimensions(result: OptimisationResult, design: np.ndarray) -> dict[str, flo
 
 def _checked(design: Design) -> dict[str, float]:
     """Return the frequency margin and the use of the anchors in the load case of the cost."""
-    return {name: design.value(f"{name}:{design.study.cost_case}") for name in tables.CHECKED}
+    case = design.study.cost_case
+    return {name: design.value(f"{name}:{case}") for name in tables.CHECKED if case}
 
 
 def _cost(shown: Shown) -> dict[str, dict]:
@@ -294,6 +341,10 @@ def _stage(result: OptimisationResult, findings: Findings, name: str) -> dict:
     best = None if stage.best is None else _design(result, stage, stage.best)
     sensitivities = findings.sensitivities.get(name, ())
     return {
+        "verdict": stage_verdict(result, findings, name),
+        "criteria": [criterion_data(row) for row in shown.loads.criteria.values()],
+        "active": active_limits(stage),
+        "rounds": [_design(result, r, r.shown) | {"passes": r.passes} for r in stage.rounds],
         "method": definition.method,
         "objectives": definition.objectives,
         "space": definition.space,
@@ -306,7 +357,7 @@ def _stage(result: OptimisationResult, findings: Findings, name: str) -> dict:
         "generations": len(archive.generations),
         "seed": definition.seed,
         "seconds": stage.seconds,
-        "constraints": [_constraint(c, shown) for c in stage.constraints],
+        "constraints": [_constraint(c, stage) for c in stage.constraints],
         "failures": [
             {"reason": text, "designs": n}
             for text, n in failed_constraints(archive, stage.constraints)
@@ -319,9 +370,9 @@ def _stage(result: OptimisationResult, findings: Findings, name: str) -> dict:
     }
 
 
-def _constraint(constraint: Constraint, shown: Shown) -> dict:
+def _constraint(constraint: Constraint, stage: StageResult) -> dict:
     """Return a constraint with the value and the margin of a design, in SI for the JSON file."""
-    name, value = constraint.quantity, shown.analysed.value(constraint.quantity)
+    name, value = constraint.quantity, float(stage.archive.value(constraint.quantity, stage.shown))
     return {
         "quantity": name,
         "relation": constraint.relation,

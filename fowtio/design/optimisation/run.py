@@ -5,29 +5,36 @@ from __future__ import annotations
 import hashlib
 import time
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass
-from functools import partial
+from dataclasses import dataclass, replace
+from functools import cache, partial
 from pathlib import Path
+from tempfile import TemporaryDirectory
+from uuid import uuid4
 
 import numpy as np
 
+from fowtio.alerts import ERROR, Alert
 from fowtio.atomic import path_inside, remove_file, safe_name
 from fowtio.design.optimisation.archive import Archive, failed_constraints
+from fowtio.design.optimisation.criteria import utilisations
 from fowtio.design.optimisation.design import Design
 from fowtio.design.optimisation.design_model import DesignModel
-from fowtio.design.optimisation.evaluate import evaluate
+from fowtio.design.optimisation.evaluate import IMPOSSIBLE, evaluate
 from fowtio.design.optimisation.hull_designs import HullFileDesigns
 from fowtio.design.optimisation.parametric_designs import ParametricDesigns
-from fowtio.design.optimisation.search import pareto_front, polish, polish_front, search
-from fowtio.errors import ModelError
-from fowtio.progress import Progress, entry_point, log, prefixed
+from fowtio.design.optimisation.search import descend, pareto_front, polish, polish_front, search
+from fowtio.design.optimisation.verification import Verification, tuned_study, verify
+from fowtio.errors import CheckError, ModelError
+from fowtio.progress import RESULT, Progress, entry_point, log, prefixed
 from fowtio.study.optimisation import ConstraintEntry, OptimisationStudy, Stage
 from model.describe import brief_repr
 from model.sizing.quantities import LIFE, QUANTITIES, Constraint, level_of
 from model.sizing.space import DesignSpace
 
 MAX_PICKS = 12
-SHOWN = ("cost", "total_mass", "mean_surge:{0}", "mean_pitch:{0}")
+_MOST_ROUNDS = 4
+_FIRST_STEP, _LATER_STEP = 0.2, 0.06  # of the ranges, in the first round and in the others
+_ROOM = 0.04  # relative change of a load that is worth another search
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -42,9 +49,16 @@ class StageResult:
         All designs evaluated. The rows below are its rows.
     found, best : int or None
         Row of the best design of the search, and of the best after the local search that follows
-        it; None with several objectives.
+        it; None with several objectives. If no design of a hull file is feasible, it is the one
+        that comes closest.
     front, picks : array of int
         Rows of the Pareto front and of the designs picked from it; empty with one objective.
+    model : DesignModel
+        The designs as the search saw them, with its load cases and gains.
+    verification : Verification or None
+        The verdict of the `shown` design in all load cases; None without a hull file.
+    rounds : tuple of StageResult
+        All searches of this stage with their verifications, of which this is the best.
     """
 
     stage: Stage
@@ -56,6 +70,9 @@ class StageResult:
     front: np.ndarray
     picks: np.ndarray
     seconds: float
+    model: DesignModel
+    verification: Verification | None = None
+    rounds: tuple[StageResult, ...] = ()
 
     @property
     def optimum(self) -> np.ndarray | None:
@@ -66,6 +83,23 @@ class StageResult:
     def selected(self) -> np.ndarray:
         """The row of the best design, or else the picks."""
         return self.picks if self.best is None else np.array([self.best])
+
+    @property
+    def shown(self) -> int:
+        """The row of the best design, or of the selected one nearest to the ideal point."""
+        if self.best is not None:
+            return self.best
+        values = partial(self.archive.values_of, self.stage.objectives)
+        return int(self.picks[ideal_distance(values(self.picks), values(self.front)).argmin()])
+
+    @property
+    def passes(self) -> bool:
+        """Whether that design keeps the constraints of the file, and passes any verification."""
+        if self.verification is None:
+            return True
+        own = (c for c in self.constraints if c not in self.model.constraints)
+        keeps_own = not any(c.excess(self.archive.value(c.quantity, self.shown)) for c in own)
+        return keeps_own and self.verification.passes
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -97,6 +131,12 @@ class OptimisationResult:
     def quantities(self) -> set[str]:
         """Names of the quantities of the reference and of all stages."""
         return set(self.reference_values).union(*(s.archive.names for s in self.stages.values()))
+
+
+def shown_quantities(study: OptimisationStudy) -> list[str]:
+    """Return the quantities that every report has."""
+    means = [f"{name}:{study.cost_case}" for name in ("mean_surge", "mean_pitch")]
+    return ["cost", "total_mass", *(means if study.cost_case else ())]
 
 
 def designs_of(study: OptimisationStudy) -> DesignModel:
@@ -138,8 +178,8 @@ def optimise_study(
 
     Raises
     ------
-    ModelError
-        When a stage finds no design that keeps its constraints.
+    CheckError
+        A stage finds no feasible design, and has none that could be verified.
 
     Examples
     --------
@@ -151,12 +191,18 @@ def optimise_study(
     wanted = _with_their_bases(study, stages)
     used = {stage.space for stage in study.stages if stage.name in wanted}
     spaces = {name: model.space(name) for name in study.spaces if name in used}
+    if folder is None and study.hull:
+        folder = Path(_scratch().name, uuid4().hex)  # the winners are judged from their files
+    history = folder and path_inside(folder, "history")
+    if isinstance(model, HullFileDesigns) and history and study.tune:
+        with prefixed("controller of the starting design"):
+            first = np.array(list(model.reference().dimensions.values()))
+            model = tuned_study(model, "start", first, history, retune=False).designs
     reference = model.reference()
     reference_values = {name: reference.value(name) for name in _reference_names(study)}
 
     done: dict[str, StageResult] = {}
     for stage in (s for s in study.stages if s.name in wanted):
-        start = time.perf_counter()
         constraints = tuple(
             _resolved(c, study, reference_values, done)
             for c in study.constraints
@@ -167,40 +213,19 @@ def optimise_study(
             _, _, base_name = stage.space.partition(":")
             base = done[base_name]
             space = base.space.reduced(base.archive.designs[base.selected])
-        # The archive evaluates designs and stores their objectives, constraints and the quantities
-        # that every report shows. It is saved after `part` designs, and refuses a history file with
-        # another digest (checksum) of the inputs.
-        shown = [n.format(study.cost_case) for n in SHOWN]
-        names = tuple(
-            dict.fromkeys([*stage.objectives, *(c.quantity for c in constraints), *shown])
+        if fresh and history:
+            for number in range(1, _MOST_ROUNDS + 1):
+                remove_file(history, _history_name(stage, number))
+        searches = _Searches(
+            stage, space, constraints, history, mapper or map, done, reference_values
         )
-        archive = Archive(
-            space=space,
-            names=names,
-            evaluate=partial(
-                evaluate, model, names=names, constraints=constraints, mapper=mapper or map
-            ),
-            part=model.effort.saved_after,
-            digest=f"{model.digest} {stage_digest(stage, space, constraints)}",
-            path=_history(folder, stage, fresh),
-        )
-
-        start_indices = None
-        if model.effort.starts_at_reference:
-            # The search starts at the point of the design grid that stands for the reference.
-            start_indices = space.indices(list(reference.dimensions.values()))[0]
+        # A search starts at the point of the design grid that stands for the reference.
+        start = space.indices(list(reference.dimensions.values()))[0]
         with prefixed(f"stage {stage.name}"):
-            _search(stage, archive, start_indices)
-            done[stage.name] = _result(
-                stage,
-                constraints,
-                archive,
-                study,
-                done,
-                reference_values,
-                start=start,
-                changed=model.effort.changed,  # variables that a step of the local search changes
-            )
+            if isinstance(model, HullFileDesigns):
+                done[stage.name] = searches.verified(model, start)
+            else:
+                done[stage.name] = searches.one_round(model, start)
     return OptimisationResult(
         study=study,
         model=model,
@@ -210,31 +235,106 @@ def optimise_study(
     )
 
 
-def _history(folder: Path | None, stage: Stage, fresh: bool) -> Path | None:
-    """Return the file that keeps the designs of a stage, removed for a fresh start."""
-    if folder is None:
-        return None
-    path = path_inside(folder, "history", f"{safe_name(stage.name)}.nc")
-    if fresh:
-        remove_file(path.parent, path.name)
-    return path
+@cache
+def _scratch() -> TemporaryDirectory:
+    """Return a folder that lasts as long as the process, because results refer to its files."""
+    return TemporaryDirectory(prefix="fowtio-")
 
 
-def _search(stage: Stage, archive: Archive, start: np.ndarray | None) -> None:
-    """Search the space of a stage, from the grid indices `start` if given, into its archive."""
-    known = f", {len(archive.violation)} designs known" if len(archive.violation) else ""
-    log.info(f"{archive.space.size:,} designs in its space{known}")
-    search(
-        archive,
-        stage.method,
-        stage.objectives,
-        population=stage.population,
-        generations=stage.generations,
-        crossover=stage.crossover,
-        elite=stage.elite,
-        seed=stage.seed,
-        start=start,
-    )
+def _history_name(stage: Stage, number: int) -> str:
+    return safe_name(stage.name) + (f".round{number}.nc" if number > 1 else ".nc")
+
+
+@dataclass(frozen=True, eq=False)
+class _Searches:
+    """The searches of one stage; `done` has the earlier stages."""
+
+    stage: Stage
+    space: DesignSpace
+    constraints: tuple[Constraint, ...]
+    history: Path | None
+    mapper: Callable
+    done: dict[str, StageResult]
+    reference_values: Mapping[str, float]
+
+    def verified(self, model: HullFileDesigns, start: np.ndarray) -> StageResult:
+        """Search and verify in turns; return the best round that passes, or else the last."""
+        assert self.history is not None
+        objective = self.stage.objectives[0]
+        rounds: list[StageResult] = []
+        for number in range(1, _MOST_ROUNDS + 1):
+            with prefixed(f"round {number}"):
+                result = self.one_round(model, start, number)
+                winner = result.archive.designs[result.shown]
+                # Later winners lie near the first. New gains would only spoil the factors.
+                check = verify(model, self.stage.name, winner, self.history, retune=number == 1)
+                rounds.append(replace(result, verification=check))
+                value = result.archive.value(objective, result.shown)
+                verdict = f"{check.verdict.title} {check.verdict.reason}"
+                log.log(RESULT, f"{objective} {value:.4g}. {verdict}")
+                if not _needs_another(rounds):
+                    break
+                model, start = check.corrected_designs(), result.archive.indices[result.shown]
+        passing = (result for result in rounds if result.passes)
+        best = min(passing, key=lambda r: float(r.archive.value(objective, r.shown)), default=None)
+        return replace(best or rounds[-1], rounds=tuple(rounds))
+
+    def one_round(self, model: DesignModel, start: np.ndarray, number: int = 1) -> StageResult:
+        """Search the space from the grid indices `start`."""
+        began, stage, space = time.perf_counter(), self.stage, self.space
+        constraints = (*self.constraints, *model.constraints)
+        names = [*stage.objectives, *(c.quantity for c in constraints)]
+        names = list(dict.fromkeys([*names, *shown_quantities(model.study)]))
+        is_local = stage.method == "cobyla"
+        archive = Archive(
+            space=space,
+            names=tuple(names),
+            evaluate=lambda x: evaluate(model, x, names, constraints, self.mapper, is_local),
+            part=model.effort.saved_after,
+            digest=f"{model.digest} {stage_digest(stage, space, constraints)}",
+            path=self.history and path_inside(self.history, _history_name(stage, number)),
+            replaces_other=number > 1,  # a longer first round has another winner
+        )
+        if known := len(archive.violation):
+            log.info(f"{known} designs known")
+        if is_local:
+            step = _FIRST_STEP if number == 1 else _LATER_STEP
+            budget = stage.designs or 10 + 6 * len(start)
+            descend(archive, stage.objectives[0], constraints, start, step, budget)
+        else:
+            log.info(f"{space.size:,} designs in its space")
+            search(
+                archive,
+                stage.method,
+                stage.objectives,
+                population=stage.population,
+                generations=stage.generations,
+                crossover=stage.crossover,
+                elite=stage.elite,
+                seed=stage.seed,
+                start=start if model.effort.starts_at_reference else None,
+            )
+        return _result(stage, constraints, archive, model, self.done, self.reference_values, began)
+
+
+def _needs_another(rounds: Sequence[StageResult]) -> bool:
+    """Return whether the last verification has shown an error that another search can correct."""
+    last = rounds[-1]
+    assert last.verification is not None
+    # The last round is kept for the case that no design has passed.
+    if len(rounds) + any(result.passes for result in rounds) >= _MOST_ROUNDS:
+        return False
+    verified = utilisations(last.verification.loads)
+    criteria = [c for c in last.model.constraints if c.quantity in verified]
+    expected = np.array([c.slack(last.archive.value(c.quantity, last.shown)) for c in criteria])
+    found = np.array([c.slack(verified[c.quantity]) for c in criteria])
+    if last.passes:  # an active constraint was too severe
+        return bool(((expected < _ROOM / 2) & (found > _ROOM)).any())
+    if not last.archive.feasible[last.shown]:  # it nearly passes, or the search was too severe
+        return len(found) > 0 and min(expected.min() + _ROOM, -_ROOM) < found.min() < 0
+    is_unstable = last.verification.study.margin <= 0
+    has_failed_cases = bool(criteria and last.verification.loads.loads.failed)
+    return is_unstable or has_failed_cases or any(verified[c.quantity] > 1 for c in criteria)
 
 
 def check_optimisation(study: OptimisationStudy) -> dict[str, int]:
@@ -275,35 +375,30 @@ def _result(
     stage: Stage,
     constraints: tuple[Constraint, ...],
     archive: Archive,
-    study: OptimisationStudy,
+    model: DesignModel,
     done: dict[str, StageResult],
     reference_values: Mapping[str, float],
     start: float,
-    changed: int,
 ) -> StageResult:
     """Return the optimum or the Pareto front of a searched stage, after any local search.
 
     `done` has the earlier stages, and `start` is the `perf_counter` at the start of this one.
-    Neighbours of an optimum differ in up to `changed` variables. Raises ModelError if no design is
-    feasible.
     """
-    objective = stage.objectives[0]
+    study, objective = model.study, stage.objectives[0]
     # Designs are row indices of the archive. `polish` is the local search among their neighbours.
     members = np.unique(np.concatenate(archive.generations))
-    if not archive.feasible[members].any():
-        raise ModelError(
-            f"stage {stage.name}: no design is feasible; of {len(archive.violation)}"
-            " designs "
-            + "; ".join(
-                f"{n} fail at {what}" for what, n in failed_constraints(archive, constraints)[:4]
-            )
-        )
-
     search_best = best = None
     front = picks = np.zeros(0, dtype=int)
-    if len(stage.objectives) == 1:
+    if not archive.feasible[members].any():
+        search_best = best = int(members[archive.violation[members].argmin()])
+        if study.hull is None or archive.violation[best] >= IMPOSSIBLE:
+            message = f"stage {stage.name}: {why_infeasible(archive, constraints)}"
+            raise CheckError([Alert(severity=ERROR, code="no_design", message=message)])
+    elif len(stage.objectives) == 1:
         search_best = best = archive.best(objective, members)
         if search_best is not None and study.polish and stage.method != "grid":
+            # Moves in two variables follow a constraint, but their number grows with the square.
+            changed = 2 if len(archive.space.variables) <= 3 else model.effort.changed
             best = polish(archive, objective, search_best, changed)
     else:
         # Only designs of this run count; a resumed history may also hold later ones.
@@ -321,7 +416,14 @@ def _result(
         front=front,
         picks=picks,
         seconds=time.perf_counter() - start,
+        model=model,
     )
+
+
+def why_infeasible(archive: Archive, constraints: Sequence[Constraint]) -> str:
+    """Return the most frequent faults of a search without a feasible design."""
+    faults = (f"{n} fail at {what}" for what, n in failed_constraints(archive, constraints)[:4])
+    return f"no design is feasible; of {len(archive.violation)} designs {'; '.join(faults)}"
 
 
 def _picks(stage: Stage, front: np.ndarray, values: np.ndarray) -> np.ndarray:
@@ -406,7 +508,7 @@ def _reference_names(study: OptimisationStudy) -> list[str]:
     names = (
         [n for s in study.stages for n in s.objectives]
         + [c.quantity for c in study.constraints]
-        + [n.format(study.cost_case) for n in SHOWN]
+        + shown_quantities(study)
     )
     # A name may have arguments after a colon, such as the load case in "mean_pitch:rated".
     return list(
@@ -414,7 +516,7 @@ def _reference_names(study: OptimisationStudy) -> list[str]:
             n
             for n in names
             if n.split(":")[0] in QUANTITIES
-            and (level_of(n) < LIFE or any(study.probabilities.values()))
+            and (level_of(n) != LIFE or any(study.probabilities.values()))
         )
     )
 
@@ -444,6 +546,9 @@ def stage_digest(stage: Stage, space: DesignSpace, constraints: Sequence[Constra
 
     The population is excluded, so that a search can continue with more generations.
     """
+    is_local = stage.method == "cobyla"  # it also needs all quantities of infeasible designs
     return hashlib.sha256(
-        repr((stage.objectives, space.variables, sorted(space.fixed.items()), constraints)).encode()
+        repr(
+            (stage.objectives, space.variables, sorted(space.fixed.items()), constraints, is_local)
+        ).encode()
     ).hexdigest()[:16]

@@ -1,17 +1,23 @@
-"""Searches of the design grid: genetic algorithm, NSGA-II, exhaustive search and local descent."""
+"""Searches of the design grid: genetic algorithms, COBYLA, exhaustive search and local descent."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
+from functools import cache
 from itertools import product
 
 import numpy as np
+import scipy
 
 from fowtio.design.optimisation.archive import Archive
 from fowtio.errors import ModelError, install_hint
-from fowtio.progress import log
+from fowtio.progress import ProgressBar, log, silenced
+from model.sizing.quantities import Constraint
+from model.sizing.space import DesignSpace
 
 _GRID_PART = 500
+_LAST_STEP = 0.01  # of the range of each variable
+_INSIDE = 0.002  # slack at which COBYLA aims, because it approaches a limit from both sides
 
 
 def search(
@@ -78,6 +84,99 @@ def _progress_text(
     )
 
 
+def descend(
+    archive: Archive,
+    objective: str,
+    constraints: Sequence[Constraint],
+    start: np.ndarray,
+    first_step: float,
+    budget: int,
+) -> None:
+    """Minimise an objective by linear approximations, in at most `budget` designs.
+
+    The search begins at the grid indices `start`, with a step that is a fraction of the ranges.
+
+    References
+    ----------
+    M. J. D. Powell, Advances in Optimization and Numerical Analysis, Kluwer, 1994, 51-67 (COBYLA).
+    """
+    last = archive.space.counts - 1
+    # A unit is the range of a variable, or more if the first step would not leave its grid point.
+    scale = np.maximum(last, 0.6 / first_step)
+    # That step goes upwards, so the variables near their upper bounds are reversed.
+    scale[(start + first_step * scale > last) & (start > 0)] *= -1
+    lower, upper = np.sort([-start / scale, (last - start) / scale], axis=0)
+    rows: list[int] = []
+    solved: dict[tuple[float, ...], np.ndarray] = {}
+    budget = max(budget, len(start) + 2)  # what the method needs for its first step
+    bar = ProgressBar("design %d of at most %d", 0, budget)
+
+    @cache
+    def outcome(*point: float) -> np.ndarray:
+        """Return the relative objective, followed by the slack of each constraint."""
+        index = np.round(start + scale * point).clip(0, last)
+        with bar.step(), silenced():
+            (row,) = archive.rows([index])
+        rows.append(row)
+        archive.close_generation(np.unique(rows))
+        best = archive.best(objective, np.array(rows))
+        lowest = "none feasible yet" if best is None else f"{archive.value(objective, best):.4g}"
+        log.info(f"{bar}; best {objective}: {lowest}")
+
+        objectives = archive.value(objective, rows)
+        unit = next((abs(value) for value in objectives if abs(value) > 0), 1.0)
+        slacks = [c.slack(archive.value(c.quantity, row)) - _INSIDE for c in constraints]
+        values = np.array([objectives[-1] / unit, *slacks])
+        if not np.isfinite(values).all():
+            return _of_impossible(solved, np.array(point), len(values))
+        on_grid = (index - start) / scale
+        solved[tuple(on_grid)] = values
+        # The method must see the values at its own point, which may lie off the grid.
+        return values + (point - on_grid) @ _linear_fit(solved, on_grid)[1:]
+
+    scipy.optimize.minimize(
+        lambda x: outcome(*x)[0],
+        np.zeros(len(start)),
+        method="COBYLA",
+        constraints={
+            "type": "ineq",
+            "fun": lambda x: np.hstack([outcome(*x)[1:], x - lower, upper - x]),
+        },
+        tol=_LAST_STEP,
+        options={"rhobeg": first_step, "maxiter": budget},
+    )
+
+
+def _linear_fit(solved: Mapping[tuple[float, ...], np.ndarray], point: np.ndarray) -> np.ndarray:
+    """Return value and slopes (1 + variables, outputs) at a point, mainly from designs near it."""
+    offsets = np.array(list(solved)) - point
+    weights = 1 / (np.square(offsets).sum(axis=1, keepdims=True) + _LAST_STEP**2)
+    values = np.array(list(solved.values()))
+    nearest = values[weights.argmax()]
+    terms = np.column_stack([np.ones(len(offsets)), offsets])
+    fit = np.linalg.lstsq(weights * terms, weights * (values - nearest))[0]
+    fit[0] += nearest
+    return fit
+
+
+def _of_impossible(
+    solved: Mapping[tuple[float, ...], np.ndarray], point: np.ndarray, count: int
+) -> np.ndarray:
+    """Return objective and slacks (count,) for a design that cannot be built or solved.
+
+    A large penalty would spoil the linear approximations, so they are extrapolated. Unless that
+    violates a constraint, the design is made to look a little worse than its nearest neighbour.
+    """
+    if not solved:
+        return np.append(2.0, -np.ones(count - 1))
+    values = _linear_fit(solved, point)[0]
+    if values[1:].min(initial=0.0) > -_INSIDE:
+        nearest = solved[min(solved, key=lambda other: float(np.linalg.norm(other - point)))]
+        values[0] = nearest[0] + abs(values[0] - nearest[0]) + _INSIDE
+        values[1:] = np.minimum(values[1:], nearest[1:])
+    return values
+
+
 def every_design(archive: Archive) -> None:
     """Evaluate every design of the space."""
     indices = archive.space.every()
@@ -92,16 +191,17 @@ def polish(archive: Archive, objective: str, row: int, changed: int = 2) -> int:
 
     `row` and the result are indices into the archive of evaluated designs.
 
-    Neighbours differ by one step in at most `changed` variables.
+    Neighbours differ by one step in at most `changed` variables, but in no continuous one.
     """
-    moves = _moves(len(archive.space.variables), changed)
-    while True:
+    moves = _moves(archive.space, changed)
+    while len(moves):
         best = archive.best(objective, _neighbours(archive, [row], moves))
         if best is None or not archive.value(objective, best) < archive.value(objective, row):
-            archive.save()
-            return row
+            break
         row = best
         log.info(f"local search: {objective} {archive.value(objective, row):.5g}")
+    archive.save()
+    return row
 
 
 def polish_front(
@@ -135,8 +235,9 @@ def _neighbours(archive: Archive, rows: list[int], moves: np.ndarray) -> np.ndar
     return archive.rows(indices[np.all((indices >= 0) & (indices < archive.space.counts), axis=1)])
 
 
-def _moves(v: int, maximum: int) -> np.ndarray:
-    steps = np.array(list(product((-1, 0, 1), repeat=v)))
+def _moves(space: DesignSpace, maximum: int) -> np.ndarray:
+    choices = [(0,) if variable.is_continuous else (-1, 0, 1) for variable in space.variables]
+    steps = np.array(list(product(*choices)))
     changed = np.abs(steps).sum(axis=1)
     return steps[(changed > 0) & (changed <= maximum)]
 

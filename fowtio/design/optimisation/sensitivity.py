@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass
-from functools import partial
 
 import numpy as np
 
+from fowtio.alerts import Verdict
 from fowtio.design.optimisation.design import Design
 from fowtio.design.optimisation.evaluate import evaluate
-from fowtio.design.optimisation.run import OptimisationResult, StageResult, ideal_distance
+from fowtio.design.optimisation.run import OptimisationResult, StageResult
+from fowtio.design.optimisation.verification import Verification
 from fowtio.lifetime.fatigue.study import FatigueStudy
 from fowtio.progress import log
 from model.sizing.quantities import Constraint, Evaluation
@@ -26,13 +27,23 @@ class Shown:
 
     Attributes
     ----------
-    site_loads : FatigueStudy or None
-        See `DesignModel.site_loads`.
+    verification : Verification or None
+        That of a winner with a hull file.
     """
 
     label: str
     analysed: Design
-    site_loads: FatigueStudy | None
+    verification: Verification | None = None
+
+    @property
+    def loads(self) -> FatigueStudy:
+        """The loads in all load cases of its verdict."""
+        return self.verification.loads if self.verification else self.analysed.lifetime
+
+    @property
+    def verdict(self) -> Verdict:
+        """The design verdict."""
+        return (self.verification or self.loads).verdict
 
     @property
     def design(self) -> np.ndarray:
@@ -108,33 +119,22 @@ def findings_of(result: OptimisationResult) -> Findings:
     A stage with several objectives has no optimum. Of the designs picked from its Pareto front, the
     one nearest to the ideal point is shown.
     """
-
-    def show(label: str, design: Design) -> Shown:
-        loads = result.model.site_loads(design)
-        return Shown(label=label, analysed=design, site_loads=loads)
-
-    reference = show("Reference", result.reference)
+    reference = Shown(label="Reference", analysed=result.reference)
     shown, stage_sensitivities = {}, {}
     for name, stage in result.stages.items():
-        design = stage.archive.designs[shown_row(stage)]
-        label = (
-            f"{name}, optimum"
-            if stage.best is not None
-            else f"{name}, pick {1 + list(stage.picks).index(shown_row(stage))}"
+        is_feasible = stage.archive.feasible[stage.shown]
+        if stage.best is None:
+            kind = f"pick {1 + list(stage.picks).index(stage.shown)}"
+        else:
+            kind = "optimum" if is_feasible or stage.passes else "closest design"
+        design = stage.model.design(stage.archive.designs[stage.shown])
+        shown[name] = Shown(
+            label=f"{name}, {kind}", analysed=design, verification=stage.verification
         )
-        shown[name] = show(label, result.model.design(design))
-        if stage.best is not None:
+        if stage.best is not None and is_feasible and stage.stage.method != "cobyla":
             log.info(f"varying each variable about the optimum of stage {name}")
             stage_sensitivities[name] = sensitivities(result, name)
     return Findings(reference=reference, shown=shown, sensitivities=stage_sensitivities)
-
-
-def shown_row(stage: StageResult) -> int:
-    """Return the row of a stage's optimum, or of the selected design nearest to the ideal point."""
-    if stage.best is not None:
-        return stage.best
-    values = partial(stage.archive.values_of, stage.stage.objectives)
-    return int(stage.picks[ideal_distance(values(stage.picks), values(stage.front)).argmin()])
 
 
 def widest_space(result: OptimisationResult, name: str) -> DesignSpace:
@@ -187,7 +187,7 @@ def sensitivities(result: OptimisationResult, name: str) -> tuple[Sensitivity, .
     if result.model.effort.keeps_sensitivity and space is stage.space:
         evaluation = stage.archive.evaluation(stage.archive.rows(indices))
     else:
-        evaluation = evaluate(result.model, designs, names)
+        evaluation = evaluate(stage.model, designs, names)
 
     # A design lies in the stage's own space if rounding it to that grid does not change it.
     rounded = stage.space.designs(stage.space.indices(designs))
@@ -221,10 +221,8 @@ def binding(stage: StageResult, moved: Sequence[Sensitivity]) -> tuple[Constrain
     """
 
     def binds(c: Constraint) -> bool:
-        values = np.concatenate([s.of(c.quantity) for s in moved])
-        assert stage.best is not None
-        at_optimum = stage.archive.value(c.quantity, stage.best)
-        is_near = abs(at_optimum - c.limit) <= NEAR * abs(c.limit)
+        values = np.array([value for s in moved for value in s.of(c.quantity)])
+        is_near = c.slack(stage.archive.value(c.quantity, stage.shown)) <= NEAR
         return bool(is_near or np.any(c.excess(values[np.isfinite(values)]) > 0))
 
     return tuple(filter(binds, stage.constraints))

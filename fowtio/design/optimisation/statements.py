@@ -2,17 +2,72 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
 import numpy as np
 
+from fowtio.alerts import FAILED, PASSED, Verdict
 from fowtio.design.optimisation.hull_designs import HullFileDesigns
-from fowtio.design.optimisation.run import OptimisationResult
+from fowtio.design.optimisation.run import OptimisationResult, StageResult, why_infeasible
 from fowtio.design.optimisation.sensitivity import Findings, Sensitivity, binding
-from fowtio.design.optimisation.tables import bound, lowered, name_in_sentence, variable_label
-from model.sizing.quantities import LIFE, level_of, split_name
+from fowtio.design.optimisation.tables import (
+    bound,
+    lowered,
+    name_in_sentence,
+    percent,
+    variable_label,
+)
+from model.sizing.quantities import BALLAST_RESERVE, CRITERIA, LIFE, level_of, split_name
 
+OF_THESIS = (
+    "These searches have the model and the constraints of the source thesis, and not the design"
+    " criteria. The verdicts are those of fowtio loads --as-is in the same load cases."
+)
 SLIGHT = 0.5  # per cent of the objective: smaller changes are reported as slight
+
+
+def stage_verdict(result: OptimisationResult, findings: Findings, name: str) -> Verdict:
+    """Return the design verdict of a stage's design, unless it violates another constraint."""
+    stage, verdict = result.stages[name], findings.shown[name].verdict
+    if verdict.result == PASSED and not stage.passes:
+        reason = f"it meets the design criteria, but {stage.archive.reason[stage.shown]}."
+        verdict = Verdict(result=FAILED, title="The design fails:", reason=reason)
+    if len(result.stages) == 1:
+        return verdict
+    return replace(verdict, title=f"Stage {name}. {verdict.title}")
+
+
+def outcome_statement(result: OptimisationResult, findings: Findings, name: str) -> str:
+    """Return the cost of a stage's design against the reference, and what limits it."""
+    stage = result.stages[name]
+    cost, start = findings.shown[name].analysed.value("cost"), result.reference_values["cost"]
+    text = f"It costs {cost:.3f} M€, against {start:.3f} M€ of the starting design"
+    text += f" ({signed(percent(cost, start))})."
+    if not (stage.passes or stage.archive.feasible[stage.shown]):
+        text += (
+            " This design only comes closest, because"
+            f" {why_infeasible(stage.archive, stage.constraints)}. Vary what the next steps name,"
+            " such as the tower and the chains, or widen the bounds."
+        )
+    elif not (stage.passes or result.study.must_pass):
+        text += " The criteria were no constraints of the search; see MustPass."
+    return f"{text} Active constraints: {'; '.join(active_limits(stage)) or 'none'}."
+
+
+def active_limits(stage: StageResult) -> list[str]:
+    """Return the constraints and the bounds of variables at which a stage's design lies."""
+    short = {name: lowered(text) for name, text in CRITERIA.items()}
+    short[BALLAST_RESERVE] = "ballast for draft and trim"
+    active = [short.get(c.quantity) or lowered(bound(c)) for c in binding(stage, ())]
+    for variable, index in zip(
+        stage.space.variables, stage.archive.indices[stage.shown], strict=True
+    ):
+        last = variable.count - 1
+        if last and min(index, last - index) <= last / 100:
+            side = "lower" if 2 * index < last else "upper"
+            active.append(f"{side} bound of {lowered(variable_label(variable))}")
+    return active
 
 
 def sensitivity_statement(result: OptimisationResult, findings: Findings, name: str) -> str:
@@ -68,26 +123,38 @@ def _slack_span(result: OptimisationResult, moved: Sensitivity) -> str:
 def assumptions(result: OptimisationResult) -> list[str]:
     """Return the assumptions of an optimisation."""
     study = result.study
+    anchor_load = "their load under the largest thrust, with current and wave drift"
+    if study.cost_case:
+        anchor_load = f"the load at the mean offset of load case {study.cost_case}"
     common = [
         (
             "Surge, pitch, nacelle acceleration and tower-base moment are those of the worst "
             "horizontal direction, and tensions are the largest of all lines."
         ),
         (
-            f"Anchors are sized by {study.cost.safety:g} times the load at the mean offset of load"
-            f" case {study.cost_case}; prices are those of {study.cost.path.name}."
+            f"Anchors are sized by {study.cost.safety:g} times {anchor_load};"
+            f" prices are those of {study.cost.path.name}."
         ),
     ]
     if not isinstance(result.model, HullFileDesigns):
         return [*_of_parametric(result), *common]
     return [
-        f"Every design is made from {result.model.hull_file.name} as by `fowtio init`, and solved "
-        "in closed loop. Ballast, moorings and legs follow from its dimensions unless the file "
-        "gives them.",
-        f"Fatigue is evaluated in {len(study.fatigue_cases)} load cases with their probabilities.",
+        f"Every design is made from {result.model.hull_file.name} as by `fowtio init`, in"
+        f" {study.cost.depth:g} m of water. Ballast, moorings and legs follow from its dimensions"
+        " unless the file gives them. The strength of the hull itself is not checked.",
+        *(text for name, stage in result.stages.items() for text in _of_search(name, stage)),
         *common,
-        *result.model.proposal({}).notes,
+        *(f"Starting design: {note}." for note in result.model.proposal({}).notes),
     ]
+
+
+def _of_search(name: str, stage: StageResult) -> Iterator[str]:
+    """Yield the load cases and the controller with which a stage has found its design."""
+    if stage.model.study.must_pass and not stage.model.basis.is_complete:
+        cases = ", ".join(case.name for case in stage.model.basis.cases)
+        yield f"The search of stage {name} judged its designs in the load cases {cases}."
+    if stage.verification:
+        yield f"Controller of stage {name}: {stage.verification.study.note}"
 
 
 def _of_parametric(result: OptimisationResult) -> list[str]:

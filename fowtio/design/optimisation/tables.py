@@ -6,14 +6,18 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 
 import numpy as np
 
+from fowtio.alerts import VERDICTS
 from fowtio.design.optimisation.archive import constraint_text, failed_constraints
-from fowtio.design.optimisation.run import SHOWN, OptimisationResult, StageResult, relative_values
-from fowtio.design.optimisation.sensitivity import Findings, shown_row
-from fowtio.lifetime.fatigue.members import fatigue_life
+from fowtio.design.optimisation.criteria import utilisations
+from fowtio.design.optimisation.run import (
+    OptimisationResult,
+    StageResult,
+    relative_values,
+    shown_quantities,
+)
+from fowtio.design.optimisation.sensitivity import Findings
 from fowtio.report.table import ROW, Table, columns, number, table_of
-from model.catalogue import Location
-from model.loads.resultants import BASE_MOMENT, HEEL, NACELLE_ACCELERATION, OFFSET
-from model.sizing.quantities import QUANTITIES, Constraint, selected, split_name
+from model.sizing.quantities import CRITERIA, QUANTITIES, Constraint, split_name
 from model.sizing.space import DesignVariable
 
 CHECKED = ("frequency_margin", "anchor_use")
@@ -26,6 +30,7 @@ DIMENSION_LABELS = {
     "line_length": "Line length",
 }
 _LABELS = {
+    **{name: f"{criterion}, utilisation" for name, criterion in CRITERIA.items()},
     "tower_moment": "Tower-base moment, μ + σ",
     "tower_moment_mean": "Tower-base moment, μ",
     "tower_moment_std": "Tower-base moment, σ",
@@ -51,16 +56,6 @@ _LABELS = {
     "equivalent_moment": "Tower-base moment, DEL",
     "equivalent_tension": "Tension, DEL",
 }
-_DESIGN_LOADS: tuple[tuple[str, str | Location, str, str, float], ...] = (
-    # text, channel, what of DesignLoads, unit, factor from SI
-    ("Tower-base moment, DEL", BASE_MOMENT, "equivalent_range", "MN m", 1e-6),
-    ("Tower-base moment, maximum", BASE_MOMENT, "extreme", "MN m", 1e-6),
-    ("Fairlead tension, DEL", Location.FAIRLEAD, "equivalent_range", "kN", 1e-3),
-    ("Fairlead tension, maximum", Location.FAIRLEAD, "extreme", "kN", 1e-3),
-    ("Offset, maximum", OFFSET, "extreme", "m", 1.0),
-    ("Heel, maximum", HEEL, "extreme", "deg", 180 / np.pi),
-    ("Nacelle acceleration, maximum", NACELLE_ACCELERATION, "extreme", "m/s²", 1.0),
-)
 _UNITS = {"MEUR": "M€", "m2": "m²", "m/s2": "m/s²", "-": ""}
 _SIGNS = {"<=": "≤", ">=": "≥"}
 _FORMATS = {"M€": "M€:.3f", "MN m": "MN m:.2f"}
@@ -132,7 +127,11 @@ def dimension_label(name: str) -> str:
 
 def dimension_cells(designs: np.ndarray, dimensions: Mapping[str, str]) -> Cells:
     """Return the columns of the dimensions (N, d) of designs, given their units by name."""
-    headings = (f"{dimension_label(name)} [{unit}:.2f]" for name, unit in dimensions.items())
+    labels = list(map(dimension_label, dimensions))
+    names = labels if len(set(labels)) == len(labels) else list(dimensions)
+    # Walls and chains are given in metres, but matter to a tenth of a millimetre.
+    decimals = np.where(np.abs(designs).max(axis=0) < 1, 4, 2)
+    headings = map("{} [{}:.{}f]".format, names, dimensions.values(), decimals)
     return dict(zip(headings, designs.T, strict=True))
 
 
@@ -145,11 +144,9 @@ def quantity_cells(names: Sequence[str], values: Callable[[str], Iterable]) -> C
 def optima_table(result: OptimisationResult, findings: Findings) -> Table:
     """Return the reference and the design of every stage with all objectives."""
     objectives = [n for s in result.stages.values() for n in s.stage.objectives]
-    # Beside the objectives, the table has cost, mass and mean offsets (SHOWN), and the frequency
-    # margin and anchor utilisation (CHECKED), in the load case that the costs refer to.
-    shown = [n.format(result.study.cost_case) for n in SHOWN]
-    checked = [f"{name}:{result.study.cost_case}" for name in CHECKED]
-    names = list(dict.fromkeys([*objectives, *shown, *checked]))
+    case = result.study.cost_case
+    checked = [f"{name}:{case}" for name in CHECKED if case]
+    names = list(dict.fromkeys([*objectives, *shown_quantities(result.study), *checked]))
 
     def values(name: str) -> list[float]:
         return [d.analysed.value(name) for d in findings.designs]
@@ -210,7 +207,7 @@ def constraint_table(result: OptimisationResult, findings: Findings, name: str) 
     rows = []
     for constraint in stage.constraints:
         quantity = constraint.quantity
-        value = stage.archive.value(quantity, shown_row(stage))
+        value = stage.archive.value(quantity, stage.shown)
         limit = _SIGNS[constraint.relation], unit(quantity), constraint.limit
         rows.append((label(quantity), *limit, value, margin(constraint, float(value))))
 
@@ -244,35 +241,23 @@ def failure_table(stage: StageResult) -> Table:
     return Table(name=f"failures_{name}", title=title, columns=heads, rows=rows, note=note)
 
 
-def load_case_table(result: OptimisationResult, findings: Findings) -> Table | None:
-    """Return the loads in all design load cases of the site, if they were computed."""
-    studies = [d.site_loads for d in findings.designs if d.site_loads]
-    if not studies or result.study.site is None:
-        return None
-    # A row has the largest load of each design, and the change of the last from the reference.
-    rows = []
-    for text, channel, attribute, load_unit, factor in _DESIGN_LOADS:
-        values = []
-        for study in studies:
-            load = study.design
-            columns_of = [load.channels.index(name) for name in selected(load.channels, channel)]
-            channel_loads = getattr(load, attribute)[..., columns_of]
-            values.append(float(np.abs(channel_loads).max()) * factor)
-        rows.append((text, load_unit, *values, percent(values[-1], values[0])))
-    if all(study.has_verdict for study in studies):
-        years = [fatigue_life(study.tower, study.settings.design_factor) for study in studies]
-        rows.append(("Tower, fatigue life", "years", *years, percent(years[-1], years[0])))
-    heads = columns(
-        "Quantity | Unit",
-        *(f"{d.label} [{ROW}]" for d in findings.designs),
-        "Change of the last [%:.1f]",
-    )
-    note = (
-        "By the whole table of `fowtio loads`, with its safety factors on extremes and life; the"
-        " search takes the load cases of the study."
-    )
-    title = f"All design load cases of {result.study.site.path.stem}"
-    return Table(name="load_cases", title=title, columns=heads, rows=tuple(rows), note=note)
+def rounds_table(result: OptimisationResult, name: str) -> Table:
+    """Return the winner of each search of a stage, with its verdict."""
+    stage = result.stages[name]
+    rounds = stage.rounds
+    checks = [r.verification for r in rounds if r.verification]
+    cells: Cells = {
+        "Round [:.0f]": np.arange(len(rounds)) + 1.0,
+        "Designs [:.0f]": [float(len(r.archive.violation)) for r in rounds],
+        **dimension_cells(np.array([check.dimensions for check in checks]), result.dimensions),
+        **quantity_cells(
+            stage.stage.objectives, lambda n: [r.archive.value(n, r.shown) for r in rounds]
+        ),
+        "Largest utilisation [:.2f]": [max(utilisations(c.loads).values()) for c in checks],
+        "Verdict": [VERDICTS[check.verdict.result] for check in checks],
+    }
+    note = "The utilisation is that in all load cases, with the largest effect of known deficits."
+    return table_of(f"rounds_{name}", f"Stage {name}: verified designs", cells, note)
 
 
 def search_table(result: OptimisationResult) -> Table:
@@ -287,11 +272,15 @@ def search_table(result: OptimisationResult) -> Table:
         "Stage": [s.stage.name for s in stages],
         "Objectives": ["; ".join(map(label, s.stage.objectives)) for s in stages],
         "Method": [s.stage.method for s in stages],
-        "Space [:.0f]": [float(s.space.size) for s in stages],
+        "Space [:.0f]": [
+            None if s.stage.method == "cobyla" else float(s.space.size) for s in stages
+        ],
         "Evaluated [:.0f]": [float(len(s.archive.violation)) for s in stages],
         "Feasible [:.0f]": [float(s.archive.feasible.sum()) for s in stages],
         "Generations [:.0f]": [float(len(s.archive.generations)) for s in stages],
-        "Seed [:.0f]": [None if s.stage.method == "grid" else float(s.stage.seed) for s in stages],
+        "Seed [:.0f]": [
+            None if s.stage.method in ("grid", "cobyla") else float(s.stage.seed) for s in stages
+        ],
         "Search over best known [%:.3f]": [gap(s) for s in stages],
         "Time [s:.1f]": [s.seconds for s in stages],
     }
@@ -333,10 +322,9 @@ def search_gap(result: OptimisationResult, name: str) -> float | None:
 def cost_table(findings: Findings) -> Table:
     """Return the cost of every design, item by item."""
     accounts = {d.label: d.analysed.cost_items for d in findings.designs}
-    rows = [
-        (items[0].name, "M€", *(i.cost * 1e-6 for i in items))
-        for items in zip(*accounts.values(), strict=True)
-    ]
+    costs = [{item.name: item.cost * 1e-6 for item in items} for items in accounts.values()]
+    names = dict.fromkeys(name for cost in costs for name in cost)
+    rows = [(name, "M€", *(cost.get(name, 0.0) for cost in costs)) for name in names]
     rows.append(("Sum", "M€", *(sum(i.cost * 1e-6 for i in items) for items in accounts.values())))
     heads = columns("Item | Unit", *(f"{name} [{ROW}:.3f]" for name in accounts))
     return Table(name="cost", title="Cost by item", columns=heads, rows=tuple(rows))

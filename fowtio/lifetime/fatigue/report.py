@@ -109,8 +109,7 @@ def fatigue_document(study: FatigueStudy, files: Sequence[Path] = ()) -> Documen
     missing = (alert.message for alert in missing_design_cases(study.loads, study.design))
     added = [alert.message for alert in study.site_alerts if alert.code == ADDED]
     scope = " ".join([scope_sentence(_coverage(study)), *missing, *added])
-    advised = (row for row in study.criteria.values() if row.advice)
-    advice = Bullets("Next steps", [f"{row.name}: {row.advice}" for row in advised])
+    advice = next_steps(study)
     # The row of the frequency margin gives the tower's frequency in operation, if there is any.
     has_tower_frequency = bool(study.criteria["Frequency margin"].where)
     periods = tables.period_table(study.operating_point, with_tower=not has_tower_frequency)
@@ -150,6 +149,12 @@ def fatigue_document(study: FatigueStudy, files: Sequence[Path] = ()) -> Documen
         data=_json_data(study, notes),
         passed=not has_errors(study.alerts),
     )
+
+
+def next_steps(study: FatigueStudy) -> Bullets:
+    """Return what to do about each criterion that fails or stays open."""
+    advised = (row for row in study.criteria.values() if row.advice)
+    return Bullets("Next steps", [f"{row.name}: {row.advice}" for row in advised])
 
 
 def _main_rows(study: FatigueStudy, table: Table, title: str) -> Table:
@@ -274,7 +279,7 @@ def _json_data(study: FatigueStudy, notes: Sequence[str]) -> dict:
         "design_factor": study.settings.design_factor,
         "mooring_factor": study.settings.mooring_factor,
         "verdict": study.verdict,
-        "criteria": [_criterion(row) for row in study.criteria.values()],
+        "criteria": [criterion_data(row) for row in study.criteria.values()],
         "lower_bounds": [
             {"deficit": b.deficit.name, "extremes": b.extremes, "damages": b.damages}
             | {"load_cases": [case.name for case in b.cases], "command": b.command}
@@ -368,7 +373,7 @@ _UNITS = {
 }
 
 
-def _criterion(row: Criterion) -> dict:
+def criterion_data(row: Criterion) -> dict:
     """Return a row of the design verdict as JSON data."""
     keys: tuple[str, ...] = (
         "name",

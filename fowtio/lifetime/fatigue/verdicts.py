@@ -70,6 +70,8 @@ class Criterion:
         What to change if the criterion fails, or what settles a deficit that keeps it open.
     for_openfast : LoadCase or None
         The most critical load case with a deficit that only OpenFAST can settle.
+    nearness : float or None
+        Guides a search where the utilisation can be infinite. It is continuous, and 1 at the limit.
     """
 
     name: str
@@ -83,6 +85,7 @@ class Criterion:
     at_most: float | None = None
     advice: str = ""
     for_openfast: LoadCase | None = None
+    nearness: float | None = None
 
     @property
     def result(self) -> str:
@@ -481,6 +484,7 @@ def _moorings(checks: MooringChecks, doubt: str) -> Iterator[Criterion]:
             value=worst.grounded_length,
             limit=0.0,
             utilisation=np.inf if worst.grounded_length > 0 else 0.0,
+            nearness=np.exp((worst.grounded_length - worst.clearance) / checks.system.depth),
             case=worst.case,
             where=f"line {worst.line.name}",
             advice=_SHORTER_ROPE.format(worst.grounded_length) if worst.grounded_length else "",
@@ -613,7 +617,8 @@ def frequency_criterion(loads: LoadTable, required: float) -> Criterion:
     row = replace(row, value=100 * max(margin.value, 0.0), where=where)
     if not required:
         return replace(row, doubt=NO_LIMIT)
-    row = replace(row, utilisation=required / margin.value if margin.value > 0 else np.inf)
+    utilisation = required / margin.value if margin.value > 0 else np.inf
+    row = replace(row, utilisation=utilisation, nearness=np.exp(required - margin.value))
     stiff = (1 + required) * margin.order * max(rotor_speeds) / (2 * np.pi)
     advice = f"Raise the tower's frequency above {stiff:.3f} Hz; it grows with the diameter."
     if margin.value < required <= at_highest.value:

@@ -39,6 +39,7 @@ DAMPING_MARGIN = 0.003
 """Damping ratio within which the sign is uncertain: a hundredth of the damping that the wind gives
 pitch and yaw (up to 0.36 for a 15 MW spar). The slopes of rotor tables are not known better.
 """
+_SLACK_PROBABILITY = 0.05
 _SIMULATE = "Check the extremes with fowtio simulate, or fowtio loads --simulate 6."
 _STIFFENING = 2.5  # ratio of stiffnesses; 1.5 at most in studies that agree with OpenFAST
 _STIFFENING_EFFECT = 0.035  # per unit of that ratio above 1, scaled from 7 % at a ratio of 3
@@ -287,22 +288,31 @@ def slack_lines(s: Statistics, line_names: Sequence[str], case_name: str) -> Ite
 
     It is reported if the probability exceeds 5 %, which is worth a simulation.
     """
-    lines = tension_channels(s.names)
-    mean, std, period = s.mean[lines], s.std[lines], s.zero_crossing_period[lines]
-    if not np.any(std > 0):
-        return
-
-    # A line goes slack when the amplitude of its tension exceeds the mean. That amplitude is
-    # converted to the equally probable one of a Gaussian tension.
-    slack_amplitude = gaussian_amplitude(np.maximum(mean, 0.0), std, s.nonlinearity[lines])
-    rate = 1 / np.where(std > 0, period, np.inf)
-    chance = exceedance(slack_amplitude, mean=0.0, std=std, rate=rate, duration=s.duration)
-    worst = int(np.argmax(chance))
-    if chance[worst] > 0.05:
+    if (ratios := slack_ratios(s)).max(initial=0.0) > 1:
+        worst = int(ratios.argmax())
+        amplitude, rate = _slack_amplitudes(s)
+        chance = exceedance(amplitude, mean=0.0, std=1.0, rate=rate, duration=s.duration)
         yield (
             f"Line {line_names[worst]} goes slack in {case_name!r} with a probability of "
             f"{100 * chance[worst]:.0f} % in {s.duration:g} s."
         )
+
+
+def slack_ratios(s: Statistics) -> np.ndarray:
+    """Return the amplitude of each tension (lines,) with a probability of 5 %, over its mean."""
+    amplitude, rate = _slack_amplitudes(s)
+    crossings = rate * s.duration / -np.log(1 - _SLACK_PROBABILITY)
+    return np.sqrt(2 * np.log(np.fmax(crossings, 1.0))) / np.fmax(amplitude, 1e-3)
+
+
+def _slack_amplitudes(s: Statistics) -> tuple[np.ndarray, np.ndarray]:
+    """Return the amplitudes (lines,) over σ at which lines go slack, and their cycle rates [Hz]."""
+    lines = tension_channels(s.names)
+    mean, std, period = s.mean[lines], s.std[lines], s.zero_crossing_period[lines]
+    # A line goes slack when the amplitude of its tension exceeds the mean. That amplitude is
+    # converted to the equally probable one of a Gaussian tension.
+    amplitude = gaussian_amplitude(np.maximum(mean, 0.0), std, s.nonlinearity[lines])
+    return amplitude / np.where(std > 0, std, 1.0), 1 / np.where(std > 0, period, np.inf)
 
 
 @check("loads", "taut_line", _SIMULATE)

@@ -1,21 +1,21 @@
 """Hull file (TOML): the members of a hull or the dimensions of a family, and further tables.
 
 [platform] says what the hull is made of, [tower] what stands on it, [mooring] how it is held, and
-[bem] how its coefficients are solved.
+[bem] how its coefficients are solved. Any number may be a formula in the [parameters].
 """
 
 from __future__ import annotations
 
 import re
 import tomllib
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
 import numpy as np
 
-from fowtio.errors import CaseError, FormatError, Problem
+from fowtio.errors import CaseError, FormatError, ModelError, Problem
 from fowtio.formats.openfast.edit import relative_path
 from fowtio.formats.text import read_text
 from fowtio.study.hull.members import (
@@ -28,6 +28,7 @@ from fowtio.study.hull.members import (
     MembersReader,
     named,
 )
+from fowtio.study.hull.parameters import PARAMETERS, evaluated, is_number
 from fowtio.study.hull.union_mesh import symmetry_of
 from fowtio.study.hull.windio import SUFFIXES, read_windio
 from fowtio.study.schemas.kinds import FILE, FLAG, LENGTH, Kind, choice, nearest, number, numbers
@@ -99,6 +100,7 @@ def _read_profile(written: Any, folder: Path) -> np.ndarray:
     return profile
 
 
+_HEADER = re.compile(r"\s*\[+\s*([A-Za-z_][\w.]*)\s*\]")  # of a table
 _ZERO = number("m", minimum=0)
 _PROFILE = Kind(expected="two or more pairs [radius, elevation]", read=_read_profile, unit="m")
 _SEMI = defaults_of(
@@ -329,7 +331,8 @@ def read_hull(
     path = Path(path)
     if path.suffix.lower() in SUFFIXES:
         return _of_windio(path)
-    text, data = _text_and_data(path, changes or {})
+    text, written = _text_and_data(path, changes or {})
+    data, unused = evaluated(path, text, written)
     kind = data.pop("kind", None)
     title = data.pop("title", path.stem)
     if kind not in HULLS:
@@ -346,6 +349,7 @@ def read_hull(
         shape={name: value for name, value in data.items() if name not in TABLES},
         **values | {"tower": tower},  # type: ignore[arg-type]
         text=text,
+        notes=tuple(f"no formula uses the parameter {name}" for name in sorted(unused)),
     )
     if kind == "mesh":
         return replace(
@@ -559,51 +563,71 @@ def _hull(kind: str, shape: dict, platform: dict, mooring: dict, tower_base: flo
 
 
 def hull_dimensions(path: str | Path) -> dict[str, tuple[float, str]]:
-    """Return the value and unit of every number in a hull file, which a search may vary.
+    """Return the value and unit of every single number in a hull file, which a search may vary.
 
-    The keys are the names in the file, such as "draft", or "mooring.offset" within a table.
+    The keys are the names in the file, such as "draft", or "mooring.offset" and "parameters.radius"
+    within a table. A parameter has no unit, and is left out if no formula uses it.
 
     Raises
     ------
-    FormatError
-        The file gives members, for which there is no search.
+    FormatError, CaseError
+        The file is no valid hull file.
     """
-    if (kind := read_hull(path).kind) == "members":
-        hint = "fowtio optimise varies the dimensions of a semi, spar, barge or tlp only"
-        raise FormatError(path, None, "the dimensions of a hull family", "members", hint)
-    data = tomllib.loads(read_text(Path(path)))
+    file = read_hull(path)
+    if file.path.suffix.lower() != ".toml":
+        hint = "Enter the members in a hull file, with a table [parameters]"
+        raise FormatError(path, None, "a hull file (.toml), whose numbers can vary", hint=hint)
+    data = tomllib.loads(file.text)
+    _, unused = evaluated(file.path, file.text, data)
+    dimensions = {
+        f"{PARAMETERS}.{name}": (float(value), "")
+        for name, value in data.get(PARAMETERS, {}).items()
+        if is_number(value) and name not in unused
+    }
     # The shape stands above all tables, so its table has no name.
-    schemas = {"": HULLS[kind], **TABLES}
-    dimensions = {}
-    for table, schema in schemas.items():
+    for table, schema in {"": HULLS[file.kind], **TABLES}.items():
         values = data.get(table, {}) if table else data
         prefix = f"{table}." if table else ""
         for name, value in values.items():
-            is_number = isinstance(value, int | float) and not isinstance(value, bool)
-            if is_number and isinstance(item := schema.items()[name], Value):
+            if is_number(value) and isinstance(item := schema.items()[name], Value):
                 dimensions[prefix + name] = (float(value), item.kind.unit)
     return dimensions
 
 
-def changed_hull(path: str | Path, values: Mapping[str, float]) -> str:
-    """Text of a hull file with other values for some of its `hull_dimensions`.
+def dimension_named(name: str, dimensions: Collection[str]) -> str:
+    """Return one of the `hull_dimensions`; a parameter needs no prefix. Raises ValueError."""
+    for candidate in (name, f"{PARAMETERS}.{name}"):
+        if candidate in dimensions:
+            return candidate
+    short = [known.removeprefix(f"{PARAMETERS}.") for known in dimensions]
+    hint = nearest(name, short) or f"there are {', '.join(short) or 'none'}."
+    raise ValueError(
+        f"unknown dimension {name!r}; {hint} To vary a value, write it in the hull file as a"
+        " single number, or as a parameter that a formula uses"
+    )
 
-    Parameters
-    ----------
-    values : mapping
-        The new numbers in the units of the file, by names such as "draft" or "mooring.offset".
+
+def changed_hull(path: str | Path, values: Mapping[str, float]) -> str:
+    """Return the text of a hull file with other values for some of its `hull_dimensions`.
+
+    Raises
+    ------
+    ModelError
+        A value has no line of its own.
     """
     lines = read_text(Path(path)).split("\n")
-    table = ""
+    table, remaining = "", dict(values)
     for k, line in enumerate(lines):
-        if header := re.match(r"\s*\[([^\[\]]+)\]", line):
-            table = header[1].strip() + "."
-        elif assignment := re.match(r"\s*(\w+)\s*=\s*", line):
+        if header := _HEADER.match(line):
+            table = f"{header[1]}."
+        elif assignment := re.match(r"\s*([\w.]+)\s*=\s*", line):
             name = table + assignment[1]
-            if name in values:
+            if name in remaining:
                 _, has_comment, comment = line.partition("#")
                 ending = f"  #{comment}" if has_comment else ""
-                lines[k] = f"{assignment[0]}{values[name]:.12g}{ending}"
+                lines[k] = f"{assignment[0]}{remaining.pop(name):.12g}{ending}"
+    if remaining:
+        raise ModelError(f"{path}: to vary {', '.join(remaining)}, give each a line of its own")
     return "\n".join(lines)
 
 
@@ -616,7 +640,7 @@ def _wrong_tables(path: Path, kind: str, data: Mapping[str, Any], text: str) -> 
             words = f"{name} is a table; write [{name}] in a line of its own, once"
             is_valid = is_table
         else:
-            names = [*TABLES, *(HULLS[kind].items() if kind == "members" else ())]
+            names = [PARAMETERS, *TABLES, *(HULLS[kind].items() if kind == "members" else ())]
             known = ", ".join(f"[{table}]" for table in names)
             words = f"unknown table [{name}]; {nearest(name, names) or f'known are {known}'}"
             is_table_array = isinstance(value, list) and any(isinstance(v, dict) for v in value)
@@ -652,7 +676,7 @@ def _lines_of(text: str, table: str) -> str:
     """
     out, current = [], ""
     for line in text.split("\n"):
-        if header := re.match(r"\s*\[+\s*(\w+)\s*\]", line):
+        if header := _HEADER.match(line):
             current = header[1].strip()
         out.append(line if current == table else "")
     return "\n".join(out)

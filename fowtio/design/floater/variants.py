@@ -1,0 +1,79 @@
+"""The floater of a study with other numbers in its hull file."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field, replace
+from pathlib import Path
+from uuid import uuid4
+
+from fowtio.analysis.model import Model
+from fowtio.cache import memory_cached
+from fowtio.design.floater.deck_writer import as_if_written
+from fowtio.design.floater.from_hull import NewStudy, propose_study
+from fowtio.design.floater.turbine import Turbine, read_turbine
+from fowtio.errors import ModelError
+from fowtio.study.building.source import source_of
+from fowtio.study.hull.file import dimension_named, hull_dimensions
+from fowtio.study.study_file import Study
+from model.sizing.cost import total_cost
+
+_KEPT = 64  # floaters with their coefficients, because each load case asks for them again
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class HullVariants:
+    """Makes floaters as `new_study` does, with the turbine and the controller of a study's deck.
+
+    `names` translates the user's names to those of `hull_dimensions`.
+    """
+
+    study: Study
+    path: Path
+    turbine: Turbine
+    depth: float
+    names: Mapping[str, str]
+    token: str = field(default_factory=lambda: uuid4().hex)
+
+    @classmethod
+    def of(cls, model: Model, names: Iterable[str]) -> HullVariants:
+        """Return the variants of a model; raise ModelError if they would lose a part of it."""
+        source = source_of(model)
+        if source is None or source.study.hull is None or source.study.deck is None:
+            raise ModelError("the model has no hull file; make its study with fowtio init --hull")
+        study, turbine = source.study, read_turbine(source.study.deck)
+        if lost := [*model.changes, *(["the structural controls"] if turbine.dampers else [])]:
+            raise ModelError(f"a new hull is made from the files, and would lack {', '.join(lost)}")
+        dimensions = hull_dimensions(source.study.hull)
+        try:
+            known = {name: dimension_named(name, dimensions) for name in names}
+        except ValueError as error:
+            raise ModelError(f"{study.hull}: {error}") from None
+        # The deck decides how the rotor is modelled, and the study may name another controller.
+        turbine = replace(turbine, method=model.turbines[-1], controller=model.controller)
+        if model.mooring and model.mooring.dynamics:
+            study = replace(study, options=replace(study.options, line_dynamics="dynamic"))
+        return cls(
+            study=study, path=source.study.hull, turbine=turbine, depth=model.depth, names=known
+        )
+
+    def model(self, values: Mapping[str, float]) -> Model:
+        """Return the model with some values; raise FowtioError if it cannot be built."""
+        new = self._proposal(values)
+        model, hull = new.model(self.study.options), new.platform.hull
+        return as_if_written(model, hull, self.turbine, new.moorings.sections, self.study)
+
+    def cost(self, values: Mapping[str, float]) -> float:
+        """Return its cost at the default prices [EUR]."""
+        return total_cost(self._proposal(values).cost_items)
+
+    def _proposal(self, values: Mapping[str, float]) -> NewStudy:
+        changes = {self.names[name]: float(value) for name, value in values.items()}
+        # `new_study` has sized the moorings in the sea of this load case.
+        height = next((c.wave_height for c in self.study.cases if c.name == "rated"), None)
+        return memory_cached(
+            "hull variant",
+            f"{self.token} {changes}",
+            lambda: propose_study(self.path, self.turbine, self.depth, height, changes=changes),
+            count=_KEPT,
+        )

@@ -1,0 +1,151 @@
+"""The winner of a search, with a tuned controller, judged from its files in all load cases."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+from functools import partial
+from pathlib import Path
+
+import numpy as np
+
+from fowtio.alerts import ATTENTION, FAILED, PASSED, Verdict
+from fowtio.atomic import path_inside
+from fowtio.cache import input_key
+from fowtio.design.floater.from_hull import tuning_model, write_gains
+from fowtio.design.optimisation.criteria import governing_basis, utilisations
+from fowtio.design.optimisation.design import fatigue_settings
+from fowtio.design.optimisation.hull_designs import HullFileDesigns
+from fowtio.design.tuning.report import outcome
+from fowtio.design.tuning.tune import discon_path, tune
+from fowtio.errors import FowtioError
+from fowtio.lifetime.fatigue.study import FatigueStudy, fatigue_study
+from fowtio.lifetime.streaming import Work
+from fowtio.parallel import workers
+from fowtio.progress import prefixed
+from fowtio.study.building.model import build
+from fowtio.study.study_file import load
+from model.describe import brief_repr
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class TunedStudy:
+    """A design on disk, with its controller.
+
+    Attributes
+    ----------
+    designs : HullFileDesigns
+        With the gains of this controller.
+    margin : float
+        The least modulus margin of the speed loop; negative if it is unstable, NaN if unknown.
+    note : str
+        The outcome of the tuning in words.
+    """
+
+    path: Path
+    designs: HullFileDesigns
+    margin: float
+    note: str
+
+
+@dataclass(frozen=True, eq=False, kw_only=True)
+class Verification:
+    """The design verdict of the `study` of some `dimensions` (d,), as `fowtio loads` gives it."""
+
+    dimensions: np.ndarray
+    study: TunedStudy
+    loads: FatigueStudy
+
+    __repr__ = brief_repr
+
+    @property
+    def verdict(self) -> Verdict:
+        """That of the loads, unless the speed loop is unstable or could not be checked."""
+        verdict = self.loads.verdict
+        if verdict.result == FAILED or self.study.margin > 0:
+            return verdict
+        if np.isnan(self.study.margin):
+            title = "The verdict is inconclusive:"
+            return Verdict(result=ATTENTION, title=title, reason=self.study.note)
+        reason = "the speed loop of its controller is unstable."
+        return Verdict(result=FAILED, title="The design fails:", reason=reason)
+
+    @property
+    def passes(self) -> bool:
+        """Whether the verdict is a pass."""
+        return self.verdict.result == PASSED
+
+    def corrected_designs(self) -> HullFileDesigns:
+        """Return designs for a further search, which judges this one as all load cases do."""
+        designs = self.study.designs
+        basis = governing_basis(designs.basis, self.loads)
+        in_few = replace(designs, verified_basis=basis).design(self.dimensions).lifetime
+        few = utilisations(in_few, smooth=True)
+        # The rounding keeps the digest of the history, whatever the order of a sum.
+        factors = {
+            name: float(f"{value / few[name]:.5g}")
+            for name, value in utilisations(self.loads).items()
+            if few.get(name)
+        }
+        checks_loop = designs.checks_loop or self.study.margin <= 0
+        basis = replace(basis, factors=factors)
+        return replace(designs, verified_basis=basis, checks_loop=checks_loop)
+
+
+def verify(
+    designs: HullFileDesigns, name: str, dimensions: np.ndarray, history: Path, *, retune: bool
+) -> Verification:
+    """Write a design into the folder `history`, and judge it; see `tuned_study`."""
+    optimisation = designs.study
+    with_bem = optimisation.coefficients == "bem"
+    study = tuned_study(designs, name, dimensions, history, retune=retune, with_bem=with_bem)
+    model = build(load(study.path))
+    with prefixed("verdict"):
+        loads = fatigue_study(
+            model,
+            optimisation.site,
+            cases=designs.design_cases(model) if optimisation.site else None,
+            settings=fatigue_settings(optimisation),
+            work=Work(folder=path_inside(history, "load_cases")),
+        )
+    return Verification(dimensions=dimensions, study=study, loads=loads)
+
+
+def tuned_study(
+    designs: HullFileDesigns,
+    name: str,
+    dimensions: np.ndarray,
+    history: Path,
+    *,
+    retune: bool,
+    with_bem: bool = False,
+) -> TunedStudy:
+    """Write a design, and tune its controller if it is to `retune` or the loop lacks margin.
+
+    The folder `history` keeps the gains, so that an interrupted run does not search for them again.
+    """
+    key = input_key(designs.digest, dimensions, retune, with_bem, designs.study.tune)
+    folder = path_inside(history, "candidates", f"{key:.12}")
+    writer = replace(designs, bem_folder=path_inside(folder, "bem")) if with_bem else designs
+    path = writer.export(name, dimensions, path_inside(folder, "study"))
+    task = partial(_controller, may_tune=designs.study.tune, retune=retune)
+    with workers(1) as run:  # in this process, whose threads use all cores
+        (stored,) = run(task, [path], [path_inside(folder, "controller.npz")])
+    margin, note = float(stored.pop("margin")), str(stored.pop("note"))
+    write_gains(path, stored)
+    tuned = replace(designs, gains={**designs.gains, **stored})
+    return TunedStudy(path=path, designs=tuned, margin=margin, note=note)
+
+
+def _controller(study: Path, *, may_tune: bool, retune: bool) -> dict[str, np.ndarray]:
+    """Return the "margin" of a study's controller, a "note", and any new gains by their names."""
+    try:
+        model = tuning_model(study)
+        may_tune = may_tune and discon_path(model) is not None
+        tuning = tune(model, search=may_tune and retune)
+        if may_tune and not retune and tuning.before.margin < tuning.margin / 2:
+            tuning = tune(model)
+    except FowtioError as error:
+        note = f"the controller could not be checked. {error}"
+        return {"margin": np.array(np.nan), "note": np.array(note)}
+    trial = tuning.after or tuning.before
+    return {"margin": np.array(trial.margin), "note": np.array(outcome(tuning)), **trial.gains}
