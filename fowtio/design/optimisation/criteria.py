@@ -102,10 +102,18 @@ def governing_basis(basis: SearchBasis, loads: FatigueStudy) -> SearchBasis:
         for values in _by_case(loads).values()
         if values.max() > _CRITICAL
     ]
-    failed = [case for case, _ in table.failed][:1]
+    failed = failed_in_operation(loads)[:1]
     earlier = [case for case in basis.cases if not case.hours]
     by_name = {c.name: replace(for_extremes(c), hours=0.0) for c in (*earlier, *governing, *failed)}
     return SearchBasis(cases=tuple((by_name | {case.name: case for case in fatigue}).values()))
+
+
+def failed_in_operation(loads: FatigueStudy) -> list[LoadCase]:
+    """Return the load cases without a result that another floater may be able to bear.
+
+    Those of a parked turbine fail when its blades stall, whatever the floater.
+    """
+    return [case for case, _ in loads.loads.failed if produces_power(case)]
 
 
 def _fatigue_cases(cases: Sequence[LoadCase], damage: np.ndarray) -> list[LoadCase]:

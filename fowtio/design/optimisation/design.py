@@ -140,7 +140,7 @@ class Design:
     def _utilisations(self) -> dict[str, float]:
         for failure in self.lifetime.loads.failed:
             raise ModelError(failure.reason)
-        return utilisations(self.lifetime, smooth=True)
+        return utilisations(self.lifetime, smooth=not self.basis.is_complete)
 
     def utilisation(self, quantity: str) -> float:
         """Return a criterion, corrected to all load cases; NaN if the verdict has no value."""

@@ -16,7 +16,7 @@ import numpy as np
 from fowtio.alerts import ERROR, Alert
 from fowtio.atomic import path_inside, remove_file, safe_name
 from fowtio.design.optimisation.archive import Archive, failed_constraints
-from fowtio.design.optimisation.criteria import utilisations
+from fowtio.design.optimisation.criteria import failed_in_operation, utilisations
 from fowtio.design.optimisation.design import Design
 from fowtio.design.optimisation.design_model import DesignModel
 from fowtio.design.optimisation.evaluate import IMPOSSIBLE, evaluate
@@ -25,7 +25,7 @@ from fowtio.design.optimisation.parametric_designs import ParametricDesigns
 from fowtio.design.optimisation.search import descend, pareto_front, polish, polish_front, search
 from fowtio.design.optimisation.verification import Verification, tuned_study, verify
 from fowtio.errors import CheckError, ModelError
-from fowtio.progress import RESULT, Progress, entry_point, log, prefixed
+from fowtio.progress import RESULT, Progress, entry_point, log, prefixed, silenced
 from fowtio.study.optimisation import ConstraintEntry, OptimisationStudy, Stage
 from model.describe import brief_repr
 from model.sizing.quantities import LIFE, QUANTITIES, Constraint, level_of
@@ -259,25 +259,34 @@ class _Searches:
 
     def verified(self, model: HullFileDesigns, start: np.ndarray) -> StageResult:
         """Search and verify in turns; return the best round that passes, or else the last."""
-        assert self.history is not None
+        rounds = [self._verified_round(model, start, number=1)]
+        while _needs_another(rounds) and (check := (last := rounds[-1]).verification):
+            try:
+                with silenced():
+                    model = check.corrected_designs()
+                start = last.archive.indices[last.shown]
+                rounds.append(self._verified_round(model, start, len(rounds) + 1))
+            except (CheckError, ModelError) as error:  # the earlier rounds keep their results
+                log.warning(f"The search cannot continue: {error}")
+                break
         objective = self.stage.objectives[0]
-        rounds: list[StageResult] = []
-        for number in range(1, _MOST_ROUNDS + 1):
-            with prefixed(f"round {number}"):
-                result = self.one_round(model, start, number)
-                winner = result.archive.designs[result.shown]
-                # Later winners lie near the first. New gains would only spoil the factors.
-                check = verify(model, self.stage.name, winner, self.history, retune=number == 1)
-                rounds.append(replace(result, verification=check))
-                value = result.archive.value(objective, result.shown)
-                verdict = f"{check.verdict.title} {check.verdict.reason}"
-                log.log(RESULT, f"{objective} {value:.4g}. {verdict}")
-                if not _needs_another(rounds):
-                    break
-                model, start = check.corrected_designs(), result.archive.indices[result.shown]
         passing = (result for result in rounds if result.passes)
         best = min(passing, key=lambda r: float(r.archive.value(objective, r.shown)), default=None)
         return replace(best or rounds[-1], rounds=tuple(rounds))
+
+    def _verified_round(
+        self, model: HullFileDesigns, start: np.ndarray, number: int
+    ) -> StageResult:
+        assert self.history is not None
+        with prefixed(f"round {number}"):
+            result = self.one_round(model, start, number)
+            winner = result.archive.designs[result.shown]
+            # Later winners lie near the first. New gains would only spoil the factors.
+            check = verify(model, self.stage.name, winner, self.history, retune=number == 1)
+            objective, verdict = self.stage.objectives[0], check.verdict
+            value = result.archive.value(objective, result.shown)
+            log.log(RESULT, f"{objective} {value:.4g}. {verdict.title} {verdict.reason}")
+        return replace(result, verification=check)
 
     def one_round(self, model: DesignModel, start: np.ndarray, number: int = 1) -> StageResult:
         """Search the space from the grid indices `start`."""
@@ -299,7 +308,7 @@ class _Searches:
             log.info(f"{known} designs known")
         if is_local:
             step = _FIRST_STEP if number == 1 else _LATER_STEP
-            budget = stage.designs or 10 + 6 * len(start)
+            budget = stage.designs or 6 + 4 * len(start)
             descend(archive, stage.objectives[0], constraints, start, step, budget)
         else:
             log.info(f"{space.size:,} designs in its space")
@@ -333,7 +342,7 @@ def _needs_another(rounds: Sequence[StageResult]) -> bool:
     if not last.archive.feasible[last.shown]:  # it nearly passes, or the search was too severe
         return len(found) > 0 and min(expected.min() + _ROOM, -_ROOM) < found.min() < 0
     is_unstable = last.verification.study.margin <= 0
-    has_failed_cases = bool(criteria and last.verification.loads.loads.failed)
+    has_failed_cases = bool(criteria and failed_in_operation(last.verification.loads))
     return is_unstable or has_failed_cases or any(verified[c.quantity] > 1 for c in criteria)
 
 

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
+from dataclasses import dataclass, field
 from functools import cache
 from itertools import product
 
@@ -16,7 +17,11 @@ from model.sizing.quantities import Constraint
 from model.sizing.space import DesignSpace
 
 _GRID_PART = 500
-_LAST_STEP = 0.01  # of the range of each variable
+_LAST_STEP, _NOISY_STEP = 0.02, 0.05  # of the range of each variable
+_RETREATS = (0.6, 0.25, -0.5)  # fractions of the way to a design that cannot be built
+_DETOUR = 0.3  # rise of the relative objective per distance behind an obstacle
+_PENALTY = 1.0  # about the relative rise of the objective per violation that is removed
+_RESTORATIONS = 3
 _INSIDE = 0.002  # slack at which COBYLA aims, because it approaches a limit from both sides
 
 
@@ -92,7 +97,7 @@ def descend(
     first_step: float,
     budget: int,
 ) -> None:
-    """Minimise an objective by linear approximations, in at most `budget` designs.
+    """Minimise an objective by linear approximations, in about `budget` designs.
 
     The search begins at the grid indices `start`, with a step that is a fraction of the ranges.
 
@@ -106,34 +111,10 @@ def descend(
     # That step goes upwards, so the variables near their upper bounds are reversed.
     scale[(start + first_step * scale > last) & (start > 0)] *= -1
     lower, upper = np.sort([-start / scale, (last - start) / scale], axis=0)
-    rows: list[int] = []
-    solved: dict[tuple[float, ...], np.ndarray] = {}
     budget = max(budget, len(start) + 2)  # what the method needs for its first step
-    bar = ProgressBar("design %d of at most %d", 0, budget)
-
-    @cache
-    def outcome(*point: float) -> np.ndarray:
-        """Return the relative objective, followed by the slack of each constraint."""
-        index = np.round(start + scale * point).clip(0, last)
-        with bar.step(), silenced():
-            (row,) = archive.rows([index])
-        rows.append(row)
-        archive.close_generation(np.unique(rows))
-        best = archive.best(objective, np.array(rows))
-        lowest = "none feasible yet" if best is None else f"{archive.value(objective, best):.4g}"
-        log.info(f"{bar}; best {objective}: {lowest}")
-
-        objectives = archive.value(objective, rows)
-        unit = next((abs(value) for value in objectives if abs(value) > 0), 1.0)
-        slacks = [c.slack(archive.value(c.quantity, row)) - _INSIDE for c in constraints]
-        values = np.array([objectives[-1] / unit, *slacks])
-        if not np.isfinite(values).all():
-            return _of_impossible(solved, np.array(point), len(values))
-        on_grid = (index - start) / scale
-        solved[tuple(on_grid)] = values
-        # The method must see the values at its own point, which may lie off the grid.
-        return values + (point - on_grid) @ _linear_fit(solved, on_grid)[1:]
-
+    bar = ProgressBar("%d of about %d designs", 0, budget)
+    trials = _Trials(archive, objective, constraints, start, scale, bar)
+    outcome = cache(trials.outcome)
     scipy.optimize.minimize(
         lambda x: outcome(*x)[0],
         np.zeros(len(start)),
@@ -145,36 +126,101 @@ def descend(
         tol=_LAST_STEP,
         options={"rhobeg": first_step, "maxiter": budget},
     )
+    trials.restore(lower, upper)
 
 
-def _linear_fit(solved: Mapping[tuple[float, ...], np.ndarray], point: np.ndarray) -> np.ndarray:
-    """Return value and slopes (1 + variables, outputs) at a point, mainly from designs near it."""
-    offsets = np.array(list(solved)) - point
-    weights = 1 / (np.square(offsets).sum(axis=1, keepdims=True) + _LAST_STEP**2)
-    values = np.array(list(solved.values()))
-    nearest = values[weights.argmax()]
-    terms = np.column_stack([np.ones(len(offsets)), offsets])
-    fit = np.linalg.lstsq(weights * terms, weights * (values - nearest))[0]
-    fit[0] += nearest
-    return fit
+@dataclass(frozen=True, eq=False)
+class _Trials:
+    """The designs of a descent. A point is the change of the grid indices over their `scale`.
 
-
-def _of_impossible(
-    solved: Mapping[tuple[float, ...], np.ndarray], point: np.ndarray, count: int
-) -> np.ndarray:
-    """Return objective and slacks (count,) for a design that cannot be built or solved.
-
-    A large penalty would spoil the linear approximations, so they are extrapolated. Unless that
-    violates a constraint, the design is made to look a little worse than its nearest neighbour.
+    `solved` holds, by point, the relative objective followed by the slack of each constraint.
     """
-    if not solved:
-        return np.append(2.0, -np.ones(count - 1))
-    values = _linear_fit(solved, point)[0]
-    if values[1:].min(initial=0.0) > -_INSIDE:
-        nearest = solved[min(solved, key=lambda other: float(np.linalg.norm(other - point)))]
-        values[0] = nearest[0] + abs(values[0] - nearest[0]) + _INSIDE
-        values[1:] = np.minimum(values[1:], nearest[1:])
-    return values
+
+    archive: Archive
+    objective: str
+    constraints: Sequence[Constraint]
+    start: np.ndarray
+    scale: np.ndarray
+    bar: ProgressBar
+    rows: list[int] = field(default_factory=list)
+    solved: dict[tuple[float, ...], np.ndarray] = field(default_factory=dict)
+
+    def outcome(self, *coordinates: float) -> np.ndarray:
+        """Return objective and slacks at any point, also off the grid or without a design.
+
+        A penalty for a design that cannot be built would spoil the linear approximations. Its
+        values are extrapolated instead, from a design on the way to it.
+        """
+        point = np.array(coordinates)
+        known = self._solve(point)
+        is_impossible = known is None
+        if not self.solved:
+            return np.append(2.0, -np.ones(len(self.constraints)))
+        nearest = min(map(np.array, self.solved), key=lambda x: float(np.linalg.norm(x - point)))
+        for fraction in _RETREATS:
+            if known is None:
+                known = self._solve(nearest + fraction * (point - nearest))
+        known = nearest if known is None else known
+        values = self.solved[tuple(known)] + (point - known) @ self._slopes(known)
+        if is_impossible and values[1:].min(initial=0.0) >= 0:  # no constraint knows the obstacle
+            values = self.solved[tuple(known)].copy()
+            values[0] += _DETOUR * np.linalg.norm(point - known)
+        return values
+
+    def restore(self, lower: np.ndarray, upper: np.ndarray) -> None:
+        """Make the most promising design feasible; COBYLA approaches its limits from outside."""
+
+        def merit(point: tuple[float, ...]) -> float:
+            objective, *slacks = self.solved[point]
+            return objective + _PENALTY * max(-min(slacks, default=0.0) - _INSIDE, 0.0)
+
+        point = np.array(min(self.solved, key=merit)) if self.solved else None
+        for attempt in range(_RESTORATIONS):
+            if (
+                point is None
+                or (slacks := self.solved[tuple(point)][1:]).min(initial=0) >= -_INSIDE
+            ):
+                return
+            # The shortest step that meets the linearised constraints, with a growing reserve
+            step = scipy.optimize.minimize(
+                lambda x: x @ x,
+                0 * point,
+                bounds=scipy.optimize.Bounds(lower - point, upper - point),
+                constraints=scipy.optimize.LinearConstraint(
+                    self._slopes(point)[:, 1:].T, attempt * _INSIDE - slacks
+                ),
+            )
+            point = self._solve(point + step.x) if step.success else None
+
+    def _solve(self, point: np.ndarray) -> np.ndarray | None:
+        """Evaluate the nearest point of the grid, and return it; None if it has no values."""
+        archive, objective = self.archive, self.objective
+        index = np.round(self.start + self.scale * point).clip(0, archive.space.counts - 1)
+        with silenced():
+            (row,) = archive.rows([index])
+        self.rows.append(row)
+        objectives = archive.value(objective, self.rows)
+        unit = next((abs(value) for value in objectives if abs(value) > 0), 1.0)
+        slacks = [c.slack(archive.value(c.quantity, row)) - _INSIDE for c in self.constraints]
+        values = np.array([objectives[-1] / unit, *slacks])
+        archive.close_generation(np.unique(self.rows))
+        if not np.isfinite(values).all():
+            return None
+
+        self.bar.advance(int(self.bar.done < self.bar.total))
+        best = archive.best(objective, np.array(self.rows))
+        lowest = "none yet" if best is None else f"{archive.value(objective, best):.4g}"
+        log.info(f"{self.bar}; {objective} {objectives[-1]:.4g}, best feasible {lowest}")
+        on_grid = (index - self.start) / self.scale
+        self.solved[tuple(on_grid)] = values
+        return on_grid
+
+    def _slopes(self, point: np.ndarray) -> np.ndarray:
+        """Return the gradients (variables, values) at a solved point, mainly from those near it."""
+        offsets = np.array(list(self.solved)) - point
+        changes = np.array(list(self.solved.values())) - self.solved[tuple(point)]
+        weights = 1 / (np.square(offsets).sum(axis=1, keepdims=True) + _NOISY_STEP**2)
+        return np.linalg.lstsq(weights * offsets, weights * changes)[0]
 
 
 def every_design(archive: Archive) -> None:

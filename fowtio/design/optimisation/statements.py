@@ -7,7 +7,7 @@ from dataclasses import replace
 
 import numpy as np
 
-from fowtio.alerts import FAILED, PASSED, Verdict
+from fowtio.alerts import FAILED, PASSED, Verdict, first_few
 from fowtio.design.optimisation.hull_designs import HullFileDesigns
 from fowtio.design.optimisation.run import OptimisationResult, StageResult, why_infeasible
 from fowtio.design.optimisation.sensitivity import Findings, Sensitivity, binding
@@ -52,6 +52,9 @@ def outcome_statement(result: OptimisationResult, findings: Findings, name: str)
         )
     elif not (stage.passes or result.study.must_pass):
         text += " The criteria were no constraints of the search; see MustPass."
+    if failed := findings.shown[name].loads.loads.failed:
+        names = first_few(dict.fromkeys(case.name for case, _ in failed))
+        text += f" There is no result for {names}. Settle these with OpenFAST, and omit their DLCs."
     return f"{text} Active constraints: {'; '.join(active_limits(stage)) or 'none'}."
 
 

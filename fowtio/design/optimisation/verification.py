@@ -79,7 +79,7 @@ class Verification:
         designs = self.study.designs
         basis = governing_basis(designs.basis, self.loads)
         in_few = replace(designs, verified_basis=basis).design(self.dimensions).lifetime
-        few = utilisations(in_few, smooth=True)
+        few = utilisations(in_few, smooth=not basis.is_complete)
         # The rounding keeps the digest of the history, whatever the order of a sum.
         factors = {
             name: float(f"{value / few[name]:.5g}")
