@@ -109,7 +109,7 @@ OF_COMMANDS = {
     "tune": (["tune my_study/oc4_operating.fowt --margin 0.2 --overspeed 1.2"], "trade_off.png"),
     "explore": (["run my_study/oc4.fowt --explore"], "explorer.html"),
     "farms": (["run validation/shared_mooring/pair.fowt"], "plan_*.png"),
-    "optimisation": (["optimise tuscany"], "hulls.png"),
+    "optimisation": (["optimise three_columns"], "hulls.png"),
     "events": (["simulate my_study/oc4_operating.fowt --case op18 --shutdown 8"], "shutdown*.png"),
     "fmu": (["fmu my_study/oc4.fowt -o oc4.fmu", "simulate oc4.fmu --duration 900"], "series.png"),
     "controller": (

@@ -14,7 +14,7 @@ from fowtio.errors import FowtioError
 from fowtio.resources import case_folder, template_folder
 from fowtio.results.checks import operating_point_alerts
 from fowtio.study.building.operating_points import assemble_study
-from fowtio.study.hull.file import hull_dimensions, read_hull
+from fowtio.study.hull.file import read_hull
 from fowtio.study.hull.meshes import panel_mesh
 from fowtio.study.hull.panels import mesh_hydrostatics
 from model.conventions import move_matrix
@@ -340,10 +340,8 @@ def test_bad_input_names_its_member_or_joint(tmp_path, old, new, words):
         proposed(tmp_path, THREE_COLUMNS.replace(old, new))
 
 
-def test_members_need_their_extra_and_cannot_be_optimised(monkeypatch):
+def test_members_need_their_extra(monkeypatch):
     path = template_folder("hulls") / "members.toml"
-    with pytest.raises(FowtioError, match="varies the dimensions of a semi"):
-        hull_dimensions(path)
     monkeypatch.setattr("fowtio.study.hull.members.find_spec", lambda name: None)
     with pytest.raises(FowtioError, match=r"\[hull\]"):
         read_hull(path)

@@ -132,8 +132,7 @@ def test_a_sweep_has_the_life_and_the_stress_of_a_fatigue_study(oc4_folder):
     operating = replace(cases[0], turbulence="B", hours=4383.0)
     cases = [replace(operating, name=f"{wind}", wind_speed=wind) for wind in (8.0, 18.0)]
     grid = fowtio.sweep(model, cases, factors={"tower.wall": [1.4]})
-    thicker, as_is = model.scaled("tower.wall", 1.4), fowtio.FatigueSettings(as_is=True)
-    criteria = fowtio.fatigue_study(thicker, cases=cases, settings=as_is).criteria
+    criteria = fowtio.fatigue_study(model.scaled("tower.wall", 1.4), cases=cases).criteria
     assert grid["tower_life"][0] == pytest.approx(criteria["Tower fatigue life"].value, rel=1e-6)
     assert grid["tower_utilisation"][0] == pytest.approx(criteria["Tower stress"].utilisation)
     assert 100 * grid["frequency_margin"][0] == pytest.approx(criteria["Frequency margin"].value)

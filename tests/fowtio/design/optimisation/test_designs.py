@@ -13,7 +13,7 @@ from fowtio.design.optimisation.report import _overloaded_anchors
 from fowtio.design.optimisation.run import designs_of
 from model.environment.current import Current
 from model.environment.sea import SeaState
-from model.sizing.quantities import QUANTITIES, RESPONSE, Constraint, check_name
+from model.sizing.quantities import QUANTITIES, RESPONSE, VERDICT, Constraint, check_name
 from model.sizing.space import DesignSpace, DesignVariable
 from model.turbine.aero.aerodynamics import Parked
 
@@ -83,7 +83,7 @@ def model():
         ("barge", {}),
     ],
 )
-@pytest.mark.ci_cases("tuscany-changes0")
+@pytest.mark.ci_cases("tuscany-changes0", "spar-changes4")
 def test_the_search_equals_run_and_loads_on_the_exported_study(tmp_path, name, changes):
     model = design_model(name, **changes)
     # The first design is compared; a second one makes the search use a batch where it can.
@@ -102,10 +102,12 @@ def test_the_search_equals_run_and_loads_on_the_exported_study(tmp_path, name, c
         for quantity, (names, kind) in REPORTED.items()
         for result in results
     }
-    as_is = fowtio.FatigueSettings(as_is=True)
+    as_is = fowtio.FatigueSettings(as_is=model.study.hull is None)
     lifetime = fowtio.fatigue_study(exported, cases=study.cases[1:], settings=as_is)
     dels = dict(zip(lifetime.design.channels, lifetime.design.equivalent_range, strict=True))
-    expected["damage"] = lifetime.stations[0].damage.total.max()  # at the tower base
+    # The source thesis knows only the tower base.
+    stations = lifetime.stations if model.study.hull else lifetime.stations[:1]
+    expected["damage"] = max(station.damage.total.max() for station in stations)
     expected["equivalent_moment"] = dels["TwrBsMxyt"]
     expected["equivalent_tension"] = max(v for n, v in dels.items() if n.startswith("T["))
     found = evaluate(model, designs, list(expected))
@@ -143,18 +145,23 @@ def test_the_studies_of_the_source_use_dirlik():
 def test_every_quantity_has_a_value(model):
     design = model.design(DESIGNS[0])
     for name, quantity in QUANTITIES.items():
+        if (
+            quantity.level == VERDICT
+        ):  # these need a controller and limits; see test_verified_search.py
+            continue
         assert np.isfinite(design.value(name + ":rated" * (quantity.level == RESPONSE))), name
 
 
 def test_the_first_optimum_of_the_thesis_breaks_a_constraint_on_the_frequency_margin(model):
-    """Its tower mode lies just below 3P at 11 m/s."""
+    """Its tower mode lies just below 3P at 11 m/s, so the blades pass it at a lower speed."""
     limit = Constraint(quantity="frequency_margin:rated", relation=">=", limit=0.05)
     evaluation = evaluate(model, DESIGNS[1:2], [], [limit])
     assert evaluation.reason[0].startswith("frequency_margin:rated")
     design = model.design(DESIGNS[1])
     passing = 3 * design.result("rated").point.turbine.rotor_speed
     tower = design.natural_frequency("rated", "tower_fa1")
-    assert evaluation.values[0, 0] == pytest.approx(passing / tower - 1)
+    assert tower < passing
+    assert evaluation.values[0, 0] == 0
 
 
 def test_anchors_that_do_not_hold_the_expected_maximum_are_reported(model):

@@ -62,6 +62,8 @@ def test_the_shipped_studies_start_at_their_hull(name):
 @pytest.mark.extended
 def test_the_source_design_has_its_printed_values(reference, name, printed, tolerance):
     value = reference.value(name)
+    if name == "cost":  # the thesis does not price the tower
+        value -= reference.cost_items[-1].cost / 1e6
     assert value == pytest.approx(printed, rel=tolerance)
 
 
@@ -117,13 +119,14 @@ def test_a_search_ends_in_a_report_and_a_study(study, tmp_path):
     stage = replace(study.stages[0], population=3, generations=1, elite=0)
     stage = replace(stage, objectives=("tower_moment_std:rated",))
     few = replace(study, stages=(stage,), polish=False, constraints=study.constraints[:1])
+    few = replace(few, dlcs=("6.1",), tune=False)
     result = optimise_study(few, tmp_path)
     name = stage.objectives[0]
     found = result.stages["lifetime"]
     assert found.archive.value(name, found.best) <= result.reference_values[name]
     findings = findings_of(result)
     write_document(optimisation_document(result, findings), tmp_path, figures=False)
-    assert "All design load cases of sardinia" in (tmp_path / "optimisation.html").read_text()
+    assert "design verdict in 3 load cases" in (tmp_path / "optimisation.html").read_text()
     case = fowtio.load(result.model.export("best", found.optimum, tmp_path / "best"))
     assert "storm" in [state.name for state in case.cases]
 

@@ -17,7 +17,7 @@ from fowtio.design.optimisation.evaluate import evaluate
 from fowtio.design.optimisation.genetic import algorithm_of, evolve
 from fowtio.design.optimisation.run import designs_of, optimise_study, relative_values
 from fowtio.design.optimisation.search import pareto_front, polish, search
-from fowtio.errors import CaseError, ModelError
+from fowtio.errors import CaseError, CheckError, ModelError
 from fowtio.parallel import workers
 from fowtio.study.optimisation import FrequencyBand, load_optimisation
 from model.environment.metocean.joint_distribution import variable_to_normal
@@ -362,7 +362,7 @@ def test_no_feasible_design_says_what_it_fails_at(tuscany):
     never = ConstraintEntry(
         stage="all", quantity="metacentric_height", relation=">=", factor=1000.0, of=None, line=1
     )
-    with pytest.raises(ModelError, match="fail at metacentric_height >= 1000"):
+    with pytest.raises(CheckError, match="fail at metacentric_height >= 1000"):
         optimise_study(replace(small(tuscany), stages=(stage,), constraints=(never,)))
 
 

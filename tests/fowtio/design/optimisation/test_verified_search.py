@@ -1,0 +1,143 @@
+"""The search under the design verdict, and the verification of its winner."""
+
+import json
+
+import numpy as np
+import pytest
+
+import fowtio
+from fowtio.design.optimisation.archive import Archive
+from fowtio.design.optimisation.criteria import first_basis
+from fowtio.design.optimisation.search import descend
+from fowtio.lifetime.design_cases import site_load_cases
+from model.sizing.cost import Prices, tower_cost
+from model.sizing.hull import Ballast, Tank
+from model.sizing.quantities import CRITERIA, Constraint, Evaluation
+from model.sizing.space import DesignSpace, DesignVariable
+
+HULL = """kind = "semi"
+diameter = 12.0
+radius = 32.0
+draft = 20.0
+[parameters]
+wall = 0.06
+[tower]
+height = [10.0, 87.6]
+diameter = [9.5, 4.5]
+wall = ["= wall", 0.03]
+[mooring]
+line_diameter = 0.16
+"""
+SEARCH = """--- FOWTIO OPTIMISATION FILE ---
+Few designs
+"hull.toml" HullFile
+"nrel5mw" Turbine
+False Tune
+16 NRealisations
+12 HeelLimit
+--- LOAD CASES ---
+Name WindSpeed Turbulence Spectrum Hs Tp Share Safety
+low 8 B jonswap 1.2 7 0.8 0
+high 16 B jonswap 3 8 0.2 1.35
+--- DESIGN VARIABLES ---
+Variable Lower Upper Spacing
+wall 0 {thickest} 0.025
+--- STAGES ---
+Stage Method
+best grid
+"""
+
+
+def hyperbola(path=None):
+    """Return the problem of the least x + 4 y with x y ≥ 4; no design has x y < 3.5."""
+
+    def evaluate(designs):
+        x, y = designs.T
+        values = np.where(x * y < 3.5, np.nan, [x + 4 * y, 4 / (x * y)]).T
+        violation = np.maximum(4 - x * y, 0.0)
+        return Evaluation(names=names, values=values, violation=violation, reason=("",) * len(x))
+
+    names = ("cost", "stress_utilisation")
+    variables = tuple(DesignVariable(name=n, lower=0.5, upper=5.5, spacing=0.005) for n in "xy")
+    space = DesignSpace(variables=variables, fixed={}, names=("x", "y"))
+    return Archive(space=space, names=names, evaluate=evaluate, path=path)
+
+
+def least_cost(archive, start):
+    limit = Constraint(quantity="stress_utilisation", relation="<=", limit=1.0)
+    descend(archive, "cost", [limit], archive.space.indices(start)[0], 0.2, budget=30)
+    return archive.value("cost", archive.best("cost"))
+
+
+@pytest.mark.parametrize("start", [(5.5, 5.5), (1.9, 1.9), (1.0, 5.0)])
+def test_the_descent_ends_within_one_per_cent_of_the_closed_form(start):
+    assert 8 <= least_cost(hyperbola(), start) < 8.08  # at x = 4, y = 1
+
+
+@pytest.mark.extended
+def test_a_descent_resumes_from_its_history(tmp_path):
+    first = least_cost(hyperbola(tmp_path / "history.nc"), (3, 3))
+    again = hyperbola(tmp_path / "history.nc")
+    assert (least_cost(again, (3, 3)), again.evaluated) == (first, 0)
+
+
+def test_few_load_cases_have_all_hours_the_largest_thrust_and_the_storm():
+    cases = site_load_cases(fowtio.load_site("sardinia"))
+    *fatigue, thrust, storm = first_basis(cases, rated_wind=11.0).cases
+    assert len(fatigue) == 3
+    assert sum(case.hours for case in fatigue) == pytest.approx(sum(case.hours for case in cases))
+    assert (thrust.design_case, round(thrust.wind_speed), storm.design_case) == ("1.6", 11, "6.1")
+
+
+@pytest.mark.parametrize(("second", "reserve"), [((10.0, 0.0), 0.1), ((-10.0, 0.0), 0.4)])
+def test_only_tanks_in_one_place_can_share_their_ballast(second, reserve):
+    tanks = tuple(
+        Tank(member="", density=1025, mass=mass, capacity=10, level=0, centre=centre)
+        for mass, centre in ((1, (-10.0, 0.0)), (7, second))
+    )
+    assert Ballast(moments=np.zeros((4, 4)), tanks=tanks).reserve == pytest.approx(reserve)
+
+
+def test_a_tower_costs_its_steel_and_its_paint():
+    tube = fowtio.TowerTube(height=[10, 110], diameter=[8.05, 4.05], wall=[0.05, 0.05])
+    cost = tower_cost(tube, Prices(steel=2.0, labour=0.0, paint=10.0)).cost
+    assert cost == pytest.approx(np.pi * 6 * 100 * (0.05 * 8500 * 2.0 + 10.0))
+
+
+def search(cli, folder, thickest):
+    (folder / "hull.toml").write_text(HULL)
+    (folder / "few.opt").write_text(SEARCH.format(thickest=thickest))
+    done = cli("optimise", folder / "few.opt", "-o", folder / "out", "--jobs", 1, "--json")
+    assert done.code in (0, 3), done.err
+    return done.code, json.loads(done.out)
+
+
+@pytest.mark.extended
+def test_search_loads_and_sweep_have_one_verdict(cli, tmp_path):
+    """Of three towers, one cannot be built, and one is cheaper than the winner but too weak."""
+    status, found = search(cli, tmp_path, thickest=0.05)
+    stage = found["stages"]["best"]
+    assert (status, stage["optimum"], stage["feasible"]) == (0, {"parameters.wall": 0.05}, 1)
+    assert len(stage["failures"]) == 2
+
+    model = fowtio.build(found["designs"]["best"])
+    loads = fowtio.fatigue_study(model)
+    assert loads.verdict.result == stage["verdict"]["result"] == fowtio.alerts.PASSED
+    assert loads.weakest_station is not loads.stations[0]
+    grid = fowtio.sweep(model, model.cases[1:], hull={"wall": [0.0, 0.05]})
+    assert grid["verdict"].values.tolist() == [fowtio.alerts.FAILED, fowtio.alerts.PASSED]
+    # The digits of the deck differ, and a life goes with up to the fifth power of a load.
+    assert grid["cost"][1] == pytest.approx(stage["values"]["cost"], rel=1e-3)
+    for name in ("tower_life", "line_life", "stress", "tension", "heel"):
+        row = loads.criteria[CRITERIA[f"{name}_utilisation"]]
+        searched = stage["values"][f"{name}_utilisation"]
+        assert searched == pytest.approx(row.at_most or row.utilisation, rel=5e-3), name
+        swept = grid["utilisation"].sel(criterion=row.name)[1]
+        assert swept == pytest.approx(row.utilisation, rel=5e-3), name
+
+
+@pytest.mark.slow
+def test_without_a_passing_design_the_status_is_3(cli, tmp_path):
+    status, found = search(cli, tmp_path, thickest=0.025)
+    assert (status, found["stages"]["best"]["verdict"]["result"]) == (3, fowtio.alerts.FAILED)
+    assert "no design is feasible" in (tmp_path / "out" / "optimisation.html").read_text()
