@@ -23,16 +23,17 @@ from model.environment.metocean.fit import fit_joint
 from model.environment.metocean.joint_distribution import sample, to_standard
 from model.loads.fatigue import (
     TubeSection,
+    bending_directions,
     damage_rate,
     moments_around,
     range_distribution,
-    stress_matrix,
 )
 from model.loads.sn_curves import sn_curve
 from validation.tools.gaussian import cross_moments
 
-ROWS = stress_matrix(
-    TubeSection(diameter=6.5, thickness=0.027), np.linspace(0, 2 * np.pi, 36, endpoint=False)
+ROWS = (
+    bending_directions(np.linspace(0, 2 * np.pi, 36, endpoint=False))
+    / TubeSection(diameter=6.5, thickness=0.027).modulus
 )
 CURVE = sn_curve("D")
 

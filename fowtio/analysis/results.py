@@ -11,7 +11,6 @@ from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
-from model.deprecation import renamed_attribute
 from model.describe import brief_repr
 from model.dynamics.settings import Settings
 from model.frequencies import Peak
@@ -141,8 +140,6 @@ class Results(OperatingPoints):
     """The results of load cases, by position (`results[0]`) or by name (`results["storm"]`)."""
 
     case_results: tuple[LoadCaseResult, ...]
-
-    loads = renamed_attribute("loads", "case_results", since="0.6.0")
 
     __repr__ = brief_repr
 

@@ -28,36 +28,11 @@ JOBS = {
     "Design a hull and tune its controller": ("bem", "optimise", "tune"),
     "Export for co-simulation and control design": ("fmu", "statespace"),
 }
-REPLACEMENTS = {  # of the commands that earlier versions had
-    "new": "fowtio init FOLDER --hull HULL.toml",
-    "semi": "fowtio init FOLDER --hull HULL.toml --coefficients database",
-    "tower": "fowtio modes DECK --tower",
-    "explore": "fowtio run STUDY --explore",
-    "history": "fowtio simulate STUDY",
-    "fatigue": "fowtio loads",
-    "database": "fowtio bem --database, or fowtio init --hull HULL.toml --coefficients database",
-    "cost": "fowtio check FILE.cost; fowtio init --hull and fowtio optimise print the cost items",
-    "bench": "make bench in a clone of the repository",
-}
-_RENAMED_OPTIONS = {"--state": "--case", "--case": "--study"}  # the second is contour's
 _RESUMABLE = ("bem", "linearise", "loads", "openfast", "optimise")
 
 
 class _CommandsByJob(TyperGroup):
-    """Lists the commands in the sections of `JOBS`, and names the successors of old names."""
-
-    def resolve_command(self, ctx: Any, args: list[str]) -> Any:
-        """Find the command, or fail with the successor of a removed command or renamed option."""
-        if args[0] in REPLACEMENTS:
-            ctx.fail(f"The command {args[0]} was removed. Use {REPLACEMENTS[args[0]]}.")
-        name, command, arguments = super().resolve_command(ctx, args)
-        if command is not None:
-            options = {option for parameter in command.params for option in parameter.opts}
-            given = {word.partition("=")[0] for word in arguments}  # --name=value counts as --name
-            for old in given - options:
-                if _RENAMED_OPTIONS.get(old) in options:
-                    ctx.fail(f"The option {old} was renamed. Use {_RENAMED_OPTIONS[old]}.")
-        return name, command, arguments
+    """Lists the commands in the sections of `JOBS`."""
 
     def format_commands(self, ctx: Any, formatter: Any) -> None:
         width = max(len(name) for name in self.commands)

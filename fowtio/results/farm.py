@@ -16,7 +16,6 @@ from fowtio.errors import ModelError, require_type
 from fowtio.progress import Progress, entry_point
 from fowtio.results.checks.farm import farm_alerts, farm_loads_alerts
 from fowtio.results.labelled import statistics_frame
-from model.deprecation import renamed_attribute
 from model.describe import brief_repr
 from model.dynamics.settings import Settings
 
@@ -40,8 +39,6 @@ class FarmResults:
     points: tuple[FarmPoint, ...]
     case_results: tuple[FarmCaseResult, ...] = ()
     alerts: tuple[Alert, ...] = ()
-
-    loads = renamed_attribute("loads", "case_results", since="0.6.0")
 
     __repr__ = brief_repr
 

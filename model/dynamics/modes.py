@@ -197,8 +197,13 @@ def constant_modes(dofs: Dofs, matrices: Matrices, scale: np.ndarray) -> Modes:
     system raises ValueError.
     """
     mass, _, stiffness = matrices
-    _require_restoring(dofs, mass, stiffness, *eig(stiffness, mass))
-    values, shapes = _one_per_mode(*_complex_modes(*matrices), np.diag(np.diag(mass)))
+    squared_frequencies, undamped_shapes = eig(stiffness, mass)
+    _require_restoring(dofs, mass, stiffness, squared_frequencies, undamped_shapes)
+
+    # The state matrix has two eigenvalues for each mode. They are paired by their shapes, in which
+    # the mass of each degree of freedom makes translations and rotations comparable.
+    poles, pole_shapes = _complex_modes(*matrices)
+    values, shapes = _one_per_mode(poles, pole_shapes, weight=np.diag(np.diag(mass)))
     return _sorted_modes(
         dofs,
         matrices,

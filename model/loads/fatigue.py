@@ -322,27 +322,12 @@ class TubeSection:
         return 2 * self.second_moment / self.diameter
 
 
-def stress_matrix(section: TubeSection, angles: np.ndarray) -> np.ndarray:
-    """Return the stress at points of a tube per unit of the bending moments.
-
-    Parameters
-    ----------
-    section : TubeSection
-        The cross-section of the tube.
-    angles : (points,) array
-        Points on the outside, from +x counter-clockwise [rad].
-
-    Returns
-    -------
-    (points, 2) array
-        Per moment about x and y, which the part above exerts on the part below [1/m³]. Tension is
-        positive.
-    """
-    return bending_directions(angles) / section.modulus
-
-
 def bending_directions(angles: np.ndarray) -> np.ndarray:
-    """Return the `stress_matrix` (points, 2) of a tube with a section modulus of 1 m³."""
+    """Return the tensile stress (points, 2) per bending moment in a tube of unit section modulus.
+
+    The points lie at `angles` from +x [rad]. The moments are those about x and y that the part
+    above exerts on the part below.
+    """
     return np.stack([np.sin(angles), -np.cos(angles)], axis=-1)
 
 

@@ -11,7 +11,6 @@ from dataclasses import dataclass, replace
 import numpy as np
 from numpy.typing import ArrayLike
 
-from model.deprecation import renamed_attribute
 from model.dynamics.motion import as_real
 from model.frequencies import integration_weights
 from model.loads.channels import DynamicChannels, LinearOutputs, about_mean, channel_transfer
@@ -183,8 +182,6 @@ class Damage:
     equivalent_range: np.ndarray
     power: float
     cycles: float
-
-    equivalent = renamed_attribute("equivalent", "equivalent_range", since="0.6.0")
 
     @property
     def life(self) -> np.ndarray:

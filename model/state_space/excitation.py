@@ -296,7 +296,7 @@ def fit_wave_force(
 
     # Only loads with an effect are fitted. An error counts relative to the peak of its load, with a
     # weight that differs in the band, beside it, and where the force has faded.
-    importance = _importance(force[in_band], targets, scale)
+    importance = _load_weights(force[in_band], targets, scale)
     acting = np.flatnonzero(importance)
     if not len(acting):
         return NO_FORCE
@@ -351,7 +351,7 @@ def _extended_grid(band: NDArray) -> NDArray:
     return np.concatenate([below, band, above])
 
 
-def _importance(force: NDArray, targets: ForceTargets, scale: float) -> NDArray:
+def _load_weights(force: NDArray, targets: ForceTargets, scale: float) -> NDArray:
     """Return the weight (loads,), from 0 to 1, of each wave load in the fit of the state space.
 
     `force` (frequencies, loads) holds the loads per wave amplitude, the six on the platform first.
@@ -359,16 +359,17 @@ def _importance(force: NDArray, targets: ForceTargets, scale: float) -> NDArray:
     on them needs little accuracy, so its weight is its largest share in any channel at any
     frequency. `scale` is the `froude_factor` of the model.
     """
-    # `gain` is a channel's response to a unit load, and `inverse_size` one over its whole response.
-    # Their weighted product has the axes (frequencies, channels, loads).
-    relative_gain = (targets.weight * targets.inverse_size)[..., None] * targets.gain
-    share = np.abs(relative_gain * force[:, None]).max(axis=(0, 1), initial=0.0)
-    # A load whose whole effect is below a fifth of the allowed error is not fitted.
-    importance = np.minimum(share, 1.0) * (share > _TARGET / 5)
+    # These have the axes (frequencies, channels, loads).
+    response_to_load = np.abs(targets.gain * force[:, None])
+    share_of_response = response_to_load * np.abs(targets.weight * targets.inverse_size)[..., None]
+    largest_share = share_of_response.max(axis=(0, 1), initial=0.0)
+
+    is_negligible = largest_share <= _TARGET / 5  # of the error that the fit may have
+    weights = np.where(is_negligible, 0.0, np.minimum(largest_share, 1.0))
     # The platform loads count fully, unless they are mere rounding errors.
     platform = slice(6)
-    importance[platform][acting_forces(force[:, platform], scale)] = 1.0
-    return importance
+    weights[platform][acting_forces(force[:, platform], scale)] = 1.0
+    return weights
 
 
 def fading(omega: NDArray, high: float) -> NDArray:

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
+from typing import NamedTuple
 
 import numpy as np
 from numpy.typing import NDArray
@@ -324,17 +325,24 @@ def equivalent_winds(
     return linear_gain / enlarged_gain * records.wind, 1 / enlarged_gain * thrust
 
 
+class _RecordedOutputs(NamedTuple):
+    """Fourier amplitudes (harmonics, outputs, records), with and without the residual thrust."""
+
+    total: NDArray
+    linear: NDArray
+
+
 def _outputs_in_records(
     response: Response,
     rotor: RotorResponse,
     records: RandomRecords,
     thrust: NDArray,
     output_matrix: NDArray,
-) -> tuple[NDArray, NDArray]:
-    """Return outputs of the motion in the records, with and without a residual thrust.
+) -> _RecordedOutputs:
+    """Return linear functions of the motion, such as the velocity of the hub, in each record.
 
-    Both are Fourier amplitudes (harmonics, outputs, records), for an output matrix
-    (..., outputs, dofs) and amplitudes of the thrust (harmonics, records) [N].
+    `output_matrix` (..., outputs, dofs) defines them. `thrust` (harmonics, records) holds the
+    Fourier amplitudes of the simulated rotor [N].
 
     The records are realisations of wind and waves. The residual thrust is the part that the linear
     rotor does not explain; it is applied as an equivalent wind.
@@ -346,12 +354,13 @@ def _outputs_in_records(
         values[0] = values[0].real  # the mean has no phase
         return (output_matrix @ values[..., None]).astype(np.complex64)
 
-    to_wind = at_harmonics(response.to_wind)
-    wind, residual = equivalent_winds(rotor, records, thrust)
-    linear = to_wind * wind[:, None]
-    for transfer, waves in zip(response.to_wave, records.waves, strict=True):
-        linear += at_harmonics(transfer) * waves[:, None]
-    return linear + to_wind * residual[:, None], linear
+    per_wind_speed = at_harmonics(response.to_wind)
+    wind, wind_of_residual = equivalent_winds(rotor, records, thrust)
+    linear = per_wind_speed * wind[:, None]
+    for per_amplitude, waves in zip(response.to_wave, records.waves, strict=True):  # by heading
+        linear += at_harmonics(per_amplitude) * waves[:, None]
+    of_residual = per_wind_speed * wind_of_residual[:, None]
+    return _RecordedOutputs(total=linear + of_residual, linear=linear)
 
 
 def _monitored_output_matrix(response: Response, rotor: RotorResponse) -> NDArray:

@@ -170,9 +170,7 @@ def test_results_are_drawn_on_given_axes(oc4_loads):
 @pytest.mark.extended
 def test_the_former_names_work_with_a_warning_at_the_callers_line(oc4_folder):
     results = fowtio.run_study(oc4_folder / "oc4.fowt")
-    with pytest.warns(DeprecationWarning, match="loads to case_results") as caught:
-        assert results.loads is results.case_results
-    assert caught[0].filename == __file__
     statistics = results[0].statistics
-    with pytest.warns(DeprecationWarning, match="equivalent to equivalent_range"):
+    with pytest.warns(DeprecationWarning, match="equivalent to equivalent_range") as caught:
         assert statistics.equivalent is statistics.equivalent_range
+    assert caught[0].filename == __file__

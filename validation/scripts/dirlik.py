@@ -21,9 +21,9 @@ from fowtio.results.rainflow import rainflow_del
 from model.catalogue import STEEL_EXPONENT
 from model.loads.channels import channel_response, response_spectra
 from model.loads.fatigue import (
+    bending_directions,
     damage_equivalent_load,
     range_distribution,
-    stress_matrix,
     stress_moments,
 )
 from model.loads.lifetime import combined
@@ -50,7 +50,7 @@ def spectral_errors(study: LifetimeLoads, hours: int = 5) -> pd.DataFrame:
     """
     base = study.stations[0]
     point = np.argmax(base.damage.total)
-    row = stress_matrix(base.section, study.angles)[point]
+    row = (bending_directions(study.angles) / base.section.modulus)[point]
     damage = base.damage.by_case[:, point]
     worst = [study.loads.cases[k] for k in np.argsort(damage)[::-1][:MAX_CASES] if damage[k] > 0]
     cases = within_turbine_data(study.loads.model, worst)[0]

@@ -17,8 +17,9 @@ import numpy as np
 
 import fowtio
 from fowtio.events import Release
-from fowtio.export.fmu.simulation.simulate import Simulation, reference_series
+from fowtio.export.fmu.simulation.simulate import Simulation
 from fowtio.formats.openfast.output import write_outb
+from fowtio.formats.units import channel_unit
 from fowtio.openfast.runs import Plan, find_program, record, run_all, write_runs
 
 OC4 = Path(__file__).resolve().parents[1] / "oc4_deepcwind"
@@ -114,7 +115,9 @@ def _derate(discon: Path) -> None:
 
 def recorded(name: str, channel: str) -> tuple[np.ndarray, np.ndarray]:
     """Return the time from zero [s], and the values in SI units of a channel of a record."""
-    return reference_series(fowtio.read_timeseries(RECORDS / f"{name}.outb"), channel)
+    record = fowtio.read_timeseries(RECORDS / f"{name}.outb")
+    _, to_si = channel_unit(record.unit(channel)) or ("", 1.0)
+    return record.time - record.time[0], to_si * record.channel(channel)
 
 
 def beside(simulation: Simulation, name: str, channel: str) -> Pair:

@@ -13,7 +13,6 @@ from fowtio.lifetime.load_table import LoadTable
 from fowtio.lifetime.moorings.checks import design_tension, intact_factors
 from fowtio.lifetime.moorings.settings import MooringSettings
 from fowtio.report.quantities import LOAD_UNITS
-from model.deprecation import renamed_attribute
 from model.loads.extremes import contributions, long_term_extreme, upcrossing_rate
 from model.loads.fatigue import wohler_exponents
 from model.loads.statistics import ESTIMATES
@@ -77,8 +76,6 @@ class DesignLoads:
     extreme_error: np.ndarray
     maxima: dict[str, Extreme]
     minima: dict[str, Extreme]
-
-    equivalent = renamed_attribute("equivalent", "equivalent_range", since="0.6.0")
 
     @property
     def governing(self) -> np.ndarray:

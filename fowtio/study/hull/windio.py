@@ -225,31 +225,39 @@ class _WindioReader:
             definitions |= {j["name"]: (j, member) for j in member.get("axial_joints") or ()}
         return definitions
 
-    def _joint(self, name: str, through: tuple[str, ...] = ()) -> np.ndarray:
-        """Return the position of a joint, which other joints, `through` which it is found, need."""
+    def _joint_position(self, name: str, dependants: tuple[str, ...] = ()) -> np.ndarray:
+        """Return the position (3,) of a joint [m]; raise ValueError.
+
+        A joint may be placed by others. `dependants` are those that wait for this one.
+        """
         if name not in self._definitions:
             hint = nearest(str(name), self._definitions) or "define it among the joints"
             raise ValueError(f"there is no joint {name!r}; {hint}")
-        if name in through:
+        if name in dependants:
             raise ValueError(f"the position of the joint {name!r} depends on itself")
-        joint, host = self._definitions[name]
-        if host is not None:
-            ends = [self._joint(host[key], (*through, name)) for key in ("joint1", "joint2")]
+        dependants = (*dependants, name)
+
+        joint, member = self._definitions[name]
+        if member is not None:  # an axial joint lies at a fraction of its member's length
+            ends = [self._joint_position(member[end], dependants) for end in ("joint1", "joint2")]
             return between(ends, float(joint["grid"]))
+
         self._ignore("joints", {k: v for k, v in joint.items() if not _is_all_zero(v)})
-        x, y, z = map(float, joint["location"])
         if joint.get("cylindrical"):
-            return about_axis(self._angle(y), 2) @ [x, 0.0, z]
+            radius, azimuth, z = map(float, joint["location"])
+            return about_axis(self._angle(azimuth), 2) @ [radius, 0.0, z]
+        x, y, z = map(float, joint["location"])
         origin = np.zeros(3)
         if (other := joint.get("relative", "origin")) != "origin":
-            origin = self._joint(other, (*through, name)) * joint.get("relative_dims", 1.0)
+            is_relative = joint.get("relative_dims", 1.0)  # for each of x, y and z
+            origin = self._joint_position(other, dependants) * is_relative
         return origin + [x, y, z]
 
     def _tower_base(self) -> np.ndarray:
         names = [joint["name"] for joint in self.platform["joints"] if joint.get("transition")]
         if len(names) != 1:
             raise ValueError(f"{len(names)} joints have transition: true; the tower needs one")
-        return self._joint(names[0]).round(6)
+        return self._joint_position(names[0]).round(6)
 
     def _outfit(self, tower_base: np.ndarray) -> np.ndarray:
         """Return the mass moments (4, 4) of the transition piece and the rigid bodies."""
@@ -258,7 +266,7 @@ class _WindioReader:
         for body in self.platform.get("rigid_bodies") or ():
             self._ignore("rigid bodies", body)
             offset = np.array(body.get("cm_offset", 0.0), dtype=float)
-            point = np.append(self._joint(body["joint1"]) + offset, 1.0)
+            point = np.append(self._joint_position(body["joint1"]) + offset, 1.0)
             inertia = np.array(body.get("moments_of_inertia", np.zeros(3)), dtype=float)
             moments += float(body["mass"]) * np.outer(point, point)
             moments[:3, :3] += np.diag(inertia.sum() / 2 - inertia)
@@ -289,7 +297,9 @@ class _WindioReader:
             drag = np.array(member.get("Cd", -1.0), dtype=float)
             layout = MemberLayout(
                 name=str(member["name"]),
-                joints=np.array([self._joint(member[key]) for key in ("joint1", "joint2")]),
+                joints=np.array(
+                    [self._joint_position(member[key]) for key in ("joint1", "joint2")]
+                ),
                 stations=stations,
                 size=size.T,
                 wall=wall,
@@ -365,7 +375,9 @@ class _WindioReader:
                     raise ValueError(f"node_type is {kind}; expected one of {', '.join(_NODES)}")
                 kinds[name] = _NODES[kind]
                 has_joint = node.get("joint", "none") != "none"
-                positions[name] = self._joint(node["joint"]) if has_joint else node["location"]
+                positions[name] = (
+                    self._joint_position(node["joint"]) if has_joint else node["location"]
+                )
 
         ends, line_types, sections = [], [], []
         for line in mooring["lines"]:

@@ -223,7 +223,7 @@ def conditions(result: LoadCaseResult, known: Collection[str]) -> Iterator[Varie
             headings = round(np.degrees(case.sea.heading)) + side * np.arange(5, 95, 5)
             possible.append(_wave_heading(case, headings))
         if case.sea.kind in _SEAS_OF_HS and "waves" not in known:
-            possible.append(_wave_height(case))
+            possible.append(_varied_wave_height(case))
     if case.wind_speed:
         possible += [_turbulence(result), _yaw_error(case), _wind_direction(case)]
         if model.aerodynamics is not None:
@@ -263,13 +263,16 @@ def _wave_heading(case: LoadCase, degrees: np.ndarray) -> VariedCondition:
     return _scalar("wave heading", "WaveDir", degrees, case_with, present=present, probe=probe)
 
 
-def _wave_height(case: LoadCase) -> VariedCondition:
+def _varied_wave_height(case: LoadCase) -> VariedCondition:
+    """Return the load case with 50 to 150 % of its Hs; the first trial is 10 % lower."""
+
     def case_with(value: float) -> LoadCase:
         return replace(case, sea=replace(case.sea, significant_height=value))
 
     present = case.sea.significant_height
     assert present is not None
-    heights = np.array([float(f"{present * percent / 100:.3g}") for percent in range(50, 152, 2)])
+    exact_heights = present * np.arange(50, 152, 2) / 100
+    heights = np.array([float(f"{height:.3g}") for height in exact_heights])  # as a user types them
     return _scalar("wave height", "Hs", heights, case_with, present=present, probe=-0.1 * present)
 
 

@@ -21,6 +21,7 @@ Theory: docs/theory/theory.md#turbine
 from __future__ import annotations
 
 from dataclasses import dataclass
+from typing import NamedTuple
 
 import numpy as np
 from numpy.typing import NDArray
@@ -76,6 +77,13 @@ class Airflow:
     inflow: DynamicInflow | None = None
 
 
+class SkewedWake(NamedTuple):
+    """The ratio of the wake's angle to that of the wind, and K / R [1/m]; both are (elements,)."""
+
+    angle_ratio: NDArray
+    gain: NDArray
+
+
 class BladeElementsInPose:
     """The geometry of the blade elements in a pose, and the wind that they meet.
 
@@ -128,29 +136,33 @@ class BladeElementsInPose:
         arm = self.points.position - self.pose.apex[:, None, None]
         return arm - arm @ (self.shaft.mT @ self.shaft)
 
-    def flow(self, relative: NDArray, skew: NDArray) -> NDArray:
+    def flow(self, relative: NDArray, wake: SkewedWake | None = None) -> NDArray:
         """Return the flow (poses, azimuths, elements, 4) in a relative wind (..., 3) [m/s].
 
-        The flow is the axial and the tangential velocity, the attitude, and the relative increase
-        of the axial induction in a skewed wake. After Pitt and Peters (1981), that increase is
-        K (r / R) tan(χ / 2) cos ψ, with the azimuth ψ from the downwind edge of the disk.
-        `skew` (2, elements) holds the ratio of the wake angle χ to that of the wind, and K / R.
+        Its components are `AXIAL` and `TANGENTIAL` [m/s], `ATTITUDE` [rad] and `SKEW`. The last is
+        the relative increase of the axial induction, and is zero without a skewed `wake`.
         """
         velocity = np.einsum("...ij,...j->...i", self.axes, relative)
+        flow = np.empty((*velocity.shape[:-1], 4))
+        flow[..., VELOCITY] = velocity
+        flow[..., ATTITUDE] = self.attitude
+        flow[..., SKEW] = 0.0 if wake is None else self._induction_increase(relative, wake)
+        return flow
 
-        angle_ratio, gain = skew
+    def _induction_increase(self, relative: NDArray, wake: SkewedWake) -> NDArray:
+        """Return K (r / R) tan(χ / 2) cos ψ of Pitt and Peters (1981) at each element.
+
+        χ is the angle of the wake to the shaft, and ψ the azimuth from the disk's downwind edge.
+        """
         disk_wind = relative.mean(axis=(1, 2), keepdims=True)
         axial = (disk_wind * self.shaft).sum(axis=-1)
         in_plane_wind = disk_wind - axial[..., None] * self.shaft
         in_plane = np.maximum(np.linalg.norm(in_plane_wind, axis=-1), 1e-6)
-        wake_angle = np.minimum(angle_ratio * np.arctan2(in_plane, axial), np.pi / 2)
+        wake_angle = np.minimum(wake.angle_ratio * np.arctan2(in_plane, axial), np.pi / 2)
         # The distance from the apex in the direction of the in-plane wind is r cos ψ.
         arm = self.points.position - self.pose.apex[:, None, None]
         downwind = (arm @ in_plane_wind.mT)[..., 0] / in_plane
-        increase = gain * np.tan(wake_angle / 2) * downwind
-
-        attitude_and_skew = np.stack(np.broadcast_arrays(self.attitude, increase), axis=-1)
-        return np.concatenate([velocity, attitude_and_skew], axis=-1)
+        return wake.gain * np.tan(wake_angle / 2) * downwind
 
     def loads(self, force: NDArray) -> NDArray:
         """Return the loads (poses, azimuths, rows) of forces (..., elements, 2) along the axes."""
@@ -180,22 +192,21 @@ class AerodynamicLoads:
         return ~self.blades.ends[:, None] & (self.air.inflow is not None)
 
     @cached_property
-    def _variation(self) -> NDArray:
-        """Cholesky factors (azimuths, elements, 2, 2) of the covariance of the local wind [m/s].
+    def _gust_matrix(self) -> NDArray:
+        """The matrices (azimuths, elements, 2, 2) that turn standard normal pairs into gusts [m/s].
 
-        The two components are the axial and the tangential velocity at a blade element. A small
-        floor keeps the slopes of the forces defined in steady wind.
+        A gust is the turbulent part of the axial and the tangential velocity at a blade element,
+        and the matrix is the Cholesky factor of its covariance.
         """
-        elements = self.elements
-        air = self.air
-        # The axial and tangential flow per standard deviation of each turbulence component.
-        # `air.disk_wind_std` is σ of the longitudinal wind that the blades meet at a given rotor
-        # speed and blade pitch; `COMPONENT_RATIOS` scales it to the three components.
-        spread = elements.axes[0] @ (air.wind.axes * air.disk_wind_std * COMPONENT_RATIOS)
-        floor = _MINIMUM_ANGLE**2 * (elements.relative[0] ** 2).sum(axis=-1) + 1e-12
-        return np.linalg.cholesky(
-            spread @ spread.swapaxes(2, 3) + floor[..., None, None] * np.eye(2)
-        )
+        (element_axes,) = self.elements.axes  # of the mean pose, which is the only one
+        (relative_wind,) = self.elements.relative
+        # Each column is one standard deviation of the longitudinal, lateral or vertical turbulence.
+        turbulence = self.air.wind.axes * self.air.disk_wind_std * COMPONENT_RATIOS
+        at_element = element_axes @ turbulence
+        covariance = at_element @ at_element.mT
+        # A small variance keeps the slopes of the forces defined in steady wind.
+        least_variance = _MINIMUM_ANGLE**2 * (relative_wind**2).sum(axis=-1) + 1e-12
+        return np.linalg.cholesky(covariance + least_variance[..., None, None] * np.eye(2))
 
     @cached_property
     def _wake(self) -> tuple[NDArray, NDArray]:
@@ -207,7 +218,7 @@ class AerodynamicLoads:
         The flow is the axial and tangential velocity, the chord angle (attitude) and the wake skew.
         """
         # The first three components (azimuths, elements, 3) of the flow in the mean pose.
-        flow = self.elements.flow(self.elements.relative, skew=np.zeros(2))[0, ..., :SKEW]
+        flow = self.elements.flow(self.elements.relative)[0, ..., :SKEW]
         if not self.air.operating:
             return np.zeros((*flow.shape[:2], 2)), np.zeros((*flow.shape[:2], 2, 4))
 
@@ -230,7 +241,7 @@ class AerodynamicLoads:
         axial step is √3 σ of the turbulence, as in the three-point Gauss-Hermite rule, but at most
         half of the axial flow.
         """
-        axial_std = self._variation[..., AXIAL, AXIAL]
+        axial_std = self._gust_matrix[..., AXIAL, AXIAL]
         axial_step = np.minimum(np.sqrt(3) * axial_std, 0.5 * np.abs(flow[..., AXIAL]))
         tangential_step = 0.02 * np.abs(flow[..., TANGENTIAL])
         attitude_step = np.full_like(axial_step, 0.01)
@@ -239,7 +250,7 @@ class AerodynamicLoads:
     @cached_property
     def _induction(self) -> NDArray:
         """Mean axial induction (elements,) [-]."""
-        axial = self.elements.flow(self.elements.relative, np.zeros(2))[0, ..., 0].mean(axis=0)
+        axial = self.elements.flow(self.elements.relative)[0, ..., 0].mean(axis=0)
         return -self._wake[0][..., 0].mean(axis=0) / np.maximum(axial, 1e-6)
 
     @property
@@ -267,11 +278,11 @@ class AerodynamicLoads:
         return float(np.average(induction[1:-1], weights=area[1:-1]))
 
     @cached_property
-    def skew(self) -> NDArray:
-        """The constants (2, elements) of the skewed wake in `BladeElementsInPose.flow`."""
+    def skew(self) -> SkewedWake:
+        """The constants of the skewed wake."""
         tip = np.linalg.norm(self.elements.radial[0, :, -1], axis=-1).mean()
         factor = self.air.operating * self.blades.wake.skew_factor / tip
-        return np.stack([1 + 0.6 * self._induction, factor * ~self.blades.ends])
+        return SkewedWake(angle_ratio=1 + 0.6 * self._induction, gain=factor * ~self.blades.ends)
 
     @cached_property
     def flow(self) -> NDArray:
@@ -323,13 +334,13 @@ class AerodynamicLoads:
         blade = self.air.aerodynamics.blade
         attitude = self.flow[..., ATTITUDE]
         # `_SAMPLES` (samples, 2) and `_PROBABILITY` (samples,) are a Gauss-Hermite rule for z.
-        samples = inflow[..., None] + self._variation @ _SAMPLES.T
+        samples = inflow[..., None] + self._gust_matrix @ _SAMPLES.T
         axial, tangential = np.moveaxis(samples, (2, 3), (0, 1))  # (samples, azimuths, elements)
         forces = section_forces(blade, axial, tangential, attitude, self.air.density)
         forces *= blade.length[:, None]
         mean = np.tensordot(_PROBABILITY, forces, 1)
         covariance = np.tensordot(forces, _PROBABILITY[:, None] * _SAMPLES, (0, 0))  # E[F zᵀ]
-        return mean, covariance @ np.linalg.inv(self._variation)
+        return mean, covariance @ np.linalg.inv(self._gust_matrix)
 
     @cached_property
     def slopes(self) -> NDArray:

@@ -11,7 +11,6 @@ import numpy as np
 import pytest
 
 from fowtio.cli import main
-from fowtio.cli.program import REPLACEMENTS
 from tests.support.short_validation import one_reference
 
 COMMANDS = ("init", "run", "check", "modes", "validate", "simulate")
@@ -79,28 +78,6 @@ def test_wrong_usage_exits_with_two(cli, arguments):
     assert found.code == 2
     assert found.out == ""
     assert found.err
-
-
-@pytest.mark.parametrize("command", REPLACEMENTS)
-def test_a_removed_command_prints_its_replacement(cli, command):
-    result = cli(command, "a.fowt", "--json")
-    assert result.code == 2
-    assert REPLACEMENTS[command] in " ".join(result.err.split())
-    assert f"\n  {command} " not in cli("--help").out
-
-
-@pytest.mark.parametrize(
-    ("words", "replacement"),
-    [
-        ("fmu a.fowt --state storm", "--case"),
-        ("compare a.fowt b.fowt --state=storm", "--case"),
-        ("contour sardinia --case a.fowt", "--study"),
-    ],
-)
-def test_a_renamed_option_prints_its_replacement(cli, words, replacement):
-    result = cli(*words.split())
-    assert result.code == 2
-    assert f"Use {replacement}." in result.err
 
 
 # --- init -----------------------------------------------------------------------------------------

@@ -159,17 +159,27 @@ def test_the_trial_finds_a_wrong_slow_drift(drifting, tmp_path):
     assert not finding_of(drift_trial, drifting, write_fmu(wrong, tmp_path / "wrong.fmu")).passed
 
 
+@pytest.fixture(scope="module")
+def curtailment(tmp_path_factory):
+    return openfast.curtailment(tmp_path_factory.mktemp("curtailment"))
+
+
 @pytest.mark.slow
-def test_a_curtailment_in_turbulence_follows_rosco_in_openfast(tmp_path):
+@pytest.mark.xfail(strict=True, reason="near rated wind speed, a replay has 12 % too little surge")
+def test_the_surge_in_a_curtailment_is_within_a_tenth(curtailment):
+    assert abs(curtailment["PtfmSurge"].std_error) < 0.1
+
+
+@pytest.mark.slow
+def test_a_curtailment_in_turbulence_follows_rosco_in_openfast(curtailment):
     """The record has lulls below the set-point. The limits are those of the other replays."""
-    channels = openfast.curtailment(tmp_path)
-    power, speed = channels["GenPwr"], channels["RotSpeed"]
+    power, speed = curtailment["GenPwr"], curtailment["RotSpeed"]
     assert power.reference.min() < 0.8 * openfast.SET_POINT
     assert speed.fmu.min() == pytest.approx(speed.reference.min(), rel=0.05)
     assert power.fmu.max() == pytest.approx(
         openfast.SET_POINT, rel=0.01
     )  # with the drivetrain mode
-    for name, pair in channels.items():
+    for name, pair in curtailment.items():
         assert abs(pair.mean_error) < 0.05, name
-        # As without a set-point, the replay has too little surge near rated wind speed.
+        # The surge misses its tolerance in the test above, and must not become worse.
         assert abs(pair.std_error) < (0.15 if name == "PtfmSurge" else 0.1), name

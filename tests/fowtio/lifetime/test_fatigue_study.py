@@ -28,7 +28,7 @@ from model.conventions import HOURS_PER_YEAR
 from model.environment.metocean.bins import binned_states
 from model.environment.metocean.joint_distribution import sample
 from model.environment.sea import SeaState, breaking_height, moments
-from model.loads.fatigue import TubeSection, moments_around, stress_matrix
+from model.loads.fatigue import TubeSection, bending_directions, moments_around
 from model.loads.lifetime import lifetime_damage
 from model.loads.resultants import BASE_MOMENT, directional_factors
 from model.loads.sn_curves import sn_curve
@@ -76,7 +76,10 @@ def study(case):
 
 def test_the_stress_spectrum_of_a_point_has_the_moments_of_the_damage(three):
     """Two ways through the phases: |L H|^2 S on the frequencies, and L (cross moments) L^T."""
-    rows = stress_matrix(TubeSection(diameter=6.5, thickness=0.027), np.radians([0.0, 30.0, 75.0]))
+    rows = (
+        bending_directions(np.radians([0.0, 30.0, 75.0]))
+        / TubeSection(diameter=6.5, thickness=0.027).modulus
+    )
     around = moments_around(rows, three.tower)
     for k, item in enumerate(fowtio.analyse(three.model, STATES)):
         spectra = [stress_spectrum(item, row) for row in rows]
@@ -118,7 +121,7 @@ def test_damage_adds_up_over_states_and_grows_with_the_life(study):
     m = study.tower.moments
     p = study.loads.probability
     counted = directional_factors(
-        stress_matrix(study.section, study.angles),
+        bending_directions(study.angles) / study.section.modulus,
         study.loads.tower,
         study.loads.statistics.vector_factors[BASE_MOMENT],
     )

@@ -16,12 +16,12 @@ from model.environment.sea import SeaState, wave_spectrum
 from model.loads.fatigue import (
     RANGE_METHODS,
     TubeSection,
+    bending_directions,
     damage_equivalent_load,
     damage_rate,
     moments_around,
     range_distribution,
     range_moment,
-    stress_matrix,
     stress_moments,
 )
 from model.loads.sn_curves import (
@@ -263,7 +263,10 @@ def test_stress_signs_around_the_tower():
     """Thrust downwind (My > 0) presses the downwind side; a moment about +x stretches the side of
     +y.
     """
-    rows = stress_matrix(TubeSection(diameter=6.0, thickness=0.027), np.radians([0.0, 90.0, 180.0]))
+    rows = (
+        bending_directions(np.radians([0.0, 90.0, 180.0]))
+        / TubeSection(diameter=6.0, thickness=0.027).modulus
+    )
     assert rows[0] @ [0.0, 1.0] < 0 < rows[2] @ [0.0, 1.0]
     assert rows[1] @ [1.0, 0.0] > 0
     assert rows[0] @ [1.0, 0.0] == pytest.approx(0.0)
@@ -275,7 +278,7 @@ def test_phases_decide_where_a_tower_breaks():
     """
     tube = TubeSection(diameter=6.0, thickness=0.027)
     angles = np.radians(np.arange(0, 360, 45))
-    rows, spectrum = stress_matrix(tube, angles), SPECTRA["wind and waves"][None]
+    rows, spectrum = bending_directions(angles) / tube.modulus, SPECTRA["wind and waves"][None]
     for phase, spread in ((1.0, "line"), (1j, "circle")):
         transfer = np.stack([np.ones(len(OMEGA), dtype=complex), np.full(len(OMEGA), phase)])[
             :, None
@@ -295,7 +298,10 @@ def test_many_states_at_once_are_the_same_as_one_by_one():
     rng = np.random.default_rng(2)
     transfer = rng.normal(size=(2, 3, 50)) + 1j * rng.normal(size=(2, 3, 50))
     omega, spectra = np.linspace(0.1, 2, 50), rng.uniform(size=(4, 3, 50))
-    rows = stress_matrix(TubeSection(diameter=6.0, thickness=0.027), np.linspace(0, 2 * np.pi, 7))
+    rows = (
+        bending_directions(np.linspace(0, 2 * np.pi, 7))
+        / TubeSection(diameter=6.0, thickness=0.027).modulus
+    )
     together = moments_around(rows, cross_moments(transfer, spectra, omega))
     for k in range(4):
         assert together[k] == pytest.approx(

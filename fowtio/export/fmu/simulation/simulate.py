@@ -17,7 +17,6 @@ from fowtio.formats.series.channels import WAVE, WIND
 from fowtio.formats.series.record import Record, RecordSetup, read_record
 from fowtio.formats.text import is_number, number
 from fowtio.formats.timeseries import TimeSeries
-from fowtio.formats.units import channel_unit
 from fowtio.progress import log
 from model import fourier
 from model.catalogue import si_units
@@ -240,12 +239,6 @@ def start_values(texts: Sequence[str]) -> dict[str, float]:
             raise ModelError(f"--start is {text!r}; expected a name and a number, such as Sea.Hs=3")
         values[name.strip()] = number(value.strip())
     return values
-
-
-def reference_series(record: TimeSeries, channel: str) -> tuple[np.ndarray, np.ndarray]:
-    """Time from zero [s] and values in SI of a channel by its name in the file, for scripts."""
-    unit = channel_unit(record.unit(channel))
-    return record.time - record.time[0], record.channel(channel) * (unit[1] if unit else 1.0)
 
 
 def _resampled(
