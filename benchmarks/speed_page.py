@@ -7,6 +7,7 @@ from contextlib import contextmanager, redirect_stdout
 from pathlib import Path
 
 PAGE = Path(__file__).resolve().parents[1] / "docs" / "validation" / "speed.md"
+README, IN_README = PAGE.parents[2] / "README.md", "peers"
 END = "<!-- end -->"
 
 
@@ -22,6 +23,8 @@ def printed_block(name: str, *, accept: bool) -> Iterator[None]:
     with redirect_stdout(_Copy()) as printed:
         yield
     if accept:
-        before, rest = PAGE.read_text(encoding="utf-8").split(start := f"<!-- bench: {name} -->")
+        start = f"<!-- bench: {name} -->"
         block = f"{start}\n\n```text\n{printed.getvalue().strip(chr(10))}\n```\n\n{END}"
-        PAGE.write_text(before + block + rest.partition(END)[2], encoding="utf-8")
+        for page in (PAGE, README) if name == IN_README else (PAGE,):
+            before, rest = page.read_text(encoding="utf-8").split(start)
+            page.write_text(before + block + rest.partition(END)[2], encoding="utf-8")

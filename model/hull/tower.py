@@ -1,6 +1,6 @@
 """A tower that is a part of the beam frame, so that the turbine's own tower is only its top.
 
-Theory: docs/reference/deck_geometry.md
+Theory: docs/reference/deck_inputs.md
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """Processing of measured signals: resampling, sensor and probe positions, the wave spectrum.
 
-Theory: docs/reference/record_conditions.md
+Theory: docs/reference/validation_measures.md
 """
 
 from __future__ import annotations

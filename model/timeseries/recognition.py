@@ -1,6 +1,6 @@
 """What kind of waves and wind a record contains.
 
-Theory: docs/reference/record_conditions.md#conditions
+Theory: docs/reference/validation_measures.md#conditions
 """
 
 from __future__ import annotations

@@ -122,6 +122,7 @@ def test_tutorial_runs(name, cli, tmp_path, monkeypatch, capsys):
     assert list(Path("results").glob(f"*/{workbook.get(name, 'results')}.xlsx"))
 
 
+@pytest.mark.extended
 def test_readme_runs_in_order(cli, oc4_folder, tmp_path, monkeypatch):
     """The folder has a deck and one result, so all other input must come from earlier steps."""
     monkeypatch.chdir(shutil.copytree(oc4_folder / "input", tmp_path / "deck"))
@@ -132,14 +133,14 @@ def test_readme_runs_in_order(cli, oc4_folder, tmp_path, monkeypatch):
     assert text.index(". .venv/bin/activate") < text.index("    fowtio ")
     targets = re.findall(r"^(\w+):", (ROOT / "Makefile").read_text(), re.M)
     assert set(re.findall(r"^    make (\w+)", text, re.M)) <= set(targets)
-    shorter = {"run": ["--no-figures"], "openfast": ["--input-only"]}
-    for line, code in re.findall(r"^    fowtio (.+?)$|^```python\n(.*?)^```", text, re.M | re.S):
-        if code:
-            exec(code, {})
-        else:
-            arguments = shlex.split(_command(line).line)
-            result = cli(*arguments, *shorter.get(arguments[0], []))
-            assert result.code == 0, result.err
+    for line, _ in _commands("README"):
+        result = cli(*shlex.split(line), *(["--no-figures"] if line.startswith("run") else []))
+        assert result.code == 0, result.err
+
+
+def test_the_readme_has_the_speed_of_the_manual():
+    block = re.search("<!-- bench: .*?<!-- end -->", PAGES["README"].read_text("utf-8"), re.S)
+    assert block[0] in PAGES["speed"].read_text("utf-8")
 
 
 def test_the_index_links_to_every_page():

@@ -16,13 +16,10 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 
 import matplotlib.pyplot as plt
-import numpy as np
-import pandas as pd
 from PIL import Image
 
 import fowtio
 from fowtio.atomic import atomic_file, write_file
-from model.environment.metocean.joint_distribution import sample
 
 ROOT = Path(__file__).resolve().parents[2]
 FOLDER = ROOT / "docs/figures/guides"
@@ -76,16 +73,11 @@ OF_COMMANDS = {
         "loads.html",
     ),
     "load_cases": (["loads my_study/oc4.fowt --site fino1"], "design.png"),
-    "loads_report": (
-        ["loads my_study/oc4_operating.fowt --site fino1 --dlc 1.2 --bins 2 20 20"],
-        "over_wind_speed.png",
-    ),
     "mooring_checks": (
         [f"loads my_study/oc4.fowt --cases {_OC4}/load_cases.csv --broken-lines governing"],
         "watch_circle.png",
     ),
     "site_and_fatigue": (["contour sardinia"], "isolines_plan.png"),
-    "hindcast": (["loads my_study/oc4.fowt --cases hindcast.csv"], "hindcast_damage.png"),
     "single_files": (
         [f"modes {_OC4}/oc4_files.fowt --wind-speeds 0,8,11,14,18,24"],
         "campbell.png",
@@ -144,7 +136,6 @@ def draw(page: str) -> None:
         for _, title, text in blocks:
             if title and not Path(title).exists():
                 write_file(Path(title), text)
-        _write_hindcast("hindcast.csv")
         if page in OF_PYTHON:
             exec("\n".join(text for kind, _, text in blocks if kind == "python"), {})
             plt.close("all")
@@ -155,15 +146,6 @@ def draw(page: str) -> None:
         small = Image.open(image).convert("RGB").quantize(256, Image.Quantize.FASTOCTREE)
         with atomic_file(FOLDER / f"{page}.png") as temporary:
             small.save(temporary, format="png", optimize=True)
-
-
-def _write_hindcast(name: str) -> None:
-    """Write a year of random, independent hours of a bundled site."""
-    hours = sample(fowtio.load_site("sardinia").model, 8766, np.random.default_rng(3))
-    time = pd.date_range("2001-01-01", periods=len(hours), freq="h", name="time")
-    record = pd.DataFrame(hours, time, ["wind speed (m/s)", "Hs (m)", "Tp (s)"]).clip(0.001)
-    with atomic_file(Path(name)) as temporary:
-        record.to_csv(temporary)
 
 
 def _of_commands(commands: list[str], pattern: str) -> Path:

@@ -131,25 +131,14 @@ def lacking_cases(errors: pd.DataFrame, paired: pd.DataFrame) -> str:
     return f"The table lacks {names}, which were not simulated for hours." if names else ""
 
 
-def readme_accuracy(errors: pd.DataFrame) -> str:
-    """Return the README's three sentences."""
+def readme_accuracy(errors: pd.DataFrame) -> Table:
+    """Return the `accuracy_table` with the mean share of its three statistics."""
     close, near = (shares_within(errors, limit).mean(axis=1) for limit in LIMITS)
-
-    def both(*key: str) -> str:
-        return f"{close[key]:.0f} and {near[key]:.0f} %"
-
-    def count(*key: str) -> int:
-        return len(errors.sort_index().loc[key].index.unique("case"))
-
-    return (
-        f"**Accuracy:** We estimate from {count(_DECK, _OPERATION)} load cases of decks in"
-        f" operation that {close[_DECK, _OPERATION]:.0f} % of the standard deviations, fatigue"
-        " loads and peaks of the main motions and loads are within 5 % of OpenFAST, and"
-        f" {near[_DECK, _OPERATION]:.0f} % within 10 %. In {count(_DECK, _STORM)} storms the shares"
-        f" are {both(_DECK, _STORM)}; barges and tension-leg platforms are not among them, and"
-        " loads can be several times too low where `run` warns that blades stall. In"
-        f" {count(_WITH_BLADES, _OPERATION)} load cases from `.lin` files, the shares are"
-        f" {both(_WITH_BLADES, _OPERATION)} if the study also names the blade files, and"
-        f" {both(_WITHOUT_BLADES, _OPERATION)} otherwise"
-        " ([method and table](docs/validation/validation.md), [limits](docs/reference/limits.md))."
+    by_kind = errors.sort_index()
+    rows = (
+        (*kind, len(by_kind.loc[kind].index.unique("case")), close[kind], near[kind])
+        for kind in close.index
     )
+    shares = (f"Within {limit:g} % [%:.0f]" for limit in LIMITS)
+    headings = columns("Input | Condition | Load cases", *shares)
+    return Table(name="accuracy", title="Accuracy", columns=headings, rows=tuple(rows))

@@ -77,7 +77,7 @@ def generated_pages(root: Path) -> dict[str, str]:
     errors = accuracy.design_errors(scores, paired, statistics)
     table = markdown(accuracy.accuracy_table(errors))
     blocks = [
-        ("README.md", "accuracy", accuracy.readme_accuracy(errors)),
+        ("README.md", "accuracy", markdown(accuracy.readme_accuracy(errors))),
         (_PAGE, "accuracy", f"{table}\n\n{accuracy.lacking_cases(errors, paired)}"),
         (_PAGE, "misses", markdown(accuracy.largest_misses(errors, scores))),
         (_PAGE, "statement", textwrap.fill(f"{tables.CRITERION} {tables.headline(scores)}", 120)),
