@@ -1,8 +1,6 @@
 """Shape functions of a beam element in bending, for the tower and for the members of the hull.
 
-References
-----------
-J. S. Przemieniecki, Theory of matrix structural analysis, McGraw-Hill, 1968, sections 5.6 and 11.4.
+Source: Przemieniecki (1968), sections 5.6 and 11.4.
 
 Theory: docs/theory/hull_frame.md#frame
 """
@@ -28,7 +26,7 @@ def bending_shapes(
     They are given per unit of deflection and rotation at the start, then at the end, and are exact
     for loads on the ends.
 
-    Source: Przemieniecki, Theory of Matrix Structural Analysis, 1968.
+    Source: Przemieniecki (1968).
 
     Parameters
     ----------

@@ -1,8 +1,9 @@
 """The definition of every output channel: its unit, location, labels and other names.
 
 No other module draws a conclusion from the spelling of a channel. Names, axes and signs are those
-of OpenFAST (J. M. Jonkman and M. L. Buhl, FAST user's guide, NREL/EL-500-38230, 2005, "Output
-files"), of MAP++ for tensions, and of SubDyn for members. See docs/reference/channels.md.
+of OpenFAST, of MAP++ for tensions, and of SubDyn for members. See docs/reference/channels.md.
+
+Source: FAST user's guide, "Output files".
 """
 
 from __future__ import annotations

@@ -5,10 +5,7 @@ variable is asinh((ω - ω₀) / b), so the number of frequencies that a resonan
 the logarithm of 1/ζ. The trapezoidal rule with the step h integrates a resonance with a relative
 error of up to 2 / (exp(2π b / h) - 1).
 
-References
-----------
-L. N. Trefethen and J. A. C. Weideman, The exponentially convergent trapezoidal rule, SIAM Review 56
-(2014) 385, https://doi.org/10.1137/130932132.
+Source: Trefethen and Weideman (2014).
 
 Theory: docs/theory/theory.md#discretisation
 """

@@ -5,9 +5,7 @@ diagonal blocks of the inverse, and the cross spectra of the solution within and
 levels, follow from one sweep back (recursive Green's function method). The cost grows linearly
 with the number of levels. All arrays have a leading axis of n frequencies.
 
-References
-----------
-A. Svizhenko et al., Journal of Applied Physics 91 (2002) 2343, doi:10.1063/1.1432117.
+Source: Svizhenko et al. (2002).
 
 Theory: docs/theory/methods.md#farms
 """

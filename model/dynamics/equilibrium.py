@@ -124,14 +124,12 @@ def drift(
     regions without stiffness and leaves unstable positions. The arguments are those of
     `equilibrium`.
 
+    Source: Kelley and Keyes (1998).
+
     Raises
     ------
     FreeDrift
         A body drifts free. The message names it.
-
-    References
-    ----------
-    Kelley and Keyes, SIAM Journal on Numerical Analysis 35 (1998), doi:10.1137/S0036142996304796.
     """
     position = np.array(start)
     inverse_max_step = _inverse_max_step(forces, dofs)

@@ -3,12 +3,7 @@
 The linear terms are solved at the harmonics of the record. What they lack of each force is
 evaluated in the time domain and transformed back, until motion and forces agree.
 
-References
-----------
-T. M. Cameron and J. H. Griffin, An alternating frequency/time domain method for calculating the
-steady-state response of nonlinear dynamic systems, J. Appl. Mech. 56 (1989) 149-154.
-H. F. Walker and P. Ni, Anderson acceleration for fixed-point iterations, SIAM J. Numer. Anal. 49
-(2011) 1715-1735.
+Source: Cameron and Griffin (1989); Walker and Ni (2011).
 
 Theory: docs/theory/methods.md#harmonic-balance
 """
@@ -169,6 +164,8 @@ def solve_periodic(
     The motion solves x = Z⁻¹ (F + r(x)), with the linear terms Z and F and the nonlinear residuals
     r. A residual is weak if it depends little on the motion. Each pass evaluates the weak residuals
     once, and iterates the others to convergence.
+
+    Source: Cameron and Griffin (1989); Walker and Ni (2011).
 
     Parameters
     ----------

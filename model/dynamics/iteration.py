@@ -122,6 +122,8 @@ def converge(
     square root, which also suffices for stage 1 while they change.
 
     Returns the final motion, the summed linear terms of stage 1, and each force's convergence.
+
+    Source: Roberts and Spanos (1990); Walker and Ni (2011).
     """
     first_stage = [item for item in iterates if item.linearised.stage <= 1]
     higher_stages = [item for item in iterates if item.linearised.stage > 1]
@@ -212,7 +214,7 @@ def _update_higher_stage(
 class _Anderson:
     """Anderson acceleration of each load case's coefficients.
 
-    Walker and Ni, SIAM J. Numer. Anal. 49, 2011, https://doi.org/10.1137/10078356X
+    Source: Walker and Ni (2011).
     """
 
     def __init__(self, count: int) -> None:

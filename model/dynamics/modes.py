@@ -86,7 +86,7 @@ def damped_modes(
     The modes of the constant matrices are tracked by the modal assurance criterion. An overdamped
     mode has a damping ratio above 1. Unrestrained motions are left out.
 
-    Source: Hassig, J. Aircraft 8(11), 1971.
+    Source: Hassig (1971).
 
     Parameters
     ----------

@@ -97,6 +97,8 @@ def doppler_shifted(
     U is the current along the `heading` [rad]. σ is the frequency seen from the moving water, and
     determines the wave kinematics. Waves that the current blocks get σ = 2 ω, the value at which
     blocking begins in deep water.
+
+    Source: DNV-RP-C205, waves in a current.
     """
     if not any(current):
         return omega

@@ -61,6 +61,8 @@ def as_sub_surface(current: Current) -> Current:
 def current_velocity(current: Current, z: ArrayLike) -> NDArray:
     """Return the velocity of a current.
 
+    Source: SeaState manual, section on currents.
+
     Parameters
     ----------
     current : Current
@@ -72,10 +74,6 @@ def current_velocity(current: Current, z: ArrayLike) -> NDArray:
     -------
     (..., 3) array
         Sum of the three parts [m/s].
-
-    References
-    ----------
-    OpenFAST, SeaState theory manual, section on currents.
     """
     z = np.asarray(z, dtype=float)
 
@@ -101,6 +99,8 @@ def current_velocity(current: Current, z: ArrayLike) -> NDArray:
 class WavesOnCurrent:
     """The effect of a current on a wave spectrum: it removes the waves that it blocks.
 
+    Source: Bretherton and Garrett (1968), for the conservation of wave action.
+
     Attributes
     ----------
     speed : float
@@ -109,7 +109,7 @@ class WavesOnCurrent:
         Water depth [m] and acceleration of gravity [m/s²].
     scaled : bool
         Whether the spectrum is that outside the current. The flux of wave action S (c_g + U) / σ
-        is then conserved (Bretherton and Garrett, Proc. R. Soc. A 302, 1968).
+        is then conserved.
     """
 
     speed: float

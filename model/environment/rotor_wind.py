@@ -6,12 +6,7 @@ azimuthal modes u_k(r, t) e^{i k theta}, which are uncorrelated by symmetry. For
 B equally spaced blades transmit the modes k = B j at a frequency shifted by B j Omega. For a tilt
 or yaw moment they transmit the modes k = B j - 1 and B j + 1.
 
-References
-----------
-L. Kristensen and S. Frandsen, Model for power spectra of the blade of a wind turbine measured from
-the moving frame of reference, J. Wind Eng. Ind. Aerodyn. 10 (1982).
-J. R. Connell, The spectrum of wind speed fluctuations encountered by a rotating blade of a wind
-energy conversion system, Solar Energy 29 (1982).
+Source: Kristensen and Frandsen (1982); Connell (1982).
 
 Theory: docs/theory/theory.md#wind
 """
@@ -196,6 +191,8 @@ def rotor_spectra(
     coherence, here it has that of the longitudinal wind. All are uncorrelated. With
     `wind.averaging` "point" the winds are those at the hub and the gradients are zero. A structure
     at rest has no gradients.
+
+    Source: Kristensen and Frandsen (1982); Connell (1982).
 
     Parameters
     ----------

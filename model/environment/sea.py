@@ -128,8 +128,10 @@ class SeaState:
     def period(self) -> float | None:
         """Tp [s] of any kind of sea: `peak_period`, or else that of the spectrum; None if still.
 
-        The peak of a measured spectrum scatters, so the frequencies are averaged with the weight
-        S⁴ (I. R. Young, Ocean Engineering 22, 1995, 669-686).
+        The peak of a measured spectrum scatters, so the frequencies are averaged with the
+        weight S⁴.
+
+        Source: Young (1995).
         """
         if self.peak_period is not None:
             return self.peak_period
@@ -265,6 +267,8 @@ PERIOD_RATIOS = {
 def default_gamma(significant_height: float, peak_period: float) -> float:
     """Return the JONSWAP peak factor recommended for a sea state.
 
+    Source: IEC 61400-3, annex B (WavePkShp DEFAULT of OpenFAST).
+
     Parameters
     ----------
     significant_height : float
@@ -276,10 +280,6 @@ def default_gamma(significant_height: float, peak_period: float) -> float:
     -------
     float
         5 for Tp/sqrt(Hs) up to 3.6, 1 from 5, exp(5.75 - 1.15 Tp/sqrt(Hs)) between.
-
-    References
-    ----------
-    IEC 61400-3:2009, annex B (WavePkShp DEFAULT of OpenFAST).
     """
     if significant_height == 0:
         return 1.0
@@ -299,6 +299,8 @@ def peak_period_of(
 
     `kind` says which period is given: "zero_crossing_period", "mean_period" or "energy_period". A
     peak factor `gamma` of 0 selects the `default_gamma`, which depends on Hs [m].
+
+    Source: DNV-RP-C205; ITTC (2002), for the energy period.
     """
     period = np.asarray(period)
     ratio_of_gamma = np.polynomial.Polynomial(PERIOD_RATIOS[kind])  # period / Tp
@@ -340,6 +342,9 @@ def equivalent_sea(seas: Sequence[SeaState]) -> SeaState:
 def breaking_height(peak_period: float, gravity: float = STANDARD_GRAVITY) -> float:
     """Return the largest significant height that a sea of a peak period can have in deep water.
 
+    Source: DNV-RP-C205, section 3.5: average steepness 2 pi Hs / (g Tp²) up to 1/15 for Tp up to
+    8 s, 1/25 from 15 s, linear between.
+
     Parameters
     ----------
     peak_period : float
@@ -351,11 +356,6 @@ def breaking_height(peak_period: float, gravity: float = STANDARD_GRAVITY) -> fl
     -------
     float
         The limit of Hs [m].
-
-    References
-    ----------
-    DNV-RP-C205, section 3.5: average steepness 2 pi Hs / (g Tp²) up to 1/15 for Tp up to 8 s, 1/25
-    from 15 s, linear between.
     """
     steepness = np.interp(peak_period, [8.0, 15.0], [1 / 15, 1 / 25])
     return float(steepness * gravity * peak_period**2 / (2 * np.pi))
@@ -365,6 +365,8 @@ def shortest_period(significant_height: float, gravity: float = STANDARD_GRAVITY
     """Return the shortest peak period [s] that a sea of a significant height [m] can have.
 
     The inverse of `breaking_height`.
+
+    Source: DNV-RP-C205, steepness of a sea state.
     """
     if significant_height == 0:
         return 0.0
@@ -382,6 +384,8 @@ def shortest_period(significant_height: float, gravity: float = STANDARD_GRAVITY
 def wave_spectrum(sea: SeaState, omega: ArrayLike) -> NDArray:
     """Return the spectrum of the wave elevation, all headings together.
 
+    Source: IEC 61400-3, annex B (JONSWAP); Torsethaugen and Haver (2004); Ochi and Hubble (1976).
+
     Parameters
     ----------
     sea : SeaState
@@ -393,12 +397,6 @@ def wave_spectrum(sea: SeaState, omega: ArrayLike) -> NDArray:
     -------
     (...) array
         One-sided spectrum [m²/(rad/s)], zero at and below zero frequency and outside the cut-offs.
-
-    References
-    ----------
-    JONSWAP: IEC 61400-3:2009, annex B.
-    K. Torsethaugen and S. Haver, Simplified double peak spectral model for ocean waves, ISOPE 2004.
-    M. K. Ochi and E. N. Hubble, Six-parameter wave spectra, Coastal Engineering 1976, chapter 18.
     """
     omega = np.asarray(omega, dtype=float)
     if sea.kind in _SYSTEMS:
@@ -415,7 +413,9 @@ def wave_spectrum(sea: SeaState, omega: ArrayLike) -> NDArray:
 def jonswap_spectra(height: NDArray, period: NDArray, omega: NDArray) -> NDArray:
     """Return the JONSWAP spectra (..., frequencies) [m²/(rad/s)] of many Hs [m] and Tp [s] (...).
 
-    The peak factor and the normalisation are the defaults of IEC 61400-3:2009, annex B.
+    The peak factor and the normalisation are the defaults of the standard.
+
+    Source: IEC 61400-3, annex B.
     """
     scaled_period = period / np.sqrt(np.maximum(height, 1e-12))
     gamma = np.clip(np.exp(5.75 - 1.15 * scaled_period), 1.0, 5.0)[..., None]  # `default_gamma`
@@ -558,6 +558,8 @@ def most_probable_systems(significant_height: float) -> NDArray:
     The published fraction 0.54 of the wind sea in the height is the rounded sqrt(1 - 0.84²).
     The exact value is used, so that the two systems add up to the sea.
 
+    Source: Ochi and Hubble (1976), table 2b.
+
     Parameters
     ----------
     significant_height : float
@@ -567,10 +569,6 @@ def most_probable_systems(significant_height: float) -> NDArray:
     -------
     (2, 3) array
         Hs [m], Tp [s] and lambda [-] of swell and wind sea.
-
-    References
-    ----------
-    M. K. Ochi and E. N. Hubble, Six-parameter wave spectra, Coastal Engineering 1976, table 2b.
     """
     h = significant_height
     swell = (0.84 * h, 2 * np.pi / (0.70 * np.exp(-0.046 * h)), 3.0)

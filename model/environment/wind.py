@@ -161,6 +161,8 @@ def turbulence_sigma(
 ) -> float:
     """Return the representative standard deviation sigma1 of the longitudinal turbulence.
 
+    Source: IEC 61400-1, edition 3, equations 11 and 19 (c = 2 m/s).
+
     Parameters
     ----------
     turbulence_class : {"A+", "A", "B", "C"}
@@ -183,10 +185,6 @@ def turbulence_sigma(
     ------
     ValueError
         If a name is unknown.
-
-    References
-    ----------
-    IEC 61400-1 ed. 3, equations 11 and 19 (c = 2 m/s).
     """
     for name, value, known in (
         ("turbulence_class", turbulence_class, tuple(_REFERENCE_INTENSITY)),
@@ -214,9 +212,11 @@ def _turbulence_scale(hub_height: float) -> float:
 def gust_magnitude(
     turbulence_class: str, wind_class: str, speed: float, hub_height: float, diameter: float
 ) -> float:
-    """Return V_gust [m/s] of the extreme operating gust (IEC 61400-1 ed. 3, section 6.3.2.2).
+    """Return V_gust [m/s] of the extreme operating gust.
 
     `speed` is that at the hub [m/s]; the height and the diameter of the rotor are in metres.
+
+    Source: IEC 61400-1, edition 3, section 6.3.2.2.
     """
     one_year_extreme = 0.8 * 1.4 * REFERENCE_SPEED[wind_class]  # V_e1 = 0.8 V_e50
     sigma = turbulence_sigma(turbulence_class, "NTM", speed)
@@ -255,6 +255,10 @@ def wind_spectrum(wind: WindState, omega: ArrayLike) -> NDArray:
     Its integral is the variance, exactly for kaimal, less 0.2 % for von_karman (the standard rounds
     a factor to 71).
 
+    Source: IEC 61400-1, edition 3, annex B.2 (Kaimal, with L = 8.1 Lambda1); IEC 61400-1,
+    edition 2, annex B (von Karman, with L = 3.5 Lambda1, IECVKM of TurbSim); ISO 19901-1, A.7.4
+    (API, or Froya).
+
     Parameters
     ----------
     wind : WindState
@@ -266,12 +270,6 @@ def wind_spectrum(wind: WindState, omega: ArrayLike) -> NDArray:
     -------
     (...) array
         One-sided spectrum [(m/s)²/(rad/s)].
-
-    References
-    ----------
-    Kaimal: IEC 61400-1 ed. 3, annex B.2, with L = 8.1 Lambda1.
-    Von Karman: IEC 61400-1 ed. 2, annex B, with L = 3.5 Lambda1 (IECVKM of TurbSim).
-    API: ISO 19901-1:2005, A.7.4 (Froya).
     """
     frequency = np.abs(np.asarray(omega, dtype=float)) / (2 * np.pi)
     return _POINT_SPECTRA[wind.spectrum](wind, frequency) / (2 * np.pi)
@@ -361,6 +359,8 @@ _POINT_SPECTRA: dict[str, Callable[[WindState, NDArray], NDArray]] = {
 def coherence_rate(wind: WindState, omega: ArrayLike) -> NDArray:
     """Return the rate kappa at which the coherence exp(-kappa r) decays with the distance r.
 
+    Source: IEC 61400-1, edition 3, equation B.16.
+
     Parameters
     ----------
     wind : WindState
@@ -372,10 +372,6 @@ def coherence_rate(wind: WindState, omega: ArrayLike) -> NDArray:
     -------
     (...) array
         a sqrt((f/U)² + (0.12/Lc)²) with Lc = 8.1 Lambda1 [1/m].
-
-    References
-    ----------
-    IEC 61400-1 ed. 3, equation B.16.
     """
     scale = 8.1 * _turbulence_scale(wind.hub_height)
     frequency = np.asarray(omega, dtype=float) / (2 * np.pi)

@@ -1,8 +1,6 @@
 """Turbulent wind on a grid, which the mean wind carries past the turbine (Taylor's hypothesis).
 
-References
-----------
-P. S. Veers, Three-dimensional wind simulation, SAND88-0152, 1988.
+Source: Veers (1988).
 
 Theory: docs/theory/theory.md#wind
 """
@@ -103,7 +101,7 @@ def random_field(
     The field has no mean, is centred on the `hub` (3,) in wind axes [m], and repeats after `period`
     [s]. All three components have the coherence of the longitudinal one, as in `TurbulentLoads`.
 
-    Source: Veers, Three-dimensional wind simulation, SAND88-0152, 1988.
+    Source: Veers (1988).
     """
     count = 2 * scipy.fft.next_fast_len(round(period / grid.step / 2), real=True)  # time steps
     omega = fourier.harmonics(count, period / count)[1:]

@@ -5,11 +5,7 @@ displacement of the hull, weighted by its mass and added mass. Everything that i
 hull therefore remains valid for them, and the modes add the deformation. A load of which only the
 resultant is known does no work on a mode. It is thus distributed as mass and added mass are.
 
-References
-----------
-L. Meirovitch and I. Tuzcu, Unified theory for the dynamics and control of maneuvering flexible
-aircraft, AIAA Journal 42 (2004) 714-727, on mean axes.
-R. R. Craig and A. J. Kurdila, Fundamentals of Structural Dynamics, Wiley 2006, chapter 17, on free
+Source: Meirovitch and Tuzcu (2004), for mean axes; Craig and Kurdila (2006), chapter 17, for free
 modes with attachment modes.
 
 Theory: docs/theory/hull_frame.md#mean-axes-and-modes

@@ -2,11 +2,7 @@
 
 The local z axis runs along the beam. Side A of a box lies along x.
 
-References
-----------
-A. Steinboeck, A. Kugi and H. A. Mang, Energy-consistent shear coefficients for beams with circular
-cross sections and radially inhomogeneous materials, Int. J. Solids Struct. 50 (2013) 1859-1868.
-G. R. Cowper, The shear coefficient in Timoshenko's beam theory, J. Appl. Mech. 33 (1966) 335-340.
+Source: Steinboeck et al. (2013); Cowper (1966).
 
 Theory: docs/theory/hull_frame.md#frame
 """
@@ -67,6 +63,8 @@ def tube_section(
     """Return a circular section, which is solid unless the wall thickness is positive.
 
     `young` and `shear` are the moduli E and G. All arguments are in SI units.
+
+    Source: Steinboeck et al. (2013), for the shear coefficient.
     """
     wall = wall if wall > 0 else diameter / 2
     area_ratio = (1 - 2 * wall / diameter) ** 2  # of the inner to the outer area
@@ -97,6 +95,8 @@ def box_section(
     """Return a rectangular section, which is solid unless the wall thickness is positive.
 
     `young` and `shear` are the moduli E and G. All arguments are in SI units.
+
+    Source: Cowper (1966), for the shear coefficients.
     """
     outer = np.array([side_a, side_b])
     inner = outer - 2 * wall if wall > 0 else 0 * outer

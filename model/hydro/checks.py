@@ -45,16 +45,14 @@ def haskind_ratio(hydro: HydroCoefficients) -> NDArray | None:
     Haskind's relation is B_jj = k / (4 ρ g c_g) times the mean of |X_j|² over all headings, so
     consistent data have the ratio 1.
 
+    Source: Newman (1977), section 6.18.
+
     Returns
     -------
     (6,) array or None
         Median over the frequencies with significant damping, nan for a motion without any. None
         where the headings are too few: a full turn, or half of one for a hull that is symmetric
         about the xz plane, in steps of 30° is needed.
-
-    References
-    ----------
-    J. N. Newman, Marine Hydrodynamics, MIT Press, 1977, section 6.18.
     """
     if hydro.heading is None or hydro.excitation is None:
         return None
@@ -86,6 +84,8 @@ def surge_force_ratio(hydro: HydroCoefficients, draft: float) -> complex | None:
 
     Waves much longer than the hull accelerate it like the water around it, so the ratio
     X / (i k g (ρ V + A11)) is near 1.
+
+    Source: Newman (1977).
 
     Parameters
     ----------

@@ -5,10 +5,7 @@ frequencies pi/T that a kernel of length T needs. Its transform gives the added 
 that the time-domain code works with. They agree with the data as far as the data satisfy the
 Kramers-Kronig relations and the kernel is long enough.
 
-References
-----------
-T. F. Ogilvie, Recent progress toward the understanding and prediction of ship motions, Fifth
-Symposium on Naval Hydrodynamics, 1964.
+Source: Ogilvie (1964).
 
 Theory: docs/theory/coefficients.md#consistency-of-added-mass-and-damping
 """
@@ -36,6 +33,8 @@ def memory_kernel(hydro: HydroCoefficients, length: float, step: float) -> tuple
     """Return the radiation kernel K(t) = 2/π ∫ B(ω) cos(ωt) dω at equal time steps.
 
     The damping is taken as zero above the highest frequency of the data.
+
+    Source: Ogilvie (1964).
 
     Parameters
     ----------
@@ -80,6 +79,8 @@ def convolved_radiation(
     count: int = 600,
 ) -> HydroCoefficients:
     """Return the coefficients that correspond to a convolution in the time domain.
+
+    Source: Ogilvie (1964).
 
     Parameters
     ----------

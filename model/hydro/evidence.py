@@ -140,7 +140,7 @@ def from_long_waves(hydro: HydroCoefficients) -> BuoyancyEstimate | None:
     where C is the stiffness of buoyancy alone. X5 / X1 gives C55 without k, and so without the
     water depth of the run. The next terms grow with ω², and are removed by extrapolation.
 
-    Source: Newman, Marine Hydrodynamics, 1977, chapter 6.
+    Source: Newman (1977), chapter 6.
     """
     if hydro.heading is None or not hydro.volume or len(hydro.omega) < 2:
         return None

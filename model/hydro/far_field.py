@@ -54,6 +54,8 @@ def far_field_damping(
     semi-definite. The trapezoidal rule is exact once 2 pi over the step exceeds twice the number of
     harmonics of X, which is about k times the radius of the hull.
 
+    Source: Newman (1962); Newman (1977), section 6.18.
+
     Parameters
     ----------
     force : (headings, 6) array
@@ -73,11 +75,6 @@ def far_field_damping(
     -------
     (6, 6) array
         Damping matrix [N s/m, N s, N m s]
-
-    References
-    ----------
-    J. N. Newman, The exciting forces on fixed bodies in waves, J. Ship Research 6 (1962) 10.
-    J. N. Newman, Marine Hydrodynamics, MIT Press, 1977, section 6.18.
     """
     force = np.asarray(force)
     weight = np.ones(len(force))
@@ -111,6 +108,8 @@ def far_field_drift(
     the group velocity c_g. Sway has sines instead of cosines. The Kochin function H is the
     far-field amplitude of the outgoing waves. The body must take no energy from the waves.
 
+    Source: Maruo (1960); Newman (1967).
+
     Parameters
     ----------
     kochin : (directions, 6 + headings) complex array
@@ -129,11 +128,6 @@ def far_field_drift(
     -------
     (headings, 2) array
         Force in surge and sway [N/m²].
-
-    References
-    ----------
-    H. Maruo, The drift of a body floating on waves, J. Ship Research 4 (1960) 1.
-    J. N. Newman, The drift force and moment on ships in waves, J. Ship Research 11 (1967) 51.
     """
     radiated = kochin[:, :6] @ velocity.T
     diffracted = kochin[:, 6:]

@@ -6,10 +6,7 @@ undisturbed wave and, by the Haskind relation, its diffraction with the first of
 (heave: the second). Short waves on round columns follow MacCamy and Fuchs. Columns do not reflect
 waves towards each other.
 
-References
-----------
-J. N. Newman, Marine Hydrodynamics, MIT Press, 1977, sections 4.14 and 6.18.
-R. C. MacCamy, R. A. Fuchs, Wave forces on piles, Beach Erosion Board TM 69, 1954.
+Source: Newman (1977), sections 4.14 and 6.18; MacCamy and Fuchs (1954).
 
 Theory: docs/theory/coefficients.md#long-wave-approximation
 """
@@ -121,7 +118,7 @@ def wave_force(
     X_j = -∫ (p n_j + ρ φ_j a·n) dS, where the undisturbed wave has the pressure p and the
     acceleration a, and φ_j is the potential of the hull's unit velocity in the DOF j.
 
-    Source: Newman, Marine Hydrodynamics, 1977, chapter 6.
+    Source: Newman (1977), chapter 6.
 
     Parameters
     ----------
@@ -173,6 +170,8 @@ def column_diffraction(ka: ArrayLike) -> NDArray:
     It is the force of MacCamy and Fuchs over the long-wave force. The latter is twice the force of
     the undisturbed wave's pressure, and is proportional to J0(ka).
 
+    Source: MacCamy and Fuchs (1954).
+
     Parameters
     ----------
     ka : (...) array
@@ -182,10 +181,6 @@ def column_diffraction(ka: ArrayLike) -> NDArray:
     -------
     (...) array
         Complex; 1 for long waves.
-
-    References
-    ----------
-    R. C. MacCamy, R. A. Fuchs, Wave forces on piles, Beach Erosion Board TM 69, 1954.
     """
     ka = np.maximum(np.asarray(ka, dtype=float), 1e-6)
     return -2j / (np.pi * ka**2 * h2vp(1, ka) * j0(ka))
@@ -275,9 +270,7 @@ def _solid_angle(corner: NDArray, r: NDArray) -> NDArray:
     With the corners a, b and c at the distances `r` (triangles, 3),
     tan(Ω/2) = a·(b × c) / (|a| |b| |c| + a·b |c| + a·c |b| + b·c |a|).
 
-    References
-    ----------
-    A. Van Oosterom, J. Strackee, IEEE Trans. Biomed. Eng. 30 (1983) 125.
+    Source: Van Oosterom and Strackee (1983).
     """
     a, b, c = np.moveaxis(corner, 1, 0)
     ra, rb, rc = r.T

@@ -15,13 +15,9 @@ k/ω times the power that the body takes from it.
 Waves that a column throws back push it on. Their mean force is that on a fixed cylinder of the same
 radius, over the depth of the column.
 
-References
-----------
-R. C. T. Rainey, "A new equation for calculating wave loads on offshore structures", J. Fluid
-Mechanics 204 (1989) 295 (forces on slender members from the energy of the water).
-R. C. MacCamy and R. A. Fuchs, "Wave forces on piles: a diffraction theory", 1954.
-M. S. Longuet-Higgins and R. W. Stewart, "Radiation stress and mass transport in gravity waves", J.
-Fluid Mechanics 13 (1962) 481 (long waves that travel with the groups).
+Source: Rainey (1989), for forces on slender members from the energy of the water;
+MacCamy and Fuchs (1954); Longuet-Higgins and Stewart (1962), for long waves that travel with the
+groups.
 
 Theory: docs/theory/theory.md#waves
 """
@@ -82,9 +78,11 @@ class DriftMembers:
 
 
 def member_drift(members: DriftMembers, omega: NDArray, heading: float, motion: NDArray) -> NDArray:
-    """Return the difference-frequency QTF of slender members (Rainey 1989).
+    """Return the difference-frequency QTF of slender members.
 
     It omits the waves that they scatter, whose mean force is the `scattered_drift`.
+
+    Source: Rainey (1989).
 
     Parameters
     ----------
@@ -278,6 +276,8 @@ def long_wave_potential(omega: NDArray, depth: float, gravity: float) -> NDArray
         L φ₂ = -∂(u² + w²)/∂t - η ∂(L φ₁)/∂z,   L = ∂²/∂t² + g ∂/∂z,
 
     where the first-order waves have the potential φ₁, the velocity (u, w) and the elevation η.
+
+    Source: Longuet-Higgins and Stewart (1962).
     """
     k = wavenumber(omega, depth, gravity)
     delta_omega = np.subtract.outer(omega, omega)
@@ -350,6 +350,8 @@ def scattered_drift(
     Each strip scatters its share of the waves of a moving vertical cylinder that reaches the
     seabed. The far fields of all strips add up to a Kochin function, from which `far_field_drift`
     gives the force.
+
+    Source: MacCamy and Fuchs (1954), for the diffracted waves; Maruo (1960), for their force.
 
     Parameters
     ----------

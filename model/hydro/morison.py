@@ -73,7 +73,7 @@ class InertiaElements:
 def added_mass_of(elements: InertiaElements) -> NDArray:
     """Return the added mass (6, 6) of all elements about the origin.
 
-    Source: Morison, O'Brien, Johnson and Schaaf, J. Petroleum Technology 2(5), 1950.
+    Source: Morison et al. (1950).
     """
     motion = point_motion(elements.position)
     return np.einsum("sai,sab,sbj->ij", motion, elements.added_mass, motion, optimize=True)
@@ -91,7 +91,7 @@ def wave_force_on(
 ) -> NDArray:
     """Return Morison's inertia force and the pressure force on all elements, about the origin.
 
-    Source: Morison, O'Brien, Johnson and Schaaf, J. Petroleum Technology 2(5), 1950.
+    Source: Morison et al. (1950).
 
     Parameters
     ----------
@@ -148,9 +148,7 @@ def diffraction_coefficient(ka: NDArray) -> NDArray:
 
     The phase lag of the force is omitted, as in OpenFAST.
 
-    References
-    ----------
-    R. C. MacCamy and R. A. Fuchs, Wave forces on piles: a diffraction theory, 1954.
+    Source: MacCamy and Fuchs (1954).
     """
     ka = np.maximum(ka, 1e-9)
     return 4 / (np.pi * ka**2 * np.abs(scipy.special.h1vp(1, ka)))

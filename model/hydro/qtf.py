@@ -51,7 +51,7 @@ class DriftKernel:
 def newman_transfer(mean: np.ndarray) -> np.ndarray:
     """Return Newman's approximation ±√(T(ω, ω) T(ω', ω')) from mean forces (frequencies, dofs).
 
-    Source: Newman, Second-order, slowly-varying forces on vessels in irregular waves, 1974.
+    Source: Newman (1974).
     """
     positive, negative = np.sqrt(np.maximum(mean, 0.0)), np.sqrt(np.maximum(-mean, 0.0))
     return positive[:, None] * positive - negative[:, None] * negative
@@ -60,6 +60,8 @@ def newman_transfer(mean: np.ndarray) -> np.ndarray:
 @dataclass(frozen=True, eq=False, kw_only=True)
 class QTF:
     """Second-order forces of waves on the platform at difference or at sum frequencies.
+
+    Source: Newman (1974); Standing et al. (1987), for both signs of the mean force.
 
     Attributes
     ----------
@@ -81,12 +83,6 @@ class QTF:
         Whether the forces act at sum frequencies.
     filled : (frequencies, frequencies) bool array or None
         The pairs that the source lacks, for which `transfer` has Newman's approximation.
-
-    References
-    ----------
-    Newman, "Second-order, slowly-varying forces on vessels in irregular waves", 1974.
-    Standing, Brendling and Wilson, "Recent developments in the analysis of wave drift forces,
-    low-frequency damping and response", OTC 5456, 1987: both signs of the mean force.
     """
 
     omega: np.ndarray

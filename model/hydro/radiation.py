@@ -3,11 +3,7 @@
 Damping is linear between its frequencies, from zero at zero frequency, and falls as ω⁻⁴ beyond the
 last, as everywhere in the model (`radiation_at`); all integrals over it are exact.
 
-References
-----------
-Cummins, "The impulse response function and ship motions", Schiffstechnik 9, 1962.
-Ogilvie, "Recent progress toward the understanding and prediction of ship motions", Fifth Symposium
-on Naval Hydrodynamics, 1964.
+Source: Cummins (1962); Ogilvie (1964).
 
 Theory: docs/theory/coefficients.md#consistency-of-added-mass-and-damping
 """
@@ -57,6 +53,8 @@ class RadiationConsistency:
 def retardation_transform(hydro: HydroCoefficients, omega: np.ndarray) -> np.ndarray:
     """Return the transform of the retardation functions, K = B + iω (A - A∞), made symmetric.
 
+    Source: Ogilvie (1964).
+
     Parameters
     ----------
     hydro : HydroCoefficients
@@ -78,7 +76,7 @@ def added_mass_of_damping(hydro: HydroCoefficients, omega: np.ndarray) -> np.nda
 
     Ogilvie's relation: 2/π times the principal value of the integral of B(x) / (x² - ω²).
 
-    Source: Ogilvie, Fifth Symposium on Naval Hydrodynamics, 1964.
+    Source: Ogilvie (1964).
 
     Parameters
     ----------
@@ -131,6 +129,8 @@ def zero_added_mass_of_damping(hydro: HydroCoefficients) -> np.ndarray:
 
     It is 2/π ∫ B(x) / x² dx over all frequencies x. Below the data, B is taken as quadratic. In
     shallow water the true heave damping is linear there, so that its added mass has no limit.
+
+    Source: Ogilvie (1964).
     """
     grid = hydro.omega
     damping = hydro.radiation_damping
@@ -151,6 +151,8 @@ def radiation_consistency(hydro: HydroCoefficients) -> RadiationConsistency:
 
     The added mass minus the part that the damping implies is an estimate of the infinite-frequency
     added mass. Consistent data give the same estimate at every frequency.
+
+    Source: Ogilvie (1964).
     """
     # The estimates are averaged over the frequencies, each weighted by its band width.
     estimate = hydro.added_mass - added_mass_of_damping(hydro, hydro.omega)

@@ -302,10 +302,10 @@ def _is_resonance(omega: NDArray, complex_mass: NDArray, force: NDArray, k: int)
     """Return whether a spike at `omega[k]` in one DOF is a physical resonance rather than an error.
 
     `complex_mass` (frequencies,) is A - i B / ω, with that DOF's added mass A and damping B.
-    A resonance adds r / (ω₀ - ω + i γ) with r > 0 (McIver, "Complex resonances in the water-wave
-    problem for a floating structure", J. Fluid Mech. 536, 2005). It is recognised by these flanks
-    in the added mass, or by a peak of the excitation (frequencies, headings) that satisfies
-    Haskind's relation.
+    A resonance adds r / (ω₀ - ω + i γ) with r > 0. It is recognised by these flanks in the added
+    mass, or by a peak of the excitation (frequencies, headings) that satisfies Haskind's relation.
+
+    Source: McIver (2005).
     """
     damping = -complex_mass.imag
     return _is_haskind_peak(damping, force, k) or _has_flanks_of_pole(omega, complex_mass, k)

@@ -4,9 +4,7 @@ With the one-sided wave spectrum S, the mean force is 2 ∫ S(ω) T(ω, ω) dω,
 the difference frequency μ are 8 ∫ S(ω + μ) S(ω) T(ω + μ, ω) T*(ω + μ, ω) dω. At the sum frequency μ
 they are 4 ∫ S(ω) S(μ - ω) T(ω, μ - ω) T*(ω, μ - ω) dω.
 
-References
-----------
-Pinkster, "Low frequency second order wave exciting forces on floating structures", 1980.
+Source: Pinkster (1980).
 
 Theory: docs/theory/theory.md#waves
 """
@@ -55,6 +53,8 @@ def with_drift_of(spectra: Excitation, drift: QTF, waves: np.ndarray) -> Excitat
 
     A sea that is narrower than a step of the grid stands for a regular wave, which has no groups:
     its drift is constant.
+
+    Source: Pinkster (1980).
 
     Parameters
     ----------
@@ -175,6 +175,8 @@ def force_in_record(drift: QTF, heading: float, elevation: np.ndarray, step: flo
 
     It is the double sum over all pairs of wave components, as in HydroDyn. To save time, the
     components around each frequency of the QTF's grid are first combined into one signal.
+
+    Source: Pinkster (1980).
 
     Parameters
     ----------

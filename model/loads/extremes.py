@@ -4,12 +4,7 @@ A Gaussian response crosses a level x upwards at the rate ν exp(-(x - μ)² / 2
 upcrossings of its mean. Rare crossings are independent, so that the largest value in a time T lies
 below x with the probability exp(-νT exp(-(x - μ)² / 2σ²)).
 
-References
-----------
-Naess and Moan, "Stochastic Dynamics of Marine Structures", 2012, chapter 10.
-Davenport, "Note on the distribution of the largest value of a random function with application to
-gust loading", 1964.
-[1] The doctoral thesis from which the method comes; see docs/validation/source_results.md.
+Source: Naess and Moan (2012), chapter 10; Davenport (1964); Source thesis.
 
 Theory: docs/theory/theory.md#statistics
 """
@@ -26,14 +21,19 @@ Values = np.ndarray | float
 
 
 def mean_plus_deviation(mean: ArrayLike, std: ArrayLike, factor: float = 1.0) -> np.ndarray:
-    """Return |mean| + factor std (...), with the factor 1 the ultimate load of the thesis [1]."""
+    """Return |mean| + factor std (...), with the factor 1 the ultimate load of the thesis.
+
+    Source: Source thesis, section 8.3.3.
+    """
     return np.abs(mean) + factor * np.asarray(std, dtype=float)
 
 
 def upcrossing_rate(m0: ArrayLike, m2: ArrayLike) -> np.ndarray:
     """Return the rate (...) of upcrossings of the mean [1/s], zero without variance.
 
-    It is √(m2 / m0), with the moments (...) of the spectrum in Hz (Rice 1945).
+    It is √(m2 / m0), with the moments (...) of the spectrum in Hz.
+
+    Source: Rice (1945).
     """
     m0, m2 = np.asarray(m0, dtype=float), np.asarray(m2, dtype=float)
     return np.sqrt(np.where(m0 > 0, m2 / np.where(m0 > 0, m0, 1.0), 0.0))
@@ -42,7 +42,9 @@ def upcrossing_rate(m0: ArrayLike, m2: ArrayLike) -> np.ndarray:
 def peak_factor(rate: ArrayLike, duration: float) -> np.ndarray:
     """Return how many standard deviations the expected maximum lies above the mean.
 
-    This is u + 0.5772 / u with u = √(2 ln N), for N ≥ e upcrossings of the mean (Davenport 1964).
+    This is u + 0.5772 / u with u = √(2 ln N), for N ≥ e upcrossings of the mean.
+
+    Source: Davenport (1964).
 
     Parameters
     ----------
@@ -61,6 +63,8 @@ def expected_largest(
     """Return the expected largest values (...) of responses in a duration [s].
 
     mean, std and rate (...) are those of the responses; see `peak_factor`.
+
+    Source: Davenport (1964).
     """
     return np.asarray(mean) + peak_factor(rate, duration) * np.asarray(std)
 
@@ -100,17 +104,14 @@ def hermite_ratio(level: Values, skewness: Values, kurtosis: Values) -> np.ndarr
     preserves the variance. c₃ and c₄ are the empirical fits of the reference. For a negative excess
     kurtosis, c₄ has its first-order value, kurtosis / 24.
 
+    Source: Winterstein et al. (1994).
+
     Parameters
     ----------
     level : (...) array
         Standardised Gaussian level u, not zero.
     skewness, kurtosis : (...) array
         Skewness and excess kurtosis of the response.
-
-    References
-    ----------
-    Winterstein, Ude and Kleiven, "Springing and slow-drift responses: predicted extremes and
-    fatigue vs. simulation", BOSS 1994.
     """
     u = np.asarray(level, dtype=float)
     skew = np.asarray(skewness, dtype=float)
@@ -133,6 +134,8 @@ def expected_deviations(
     shape: tuple[Values, Values] = (0.0, 0.0),
 ) -> tuple[np.ndarray, np.ndarray]:
     """Return the expected maximum deviations (...) above and below the mean in a duration [s].
+
+    Source: Davenport (1964); Winterstein et al. (1994).
 
     Parameters
     ----------
@@ -158,6 +161,8 @@ def short_term_fractile(
     mean: ArrayLike, std: ArrayLike, rate: ArrayLike, duration: float, fractile: float
 ) -> np.ndarray:
     """Return a fractile (...) of the maximum of Gaussian responses, μ + σ √(2 ln(νT / -ln p)).
+
+    Source: Naess and Moan (2012).
 
     Parameters
     ----------
@@ -196,6 +201,8 @@ def exceedance(
     It is 1 - exp(-νT exp(-z²/2)) for a level z standard deviations above the mean, which is crossed
     upwards at the `rate` ν [1/s], and 1 for any lower level. With a `nonlinearity` other than 1, z
     is the equally probable Gaussian level; see `nonlinear_amplitude`.
+
+    Source: Naess and Moan (2012).
     """
     std = np.asarray(std, dtype=float)
     deviation = np.asarray(level, dtype=float) - mean
@@ -222,6 +229,8 @@ def long_term_extreme(
 
     Solves Σ pᵢ P(largest of load case i > x) = 1 / n by bisection, for n load cases in the return
     period.
+
+    Source: Naess and Moan (2012).
 
     Parameters
     ----------

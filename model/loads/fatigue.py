@@ -71,6 +71,8 @@ def range_distribution(
 ) -> RangeDistribution:
     """Return the distribution of the stress ranges of Gaussian processes, or of powers of them.
 
+    Source: Dirlik (1985); Benasciutti and Tovo (2005); Zhao and Baker (1992).
+
     Parameters
     ----------
     m : (..., 4) array
@@ -159,7 +161,7 @@ def _dirlik_parts(
 def _tovo_parts(
     m0: np.ndarray, m1: np.ndarray, m2: np.ndarray, m4: np.ndarray, irregularity: np.ndarray
 ) -> _Mixture:
-    """Return the two Rayleigh parts of Tovo and Benasciutti, Int. J. Fatigue 27 (2005) 867.
+    """Return the two Rayleigh parts of Benasciutti and Tovo (2005).
 
     Rainflow damage lies between two bounds, which the empirical weight b of the bandwidth
     parameters α₁ and α₂ blends. Level-crossing counting gives narrow-band cycles for a fraction α₂
@@ -185,7 +187,7 @@ def _tovo_parts(
 def _zhao_parts(
     m0: np.ndarray, m1: np.ndarray, m2: np.ndarray, m4: np.ndarray, irregularity: np.ndarray
 ) -> _Mixture:
-    """Return the Weibull and Rayleigh parts of Zhao and Baker, Int. J. Fatigue 14 (1992) 121.
+    """Return the Weibull and Rayleigh parts of Zhao and Baker (1992).
 
     The amplitude over σ exceeds Z with the probability w exp(-a Zᵇ) + (1 - w) exp(-Z²/2), where a,
     b and w are their empirical functions of the irregularity. The results are the weights, scales
@@ -238,7 +240,7 @@ def range_moment(
 def damage_rate(ranges: RangeDistribution, curve: SNCurve, factor: float = 1.0) -> np.ndarray:
     """Return the fatigue damage per second by Miner's rule: the cycle rate times E[1 / N(S)].
 
-    Source: Miner, J. Applied Mechanics 12(3), 1945.
+    Source: Miner (1945).
 
     Parameters
     ----------
@@ -272,7 +274,7 @@ def damage_equivalent_load(ranges: RangeDistribution, power: np.ndarray | float)
     Constant ranges of this size do the same damage under an S-N curve with the Wöhler exponent
     `power`, which is a number or an array (...).
 
-    Source: Hayman, MLife theory manual, NREL, 2012.
+    Source: MLife manual.
     """
     return (ranges.rate * range_moment(ranges, power)) ** (1 / power)
 

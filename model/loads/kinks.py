@@ -1,8 +1,9 @@
 """Extremes and fatigue of anchor tensions that seabed friction reduces to zero at times.
 
 Such a tension is a function of its linear part, which `MeanRestoring.clipped_tensions` tabulates.
-It is a transformed Gaussian process (I. Rychlik, P. Johannesson and M. R. Leadbetter, Marine
-Structures 10, 1997), whose extremes are the transformed extremes.
+It is a transformed Gaussian process, whose extremes are the transformed extremes.
+
+Source: Rychlik et al. (1997).
 
 Theory: docs/theory/theory.md#statistics
 """

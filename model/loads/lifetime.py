@@ -204,7 +204,7 @@ def lifetime_damage(
 ) -> Damage:
     """Return Miner's sum and the DEL of some points over a life that consists of load cases.
 
-    Source: Miner, J. Applied Mechanics 12(3), 1945.
+    Source: Miner (1945).
 
     Parameters
     ----------

@@ -1,13 +1,15 @@
 """Markov matrices: the numbers of rainflow cycles by range and mean, from statistics.
 
 A Gaussian load has Dirlik's ranges, whose last part holds the large cycles. The mean of a small
-cycle scatters with the variance σ² (1 - γ²), where γ is the irregularity (Benasciutti and Tovo,
-Int. J. Fatigue 27, 2005). That variance is taken to fall with the probability that a Rayleigh
-amplitude exceeds that of the cycle, so that the largest cycles are centred on the mean of the load.
+cycle scatters with the variance σ² (1 - γ²), where γ is the irregularity. That variance is taken to
+fall with the probability that a Rayleigh amplitude exceeds that of the cycle, so that the largest
+cycles are centred on the mean of the load.
 
 A rotor harmonic, such as the weight of a blade, makes the large cycles more alike. They are given
 the frequency of the harmonics and the scatter of Rice's distribution, in proportion to its share of
 the variance. All ranges are finally scaled to the DEL of the load case.
+
+Source: Dirlik (1985); Benasciutti and Tovo (2005), for the variance of the means.
 
 Theory: docs/reference/design_criteria.md#markov-matrices
 """

@@ -4,9 +4,7 @@ A section load is the work of all loads, inertia included, on its influence fiel
 mode-acceleration method). It therefore has the static response of the modes that were left out.
 The loads of the turbine need not be known: they are what the equations of the modes lack.
 
-References
-----------
-R. R. Craig and A. J. Kurdila, Fundamentals of Structural Dynamics, Wiley 2006, section 11.4.
+Source: Craig and Kurdila (2006), section 11.4.
 
 Theory: docs/theory/hull_frame.md#section-loads
 """

@@ -5,11 +5,7 @@ the cumulants κₙ = (n - 1)! tr Mⁿ + n!/4 v*Mⁿ⁻²v (the linear part from
 drift are such z; so are the motions that a tension depends on by its first and second derivative.
 The cumulants due to a rotor with its controller are those of its simulated thrust.
 
-References
-----------
-Naess, "Statistical analysis of second-order response of marine structures", J. Ship Research 1985.
-Winterstein, Ude and Kleiven, "Springing and slow-drift responses: predicted extremes and fatigue
-vs. simulation", BOSS 1994: Hermite model of extremes.
+Source: Naess (1985); Winterstein et al. (1994), for the Hermite model of extremes.
 
 Theory: docs/theory/theory.md#statistics
 """

@@ -70,9 +70,11 @@ def added_extremes(
 ) -> np.ndarray:
     """Return what harmonics add to the expected deviations above and below the mean.
 
-    The upcrossing rate of the sum (Rice 1945) is averaged over a revolution and gives the expected
-    maximum as in `peak_factor`. Its upper bound, the crest of the harmonics plus the random
-    maximum, applies if the random load is slow, or if the rotor hardly turns within the duration.
+    The upcrossing rate of the sum is averaged over a revolution and gives the expected maximum as
+    in `peak_factor`. Its upper bound, the crest of the harmonics plus the random maximum, applies
+    if the random load is slow, or if the rotor hardly turns within the duration.
+
+    Source: Rice (1945), for the upcrossing rate.
 
     Parameters
     ----------

@@ -126,7 +126,7 @@ def directional_dels(
     Dirlik's DEL for the Wöhler `exponent`. That is corrected by `factors` (..., 4), the ratios of
     the rainflow DEL to Dirlik's in the four `rainflow_directions`.
 
-    Source: Dirlik, PhD thesis, University of Warwick, 1985.
+    Source: Dirlik (1985).
     """
     ranges = range_distribution(directional_moments(cross_moments), nonlinearity=nonlinearity)
     factor = directional_factors(searched_directions(), cross_moments, factors)

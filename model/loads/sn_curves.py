@@ -90,6 +90,8 @@ _MOORING_STRESS = {
 def sn_curve(detail: str, environment: str = "air") -> SNCurve:
     """Return an S-N curve of DNV-RP-C203 (2016).
 
+    Source: DNV-RP-C203.
+
     Parameters
     ----------
     detail : str
@@ -128,6 +130,8 @@ def sn_curve(detail: str, environment: str = "air") -> SNCurve:
 
 def mooring_stress_curve(component: str) -> SNCurve:
     """Return an S-N curve of DNV-OS-E301 for the nominal stress of a mooring component.
+
+    Source: DNV-OS-E301.
 
     Raises
     ------
@@ -175,16 +179,14 @@ def weld_concentration(
 
     SCF = 1 + 3 δ / t exp(-0.91 L / √(D t)), with the thickness t, mean diameter D and weld width L.
 
+    Source: DNV-RP-C203.
+
     Parameters
     ----------
     thickness, diameter, weld_width : float
         Wall thickness and outer diameter of the tube, width of the weld [m].
     misalignment : float, optional
         Offset δ between the plates [m], by default 0.15 of the thickness.
-
-    References
-    ----------
-    DNV-RP-C203, Fatigue design of offshore steel structures, 2016.
     """
     offset = 0.15 * thickness if misalignment is None else misalignment
     decay = np.exp(-0.91 * weld_width / np.sqrt((diameter - thickness) * thickness))

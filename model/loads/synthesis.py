@@ -7,10 +7,7 @@ method this mean is nearly proportional to the damage, and its expectation is kn
 Frequencies that the record cannot hold are moved into it at the same amplitudeᵐ × frequency. The
 length of the record follows the upcrossing rate, so the result does not depend on the time scale.
 
-References
-----------
-Larsen and Lutes, "Predicting the fatigue life of offshore structures by the single-moment spectral
-method", Probabilistic Engineering Mechanics 6 (1991), 96-108.
+Source: Larsen and Lutes (1991).
 
 Theory: docs/theory/theory.md#statistics
 """

@@ -17,11 +17,8 @@ The flexibility is (dx/dh, dx/dv, dz/dh, dz/dv). A line is in one of these condi
     suspended  clear of the seabed; with v < 1 it sags below its lower end
     touching   both ends are above the seabed and the sag rests on it, without friction
 
-References
-----------
-J. M. Jonkman, Dynamics modeling and loads analysis of an offshore floating wind turbine,
-NREL/TP-500-41958, 2007, section 2.7.
-H. M. Irvine, Cable structures, MIT Press, 1981 (suspended lines, starting values of taut lines).
+Source: Jonkman (2007), section 2.7; Irvine (1981), for suspended lines and the starting values of
+taut lines.
 
 Theory: docs/theory/theory.md#moorings
 """
@@ -145,6 +142,8 @@ def line_profile(
     The excess length of a slack line is distributed evenly along the seabed. H, V and T are the
     horizontal force, the vertical force and the tension in the line, and w its weight per length.
 
+    Source: Jonkman (2007).
+
     Parameters
     ----------
     state : LineState
@@ -241,6 +240,8 @@ def solve_lines(
     lower end is the anchor or the fairlead, whichever is lower. Buoyant lines do not touch the
     seabed.
 
+    Source: Jonkman (2007), section 2.7, whose derivatives give the stiffness.
+
     Parameters
     ----------
     x, z : (...) array
@@ -257,10 +258,6 @@ def solve_lines(
         Clearance of the lower end above the seabed [m], zero on the seabed, inf without a seabed.
     start : LineState or EndForces, optional
         Lines of the same shape nearby to start from.
-
-    References
-    ----------
-    J. M. Jonkman, NREL/TP-500-41958, 2007, section 2.7. The stiffness follows from its derivatives.
     """
     # A buoyant line is the mirror image of a heavy one without a seabed.
     weight = _effective_weight(w, length, ea)

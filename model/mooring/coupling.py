@@ -184,6 +184,8 @@ def lines_and_shapes(
     modes with fixed ends, and the displacements that fairleads and water impose. `heading` holds
     the wave directions [rad]. The lines are solved at `omega` [rad/s], or else at a coarse grid.
 
+    Source: Craig and Bampton (1968).
+
     Returns
     -------
     lines : PlatformLines

@@ -6,10 +6,7 @@ its mesh are projected on these shapes (Galerkin's method), so that many sea sta
 the cost of a few degrees of freedom. In a plane leg, motions in the plane do not couple with those
 across it.
 
-References
-----------
-R. R. Craig and M. C. C. Bampton, Coupling of substructures for dynamic analyses, AIAA Journal 6
-(1968) 1313, https://doi.org/10.2514/3.4741 (shapes that ends impose, and shapes with fixed ends).
+Source: Craig and Bampton (1968), for shapes that ends impose, and shapes with fixed ends.
 
 Theory: docs/theory/theory.md#moorings
 """
@@ -70,7 +67,7 @@ def leg_shapes(
     It consists of modes with fixed ends, and the static shapes that moving fairleads impose. The
     `coordinates` come in threes: first the free ones, then the held ones of anchors and fairleads.
 
-    Source: Craig and Bampton, AIAA Journal 6(7), 1968.
+    Source: Craig and Bampton (1968).
     """
     motions = coordinates.motions  # of the mesh, (nodes + joints, 3, coordinates)
     free_count = coordinates.free

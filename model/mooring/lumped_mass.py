@@ -7,10 +7,7 @@ mass and drag at every instant, which only an integration in time follows.
 Drag erases the memory of a line within a few wave periods. The record is therefore cut into short
 windows, which start from rest a little early and are all integrated at the same time.
 
-References
-----------
-M. Hall and A. Goupee, Validation of a lumped-mass mooring line model with DeepCwind semisubmersible
-model test data, Ocean Engineering 104 (2015) 590-603.
+Source: Hall and Goupee (2015).
 
 Theory: docs/theory/methods.md#lines-in-shallow-water
 """

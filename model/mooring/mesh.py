@@ -8,10 +8,7 @@ rotations. It belongs to a free body, or to a point that clamps a cable.
 Cables resist bending at their nodes. Their mean shape is the equilibrium of the mesh, which
 includes bending, clamped ends and the current.
 
-References
-----------
-M. Hall, S. Sirnivas and Y.-H. Yu, Implementation and verification of cable bending stiffness in
-MoorDyn, ASME IOWTC2021-3565, 2021 (forces on the nodes).
+Source: Hall et al. (2021), for the forces on the nodes.
 
 Theory: docs/theory/theory.md#moorings
 """
@@ -341,6 +338,8 @@ def node_properties(system: MooringSystem, mesh: Mesh) -> tuple[NDArray, NDArray
 
     The three results are the mass with added mass [kg], the force per acceleration of the water
     [kg], and ½ ρ Cd A [kg/m]. Each is (3, nodes): two directions across the line, then along it.
+
+    Source: Morison et al. (1950); Hall and Goupee (2015).
     """
     dynamics = system.dynamics
     assert dynamics is not None

@@ -108,7 +108,9 @@ def usual_dynamics(mass_per_length: NDArray, diameter: NDArray) -> LineDynamics:
     """Return the dynamics of chains, or of ropes where the line is lighter than steel.
 
     The diameter is that of the displaced volume: 1.8 times the nominal one of a chain. Drag
-    coefficients are those of studless chain and of ropes in DNV-OS-E301, section 2.7.
+    coefficients are those of studless chain and of ropes.
+
+    Source: DNV-OS-E301, section 2.7, for the drag coefficients.
 
     Parameters
     ----------

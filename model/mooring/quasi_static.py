@@ -3,9 +3,7 @@
 Mean force, stiffness and tensions are expected values over a Gaussian motion. They are integrated
 with three Gauss-Hermite points along each principal axis of the motion.
 
-References
-----------
-Roberts and Spanos, Random Vibration and Statistical Linearization, Wiley 1990, chapter 5.
+Source: Roberts and Spanos (1990), chapter 5.
 
 Theory: docs/theory/theory.md#moorings
 """

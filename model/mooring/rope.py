@@ -85,6 +85,8 @@ def complex_stiffness(
     together the static one. The dynamic stiffness may grow with the load in the second, slow
     spring. The model is linearised about the mean tension. All arguments broadcast.
 
+    Source: Hall et al. (2023).
+
     Parameters
     ----------
     omega : array
@@ -95,11 +97,6 @@ def complex_stiffness(
         The part of the dynamic stiffness [N] that is proportional to the mean tension.
     damping, creep_damping : array
         Constants of the dashpots of the first and the second pair [N s].
-
-    References
-    ----------
-    M. Hall, B. Duong and E. Lozon, Streamlined loads analysis of floating wind turbines with fiber
-    rope mooring lines, ASME IOWTC2023-119524, 2023.
     """
     stiffening_share = np.where(dynamic > static, stiffening, 0.0) / np.maximum(dynamic, static)
     dynamic = np.maximum(dynamic, static)

@@ -3,10 +3,7 @@
 In the vertical plane of a line the seabed is straight. A line in contact with it consists of a
 straight part and of a hanging part at either end, which leaves the seabed tangentially.
 
-References
-----------
-M. Batista and M. Perkovic, Computation of mooring chain with the touchdown on an inclined seabed,
-Journal of Marine Engineering and Technology 21 (2022) 9 (one hanging part).
+Source: Batista and Perkovič (2022), for one hanging part.
 
 Theory: docs/how-to/moorings.md#seabed-and-current
 """

@@ -154,8 +154,10 @@ def omitted_tension(system: MooringSystem, spans: Spans) -> NDArray:
     """Return the relative tension (lines,) that the first-order drag of a current leaves out.
 
     A drag across the plane of a line adds to its sag in second order. The estimate is that of a
-    parabolic line between fixed ends (H. M. Irvine, Cable Structures, MIT Press, 1981, chapter 2):
+    parabolic line between fixed ends:
     ΔT / T = Q² / (2 W² + 24 T³ / EA), with the drag Q and the weight W normal to the chord.
+
+    Source: Irvine (1981), chapter 2.
     """
     # Each line is divided into straight elements, with the drag [N/m] at their middles.
     fraction = np.linspace(0, 1, _DRAG_ELEMENTS + 1)

@@ -122,6 +122,8 @@ def mooring_state(
     Connect points and free bodies are brought to equilibrium first. Their freedom is in the
     stiffness and the gradients.
 
+    Source: Jonkman (2007), section 2.7 (single lines).
+
     Parameters
     ----------
     system : MooringSystem
@@ -143,11 +145,6 @@ def mooring_state(
     ------
     ValueError
         If a line cannot reach or a connect point has no equilibrium.
-
-    References
-    ----------
-    J. M. Jonkman, Dynamics modeling and loads analysis of an offshore floating wind turbine,
-    NREL/TP-500-41958, 2007, section 2.7 (single lines).
     """
     return _with_derivatives(system, *_solve_network(system, offset, start, near))
 

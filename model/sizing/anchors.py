@@ -3,9 +3,7 @@
 Both follow curves of the ultimate holding capacity fitted to soils, for preliminary design. A pile
 takes uplift, a drag anchor does not.
 
-References
-----------
-[1] The doctoral thesis from which the method comes; see docs/validation/source_results.md.
+Source: Source thesis, which the comments call [1].
 
 Theory: docs/reference/hull_design.md#cost-and-anchors
 """
@@ -71,6 +69,8 @@ def drag_anchor(
 ) -> Anchor:
     """Return the drag-embedded anchor that holds a line.
 
+    Source: Source thesis, equation 8.1, inverted.
+
     Parameters
     ----------
     horizontal, vertical : float
@@ -85,10 +85,6 @@ def drag_anchor(
     ValueError
         For uplift, which this kind of anchor does not hold, for an unknown soil, and for a load
         that is not positive.
-
-    References
-    ----------
-    The source thesis (docs/validation/source_results.md), equation 8.1, inverted.
     """
     load = _design_load(horizontal, vertical, safety)
     if vertical > UPLIFT_TOLERANCE * horizontal:
@@ -102,6 +98,8 @@ def drag_anchor(
 
 def drag_anchor_mass(capacity: ArrayLike, soil: str = "mk5_very_soft_clay") -> np.ndarray:
     """Return the mass of drag anchors, from the fit capacity [kN] = a (mass [t])^b.
+
+    Source: Source thesis, equation 8.1.
 
     Parameters
     ----------
@@ -124,6 +122,8 @@ def suction_pile(
 ) -> Anchor:
     """Return the suction pile that holds a line; its mass is that of the shell.
 
+    Source: Source thesis, equation 8.2.
+
     Parameters
     ----------
     horizontal, vertical : float
@@ -137,10 +137,6 @@ def suction_pile(
     ------
     ValueError
         For an unknown soil and for a load that is not positive.
-
-    References
-    ----------
-    The source thesis (docs/validation/source_results.md), equation 8.2.
     """
     load = _design_load(horizontal, vertical, safety)
     length, diameter, wall, mass = (float(x) for x in suction_pile_size(load, soil))
@@ -159,6 +155,8 @@ def suction_pile_size(
     capacity: ArrayLike, soil: str = "medium_clay"
 ) -> tuple[np.ndarray, np.ndarray, np.ndarray, np.ndarray]:
     """Return the dimensions of suction piles, each from a fit c (capacity [kN])^d.
+
+    Source: Source thesis, equation 8.2 and table 23.
 
     Parameters
     ----------

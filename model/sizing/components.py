@@ -1,9 +1,7 @@
 """Chain, wire rope and fibre rope: mass, strength and fatigue curve over the nominal diameter.
 
-References
-----------
-MoorPy 1.3, MoorProps_default.yaml: R4 chain, spiral strand and fibre ropes. OrcaFlex manual, "Rope/
-wire: properties": six-strand wire rope with a wire core. DNV-OS-E301, Position mooring: fatigue.
+Source: MoorPy, version 1.3, for R4 chain, spiral strand and fibre ropes; OrcaFlex manual,
+"Rope/wire: properties", for six-strand wire rope with a wire core; DNV-OS-E301, for fatigue.
 
 Theory: docs/how-to/mooring_checks.md#strength-of-the-lines
 """
@@ -83,6 +81,8 @@ def fatigue_curve(
     """Return the curve of DNV-OS-E301, and the tension [N] per Pa of its stress range.
 
     The standard has no curve for nylon and HMPE; the result is then None.
+
+    Source: DNV-OS-E301.
     """
     if component not in ROPES:
         return mooring_stress_curve(component), mooring_area(component, diameter)

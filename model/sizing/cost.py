@@ -1,11 +1,9 @@
-"""Manufacturing cost of hull, ballast, mooring lines and anchors ([1], section 8.3.1).
+"""Manufacturing cost of hull, ballast, mooring lines and anchors.
 
 The account holds what follows from dimensions, without towing, installation and turbine. Standard
 plates are joined by welds as wide as the plates are thick.
 
-References
-----------
-[1] The doctoral thesis from which the method comes; see docs/validation/source_results.md.
+Source: Source thesis, section 8.3.1 (the comments call it [1]).
 
 Theory: docs/reference/hull_design.md#cost-and-anchors
 """
@@ -34,7 +32,7 @@ EXTRA_TIME = 0.3  # T3 over T2: slag, electrodes, turning
 
 @dataclass(frozen=True, kw_only=True)
 class Prices:
-    """Prices; the defaults are those of [1], table 24.
+    """Prices; the defaults are those of the source thesis, table 24.
 
     Attributes
     ----------
@@ -68,7 +66,7 @@ class PlateLayout:
     length, width : float
         Size of one plate [m].
     difficulty : float
-        C1 Θ of [1], equation 8.4 [-].
+        C1 Θ of the source thesis, equation 8.4 [-].
     """
 
     length: float = 10.0
@@ -102,9 +100,7 @@ def weld_times(plating: Sequence[Plating], layout: PlateLayout | None = None) ->
     the total mass ρ V. The welding takes T2 = Σ C2 a^m L for seams of the length L, whose width a
     [mm] is the plate thickness.
 
-    References
-    ----------
-    [1], equations 8.4 and 8.5.
+    Source: Source thesis, equations 8.4 and 8.5.
     """
     layout = layout or PlateLayout()
     plates = [np.ceil(p.area / (layout.length * layout.width)) for p in plating]
@@ -151,6 +147,8 @@ def cost_items(
 ) -> tuple[CostItem, ...]:
     """Return the cost items of a foundation: steel, ballast, welding, paint, lines and anchors.
 
+    Source: Source thesis, equation 8.6.
+
     Parameters
     ----------
     plating : sequence of Plating
@@ -164,7 +162,7 @@ def cost_items(
     anchor : {"drag", "suction pile"}
         The kind of anchor, which selects its price.
     prices : Prices, optional
-        Unit prices; by default those of [1].
+        Unit prices; by default those of the source thesis.
     layout : PlateLayout, optional
         Size of the plates, which sets the length of the welds.
 
@@ -172,10 +170,6 @@ def cost_items(
     ------
     ValueError
         For an unknown line or anchor.
-
-    References
-    ----------
-    [1], equation 8.6.
     """
     prices = prices or Prices()
     materials = {"chain": prices.chain, "wire": prices.wire, "polyester": prices.polyester}
@@ -240,7 +234,7 @@ def floater_cost(
     safety : float
         Factor on the largest anchor tension [-].
     prices : Prices, optional
-        Unit prices; by default those of [1].
+        Unit prices; by default those of the source thesis.
     layout : PlateLayout, optional
         Size of the plates, which sets the length of the welds.
     anchor : {"drag", "pile"}

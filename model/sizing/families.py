@@ -2,9 +2,7 @@
 
 Lengths are in metres. The first fairlead, and the first offset column, lie upwind at -x.
 
-References
-----------
-[1] The doctoral thesis from which the method comes; see docs/validation/source_results.md.
+Source: Source thesis.
 
 Theory: docs/how-to/hulls.md#from-dimensions-to-a-study
 """
@@ -55,11 +53,13 @@ def semisubmersible(
     pontoon_height: float | None = None,
     columns: float = 3,
 ) -> Hull:
-    """Return a semisubmersible in the layout of OC4 (Robertson et al. 2014, NREL/TP-5000-60601).
+    """Return a semisubmersible in the layout of OC4.
 
-    The defaults are those of the 10 MW platforms of [1], which does not state wall thicknesses.
-    Columns and heave plates of 33 mm reproduce its costs within 5 % and its mean pitch angles
-    within 4 %. The fairleads lie on the upper outer edge of the heave plates.
+    The defaults are those of the 10 MW platforms of the thesis, which does not state wall
+    thicknesses. Columns and heave plates of 33 mm reproduce its costs within 5 % and its mean pitch
+    angles within 4 %. The fairleads lie on the upper outer edge of the heave plates.
+
+    Source: Robertson et al. (2014); Source thesis.
 
     Parameters
     ----------
@@ -202,8 +202,10 @@ def _semisubmersible_problems(size: dict[str, float]) -> Iterator[str]:
 def oc4(power_ratio: float = 1.0, central_diameter: float = 6.5) -> Hull:
     """Return the DeepCwind semisubmersible of OC4, scaled to a multiple of its 5 MW.
 
-    Lengths grow with the square root of the power ([1], equation 6.1). Walls, braces and the
-    `central_diameter` [m] keep their size. The ballast is concrete, as in [1]; OC4 has sea water.
+    Lengths grow with the square root of the power. Walls, braces and the `central_diameter` [m]
+    keep their size. The ballast is concrete, as in the thesis; OC4 has sea water.
+
+    Source: Robertson et al. (2014); Source thesis, equation 6.1.
     """
     scale = float(np.sqrt(power_ratio))
     return semisubmersible(

@@ -1,8 +1,6 @@
 """Spread moorings of one line type: layout, line length, and the offset under a thrust.
 
-References
-----------
-[1] The doctoral thesis from which the method comes; see docs/validation/source_results.md.
+Source: Source thesis.
 
 Theory: docs/how-to/hulls.md#from-dimensions-to-a-study
 """
@@ -130,6 +128,8 @@ def balanced_centre(fairleads: np.ndarray) -> np.ndarray:
     The directions to the fairleads (lines, 3) add up to zero at their geometric median, which
     Weiszfeld's iteration finds.
 
+    Source: Weiszfeld (1937).
+
     Raises
     ------
     ValueError
@@ -152,7 +152,10 @@ def balanced_centre(fairleads: np.ndarray) -> np.ndarray:
 def straight_distance(
     fairleads: np.ndarray, anchor_radius: NDArray | float, depth: float
 ) -> np.ndarray:
-    """Return the distance (...) from fairlead to anchor of a `spread_mooring` ([1], eq. 6.6)."""
+    """Return the distance (...) from fairlead to anchor of a `spread_mooring`.
+
+    Source: Source thesis, equation 6.6.
+    """
     x, y, z = np.moveaxis(fairleads[..., 0, :], -1, 0)
     return np.hypot(anchor_radius - np.hypot(x, y), depth + z)
 

@@ -4,10 +4,8 @@ A taut leg is a rope between two short chains, and its anchor takes uplift. A se
 chain on the seabed below a rope. Like those of `station_keeping`, the proposals are where a design
 starts; they are not sized for fatigue.
 
-References
-----------
-Stiffness of polyester over its MBL: MoorPy 1.3 (MoorProps). Damping: the reference moorings of
-NREL's Floating Wind Array Design project, in proportion to the MBL.
+Source: MoorPy, version 1.3, for the stiffness of polyester over its MBL;
+Floating Wind Array Design, for the damping, in proportion to the MBL.
 
 Theory: docs/reference/hull_design.md
 """
@@ -49,7 +47,10 @@ _POINTS = 41  # of the force-span curve of a leg
 
 
 def polyester(diameter: float) -> tuple[LineType, float]:
-    """Return polyester rope of a nominal diameter [m], and its breaking load [N]."""
+    """Return polyester rope of a nominal diameter [m], and its breaking load [N].
+
+    Source: MoorPy, version 1.3.
+    """
     rope = COMPONENTS["polyester"]
     mass = rope.mass * diameter**2
     strength = rope.breaking_load(diameter)

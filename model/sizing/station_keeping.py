@@ -3,10 +3,9 @@
 They hold the turbine's maximum thrust with the current, and are where a design starts: the loads
 in waves and turbulence follow from an analysis.
 
-References
-----------
-MBL, mass and stiffness over the diameter: R4 studless chain, DNV-OS-E302 and DNV-OS-E301; spiral
-strand, MoorPy 1.2 (MoorProps). Safety factor of intact lines under dynamic loads: API RP 2SK.
+Source: DNV-OS-E302; DNV-OS-E301, both for MBL, mass and stiffness of R4 studless chain; MoorPy,
+version 1.2, for those of spiral strand; API RP 2SK, for the safety factor of intact lines under
+dynamic loads.
 
 Theory: docs/how-to/hulls.md#from-dimensions-to-a-study
 """
@@ -92,7 +91,7 @@ class StationKeeping:
 def chain(diameter: float) -> tuple[LineType, float]:
     """Return R4 studless chain of a nominal diameter [m], and its breaking load [N].
 
-    The axial stiffness is that of MoorPy (MoorProps).
+    Source: MoorPy, version 1.3.
     """
     line = LineType(
         mass_per_length=COMPONENTS["studless_chain"].mass * diameter**2,
@@ -105,7 +104,9 @@ def chain(diameter: float) -> tuple[LineType, float]:
 def strand(diameter: float) -> tuple[LineType, float]:
     """Return spiral strand of a nominal diameter [m], and its breaking load [N].
 
-    The line has the volume-equivalent diameter. The factors are those of MoorPy 1.2 (MoorProps).
+    The line has the volume-equivalent diameter.
+
+    Source: MoorPy, version 1.2.
     """
     line = LineType(
         mass_per_length=COMPONENTS["spiral_strand_wire"].mass * diameter**2,

@@ -3,10 +3,7 @@
 Most are direct terms of line tensions. Where lines have weakly damped resonances, the filter gains
 poles for them by orthogonal matching pursuit.
 
-References
-----------
-Y. C. Pati, R. Rezaiifar and P. S. Krishnaprasad, Orthogonal matching pursuit, 27th Asilomar
-Conference on Signals, Systems and Computers (1993).
+Source: Pati et al. (1993).
 
 Theory: docs/theory/fmu_model.md#wave-excitation
 """

@@ -4,10 +4,7 @@ The force of a wave begins before its crest arrives, so F = X eta is not causal.
 is, and is fitted by a stable rational function with poles that all six forces share, as in
 HydroDyn's state-space excitation (ExctnMod 2).
 
-References
-----------
-J. Falnes, On non-causal impulse response functions related to propagating water waves, Applied
-Ocean Research 17 (1995).
+Source: Falnes (1995).
 
 Theory: docs/theory/fmu_model.md#wave-excitation
 """
@@ -400,6 +397,8 @@ def fit_excitation(
     error is largest: at the ends of the data and at their kinks. The coefficients follow from the
     responses, with weights that grow where the error is large, so that the largest error decreases.
 
+    Source: Juang and Pappa (1985), for the poles.
+
     Parameters
     ----------
     omega : (frequencies,) array
@@ -525,7 +524,9 @@ def _transition_matrix(impulse: NDArray, order: int) -> NDArray:
     """Return the matrix A of a sampled system with the impulse response h[k] = C Aᵏ b.
 
     `impulse` is h (times, loads). At most `order` states are chosen by the singular values of its
-    Hankel matrix (eigensystem realisation: J.-N. Juang and R. S. Pappa, J. Guidance 8 (1985)).
+    Hankel matrix (eigensystem realisation).
+
+    Source: Juang and Pappa (1985).
     """
     times, loads = impulse.shape
     padded = np.concatenate([impulse, np.zeros((times, loads))])

@@ -288,8 +288,9 @@ def third_order_damping(
 def with_fewer_elements(drag: HullDrag) -> HullDrag:
     """Return a few of the drag elements, scaled so that they reproduce the force of all.
 
-    The weights are positive, so the drag still dissipates energy. This is the greedy cubature of
-    An, Kim and James, ACM Transactions on Graphics 27 (2008).
+    The weights are positive, so the drag still dissipates energy.
+
+    Source: An et al. (2008), greedy cubature.
     """
     samples = _sampled_forces(drag)
     target = samples.sum(axis=1)

@@ -5,9 +5,7 @@ lead time must be predicted from the past waves, which is possible as far as the
 narrow. The filter minimises the mean square error of all motions and loads: it is a causal Wiener
 filter with fixed poles.
 
-References
-----------
-N. Wiener, Extrapolation, Interpolation, and Smoothing of Stationary Time Series (1949).
+Source: Wiener (1949).
 
 Theory: docs/theory/fmu_model.md#wave-excitation
 """
@@ -59,6 +57,8 @@ def fit_with_lead(
     lead_time: float,
 ) -> ExcitationFit:
     """Return the filter from the elevation, a lead time [s] ahead, to the six platform loads.
+
+    Source: Wiener (1949), for the causal filter with the least mean square error.
 
     Parameters
     ----------

@@ -3,14 +3,7 @@
 F(s) = sum_k R_k / (s - p_k) + constant, with complex poles in conjugate pairs, so that the impulse
 response is real. The responses approach the constant as s^-2.
 
-References
-----------
-B. Gustavsen and A. Semlyen, Rational approximation of frequency domain responses by vector
-fitting, IEEE Trans. Power Delivery 14 (1999).
-B. Gustavsen, Improving the pole relocating properties of vector fitting, IEEE Trans. Power
-Delivery 21 (2006).
-D. Deschrijver et al., Macromodeling of multiport systems using a fast implementation of the vector
-fitting method, IEEE Microwave and Wireless Components Letters 18 (2008).
+Source: Gustavsen and Semlyen (1999); Gustavsen (2006); Deschrijver et al. (2008).
 
 Theory: docs/theory/fmu_model.md#frequency-dependent-forces
 """
@@ -110,6 +103,8 @@ def partial_fractions(s: NDArray, poles: NDArray) -> NDArray:
 
     It is 1/(s-p) for a real pole, and 1/(s-p) + 1/(s-p*) and i/(s-p) - i/(s-p*) for a pair.
 
+    Source: Gustavsen and Semlyen (1999).
+
     Parameters
     ----------
     s : (frequencies,) array
@@ -135,8 +130,9 @@ def partial_fractions(s: NDArray, poles: NDArray) -> NDArray:
 def realisation(poles: NDArray) -> tuple[NDArray, NDArray]:
     """Return a block-diagonal A and a vector b for which (s − A)⁻¹ b are the `partial_fractions`.
 
-    A real pole p has the block [p] and b = [1]. A pair σ ± iω has [[σ, ω], [−ω, σ]] and b = [2, 0]
-    (Gustavsen and Semlyen, 1999).
+    A real pole p has the block [p] and b = [1]. A pair σ ± iω has [[σ, ω], [−ω, σ]] and b = [2, 0].
+
+    Source: Gustavsen and Semlyen (1999).
     """
     poles = np.asarray(poles, dtype=complex)
     is_pair = poles.imag != 0
@@ -211,6 +207,8 @@ def fit_rational(
 
     Points with large errors gain weight from round to round, so that the largest error decreases.
 
+    Source: Gustavsen and Semlyen (1999); Gustavsen (2006); Deschrijver et al. (2008).
+
     Parameters
     ----------
     omega : (frequencies,) array
@@ -262,6 +260,8 @@ def fit_proper(
     functions may approach their constant as 1/s. The best of some `rounds` of pole relocation and
     reweighting is taken. `min_damping` is the smallest damping ratio of a pole. The first
     round keeps the poles `start`, if they are given, and a `sufficient` error ends the rounds.
+
+    Source: Gustavsen and Semlyen (1999); Gustavsen (2006); Deschrijver et al. (2008).
     """
     # By default, the starting pairs of poles are spread evenly among the given frequencies.
     quantiles = np.linspace(0, 1, order // 2 + 2)[1:-1]

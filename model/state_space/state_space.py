@@ -262,6 +262,8 @@ def reduce_balanced(system: StateSpace, order: int) -> tuple[StateSpace, NDArray
     the sum of the neglected Hankel singular values, holds for the largest singular value of the
     scaled error at any frequency.
 
+    Source: Glover (1984).
+
     Parameters
     ----------
     system : StateSpace
@@ -280,11 +282,6 @@ def reduce_balanced(system: StateSpace, order: int) -> tuple[StateSpace, NDArray
     ------
     ValueError
         If the system is not stable.
-
-    References
-    ----------
-    K. Glover, All optimal Hankel-norm approximations of linear multivariable systems and their
-    L∞-error bounds, Int. J. Control 39 (1984).
     """
     if np.linalg.eigvals(system.a).real.max(initial=-1.0) >= 0:
         raise ValueError(

@@ -5,10 +5,8 @@ leading singular vectors. The force is then Σ z_m H_mn z_n*, and z_m is the ana
 elevation filtered by V_m. Newman's approximation is the special case of one or two filters. The
 real and imaginary parts of z are fitted as outputs of the wave filter, like the water velocities.
 
-References
-----------
-H. Bredmose and A. Pegalajar-Jurado, Second-order monopile wave loads at linear cost, Coastal
-Engineering 170 (2021), for the decomposition of a QTF into products of linear filters.
+Source: Bredmose and Pegalajar-Jurado (2021), for the decomposition of a QTF into products of linear
+filters.
 
 Theory: docs/theory/fmu_model.md#slow-drift-in-supplied-waves
 """
@@ -70,6 +68,8 @@ def fit_drift(
     reduction: Reduction, columns: Mapping[str, int], drift: QTF, omega: NDArray, sea: NDArray
 ) -> DriftForm:
     """Return the second-order forces of all elevation inputs; those of two do not interact.
+
+    Source: Bredmose and Pegalajar-Jurado (2021), for the decomposition of the QTF.
 
     Parameters
     ----------

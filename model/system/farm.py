@@ -250,9 +250,7 @@ def farm_modes(position: FarmPosition, systems: Sequence[System], alone: Sequenc
     replaced by constant matrices that reproduce its platform modes. Added mass and damping are thus
     those at the frequencies of these modes, and the turbine follows as it does in them.
 
-    References
-    ----------
-    R. R. Craig and A. J. Kurdila, Fundamentals of Structural Dynamics, Wiley 2006, chapter 17.
+    Source: Craig and Kurdila (2006), chapter 17.
     """
     dofs: Dofs = ()
     masses, dampings, stiffness_corrections = [], [], []

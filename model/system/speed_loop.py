@@ -3,9 +3,7 @@
 The loop is broken at the output of the PI controller. The torque control and the feedback of the
 nacelle motion remain closed, so a factor on the loop gain is a factor on the PI gains.
 
-References
-----------
-K. J. Åström and R. M. Murray, Feedback Systems, Princeton University Press, 2008, chapter 9.
+Source: Åström and Murray (2008), chapter 9.
 
 Theory: docs/theory/operation.md#poles-margins-and-tuning
 """

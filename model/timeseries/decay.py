@@ -4,9 +4,7 @@ A motion with the damping b₁ v + b₂ |v| v has, while it decays slowly, the e
 ζ(a) = ζ₁ + ζ₂ a at the amplitude a, with ζ₂ = 4 b₂ / (3π m): the harmonic equivalent of |v| v is
 8 / (3π) a ω v. Its amplitude obeys a' = -ω (ζ₁ a + ζ₂ a²), which has a closed solution.
 
-References
-----------
-Faltinsen, "Sea Loads on Ships and Offshore Structures", 1990, chapter 7.
+Source: Faltinsen (1990), chapter 7.
 
 Theory: docs/reference/validation_measures.md
 """
@@ -142,6 +140,8 @@ def free_decay(time: ArrayLike, motion: ArrayLike, period: float) -> Decay:
     The record may include rest, pull and hold. The first half cycle after the release, in which
     other motions still decay, is left out. The fit allows for an offset, a linear drift, and a
     frequency that changes with the amplitude.
+
+    Source: Faltinsen (1990), for the linear and quadratic damping.
 
     Parameters
     ----------

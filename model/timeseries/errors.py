@@ -81,7 +81,9 @@ def amplitude_scatter(
     Model and record have the same input, so only the incoherent part of the record scatters. Its
     spectrum S has the variance S² (1 - γ⁴) / averages, and the root of S has the variance
     S (1 - γ⁴) / (4 averages). The sum of the squared errors is taken as χ² distributed, with the
-    degrees of freedom that give it the right variance (Satterthwaite, 1946).
+    degrees of freedom that give it the right variance.
+
+    Source: Satterthwaite (1946), for the degrees of freedom.
 
     Parameters
     ----------
@@ -174,6 +176,8 @@ def deviation_interval(
     For a Gaussian process with the one-sided spectrum S, the estimate of σ² from records of the
     length T has the variance ∫S² df / T. The relative scatter of σ is half of that of σ².
 
+    Source: Bendat and Piersol (2010), section 8.2.
+
     Parameters
     ----------
     spectrum : (frequencies, channels) array
@@ -188,10 +192,6 @@ def deviation_interval(
     Returns
     -------
     (channels,) array
-
-    References
-    ----------
-    Bendat and Piersol, "Random Data", 4th edition, 2010, section 8.2.
     """
     variance = spectrum.sum(axis=0) * spacing
     with np.errstate(divide="ignore", invalid="ignore"):

@@ -1,10 +1,6 @@
 """Spectra, transfer functions and coherence of records in random waves, with their confidence.
 
-References
-----------
-Ramachandran, Robertson, Jonkman and Masciola, "Investigation of response amplitude operators for
-floating offshore wind turbines", ISOPE 2013.
-Bendat and Piersol, "Random Data", 4th edition, 2010, chapters 6, 9 and 11.5.
+Source: Ramachandran et al. (2013); Bendat and Piersol (2010), chapters 6, 9 and 11.5.
 
 Theory: docs/reference/validation_measures.md#raos
 """
@@ -139,7 +135,9 @@ def choose_segment(
 def independent_segments(count: ArrayLike) -> np.ndarray:
     """Return the number of independent segments that overlapping ones are equivalent to.
 
-    For Hann segments with half overlap (Welch, 1967).
+    For Hann segments with half overlap.
+
+    Source: Welch (1967).
     """
     count = np.asarray(count, dtype=float)
     return count / (1 + 2 * _OVERLAP * (count - 1) / np.maximum(count, 1))
@@ -153,7 +151,7 @@ def estimate(
 ) -> Estimate:
     """Return spectra averaged over records, by Welch's method with half-overlapping Hann windows.
 
-    Source: Welch, IEEE Trans. Audio and Electroacoustics 15(2), 1967.
+    Source: Welch (1967).
 
     Parameters
     ----------

@@ -79,7 +79,7 @@ def wave_spectrum(records: Sequence[np.ndarray], step: float) -> tuple[np.ndarra
     Welch's estimate is scaled to the variance of the records. It starts where it reaches 1 % of
     its peak, since longer waves are bound waves and basin modes, and ends at 0.01 %.
 
-    Source: Welch, IEEE Trans. Audio and Electroacoustics 15(2), 1967.
+    Source: Welch (1967).
     """
     length = round(PERIODS_PER_SEGMENT / median_frequency(records[0], step) / step)
     length = min(length, *map(len, records))

@@ -1,8 +1,9 @@
 """Sampling uncertainty of statistics from a few records of a stationary process.
 
 With two or three seeds, Student's interval of the scatter between seeds is too wide to be useful.
-The method of batch means has more degrees of freedom (Law, Simulation Modeling and Analysis, 2015,
-section 9.5).
+The method of batch means has more degrees of freedom.
+
+Source: Law (2015), section 9.5.
 
 Theory: docs/reference/validation_measures.md
 """
@@ -27,6 +28,8 @@ _FEWEST_FREEDOM = 0.2  # of a χ² distribution; one record in 20 then has most 
 class SamplingError:
     """How the relative error of a model against finite records scatters about its true value.
 
+    Source: Satterthwaite (1946), for the degrees of freedom.
+
     Attributes
     ----------
     width : float
@@ -34,8 +37,7 @@ class SamplingError:
     distribution : str
         "normal" suits a mean, and "lognormal" the ratio of two sampled σ or DELs. "chi" suits one
         sampled σ or DEL, which is more often too small than too large. Its square is taken as χ²
-        distributed, with the degrees of freedom that give it the right variance (F. E.
-        Satterthwaite, Biometrics Bulletin 2, 1946).
+        distributed, with the degrees of freedom that give it the right variance.
     bias : float
         The fraction by which the true statistic may exceed what such records show on average.
     floor : float
@@ -71,8 +73,10 @@ class SamplingError:
 def log_standard_error(blocks: np.ndarray, paired: np.ndarray | None = None) -> np.ndarray:
     """Return the standard error (channels,) of the logarithm of a sum over blocks of records.
 
-    The blocks are left out one at a time (block jackknife; H. R. Künsch, Annals of Statistics 17,
-    1989). This assumes no distribution, so it also suits a channel that moves in a few events.
+    The blocks are left out one at a time (block jackknife). This assumes no distribution, so it
+    also suits a channel that moves in a few events.
+
+    Source: Künsch (1989).
 
     Parameters
     ----------
@@ -97,6 +101,8 @@ def half_width(batches: np.ndarray, factor: np.ndarray | float = 1.0) -> np.ndar
     Each record, or seed, is divided into batches, whose values are taken as independent (method of
     batch means). Their interval, multiplied by `factor`, is limited to the range between the normal
     and Student's interval of the seeds. Both limits converge as the number of seeds increases.
+
+    Source: Law (2015), section 9.5, for the batch means.
     """
     seeds = len(batches)
     count = seeds * batches.shape[1]

@@ -1,11 +1,9 @@
 """Fits of constant parameters, and of their dependence on another variable over classes of it.
 
 These fits use weighted least squares and moments of logarithms. They are the starting values of the
-maximum likelihood, and the method of [1].
+maximum likelihood, and the method of the source thesis.
 
-References
-----------
-[1] The doctoral thesis from which the method comes; see docs/validation/source_results.md.
+Source: Source thesis.
 
 Theory: docs/theory/long_term.md
 """
@@ -244,6 +242,8 @@ def _minimise(
 def fit_classes(form: VariableForm, x: NDArray, given: NDArray, method: str) -> Classes:
     """Fit a distribution separately in classes (bins) of another variable.
 
+    Source: Source thesis, section 7.3.
+
     Parameters
     ----------
     form : VariableForm
@@ -298,6 +298,8 @@ def fit_form(form: VariableForm, name: str, classes: Classes) -> tuple[float, ..
     says which function g it follows (a power, an exponential or a hyperbola), and which
     coefficients are fixed. The least squares are weighted by the number of sea states in each
     class. They are linear in c1 and c2; c3 is scanned and then refined, so it needs no first guess.
+
+    Source: Source thesis, section 7.3.
 
     Returns
     -------

@@ -5,14 +5,7 @@ transformed back to states. A half-space that touches the sphere has the probabi
 which is one state in the return period. Highest-density contours enclose all but that probability.
 Contours by direct sampling leave that probability beyond every tangent.
 
-References
-----------
-S. R. Winterstein et al., Environmental parameters for extreme response: inverse FORM with omission
-factors, ICOSSAR 1993.
-A. F. Haselsteiner et al., Deriving environmental contours from highest density regions, Coastal
-Engineering 123 (2017).
-A. B. Huseby, E. Vanem and B. Natvig, A new approach to environmental contours for ocean engineering
-applications based on direct Monte Carlo simulations, Ocean Engineering 60 (2013).
+Source: Winterstein et al. (1993); Haselsteiner et al. (2017); Huseby et al. (2013).
 
 Theory: docs/theory/long_term.md
 """
@@ -41,6 +34,8 @@ _LARGEST_SAMPLE = 20_000_000
 
 def reliability_index(return_period: float, state_duration: float = 1.0) -> float:
     """Return beta, the radius of the contour: Phi^-1(1 - 1/n) for n states in the return period.
+
+    Source: Winterstein et al. (1993); Source thesis, section 7.2.
 
     Parameters
     ----------
@@ -71,7 +66,7 @@ def exceedance_probability(beta: float) -> float:
 def iform_contour(distribution: JointDistribution, beta: float, count: int = 181) -> NDArray:
     """Return the IFORM contour of two variables as a closed line.
 
-    Source: Winterstein et al., Environmental parameters for extreme response, ICOSSAR, 1993.
+    Source: Winterstein et al. (1993).
 
     Parameters
     ----------
@@ -95,7 +90,7 @@ def iform_surface(
 ) -> NDArray:
     """Return the IFORM surface of three variables as isolines of the first variable.
 
-    Source: Winterstein et al., Environmental parameters for extreme response, ICOSSAR, 1993.
+    Source: Winterstein et al. (1993).
 
     Parameters
     ----------
@@ -126,6 +121,8 @@ def isoline(
     distribution: JointDistribution, beta: float, value: float, angle: ArrayLike = _FULL_TURN
 ) -> NDArray:
     """Return the states of the IFORM surface at one value of the first variable.
+
+    Source: Winterstein et al. (1993).
 
     Parameters
     ----------
@@ -229,6 +226,8 @@ def highest_density_contour(
     sought along rays from the mode, in the space of standard normal variables. The density is
     assumed to cross the contour's level only once on each ray.
 
+    Source: Haselsteiner et al. (2017).
+
     Parameters
     ----------
     distribution : JointDistribution
@@ -273,6 +272,8 @@ def sampled_contour(
     The sample has fifty states beyond each tangent, and at most twenty million in all. States
     within 2 of the origin of the standard normal variables are discarded at once, since no rare
     half-plane contains them.
+
+    Source: Huseby et al. (2013).
 
     Parameters
     ----------

@@ -3,15 +3,9 @@
 Each variable is fitted separately, given at most one other. Maximum likelihood uses all states at
 once; the derivatives of the log-likelihood of every state give the steps and the bootstrap.
 Weighted least squares fits quantiles, the large ones most, and coefficients over classes of the
-other variable, as chapter 7 of [1] does.
+other variable, as chapter 7 of the source thesis does.
 
-References
-----------
-A. F. Haselsteiner and K.-D. Thoben, Predicting wave heights for marine design by prioritizing
-extreme events in a global model, Renewable Energy 156 (2020).
-A. F. Haselsteiner, A. Sander, J.-H. Ohlendorf and K.-D. Thoben, Global hierarchical models for wind
-and wave contours, OMAE 2020.
-[1] The doctoral thesis from which the method comes; see docs/validation/source_results.md.
+Source: Haselsteiner and Thoben (2020); Haselsteiner et al. (2020); Source thesis.
 
 Theory: docs/theory/long_term.md
 """
@@ -107,12 +101,14 @@ class Fit:
 def site_forms(wind: str = "exponentiated") -> tuple[VariableForm, ...]:
     """Return the distributions to fit to the wind speed U, to Hs given U, and to Tp given Hs.
 
-    They are the conditional model of the source thesis [1], section 7.3:
+    They form a conditional model:
 
     - U is Weibull distributed.
     - Hs is Weibull distributed, with a scale and a shape that each vary as c1 + c2 U^c3.
     - Tp is lognormal. ln Tp has the mean c1 + c2 Hs^c3 and the variance c2 exp(c3 Hs), which tends
       to zero for large Hs (equation 7.12).
+
+    Source: Source thesis, section 7.3.
 
     Parameters
     ----------
@@ -154,6 +150,8 @@ def fit_joint(
 
     The distributions are those of `site_forms`. Hs may get an exponentiated Weibull distribution,
     because a plain one underestimates the upper tail of real records.
+
+    Source: Source thesis, section 7.3; Haselsteiner and Thoben (2020); Haselsteiner et al. (2020).
 
     Parameters
     ----------

@@ -6,9 +6,7 @@ The Rosenblatt transformation u = Phi^-1(F(x | given)), variable by variable, tu
 independent standard normal variables. It is evaluated through logarithms of probabilities, so that
 states with return periods of 10,000 years keep their digits.
 
-References
-----------
-M. Rosenblatt, Remarks on a multivariate transformation, Ann. Math. Stat. 23 (1952).
+Source: Rosenblatt (1952).
 
 Theory: docs/theory/long_term.md
 """
@@ -215,6 +213,8 @@ class Variable:
 class JointDistribution:
     """Variables in the order of the chain, each conditional on none or one of those before it.
 
+    Source: IEC 61400-3-1, for the severe sea state.
+
     Attributes
     ----------
     unknown_dependence : bool
@@ -269,7 +269,9 @@ def parameters_at(variable: Variable, given: ArrayLike | None = None) -> dict[st
 
 
 def to_standard(distribution: JointDistribution, x: ArrayLike) -> NDArray:
-    """Transform states to independent standard normal variables (Rosenblatt 1952).
+    """Transform states to independent standard normal variables.
+
+    Source: Rosenblatt (1952).
 
     Parameters
     ----------
@@ -321,6 +323,8 @@ def _given(distribution: JointDistribution, variable: Variable, x: NDArray) -> N
 def variable_to_normal(variable: Variable, x: ArrayLike, given: ArrayLike | None = None) -> NDArray:
     """Transform values x of a variable to standard normal ones, u = Φ⁻¹(F(x | given)).
 
+    Source: Rosenblatt (1952).
+
     Parameters
     ----------
     variable : Variable
@@ -357,6 +361,8 @@ def variable_from_normal(
     variable: Variable, u: ArrayLike, given: ArrayLike | None = None
 ) -> NDArray:
     """Transform standard normal values u to those of a variable, x = F⁻¹(Φ(u) | given).
+
+    Source: Rosenblatt (1952).
 
     Parameters
     ----------

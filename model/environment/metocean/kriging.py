@@ -1,10 +1,6 @@
 """Kriging of many responses over scattered metocean conditions.
 
-References
-----------
-Rasmussen and Williams, "Gaussian Processes for Machine Learning", 2006, chapters 2 and 5.
-Camus, Mendez and Medina, "A hybrid efficient method to downscale wave climate to coastal areas",
-Coastal Engineering 58, 2011.
+Source: Rasmussen and Williams (2006), chapters 2 and 5; Camus et al. (2011).
 
 Theory: docs/theory/long_term.md
 """
@@ -102,6 +98,8 @@ def fit_kriging(
     The coordinates should vary by about 1. A response is a function of all coordinates plus one of
     the first `leading` coordinates alone, which has its own length scales and can therefore resolve
     more detail. Correlated responses share a kernel, in at most `families` clusters.
+
+    Source: Rasmussen and Williams (2006).
     """
     mean, std = values.mean(axis=0), values.std(axis=0)
     varying = np.flatnonzero(std > 1e-9 * np.abs(mean))  # a constant response needs only its mean

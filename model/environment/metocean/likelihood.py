@@ -147,10 +147,7 @@ class Likelihood:
 
         The sum of the outer products of the states' scores stands for minus the Hessian (BHHH).
 
-        References
-        ----------
-        E. K. Berndt et al., Estimation and inference in nonlinear structural models, Annals of
-        Economic and Social Measurement 3 (1974), with Levenberg's damping.
+        Source: Berndt et al. (1974), with Levenberg's damping.
         """
         damping = 1e-4
         value = self.value(self.coordinates)

@@ -1,11 +1,6 @@
 """Few conditions that stand for many: their selection, their weights, and the sampling error.
 
-References
-----------
-Särndal, Swensson and Wretman, "Model Assisted Survey Sampling", 1992, chapters 3 and 6.
-Deville and Särndal, "Calibration estimators in survey sampling", JASA 87, 1992.
-Chromy, "Design optimization with multiple objectives", Proceedings of the Survey Research Methods
-Section of the American Statistical Association, 1987.
+Source: Särndal et al. (1992), chapters 3 and 6; Deville and Särndal (1992); Chromy (1987).
 
 Theory: docs/theory/long_term.md
 """
@@ -24,6 +19,8 @@ def most_dissimilar(points: np.ndarray, count: int, weight: np.ndarray | float =
 
     The first is farthest from the centroid, and each further one is farthest from those before it.
     The squared distances are multiplied by the `weight` of each point.
+
+    Source: Camus et al. (2011).
     """
 
     def squared_distance(centre: np.ndarray) -> np.ndarray:
@@ -75,7 +72,9 @@ def minimax_sizes(errors: np.ndarray) -> np.ndarray:
     Sums over all items, such as fatigue damages over sea states, are estimated from a sample. If
     the items are drawn with the probabilities p, an estimate has a variance proportional to
     Σ e² / p, where e are their typical `errors` (items, sums). The result p adds up to 1 and
-    minimises the largest of these variances (Chromy 1987), so similar sums count only once.
+    minimises the largest of these variances, so similar sums count only once.
+
+    Source: Chromy (1987).
     """
     squares = errors**2 + 1e-200
     multipliers = np.ones(errors.shape[1])
@@ -93,6 +92,8 @@ def proportional_sample(
     size: np.ndarray, count: int, rng: np.random.Generator
 ) -> tuple[np.ndarray, np.ndarray]:
     """Draw `count` items with probabilities proportional to their positive sizes (items,).
+
+    Source: Särndal et al. (1992).
 
     Returns
     -------
@@ -120,8 +121,10 @@ def estimated_sum(values: np.ndarray, probability: np.ndarray) -> tuple[np.ndarr
     """Estimate sums (sums,) over all items and their standard errors from a `proportional_sample`.
 
     The n drawn items have the `values` y (drawn, sums) and the inclusion `probability` π. The
-    estimate is Σ y / π (Horvitz and Thompson). Its variance is n / (n - 1) Σ (1 - π) (y / π - m)²,
-    where m is the mean of y / π with the weights 1 - π (Hájek).
+    estimate is Σ y / π. Its variance is n / (n - 1) Σ (1 - π) (y / π - m)², where m is the mean of
+    y / π with the weights 1 - π (Hájek).
+
+    Source: Horvitz and Thompson (1952), for the sums.
     """
     expanded = values / probability[:, None]
     weight = 1 - probability
@@ -136,8 +139,10 @@ def calibrated_weights(start: np.ndarray, fractions: np.ndarray, slack: float) -
 
     `fractions` (items, sums) is what a unit weight of each item contributes to these sums, relative
     to them, so the new weights w satisfy w @ fractions ≈ 1. They are positive, and minimise the
-    relative entropy to `start` (raking; Deville and Särndal 1992) plus the squared misfits over
-    twice the `slack`. Conflicting sums thus give a compromise.
+    relative entropy to `start` (raking) plus the squared misfits over twice the `slack`.
+    Conflicting sums thus give a compromise.
+
+    Source: Deville and Särndal (1992).
     """
     total = start.sum()
     prior = start / total

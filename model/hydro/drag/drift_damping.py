@@ -277,10 +277,7 @@ def drag_at_surface(drift: SlowDrift, rates: PlatformRates) -> DriftDrag:
 
     `drift` has the waves at the members, and `rates` the platform velocities in these waves.
 
-    References
-    ----------
-    Chakrabarti, "Steady drift force on vertical cylinder: viscous vs. potential", Applied Ocean
-    Research 6, 1984.
+    Source: Chakrabarti (1984).
     """
     surface = drift.surface
     assert surface is not None
@@ -415,8 +412,10 @@ def drag_in_groups(
 def changed_spectra(drift: SlowDrift, drag: DriftDrag, omega: np.ndarray) -> np.ndarray:
     """Return the change (cases, frequencies, dofs, dofs) of the slow-drift force spectra by drag.
 
-    At a difference frequency μ of `omega` [rad/s], the spectra are 8 ∫ S(ω + μ) S(ω) T Tᴴ dω
-    (Pinkster 1980). If the drag has the part D in the QTF T, it changes T Tᴴ by T Dᴴ + D (T - D)ᴴ.
+    At a difference frequency μ of `omega` [rad/s], the spectra are 8 ∫ S(ω + μ) S(ω) T Tᴴ dω. If
+    the drag has the part D in the QTF T, it changes T Tᴴ by T Dᴴ + D (T - D)ᴴ.
+
+    Source: Pinkster (1980), for the spectra.
     """
     drag_qtf = drag.transfer if drag.viscous_drift is None else drag.transfer + drag.viscous_drift
     total_qtf = drift.transfer + drag_qtf

@@ -3,11 +3,7 @@
 Each element resists one projection of the relative velocity u of water and body: F = K |P u| P u,
 with P = 1 - a a' across the axis a of a member and P = a a' along it at an end plate.
 
-References
-----------
-L. E. Borgman, Random hydrodynamic forces on objects, Annals of Mathematical Statistics 38 (1967).
-T. S. Atalik and S. Utku, Stochastic linearization of multi-degree-of-freedom non-linear systems,
-Earthquake Engineering and Structural Dynamics 4 (1976).
+Source: Borgman (1967); Atalik and Utku (1976).
 
 Theory: docs/theory/theory.md#hull
 """
@@ -148,12 +144,14 @@ def element_motion(members: DragMembers, directions: NDArray) -> NDArray:
 def borgman_coefficients(covariance: NDArray) -> NDArray:
     """Return the matrix b for which b u is the least-squares fit of |u| u, for a Gaussian u.
 
-    In one dimension b = √(8/π) σ (Borgman 1967). In two, b = E[|u| u uᵀ] C⁻¹ has the principal
-    axes of the covariance C. With the principal variances σ₁² and σ₂², its first principal value is
+    In one dimension b = √(8/π) σ. In two, b = E[|u| u uᵀ] C⁻¹ has the principal axes of the
+    covariance C. With the principal variances σ₁² and σ₂², its first principal value is
 
         b₁ = 3 √(π/2) · mean over θ of cos²θ √(σ₁² cos²θ + σ₂² sin²θ),
 
     and b₂ has sin²θ in front of the root.
+
+    Source: Borgman (1967), for one dimension.
 
     Parameters
     ----------
@@ -192,9 +190,11 @@ def mean_flow_coefficients(covariance: NDArray, mean: NDArray) -> NDArray:
     """Return the linear coefficients of |v| v for a Gaussian velocity u with a mean flow.
 
     With v = mean + u, the least-squares coefficients of u are the expected Jacobian
-    E[|v| I + v v'/|v|] (Atalik and Utku 1976), which exists for a singular covariance too.
-    The Jacobian is 3/2 of the integral of |n'v| n n' over half a turn of the unit vector n,
-    and E|n'v| is the mean of a folded normal distribution.
+    E[|v| I + v v'/|v|], which exists for a singular covariance too. The Jacobian is 3/2 of the
+    integral of |n'v| n n' over half a turn of the unit vector n, and E|n'v| is the mean of a folded
+    normal distribution.
+
+    Source: Atalik and Utku (1976), for the expected Jacobian.
 
     Parameters
     ----------

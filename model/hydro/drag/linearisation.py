@@ -469,6 +469,8 @@ def drag_coefficients(
 
     They replace the drag K |u| u of an element by K b u, with the least mean square error.
 
+    Source: Borgman (1967).
+
     Parameters
     ----------
     problem : DragProblem

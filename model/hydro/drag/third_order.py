@@ -3,14 +3,14 @@
 For a Gaussian velocity u of standard deviation s, |u| u = s² (c1 He1 + c3 He3 + ...)(u / s) in
 Hermite polynomials, with c1² = 8 / π and c3² = 2 / (9 π). The first term is Borgman's linear drag.
 The third is a force that is not coherent with the waves; its covariance between two elements is
-6 c3² K s² K' s'² ρ³ [1]_. It moves the floater, that motion changes the drag, and one part of the
-change follows the waves again: a linear force with memory, whose kernel is -(4 / π) K s K' s' y ρ²,
-where y is the velocity at one element after an impulse on the other. It reduces the damping at
+6 c3² K s² K' s'² ρ³. It moves the floater, that motion changes the drag, and one part of the change
+follows the waves again: a linear force with memory, whose kernel is -(4 / π) K s K' s' y ρ², where
+y is the velocity at one element after an impulse on the other. It reduces the damping at
 resonances, because drag limits the largest motions most.
 
 This is the first order of a series that overshoots where drag is the only damping. The excess
 kurtosis k of the velocities is therefore limited to k / (1 + β |k|), with the β that gives an
-oscillator damped by |v| v alone in white noise its exact kurtosis [2]_, and the forces likewise.
+oscillator damped by |v| v alone in white noise its exact kurtosis, and the forces likewise.
 
 In a current, and on a one-sided plate, the drag also has a term q He2, which drives slow motions.
 By Price's theorem, q is s² times the derivative of the mean drag by s². The covariance of
@@ -19,10 +19,8 @@ the term is 2 q q' ρ².
 The axis "cases" has the sea states or designs of a batch. A real matrix multiplies complex values
 through their view as (Re, Im) pairs, which halves the work.
 
-References
-----------
-.. [1] Borgman, "The spectral density for ocean wave forces", 1967.
-.. [2] Roberts and Spanos, "Random Vibration and Statistical Linearization", 1990, chapter 7.
+Source: Borgman (1965), for the covariance; Roberts and Spanos (1990), chapter 7, for the exact
+kurtosis.
 
 Theory: docs/theory/theory.md#drag-to-third-order
 """
@@ -330,6 +328,8 @@ def third_order_terms(
         covariance of the incoherent force:  6 c3² f σ² f' σ'² ρ³ + 2 q q' ρ².
 
     Here c3 is the third Hermite coefficient of |u| u, and q is the quadratic term of the drag.
+
+    Source: Borgman (1965), for the incoherent force.
 
     Parameters
     ----------

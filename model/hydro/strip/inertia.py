@@ -4,9 +4,7 @@ Normal to a side of width S, a strip has the added mass ρ Ca π S² / 4 per len
 water its section A adds ρ Cp A. Along the axis the terms exist only where the member tapers. A
 joint has the dynamic pressure on its exposed area, and the added mass of a half sphere on it.
 
-References
-----------
-OpenFAST, HydroDyn theory manual, section on strip theory.
+Source: HydroDyn manual, section on strip theory.
 
 Theory: docs/theory/theory.md#hull
 """
@@ -64,7 +62,7 @@ def inertia_elements(
     density is in kg/m³ and gravity in m/s². Strips are at most a sixth of `length_scale` [m] long,
     by default of `members.length_scale`. They also end at any `nodes` (nodes, 3) on their axis.
 
-    Source: Morison, O'Brien, Johnson and Schaaf, J. Petroleum Technology 2(5), 1950.
+    Source: Morison et al. (1950).
     """
     morison_members = members.floating
     if not morison_members:

@@ -27,6 +27,8 @@ _ALONG = (_NODES + 1) / 2
 class FaceDrag:
     """Options of the drag normal to a flat face.
 
+    Source: Wang et al. (2022).
+
     Attributes
     ----------
     one_sided : bool
@@ -36,10 +38,6 @@ class FaceDrag:
         for none.
     unfiltered : float
         Fraction of the drag that is computed with the unfiltered velocity.
-
-    References
-    ----------
-    L. Wang, A. Robertson, J. Jonkman and Y.-H. Yu, Renewable Energy 187 (2022) 282-301.
     """
 
     one_sided: bool = False

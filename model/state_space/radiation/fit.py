@@ -4,11 +4,7 @@ The state space is a rational fit of K(i omega) = B(omega) + i omega (A(omega) -
 transform of the retardation functions. K(0) = 0 and K falls as 1/s, so K = s G with a G that falls
 as s^-2. G is fitted, and the added mass at low frequency follows from it.
 
-References
-----------
-W. E. Cummins, The impulse response function and ship motions, Schiffstechnik 9 (1962).
-T. Perez and T. I. Fossen, A Matlab toolbox for parametric identification of radiation-force models
-of ships and offshore structures, Modeling, Identification and Control 30 (2009).
+Source: Cummins (1962); Perez and Fossen (2009).
 
 Theory: docs/theory/fmu_model.md#radiation
 """
@@ -118,6 +114,8 @@ def fit_radiation(
     hydro: HydroCoefficients, responses: ResponseSensitivity, data: NDArray
 ) -> RadiationFit:
     """Return a stable, passive state space of the radiation of a body.
+
+    Source: Perez and Fossen (2009), for the properties of the kernel; Gustavsen and Semlyen (1999).
 
     Parameters
     ----------

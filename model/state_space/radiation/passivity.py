@@ -204,6 +204,8 @@ def nearest_passive(
     is stored as a "plane", the row p in p · c ≥ 0. Each iteration adds such planes, and finds the
     coefficients nearest to `free` that satisfy them all.
 
+    Source: Gustavsen (2008).
+
     Parameters
     ----------
     free : (unknowns,) array
@@ -224,11 +226,6 @@ def nearest_passive(
         The constraints that limit the solution, with which a similar problem can start.
     before : float
         Minimum eigenvalue of the scaled damping matrices with the coefficients `free`.
-
-    References
-    ----------
-    B. Gustavsen, Fast passivity enforcement for pole-residue models by perturbation of residue
-    matrix eigenvalues, IEEE Trans. Power Delivery 23 (2008).
     """
     coefficients = free
     planes = np.zeros((0, len(free))) if planes is None else planes
@@ -269,8 +266,9 @@ def _minimum_change(root: NDArray, planes: NDArray, levels: NDArray) -> tuple[ND
     """Return the smallest change with planes @ change >= levels, and which planes are active.
 
     With change = root y, this is least distance programming: minimise |y| subject to G y >= h. The
-    non-negative least squares of [Gᵀ; hᵀ] u = [0; 1] leave a residual r, and y = −r[:-1] / r[-1]
-    (C. L. Lawson and R. J. Hanson, Solving least squares problems, 1974, chapter 23).
+    non-negative least squares of [Gᵀ; hᵀ] u = [0; 1] leave a residual r, and y = −r[:-1] / r[-1].
+
+    Source: Lawson and Hanson (1974), chapter 23.
     """
     g = planes @ root
     length = np.maximum(np.linalg.norm(g, axis=1), 1e-300)  # gives each plane a unit normal

@@ -2,8 +2,10 @@
 
 With given poles K is linear in its coefficients. About any fit the relative error of a response is
 linear too: minus gain times i omega dK times the motion of the platform. The largest of all errors,
-of pairs and of responses, each relative to its limit, is reduced by reweighted least squares (C. L.
-Lawson, 1961) under the linear conditions of passivity.
+of pairs and of responses, each relative to its limit, is reduced by reweighted least squares under
+the linear conditions of passivity.
+
+Source: Lawson (1961), for the reweighting.
 
 Theory: docs/theory/fmu_model.md#radiation
 """

@@ -4,12 +4,7 @@ Every section balances its lift with the axial and angular momentum of its annul
 equation for the inflow angle holds the balance; it is solved for all sections, tip speed ratios and
 blade pitches at once. The wake is in equilibrium and the wind the same over the disk.
 
-References
-----------
-S. A. Ning, A simple solution method for the blade element momentum equations with guaranteed
-convergence, Wind Energy 17 (2014), 1327-1345.
-M. L. Buhl, A new empirical relationship between thrust coefficient and induction factor for the
-turbulent windmill state, NREL/TP-500-36834, 2005.
+Source: Ning (2014); Buhl (2005).
 
 Theory: docs/theory/theory.md#turbine
 """
@@ -87,7 +82,7 @@ class BladeSections:
 class WakeModel:
     """Which parts the momentum balance has.
 
-    Source: Ning, Wind Energy 17(9), 2014; Buhl, NREL/TP-500-36834, 2005.
+    Source: Ning (2014); Buhl (2005).
 
     Attributes
     ----------
@@ -183,6 +178,8 @@ def rotor_loads(
 ) -> RotorLoads:
     """Return the loads of a rotor in steady, horizontal wind.
 
+    Source: Ning (2014); Buhl (2005).
+
     Parameters
     ----------
     rotor : BladeElementRotor
@@ -260,6 +257,8 @@ def induced_velocity(rotor: BladeElementRotor, flow: NDArray, from_shaft: NDArra
     It is (-a U, a' V), with the axial and tangential induction factors a and a'. The `flow`
     (..., sections, 3) holds the axial and tangential velocities U and V without a wake, and the
     attitude, as in `section_forces`. `from_shaft` (..., sections) is the local radius [m].
+
+    Source: Ning (2014); Buhl (2005).
     """
     axial, tangential, attitude = np.moveaxis(flow, -1, 0)
     valid = (axial > 0) & (tangential > 0)  # momentum theory does not apply to reversed flow

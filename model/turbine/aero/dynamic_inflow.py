@@ -5,10 +5,7 @@ the wind less the delayed induced wind. Their loads are those in equilibrium in 
 one whose wake leaves the same wind at the blades. `model.turbine.control.time_step` integrates
 these equations.
 
-References
-----------
-H. Snel and J. G. Schepers, Joint investigation of dynamic inflow effects and implementation of an
-engineering method, ECN-C--94-107, 1995 (model of S. Øye).
+Source: Snel and Schepers (1995), model of S. Øye.
 
 Theory: docs/theory/theory.md#turbine
 """

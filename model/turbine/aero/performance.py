@@ -4,10 +4,7 @@ Thrust and torque are quasi-steady: they follow wind, rotor speed and blade pitc
 the table of coefficients over tip speed ratio and pitch gives them (an equilibrium wake). They act
 at the hub along the tilted shaft and turn with it.
 
-References
-----------
-J. M. Jonkman, NREL/TP-500-41958, 2007, section 2.
-E. A. Bossanyi, The design of closed loop controllers for wind turbines, Wind Energy 3 (2000).
+Source: Jonkman (2007), section 2; Bossanyi (2000).
 
 Theory: docs/theory/linear_turbine.md#rotor-performance-tables
 """

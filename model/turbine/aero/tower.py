@@ -1,9 +1,7 @@
 """The tower in the wind: its drag, and its influence on the flow at the blades.
 
-References
-----------
-P. J. Moriarty and A. C. Hansen, AeroDyn theory manual, NREL/TP-500-36881, 2005 (potential flow with
-Bak's correction, and Powles' tower shadow).
+Source: Moriarty and Hansen (2005), for potential flow with Bak's correction, and Powles' tower
+shadow.
 
 Theory: docs/theory/theory.md#turbine
 """
@@ -51,7 +49,7 @@ class TowerDrag:
 class TowerInfluence:
     """The disturbance of the wind by the tower.
 
-    Source: Moriarty and Hansen, AeroDyn theory manual, NREL/TP-500-36881, 2005.
+    Source: Moriarty and Hansen (2005).
 
     Attributes
     ----------

@@ -6,9 +6,7 @@ E[T(U + u) u] / E[u²] (statistical linearisation), with the thrust curve at the
 blade pitch of the operating point. The wake is in equilibrium with the wind at each section, as in
 quasi-steady blade-element momentum theory.
 
-References
-----------
-J. B. Roberts and P. D. Spanos, Random vibration and statistical linearization, Wiley, 1990.
+Source: Roberts and Spanos (1990).
 
 Theory: docs/theory/linear_turbine.md#thrust-in-turbulence
 """
@@ -55,6 +53,8 @@ def linearise_thrust(
     rotor: RotorPerformance, wind_speed: float, rotor_speed: float, thrust: float, std: float
 ) -> TurbulentThrust:
     """Return how turbulence changes the mean thrust, and the slope of the thrust over the wind.
+
+    Source: Roberts and Spanos (1990).
 
     Parameters
     ----------

@@ -5,13 +5,7 @@ lags behind it because of the shed wake, and the trailing-edge separation point.
 linear filters of the first. Their gains are the describing functions of the static relations, which
 are averages over the range of the oscillation. Pitch rate and leading-edge vortex are omitted.
 
-References
-----------
-R. Damiani and G. Hayman, The unsteady aerodynamics module for FAST 8, NREL/TP-5000-66347, 2019.
-M. H. Hansen, M. Gaunaa and H. A. Madsen, A Beddoes-Leishman type dynamic stall model in state-space
-and indicial formulations, Risø-R-1354, 2004.
-E. Branlard et al., Dynamic inflow and unsteady aerodynamics models for modal and stability analyses
-in OpenFAST, J. Phys.: Conf. Ser. 2265 (2022), 032044, doi:10.1088/1742-6596/2265/3/032044.
+Source: Damiani and Hayman (2019); Hansen et al. (2004); Branlard et al. (2022).
 
 Theory: docs/theory/theory.md#turbine
 """
@@ -119,6 +113,8 @@ def unsteady_slopes(
     amplitude: float = TURBULENT_AMPLITUDE,
 ) -> NDArray:
     """Return the frequency response of Cl and Cd to the angle of attack, minus its static value.
+
+    Source: Damiani and Hayman (2019); Hansen et al. (2004); Branlard et al. (2022).
 
     Parameters
     ----------

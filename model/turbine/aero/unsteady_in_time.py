@@ -4,11 +4,7 @@ The static relations and the filters are the same. Here the separation point fol
 the whole range of angles, and the time constants follow the relative speed. Time is measured in
 semichords of travel. Pitch rate and leading-edge vortex are omitted, as in the linearisation.
 
-References
-----------
-R. Damiani and G. Hayman, The unsteady aerodynamics module for FAST 8, NREL/TP-5000-66347, 2019.
-M. H. Hansen, M. Gaunaa and H. A. Madsen, A Beddoes-Leishman type dynamic stall model in state-space
-and indicial formulations, Risø-R-1354, 2004.
+Source: Damiani and Hayman (2019); Hansen et al. (2004).
 
 Theory: docs/theory/turbine.md#blade-loads-in-time
 """
@@ -40,6 +36,8 @@ def unsteady_coefficients(
     blade: BladeSections, unsteady: UnsteadyAerofoils, attack: NDArray, speed: NDArray, step: float
 ) -> NDArray:
     """Return Cl and Cd (2, instants, sections) in a flow that was steady before the first instant.
+
+    Source: Damiani and Hayman (2019); Hansen et al. (2004).
 
     Parameters
     ----------

@@ -9,11 +9,7 @@ The constant matrices have steady polars, and a frozen wake if the inflow is dyn
 is what unsteady aerofoils and dynamic inflow add. Loads are generalised loads, in the rows of
 `Kinematics`. The two components of an element's force lie along its axial and tangential flow.
 
-References
-----------
-D. M. Pitt and D. A. Peters, Theoretical prediction of dynamic-inflow derivatives, Vertica 5 (1981)
-(skewed wake).
-M. H. Hansen, Aeroelastic instability problems for wind turbines, Wind Energy 10 (2007).
+Source: Pitt and Peters (1981), for the skewed wake; Hansen (2007).
 
 Theory: docs/theory/theory.md#turbine
 """

@@ -1,9 +1,6 @@
 """The directions in which bent blade elements meet the air, as a compiled loop.
 
-References
-----------
-J. M. Jonkman, G. J. Hayman, B. J. Jonkman and R. R. Damiani, AeroDyn v15 user's guide and theory
-manual, NREL, 2015 (the frame of an element without sweep, pitch and twist).
+Source: AeroDyn v15 manual, for the frame of an element without sweep, pitch and twist.
 """
 
 from __future__ import annotations
@@ -22,6 +19,8 @@ def orient_elements(
 
     As in AeroDyn, the local cone angle and the rotation of the chord are the second and third Euler
     angle of the pitched and bent element.
+
+    Source: AeroDyn v15 manual.
 
     Parameters
     ----------

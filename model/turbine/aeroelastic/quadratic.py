@@ -12,12 +12,7 @@ the wind field. The covariance of each is the product of the covariances of its 
 Products with the longitudinal turbulence add only the square of its intensity to a relative
 variance, and are left out. Of the motions, only the flapping of the blades enters the products.
 
-References
-----------
-L. Isserlis, On a formula for the product-moment coefficient of any order of a normal frequency
-distribution in any number of variables, Biometrika 12 (1918).
-M. G. Donley and P. D. Spanos, Dynamic Analysis of Non-Linear Structures by the Method of
-Statistical Quadratization, Springer 1990.
+Source: Isserlis (1918); Donley and Spanos (1990).
 
 Theory: docs/theory/turbine.md#parked-and-idling-rotors
 """
@@ -82,6 +77,8 @@ def product_spectra(
     A "part" is one cell of this integral, due to two eddies of the frequencies ν and ω - ν. The
     parts are not summed, because each has its own coherence exp(-rate distance). That is the
     product of the coherences of the two eddies, so their rates add up.
+
+    Source: Isserlis (1918).
 
     Returns
     -------

@@ -1,9 +1,6 @@
 """The damping of a single blade, which the averages over azimuth and turbulence hide.
 
-References
-----------
-K. Wang, V. A. Riziotis and S. G. Voutsinas, Aeroelastic stability of idling wind turbines, Wind
-Energy Science 2 (2017). https://doi.org/10.5194/wes-2-415-2017
+Source: Wang et al. (2017).
 
 Theory: docs/theory/turbine.md#parked-and-idling-rotors
 """

@@ -9,11 +9,7 @@ Parked and idling blades have three further components, the products of `quadrat
 The loads are represented by a few uncorrelated inputs, from a Cholesky factorisation of their cross
 spectra at each frequency. The first four are the wind inputs of `Excitation`.
 
-References
-----------
-J. R. Connell, The spectrum of wind speed fluctuations encountered by a rotating blade of a wind
-energy conversion system, Solar Energy 29 (1982).
-P. S. Veers, Three-dimensional wind simulation, SAND88-0152, 1988.
+Source: Connell (1982); Veers (1988).
 
 Theory: docs/theory/turbine.md#wind
 """

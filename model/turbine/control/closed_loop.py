@@ -2,10 +2,7 @@
 
 The motion of the nacelle is given here. `model.system.closed_loop` iterates it with the floater.
 
-References
-----------
-R. Pintelon and J. Schoukens, System Identification: A Frequency Domain Approach, 2nd ed., Wiley,
-2012, chapter 3 (best linear approximation).
+Source: Pintelon and Schoukens (2012), chapter 3 (best linear approximation).
 
 Theory: docs/theory/operation.md#coupling-with-the-floater
 """
@@ -324,7 +321,7 @@ def _feedback_response(
 def identify(
     sample: Sample, nacelle: NacelleMotion = _NO_NACELLE, weights: NDArray | None = None
 ) -> RotorResponse:
-    """Return the best linear approximation of the simulated rotor (Pintelon and Schoukens, 2012).
+    """Return the best linear approximation of the simulated rotor.
 
     Each signal is y = G v + F m + e, with the relative wind v, the known response F to the motion m
     that the controller feeds back, and a residual e. The instrument z is the part of the relative
@@ -333,6 +330,8 @@ def identify(
 
     `sample.products` (groups, harmonics, quantities, quantities) holds S for y, m, v, z and the
     wind u. `weights` (groups,) are the probabilities of the groups of records, by default equal.
+
+    Source: Pintelon and Schoukens (2012).
     """
     weights = sample.equal_weights if weights is None else weights
     products = np.tensordot(weights.astype(np.float32), sample.products, 1).astype(complex)

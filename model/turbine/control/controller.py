@@ -3,10 +3,7 @@
 All speeds, torques and gains hold on the low-speed shaft. The logic that uses them is in
 `model.turbine.control.time_step`.
 
-References
-----------
-N. J. Abbas et al., A reference open-source controller for fixed and floating offshore wind
-turbines, Wind Energy Science 7 (2022), 53-73.
+Source: Abbas et al. (2022).
 
 Theory: docs/theory/operation.md#the-rotor
 """

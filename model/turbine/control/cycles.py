@@ -3,10 +3,8 @@
 Spectral methods overestimate the DEL of saturated signals, such as the blade pitch near rated wind
 speed. The counter is compiled, because a simulation has thousands of records.
 
-References
-----------
-I. Rychlik, Note on cycle counts in irregular loads, Fatigue Fract. Eng. Mater. Struct. 16 (1993),
-377-390: the rainflow cycles that span an interval are as many as its upcrossings.
+Source: Rychlik (1993), by which the rainflow cycles that span an interval are as many as its
+upcrossings.
 
 Theory: docs/theory/operation.md#coupling-with-the-floater
 """
@@ -28,7 +26,7 @@ def record_damage(records: NDArray, exponent: float) -> NDArray:
     By the three-point rule, a range closes a cycle as soon as the next range is at least as large.
     Its two turning points then leave the stack.
 
-    Source: Rychlik, International Journal of Fatigue 9(2), 1987.
+    Source: Rychlik (1987).
     """
     damage = np.zeros(len(records))
     stack = np.empty(records.shape[1] + 2)
@@ -80,8 +78,10 @@ def transition_damage(
 
     Rainflow counting of single records misses the large cycles between the extremes of different
     records. These have `minima`, `maxima` and a `probability` (records,). If N(u, v) counts the
-    upcrossings of the interval from v to u, the damage is ∬ m (m − 1) (u − v)ᵐ⁻² N du dv
-    (Rychlik, 1993), with the `exponent` m.
+    upcrossings of the interval from v to u, the damage is ∬ m (m − 1) (u − v)ᵐ⁻² N du dv, with the
+    `exponent` m.
+
+    Source: Rychlik (1993).
     """
     edges, width = np.linspace(minima.min(), maxima.max(), _LEVELS + 1, retstep=True)
     levels = edges[:-1, None] + width / 2

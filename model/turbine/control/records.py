@@ -9,10 +9,8 @@
 - The phases depend on seed and number of records only (common random numbers), so that the sampling
   error varies smoothly with the model and the load case.
 
-References
-----------
-C.-E. Särndal, B. Swensson and J. Wretman, Model Assisted Survey Sampling, Springer, 1992,
-chapters 3 and 9 (systematic sampling with unequal probabilities; two-phase sampling).
+Source: Särndal et al. (1992), chapters 3 and 9 (systematic sampling with unequal probabilities, and
+two-phase sampling).
 
 Theory: docs/theory/operation.md#sampling-error
 """
@@ -128,7 +126,9 @@ def replicate_weights(groups: int) -> NDArray:
     """Return sets of probabilities (replicates, groups), each of which favours one group.
 
     The standard deviation of any smooth statistic over these replicates is its standard error
-    (random group method; K. M. Wolter, Introduction to Variance Estimation, 2007, chapter 2).
+    (random group method).
+
+    Source: Wolter (2007), chapter 2.
     """
     return 1 / groups + (np.eye(groups) - 1 / groups) / np.sqrt(groups - 1)
 

@@ -3,13 +3,8 @@
 The controller is the baseline controller of the NREL 5 MW turbine without its filter and its rate
 limits: a static torque curve, and PI control of the blade pitch with scheduled gains.
 
-References
-----------
-J. M. Jonkman, NREL/TP-500-41958, 2007, section 3.3 (gain-scheduled PI control).
-T. J. Larsen and T. D. Hanson, A method to avoid negative damped low frequent tower vibrations for a
-floating, pitch controlled wind turbine, J. Phys. Conf. Ser. 75 (2007).
-N. J. Abbas et al., A reference open-source controller for fixed and floating offshore wind
-turbines, Wind Energy Science 7 (2022) (floating feedback).
+Source: Jonkman (2007), section 3.3 (gain-scheduled PI control); Larsen and Hanson (2007);
+Abbas et al. (2022), for the floating feedback.
 
 Theory: docs/theory/linear_turbine.md#controller
 """
@@ -222,6 +217,8 @@ def pitch_gains(
 
     On a fixed platform, K_P = (2 ζ ω J + ∂Q/∂Ω − slope) / (−∂Q/∂θ) and K_I = ω² J / (−∂Q/∂θ).
 
+    Source: Jonkman (2007), equations 3-8 to 3-12.
+
     Parameters
     ----------
     rotor : RotorDerivatives
@@ -242,10 +239,6 @@ def pitch_gains(
     ------
     ValueError
         If pitch does not reduce the torque.
-
-    References
-    ----------
-    J. M. Jonkman, NREL/TP-500-41958, 2007, equations 3-8 to 3-12.
     """
     if rotor.torque_pitch >= 0:
         raise ValueError(

@@ -4,10 +4,7 @@ The rotor is rigid and quasi-steady: thrust and torque follow wind, speed and pi
 One function advances an array of states, one column a case. Its linearisation at an operating point
 follows from the same function.
 
-References
-----------
-N. J. Abbas et al., A reference open-source controller for fixed and floating offshore wind
-turbines, Wind Energy Science 7 (2022), 53-73.
+Source: Abbas et al. (2022).
 
 Theory: docs/theory/operation.md#the-rotor
 """
@@ -525,9 +522,11 @@ def _steady_guess(rotor: ControlledRotor, wind: NDArray) -> tuple[NDArray, NDArr
 def kalman_gains(rotor: ControlledRotor, step: float) -> tuple[NDArray, NDArray]:
     """Return wind speeds [m/s] and the steady gains (winds, 3) of ROSCO's extended Kalman filter.
 
-    Its states are the rotor speed, which is measured, the turbulence and the mean wind speed
-    (Abbas et al., 2022). With their predicted covariance P and the variance R of the measurement,
-    the gain is P[:, speed] / (P[speed, speed] + R). `step` is the time step of the simulation [s].
+    Its states are the rotor speed, which is measured, the turbulence and the mean wind speed. With
+    their predicted covariance P and the variance R of the measurement, the gain is
+    P[:, speed] / (P[speed, speed] + R). `step` is the time step of the simulation [s].
+
+    Source: Abbas et al. (2022).
     """
     speed, turbulence, mean = range(3)
     wind = np.arange(1.0, 40.0, time_step.KALMAN_SPACING)
@@ -579,8 +578,10 @@ def _estimator_jacobian(rotor: ControlledRotor, wind: NDArray, length_scale: flo
 def _steady_covariance(transition: NDArray, process_noise: NDArray, sensor_noise: float) -> NDArray:
     """Return the predicted covariances P (filters, 3, 3) of Kalman filters that measure state 0.
 
-    The Riccati equation P = Aᵀ P (I + G P)⁻¹ A + H is solved by doubling (E. K.-W. Chu et al.,
-    Int. J. Control 77, 2004): after k iterations, H is the covariance after 2ᵏ time steps.
+    The Riccati equation P = Aᵀ P (I + G P)⁻¹ A + H is solved by doubling: after k iterations, H is
+    the covariance after 2ᵏ time steps.
+
+    Source: Chu et al. (2004).
     """
     a = transition.swapaxes(1, 2)
     h = process_noise

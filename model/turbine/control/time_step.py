@@ -9,12 +9,7 @@ have neither. They write their result into `out`, and may overwrite `work` (rows
 
 All compiled functions are in this file, because Numba's cache does not detect changes in others.
 
-References
-----------
-N. J. Abbas et al., A reference open-source controller for fixed and floating offshore wind
-turbines, Wind Energy Science 7 (2022), 53-73.
-H. Snel and J. G. Schepers, Joint investigation of dynamic inflow effects and implementation of an
-engineering method, ECN-C--94-107, 1995 (model of S. Øye).
+Source: Abbas et al. (2022); Snel and Schepers (1995), model of S. Øye.
 
 Theory: docs/theory/operation.md#the-rotor
 """
@@ -685,6 +680,8 @@ def integrate(
 
     The inputs (times, 3, cases) are wind speed, nacelle velocity and nacelle pitch rate. `out`
     (times, 6, cases) receives rotor speed, pitch, torque, power, thrust and estimated wind speed.
+
+    Source: Abbas et al. (2022), for the controller; Snel and Schepers (1995), for the wake.
     """
     relative_wind = work[0]
     # With dynamic inflow, the loads are those in the equivalent wind that the wake computes.

@@ -1,9 +1,6 @@
 """ROSCO's generic tuning of the blade pitch controller and of the floating feedback.
 
-References
-----------
-N. J. Abbas et al., A reference open-source controller for fixed and floating offshore wind
-turbines, Wind Energy Science 7 (2022), 53-73, sections 4 and 5.5.
+Source: Abbas et al. (2022), sections 4 and 5.5.
 
 Theory: docs/theory/operation.md#poles-margins-and-tuning
 """

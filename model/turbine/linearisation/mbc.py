@@ -5,10 +5,7 @@ coordinates are q_b = a_0 + Σ (a_k cos k ψ_b + b_k sin k ψ_b), for an even nu
 a_d (-1)^b, with ψ_b = ψ + 2π (b - 1) / n. For states x_R = T x_N follows A_N = T⁻¹ (A T - T').
 The term of the rotor acceleration is omitted, because its mean over a revolution is zero.
 
-References
-----------
-G. Bir, "Multiblade coordinate transformation and its application to wind turbine analysis",
-AIAA 2008-1300, 2008. https://doi.org/10.2514/6.2008-1300
+Source: Bir (2008).
 
 Theory: docs/theory/linear_turbine.md#linearisation-files
 """
@@ -63,6 +60,8 @@ def coordinate_labels(blades: int) -> tuple[str, ...]:
 
 def blade_matrices(azimuth: ArrayLike, blades: int) -> tuple[NDArray, NDArray, NDArray]:
     """Return the matrix T₁ from multi-blade coordinates to blades, with its derivatives.
+
+    Source: Bir (2008).
 
     Parameters
     ----------
@@ -192,6 +191,8 @@ def multi_blade(records: Sequence[Linearisation], blades: int) -> tuple[Linearis
 
     The degree of freedom blade1_flap1 becomes flap1_collective, and "ED RootMyb2, (kN-m)" becomes
     "ED RootMyb# [cosine], (kN-m)". Inputs and outputs that only some blades have are left out.
+
+    Source: Bir (2008).
 
     Returns
     -------

@@ -4,12 +4,7 @@ Both use left and right eigenvectors, so they need no mass matrix and do not dep
 the states. Without damping, a participation factor is a fraction of the kinetic energy, and the
 correlation is the mass-weighted modal assurance criterion (MAC).
 
-References
-----------
-I. J. Pérez-Arriaga, G. C. Verghese and F. C. Schweppe, "Selective modal analysis with applications
-to electric power systems, part I", 1982. https://doi.org/10.1109/TPAS.1982.317524
-M. H. Hansen, "Improved modal dynamics of wind turbines to avoid stall-induced vibrations", Wind
-Energy 6, 2003. https://doi.org/10.1002/we.79
+Source: Pérez-Arriaga et al. (1982); Hansen (2003).
 
 Theory: docs/how-to/linearise.md#campbell-diagram
 """
@@ -67,6 +62,8 @@ def state_space_modes(record: Linearisation, periodic: NDArray) -> tuple[NamedMo
 
     The variation (modes,) is the largest relative change of an eigenvalue among the `periodic`
     state matrices (records, states, states), to first order.
+
+    Source: Pérez-Arriaga et al. (1982), for the participation factors.
     """
     positions, rates = state_pairs(record)
     poles, left, right = eig(record.A, left=True)

@@ -231,12 +231,9 @@ def performance_through(
 
     The difference between each point and the table of `rotor` is continued linearly about that
     point. These corrections are averaged with weights that fall with the fourth power of the
-    distance [Shepard 1968].
+    distance.
 
-    References
-    ----------
-    D. Shepard, A two-dimensional interpolation function for irregularly-spaced data, Proc. 23rd ACM
-    National Conference (1968), 517-524.
+    Source: Shepard (1968).
     """
     ratio = _subdivided(rotor.tip_speed_ratio)
     pitch = _subdivided(rotor.pitch)

@@ -9,10 +9,7 @@ where x are ElastoDyn's degrees of freedom. With η'' = 0, the first equation is
 hull, from which the turbine is separated as usual. The file states neither M_η nor K, but they can
 be found for the deformations that the tower causes.
 
-References
-----------
-E. L. Wilson, M.-W. Yuan and J. M. Dickens, Dynamic analysis by direct superposition of Ritz
-vectors, Earthquake Engineering and Structural Dynamics 10 (1982) 813-821.
+Source: Wilson et al. (1982).
 
 Theory: docs/theory/linear_turbine.md#linearisation-files
 """
@@ -82,8 +79,10 @@ def hull_modes(
 ) -> BaseModes | None:
     """Return the modes of the free hull that loads at the tower base excite.
 
-    They are combinations of Ritz vectors (Wilson et al. 1982): the static deformations under a bent
-    tower or a load on the platform, and the deformations under the inertia of those.
+    They are combinations of Ritz vectors: the static deformations under a bent tower or a load on
+    the platform, and the deformations under the inertia of those.
+
+    Source: Wilson et al. (1982).
 
     Parameters
     ----------

@@ -7,10 +7,7 @@ The blade keeps its length, so the modal deflections q pull a point inwards by q
 is an offset along the x axis of the section, which the slopes (s_x, s_y) tilt to
 (1 - s_x² / 2, -s_x s_y / 2, -s_x), to second order.
 
-References
-----------
-J. M. Jonkman, Modeling of the UAE wind turbine for refinement of FAST_AD, NREL/TP-500-34755, 2003,
-section 3.2 (deflection and shortening of a blade).
+Source: Jonkman (2003), section 3.2 (deflection and shortening of a blade).
 """
 
 from __future__ import annotations
@@ -41,6 +38,8 @@ def locate_points(
     slope: NDArray,
 ) -> None:
     """Find the positions of the points, and the slopes of the blade there.
+
+    Source: Jonkman (2003).
 
     Parameters
     ----------

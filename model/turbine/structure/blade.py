@@ -1,9 +1,6 @@
 """The flexible blade as ElastoDyn describes it: distributed stiffness and polynomial modes.
 
-References
-----------
-J. M. Jonkman, Modeling of the UAE wind turbine for refinement of FAST_AD, NREL/TP-500-34755, 2003,
-section 3.2 (twisted shape functions).
+Source: Jonkman (2003), section 3.2 (twisted shape functions).
 
 Theory: docs/theory/theory.md#turbine
 """

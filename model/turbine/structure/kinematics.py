@@ -13,12 +13,7 @@ In shapes, "poses" are sets of `COORDINATES`, and "rows" are the generalised loa
 point at the global origin, followed by the angular velocity. A wrench (6,) is a force, followed by
 its moment about that origin. Their product is the virtual work.
 
-References
-----------
-J. M. Jonkman, Dynamics modeling and loads analysis of an offshore floating wind turbine,
-NREL/TP-500-41958, 2007, section 2 (Kane's equations).
-G. Bir, Multi-blade coordinate transformation and its application to wind turbine analysis,
-AIAA 2008-1300.
+Source: Jonkman (2007), section 2 (Kane's equations); Bir (2008).
 
 Theory: docs/theory/theory.md#turbine
 """

@@ -3,10 +3,7 @@
 The mass matrix is the sum of m J Jᵀ over all masses, where J holds their virtual displacements in a
 `Pose`. These are ElastoDyn's partial velocities, and the discretisation is ElastoDyn's too.
 
-References
-----------
-J. M. Jonkman, Dynamics modeling and loads analysis of an offshore floating wind turbine,
-NREL/TP-500-41958, 2007, section 2 (Kane's equations).
+Source: Jonkman (2007), section 2 (Kane's equations).
 
 Theory: docs/theory/theory.md#turbine
 """
@@ -51,6 +48,8 @@ def mass_matrix(pose: Pose, velocities: NDArray) -> NDArray:
     It is Σ m δr · v over all masses. Each row is a generalised force or a section load with the
     virtual displacement δr, and v is the velocity in a motion. `velocities` (motions, rows) gives
     each motion as a sum of the virtual displacements.
+
+    Source: Jonkman (2007), for Kane's equations.
     """
     structure = pose.kinematics.structure
     rotor = structure.rotor

@@ -1,8 +1,6 @@
 """The coupled modes in which the tower bends, and their margin to the harmonics of the rotor.
 
-References
-----------
-DNV-ST-0126, Support structures for wind turbines (natural frequencies of the tower).
+Source: DNV-ST-0126, natural frequencies of the tower.
 
 Theory: docs/theory/turbine.md#tower-resonance
 """
@@ -49,6 +47,8 @@ def frequency_margin(
     modes: Mapping[str, float], speeds: Sequence[float], blades: int
 ) -> FrequencyMargin | None:
     """Return the smallest margin of modes to the rotor frequency and the blade-passing frequency.
+
+    Source: DNV-ST-0126, natural frequencies of the tower.
 
     Parameters
     ----------

@@ -161,6 +161,8 @@ def tower_modes(tower: Tower, names: Sequence[str]) -> TowerModes:
     ElastoDyn: 2 zeta / omega times the stiffness, with omega of the tower without top mass and
     gravity.
 
+    Source: Jonkman (2003).
+
     Parameters
     ----------
     tower : Tower

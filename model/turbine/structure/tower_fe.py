@@ -5,9 +5,7 @@ weight above. The rotor-nacelle assembly is a rigid body on the top. Torsion and
 neglected, as in ElastoDyn. The modes are deflections relative to the moving tower base, which
 ElastoDyn's polynomials describe.
 
-References
-----------
-J. S. Przemieniecki, Theory of matrix structural analysis, McGraw-Hill, 1968, chapters 5, 11 and 15.
+Source: Przemieniecki (1968), chapters 5, 11 and 15.
 
 Theory: docs/how-to/tower.md
 """
@@ -150,6 +148,8 @@ def tower_matrices(
     tower: Tower, head: RigidBody, gravity: float, elements: int = 60
 ) -> TowerMatrices:
     """Return the finite-element matrices of a tower that carries a rigid body.
+
+    Source: Przemieniecki (1968).
 
     Parameters
     ----------

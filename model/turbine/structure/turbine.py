@@ -341,16 +341,14 @@ def condense(turbine: TurbineMatrices, keep: Sequence[str]) -> TurbineMatrices:
     The others move as their own static equations say, and forces on them are passed on. Left and
     right transformation differ because the stiffness need not be symmetric.
 
+    Source: Guyan (1965).
+
     Parameters
     ----------
     turbine : TurbineMatrices
         The equations to reduce.
     keep : sequence of str
         Degrees of freedom that stay, in their order in the turbine.
-
-    References
-    ----------
-    R. J. Guyan, Reduction of stiffness and mass matrices, AIAA Journal 3 (1965).
     """
     retained = [k for k, d in enumerate(turbine.dofs) if d in keep]
     other = [k for k, d in enumerate(turbine.dofs) if d not in keep]
