@@ -136,6 +136,7 @@ nav:
       - Inside the FMU: theory/fmu_model.md
       - Simulation, farms, calibration and trim: theory/methods.md
       - Long-term statistics: theory/long_term.md
+      - Bibliography: theory/bibliography.md
   - Validation:
       - Scorecard: validation/validation.md
       - Physics and statistics: validation/simulation.md

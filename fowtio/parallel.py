@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import warnings
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
@@ -75,6 +76,8 @@ def workers(
         with threadpool_limits(1), parallel_config("threading", n_jobs=jobs):
             yield run_tasks
     else:
+        # joblib replaces a worker that was idle or has grown, and loses no task by that.
+        warnings.filterwarnings("ignore", "A worker stopped while some jobs", UserWarning)
         with parallel_config("loky", n_jobs=jobs, inner_max_num_threads=1):
             yield run_tasks
 

@@ -263,7 +263,7 @@ def sweep(
         `mode` in place of `channel`. Judged variants have the `verdict` of `fatigue_study` with
         its `verdict_reason`, the `utilisation` of each `criterion`, `tower_mass` [kg], `tower_life`
         [years] with its `weakest_height` [m], `tower_utilisation` and `frequency_margin`. Variants
-        of a `hull` also have their `cost` [EUR].
+        of the `hull` alone also have their `cost` [EUR].
 
     Raises
     ------
@@ -329,7 +329,8 @@ def _verdicts(solver: _Solver, mapper: Callable[..., list]) -> xr.Dataset:
         name: variable(dims, np.reshape([row[name] for row in rows], shape))
         for name in ("verdict", "verdict_reason")
     }
-    for name, unit in (_VERDICT | ({"cost": "EUR"} if solver.hull else {})).items():
+    is_priced = all(parameter.apply is None for parameter in solver.parameters)
+    for name, unit in (_VERDICT | ({"cost": "EUR"} if is_priced else {})).items():
         values = np.array([row.get(name) for row in rows], dtype=float)  # None becomes NaN
         variables[name] = variable(dims, values.reshape(shape), units=unit)
     criteria = list(dict.fromkeys(name for row in rows for name in row["utilisation"]))

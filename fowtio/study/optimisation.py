@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
@@ -14,7 +14,7 @@ from fowtio.errors import FowtioError
 from fowtio.formats.text import find_file, is_number
 from fowtio.formats.text import number as read_number
 from fowtio.study.cost import CostFile, read_cost
-from fowtio.study.hull.file import dimension_named, hull_dimensions, read_hull
+from fowtio.study.hull.file import dimension_named, fixed_inertia, hull_dimensions, read_hull
 from fowtio.study.load_cases import DESIGN_LOAD_CASES, NOISE_BAND, parse_load_cases
 from fowtio.study.schemas.kinds import (
     FILE,
@@ -310,6 +310,7 @@ class OptimisationStudy:
 _OPTIONS = tuple(v for v in entries(Options) if v.key in ("wave_drift", "surface_drag"))
 SEARCH_SETTINGS = tuple(value for value in SETTINGS if not value.key.startswith("frequenc"))
 _MOTION_LIMITS = tuple(v for v in entries(DesignLimits) if v.key != "broken_offset_limit")
+_LIMIT_OF = {limit.key.replace("_limit", "_utilisation"): limit for limit in _MOTION_LIMITS}
 _FURTHER = (
     *_MOTION_LIMITS,
     *_OPTIONS,
@@ -434,6 +435,10 @@ def load_optimisation(name: str | Path) -> OptimisationStudy:
     )
     constraints = contents.rows("constraints", _constraint)
 
+    if has_hull and dimensions:
+        _check_hull_inputs(contents, [v.name for space in spaces.values() for v in space])
+    if len(spaces) > 1 and not contents["stages"] and contents.is_valid("stages"):
+        contents.problem("spaces", "several spaces need a table STAGES")
     _check_bands(contents)
     if contents.is_valid("cases"):
         _check_quantities(contents, case_names, any(probabilities.values()))
@@ -448,7 +453,7 @@ def load_optimisation(name: str | Path) -> OptimisationStudy:
         "rainflow" if contents["hull"] else "dirlik"
     )
     options = {option.key: contents[option.key] for option in _OPTIONS}
-    if has_hull and options["wave_drift"] == "deck":
+    if has_hull and "wave_drift" not in contents.lines:
         options["wave_drift"] = "members"
     defaults = {
         "line_dynamics": has_hull,
@@ -461,7 +466,7 @@ def load_optimisation(name: str | Path) -> OptimisationStudy:
         path=contents.path,
         title=contents.title,
         **{key: value for key, value in defaults.items() if contents[key] is None},
-        cost=contents["cost"] or _default_cost(contents["hull"], contents["site"]),
+        cost=_cost_file(contents),
         limits=DesignLimits(**{limit.key: contents[limit.key] for limit in _MOTION_LIMITS}),
         dimensions=dimensions,
         settings=Settings(**settings),
@@ -478,11 +483,28 @@ def load_optimisation(name: str | Path) -> OptimisationStudy:
     )
 
 
-def _default_cost(hull: Path, site: Site | None) -> CostFile:
-    """Return the default prices, in the water depth that `fowtio init` takes."""
-    file = read_hull(hull)
-    depth = site.depth if site and file.lines is None else None
-    return replace(read_cost(_DEFAULT_PRICES), depth=depth or file.bem["depth"])
+def _cost_file(contents: Contents) -> CostFile:
+    """Return the prices, in the depth of the anchors, the site, the cost file or the hull."""
+    given, site = contents["cost"], contents["site"]
+    if contents["hull"] is None:
+        return given
+    file = read_hull(contents["hull"])
+    stated = (site and site.depth) or (given and given.depth)
+    depth = stated if stated and file.lines is None else file.bem["depth"]
+    return replace(given or read_cost(_DEFAULT_PRICES), depth=depth)
+
+
+def _check_hull_inputs(contents: Contents, varied: Collection[str]) -> None:
+    """Note the inputs that contradict the hull file, or the dimensions of it that are `varied`."""
+    file = read_hull(contents["hull"])
+    if file.tower and contents["tower_wall"]:
+        contents.problem("tower_wall", "the hull file gives the tower; remove its base here")
+    if conflict := fixed_inertia(file, varied):
+        contents.problem("hull", f"HullFile: {conflict}")
+    for row in contents["cases"] if contents["site"] else ():
+        if row["share"] and row["turbine"] not in ("parked", "idling"):
+            text = "the Site has all hours of operation; remove this Share, or the Site"
+            contents.problem("cases", text, row["line"])
 
 
 def _named_quantities(contents: Contents) -> list[tuple[str, str, int]]:
@@ -613,6 +635,8 @@ def _spaces(
         for key in ("name", "relative_to"):
             if values[key] is not None and dimensions:
                 values[key] = dimension_named(values[key], dimensions)
+        if values["spacing"] is None and values["name"] == "mooring.lines":
+            values["spacing"] = 1.0
         if values["spacing"] is None:
             if (span := values["upper"] - values["lower"]) <= 0:
                 raise ValueError(f"the Upper bound of {values['name']} must exceed its Lower")
@@ -626,6 +650,10 @@ def _spaces(
             raise ValueError(f"{variable.name} has no whole number of steps from Lower to Upper")
         if variable.name in [v.name for v in known]:
             raise ValueError(f"{variable.name} is given twice in this space")
+        if variable.relative_to and variable.name in [v.relative_to for v in (*known, variable)]:
+            raise ValueError(
+                f"{variable.name} must come before the variable that is relative to it"
+            )
         spaces[space] = (*known, variable)
 
     contents.rows("spaces", add)
@@ -654,6 +682,8 @@ def _check_quantities(contents: Contents, cases: Sequence[str], has_probabilitie
         elif level_of(quantity) == LIFE and not has_probabilities:
             text = f"{quantity} needs load cases with a Share of the time, or a Site"
             contents.problem(key, text, line)
+        elif (limit := _LIMIT_OF.get(quantity)) and contents[limit.key] is None:
+            contents.problem(key, f"{quantity} needs a value of {limit.name}", line)
 
     # The further columns of table PUBLISHED DESIGNS are quantities; its first row has them all.
     fixed = {"name", "stage", "line", *DIMENSIONS}

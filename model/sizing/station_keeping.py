@@ -331,6 +331,7 @@ def tendon_mooring(
     pretension: float,
     *,
     depth: float,
+    diameter: float | None = None,
     density: float = 1025.0,
     gravity: float = 9.80665,
 ) -> StationKeeping:
@@ -346,6 +347,8 @@ def tendon_mooring(
         Height of the load above the porches [m].
     pretension : float
         Pretension of all tendons together [N].
+    diameter : float, optional
+        Nominal diameter [m]; by default the smallest that holds.
     depth, density, gravity : float
         Water depth [m], water density [kg/m³] and acceleration of gravity [m/s²].
 
@@ -372,9 +375,9 @@ def tendon_mooring(
     height = depth + float(porches[0, 2])
     if np.ptp(porches[:, 2]) > 1e-3:
         raise ValueError("the fairleads of tendons must all lie at one depth")
-    for size in SIZES:
+    for size in [diameter] if diameter else SIZES:
         line, strength = strand(float(size))
-        if SAFETY * maximum <= strength:
+        if diameter or SAFETY * maximum <= strength:
             length = height / (1 + pretension / count / line.axial_stiffness)
             mooring = mooring_lines(
                 anchors, porches, length, line=line, depth=depth, density=density, gravity=gravity

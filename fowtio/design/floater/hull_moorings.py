@@ -69,7 +69,12 @@ def _centred_moorings(
         buoyancy = water["density"] * water["gravity"] * hull.volume
         thrust_arm = turbine.structure.hub_height - fairleads[0, 2]
         return tendon_mooring(
-            fairleads, load, thrust_arm, settings["pretension"] * buoyancy, **water
+            fairleads,
+            load,
+            thrust_arm,
+            settings["pretension"] * buoyancy,
+            diameter=settings["line_diameter"],
+            **water,
         )
 
     # Catenary lines are sized for the allowed offset, unless the file gives anchors and length.
@@ -96,6 +101,8 @@ def _require_applicable(settings: dict, hull: Hull) -> None:
     system = settings["system"]
     if hull.family == "tlp" and system in SYSTEMS:
         raise ValueError("a tension-leg platform has tendons; remove system from [mooring]")
+    if system == "catenary" and bool(settings["anchor_radius"]) != bool(settings["line_length"]):
+        raise ValueError("give both anchor_radius and line_length in [mooring], or neither")
     # Each entry is true if the file gives the value, but the system does not use it.
     ignored = {
         "line_length": system != "catenary" and settings["line_length"],

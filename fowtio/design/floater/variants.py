@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from uuid import uuid4
+
+import numpy as np
 
 from fowtio.analysis.model import Model
 from fowtio.cache import memory_cached
@@ -14,9 +16,10 @@ from fowtio.design.floater.from_hull import NewStudy, propose_study
 from fowtio.design.floater.turbine import Turbine, read_turbine
 from fowtio.errors import ModelError
 from fowtio.study.building.source import source_of
-from fowtio.study.hull.file import dimension_named, hull_dimensions
+from fowtio.study.hull.file import dimension_named, fixed_inertia, hull_dimensions
 from fowtio.study.study_file import Study
 from model.sizing.cost import total_cost
+from model.values import fingerprint
 
 _KEPT = 64  # floaters with their coefficients, because each load case asks for them again
 
@@ -42,8 +45,6 @@ class HullVariants:
         if source is None or source.study.hull is None or source.study.deck is None:
             raise ModelError("the model has no hull file; make its study with fowtio init --hull")
         study, turbine = source.study, read_turbine(source.study.deck)
-        if lost := [*model.changes, *(["the structural controls"] if turbine.dampers else [])]:
-            raise ModelError(f"a new hull is made from the files, and would lack {', '.join(lost)}")
         dimensions = hull_dimensions(source.study.hull)
         try:
             known = {name: dimension_named(name, dimensions) for name in names}
@@ -53,15 +54,38 @@ class HullVariants:
         turbine = replace(turbine, method=model.turbines[-1], controller=model.controller)
         if model.mooring and model.mooring.dynamics:
             study = replace(study, options=replace(study.options, line_dynamics="dynamic"))
-        return cls(
+        variants = cls(
             study=study, path=source.study.hull, turbine=turbine, depth=model.depth, names=known
         )
+        if conflict := fixed_inertia(variants._proposal({}).hull, list(known.values())):
+            raise ModelError(f"{study.hull}: {conflict}")
+        if lost := [*model.changes, *variants._lost_inputs()]:
+            raise ModelError(f"a variant of {study.hull} would lack {', '.join(lost)}")
+        return variants
+
+    def _lost_inputs(self) -> Iterator[str]:
+        """Yield the inputs of study and deck that a new floater does not have."""
+        study, unchanged = self.study, source_of(self.model({}))
+        assert unchanged is not None
+        if self.turbine.dampers:
+            yield "the structural controls"
+        if [*map(vars, study.line_strength)] != [*map(vars, unchanged.study.line_strength)]:
+            yield "the changes in table LINE STRENGTH"
+        parts = replace(study.parts, tower_tube=None)
+        if study.hydro or fingerprint(parts) != fingerprint(type(parts)()):
+            yield "the parts that the study gives in place of those of its deck"
 
     def model(self, values: Mapping[str, float]) -> Model:
         """Return the model with some values; raise FowtioError if it cannot be built."""
-        new = self._proposal(values)
-        model, hull = new.model(self.study.options), new.platform.hull
-        return as_if_written(model, hull, self.turbine, new.moorings.sections, self.study)
+        new, options = self._proposal(values), self.study.options
+        hull = new.platform.hull
+        # The air gap at the deck of the original hull becomes that at the new deck.
+        points, deck = options.extras.air_gap_points, self._proposal({}).platform.hull.deck_points
+        if np.shape(points) == deck.shape and np.allclose(points, deck, atol=0.01):
+            extras = replace(options.extras, air_gap_points=tuple(map(tuple, hull.deck_points)))
+            options = replace(options, extras=extras)
+        sections = new.moorings.sections
+        return as_if_written(new.model(options), hull, self.turbine, sections, self.study)
 
     def cost(self, values: Mapping[str, float]) -> float:
         """Return its cost at the default prices [EUR]."""

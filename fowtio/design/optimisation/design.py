@@ -143,8 +143,8 @@ class Design:
         return utilisations(self.lifetime, smooth=not self.basis.is_complete)
 
     def utilisation(self, quantity: str) -> float:
-        """Return a criterion, corrected to all load cases; NaN if the verdict has no value."""
-        return self._utilisations.get(quantity, np.nan) * self.basis.factors.get(quantity, 1.0)
+        """Return a criterion in the load cases of the `basis`; NaN if the verdict has no value."""
+        return self._utilisations.get(quantity, np.nan)
 
     def loop_margin(self) -> float:
         """Return the least modulus margin of the speed loop, as `fowtio tune` gives it."""
@@ -161,8 +161,8 @@ class Design:
         return self.analyse([self.study.named_cases[case]])[0]
 
     def value(self, quantity: str) -> float:
-        """Return "quantity" or "quantity:case" in the unit of the reports."""
-        return quantity_value(self, quantity)
+        """Return "quantity" or "quantity:case" in the unit of the reports, with any factor."""
+        return quantity_value(self, quantity) * self.basis.factors.get(quantity, 1.0)
 
     def statistics(self, case: str) -> Statistics:
         """Return the statistics of all channels and resultants."""

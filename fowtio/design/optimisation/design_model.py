@@ -234,6 +234,8 @@ class DesignModel(ABC):
             **self.study.limits.given_limits,
             "cases": _rows(cases, folder),
         }
+        if values["duration"] == Settings.duration:  # a site may then give that of its sea states
+            del values["duration"]
         if bands := [
             sea.band for case in cases for sea in case.seas if sea.band and not sea.regular
         ]:

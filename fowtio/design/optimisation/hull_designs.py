@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from functools import partial
 from pathlib import Path
@@ -19,7 +19,8 @@ from fowtio.design.optimisation.design import Foundation
 from fowtio.design.optimisation.design_model import DesignModel, SearchEffort
 from fowtio.lifetime.design_cases import site_load_cases
 from fowtio.lifetime.fatigue.basis import basis_alerts
-from fowtio.lifetime.load_cases import produces_power
+from fowtio.lifetime.fatigue.physics import has_slow_drift
+from fowtio.lifetime.load_cases import NORMAL, produces_power
 from fowtio.study.hull.file import changed_hull
 from fowtio.study.study_file import Options
 from model.dynamics.settings import Settings
@@ -89,7 +90,9 @@ class HullFileDesigns(DesignModel):
         listed = tuple(study.named_cases.values())
         if study.site is None:
             return listed
-        further = (replace(case, hours=0.0) for case in listed if case.safety > 1)
+        # The rows of the file count for the extremes, by default with the normal safety factor.
+        rows = (case for case in listed if case.line)
+        further = (replace(c, hours=0.0, safety=c.safety if c.safety > 1 else NORMAL) for c in rows)
         return (*site_load_cases(study.site, model=model, design_cases=study.dlcs), *further)
 
     @property
@@ -122,6 +125,19 @@ class HullFileDesigns(DesignModel):
             return Constraint(quantity=name, relation="<=", limit=1 - share * reserve)
 
         return (*(criterion(name) for name in applies if applies[name]), *always)
+
+    def obstacles(self) -> Iterator[str]:
+        """Yield the reasons why no design can pass, whatever its dimensions."""
+        _, foundation = self._reference
+        if any(section.assumed for section in foundation.sections):
+            yield "the strength of lines with a line_mass is unknown. Give their nominal diameter"
+        if not has_slow_drift(foundation.model(self.options)):
+            yield "this hull has no wave drift. Judge its moorings with a DriftFile"
+        cases = self.basis.cases
+        if not any(case.safety >= NORMAL for case in cases):
+            yield f"no load case has a Safety of {NORMAL:g}. Add a storm"
+        if not any(case.hours for case in cases) or basis_alerts(cases):
+            yield "the load cases do not make up a year of turbulent wind and waves. Check Share"
 
     def proposal(self, dimensions: dict[str, float]) -> NewStudy:
         """Return what `new_study` makes of the hull file with other dimensions."""
@@ -162,7 +178,7 @@ class HullFileDesigns(DesignModel):
     def _hull_inputs(self) -> tuple:
         text = self.hull_file.read_text(encoding="utf-8")
         cases = [replace(case, line=0) for case in self.basis.cases]
-        turbine = self.turbine.schedule, self._reference[1].model(self.options).gains
+        turbine = self.turbine.aerodynamics, self.turbine.controller, self.turbine.dofs, self.gains
         return text, self.proposal({}).load, turbine, cases, self.basis.factors
 
     def _hull_text(self, dimensions: np.ndarray, hull: Hull, title: str) -> str:

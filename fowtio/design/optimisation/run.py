@@ -16,7 +16,7 @@ import numpy as np
 from fowtio.alerts import ERROR, Alert
 from fowtio.atomic import path_inside, remove_file, safe_name
 from fowtio.design.optimisation.archive import Archive, failed_constraints
-from fowtio.design.optimisation.criteria import failed_in_operation, utilisations
+from fowtio.design.optimisation.criteria import failed_in_operation
 from fowtio.design.optimisation.design import Design
 from fowtio.design.optimisation.design_model import DesignModel
 from fowtio.design.optimisation.evaluate import IMPOSSIBLE, evaluate
@@ -28,7 +28,7 @@ from fowtio.errors import CheckError, ModelError
 from fowtio.progress import RESULT, Progress, entry_point, log, prefixed, silenced
 from fowtio.study.optimisation import ConstraintEntry, OptimisationStudy, Stage
 from model.describe import brief_repr
-from model.sizing.quantities import LIFE, QUANTITIES, Constraint, level_of
+from model.sizing.quantities import CRITERIA, LIFE, QUANTITIES, Constraint, level_of
 from model.sizing.space import DesignSpace
 
 MAX_PICKS = 12
@@ -95,11 +95,15 @@ class StageResult:
     @property
     def passes(self) -> bool:
         """Whether that design keeps the constraints of the file, and passes any verification."""
-        if self.verification is None:
-            return True
+        return self.verification is None or (self.verification.passes and not self.violations)
+
+    @property
+    def violations(self) -> list[str]:
+        """The constraints of the file that the verified design violates, in words."""
+        values = self.verification.values if self.verification else {}
         own = (c for c in self.constraints if c not in self.model.constraints)
-        keeps_own = not any(c.excess(self.archive.value(c.quantity, self.shown)) for c in own)
-        return keeps_own and self.verification.passes
+        pairs = ((c, values.get(c.quantity, np.nan)) for c in own if values)
+        return [c.reason(value) for c, value in pairs if c.excess(value)]
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -194,6 +198,9 @@ def optimise_study(
     if folder is None and study.hull:
         folder = Path(_scratch().name, uuid4().hex)  # the winners are judged from their files
     history = folder and path_inside(folder, "history")
+    if isinstance(model, HullFileDesigns) and study.must_pass:
+        for obstacle in model.obstacles():
+            log.warning(f"No design can pass, because {obstacle}.")
     if isinstance(model, HullFileDesigns) and history and study.tune:
         with prefixed("controller of the starting design"):
             first = np.array(list(model.reference().dimensions.values()))
@@ -281,8 +288,9 @@ class _Searches:
         with prefixed(f"round {number}"):
             result = self.one_round(model, start, number)
             winner = result.archive.designs[result.shown]
+            own = [constraint.quantity for constraint in self.constraints]
             # Later winners lie near the first. New gains would only spoil the factors.
-            check = verify(model, self.stage.name, winner, self.history, retune=number == 1)
+            check = verify(model, self.stage.name, winner, self.history, own, retune=number == 1)
             objective, verdict = self.stage.objectives[0], check.verdict
             value = result.archive.value(objective, result.shown)
             log.log(RESULT, f"{objective} {value:.4g}. {verdict.title} {verdict.reason}")
@@ -333,8 +341,8 @@ def _needs_another(rounds: Sequence[StageResult]) -> bool:
     # The last round is kept for the case that no design has passed.
     if len(rounds) + any(result.passes for result in rounds) >= _MOST_ROUNDS:
         return False
-    verified = utilisations(last.verification.loads)
-    criteria = [c for c in last.model.constraints if c.quantity in verified]
+    verified = last.verification.values
+    criteria = [c for c in last.constraints if c.quantity in verified]
     expected = np.array([c.slack(last.archive.value(c.quantity, last.shown)) for c in criteria])
     found = np.array([c.slack(verified[c.quantity]) for c in criteria])
     if last.passes:  # an active constraint was too severe
@@ -343,7 +351,8 @@ def _needs_another(rounds: Sequence[StageResult]) -> bool:
         return len(found) > 0 and min(expected.min() + _ROOM, -_ROOM) < found.min() < 0
     is_unstable = last.verification.study.margin <= 0
     has_failed_cases = bool(criteria and failed_in_operation(last.verification.loads))
-    return is_unstable or has_failed_cases or any(verified[c.quantity] > 1 for c in criteria)
+    is_overloaded = any(verified[c.quantity] > 1 for c in criteria if c.quantity in CRITERIA)
+    return is_unstable or has_failed_cases or is_overloaded or bool(last.violations)
 
 
 def check_optimisation(study: OptimisationStudy) -> dict[str, int]:

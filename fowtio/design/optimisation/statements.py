@@ -31,7 +31,7 @@ def stage_verdict(result: OptimisationResult, findings: Findings, name: str) -> 
     """Return the design verdict of a stage's design, unless it violates another constraint."""
     stage, verdict = result.stages[name], findings.shown[name].verdict
     if verdict.result == PASSED and not stage.passes:
-        reason = f"it meets the design criteria, but {stage.archive.reason[stage.shown]}."
+        reason = f"it meets the design criteria, but {'; '.join(stage.violations)}."
         verdict = Verdict(result=FAILED, title="The design fails:", reason=reason)
     if len(result.stages) == 1:
         return verdict

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
@@ -25,6 +26,7 @@ from fowtio.progress import prefixed
 from fowtio.study.building.model import build
 from fowtio.study.study_file import load
 from model.describe import brief_repr
+from model.sizing.quantities import CRITERIA, quantity_value
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -45,15 +47,21 @@ class TunedStudy:
     designs: HullFileDesigns
     margin: float
     note: str
+    bem_folder: Path | None
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class Verification:
-    """The design verdict of the `study` of some `dimensions` (d,), as `fowtio loads` gives it."""
+    """The design verdict of the `study` of some `dimensions` (d,), as `fowtio loads` gives it.
+
+    `values` holds its utilisations in all load cases, and the other constrained quantities with its
+    final controller and coefficients.
+    """
 
     dimensions: np.ndarray
     study: TunedStudy
     loads: FatigueStudy
+    values: Mapping[str, float]
 
     __repr__ = brief_repr
 
@@ -78,12 +86,13 @@ class Verification:
         """Return designs for a further search, which judges this one as all load cases do."""
         designs = self.study.designs
         basis = governing_basis(designs.basis, self.loads)
-        in_few = replace(designs, verified_basis=basis).design(self.dimensions).lifetime
-        few = utilisations(in_few, smooth=not basis.is_complete)
+        in_few = replace(designs, verified_basis=basis).design(self.dimensions)
+        few = {name: in_few.value(name) for name in self.values if name not in CRITERIA}
+        few |= utilisations(in_few.lifetime, smooth=not basis.is_complete)
         # The rounding keeps the digest of the history, whatever the order of a sum.
         factors = {
             name: float(f"{value / few[name]:.5g}")
-            for name, value in utilisations(self.loads).items()
+            for name, value in self.values.items()
             if few.get(name)
         }
         checks_loop = designs.checks_loop or self.study.margin <= 0
@@ -92,7 +101,13 @@ class Verification:
 
 
 def verify(
-    designs: HullFileDesigns, name: str, dimensions: np.ndarray, history: Path, *, retune: bool
+    designs: HullFileDesigns,
+    name: str,
+    dimensions: np.ndarray,
+    history: Path,
+    quantities: Sequence[str],
+    *,
+    retune: bool,
 ) -> Verification:
     """Write a design into the folder `history`, and judge it; see `tuned_study`."""
     optimisation = designs.study
@@ -107,7 +122,10 @@ def verify(
             settings=fatigue_settings(optimisation),
             work=Work(folder=path_inside(history, "load_cases")),
         )
-    return Verification(dimensions=dimensions, study=study, loads=loads)
+    design = replace(study.designs, bem_folder=study.bem_folder).design(dimensions)
+    values = {name: quantity_value(design, name) for name in quantities if name not in CRITERIA}
+    values |= utilisations(loads)
+    return Verification(dimensions=dimensions, study=study, loads=loads, values=values)
 
 
 def tuned_study(
@@ -133,7 +151,9 @@ def tuned_study(
     margin, note = float(stored.pop("margin")), str(stored.pop("note"))
     write_gains(path, stored)
     tuned = replace(designs, gains={**designs.gains, **stored})
-    return TunedStudy(path=path, designs=tuned, margin=margin, note=note)
+    return TunedStudy(
+        path=path, designs=tuned, margin=margin, note=note, bem_folder=writer.bem_folder
+    )
 
 
 def _controller(study: Path, *, may_tune: bool, retune: bool) -> dict[str, np.ndarray]:

@@ -591,14 +591,28 @@ def hull_dimensions(path: str | Path) -> dict[str, tuple[float, str]]:
         for name, value in values.items():
             if is_number(value) and isinstance(item := schema.items()[name], Value):
                 dimensions[prefix + name] = (float(value), item.kind.unit)
-    return dimensions
+    # The search sets the depth, and lines of a given length have an offset of their own.
+    inert = ("bem.", "mooring.offset") if file.mooring["line_length"] else ("bem.",)
+    return {name: value for name, value in dimensions.items() if not name.startswith(inert)}
+
+
+def fixed_inertia(file: HullFile, varied: Collection[str]) -> str:
+    """Return why mass properties of a hull file cannot follow the `varied` dimensions, or ""."""
+    written = tomllib.loads(file.text).get("platform", {})
+    stated = [name for name in ("centre_of_mass", "inertia") if name in written]
+    fixed = [n for n in stated if "=" not in str(written[n]) and f"platform.{n}" not in varied]
+    if not fixed or all(name.startswith("mooring.") for name in varied):
+        return ""
+    return f"{' and '.join(fixed)} of [platform] would not follow the hull; remove that input"
 
 
 def dimension_named(name: str, dimensions: Collection[str]) -> str:
     """Return one of the `hull_dimensions`; a parameter needs no prefix. Raises ValueError."""
-    for candidate in (name, f"{PARAMETERS}.{name}"):
-        if candidate in dimensions:
-            return candidate
+    match [known for known in (name, f"{PARAMETERS}.{name}") if known in dimensions]:
+        case [dimension]:
+            return dimension
+        case [_, _]:
+            raise ValueError(f"{name} is both a parameter and a dimension; rename the parameter")
     short = [known.removeprefix(f"{PARAMETERS}.") for known in dimensions]
     hint = nearest(name, short) or f"there are {', '.join(short) or 'none'}."
     raise ValueError(

@@ -126,7 +126,7 @@ def test_a_search_ends_in_a_report_and_a_study(study, tmp_path):
     assert found.archive.value(name, found.best) <= result.reference_values[name]
     findings = findings_of(result)
     write_document(optimisation_document(result, findings), tmp_path, figures=False)
-    assert "design verdict in 3 load cases" in (tmp_path / "optimisation.html").read_text()
+    assert "design verdict in 5 load cases" in (tmp_path / "optimisation.html").read_text()
     case = fowtio.load(result.model.export("best", found.optimum, tmp_path / "best"))
     assert "storm" in [state.name for state in case.cases]
 

@@ -104,6 +104,29 @@ def test_a_tower_costs_its_steel_and_its_paint():
     assert cost == pytest.approx(np.pi * 6 * 100 * (0.05 * 8500 * 2.0 + 10.0))
 
 
+def test_designs_have_wave_drift_in_the_depth_of_the_site(tmp_path):
+    (tmp_path / "hull.toml").write_text(HULL)
+    text = SEARCH.format(thickest=0.05).replace(" 0.8 ", " - ").replace(" 0.2 ", " - ")
+    (tmp_path / "a.opt").write_text(text.replace("False Tune", "sardinia Site\ntuscany CostFile"))
+    study = fowtio.load_optimisation(tmp_path / "a.opt")
+    assert (study.options["wave_drift"], study.cost.depth) == ("members", 370)
+
+
+@pytest.mark.parametrize(
+    ("in_hull", "in_search", "message"),
+    [
+        ("[platform]\ncentre_of_mass = -10", "", "would not follow"),
+        ("", "9.5 TowerDiameter\n0.09 TowerWall", "gives the tower"),
+        ("", "sardinia Site", "all hours"),
+    ],
+)
+def test_inputs_that_would_give_a_false_pass_are_refused(tmp_path, in_hull, in_search, message):
+    (tmp_path / "hull.toml").write_text(HULL + in_hull)
+    (tmp_path / "a.opt").write_text(SEARCH.format(thickest=0.05).replace("False Tune", in_search))
+    with pytest.raises(fowtio.FowtioError, match=message):
+        fowtio.load_optimisation(tmp_path / "a.opt")
+
+
 def search(cli, folder, thickest):
     (folder / "hull.toml").write_text(HULL)
     (folder / "few.opt").write_text(SEARCH.format(thickest=thickest))
