@@ -145,7 +145,7 @@ class Stage:
     elite: int = entry("Elite", _WHOLE, "best designs that are kept in the next generation", 0)
     seed: int = entry("Seed", _WHOLE, "seed of the random numbers", 1)
     designs: int | None = entry(
-        "Designs", _COUNT, "designs of cobyla in a round; DEFAULT: 6, and 4 per variable", None
+        "Designs", _COUNT, "designs of cobyla in a round; DEFAULT: 6, and 2 to 4 per variable", None
     )
     line: int
 

@@ -28,20 +28,23 @@ from model.sizing.station_keeping import LineSection
 REST, RESPONSE, LIFE, VERDICT = range(4)
 LIVES = ("tower_life_utilisation", "line_life_utilisation")
 SLACK, BALLAST_RESERVE, CONTROLLER_MARGIN = "slack_utilisation", "ballast_reserve", "loop_margin"
+LINEARITY, STALL = "motion_utilisation", "stall_utilisation"
 CRITERIA = {
     "tower_life_utilisation": "Tower fatigue life",
     "line_life_utilisation": "Line fatigue life",
     "stress_utilisation": "Tower stress",
     "tension_utilisation": "Line tension",
-    SLACK: "Slack of a line",
     "rope_utilisation": "Rope length on the seabed",
     "offset_utilisation": "Offset",
     "heel_utilisation": "Heel",
     "acceleration_utilisation": "Nacelle acceleration",
     "air_gap_utilisation": "Air gap",
     "resonance_utilisation": "Frequency margin",
+    SLACK: "Slack of a line",
+    LINEARITY: "Motions within the linear model",
+    STALL: "Damping of the tower in stall",
 }
-"""The criteria of the design verdict by quantity. A slack line leaves the tension undecided."""
+"""The criteria of the design verdict by quantity. Beyond the last three, it is inconclusive."""
 _FROM_SI = {
     **dict.fromkeys(("t", "kN", "kN/m"), 1e-3),
     **dict.fromkeys(("MN m", "MEUR"), 1e-6),

@@ -8,11 +8,20 @@ from dataclasses import dataclass, field, replace
 import numpy as np
 
 from fowtio.analysis.load_case import LoadCase
+from fowtio.analysis.operating_point import solve_operating_points
+from fowtio.lifetime.fatigue import bounds
+from fowtio.lifetime.fatigue.bounds import at_worst, widened
+from fowtio.lifetime.fatigue.deficits import DEFICITS
 from fowtio.lifetime.fatigue.study import FatigueStudy
 from fowtio.lifetime.load_cases import NORMAL, dominant_sea, for_extremes, produces_power
-from fowtio.results.checks.results import slack_ratios
-from model.sizing.quantities import CRITERIA, LIVES, SLACK
+from fowtio.lifetime.load_table import LoadTable
+from fowtio.results.checks.results import LARGE_ANGLE, LARGE_OFFSET, slack_ratios
+from model.loads.resultants import HEEL, OFFSET
+from model.sizing.quantities import CRITERIA, LINEARITY, LIVES, SLACK, STALL
+from model.turbine.structure.tower import TOWER_MODES
 
+(_LARGE_MOTIONS,) = (deficit for deficit in DEFICITS if "large_motion" in deficit.codes)
+_USUAL_DAMPING = 0.02  # the scale of a damping ratio as a utilisation
 _FEW = 8  # load cases; a search solves so few in full
 _WIND_RANGES = 3  # each has one fatigue load case
 _CRITICAL = 0.85  # utilisation from which the governing load case joins the search
@@ -46,16 +55,46 @@ def utilisations(loads: FatigueStudy, *, smooth: bool = False) -> dict[str, floa
     found = {name: float(values.max()) for name, values in by_case.items()}
     for name, criterion in CRITERIA.items():
         row = loads.criteria.get(criterion)
-        if row is not None and row.utilisation is not None:
-            at_most = None if smooth and name in LIVES else row.at_most
-            found[name] = row.nearness or max(at_most or row.utilisation, found.get(name, 0.0))
-    return found
+        if row is None or row.utilisation is None:
+            continue
+        if name in LIVES:  # the hours that the load cases lack count at the mean rate of damage
+            at_most = None if smooth else row.at_most
+            found[name] = at_most or row.utilisation / loads.coverage
+        else:
+            found[name] = row.nearness or max(row.utilisation, found.get(name, 0.0))
+    return found | {STALL: float(np.exp(-_stalled_damping(loads.loads) / _USUAL_DAMPING))}
+
+
+def _stalled_damping(table: LoadTable) -> float:
+    """Return the least damping ratio of the tower under a parked rotor in the design storms."""
+    storms = [c for c in table.all_cases if c.parked and c.safety and _depends_on_floater(c)]
+    ratios = (
+        ratio
+        for point in solve_operating_points(table.model, storms, table.settings)
+        for name, ratio in zip(point.modes.names, point.modes.damping_ratio, strict=True)
+        if name in TOWER_MODES
+    )
+    return min(ratios, default=_USUAL_DAMPING)
 
 
 def _by_case(loads: FatigueStudy) -> dict[str, np.ndarray]:
-    """Return the utilisations (load cases,) of the criteria of extremes, by quantity."""
-    worst, table = loads.worst_utilisations, loads.loads
-    found = {name: worst[criterion] for name, criterion in CRITERIA.items() if criterion in worst}
+    """Return the utilisations (load cases,) of the criteria of extremes, by quantity.
+
+    The deficit of large motions would be a step in all of them, which stops a search. It is a
+    continuous criterion instead: the motions are not large, or the others hold despite that.
+    """
+    table = loads.loads
+    others = tuple(alert for alert in table.alerts if alert.code not in _LARGE_MOTIONS.codes)
+    if_small = at_worst(replace(table, alerts=others), {})
+    factors = np.full(len(table.cases), _LARGE_MOTIONS.extreme_factor)
+    small, large = (
+        bounds.utilisations(extremes, loads.settings, loads.strengths)
+        for extremes in (if_small, widened(if_small, factors, _LARGE_MOTIONS))
+    )
+    found = {name: small[criterion] for name, criterion in CRITERIA.items() if criterion in small}
+    motions = np.abs(table.statistics.select([HEEL, "PtfmYaw", OFFSET]).largest)
+    thresholds = [*np.radians([LARGE_ANGLE] * 2), LARGE_OFFSET * table.model.depth]
+    found[LINEARITY] = np.minimum((motions / thresholds).max(axis=1), np.max([*large.values()], 0))
     slack = (
         0.0 if case.shutdown else slack_ratios(table.statistics.take(k)).max(initial=0.0)
         for k, case in enumerate(table.cases)
@@ -64,7 +103,7 @@ def _by_case(loads: FatigueStudy) -> dict[str, np.ndarray]:
 
 
 def first_basis(cases: Sequence[LoadCase], rated_wind: float) -> SearchBasis:
-    """Choose load cases before any is solved: for fatigue, at the largest thrust, and a storm."""
+    """Choose load cases before any is solved: for fatigue, at the largest thrust, and storms."""
     if len(cases) <= _FEW:
         return SearchBasis(cases=tuple(cases), is_complete=True)
     # The damage grows at least with the cube of the wind speed, wave height and wave steepness.
@@ -80,8 +119,9 @@ def first_basis(cases: Sequence[LoadCase], rated_wind: float) -> SearchBasis:
         chosen.append(
             min(operating, key=lambda c: (abs(c.wind_speed - rated_wind), -c.wave_height))
         )
-    if severe:
-        chosen.append(max(severe, key=lambda case: (case.wave_height, case.safety >= NORMAL)))
+    # The blades stall differently at the two ends of the range of yaw errors.
+    for ordered in (severe, severe[::-1]) if severe else ():
+        chosen.append(max(ordered, key=lambda case: (case.wave_height, case.safety >= NORMAL)))
     return SearchBasis(cases=tuple(dict.fromkeys(chosen)))
 
 
@@ -102,18 +142,20 @@ def governing_basis(basis: SearchBasis, loads: FatigueStudy) -> SearchBasis:
         for values in _by_case(loads).values()
         if values.max() > _CRITICAL
     ]
-    failed = failed_in_operation(loads)[:1]
+    failed = curable_failures(loads)[:1]
     earlier = [case for case in basis.cases if not case.hours]
     by_name = {c.name: replace(for_extremes(c), hours=0.0) for c in (*earlier, *governing, *failed)}
     return SearchBasis(cases=tuple((by_name | {case.name: case for case in fatigue}).values()))
 
 
-def failed_in_operation(loads: FatigueStudy) -> list[LoadCase]:
-    """Return the load cases without a result that another floater may be able to bear.
+def curable_failures(loads: FatigueStudy) -> list[LoadCase]:
+    """Return the load cases without a result that another floater may be able to bear."""
+    return [case for case, _ in loads.loads.failed if _depends_on_floater(case)]
 
-    Those of a parked turbine fail when its blades stall, whatever the floater.
-    """
-    return [case for case, _ in loads.loads.failed if produces_power(case)]
+
+def _depends_on_floater(case: LoadCase) -> bool:
+    """At the large yaw errors of DLC 6.2 and 6.3, the stall of the blades alone decides."""
+    return not case.shutdown and case.design_case not in ("6.2", "6.3")
 
 
 def _fatigue_cases(cases: Sequence[LoadCase], damage: np.ndarray) -> list[LoadCase]:

@@ -45,7 +45,7 @@ from model.reuse import cached_property
 from model.sizing.cost import CostItem, anchor_design_load, floater_cost, total_cost, tower_cost
 from model.sizing.energy import PowerCurve, levelised_cost, yearly_energy
 from model.sizing.floater import MooredHull
-from model.sizing.quantities import quantity_value
+from model.sizing.quantities import STALL, quantity_value
 from model.sizing.station_keeping import LineSection
 from model.turbine.structure.tube import tube_of
 
@@ -138,9 +138,11 @@ class Design:
 
     @cached_property
     def _utilisations(self) -> dict[str, float]:
-        for failure in self.lifetime.loads.failed:
-            raise ModelError(failure.reason)
-        return utilisations(self.lifetime, smooth=not self.basis.is_complete)
+        found = utilisations(self.lifetime, smooth=not self.basis.is_complete)
+        for case, reason in self.lifetime.loads.failed:
+            if not (case.parked and found[STALL] > 1):  # that criterion leads back to stability
+                raise ModelError(reason)
+        return found
 
     def utilisation(self, quantity: str) -> float:
         """Return a criterion in the load cases of the `basis`; NaN if the verdict has no value."""

@@ -26,7 +26,15 @@ from fowtio.study.study_file import Options
 from model.dynamics.settings import Settings
 from model.reuse import cached_property
 from model.sizing.hull import Hull
-from model.sizing.quantities import BALLAST_RESERVE, CONTROLLER_MARGIN, LIVES, SLACK, Constraint
+from model.sizing.quantities import (
+    BALLAST_RESERVE,
+    CONTROLLER_MARGIN,
+    LINEARITY,
+    LIVES,
+    SLACK,
+    STALL,
+    Constraint,
+)
 
 _SEARCH_RECORDS = 64  # of wind; all designs have the same, so their differences are accurate
 # A search in few load cases keeps a reserve for the error of its factors.
@@ -107,7 +115,8 @@ class HullFileDesigns(DesignModel):
         has_life = any(case.hours for case in basis.cases) and not basis_alerts(basis.cases)
         applies = {
             **dict.fromkeys(LIVES, has_life),
-            **dict.fromkeys(("stress_utilisation", "tension_utilisation", SLACK), True),
+            **dict.fromkeys(("stress_utilisation", "tension_utilisation", SLACK, LINEARITY), True),
+            STALL: any(case.parked for case in basis.cases),
             "rope_utilisation": any(s.kind == "polyester" for s in self._reference[1].sections),
             "offset_utilisation": study.limits.offset_limit,
             "heel_utilisation": study.limits.heel_limit,

@@ -85,6 +85,7 @@ def optimisation_document(result: OptimisationResult, findings: Findings) -> Doc
             kind="Design optimisation",
             origin=f"Optimisation file {result.study.path.name}",
             verdicts=verdicts,
+            one_page=result.study.hull is not None,
             tables=[*outcomes, *(summary if lead else ())],
             cards=_cards(result),
         ),
@@ -121,6 +122,7 @@ def _alerts(result: OptimisationResult, findings: Findings) -> list[Alert]:
             alerts.append(replace(alert, remedy=remedy))
 
     for name, shown in findings.shown.items():
+        prefix = f"Stage {name!r}: " if len(result.study.stages) > 1 else ""
         design = shown.analysed
         cases = needed_cases(result.study, result.stages[name].archive.names)
         if shown.verification:
@@ -132,9 +134,7 @@ def _alerts(result: OptimisationResult, findings: Findings) -> list[Alert]:
             if "FreqFile" in remedy and design.settings.frequencies:
                 remedy = "If these channels matter, extend or refine the bands of FREQUENCIES."
             if alert.severity != INFO:
-                alerts.append(
-                    replace(alert, message=f"Stage {name!r}: {alert.message}", remedy=remedy)
-                )
+                alerts.append(replace(alert, message=prefix + alert.message, remedy=remedy))
 
     # The terminal has room for few alerts, so faults of the designs lead among those of one rank.
     alerts.sort(key=lambda alert: alert.code not in ("tower_resonance", "anchor_load"))

@@ -16,7 +16,7 @@ import numpy as np
 from fowtio.alerts import ERROR, Alert
 from fowtio.atomic import path_inside, remove_file, safe_name
 from fowtio.design.optimisation.archive import Archive, failed_constraints
-from fowtio.design.optimisation.criteria import failed_in_operation
+from fowtio.design.optimisation.criteria import curable_failures
 from fowtio.design.optimisation.design import Design
 from fowtio.design.optimisation.design_model import DesignModel
 from fowtio.design.optimisation.evaluate import IMPOSSIBLE, evaluate
@@ -316,7 +316,7 @@ class _Searches:
             log.info(f"{known} designs known")
         if is_local:
             step = _FIRST_STEP if number == 1 else _LATER_STEP
-            budget = stage.designs or 6 + 4 * len(start)
+            budget = stage.designs or 6 + (4 if number == 1 else 2) * len(start)
             descend(archive, stage.objectives[0], constraints, start, step, budget)
         else:
             log.info(f"{space.size:,} designs in its space")
@@ -350,7 +350,7 @@ def _needs_another(rounds: Sequence[StageResult]) -> bool:
     if not last.archive.feasible[last.shown]:  # it nearly passes, or the search was too severe
         return len(found) > 0 and min(expected.min() + _ROOM, -_ROOM) < found.min() < 0
     is_unstable = last.verification.study.margin <= 0
-    has_failed_cases = bool(criteria and failed_in_operation(last.verification.loads))
+    has_failed_cases = bool(criteria and curable_failures(last.verification.loads))
     is_overloaded = any(verified[c.quantity] > 1 for c in criteria if c.quantity in CRITERIA)
     return is_unstable or has_failed_cases or is_overloaded or bool(last.violations)
 

@@ -42,7 +42,7 @@ def outcome_statement(result: OptimisationResult, findings: Findings, name: str)
     """Return the cost of a stage's design against the reference, and what limits it."""
     stage = result.stages[name]
     cost, start = findings.shown[name].analysed.value("cost"), result.reference_values["cost"]
-    text = f"It costs {cost:.3f} M€, against {start:.3f} M€ of the starting design"
+    text = f"The design costs {cost:.3f} M€, against {start:.3f} M€ of the starting design"
     text += f" ({signed(percent(cost, start))})."
     if not (stage.passes or stage.archive.feasible[stage.shown]):
         text += (

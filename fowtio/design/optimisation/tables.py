@@ -215,6 +215,11 @@ def constraint_table(result: OptimisationResult, findings: Findings, name: str) 
         f"Constraint | Bound | Unit | Limit [{ROW}] | {shown.label} [{ROW}] | Margin [%:.1f]"
     )
     title, note = f"Stage {name}: constraints", "Margin in per cent of the limit."
+    if stage.verification:
+        note += (
+            " These are the estimates of the search, with the largest effect of known deficits. A"
+            " margin or a damping is scaled so that it is 1 at its limit."
+        )
     return Table(
         name=f"constraints_{name}", title=title, columns=heads, rows=tuple(rows), note=note
     )

@@ -39,6 +39,7 @@ DAMPING_MARGIN = 0.003
 """Damping ratio within which the sign is uncertain: a hundredth of the damping that the wind gives
 pitch and yaw (up to 0.36 for a 15 MW spar). The slopes of rotor tables are not known better.
 """
+LARGE_ANGLE, LARGE_OFFSET = 15.0, 0.25  # degrees, and a fraction of the depth
 _SLACK_PROBABILITY = 0.05
 _SIMULATE = "Check the extremes with fowtio simulate, or fowtio loads --simulate 6."
 _STIFFENING = 2.5  # ratio of stiffnesses; 1.5 at most in studies that agree with OpenFAST
@@ -230,11 +231,11 @@ def _large_motions(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     largest, case_name = item.largest, item.case.name
     for label, channel in (("heel", HEEL), ("yaw", "PtfmYaw")):
         angle = np.degrees(largest.get(channel, 0.0))
-        if angle > 15:
+        if angle > LARGE_ANGLE:
             severity = ERROR if angle > 60 else WARNING
             yield severity, f"The expected maximum {label} in {case_name!r} is {angle:.0f}°."
     depth = model.depth
-    if (offset := largest.get(OFFSET, 0.0)) > 0.25 * depth:
+    if (offset := largest.get(OFFSET, 0.0)) > LARGE_OFFSET * depth:
         text = f"The expected maximum offset in {case_name!r} is {offset:.0f} m"
         yield ERROR if offset > depth else WARNING, f"{text} in {depth:g} m of water."
     size = max(draft(model), cube_side(model.hydro))

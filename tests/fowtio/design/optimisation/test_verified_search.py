@@ -83,8 +83,9 @@ def test_a_descent_resumes_from_its_history(tmp_path):
 
 def test_few_load_cases_have_all_hours_the_largest_thrust_and_the_storm():
     cases = site_load_cases(fowtio.load_site("sardinia"))
-    *fatigue, thrust, storm = first_basis(cases, rated_wind=11.0).cases
+    *fatigue, thrust, storm, mirrored = first_basis(cases, rated_wind=11.0).cases
     assert len(fatigue) == 3
+    assert storm.parked.yaw_error == -mirrored.parked.yaw_error != 0
     assert sum(case.hours for case in fatigue) == pytest.approx(sum(case.hours for case in cases))
     assert (thrust.design_case, round(thrust.wind_speed), storm.design_case) == ("1.6", 11, "6.1")
 
