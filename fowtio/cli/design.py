@@ -92,8 +92,9 @@ def optimise_command(
 ) -> Document:
     """Optimise hull and moorings.
 
-    Needs the extra "design". Writes a report, the history of the search, and the optima as studies
-    with their decks. The same command continues an interrupted run.
+    Writes a report, the history of the search, and the optima as studies with their decks. The
+    winner of a hull file is tuned and verified; if it does not pass, the exit status is 3. The same
+    command continues an interrupted run. The genetic algorithms need the extra "design".
     """
     from fowtio.design.optimisation.command import run_optimisation
 

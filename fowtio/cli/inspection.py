@@ -148,7 +148,11 @@ def _optimisation(path: Path) -> Contents:
     study = load_optimisation(path)
     sizes = check_optimisation(study)
     stages = [(f"stage {name}", f"{size:,} designs") for name, size in sizes.items()]
-    return [("title", study.title), ("load cases", ", ".join(s.name for s in study.cases)), *stages]
+    cases = [case.name for case in study.cases]
+    if study.hull and study.site:
+        cases.append(f"those of {study.site.path.stem}")
+    depth = f"{study.cost.depth:g} m"
+    return [("title", study.title), ("depth", depth), ("load cases", ", ".join(cases)), *stages]
 
 
 def _hull(path: Path) -> Contents:

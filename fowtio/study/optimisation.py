@@ -250,6 +250,7 @@ class OptimisationStudy:
         None,
     )
     tune: bool = entry("Tune", FLAG, "tune the controller; otherwise it is only checked", True)
+    rounds: int = entry("Rounds", _COUNT, "most searches of a stage, each with its verdict", 4)
     coefficients: str = entry(
         "Coefficients", choice(("quick", "bem")), "hydrodynamics of the verified designs", "quick"
     )
@@ -312,6 +313,7 @@ SEARCH_SETTINGS = tuple(value for value in SETTINGS if not value.key.startswith(
 _MOTION_LIMITS = tuple(v for v in entries(DesignLimits) if v.key != "broken_offset_limit")
 _LIMIT_OF = {limit.key.replace("_limit", "_utilisation"): limit for limit in _MOTION_LIMITS}
 _FURTHER = (
+    Value("WaterDepth", "depth", LENGTH, "DEFAULT: that of anchors, site, cost or hull file", None),
     *_MOTION_LIMITS,
     *_OPTIONS,
     *(value for value in SEARCH_SETTINGS if value.key != "del_method"),
@@ -491,7 +493,7 @@ def _cost_file(contents: Contents) -> CostFile:
     file = read_hull(contents["hull"])
     stated = (site and site.depth) or (given and given.depth)
     depth = stated if stated and file.lines is None else file.bem["depth"]
-    return replace(given or read_cost(_DEFAULT_PRICES), depth=depth)
+    return replace(given or read_cost(_DEFAULT_PRICES), depth=contents["depth"] or depth)
 
 
 def _check_hull_inputs(contents: Contents, varied: Collection[str]) -> None:
@@ -531,7 +533,14 @@ def _dimensions(contents: Contents) -> dict[str, tuple[float | None, str]]:
             contents.problem("anchor_radius", "RefAnchorRadius is missing")
         if contents["cost"] is None and contents.is_valid("cost"):
             contents.problem("cost", "CostFile is missing")
-        for key in contents.lines.keys() & {"must_pass", "tune", "coefficients", "dlcs"}:
+        for key in contents.lines.keys() & {
+            "must_pass",
+            "tune",
+            "rounds",
+            "depth",
+            "coefficients",
+            "dlcs",
+        }:
             contents.problem(key, "this input needs a HullFile")
         if contents["turbine"] != TURBINES[0]:
             text = f"parametric semisubmersibles carry {TURBINES[0]}; give a HullFile for others"

@@ -89,6 +89,7 @@ def write_study(
     hull_text: str,
     values: Mapping[str, Any],
     sections: Sequence[LineSection] = (),
+    white_noise: bool = True,
 ) -> None:
     """Write a study file and, in the folder "input" beside it, the deck of `write_deck`.
 
@@ -100,15 +101,17 @@ def write_study(
         Contents of the hull file, which is written beside the study as "hull.toml", or under
         the name that the `values` give as "hull".
     values : mapping
-        Inputs of the study file by key. A load case in white noise is added to its "cases".
+        Inputs of the study file by key.
     sections : sequence of LineSection
         Those of one leg or of all lines, for their strength.
+    white_noise : bool
+        Whether a load case in white noise precedes the others.
     """
     title = f"{turbine.title} on {title}"
     deck = Path("input", f"{path.stem}.fst")
     write_deck(model, hull, turbine, path_inside(path.parent, "input") / deck.name, title)
     cases = values["cases"]
-    if all(row["name"] != WHITE_NOISE["name"] for row in cases):
+    if white_noise and all(row["name"] != WHITE_NOISE["name"] for row in cases):
         cases = [WHITE_NOISE, *cases]
     contents = {
         "deck": deck,

@@ -148,7 +148,9 @@ class DesignModel(ABC):
         foundation = self._foundation(dimensions, np.union1d(HEADINGS[::3], self._headings))
         hull = foundation.floater.hull
         has_bem = foundation.proposal and foundation.proposal.source
-        title = f"{name}, found by fowtio optimise" + ("" if has_bem else f" {APPROXIMATE}")
+        title = f"the design {name!r}, found by fowtio optimise" + (
+            "" if has_bem else f" {APPROXIMATE}"
+        )
         # The decks of the thesis have MAP++ in any case; the study file selects line dynamics.
         model = foundation.model(self.options if foundation.proposal else HULL_OPTIONS)
         study = f"{name}.fowt"
@@ -164,6 +166,8 @@ class DesignModel(ABC):
                 hull_text=self._hull_text(dimensions, hull, title),
                 values=values,
                 sections=foundation.sections,
+                # Without a site, the load cases of this study give the verdict.
+                white_noise=self.study.hull is None or self.study.site is not None,
             )
         return folder / study
 

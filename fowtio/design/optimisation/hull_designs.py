@@ -37,7 +37,7 @@ from model.sizing.quantities import (
 )
 
 _SEARCH_RECORDS = 64  # of wind; all designs have the same, so their differences are accurate
-# A search in few load cases keeps a reserve for the error of its factors.
+# A search in few load cases or wind records keeps a reserve for the error of its factors.
 _LIFE_RESERVE, _EXTREME_RESERVE = 0.05, 0.01
 _LEAST_MARGIN = 0.02  # of a loop that counts as stable in a search
 
@@ -126,12 +126,11 @@ class HullFileDesigns(DesignModel):
             and any(map(produces_power, basis.cases)),
         }
 
-        # With all load cases, the factors stand only for further wind records and for BEM.
-        share = 1.0 if not basis.is_complete else 0.4 if basis.factors else 0.0
+        is_exact = basis.is_complete and study.settings.realisations and not basis.factors
 
         def criterion(name: str) -> Constraint:
             reserve = _LIFE_RESERVE if name in LIVES else _EXTREME_RESERVE
-            return Constraint(quantity=name, relation="<=", limit=1 - share * reserve)
+            return Constraint(quantity=name, relation="<=", limit=1.0 if is_exact else 1 - reserve)
 
         return (*(criterion(name) for name in applies if applies[name]), *always)
 

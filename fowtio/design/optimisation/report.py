@@ -25,6 +25,7 @@ from fowtio.design.optimisation.statements import (
     stage_verdict,
 )
 from fowtio.design.optimisation.tables import label, percent, unit
+from fowtio.design.optimisation.verification import LEAST_MARGIN
 from fowtio.lifetime.fatigue.basis import basis_alerts
 from fowtio.lifetime.fatigue.report import criterion_data, next_steps
 from fowtio.lifetime.fatigue.verdicts import verdict_table
@@ -126,7 +127,7 @@ def _alerts(result: OptimisationResult, findings: Findings) -> list[Alert]:
         design = shown.analysed
         cases = needed_cases(result.study, result.stages[name].archive.names)
         if shown.verification:
-            of_run = [*shown.loads.alerts, *_failed_verdict(shown)]
+            of_run = [*shown.loads.alerts, *_verdict_alerts(shown)]
         else:
             of_run = [*all_alerts(design.model, design.analyse(cases))]
         for alert in (*of_run, *_overloaded_anchors(design, cases)):
@@ -137,11 +138,16 @@ def _alerts(result: OptimisationResult, findings: Findings) -> list[Alert]:
                 alerts.append(replace(alert, message=prefix + alert.message, remedy=remedy))
 
     # The terminal has room for few alerts, so faults of the designs lead among those of one rank.
-    alerts.sort(key=lambda alert: alert.code not in ("tower_resonance", "anchor_load"))
+    alerts.sort(key=lambda alert: alert.code not in ("margin", "tower_resonance", "anchor_load"))
     return by_severity(alerts)
 
 
-def _failed_verdict(shown: Shown) -> Iterator[Alert]:
+def _verdict_alerts(shown: Shown) -> Iterator[Alert]:
+    """Yield the warnings that the design fails, and that its controller has little margin."""
+    if shown.verification and (study := shown.verification.study).margin < LEAST_MARGIN:
+        message = f"The speed loop is unstable or nearly so. {study.note}"
+        remedy = "Let optimise tune the controller, or try other gains with fowtio tune."
+        yield Alert(severity=WARNING, code="margin", message=message, remedy=remedy)
     if shown.verdict.result == FAILED:
         failed = [row.name.lower() for row in shown.loads.criteria.values() if row.result == FAILED]
         message = f"The design fails its verdict: {', '.join(failed) or 'unstable controller'}."

@@ -32,7 +32,6 @@ from model.sizing.quantities import CRITERIA, LIFE, QUANTITIES, Constraint, leve
 from model.sizing.space import DesignSpace
 
 MAX_PICKS = 12
-_MOST_ROUNDS = 4
 _FIRST_STEP, _LATER_STEP = 0.2, 0.06  # of the ranges, in the first round and in the others
 _ROOM = 0.04  # relative change of a load that is worth another search
 
@@ -198,13 +197,8 @@ def optimise_study(
     if folder is None and study.hull:
         folder = Path(_scratch().name, uuid4().hex)  # the winners are judged from their files
     history = folder and path_inside(folder, "history")
-    if isinstance(model, HullFileDesigns) and study.must_pass:
-        for obstacle in model.obstacles():
-            log.warning(f"No design can pass, because {obstacle}.")
-    if isinstance(model, HullFileDesigns) and history and study.tune:
-        with prefixed("controller of the starting design"):
-            first = np.array(list(model.reference().dimensions.values()))
-            model = tuned_study(model, "start", first, history, retune=False).designs
+    if isinstance(model, HullFileDesigns) and history:
+        model = _prepared(model, history)
     reference = model.reference()
     reference_values = {name: reference.value(name) for name in _reference_names(study)}
 
@@ -221,7 +215,7 @@ def optimise_study(
             base = done[base_name]
             space = base.space.reduced(base.archive.designs[base.selected])
         if fresh and history:
-            for number in range(1, _MOST_ROUNDS + 1):
+            for number in range(1, study.rounds + 1):
                 remove_file(history, _history_name(stage, number))
         searches = _Searches(
             stage, space, constraints, history, mapper or map, done, reference_values
@@ -242,10 +236,31 @@ def optimise_study(
     )
 
 
+def _prepared(model: HullFileDesigns, history: Path) -> HullFileDesigns:
+    """Return the designs with gains that suit the starting one, and warn of a futile search."""
+    for obstacle in model.obstacles() if model.study.must_pass else ():
+        log.warning(f"No design can pass, because {obstacle}.")
+    with prefixed("controller of the starting design"):
+        dimensions = np.array(list(model.reference().dimensions.values()))
+        start = tuned_study(model, "start", dimensions, history, retune=False)
+    if is_unstable := start.margin <= 0:
+        advice = "" if model.study.tune else " It is better to remove False Tune."
+        log.warning(
+            "The speed loop of the starting design is unstable, so the search checks that of every"
+            f" design, and takes twice as long.{advice} {start.note}"
+        )
+    return replace(start.designs, checks_loop=is_unstable)
+
+
 @cache
 def _scratch() -> TemporaryDirectory:
     """Return a folder that lasts as long as the process, because results refer to its files."""
     return TemporaryDirectory(prefix="fowtio-")
+
+
+def _budget(stage: Stage, space: DesignSpace, number: int = 1) -> int:
+    """Return how many designs a descent tries in a round."""
+    return stage.designs or 6 + (4 if number == 1 else 2) * len(space.variables)
 
 
 def _history_name(stage: Stage, number: int) -> str:
@@ -316,7 +331,7 @@ class _Searches:
             log.info(f"{known} designs known")
         if is_local:
             step = _FIRST_STEP if number == 1 else _LATER_STEP
-            budget = stage.designs or 6 + (4 if number == 1 else 2) * len(start)
+            budget = _budget(stage, space, number)
             descend(archive, stage.objectives[0], constraints, start, step, budget)
         else:
             log.info(f"{space.size:,} designs in its space")
@@ -339,7 +354,7 @@ def _needs_another(rounds: Sequence[StageResult]) -> bool:
     last = rounds[-1]
     assert last.verification is not None
     # The last round is kept for the case that no design has passed.
-    if len(rounds) + any(result.passes for result in rounds) >= _MOST_ROUNDS:
+    if len(rounds) + any(result.passes for result in rounds) >= last.model.study.rounds:
         return False
     verified = last.verification.values
     criteria = [c for c in last.constraints if c.quantity in verified]
@@ -384,7 +399,8 @@ def check_optimisation(study: OptimisationStudy) -> dict[str, int]:
                     f"known in stage {stage.name}; the stage must come before"
                 )
         if not stage.space.startswith("reduced:"):
-            sizes[stage.name] = model.space(stage.space).size
+            space = model.space(stage.space)
+            sizes[stage.name] = _budget(stage, space) if stage.method == "cobyla" else space.size
         done.append(stage.name)
     return sizes
 

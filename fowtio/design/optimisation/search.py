@@ -196,6 +196,7 @@ class _Trials:
         """Evaluate the nearest point of the grid, and return it; None if it has no values."""
         archive, objective = self.archive, self.objective
         index = np.round(self.start + self.scale * point).clip(0, archive.space.counts - 1)
+        known = archive.evaluated
         with silenced():
             (row,) = archive.rows([index])
         self.rows.append(row)
@@ -207,10 +208,11 @@ class _Trials:
         if not np.isfinite(values).all():
             return None
 
-        self.bar.advance(int(self.bar.done < self.bar.total))
+        self.bar.advance(int(self.bar.done < self.bar.total), effort=archive.evaluated - known)
         best = archive.best(objective, np.array(self.rows))
         lowest = "none yet" if best is None else f"{archive.value(objective, best):.4g}"
-        log.info(f"{self.bar}; {objective} {objectives[-1]:.4g}, best feasible {lowest}")
+        state = archive.reason[row].partition(" is not")[0] or "feasible"
+        log.info(f"{self.bar}; best {objective} {lowest}; last {objectives[-1]:.4g}, {state}")
         on_grid = (index - self.start) / self.scale
         self.solved[tuple(on_grid)] = values
         return on_grid

@@ -147,7 +147,9 @@ def assumptions(result: OptimisationResult) -> list[str]:
         " unless the file gives them. The strength of the hull itself is not checked.",
         *(text for name, stage in result.stages.items() for text in _of_search(name, stage)),
         *common,
-        *(f"Starting design: {note}." for note in result.model.proposal({}).notes),
+        "The search has approximate hydrodynamic coefficients. The verdict has "
+        + ("those of Capytaine." if study.coefficients == "bem" else "them too; see Coefficients."),
+        "It is not checked that the tower fits onto the member on which it stands.",
     ]
 
 

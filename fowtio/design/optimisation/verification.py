@@ -28,6 +28,8 @@ from fowtio.study.study_file import load
 from model.describe import brief_repr
 from model.sizing.quantities import CRITERIA, quantity_value
 
+LEAST_MARGIN = 0.05  # of the speed loop; half of the modulus margin at which a tuning aims
+
 
 @dataclass(frozen=True, eq=False, kw_only=True)
 class TunedStudy:
@@ -162,7 +164,7 @@ def _controller(study: Path, *, may_tune: bool, retune: bool) -> dict[str, np.nd
         model = tuning_model(study)
         may_tune = may_tune and discon_path(model) is not None
         tuning = tune(model, search=may_tune and retune)
-        if may_tune and not retune and tuning.before.margin < tuning.margin / 2:
+        if may_tune and not retune and tuning.before.margin < LEAST_MARGIN:
             tuning = tune(model)
     except FowtioError as error:
         note = f"the controller could not be checked. {error}"

@@ -148,7 +148,7 @@ def test_search_loads_and_sweep_have_one_verdict(cli, tmp_path):
     loads = fowtio.fatigue_study(model)
     assert loads.verdict.result == stage["verdict"]["result"] == fowtio.alerts.PASSED
     assert loads.weakest_station is not loads.stations[0]
-    grid = fowtio.sweep(model, model.cases[1:], hull={"wall": [0.0, 0.05]})
+    grid = fowtio.sweep(model, model.cases, hull={"wall": [0.0, 0.05]})
     assert grid["verdict"].values.tolist() == [fowtio.alerts.FAILED, fowtio.alerts.PASSED]
     # The digits of the deck differ, and a life goes with up to the fifth power of a load.
     assert grid["cost"][1] == pytest.approx(stage["values"]["cost"], rel=1e-3)
