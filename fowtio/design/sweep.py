@@ -107,7 +107,7 @@ class _Solver:
     settings: Settings
     parameters: Sequence[_Parameter]
     fatigue: FatigueSettings | None  # None if the variants are not judged
-    hull: HullVariants | None
+    hull: HullVariants | None = None
     token: str = field(default_factory=lambda: uuid4().hex)
 
     def variant(self, indices: _Variant) -> Model:

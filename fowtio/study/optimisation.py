@@ -722,7 +722,7 @@ def _stage_problems(stage: Stage, before: Sequence[str], spaces: set[str] | None
     if stage.name in before:
         yield "another stage has this name"
     if (count > 1) != (stage.method == "nsga2"):
-        yield f"{count} objectives with {stage.method}; nsga2 takes two or more, the others one"
+        yield f"{count} objectives with {stage.method}; most methods take one, nsga2 two or more"
     if stage.picks is not None and len(stage.picks) != count:
         yield f"Picks needs one number for each of the {count} objectives"
     if stage.elite >= stage.population:
