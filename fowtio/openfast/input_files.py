@@ -49,6 +49,7 @@ MAIN, WIND, WIND_FIELD, WIND_LOG = "main.fst", "wind.inp", "wind.bts", "turbsim.
 STEP = 0.25  # s, default output step
 _MINIMUM_PERIOD = 200.0  # s; shorter realisations do not resolve the wave spectrum
 _FASTEST_WAVE = 3.0  # rad/s; shorter waves have less than 0.5 % of a sea's variance at Tp 8 s
+_CUT_OFF_OVER_PEAK = 2.5  # higher frequencies have at most 3.2 % of a sea's variance
 MOTIONS = ("PtfmSurge", "PtfmSway", "PtfmHeave", "PtfmRoll", "PtfmPitch", "PtfmYaw")
 STRUCTURAL_CHANNELS = (
     *MOTIONS,
@@ -492,11 +493,23 @@ def _sea_state(run: Run, deck_sea: DeckSea) -> dict[str, str]:
     return values
 
 
+def _new_cut_offs(sea: SeaState, deck_sea: DeckSea) -> tuple[float, float] | None:
+    """Return the range of the waves [rad/s], or None if that of a JONSWAP deck suits the sea."""
+    if sea.band is not None:
+        return 2 * np.pi * sea.band[0], 2 * np.pi * sea.band[1]
+    needed = _CUT_OFF_OVER_PEAK * 2 * np.pi / (sea.peak_period or np.inf)
+    if deck_sea.wave_model != _SPECTRA["jonswap"]:
+        return 0.0, max(_FASTEST_WAVE, needed)
+    if deck_sea.input.number("WvHiCOff") < needed:
+        return deck_sea.input.number("WvLowCOff"), needed
+    return None
+
+
 def _spectrum(sea: SeaState, deck_sea: DeckSea) -> dict[str, str]:
-    """Values of the wave spectrum; a deck with a JONSWAP spectrum keeps its cut-off frequencies."""
+    """Values of the wave spectrum."""
     values = {"WaveHs": f"{sea.significant_height:g}"}
-    if sea.band is not None or deck_sea.wave_model != _SPECTRA["jonswap"]:
-        low, high = (0.0, _FASTEST_WAVE) if sea.band is None else 2 * np.pi * np.array(sea.band)
+    if cut_offs := _new_cut_offs(sea, deck_sea):
+        low, high = cut_offs
         values |= {"WvLowCOff": f"{low:.6g}", "WvHiCOff": f"{high:.6g}"}
         if deck_sea.input.number("WaveDT") * high > np.pi:  # the step would cut the spectrum off
             values["WaveDT"] = f"{min(STEP, np.pi / high):g}"

@@ -99,6 +99,19 @@ def test_short_records_are_announced_before_the_runs(tmp_path):
 
 
 @pytest.mark.extended
+def test_the_cut_off_keeps_the_variance_of_a_short_sea(tmp_path):
+    study = load(case_folder("oc4_deepcwind") / "oc4.fowt")
+    storm = next(case for case in study.cases if case.name == "storm")
+    short = replace(storm, sea=replace(storm.sea, significant_height=0.5, peak_period=3.0))
+    study = replace(study, cases=(short,))
+    _, (run,) = write_runs(study, tmp_path, Plan(seeds=1))
+    sea = read_deck(tmp_path / run.name / "main.fst").sea.input
+    highest = min(sea.number("WvHiCOff"), np.pi / sea.number("WaveDT"))
+    # This is the share of the Pierson-Moskowitz spectrum below the cut-off, in closed form.
+    assert np.exp(-1.25 * (2 * np.pi / 3.0 / highest) ** 4) > 0.96
+
+
+@pytest.mark.extended
 def test_the_input_is_the_deck_in_the_sea_and_wind_of_the_state(written):
     folder, case, runs = written
     own, states = read_deck(case.deck), {s.name: s for s in case.cases}
