@@ -54,15 +54,13 @@ nav:
   - Home: index.md
   - Tutorials:
       - Installation: tutorials/installation.md
-      - Your deck to RAOs in five minutes: tutorials/first_deck.md
-      - A report from a folder of results: tutorials/code_to_code.md
-      - Export an FMU: how-to/fmu.md
-      - From .lin, MAP and WAMIT or AQWA files: tutorials/without_a_deck.md
+      - 1. Analyse your floater: tutorials/first_deck.md
+      - 2. Validate the model: tutorials/code_to_code.md
+      - 3. Export an FMU: tutorials/first_fmu.md
+      - A worked example without a deck: tutorials/without_a_deck.md
       - Couple the FMU to ROSCO and MoorDyn: tutorials/rosco_and_moordyn.md
-      - A spar from a drawing: tutorials/spar_from_a_drawing.md
       - Your own floater: tutorials/own_floater.md
       - A design that passes: tutorials/passing_design.md
-      - From a deck to a design verdict: tutorials/client_report.md
       - Notebooks:
           - tutorials/notebooks/README.md
           - First run: tutorials/notebooks/1_first_run.md
@@ -73,37 +71,19 @@ nav:
           - Site and fatigue: tutorials/notebooks/6_site_and_fatigue.md
           - Parameter sweep: tutorials/notebooks/7_parameter_sweep.md
   - How-to guides:
-      - Read other tools' files:
-          - Studies without a deck: how-to/single_files.md
-          - Operating turbine: how-to/power_production.md
-          - Linearisation, MBC and Campbell diagram: how-to/linearise.md
-          - Ropes, networks and power cables: how-to/moorings.md
-          - Elastic hull and member loads: how-to/elastic_hull.md
-          - Several floaters with shared moorings: how-to/farms.md
-          - Tower modes: how-to/tower.md
-          - Explore sea and wind: how-to/explore.md
-      - Code-to-code reports:
-          - Validate a model: how-to/validate.md
-          - Run load cases in OpenFAST: how-to/openfast.md
-          - Reference data and model tests: how-to/reference_data.md
-          - Calibrate damping and drag: how-to/calibrate.md
-      - Co-simulation:
-          - Test a controller: how-to/controller.md
-          - Run and couple the FMU in other programs: how-to/couple.md
-          - State space for control design: how-to/state_space.md
-          - Custom forces and bodies: how-to/extending.md
-      - Loads:
-          - Design verdict and load cases: how-to/load_cases.md
-          - Site conditions: how-to/site_and_fatigue.md
-          - Mooring checks: how-to/mooring_checks.md
-          - Simulate time series: how-to/simulate.md
-          - Decay, gust and shutdown: how-to/events.md
-      - Design:
-          - Hulls and coefficients: how-to/hulls.md
-          - Size a tower: how-to/tower_design.md
-          - Sweep design parameters: how-to/sweep.md
-          - Optimisation: how-to/optimisation.md
-          - Tune the controller: how-to/tune.md
+      - Separate files and linearisation: how-to/single_files.md
+      - Validation and calibration: how-to/validate.md
+      - Driving and coupling an FMU: how-to/fmu.md
+      - Design loads and sites: how-to/load_cases.md
+      - Operation and controller tuning: how-to/power_production.md
+      - Moorings, cables and farms: how-to/moorings.md
+      - Time series and events: how-to/simulate.md
+      - New hulls: how-to/hulls.md
+      - Elastic hulls: how-to/elastic_hull.md
+      - Towers: how-to/tower_design.md
+      - Optimisation and sweeps: how-to/optimisation.md
+      - State space: how-to/state_space.md
+      - Custom forces: how-to/extending.md
   - Reference:
       - Commands: reference/commands.md
       - Limits: reference/limits.md
@@ -124,7 +104,6 @@ nav:
       - Bundled studies: reference/reference_studies.md
       - Python interface: reference/python.md
       - Upgrading: reference/upgrading.md
-      - Architecture: reference/architecture.md
   - Theory:
       - Equations of the model: theory/theory.md
       - Aeroelastic turbine: theory/turbine.md
@@ -139,22 +118,12 @@ nav:
       - Bibliography: theory/bibliography.md
   - Validation:
       - Scorecard: validation/validation.md
-      - Physics and statistics: validation/simulation.md
-      - Events: validation/event_validation.md
-      - Elastic hull: validation/hull_validation.md
-      - One input at a time: validation/differential.md
-      - Planted causes: validation/causes.md
-      - Design verdict: validation/design_verdict.md
-      - Error rates of the validation: validation/error_rates.md
-      - Hydrodynamics and mooring: validation/validation_examples.md
-      - Ropes, cables and shared moorings: validation/mooring_validation.md
-      - Turbine and controller: validation/turbine_validation.md
-      - Controller tuning: validation/tuning.md
+      - Hydrodynamics, moorings and hull: validation/floater_validation.md
+      - Turbine, controller and events: validation/turbine_validation.md
       - The FMU: validation/export_validation.md
-      - Coefficients against WAMIT: validation/coefficient_validation.md
-      - Lifetime loads against HAWC2: validation/hawc2.md
-      - Basin tests: validation/basin.md
-      - Source thesis: validation/source_results.md
+      - One input at a time: validation/differential.md
+      - Error rates of the validation: validation/error_rates.md
+      - Basin tests and HAWC2: validation/independent.md
       - RAFT and MoorPy: validation/peers.md
-      - Invariance tests: validation/invariance.md
+      - Source thesis: validation/source_results.md
       - Speed: validation/speed.md

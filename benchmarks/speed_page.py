@@ -23,8 +23,12 @@ def printed_block(name: str, *, accept: bool) -> Iterator[None]:
     with redirect_stdout(_Copy()) as printed:
         yield
     if accept:
+        from fowtio import __version__  # only now, because the benchmarks limit the threads first
+
         start = f"<!-- bench: {name} -->"
-        block = f"{start}\n\n```text\n{printed.getvalue().strip(chr(10))}\n```\n\n{END}"
+        text = printed.getvalue().strip("\n")
+        note = f"Measured with fowtio {__version__}."
+        block = f"{start}\n\n```text\n{text}\n```\n\n{note}\n\n{END}"
         for page in (PAGE, README) if name == IN_README else (PAGE,):
             before, rest = page.read_text(encoding="utf-8").split(start)
             page.write_text(before + block + rest.partition(END)[2], encoding="utf-8")

@@ -69,7 +69,8 @@ def main() -> None:
     tables = [motion_table(rows), mooring_table(options.environments)]
     text = options.page.read_text(encoding="utf-8")
     head = text[: text.index(MARK) + len(MARK)]
-    options.page.write_text(head + "\n\n" + "\n\n".join(map(markdown, tables)) + "\n")
+    parts = [head, *map(markdown, tables), f"Measured with fowtio {fowtio.__version__}."]
+    options.page.write_text("\n\n".join(parts) + "\n", encoding="utf-8")
     print(*tables, sep="\n\n")
 
 

@@ -38,7 +38,7 @@ _SAME_WIND = 0.02  # relative difference between the mean wind speeds of field a
 _SCATTER_CHANNELS = ("PtfmSurge", "PtfmPitch", "TwrBsMyt", "RotSpeed")
 _NOISE = 1e-6  # in SI units; a smaller standard deviation is due to rounding
 # These alerts concern the statistics of `run`; a record has the forces that they lack.
-_OF_LINEAR_STATISTICS = ("taut_line", "stiffening", "line_shape")
+_OF_LINEAR_STATISTICS = ("taut_line", "stiffening", "line_shape", "non_gaussian")
 _INSTABILITIES = ("unstable", "edgewise")
 HUB_WIND = "Wind1VelX"
 _INPUT_UNITS = {WAVE: "m", ROTOR_WIND: "m/s", HUB_WIND: "m/s"}

@@ -62,7 +62,7 @@ def march(
     """
 
     def series(amplitudes: NDArray) -> NDArray:
-        return fourier.series(amplitudes[: count // 2].astype(np.complex64), count)
+        return fourier.series(amplitudes[: count // 2].astype(np.complex64, copy=False), count)
 
     per_second = count / record.period * record.time_scale
     width = round(WINDOW * per_second)
@@ -75,8 +75,12 @@ def march(
     known = series(record.rate(evaluated))[:, watched]
     size = known.std(axis=0)
     largest = _DIVERGED * series(record.rate(motion)).std(axis=0).max()
+    # Every visit transforms the whole record, so these arrays have single precision.
+    marched = motion.astype(np.complex64)
+    to_rate = (1j * record.omega[:, None]).astype(np.complex64)
+    resolved = slice(min(len(motion), count // 2))
     while True:
-        velocity = series(record.rate(motion))
+        velocity = series(to_rate * marched)
         if not np.abs(velocity).max() <= largest:
             raise ValueError(
                 "the iteration does not converge, because the vibration of the stalled blades"
@@ -90,12 +94,12 @@ def march(
         fronts = stale[stale.searchsorted(fronts)]
         fronts, ends = fronts[fronts < ends], ends[fronts < ends]
         if not len(fronts):
-            return motion
+            return marched.astype(complex)
 
         instants = np.unique((fronts[:, None] + np.arange(width)) % count)
         change = np.zeros_like(velocity)
-        change[instants] = change_at(instants, series(motion)[instants], velocity[instants])
+        change[instants] = change_at(instants, series(marched)[instants], velocity[instants])
         known[instants] = velocity[instants][:, watched]
-        loads = record.amplitudes(change).astype(np.complex64)
-        motion = motion + (receptance @ loads[..., None])[..., 0]
+        loads = fourier.amplitudes(change)[resolved]
+        marched[resolved] += (receptance[resolved] @ loads[..., None])[..., 0]
         fronts += max(width // _MOST_VISITS, 1)

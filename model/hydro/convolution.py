@@ -25,7 +25,7 @@ from model.hydro.coefficients import (
 )
 
 # Steps by which the memory force of HydroDyn in OpenFAST 5 is late, see
-# docs/validation/validation_examples.md
+# docs/validation/floater_validation.md
 HYDRODYN_LAG = 1.5
 
 

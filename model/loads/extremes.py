@@ -102,7 +102,8 @@ def hermite_ratio(level: Values, skewness: Values, kurtosis: Values) -> np.ndarr
 
     The Hermite model maps the Gaussian level u to κ (u + c₃ (u² - 1) + c₄ (u³ - 3u)), where κ
     preserves the variance. c₃ and c₄ are the empirical fits of the reference. For a negative excess
-    kurtosis, c₄ has its first-order value, kurtosis / 24.
+    kurtosis, c₄ has its first-order value, kurtosis / 24. Where the mapping would fall, it keeps
+    its largest value.
 
     Source: Winterstein et al. (1994).
 
@@ -123,7 +124,16 @@ def hermite_ratio(level: Values, skewness: Values, kurtosis: Values) -> np.ndarr
         lowest_kurtosis = -0.5  # with less, the mapping stops rising before u = 4
         c4 = np.where(np.asarray(kurtosis) < 0, np.maximum(kurtosis, lowest_kurtosis) / 24, c4)
     kappa = 1 / np.sqrt(1 + 2 * c3**2 + 6 * c4**2)
-    return kappa * (1 + c3 * (u - 1 / u) + c4 * (u**2 - 3))
+
+    # The lower tail is the upper one of the negated response.
+    c3, u = c3 * np.sign(u), np.abs(u)
+    # With a large skewness the polynomial turns back in the short tail, but a rarer extreme cannot
+    # be a smaller one. Its slope, 1 + 2 c₃ u + 3 c₄ (u² - 1), first vanishes at this level.
+    discriminant = c3**2 - 3 * c4 * (1 - 3 * c4)
+    divisor = np.where(discriminant > 0, np.sqrt(np.abs(discriminant)) - c3, 0.0)
+    turning_level = np.minimum((1 - 3 * c4) / np.maximum(divisor, 1e-12), u)
+    at_level, at_turn = (x + c3 * (x**2 - 1) + c4 * (x**3 - 3 * x) for x in (u, turning_level))
+    return kappa * np.maximum(at_level, at_turn) / u
 
 
 def expected_deviations(

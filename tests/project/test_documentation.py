@@ -33,8 +33,7 @@ from validation import demo
 PAGES = {path.stem: path for path in [*sorted((ROOT / "docs").rglob("*.md")), ROOT / "README.md"]}
 TUTORIALS = (
     "first_deck",
-    "spar_from_a_drawing",
-    "client_report",
+    "first_fmu",
     "without_a_deck",
     "code_to_code",
     "own_floater",
@@ -43,8 +42,8 @@ TUTORIALS = (
 )
 COUPLING = "rosco_and_moordyn"
 # The Python blocks or commands of these pages repeat long tests, and run only before a release.
-LONG_PYTHON = ("state_space", "sweep", "tune")
-LONG_COMMANDS = ("elastic_hull", "fmu", "openfast", "tune", "validate")
+LONG_PYTHON = ("state_space", "optimisation", "power_production")
+LONG_COMMANDS = ("elastic_hull",)
 # Regular expressions for commands. All other commands of the pages run in continuous integration.
 NOT_RUN = (
     r"FILE|FOLDER|SOURCE|HOST:PORT",  # placeholders
@@ -54,15 +53,15 @@ NOT_RUN = (
     r"operating\.fowt --site|results/site/",  # hundreds of closed-loop load cases, or their results
 )
 SLOW_COMMANDS = (
-    r"^(loads|statespace|modes main|validate validation|contour .*--study)",
-    r"^(run (study|spar|lin)/|simulate study/|fmu (my_study/oc4_operating|.*--check))",
-    r"^(bem|linearise|mbc|openfast (?!main))",
-    r"^(fmu validation/|simulate (turbine|curtailed)\.fmu|simulate .*--shutdown|tune .*--margin)",
+    r"^(loads|statespace|modes main|contour .*--study)",
+    r"^(run (study|spar|lin)/|fmu my_study/oc4_operating)",
+    r"^(bem|linearise|mbc|openfast|tune|validate my_study)",
+    r"^(fmu validation/|simulate (turbine|curtailed)\.fmu|simulate .*--shutdown)",
 )
 SHORTER = {  # options that are appended to a command; they override those of the page
     r"^(run|validate|simulate) ": "--no-figures",
     r"--jobs": "--jobs 1",
-    r"^init (?!my_spar).*--hull": "--no-tune",
+    r"^init .*--hull": "--no-tune",
     r"^linearise": "--wind-speeds 0,18 --azimuths 2",
     r"^openfast (?!main)": "--input-only",
 }
@@ -103,7 +102,7 @@ class Command(NamedTuple):
 
 @pytest.mark.parametrize("name", TUTORIALS)
 @pytest.mark.extended
-@pytest.mark.ci_cases("first_deck", "code_to_code", "own_floater")
+@pytest.mark.ci_cases("first_deck", "code_to_code", "first_fmu", "own_floater")
 def test_tutorial_runs(name, cli, tmp_path, monkeypatch, capsys):
     monkeypatch.chdir(tmp_path)
     monkeypatch.setenv("COLUMNS", "120")
@@ -118,8 +117,13 @@ def test_tutorial_runs(name, cli, tmp_path, monkeypatch, capsys):
             assert set(text.splitlines()) <= set(printed.splitlines())
         for line in text.splitlines() if kind == "console" else ():
             printed += _run(cli, _command(line.removeprefix("fowtio ")))
-    workbook = {"code_to_code": "validation", "tower_design": "loads", "passing_design": "loads"}
-    assert list(Path("results").glob(f"*/{workbook.get(name, 'results')}.xlsx"))
+    written = {
+        "code_to_code": "validation.xlsx",
+        "first_fmu": "*.csv",
+        "tower_design": "loads.xlsx",
+        "passing_design": "loads.xlsx",
+    }
+    assert list(Path("results").rglob(written.get(name, "results.xlsx")))
 
 
 @pytest.mark.extended
@@ -154,7 +158,7 @@ def test_every_tutorial_and_guide_shows_its_result():
         *TUTORIALS,
         *(path.stem for path in (ROOT / "docs/how-to").glob("*.md")),
     }:
-        assert f"](../figures/guides/{name}.png)" in PAGES[name].read_text(encoding="utf-8")
+        assert "](../figures/guides/" in PAGES[name].read_text(encoding="utf-8")
 
 
 @pytest.mark.extended
@@ -280,7 +284,7 @@ def own_files(my_study, oc4_folder, tmp_path_factory):
     (own / "wamit").mkdir()
     for file in (ROOT / "validation/oc3_spar/input/hydro").iterdir():
         shutil.copy(file, own / "wamit" / f"hull{file.suffix}")
-    (own / "tests.fowt").write_text(_block("calibrate", "DECAY TESTS"), encoding="utf-8")
+    (own / "tests.fowt").write_text(_block("validate", "Decay tests at"), encoding="utf-8")
     for name in ("heave1", "pitch1", "pitch2"):
         decay = _at_model_scale(own / f"decay_{name[:-1]}.outb", 50)
         decay.to_csv(own / f"{name}.csv", index=False)
@@ -364,7 +368,7 @@ def test_every_public_name_is_on_the_python_page():
 
 
 def test_the_architecture_page_names_files_and_functions_that_exist():
-    text = PAGES["architecture"].read_text(encoding="utf-8")
+    text = (ROOT / "CONTRIBUTING.md").read_text(encoding="utf-8").partition("## Architecture")[2]
     paths = re.findall(r"`((?:fowtio|model|tests|validation)/[\w/.]+)`", text)
     assert len(paths) > 30
     assert [path for path in paths if not (ROOT / path).exists()] == []

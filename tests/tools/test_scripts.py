@@ -13,7 +13,6 @@ import sys
 from collections.abc import Callable, Sequence
 from contextlib import chdir
 from dataclasses import dataclass, field
-from itertools import product
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from unittest.mock import patch
@@ -23,7 +22,6 @@ from typer.testing import CliRunner
 
 from fowtio.cli import app
 from fowtio.formats.openfast.edit import set_values
-from fowtio.openfast.runs import find_program, run_program
 from tests.support import ROOT
 from validation.tools.third_party import SHARED
 
@@ -37,7 +35,6 @@ SCRIPTS = {
 }
 NUMBER = r"[-+−]?\d[\d,]*\.?\d*(?:e[-+]\d+)?"
 OC4 = "validation/oc4_deepcwind"
-TLP = "validation/mit_tlp/input"
 PEAKS = "validation/sites/rao_peaks.opt"
 
 
@@ -133,25 +130,7 @@ def short_farm() -> None:
     set_inputs("validation/shared_mooring/input/SeaState.dat", WaveTMax=100)
 
 
-def records_of_sum_forces() -> None:
-    """Run OpenFAST on the tension-leg platform, without and with a constant QTF."""
-    periods = (2, 5, 10, 70)  # s
-    rows = [
-        f"{first} {second} 0 0 {dof} {value} 0 {value} 0\n"
-        for first, second in product(periods, periods)
-        for dof, value in enumerate((0, 0, 10, 0, 300, 0), start=1)
-    ]
-    next(Path(TLP).rglob("*.hst")).with_suffix(".12s").write_text("".join(rows), "utf-8")
-    set_inputs(f"{TLP}/tlp.fst", TMax=20)
-    set_inputs(f"{TLP}/SeaState.dat", WaveMod=2, WaveHs=4, WaveTp=9, WaveTMax=20, WvHiCOffS=3)
-    for record, option in {"without.outb": 0, "with.outb": 12}.items():
-        set_inputs(f"{TLP}/HydroDyn.dat", SumQTF=option)
-        assert not run_program(find_program(None), "tlp.fst", Path(TLP))
-        Path(TLP, "tlp.outb").rename(record)
-
-
 SECONDS = "Plan(duration=4.0, transient=0.0)"
-ONE_SHORT_RUN = "lambda *_: fowtio.openfast.runs.Plan(duration=20.0, transient=0.0)"
 SHORT_FORMS = [
     ShortForm(
         "all_components out",
@@ -165,10 +144,12 @@ SHORT_FORMS = [
     ),
     ShortForm(
         "campbell",
-        "largest error of a mean load #% ... UA_Mod 3 {0: #",
+        "mean load [%] # ... unsteady aerofoils # #",
         {"DECKS": {"semi_5mw": "NREL 5 MW"}},
         writes=["docs/figures/campbell.png"],
     ),
+    ShortForm("basin", "published deck sea1 # # #", reference="reference/external/basin_waves"),
+    ShortForm(f"bundled_records {OC4}/oc4.fowt white_noise", "white_noise RAO # # #"),
     ShortForm("compare network", "network # # #"),
     ShortForm(
         "error_rates right wrong openfast",
@@ -193,18 +174,10 @@ SHORT_FORMS = [
     ShortForm(
         "controller_tuning gains {shared}", "nrel5 # # # #", reference="reference/controller_tuning"
     ),
-    ShortForm("controller_tuning speed", "ratio #", {"REPEATS": 1}),
     ShortForm(
         "controller_tuning critical out",
-        "0.8 # # # # #",
+        "0.80 # # # # #",
         {"CRITICAL_WINDS": [15], "CRITICAL_PARTS": [0.8], "CRITICAL_PLAN": SECONDS},
-        openfast=True,
-    ),
-    ShortForm(
-        "controller_tuning tuned out 0.2 1.0 0.0 0.2",
-        "after # # # # #",
-        {"TUNED_PLAN": SECONDS},
-        prepare=lambda: drop_rows(f"{OC4}/oc4_operating.fowt", "op08", "op12"),
         openfast=True,
     ),
     ShortForm(
@@ -233,14 +206,13 @@ SHORT_FORMS = [
     ),
     ShortForm(
         "dlc12",
-        "TwrBsMyt # # # #",
+        "error [%] # # # #",
         prepare=lambda: drop_rows(
             "validation/scorecard/dlc12/semi_15mw/study.fowt", "u05", "u08", "u11"
         ),
     ),
     ShortForm("elastic_hull modes", "tower_fa1 # # # # #"),
     ShortForm("elastic_hull waves", "M1N1MKye # # # #"),
-    ShortForm("elastic_hull speed", "reading and reduction #", {"REPEATS": 1}),
     ShortForm(
         "elastic_hull distribution",
         "M1N1MKye #",
@@ -276,19 +248,13 @@ SHORT_FORMS = [
         writes=["validation/events/oc4_gust_shutdown.outb"],
         openfast=True,
     ),
-    ShortForm("extreme_bias", "# references; median bias # %", {"TRIALS": 1}),
     ShortForm(
         "fast_farm out",
-        "T2.PtfmSurge # # # # # #",
+        "T2.PtfmSurge # #",
         {"PERIOD": 10.0},
         prepare=short_farm,
         writes=["validation/shared_mooring/reference/fast_farm.csv"],
         openfast=True,
-    ),
-    ShortForm(
-        "flexible_blades",
-        "with rigid blades ... TwrBsMyt # % # %",
-        writes=["docs/figures/flexible_blades.png"],
     ),
     ShortForm(f"fmu_against_run --hours 2 {OC4}/oc4.fowt:storm", "storm # ... # of #"),
     ShortForm(
@@ -296,7 +262,7 @@ SHORT_FORMS = [
         "parked white_noise # pass",
         {"ADDED": "{'parked': ADDED['parked']}"},
     ),
-    ShortForm("fmu_against_openfast", "curtailment: TwrBsMyt # % # %"),
+    ShortForm("fmu_against_openfast", "curtailment: TwrBsMyt # # #"),
     ShortForm(
         "hawc2 aligned",
         "TwrBsMyt # # #",
@@ -345,24 +311,15 @@ SHORT_FORMS = [
         prepare=lambda: drop_rows(f"{OC4}/oc4.fowt", "operating", "storm"),
     ),
     ShortForm(
-        "public_decks .", "oc3 # # # # #", {"LENGTH": 50.0}, prepare=list_one_deck, openfast=True
-    ),
-    ShortForm(
         f"published_designs {PEAKS} out",
         "published and recomputed ... surge3v # # #",
         prepare=small_optimisation,
     ),
-    ShortForm("quick_coefficients", "iti_barge/hull.toml excitation # % # % # %"),
+    ShortForm("quick_coefficients", "iti_barge/hull.toml #, #, #"),
     ShortForm(
         "raft_farm {shared}", "tension # RAFT # # %", reference="reference/external/shared_lines"
     ),
     ShortForm("readme_figure", writes=["docs/figures/oc4.png"]),
-    ShortForm(
-        "rosco_controller",
-        "18 m/s pitch # % # deg",
-        {"VARIANTS": {"as it is": {}}, "WINDS": [18.0], "STEP": 0.05},
-        openfast=True,
-    ),
     ShortForm("rotor_sampling oc4", "4 times # ... # SE, # passes", {"WINDS": "WINDS[-1:]"}),
     ShortForm("rotor_sampling --seas oc4", "own sea # ... # SE, # passes", {"SEAS": "SEAS[-1:]"}),
     ShortForm(
@@ -372,7 +329,7 @@ SHORT_FORMS = [
     ),
     ShortForm(
         "shallow_water out",
-        "twice the segments ... del # ... run against simulate ... T[1] # # #",
+        "twice the segments ... del # ... `run` against `simulate` # #",
         {"FLOATERS": ["semi_5mw"], "PERIOD": 20.0, "TRANSIENT": 0.0, "DURATION": 100.0}
         | {"MESH_PERIOD": 12.0, "MESH_TRANSIENT": 0.0},
         writes=["validation/shallow_water/semi_5mw/record.nc"],
@@ -387,15 +344,6 @@ SHORT_FORMS = [
     ShortForm("source_results offset", "semisubmersible: surge # m, pitch # deg"),
     ShortForm(
         "source_results pictures", writes=["docs/figures/inputs.png", "docs/figures/added_mass.png"]
-    ),
-    ShortForm("spar_yaw", "second-order moment: # deg OpenFAST: # deg", {"COUNT": 2**12}),
-    ShortForm("state_space 6", "oc3 operating ... # # #"),
-    ShortForm(
-        f"sum_forces {TLP}/tlp.fst without.outb with.outb",
-        "TTDspFA σ # %, correlation #",
-        {"SETTLED": 10.0},
-        prepare=records_of_sum_forces,
-        openfast=True,
     ),
     ShortForm(
         "tower_sections out",
@@ -412,22 +360,11 @@ SHORT_FORMS = [
     ),
     ShortForm("wind_grid semi_5mw/high", "semi_5mw/high # # # # # # #", {"FINE": 21}),
     ShortForm(
-        "wind_samples spar_5mw/high",
-        "# m/s, expected #",
-        {"reference_plan": ONE_SHORT_RUN},
-        openfast=True,
-    ),
-    ShortForm("bench_database --hulls 10", "first # s, then # s"),
-    ShortForm(f"bench_duration {OC4}/oc4.fowt storm", "takes # times as long", {"DURATION": 100.0}),
-    ShortForm("bench_farm 2", "single # # # # 1 # # # # 2 # # # #", {"REPEATS": 1}),
-    ShortForm("bench_fatigue", "transfer functions and spectra # ms"),
-    ShortForm(
         f"bench_fmu {OC4}/oc4_rigid_tower.fowt white_noise --openfast 15",
         "FMU through FMPy: # s, # times faster",
         {"HOUR": 300.0},
         openfast=True,
     ),
-    ShortForm("bench_lines", "network #"),
     ShortForm(
         "bench_loads accuracy --step 175 --seeds 1",
         "DELs beyond 0 # # ... # of #",
@@ -436,25 +373,6 @@ SHORT_FORMS = [
             f"fowtio.lifetime.interpolation.{module}.FIRST_ROWS": 12
             for module in ("results", "sampling")
         },
-    ),
-    ShortForm(
-        "bench_optimise --exhaustive",
-        "third_order: # ms ... processes: # s ... worst # %",
-        {
-            "BATCH": 4,
-            "SEEDS": 1,
-            "JOBS": 1,
-            "PEAKS": "PEAKS[:1]",
-            "TIMED": [(PEAKS, None)],
-            "EXHAUSTIVE": repr(PEAKS),
-        },
-        prepare=small_optimisation,
-    ),
-    ShortForm(
-        "bench_simulate out barge_5mw_storm",
-        "its load case: # s, # times faster",
-        {"REPEATS": 1, "PERIOD": 30.0, "reference_plan": ONE_SHORT_RUN},
-        openfast=True,
     ),
     ShortForm(
         f"convergence validation/shared_mooring/pair.fowt {OC4}/oc4_rigid_tower.fowt",

@@ -1,8 +1,8 @@
 """Tensions and curvatures of `fowtio.analyse` against moordyn_driver, in the same platform motion.
 
-    python validation/moorings/compare.py [--moordyn] [CASE ...]
+    python -m validation.moorings.compare [--moordyn] [CASE ...]
 
-This prints the table of mooring_validation.md. `--moordyn` runs the driver first and stores its
+This prints the table of floater_validation.md. `--moordyn` runs the driver first and stores its
 statistics in reference.json, which takes 20 minutes for all cases. All cases but `network` need
 NREL's reference designs; see validation/third_party.toml.
 """
@@ -14,13 +14,15 @@ from dataclasses import replace
 from pathlib import Path
 from typing import NamedTuple
 
-import driver
 import numpy as np
+import pandas as pd
 
 import fowtio
 from fowtio.forces import Force, LinearTerms
 from fowtio.formats.mooring.moordyn import moordyn_mooring, read_moordyn
 from fowtio.resources import case_folder
+from validation.moorings import driver
+from validation.tools.tables import print_table
 from validation.tools.third_party import SHARED
 
 FOLDER = Path(__file__).parent
@@ -139,8 +141,9 @@ def simulate(name):
 
 
 if __name__ == "__main__":
+    rows = {}
     for name in [word for word in sys.argv[1:] if word != "--moordyn"] or CASES:
         if "--moordyn" in sys.argv:
             simulate(name)
-        worst = [f"{100 * e[np.abs(e).argmax()]:+.1f}" for e in errors(name).values()]
-        print("", name, *worst, *[""] * (5 - len(worst)), "", sep=" | ", flush=True)
+        rows[name] = {kind: 100 * e[np.abs(e).argmax()] for kind, e in errors(name).items()}
+    print_table(pd.DataFrame(rows).T.rename_axis("case"))

@@ -1,6 +1,6 @@
 """The aeroelastic turbine against OpenFAST's linearisations in validation/linearisations.
 
-    python validation/scripts/campbell.py
+    python -m validation.scripts.campbell
 
 Prints the largest errors of modes, mean loads, frequency responses and periodic loads, and draws
 docs/figures/campbell.png. In the linearisations, both models have a frozen wake and steady polars,
@@ -37,6 +37,7 @@ from model.turbine.aeroelastic.turbine import AeroelasticTurbine
 from model.turbine.structure.kinematics import COORDINATES, DRIVETRAIN, GENERATOR, PITCH, YAW
 from model.turbine.structure.loads import LinearLoads, structural_loads
 from model.turbine.structure.turbine import platform_matrices
+from validation.tools.tables import print_table
 
 ROOT = Path(__file__).parents[2]
 DECKS = {"semi_5mw": "NREL 5 MW", "semi_15mw": "IEA 15 MW", "semi_22mw": "IEA 22 MW"}
@@ -297,20 +298,27 @@ def main() -> None:
         for c in every
     )
     errors = modes[["frequency_error", "damping_error"]].abs() * [100, 1]
-    groups = [modes.deck, (modes.damping_openfast > NEARLY_CRITICAL).rename("nearly critical")]
-    print("Largest errors of frequency [%] and of damping [tolerances]")
-    table = errors.groupby(groups).max().assign(modes=errors.groupby(groups).size())
-    print(table.assign(outside=(errors > [2, 1]).any(axis=1).groupby(groups).sum()).round(2))
-    for deck in DECKS:
+    is_resonant = modes.damping_openfast <= NEARLY_CRITICAL
+    columns = {}
+    for deck, turbine in DECKS.items():
         own = [c for c in every if c.deck == deck]
-        means = pd.concat(c.means.error.abs() for c in own)
-        print(f"{deck}: largest error of a mean load {means.max():.1%} ({means.idxmax()})")
+        of_deck = modes.deck == deck
         responses = pd.concat(c.response_errors for c in own if c.given.generator_free)
-        print("RMS errors of frequency responses [%]")
-        print((100 * responses.max(axis=1).groupby(_kind).agg(["median", "max"])).round(1).T)
-    for unsteady in (False, True):
-        print(f"Largest errors of harmonics [%] with UA_Mod {3 * unsteady}")
-        print((100 * harmonics(unsteady=unsteady).error.groupby("order").max()).round(1).to_dict())
+        by_kind = 100 * responses.max(axis=1).groupby(_kind).max()
+        columns[turbine] = {
+            "frequency [%]": errors.frequency_error[of_deck & is_resonant].max(),
+            "the same, near critical damping": errors.frequency_error[of_deck & ~is_resonant].max(),
+            "damping, over its tolerance": errors.damping_error[of_deck].max(),
+            "mean load [%]": 100 * max(c.means.error.abs().max() for c in own),
+            **{f"frequency response, {kind} [%]": error for kind, error in by_kind.items()},
+        }
+    print_table(pd.DataFrame(columns).rename_axis("largest error"))
+    periodic = {
+        name: 100 * harmonics(unsteady=unsteady).error.groupby("order").max()
+        for name, unsteady in {"steady polars": False, "unsteady aerofoils": True}.items()
+    }
+    by_order = pd.DataFrame(periodic).rename(lambda order: f"{order}P" if order else "mean")
+    print_table(by_order.T.rename_axis("largest error of a periodic load [%]"))
     save_figure(campbell_chart(modes), ROOT / "docs" / "figures" / "campbell.png")
 
 

@@ -1,22 +1,15 @@
-"""The figures of tuning.md: `python -m validation.scripts.controller_tuning PART`.
+"""Checks of the controller: `python -m validation.scripts.controller_tuning PART`.
 
 gains DATA       the schedules against those that ROSCO ships; DATA has the folders iea15 and nrel5
-speed            processor time of the margins and of `fowtio run`
 critical DIR     the platform pitch in OpenFAST below and above the critical gain; five minutes
-tuned DIR [X...] OpenFAST with the given and the tuned controller; an hour. X are omega, zeta,
-                 feedback and corner, which are searched by default.
 focal DATA DIR   the first test of FOCAL's campaign 4, measured and in both programs; half an hour
 """
 
-import os
-import resource
-import subprocess
 import sys
 from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
-from tempfile import TemporaryDirectory
 
 import numpy as np
 import pandas as pd
@@ -29,19 +22,17 @@ from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.rotor_table import read_rotor_table
 from fowtio.openfast.runs import Plan, find_program, record, run_all, write_runs
 from fowtio.study.study_file import Study
-from fowtio.validation.reference.sample_statistics import sample_statistics
 from model.turbine.aero.performance import rotor_performance
 from model.turbine.control.simulation import ControlledRotor
 from model.turbine.control.tuning import GenericTuning
+from validation.tools.tables import print_table
 
 STUDY = Path(__file__).parents[1] / "oc4_deepcwind" / "oc4_operating.fowt"
 # Folder: the frequency [rad/s] and the damping ratio of ROSCO's tuning input, and the hub height
 SHIPPED = {"iea15": (0.2, 1.0, 150.0), "nrel5": (0.6, 0.7, 90.0)}
 PUSH = 0.2  # deg of platform pitch; quadratic drag would hide the growth of a large motion
-REPEATS = 3  # of each timing
 CRITICAL_WINDS, CRITICAL_PARTS = (13, 15), (0.8, 1.25)  # m/s, and parts of the critical gain
 CRITICAL_PLAN = Plan(duration=240.0, transient=60.0)
-TUNED_PLAN = Plan(duration=3600.0, transient=200.0)
 FOCAL_PERIOD = 13.45  # s
 FOCAL_PLAN = Plan(duration=10 * FOCAL_PERIOD, transient=20 * FOCAL_PERIOD)
 FOCAL_AEROFOILS = (5, 0)  # UA_Mod
@@ -66,40 +57,6 @@ def gains(data: str) -> pd.DataFrame:
         rows[name] = (*errors, -generic.floating_gain(hub_height), -controller.floating.gain[0])
     names = ("PC_GS_KP [%]", "PC_GS_KI [%]", "Fl_Kp [s]", "shipped Fl_Kp [s]")
     return pd.DataFrame(rows, index=names).T
-
-
-def speed() -> pd.Series:
-    """Return the shortest processor times [s] of both commands, without any reuse."""
-    environment = os.environ | {"FOWTIO_REUSE": "0", "OPENBLAS_NUM_THREADS": "1"}
-    with TemporaryDirectory() as folder:
-        study = Path(folder, "one.fowt")
-        lines = STUDY.read_text().replace('"input', f'"{STUDY.parent}/input').splitlines()
-        study.write_text(
-            "\n".join(x for x in lines if not x.startswith(("op08", "op12"))), encoding="utf-8"
-        )
-        jobs = {
-            "run": [],
-            "tune": [
-                "--no-search",
-                "--wind-speeds",
-                "13:22:1",
-                "--case",
-                "op18",
-                "--overspeed",
-                "1.3",
-            ],
-        }
-        times = {name: [] for name in jobs}
-        for _ in range(REPEATS):
-            for name, options in jobs.items():
-                command = [sys.executable, "-m", "fowtio", name, study, *options]
-                start = sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
-                subprocess.run(
-                    [*command, "-o", Path(folder, name)], env=environment, capture_output=True
-                ).check_returncode()
-                times[name].append(sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2]) - start)
-    least = pd.DataFrame(times).min()
-    return pd.Series({**least, "ratio": least["tune"] / least["run"]})
 
 
 def _openfast(study: Study, folder: Path, plan: Plan, change: Callable[[Path], None]) -> dict:
@@ -179,30 +136,7 @@ def critical(folder: str) -> pd.DataFrame:
                 "damping, fowtio [%]": 100 * zeta,
                 "OpenFAST [%]": -100 * pole.real / abs(pole),
             }
-    return pd.DataFrame(rows).T
-
-
-def tuned(folder: str, *targets: str) -> pd.DataFrame:
-    """Return DEL and maximum speed in one hour of the same wind and waves, before and after."""
-    study = fowtio.load(STUDY)
-    given = dict(zip(("omega", "zeta", "feedback", "corner"), map(float, targets), strict=False))
-    tuning, rows = fowtio.tune(fowtio.build(study), **given), {}
-    print(tuning.after.targets)
-    plan = replace(TUNED_PLAN, cases=[case.name for case in tuning.cases])
-    for label, trial in {"before": tuning.before, "after": tuning.after}.items():
-        records = _openfast(study, Path(folder, label), plan, partial(_set_gains, trial.gains))
-        for (name, table), predicted in zip(records.items(), trial.statistics, strict=True):
-            moment = sample_statistics(table[["TwrBsMyt"]].to_numpy(), plan.step, ["TwrBsMyt"])
-            rows[name, label] = {
-                "DEL, fowtio [MN m]": predicted["TwrBsMyt"].equivalent_range / 1e6,
-                "OpenFAST [MN m]": moment.equivalent_range[0] / 1e3,
-                "maximum speed, fowtio [rpm]": predicted["RotSpeed"].expected_maximum * 30 / np.pi,
-                "OpenFAST [rpm]": table["RotSpeed"].max(),
-                "σ of its 10 min maxima": np.std(
-                    [part.max() for part in np.array_split(table["RotSpeed"].to_numpy(), 6)], ddof=1
-                ),
-            }
-    return pd.DataFrame(rows).T.sort_index(level=0, sort_remaining=False)
+    return pd.DataFrame(rows).T.rename_axis(["wind [m/s]", "part of the critical gain"])
 
 
 def _set_aerofoil_model(model: int, folder: Path) -> None:
@@ -236,5 +170,5 @@ def focal(data: str, folder: str) -> pd.DataFrame:
 
 
 if __name__ == "__main__":
-    parts = {f.__name__: f for f in (gains, speed, critical, tuned, focal)}
-    print(parts[sys.argv[1]](*sys.argv[2:]).round(3).to_string())
+    parts = {f.__name__: f for f in (gains, critical, focal)}
+    print_table(parts[sys.argv[1]](*sys.argv[2:]), decimals=2)

@@ -13,6 +13,7 @@ import pandas as pd
 from fowtio.study.study_file import load
 from model.loads.fatigue import wohler_exponents
 from validation.tools.scorecard.score import score_study
+from validation.tools.tables import print_table
 
 STUDY = Path(__file__).parents[1] / "scorecard/dlc12/semi_15mw/study.fowt"
 CUT_IN, CUT_OUT, ANNUAL_MEAN = 3.0, 25.0, 10.0  # m/s
@@ -43,4 +44,5 @@ def lifetime_dels() -> pd.DataFrame:
 
 
 if __name__ == "__main__":
-    print(lifetime_dels().to_string(float_format="{:.4g}".format))
+    channels = ["TwrBsMyt", "TwrBsMxt", "RootMyb1", "RootMxb1", "T[1]"]
+    print_table(lifetime_dels().loc[channels, ["error", "interval"]].add_suffix(" [%]").T)

@@ -1,20 +1,17 @@
-"""The figures of hull_validation.md: `python -m validation.scripts.elastic_hull PART`.
+"""The figures of floater_validation.md: `python -m validation.scripts.elastic_hull PART`.
 
 modes          natural frequencies against OpenFAST's linearisation
 waves          motions and section loads against the stored record, in its waves
-speed          processor time of an elastic and of a rigid load case
 distribution   the strip-theory distribution of one potential-flow body against Capytaine's pressure
 converge DIR   OpenFAST with finer settings; needs OpenFAST and half an hour
 record DIR     the stored record again; needs OpenFAST and half an hour
 """
 
-import os
 import re
 import subprocess
 import sys
 from dataclasses import replace
 from pathlib import Path
-from time import process_time
 
 import numpy as np
 import pandas as pd
@@ -31,13 +28,13 @@ from model.hydro.coefficients import HydroCoefficients, with_members
 from model.hydro.strip.inertia import inertia_elements
 from model.hydro.strip.members import Members
 from model.hydro.strip.shape import buoyancy
+from validation.tools.tables import print_table
 
 CASE = Path(__file__).parents[1] / "oc4_elastic"
 DECK = CASE / "input" / "main.fst"
 MOTIONS = ("PtfmSurge", "PtfmHeave", "PtfmPitch", "TwrBsMyt")
 # The load with the largest σ of stress in each member of SubDyn's output list
 GOVERNING = ("M1N1MKye", "M2N1MKxe", "M3N1FKze", "M4N1FKze", "M5N1FKze", "M6N1FKze", "M7N1FKze")
-REPEATS = 7  # of each timing
 OMEGA = np.arange(0.2, 2.65, 0.1)  # rad/s, of Capytaine's solutions
 PANEL_LENGTH, PANELS_AROUND = 1.7, 24  # m along a column, and their number around it
 SEAS = ((2, 6, 0), (3, 8, 0), (6, 10, 0), (6, 10, 30), (10, 14, 0))  # Hs [m], Tp [s], heading [deg]
@@ -82,28 +79,6 @@ def waves() -> pd.DataFrame:
         "correlation": ours.corrwith(theirs),
     }
     return pd.DataFrame(table)
-
-
-def speed() -> pd.Series:
-    """Return the shortest processor times [s], without any reuse between them."""
-    os.environ["FOWTIO_REUSE"] = "0"
-    elastic = fowtio.build(DECK)
-    study = elastic.source.study
-    without = replace(study, options=replace(study.options, hull_modes=0))
-    rigid = fowtio.build(without)
-    jobs = {
-        "rigid": lambda: fowtio.analyse(rigid),
-        "elastic": lambda: fowtio.analyse(elastic),
-        "rigid, with reading": lambda: fowtio.analyse(fowtio.build(without)),
-        "elastic, with reading and reduction": lambda: fowtio.analyse(fowtio.build(study)),
-    }
-    times = {name: [] for name in jobs}
-    for _ in range(REPEATS):
-        for name, job in jobs.items():
-            start = process_time()
-            job()
-            times[name].append(process_time() - start)
-    return pd.DataFrame(times).min()
 
 
 def _column_coefficients(model, columns: list[list]) -> list[HydroCoefficients]:
@@ -238,5 +213,6 @@ def record(folder: str) -> pd.DataFrame:
 
 
 if __name__ == "__main__":
-    parts = {f.__name__: f for f in (modes, waves, speed, distribution, converge, record)}
-    print(parts[sys.argv[1]](*sys.argv[2:]).round(4).to_string())
+    parts = {f.__name__: f for f in (modes, waves, distribution, converge, record)}
+    decimals = 3 if sys.argv[1] == "modes" else 2
+    print_table(pd.DataFrame(parts[sys.argv[1]](*sys.argv[2:])), decimals)

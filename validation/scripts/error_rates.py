@@ -1,6 +1,6 @@
 """How often `fowtio validate` rejects a right model, and how often it accepts a wrong one.
 
-Each part writes its table in docs/validation/error_rates.md:
+Each part prints a table of docs/validation/error_rates.md:
 
 - right: records are cut from long simulations of the model itself.
 - wrong: one value of the model is scaled until σ of a channel has moved by twice its tolerance.
@@ -30,7 +30,6 @@ import fowtio
 from fowtio.alerts import FAIL, INCONCLUSIVE, PASS
 from fowtio.analysis.load_case_points import assemble_model
 from fowtio.analysis.simulation import Realisation, simulate_channels
-from fowtio.atomic import write_file
 from fowtio.formats.openfast.output import write_outb
 from fowtio.formats.series.channels import WAVE
 from fowtio.formats.timeseries import TimeSeries
@@ -39,12 +38,10 @@ from fowtio.study.references import Reference
 from fowtio.validation.criteria import GROUPS, PREDICTION, REPLAY, SMALL_MEAN, group_of
 from fowtio.validation.differences import decisive, difference_text
 from fowtio.validation.results import Validation
-from validation.tools.scorecard.report import replace_block
 from validation.tools.third_party import SHARED
 
 ROOT = Path(__file__).parents[2]
 EXAMPLES, STORED = ROOT / "validation", ROOT / "results/error_rates"
-PAGE = ROOT / "docs/validation/error_rates.md"
 FLOATERS = ("semi_5mw", "spar_5mw", "semi_15mw")  # of the scorecard
 VOLTURNUS = "volturnus_16/deck/IEA-15-240-RWT-UMaineSemi/IEA-15-240-RWT-UMaineSemi.fst"
 LONG, IN_FIELD, LEAD_IN, STEP = 21600.0, 400.0, 200.0, 0.1  # s
@@ -298,12 +295,10 @@ def converges(model: fowtio.Model, case: fowtio.LoadCase) -> bool:
 
 
 def main(*names: str) -> None:
-    """Print the tables of the named parts, by default all, and write them in the manual."""
+    """Print the tables of the named parts, by default all."""
     parts = {part.__name__: part for part in (right, wrong, openfast, replay)}
     for name in names or parts:
-        text = f"{parts[name]()}\n\nMeasured with fowtio {fowtio.__version__}."
-        print(text, flush=True)
-        write_file(PAGE, replace_block(PAGE.read_text("utf-8"), name, text, "error_rates"))
+        print(parts[name](), flush=True)
 
 
 if __name__ == "__main__":

@@ -35,6 +35,7 @@ IN_GUST = Shutdown(np.radians(8.0), gust="B", delay=4.0)
 PLAN = Plan(transient=100.0, duration=50.0, step=0.05)
 CHANNELS = ("TwrBsMyt", "PtfmPitch", "RotSpeed")
 _RECORDED = (*CHANNELS, "Wind1VelX", "PtfmSurge", "RtAeroFxh", "NcIMUTAxs", "RootMyb1")
+_COMPARED = [name for name in _RECORDED if name != "Wind1VelX"]
 _STYLES = {"OpenFAST": {"colour": INK}, "simulate": {}, "FMU": {"colour": ORANGE, "dash": DASHED}}
 
 
@@ -91,6 +92,10 @@ def _panel(title: str, histories: dict[str, tuple[np.ndarray, np.ndarray]]) -> P
     return replace(time_panel(title, curves), width=SMALL)
 
 
+def _print_heading(*headings: str) -> None:
+    print(f"\n| {' | '.join(headings)} |\n{'| --- ' * len(headings)}|")
+
+
 def _print_row(labels: list[str], ratios: np.ndarray) -> None:
     errors = [f"{100 * (ratio - 1):+z.1f}".replace("-", "−") for ratio in ratios]
     print(f"| {' | '.join([*labels, *errors])} |", flush=True)
@@ -128,8 +133,7 @@ def compare_in_wind(floater: str, event: Event) -> list[Panel]:
     """Print the errors of the ranges [%], and return the overlays."""
     series, record = in_wind(floater, event)
     label = event.name.replace("_", " ")
-    compared = [name for name in _RECORDED if name != "Wind1VelX"]
-    ratios = [np.ptp(series.channel(name)) / np.ptp(record.channel(name)) for name in compared]
+    ratios = [np.ptp(series.channel(name)) / np.ptp(record.channel(name)) for name in _COMPARED]
     _print_row([floater, label], np.array(ratios))
     sources = {"OpenFAST": record, "simulate": series}
     return [
@@ -144,10 +148,12 @@ def compare_in_wind(floater: str, event: Event) -> list[Panel]:
 def main() -> None:
     """Print the rows of both tables, and draw both figures."""
     figures, decays, others = VALIDATION.parent / "docs/figures", [], []
+    _print_heading("floater", "release", "model", "amplitude 1", *"2345")
     with TemporaryDirectory() as folder:
         for floater in PARKED:
             decays += compare_decays(floater, Path(folder, "parked.fmu"))
     save_figure(Chart(panels=decays, columns=3), figures / "events_decays.png")
+    _print_heading("floater", "event", *_COMPARED)
     for event in IN_WIND:
         for floater in PARKED:
             others += compare_in_wind(floater, event)

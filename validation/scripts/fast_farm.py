@@ -1,7 +1,7 @@
 """Two floaters with a shared line in white noise, compared with FAST.Farm.
 
-    python validation/scripts/fast_farm.py          # prints the comparison
-    python validation/scripts/fast_farm.py FOLDER   # first renews the reference, in 17 minutes
+    python -m validation.scripts.fast_farm          # prints the comparison
+    python -m validation.scripts.fast_farm FOLDER   # first renews the reference, in 17 minutes
 
 The waves repeat, and the statistics are those of their last whole period. The resonances of the
 coupled modes dominate σ; `wave_std` is its part above 0.05 Hz.
@@ -20,6 +20,7 @@ import pandas as pd
 import fowtio
 from fowtio.openfast.runs import find_program
 from model.frequencies import band_edges
+from validation.tools.tables import print_table
 
 VALIDATION = Path(__file__).resolve().parent.parent
 DECK = Path("shared_mooring/input/pair.fstf")
@@ -86,4 +87,5 @@ if __name__ == "__main__":
     for argument in sys.argv[1:]:
         simulate(Path(argument))
         statistics(Path(argument)).to_csv(REFERENCE, float_format="%.5g", index_label="channel")
-    print(comparison().to_string(float_format="%.4g"))
+    headings = {"std_error": "error of σ [%]", "wave_std_error": "above 0.05 Hz [%]"}
+    print_table(100 * comparison()[list(headings)].rename(columns=headings))

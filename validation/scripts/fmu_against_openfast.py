@@ -14,6 +14,7 @@ from tempfile import TemporaryDirectory
 from typing import NamedTuple
 
 import numpy as np
+import pandas as pd
 
 import fowtio
 from fowtio.events import Release
@@ -21,11 +22,13 @@ from fowtio.export.fmu.simulation.simulate import Simulation
 from fowtio.formats.openfast.output import write_outb
 from fowtio.formats.units import channel_unit
 from fowtio.openfast.runs import Plan, find_program, record, run_all, write_runs
+from validation.tools.tables import print_table
 
 OC4 = Path(__file__).resolve().parents[1] / "oc4_deepcwind"
 RECORDS = OC4 / "reference"
 RELEASE = 20.0  # m of surge
 SET_POINT, RATED_POWER = 3e6, 5e6  # W
+LEAD_IN = 300.0  # s from the start at full power to the record of the curtailment
 _MOTIONS = ("Wave1Elev", "PtfmSurge", "PtfmHeave", "PtfmPitch", "TTDspFA", "TwrBsMyt", "T[2]")
 _ROTOR = ("Wind1VelX", "RotSpeed", "BldPitch1", "GenPwr", "RtAeroFxh", "RtAeroMxh")
 
@@ -64,7 +67,7 @@ def write_records(folder: Path) -> None:
     write_record(parked, release, folder / "release", "release_20m", _MOTIONS)
 
     operating = fowtio.load(OC4 / "oc4_operating.fowt")
-    curtailment = Plan(cases=["op12"], duration=1200.0, transient=300.0)
+    curtailment = Plan(cases=["op12"], duration=1200.0, transient=LEAD_IN)
     write_record(operating, curtailment, folder / "curtailed", "curtailed", _MOTIONS + _ROTOR)
 
     demo_cases = fowtio.load(OC4 / "demo.fowt").cases
@@ -156,13 +159,28 @@ def curtailment(folder: Path) -> dict[str, Pair]:
     )
     simulation = fowtio.simulate_fmu(
         exported.files["2.0"],
-        elevation=RECORDS / "curtailed.outb",
+        elevation=_with_lead_in(folder),
         start={"Generator.CommandMode": 2, "Generator.PowerCommand": SET_POINT},
         note=str,
     )
     channels = "GenPwr", "RotSpeed", "BldPitch1", "RtAeroFxh", "PtfmSurge", "PtfmPitch", "TwrBsMyt"
-    # The FMU starts at full power, whereas the record has been curtailed for five minutes.
-    return {name: beside(simulation, "curtailed", name).after(300.0) for name in channels}
+    in_record = replace(simulation, time=simulation.time - LEAD_IN)
+    return {name: beside(in_record, "curtailed", name) for name in channels}
+
+
+def _with_lead_in(folder: Path) -> Path:
+    """Write the record of the curtailment, preceded by the waves and wind of OpenFAST's start.
+
+    The drop of the thrust excites a surge that hardly decays, so both programs must be curtailed at
+    the same instant. Waves and wind are periodic, so the lead-in is the end of the record.
+    """
+    stored = fowtio.read_timeseries(RECORDS / "curtailed.outb")
+    step = stored.time[1] - stored.time[0]
+    lead_in = stored.data[-1 - round(LEAD_IN / step) : -1]
+    data = np.concatenate([lead_in, stored.data])
+    path = folder / "with_lead_in.outb"
+    write_outb(replace(stored, time=step * np.arange(len(data)), data=data), path)
+    return path
 
 
 def main() -> None:
@@ -175,11 +193,9 @@ def main() -> None:
             "storm: surge": storm(folder),
             **{f"curtailment: {name}": pair for name, pair in curtailment(folder).items()},
         }
-    print("| trial | error of the mean | error of σ | rms error over σ |")
-    for label, pair in pairs.items():
-        errors = pair.mean_error, pair.std_error
-        print("", label, *(f"{100 * e:+.1f} %" for e in errors), "", sep=" | ", end="")
-        print(f"{100 * pair.rms_error:.0f} % |")
+    errors = [(pair.mean_error, pair.std_error, pair.rms_error) for pair in pairs.values()]
+    headings = ["error of the mean [%]", "error of σ [%]", "rms error over σ [%]"]
+    print_table(100 * pd.DataFrame(errors, pd.Index(pairs, name="trial"), headings))
 
 
 if __name__ == "__main__":

@@ -3,7 +3,7 @@
     python -m validation.scripts.hawc2 [VARIANT ...]
 
 It needs the third-party deck and HAWC2's workbook; see validation/third_party.toml. Without a name,
-all `VARIANTS` are computed. docs/validation/hawc2.md gives the reason for each assumption.
+all `VARIANTS` are computed. docs/validation/independent.md states the assumptions.
 """
 
 from __future__ import annotations
@@ -18,6 +18,7 @@ import scipy
 
 import fowtio
 from model.conventions import HOURS_PER_YEAR
+from validation.tools.tables import print_table
 from validation.tools.third_party import SHARED
 
 DECK = SHARED / "decks/iea22_semi/IEA-22-280-RWT-Semi/IEA-22-280-RWT-Semi.fst"
@@ -99,4 +100,4 @@ if __name__ == "__main__":
     for variant in sys.argv[1:] or VARIANTS:
         comparison[variant] = fowtio_dels(VARIANTS[variant])
         comparison[f"{variant} [%]"] = 100 * (comparison[variant] / comparison["HAWC2"] - 1)
-    print(comparison.round(1).to_string())
+    print_table(comparison)

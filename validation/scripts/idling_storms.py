@@ -1,8 +1,8 @@
 """The tower stress of `fowtio loads` in idling storms, against simulations with stalling blades.
 
 None of these storms served to find the bounds of the stall. Each is simulated once, and with
---openfast two are also run in OpenFAST, in other waves and wind. The table is written in
-docs/validation/design_verdict.md.
+--openfast two are also run in OpenFAST, in other waves and wind. The table is that of
+docs/validation/turbine_validation.md.
 
 python -m validation.scripts.idling_storms [--openfast]
 """
@@ -15,7 +15,6 @@ import numpy as np
 
 import fowtio
 from fowtio.analysis.load_case_points import assemble_model
-from fowtio.atomic import write_file
 from fowtio.lifetime.fatigue.bounds import TOWER_STRESS
 from fowtio.lifetime.fatigue.simulated import with_simulations
 from fowtio.lifetime.fatigue.tower import stress_utilisations
@@ -23,10 +22,10 @@ from fowtio.lifetime.streaming import Work
 from fowtio.openfast.runs import Plan, find_program, record, run_all, write_runs
 from model.loads.resultants import BASE_MOMENT, TOP_MOMENT, components
 from model.loads.statistics import stack
-from validation.tools.scorecard.report import FOLDER, replace_block
+from validation.tools.scorecard.report import FOLDER
 
 ROOT = Path(__file__).parents[2]
-PAGE, RUNS = ROOT / "docs/validation/design_verdict.md", ROOT / "results/idling_storms"
+RUNS = ROOT / "results/idling_storms"
 DURATION, TRANSIENT = 900.0, 100.0  # s
 STORMS = (  # floater, wind speed [m/s], yaw error [deg], and whether OpenFAST runs it
     ("spar_5mw", 44.0, 12.0, True),
@@ -91,18 +90,14 @@ def row(floater: str, speed: float, yaw_error: float, with_openfast: bool) -> li
 
 
 def main(*options: str) -> None:
-    """Print the table and write it in the manual."""
-    lines = [
+    """Print the table."""
+    print(
         "| storm | mark | utilisation | its bound | simulated | moments [MN m]: linear | simulated"
-        " | OpenFAST |",
-        "|---" * 8 + "|",
-    ]
+        f" | OpenFAST |\n{'|---' * 8}|"
+    )
     for floater, speed, yaw_error, is_run in STORMS:
         cells = row(floater, speed, yaw_error, is_run and "--openfast" in options)
-        lines.append(f"| {' | '.join(cells)} |")
-        print(lines[-1], flush=True)
-    text = "\n".join([*lines, "", f"Measured with fowtio {fowtio.__version__}."])
-    write_file(PAGE, replace_block(PAGE.read_text("utf-8"), "storms", text, "idling_storms"))
+        print(f"| {' | '.join(cells)} |", flush=True)
 
 
 if __name__ == "__main__":

@@ -38,14 +38,15 @@ def compared(hydro) -> tuple[np.ndarray, ...]:
 def report(name: str, file: HullFile, solved: HydroCoefficients) -> None:
     """Print the differences of the quick coefficients of a hull from its `solved` ones."""
     quick = compared(quick_coefficients(file.hull, **file.water))
-    print(name)
-    kinds = ("excitation", "added mass", "damping")
-    for kind, a, b in zip(kinds, quick, compared(solved), strict=True):
-        share = 100 * np.abs(a - b).max(axis=0) / np.abs(b).max(axis=0)
-        print(f"  {kind:11}", *(f"{v:5.1f} %" for v in share))
+    cells = [name]
+    for estimate, reference in zip(quick, compared(solved), strict=True):
+        errors = 100 * np.abs(estimate - reference).max(axis=0) / np.abs(reference).max(axis=0)
+        cells.append(", ".join(f"{error:.1f}" for error in errors))
+    print(f"| {' | '.join(cells)} |", flush=True)
 
 
 if __name__ == "__main__":
+    print("| hull | excitation [%] | added mass [%] | damping [%] |\n|---|---|---|---|")
     for hull, deck in HULLS.items():
         report(
             hull, read_hull(case_folder("") / hull), deck_hydro(read_deck(case_folder("") / deck))

@@ -20,6 +20,7 @@ from fowtio.study.study_file import Study
 from validation.moorings import driver
 from validation.tools import short_records
 from validation.tools.scorecard.records import read_record, write_record
+from validation.tools.tables import print_table
 
 FOLDER = Path(__file__).parents[1] / "shallow_water"
 FLOATERS = ("semi_5mw", "semi_15mw")
@@ -69,13 +70,14 @@ def simulate_against_openfast(floater: str) -> pd.DataFrame:
 
 
 if __name__ == "__main__":
+    rows = {}
     for name in FLOATERS:
         if len(sys.argv) > 1:
             print(f"\n{name}, change of T[1] with twice the segments [%]")
             print((100 * mesh_change(name, Path(sys.argv[1]))).round(1).to_string())
             renew_record(name, Path(sys.argv[1]))
-        print(f"\n{name}, simulate against OpenFAST [%]")
-        print((100 * simulate_against_openfast(name)).round(1))
-        print(f"\n{name}, run against simulate [%]")
-        errors = short_records.run_errors(study_of(name), list(TENSIONS.values()), DURATION)
-        print((100 * errors).round(1))
+        rows[name, "`simulate` against OpenFAST"] = simulate_against_openfast(name).loc["T[1]"]
+        of_run = short_records.run_errors(study_of(name), ["T[1]"], DURATION)
+        rows[name, "`run` against `simulate`"] = of_run.loc["T[1]"]
+    errors = pd.DataFrame(rows).T[["std", "del"]].set_axis(["σ", "DEL"], axis=1)
+    print_table(100 * errors.rename_axis(["floater", "error [%]"]))

@@ -1,6 +1,6 @@
 """Change of the DELs of scorecard load cases with a finer grid of the wind field, in per cent.
 
-python validation/scripts/wind_grid.py [FLOATER/CASE ...]
+python -m validation.scripts.wind_grid [FLOATER/CASE ...]
 """
 
 import sys
@@ -12,6 +12,7 @@ import pandas as pd
 import fowtio
 from fowtio.analysis.load_case_points import named_case
 from fowtio.study.study_file import load
+from validation.tools.tables import print_table
 
 FOLDER = Path(__file__).parents[1] / "scorecard"
 CHANNELS = ["TwrBsMyt", "TwrBsMxt", "YawBrMyp", "RootMyb1", "RootMxb1", "NcIMUTAxs", "NcIMUTAys"]
@@ -27,4 +28,4 @@ for name in sys.argv[1:] or ["semi_5mw/high", "semi_15mw/high"]:
         for settings in (study.settings, replace(study.settings, wind_grid=FINE))
     )
     rows[name] = 100 * (fine / default - 1)
-print(pd.DataFrame(rows, index=CHANNELS).T.to_string(float_format="{:+.0f}".format))
+print_table(pd.DataFrame(rows, index=CHANNELS).T, decimals=0)

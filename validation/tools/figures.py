@@ -27,7 +27,7 @@ _BLOCK = re.compile(r'^```(\w*)(?: title="(.+?)")?\n(.*?)^```', re.M | re.S)
 _OC4 = "validation/oc4_deepcwind"
 _SCREEN = "1100,1230"  # pixels
 
-# By page: the commands, and the image or the page of a browser among the results of the last one.
+# By figure: the commands, and the image or the page of a browser among the results of the last one.
 OF_COMMANDS = {
     "first_deck": (["run my_study/input/oc4.fst"], "rao_period.png"),
     "without_a_deck": ([f"validate {_OC4}/oc4_files.fowt"], "validation_*.png"),
@@ -37,10 +37,6 @@ OF_COMMANDS = {
             " my_study/reference/decay_*"
         ],
         "validation.html",
-    ),
-    "spar_from_a_drawing": (
-        ["init my_spar --hull my_spar.toml --depth 200 --site tuscany", "run my_spar/my_spar.fowt"],
-        "system.png",
     ),
     "own_floater": (
         [
@@ -64,24 +60,12 @@ OF_COMMANDS = {
         ],
         "loads.html",
     ),
-    "client_report": (
-        [
-            "loads my_study/oc4.fowt --cases scatter.csv --weibull 10.5 2.2 --turbulence B"
-            " --cases storms.csv --strength lines.csv --offset-limit 30 --heel-limit 10"
-            " --acceleration-limit 3 --air-gap-limit 1.5"
-        ],
-        "loads.html",
-    ),
     "load_cases": (["loads my_study/oc4.fowt --site fino1"], "design.png"),
     "mooring_checks": (
         [f"loads my_study/oc4.fowt --cases {_OC4}/load_cases.csv --broken-lines governing"],
         "watch_circle.png",
     ),
     "site_and_fatigue": (["contour sardinia"], "isolines_plan.png"),
-    "single_files": (
-        [f"modes {_OC4}/oc4_files.fowt --wind-speeds 0,8,11,14,18,24"],
-        "campbell.png",
-    ),
     "elastic_hull": (["run validation/oc4_elastic/oc4_elastic.fowt"], "hull_modes.png"),
     "hulls": (
         [
@@ -99,11 +83,16 @@ OF_COMMANDS = {
         "campbell.png",
     ),
     "tune": (["tune my_study/oc4_operating.fowt --margin 0.2 --overspeed 1.2"], "trade_off.png"),
-    "explore": (["run my_study/oc4.fowt --explore"], "explorer.html"),
     "farms": (["run validation/shared_mooring/pair.fowt"], "plan_*.png"),
     "optimisation": (["optimise three_columns"], "hulls.png"),
     "events": (["simulate my_study/oc4_operating.fowt --case op18 --shutdown 8"], "shutdown*.png"),
-    "fmu": (["fmu my_study/oc4.fowt -o oc4.fmu", "simulate oc4.fmu --duration 900"], "series.png"),
+    "first_fmu": (
+        [
+            "fmu my_study/oc4.fowt --case storm -o oc4.fmu",
+            "simulate oc4.fmu --start Sea.Hs=7 --duration 1800",
+        ],
+        "series.png",
+    ),
     "controller": (
         [
             f"fmu {_OC4}/oc4_operating.fowt --controller none --interface cs -o turbine.fmu",
@@ -123,28 +112,28 @@ OF_COMMANDS = {
     ),
     "calibrate": (["calibrate my_study/oc4.fowt"], "validation_decays.png"),
 }
-# Pages whose examples save PAGE.png
-OF_PYTHON = ("state_space", "simulate", "sweep", "extending", "couple", "rosco_and_moordyn")
+# Figures that the Python examples of their page save as NAME.png
+OF_PYTHON = ("state_space", "simulate", "sweep", "extending", "rosco_and_moordyn")
 
 
-def draw(page: str) -> None:
-    """Run the example of a page in a temporary folder, and store its figure."""
-    (source,) = (ROOT / "docs").glob(f"[ht]*/{page}.md")
-    blocks = _BLOCK.findall(source.read_text(encoding="utf-8"))
+def draw(figure: str) -> None:
+    """Run the example of a figure in a temporary folder, and store the image."""
+    pages = (path.read_text(encoding="utf-8") for path in (ROOT / "docs").glob("[ht]*/*.md"))
+    blocks = _BLOCK.findall(next(text for text in pages if f"guides/{figure}.png" in text))
     with TemporaryDirectory() as folder, contextlib.chdir(folder):
         fowtio.start_study("my_study")
         for _, title, text in blocks:
             if title and not Path(title).exists():
                 write_file(Path(title), text)
-        if page in OF_PYTHON:
+        if figure in OF_PYTHON:
             exec("\n".join(text for kind, _, text in blocks if kind == "python"), {})
             plt.close("all")
-            image = Path(f"{page}.png")
+            image = Path(f"{figure}.png")
         else:
-            image = _of_commands(*OF_COMMANDS[page])
+            image = _of_commands(*OF_COMMANDS[figure])
         # A palette makes the file several times smaller.
         small = Image.open(image).convert("RGB").quantize(256, Image.Quantize.FASTOCTREE)
-        with atomic_file(FOLDER / f"{page}.png") as temporary:
+        with atomic_file(FOLDER / f"{figure}.png") as temporary:
             small.save(temporary, format="png", optimize=True)
 
 

@@ -198,6 +198,8 @@ def failed_constraints(
     """Return each reason of failure with its number of designs, the most frequent first."""
     known = set(map(constraint_text, constraints))
     counts: Counter[str] = Counter()
+    examples: dict[str, str] = {}
+    varying = set()
     for text in filter(None, archive.reason):
         # A violated constraint reads "QUANTITY ... is not RELATION LIMIT ...".
         quantity = text.split(" ")[0]
@@ -207,5 +209,11 @@ def failed_constraints(
             counts[constraint if constraint in known else quantity] += 1
         else:
             # Other reasons are counted together if they differ only in their numbers.
-            counts[re.sub(r"-?\d[\d.e+-]*", "..", text)] += 1
-    return counts.most_common()
+            first = examples.setdefault(re.sub(r"-?\d[\d.e+-]*", "", text), text)
+            counts[first] += 1
+            if text != first:
+                varying.add(first)
+    return [
+        (f"{reason} (or other values)" if reason in varying else reason, count)
+        for reason, count in counts.most_common()
+    ]

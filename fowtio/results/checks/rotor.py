@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from itertools import compress
 
 import numpy as np
 
@@ -22,6 +23,7 @@ from fowtio.study.obstacles import why_not_rosco
 from fowtio.study.turbine.generic import GENERIC
 from model.frequencies import integration_weights
 from model.loads.channels import channel_response, spectra_by_cause
+from model.loads.extremes import peak_factor
 from model.turbine.control.controller import RotorController
 from model.turbine.structure.resonance import REQUIRED_MARGIN
 
@@ -31,6 +33,8 @@ _STALLED = 0.05  # of the time; docs/reference/alerts.md gives the evidence for 
 _INTERMITTENT = 1 / 3  # coefficient of variation of a variance over the rotor speed
 _AT_RATED = 0.95  # of the rated speed; above this mean, the rotor mostly runs at rated speed
 _TOWER_MOMENTS = ("TwrBsMxt", "TwrBsMyt")
+_DESIGN_PEAKS = (*_TOWER_MOMENTS, "YawBrMxp", "YawBrMyp", "NcIMUTAxs", "NcIMUTAys")
+_LARGE_CORRECTION = 0.15  # of a peak; about twice the scatter of the maxima of single hours
 
 
 def substitute_alerts(model: Model, point: OperatingPoint) -> list[Alert]:
@@ -191,6 +195,35 @@ def _stall_in_gusts(model: Model, point: OperatingPoint) -> Iterator[Finding]:
             f"time ({point.label.lower()}). If it vibrates, the edgewise moment RootMxb1, the "
             "moments at the yaw bearing and the acceleration of the nacelle can be several times "
             "the stated ones."
+        )
+
+
+@check("loads", "non_gaussian", "Check these extremes with fowtio simulate.")
+def _non_gaussian_peaks(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+    """Report peaks that depend strongly on the Hermite model, and are therefore uncertain.
+
+    Every channel takes its skewness from the thrust, even one that follows the torque, and its
+    kurtosis from a normally distributed rotor speed, which the controller in fact bounds. In the
+    scorecard, the simulated peak mostly lies between the corrected and the Gaussian one.
+    """
+    names = [name for name in _DESIGN_PEAKS if name in item.statistics.names]
+    if item.rotor is None or not names:
+        return
+    loads = item.statistics.select(names)
+    random_std = np.sqrt(loads.moments[:, 0] - loads.periodic_moments[:, 0])
+    deviation = peak_factor(loads.rate, loads.duration) * random_std
+    gaussian = np.abs(loads.mean) + deviation + loads.periodic_extremes.max(axis=-1)
+    changes = np.abs(loads.largest) / gaussian - 1
+    is_uncertain = (np.abs(changes) > _LARGE_CORRECTION) & (loads.nonlinearity == 1)
+    if is_uncertain.any():
+        listed = " and ".join(
+            f"{'raise' if change > 0 else 'lower'} the peak of {name} by {100 * abs(change):.0f} %"
+            for name, change in compress(zip(names, changes, strict=True), is_uncertain)
+        )
+        yield (
+            np.abs(changes[is_uncertain]).max(),
+            f"In {item.case.name!r}, skewness and kurtosis {listed}. Such a large correction "
+            "is usually overstated, and the peak can be wrong by about as much.",
         )
 
 

@@ -6,7 +6,7 @@ correlation is the mass-weighted modal assurance criterion (MAC).
 
 Source: Pérez-Arriaga et al. (1982); Hansen (2003).
 
-Theory: docs/how-to/linearise.md#campbell-diagram
+Theory: docs/how-to/single_files.md#campbell-diagram
 """
 
 from __future__ import annotations

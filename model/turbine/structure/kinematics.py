@@ -290,7 +290,7 @@ class Pose:
         self.platform = attitude(coordinates[:, 3:6])
 
         # The points of the tower are its nodes, then base, top and the other sections.
-        points, self._section_axes, self._sinking = self._bent_tower()
+        points, self._section_slopes, self._sinking = self._bent_tower()
         count = structure.tower.nodes
         self.tower = points[:, :count]
         self._section_centres = points[:, count:]
@@ -299,7 +299,7 @@ class Pose:
 
         # The nacelle yaws on the inclined tower top, and carries the tilted shaft.
         yaw = kinematics.heading + structure.yaw + coordinates[:, YAW]
-        top_axes = self._section_axes[:, 1]
+        top_axes = self.platform @ rotation(self._section_slopes[:, 1])
         self.nacelle = top_axes @ about_axis(yaw, _Z)
         self.shaft = self.nacelle @ about_axis(-rotor.tilt, _Y)
         self.apex = self.on_nacelle(rotor.apex)
@@ -333,8 +333,8 @@ class Pose:
         -------
         positions : (poses, points, 3) array
             Global positions [m].
-        section_axes : (poses, sections, 3, 3) array
-            Axes of the inclined sections as columns.
+        section_slopes : (poses, sections, 3) array
+            Rotation vectors of the inclined sections in platform axes [rad].
         sinking : (poses, points, 4) array
             How far each point sinks per unit increase of each tower coordinate [-].
         """
@@ -343,14 +343,15 @@ class Pose:
         structure = self.kinematics.structure
         deflection = self.coordinates[:, TOWER]
         local = np.tensordot(deflection, bending, (1, 2))
-        section_rotation = np.tensordot(deflection, slope[structure.tower.nodes :], (1, 2))
+        section_slopes = np.tensordot(deflection, slope[structure.tower.nodes :], (1, 2))
         sinking = np.tensordot(deflection, shortening, (1, 2))
 
         # The axis keeps its length, so a point sinks with the square of the deflection.
         local += np.append(structure.reference_point[:2], 0.0)  # x and y of the tower axis
         local[..., 2] = height - (sinking @ deflection[..., None])[..., 0] / 2
-        points = self.origin[:, None] + local @ self.platform.mT
-        return points, self.platform[:, None] @ rotation(section_rotation), sinking
+        points = local @ np.ascontiguousarray(self.platform.mT)
+        points += self.origin[:, None]
+        return points, section_slopes, sinking
 
     def _bending(self, points: slice | int) -> NDArray:
         """Return the translation (poses, ..., 3, 4) of `tower_points` per mode in platform axes."""
@@ -369,7 +370,8 @@ class Pose:
 
         # The platform moves along and about the global axes, and a section along and about its own.
         twists[:, :6] = _twists(np.broadcast_to(np.eye(3), self.platform.shape), self.origin)
-        sections = _twists(self._section_axes, self._section_centres).reshape(poses, -1, 6)
+        section_axes = self.platform[:, None] @ rotation(self._section_slopes)
+        sections = _twists(section_axes, self._section_centres).reshape(poses, -1, 6)
         twists[:, self.kinematics.section_rows] = sections
 
         # A tower mode moves the nacelle with the tower top.

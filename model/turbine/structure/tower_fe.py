@@ -7,7 +7,7 @@ ElastoDyn's polynomials describe.
 
 Source: Przemieniecki (1968), chapters 5, 11 and 15.
 
-Theory: docs/how-to/tower.md
+Theory: docs/how-to/tower_design.md
 """
 
 from __future__ import annotations

@@ -2,7 +2,6 @@
 
 import json
 import shutil
-import sys
 from dataclasses import replace
 
 import numpy as np
@@ -13,10 +12,7 @@ from fowtio.resources import case_folder
 from model.environment.current import Current
 from model.loads.line_tension import tension_along
 from model.mooring.system import mooring_state
-from tests.support import ROOT
-
-sys.path.append(str(ROOT / "validation" / "moorings"))
-import compare
+from validation.moorings import compare
 
 pytestmark = pytest.mark.extended
 

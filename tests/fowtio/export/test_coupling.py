@@ -49,7 +49,7 @@ def test_the_tuned_mass_matters():
 @pytest.mark.slow
 @pytest.mark.skipif(not installed("OMSimulator"), reason="OpenModelica is not installed")
 def test_the_turbine_in_openmodelica(oc4_folder, tmp_path):
-    """The commands of docs/how-to/couple.md give the result of FMPy, in waves and
+    """The commands of docs/how-to/fmu.md give the result of FMPy, in waves and
     turbulence."""
     model = shared_model(oc4_folder / "oc4_operating.fowt")
     options = {"case": "op12", "wind_speeds": [], "inputs": ["sea", "turbulence"]}
@@ -62,9 +62,9 @@ def test_the_turbine_in_openmodelica(oc4_folder, tmp_path):
 @pytest.mark.slow
 @pytest.mark.skipif(not installed("omc"), reason="OpenModelica is not installed")
 def test_model_exchange_in_openmodelica(oc4, tmp_path):
-    """The script of docs/how-to/couple.md with the parked turbine in its sea."""
+    """The script of docs/how-to/fmu.md with the parked turbine in its sea."""
     fowtio.export_fmu(oc4, tmp_path / "turbine.fmu", case="white_noise", inputs=["sea"])
-    page = (ROOT / "docs" / "how-to" / "couple.md").read_text(encoding="utf-8")
+    page = (ROOT / "docs" / "how-to" / "fmu.md").read_text(encoding="utf-8")
     script = page.split("```modelica")[1].split("```")[0]
     (tmp_path / "import.mos").write_text(f'loadString("{CONNECTORS}");{script}')
     subprocess.run(["omc", "import.mos"], cwd=tmp_path, check=True)

@@ -214,7 +214,7 @@ def test_the_hub_wind_is_that_along_the_wind_direction(results, frame):
 def test_the_documented_basin_study(tmp_path):
     """The raw file gives σ of the records that were processed independently, to their 3 digits."""
     folder = SHARED / "reference/external/basin_waves"
-    page = (ROOT / "docs/how-to/reference_data.md").read_text()
+    page = (ROOT / "docs/how-to/validate.md").read_text()
     (tmp_path / "raw.fowt").write_text(re.search(r"-+ FOWTIO STUDY.*?\nEND", page, re.DOTALL)[0])
     for name in ("deck", "model_scale.csv"):
         (tmp_path / name).symlink_to(folder / name)

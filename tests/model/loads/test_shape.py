@@ -120,6 +120,14 @@ def test_hermite_model():
     assert hermite_ratio(3.5, 0.0, -0.2) == pytest.approx(1 - 0.2 / 24 * (3.5**2 - 3), rel=1e-3)
 
 
+@pytest.mark.parametrize("skewness", [-2.0, -1.35, -0.7, 0.0, 1.0, 1.35])
+@pytest.mark.parametrize("kurtosis", [-0.5, 0.0, 1.5, 2.5, 8.0])
+def test_a_rarer_extreme_is_never_a_smaller_one(skewness, kurtosis):
+    levels = np.linspace(-5.5, 5.5, 200)
+    mapped = levels * hermite_ratio(levels, skewness, kurtosis)
+    assert np.diff(mapped).min() > -1e-12
+
+
 @pytest.mark.parametrize(("skewness", "kurtosis"), [(0.5, 0.6), (1.0, 2.0), (-1.0, 3.0)])
 def test_the_hermite_model_has_the_given_skewness(skewness, kurtosis):
     levels, weights = np.polynomial.hermite_e.hermegauss(10)

@@ -13,7 +13,8 @@ from fowtio.report.table import Table, columns
 from validation.tools.data_files import table_csv
 from validation.tools.differential.compare import AGREES, REPORTED, TOLERANCE, VERDICTS, WRONG
 from validation.tools.differential.variants import BASE, COMBINATION, Variant
-from validation.tools.scorecard.report import markdown, replace_block
+from validation.tools.scorecard.report import markdown
+from validation.tools.tables import replace_block, with_version
 
 PAGE, RESULTS = Path("docs/validation/differential.md"), "results.csv"
 CHANGES = PAGE.with_suffix(".csv")
@@ -61,7 +62,7 @@ def generated_page(page: str, results: pd.DataFrame, variants: Mapping[str, Vari
         "bases": markdown(_table("Deck | From | Description | Error [%:.1f] | Quantity", bases)),
     }
     for name, content in blocks.items():
-        page = replace_block(page, name, content, "differential")
+        page = replace_block(page, name, with_version(content), "differential")
     return page
 
 

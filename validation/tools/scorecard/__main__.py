@@ -1,5 +1,6 @@
 """The commands behind `make scorecard` and `make references`; run them in the root of a clone."""
 
+import json
 import os
 import sys
 from pathlib import Path
@@ -8,6 +9,7 @@ from typing import Annotated
 import pandas as pd
 import typer
 
+from fowtio import __version__
 from fowtio.atomic import atomic_folder, output_folder, write_file
 from fowtio.errors import CheckError, FowtioError, ModelError
 from fowtio.openfast.runs import find_program
@@ -27,6 +29,7 @@ from validation.tools.scorecard.records import periodicity, read_record
 from validation.tools.scorecard.report import (
     BASELINE,
     FOLDER,
+    VERSIONS,
     generated_pages,
     publish,
     scorecard_document,
@@ -171,6 +174,8 @@ def _report(part: str, scores: dict[str, pd.DataFrame], out: Path, *, accept: bo
     print_document(Document(summary=[simulation_headline(table), case_summary(table)]))
     if accept:
         write_scores(table, FOLDER / f"{part}.csv")
+        versions = json.loads(VERSIONS.read_text(encoding="utf-8")) | {part: __version__}
+        write_file(VERSIONS, f"{json.dumps(versions)}\n")
         for name, text in generated_pages(Path()).items():
             write_file(Path(name), text)
 

@@ -2,23 +2,23 @@
 
 from __future__ import annotations
 
-import re
+import json
 import textwrap
 from collections.abc import Sequence
 from pathlib import Path
 
 from fowtio.atomic import copy_path, path_inside, write_file
-from fowtio.errors import ModelError
 from fowtio.report.document import Block, Bullets, Cover, Document, Figures, Section
 from fowtio.report.table import Table
 from validation.tools.data_files import table_csv
 from validation.tools.scorecard import accuracy, figures, tables
 from validation.tools.scorecard.score import CaseScore, all_scores, read_scores, write_scores
+from validation.tools.tables import replace_block, with_version
 
 FOLDER = Path("validation/scorecard")
 BASELINE, PUBLIC_BASELINE = FOLDER / "baseline.csv", FOLDER / "public_decks.csv"
+VERSIONS = FOLDER / "versions.json"  # of the scores that continuous integration does not repeat
 _PAGE = "docs/validation/validation.md"
-_PARTS = "docs/validation/simulation.md"
 _LIMITS = (
     "The model predicts each load case from the deck, at default settings. It takes nothing from "
     "the OpenFAST records.",
@@ -76,18 +76,22 @@ def generated_pages(root: Path) -> dict[str, str]:
     paired, statistics = (read_scores(root / FOLDER / f"{n}.csv") for n in ("paired", "statistics"))
     errors = accuracy.design_errors(scores, paired, statistics)
     table = markdown(accuracy.accuracy_table(errors))
-    blocks = [
-        ("README.md", "accuracy", markdown(accuracy.readme_accuracy(errors))),
-        (_PAGE, "accuracy", f"{table}\n\n{accuracy.lacking_cases(errors, paired)}"),
-        (_PAGE, "misses", markdown(accuracy.largest_misses(errors, scores))),
-        (_PAGE, "statement", textwrap.fill(f"{tables.CRITERION} {tables.headline(scores)}", 120)),
-        (_PAGE, "public", tables.headline(public)),
-        (_PARTS, "paired", tables.simulation_headline(paired)),
-        (_PARTS, "statistics", tables.simulation_headline(statistics)),
-    ]
-    pages = {name: (root / name).read_text(encoding="utf-8") for name, _, _ in blocks}
-    for page, name, content in blocks:
-        pages[page] = replace_block(pages[page], name, content)
+    versions = json.loads((root / VERSIONS).read_text(encoding="utf-8"))
+    of_both = " and ".join(sorted(set(versions.values())))
+    statement = textwrap.fill(f"{tables.CRITERION} {tables.headline(scores)}", 120)
+    blocks = {
+        "accuracy": with_version(f"{table}\n\n{accuracy.lacking_cases(errors, paired)}", of_both),
+        "misses": with_version(markdown(accuracy.largest_misses(errors, scores)), of_both),
+        "statement": with_version(statement),
+        "public": with_version(tables.headline(public)),
+        "paired": with_version(tables.simulation_headline(paired), versions["paired"]),
+        "statistics": with_version(tables.simulation_headline(statistics), versions["statistics"]),
+    }
+    pages = {name: (root / name).read_text(encoding="utf-8") for name in ("README.md", _PAGE)}
+    for name, content in blocks.items():
+        pages[_PAGE] = replace_block(pages[_PAGE], name, content, "scorecard")
+    summary = markdown(accuracy.readme_accuracy(errors))
+    pages["README.md"] = replace_block(pages["README.md"], "accuracy", summary, "scorecard")
     pages["docs/validation/accuracy_by_load_case.csv"] = table_csv(accuracy.error_table(errors))
     pages["docs/validation/errors_by_channel.csv"] = table_csv(tables.channel_summary(scores))
     pages["docs/validation/errors_by_load_case.csv"] = table_csv(tables.case_summary(scores))
@@ -98,16 +102,6 @@ def _case_section(case: CaseScore) -> Section:
     spectra = Figures(group=case.name)
     content: list[Block] = [Bullets("Warnings", case.alerts), tables.case_details(case), spectra]
     return Section(f"Load case {case.name}", content)
-
-
-def replace_block(page: str, name: str, content: str, command: str = "scorecard") -> str:
-    """Replace a generated part of a page; raise ModelError unless it occurs once."""
-    start, end = f"<!-- {command}: {name} -->", "<!-- end -->"
-    block = f"{start}\n\n{content}\n\n{end}"
-    page, count = re.subn(f"{start}.*?{end}", lambda _: block, page, flags=re.DOTALL)
-    if count != 1:
-        raise ModelError(f"expected one block from {start} to {end} in the documentation")
-    return page
 
 
 def markdown(table: Table) -> str:
