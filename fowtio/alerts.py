@@ -46,7 +46,9 @@ _CONSEQUENCES = {
     "edgewise": "light_damping blade_stall",
     "undamped": "undamped light_damping unresolved_resonance",
     "offset": "large_motion",
-    "large_motion": "air_gap slack_line taut_line stiffening line_shape fixed_line_shape",
+    "large_motion": (
+        "air_gap slack_line taut_line stiffening rare_offsets line_shape fixed_line_shape"
+    ),
 }
 
 

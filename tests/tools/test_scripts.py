@@ -212,7 +212,7 @@ SHORT_FORMS = [
         ),
     ),
     ShortForm("elastic_hull modes", "tower_fa1 # # # # #"),
-    ShortForm("elastic_hull waves", "M1N1MKye # # # #"),
+    ShortForm("elastic_hull waves", "M1N1MKye # #"),
     ShortForm(
         "elastic_hull distribution",
         "M1N1MKye #",
@@ -227,7 +227,7 @@ SHORT_FORMS = [
     ),
     ShortForm(
         "elastic_hull record out",
-        "M1N1MKye # # # #",
+        "M1N1MKye # #",
         prepare=short_elastic_deck,
         writes=["validation/oc4_elastic/reference/waves.outb"],
         openfast=True,
@@ -319,6 +319,7 @@ SHORT_FORMS = [
     ShortForm(
         "raft_farm {shared}", "tension # RAFT # # %", reference="reference/external/shared_lines"
     ),
+    ShortForm("rare_offsets", "all hours # # # #", {"SEEDS": [1], "HOURS": 2, "HOUR": 300.0}),
     ShortForm("readme_figure", writes=["docs/figures/oc4.png"]),
     ShortForm("rotor_sampling oc4", "4 times # ... # SE, # passes", {"WINDS": "WINDS[-1:]"}),
     ShortForm("rotor_sampling --seas oc4", "own sea # ... # SE, # passes", {"SEAS": "SEAS[-1:]"}),

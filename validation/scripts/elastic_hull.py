@@ -215,4 +215,5 @@ def record(folder: str) -> pd.DataFrame:
 if __name__ == "__main__":
     parts = {f.__name__: f for f in (modes, waves, distribution, converge, record)}
     decimals = 3 if sys.argv[1] == "modes" else 2
-    print_table(pd.DataFrame(parts[sys.argv[1]](*sys.argv[2:])), decimals)
+    table = pd.DataFrame(parts[sys.argv[1]](*sys.argv[2:]))
+    print_table(table.drop(columns=["σ, OpenFAST", "σ, fowtio"], errors="ignore"), decimals)

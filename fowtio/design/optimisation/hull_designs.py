@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Any
 
 import numpy as np
+from joblib import cpu_count, effective_n_jobs
 
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
@@ -158,7 +159,8 @@ class HullFileDesigns(DesignModel):
         )
         if self.bem_folder is None:
             return new
-        solver = partial(bem_coefficients, file=new.hull, folder=self.bem_folder, jobs=2)
+        jobs = min(effective_n_jobs(None), cpu_count())  # of the search, but on this machine
+        solver = partial(bem_coefficients, file=new.hull, folder=self.bem_folder, jobs=jobs)
         return replace(new, source=solver)
 
     def export(self, name: str, dimensions: np.ndarray, folder: Path) -> Path:

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 
 import numpy as np
 
-from fowtio.alerts import ERROR, INFO, WARNING, WARNING_EFFECT, Alert, require_plausible
+from fowtio.alerts import ERROR, INFO, WARNING, WARNING_EFFECT, Alert, first_few, require_plausible
 from fowtio.analysis.model import Model
 from fowtio.analysis.operating_point import OperatingPoint
 from fowtio.analysis.results import LoadCaseResult
@@ -15,6 +15,7 @@ from fowtio.results.checks.equilibrium import STALL_REMEDY, is_rotor_mode, stall
 from fowtio.results.checks.hull import basin_scale, cube_side, draft
 from fowtio.results.checks.registry import Finding, check
 from fowtio.study.building.source import source_of
+from model.catalogue import Location, located_at
 from model.conventions import PLATFORM_DOFS, dof_unit
 from model.environment.sea import moments
 from model.hydro.drag.forces import MorisonDrag
@@ -44,6 +45,7 @@ _SLACK_PROBABILITY = 0.05
 _SIMULATE = "Check the extremes with fowtio simulate, or fowtio loads --simulate 6."
 _STIFFENING = 2.5  # ratio of stiffnesses; 1.5 at most in studies that agree with OpenFAST
 _STIFFENING_EFFECT = 0.035  # per unit of that ratio above 1, scaled from 7 % at a ratio of 3
+_SKEWED_TENSION = 2 / 3  # skewness; above it, the scorecard's DELs are about a tenth too low
 _CERTAIN_DRAG = 0.5  # part of its first-order estimate that the damping due to drag surely reaches
 
 
@@ -365,6 +367,24 @@ def _taut_lines(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
             f"A line is pulled taut in {item.case.name!r}: at the extreme offset, the static "
             f"tension {tensions.names[k]} is {static[k] / tensions.maximum[k]:.2f} times its "
             f"expected maximum. Maximum and DEL can be {100 * shortfall[k]:.0f} % too low.",
+        )
+
+
+@check("loads", "rare_offsets", "Check these DELs with ten or more hours of fowtio simulate.")
+def _rare_offsets(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+    """Report lines whose damage comes from the few large offsets that peaks of the thrust cause.
+
+    The skewness of a tension measures how much the line stiffens in them, which the DEL omits.
+    validation/scripts/rare_offsets.py gives the size of this effect.
+    """
+    if item.rotor is None:
+        return
+    fairleads = located_at(item.statistics.names, Location.FAIRLEAD)
+    if skewed := [name for name in fairleads if item.statistics[name].skewness > _SKEWED_TENSION]:
+        yield (
+            f"In {item.case.name!r}, a few large offsets dominate the DEL of {first_few(skewed)}, "
+            "because the moorings stiffen. The estimate of the frequency domain can be a tenth too "
+            "low, and the DEL of a single hour can be more than twice as large."
         )
 
 

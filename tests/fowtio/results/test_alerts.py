@@ -19,6 +19,7 @@ from fowtio.results.checks import all_alerts, operating_point_alerts
 from fowtio.results.checks.registry import CHECKS, run_checks
 from fowtio.study.building.operating_points import assemble_study
 from model.environment.sea import breaking_height
+from tests.support import ROOT
 
 pytestmark = pytest.mark.extended
 
@@ -160,3 +161,20 @@ def test_moorings_of_another_depth(trial):
         if a.code == "mooring_depth"
     )
     assert "200 m of water, the hull in 210 m" in alert.message
+
+
+@pytest.mark.extended
+@pytest.mark.parametrize(
+    ("floater", "case", "code", "channels"),
+    [
+        ("semi_15mw", "low", "non_gaussian", ("YawBrMxp", "NcIMUTAxs")),
+        ("semi_10mw", "high", "rare_offsets", ("T[1]", "T[2]")),
+    ],
+)
+def test_a_warning_names_the_channels_that_miss_the_simulation(floater, case, code, channels):
+    """The channels are those with large errors in validation/scorecard/statistics.csv."""
+    model = fowtio.build(ROOT / "validation" / "scorecard" / floater / "study.fowt")
+    results = fowtio.analyse(model, [one for one in model.cases if one.name == case])
+    (alert,) = (a for a in results.alerts if a.code in ("non_gaussian", "rare_offsets"))
+    assert (alert.code, alert.severity) == (code, "warning")
+    assert all(name in alert.message for name in channels)
