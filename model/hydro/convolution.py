@@ -24,8 +24,7 @@ from model.hydro.coefficients import (
     radiation_at,
 )
 
-# Steps by which the memory force of HydroDyn in OpenFAST 5 is late, see
-# docs/validation/floater_validation.md
+# Steps by which the memory force of HydroDyn in OpenFAST 5 is late
 HYDRODYN_LAG = 1.5
 
 

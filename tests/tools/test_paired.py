@@ -137,5 +137,5 @@ def test_the_stored_records_are_periodic():
     assert largest
     aperiodic = {name for name, value in largest.items() if value > records.MAX_MISMATCH}
     # This rotor idles through 1.15 turns in a period, so each gust meets it at another azimuth.
-    # The record is scored nevertheless; see docs/validation/validation.md.
+    # The record is scored nevertheless; see validation/scorecard/README.md.
     assert aperiodic == {"semi_15mw_storm"}

@@ -103,7 +103,8 @@ def _export_rows(exported: Exported) -> Iterator[tuple[str, str]]:
 
 def _lead_time(exported: Exported) -> str:
     lead_time = exported.description.time_shift
-    text = "Supply Wave.Elevation " + (f"{lead_time:g} s ahead" if lead_time else "as it occurs")
+    when = f"{lead_time:g} s ahead" if lead_time else "as it occurs"
+    text = f"For your own waves, supply Wave.Elevation {when}"
     is_chosen = exported.linearised.lead_time is not None
     return f"{text}." if is_chosen else f"{text}, or choose another time with --lead-time."
 

@@ -23,13 +23,13 @@ from fowtio.study.obstacles import why_not_rosco
 from fowtio.study.turbine.generic import GENERIC
 from model.frequencies import integration_weights
 from model.loads.channels import channel_response, spectra_by_cause
-from model.loads.extremes import peak_factor
+from model.loads.extremes import peak_factor, upcrossing_rate
 from model.turbine.control.controller import RotorController
 from model.turbine.structure.resonance import REQUIRED_MARGIN
 
 _SIMULATE = "Simulate the load case in the time domain (fowtio openfast)."
 TURBULENT_WAKE = 0.5  # axial induction at which the far wake of momentum theory comes to rest
-_STALLED = 0.05  # of the time; docs/reference/alerts.md gives the evidence for both limits
+_STALLED = 0.05  # of the time; this limit and the next were chosen from the scorecard
 _INTERMITTENT = 1 / 3  # coefficient of variation of a variance over the rotor speed
 _AT_RATED = 0.95  # of the rated speed; above this mean, the rotor mostly runs at rated speed
 _TOWER_MOMENTS = ("TwrBsMxt", "TwrBsMyt")
@@ -210,9 +210,10 @@ def _non_gaussian_peaks(model: Model, item: LoadCaseResult) -> Iterator[Finding]
     if item.rotor is None or not names:
         return
     loads = item.statistics.select(names)
-    random_std = np.sqrt(loads.moments[:, 0] - loads.periodic_moments[:, 0])
-    deviation = peak_factor(loads.rate, loads.duration) * random_std
-    gaussian = np.abs(loads.mean) + deviation + loads.periodic_extremes.max(axis=-1)
+    m0, _, m2, _ = (loads.moments - loads.periodic_moments).T  # of the random part
+    deviation = peak_factor(upcrossing_rate(m0, m2), loads.duration) * np.sqrt(m0)
+    on_both_sides = np.outer(loads.mean, [1, -1]) + loads.periodic_extremes
+    gaussian = on_both_sides.max(axis=-1) + deviation
     changes = np.abs(loads.largest) / gaussian - 1
     is_uncertain = (np.abs(changes) > _LARGE_CORRECTION) & (loads.nonlinearity == 1)
     if is_uncertain.any():

@@ -405,7 +405,7 @@ def rosco_errors(oc4_folder, tmp_path_factory):
 
 @pytest.mark.slow
 def test_rosco_beside_openfast(rosco_errors):
-    """The target is 10 %. This prints the table of export_validation.md."""
+    """The target is 10 %."""
     for key, error in rosco_errors.items():
         print(*key, f"{error:+.1%}")
     assert not {key for key, error in rosco_errors.items() if not abs(error) <= 0.1}

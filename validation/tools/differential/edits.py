@@ -1,4 +1,4 @@
-"""The notation for edits of an input file; docs/validation/differential.md describes it."""
+"""The notation for edits of an input file; validation/differential/README.md describes it."""
 
 from __future__ import annotations
 
