@@ -364,8 +364,10 @@ def test_validate_json_and_tolerance_met(cli, oc4_folder, tmp_path):
 @pytest.mark.slow
 def test_validate_with_a_tolerance_not_met_exits_with_three(cli, oc4_folder, tmp_path):
     """The comparison is written all the same."""
-    study = one_reference(oc4_folder, tmp_path, 0.001)
-    found = cli("validate", study, "--no-quadratic-drag", "-o", tmp_path / "out")
+    study = one_reference(oc4_folder, tmp_path, 10.0)
+    too_damped = '"0 0 5e6 0 0 0" AddBLin'  # a quarter of the critical damping of heave
+    study.write_text(study.read_text().replace("\nEND", f"\n{too_damped}\nEND"))
+    found = cli("validate", study, "--no-quadratic-drag", "--no-causes", "-o", tmp_path / "out")
     assert found.code == 3
     assert "fail" in found.out
     assert any((tmp_path / "out").iterdir())
