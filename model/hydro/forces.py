@@ -23,6 +23,7 @@ from model.hydro.coefficients import (
 )
 from model.hydro.qtf import QTF
 from model.hydro.slow_drift import force_in_record
+from model.reuse import cached_property
 
 
 @dataclass(frozen=True, eq=False)
@@ -91,6 +92,10 @@ class SecondOrderInRecord(Force, NonlinearForce):
 
     def residual(self, motion: np.ndarray) -> np.ndarray:
         """Return the amplitudes (harmonics, 6) of the second-order wave forces, for any motion."""
+        return self._amplitudes
+
+    @cached_property
+    def _amplitudes(self) -> np.ndarray:
         record = self.record
         step = record.time()[1]
         by_heading = record.series(record.waves)  # elevations (times, headings)

@@ -123,7 +123,10 @@ def critical_cases(
     if len(simulated) + len(failed) >= MOST_CASES:
         is_open &= counts > 0
 
-    narrowing = (counts > 0) / np.sqrt(counts.clip(1))
+    # The verdict takes the mean of at most N records. After n of them, the others move that mean by
+    # the scatter of one record times √(1/n - 1/N).
+    variance_ratio = 1 / counts.clip(1) - 1 / max(settings.simulations, 1)
+    narrowing = (counts > 0) * np.sqrt(variance_ratio.clip(0))
     errors = np.where(counts, _SCATTER * narrowing, _LINEAR_ERROR)
     worst = at_worst(loads, simulated)
     if not design_fails:

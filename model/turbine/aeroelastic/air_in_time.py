@@ -71,44 +71,54 @@ class AirInTime:
         step = time[1] - time[0]
         blocks = [slice(k, k + _BLOCK) for k in range(0, len(time), _BLOCK)]
 
+        def elements_of(block: slice) -> BladeElementsInPose:
+            pose = Pose(self.state.kinematics, coordinates[block])
+            return BladeElementsInPose(self.state, self.air, pose)
+
+        def instantaneous_loads(block: slice) -> NDArray:
+            elements = elements_of(block)
+            flow, drag = self._flow_and_drag(time[block], elements, rates[block])
+            return _total_loads(elements, self._rotor_forces(flow, step), drag)
+
+        if not self.air.operating:  # without wake and unsteady aerofoils, the air has no memory
+            return np.concatenate(list(self.map_blocks(instantaneous_loads, blocks)))
+
         def flow_and_drag(block: slice) -> tuple[NDArray, NDArray]:
-            return self._flow_and_drag(time[block], coordinates[block], rates[block])
+            return self._flow_and_drag(time[block], elements_of(block), rates[block])
 
         flow, drag = map(np.concatenate, zip(*self.map_blocks(flow_and_drag, blocks), strict=True))
 
         # Dynamic inflow is a filter over the whole period, so it cannot work in blocks.
-        if self.air.operating:
-            for blade_flow in flow.swapaxes(0, 1):
-                blade_flow[..., VELOCITY] += self._induced_velocity(blade_flow, step)
+        for blade_flow in flow.swapaxes(0, 1):
+            blade_flow[..., VELOCITY] += self._induced_velocity(blade_flow, step)
 
         def loads(block: slice) -> NDArray:
             # The aerofoils have a short memory, for which the blocks overlap.
-            lead_in = min(block.start, _LEAD_IN) if self.air.operating else 0
-            flows = flow[block.start - lead_in : block.stop + _LEAD_OUT].swapaxes(0, 1)
-            force = np.stack([self._forces(blade_flow, step) for blade_flow in flows], axis=1)
-            force = force[lead_in : lead_in + _BLOCK]
+            lead_in = min(block.start, _LEAD_IN)
+            force = self._rotor_forces(flow[block.start - lead_in : block.stop + _LEAD_OUT], step)
             # The poses of an hour would take a gigabyte if they were kept.
-            pose = Pose(self.state.kinematics, coordinates[block])
-            elements = BladeElementsInPose(self.state, self.air, pose)
-            # The loads at each azimuth count all blades, so their mean is that of the rotor.
-            return pose.tower_loads(drag[block]) + elements.loads(force).mean(axis=1)
+            return _total_loads(elements_of(block), force[lead_in : lead_in + _BLOCK], drag[block])
 
         return np.concatenate(list(self.map_blocks(loads, blocks)))
 
+    def _rotor_forces(self, flow: NDArray, step: float) -> NDArray:
+        """Return the `_forces` of all blades, in a flow (instants, blades, elements, 4)."""
+        return np.stack([self._forces(of_blade, step) for of_blade in flow.swapaxes(0, 1)], axis=1)
+
     def _flow_and_drag(
-        self, time: NDArray, coordinates: NDArray, rates: NDArray
+        self, time: NDArray, elements: BladeElementsInPose, rates: NDArray
     ) -> tuple[NDArray, NDArray]:
         """Return the flow at the blades without the wake, and the drag of the tower.
 
-        `coordinates` and `rates` (instants, coordinates) are the turbine's motion. The flow
+        `rates` (instants, coordinates) are the velocities of the elements' pose. The flow
         (instants, blades, elements, 4) holds axial and tangential velocity, chord angle and
         skewed-wake correction. The drag (instants, nodes, 3) [N] acts at the structural nodes.
         """
         blade = self.air.aerodynamics.blade
         wind = self.air.wind
-        pose = Pose(self.state.kinematics, coordinates)
+        pose = elements.pose
         # The velocities of points are finite differences to a slightly later pose.
-        later = Pose(self.state.kinematics, coordinates + _INSTANT * rates)
+        later = Pose(self.state.kinematics, pose.coordinates + _INSTANT * rates)
 
         def varying_wind(points: NDArray, later_points: NDArray) -> NDArray:
             """Return the turbulence less the velocity of the points, in global axes [m/s]."""
@@ -125,12 +135,12 @@ class AirInTime:
         drag = (factor * np.linalg.norm(across, axis=-1))[..., None] * across
 
         # The blades also meet the tower's disturbance of that wind.
-        elements = BladeElementsInPose(self.state, self.air, pose)
         points = elements.points.position
         later_points = BladePoints(later, blade.radius, blade.prebend).position
         relative = elements.relative + varying_wind(points, later_points)
         relative += self._tower_influence(pose, points, nodes, across)
-        return elements.flow(relative, self.mean.skew).astype(np.float32), lengths @ drag
+        wake = self.mean.skew if self.air.operating else None
+        return elements.flow(relative, wake).astype(np.float32), lengths @ drag
 
     def _tower_influence(
         self, pose: Pose, points: NDArray, nodes: NDArray, across: NDArray
@@ -201,3 +211,9 @@ class AirInTime:
             lift, drag = polar_coefficients(blade, attack)
         per_length = lift_and_drag(blade, axial, tangential, lift, drag, self.air.density)
         return per_length * blade.length[:, None]
+
+
+def _total_loads(elements: BladeElementsInPose, force: NDArray, drag: NDArray) -> NDArray:
+    """Return the generalised loads (instants, rows) of the blades' forces and the tower's drag."""
+    # The loads at each azimuth count all blades, so their mean is that of the rotor.
+    return elements.pose.tower_loads(drag) + elements.loads(force).mean(axis=1)

@@ -17,7 +17,7 @@ from fowtio.lifetime.handover import hand_over
 from fowtio.lifetime.moorings.strength import line_strengths, strength_alerts
 from fowtio.study.line_strength import LineSpecification
 from model.loads.fatigue import TubeSection
-from model.loads.resultants import COMPONENTS
+from model.loads.resultants import COMPONENTS, OFFSET
 from tests.support.models import shared_model
 
 
@@ -187,6 +187,16 @@ def test_simulations_end_when_the_verdict_cannot_change(storm):
         assert bool(critical(study)) == is_open
         inputs = study.loads, study.settings, study.strengths, study.simulated_cases
         assert not critical_cases(*inputs, design_fails=True)
+
+
+@pytest.mark.parametrize(("most", "is_open"), [(6, False), (50, True)])
+def test_the_last_record_moves_the_mean_less_than_many_would(storm, most, is_open):
+    """After five records, a scatter of 20 % leaves 3.7 % for a sixth, and 8.5 % for 45 more."""
+    offset = storm.loads.statistics.take(storm.loads.cases.index(HS_9))[OFFSET]
+    limit = offset.expected_maximum + 0.06 * (offset.expected_maximum - offset.mean)
+    study = simulated(warned(storm, "", "", simulations=most, offset_limit=limit))
+    runs = {case: run._replace(records=5) for case, run in study.simulated_cases.items()}
+    assert bool(critical_cases(study.loads, study.settings, study.strengths, runs)) == is_open
 
 
 def test_a_deficit_does_not_excuse_a_failure(storm):
