@@ -7,6 +7,7 @@ from typing import Annotated
 
 import typer
 
+from fowtio import __version__
 from fowtio.atomic import output_folder, write_file
 from fowtio.cli.options import presented
 from fowtio.errors import FowtioError, ModelError
@@ -39,6 +40,7 @@ def compare(
     results = compare_variants(_selected(variants, only), read_references(FOLDER), out)
     if accept:
         report.write_results(results, FOLDER / report.RESULTS)
+        write_file(report.VERSION, f"{__version__}\n")
         stored, page = report.read_results(FOLDER / report.RESULTS), report.PAGE
         write_file(page, report.generated_page(page.read_text(encoding="utf-8"), stored, variants))
         write_file(report.CHANGES, report.changes_csv(stored, variants))

@@ -14,10 +14,11 @@ from validation.tools.data_files import table_csv
 from validation.tools.differential.compare import AGREES, REPORTED, TOLERANCE, VERDICTS, WRONG
 from validation.tools.differential.variants import BASE, COMBINATION, Variant
 from validation.tools.scorecard.report import markdown
-from validation.tools.tables import replace_block, with_version
+from validation.tools.tables import ROOT, replace_block, with_version
 
 PAGE, RESULTS = Path("docs/validation/differential.md"), "results.csv"
 CHANGES = PAGE.with_suffix(".csv")
+VERSION = ROOT / "validation/differential/version.txt"  # of fowtio, when it gave the RESULTS
 _FEW = 20  # a selection up to this size is listed in full
 
 
@@ -61,8 +62,9 @@ def generated_page(page: str, results: pd.DataFrame, variants: Mapping[str, Vari
         "summary": f"{_headline(results)}\n\n{markdown(_counts(results))}",
         "bases": markdown(_table("Deck | From | Description | Error [%:.1f] | Quantity", bases)),
     }
+    version = VERSION.read_text(encoding="utf-8").strip()
     for name, content in blocks.items():
-        page = replace_block(page, name, with_version(content), "differential")
+        page = replace_block(page, name, with_version(content, version), "differential")
     return page
 
 
