@@ -167,10 +167,12 @@ def test_warnings_of_governing_load_cases_stand_on_top(study):
     """Extreme turbulence at rated wind drives the rotor beyond the speed at which turbines shut
     down.
     """
-    (alert,) = [a for a in study.alerts if a.severity == "warning" and "gusts" in a.states]
+    warnings = {a.code: a for a in study.alerts if a.severity == "warning" and "gusts" in a.states}
+    assert set(warnings) == {"overspeed", "non_gaussian"}
+    alert = warnings["overspeed"]
     rpm = study.loads.statistics.select(["RotSpeed"]).maximum[:, 0] * 30 / np.pi
     too_fast = {study.loads.cases[k].name for k in np.flatnonzero(rpm > 1.2 * 12.1)}  # of rated
-    assert (alert.code, set(alert.states)) == ("overspeed", too_fast)
+    assert set(alert.states) == too_fast
     assert "governing load case gusts" in alert.message
 
 
