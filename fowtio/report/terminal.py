@@ -222,7 +222,9 @@ def _alert_box(document: Document, width: int, limit: int | None) -> str:
         if not limit:
             for related in alert.related:
                 lines.append(_wrapped(f"{related} [{related.code}]", width - 2, "        - "))
-    lines.append(_omitted(len(causes) - len(causes[:limit]), "alert"))
+    if limit and (omitted := causes[limit:]):
+        codes = first_few(dict.fromkeys(alert.code for alert in omitted))
+        lines.append(_wrapped(f"{_omitted(len(omitted), 'alert')}: {codes}", width - 2))
     failed_cases = dict.fromkeys(
         name for alert in document.alerts if alert.severity == ERROR for name in alert.states
     )

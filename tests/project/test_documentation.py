@@ -152,13 +152,14 @@ def test_the_index_links_to_every_page():
     assert set(PAGES) - set(linked) == {"index"}
 
 
-def test_every_tutorial_and_guide_shows_its_result():
-    for name in {
-        COUPLING,
-        *TUTORIALS,
-        *(path.stem for path in (ROOT / "docs/how-to").glob("*.md")),
-    }:
-        assert "](../figures/guides/" in PAGES[name].read_text(encoding="utf-8")
+def test_every_tutorial_and_guide_shows_its_own_result():
+    guides = (path.stem for path in (ROOT / "docs/how-to").glob("*.md"))
+    shown = []
+    for name in {COUPLING, *TUTORIALS, *guides}:
+        figures = re.findall(r"]\(\.\./figures/guides/(\w+)", PAGES[name].read_text("utf-8"))
+        assert figures, name
+        shown += figures
+    assert sorted(shown) == sorted(path.stem for path in (ROOT / "docs/figures/guides").iterdir())
 
 
 @pytest.mark.extended

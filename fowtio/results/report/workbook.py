@@ -146,7 +146,7 @@ def _notes(results: StudyResults) -> Table:
         ("Study", f"{names['study']}: {names['title']}"),
         ("Deck", f"{names['deck']}: {names['deck_title']}".removesuffix(": ")),
         ("Software", f"fowtio {__version__}"),
-        ("Command", repeat_command(results)),
+        ("To repeat", repeat_command(results)),
         *((f"Load case {item.case.name}", conditions_label(item.case)) for item in results),
         *((alert.severity.capitalize(), str(alert)) for alert in results.alerts),
         *(("Assumption", text) for text in tables.assumptions(results)),

@@ -89,6 +89,12 @@ def test_one_screen_keeps_marked_rows_and_the_largest_values(long_document, monk
     assert not any(word in text for word in ("A remark.", "More.", "12.346"))
 
 
+def test_one_screen_names_the_alerts_that_it_omits():
+    many = [alert("x", message="z" * k) for k in range(1, 40)]
+    text = to_text(Document(alerts=[*many, alert("no_blade_data")]))
+    assert "more alerts (--details): x, no_blade_data" in text
+
+
 def test_details_and_the_report_have_everything(long_document):
     text = to_text(long_document, details=True)
     assert all(word in text for word in ("case99", "A remark.", "More.", "12.346", "z" * 39))
