@@ -175,6 +175,14 @@ DEFICITS = (
         del_factor=1.25,
     ),
     Deficit(
+        name="rare large offsets",
+        codes=("rare_offsets",),
+        in_extreme=_never,
+        in_damage=_is_line,
+        size="Over many hours, the DELs can be a tenth too low.",
+        del_factor=1.25,
+    ),
+    Deficit(
         name="a line goes slack",
         codes=("slack_line",),
         in_extreme=_is_line,
@@ -186,8 +194,8 @@ DEFICITS = (
         codes=("tower_resonance",),
         in_extreme=_never,
         in_damage=_is_tower,
-        size="The DELs can be a quarter too low.",
-        del_factor=4 / 3,
+        size="The DELs can be a third too low.",
+        del_factor=1.5,
     ),
     Deficit(
         name="large motions",

@@ -383,8 +383,8 @@ def _rare_offsets(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     if skewed := [name for name in fairleads if item.statistics[name].skewness > _SKEWED_TENSION]:
         yield (
             f"In {item.case.name!r}, a few large offsets dominate the DEL of {first_few(skewed)}, "
-            "because the moorings stiffen. The estimate of the frequency domain can be a tenth too "
-            "low, and the DEL of a single hour can be more than twice as large."
+            "because the moorings stiffen. The DELs of all lines can be a tenth too low, "
+            "and that of a single hour can be more than twice as large."
         )
 
 

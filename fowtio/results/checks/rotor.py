@@ -295,6 +295,6 @@ def _bursts(item: LoadCaseResult) -> str:
         return (
             f"The blades excite the tower in bursts in {item.case.name!r}: the variance of {name} "
             f"varies by {100 * variation.max():.0f} % with the rotor speed. The DELs of {name} and "
-            "of the nacelle's accelerations are uncertain, and can be too low by a quarter."
+            "of the nacelle's accelerations are uncertain, and can be too low by a third."
         )
     return ""

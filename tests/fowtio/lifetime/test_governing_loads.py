@@ -3,13 +3,14 @@
 from dataclasses import replace
 
 import numpy as np
+import pandas as pd
 import pytest
 
 import fowtio
 from fowtio.alerts import ATTENTION, FAILED, PASSED, WARNING, Alert
 from fowtio.lifetime.design_cases import site_load_cases
 from fowtio.lifetime.fatigue.bounds import SimulatedCase
-from fowtio.lifetime.fatigue.deficits import OPENFAST, SIMULATE
+from fowtio.lifetime.fatigue.deficits import DEFICITS, OPENFAST, SIMULATE
 from fowtio.lifetime.fatigue.report import fatigue_document
 from fowtio.lifetime.fatigue.simulated import critical_cases
 from fowtio.lifetime.fatigue.tower import has_other_stiffness, tower_stations
@@ -18,6 +19,7 @@ from fowtio.lifetime.moorings.strength import line_strengths, strength_alerts
 from fowtio.study.line_strength import LineSpecification
 from model.loads.fatigue import TubeSection
 from model.loads.resultants import COMPONENTS, OFFSET
+from tests.support import ROOT
 from tests.support.models import shared_model
 
 
@@ -214,10 +216,27 @@ def test_the_advised_wall_bears_the_stress(storm):
 
 
 @pytest.mark.parametrize(("state", "is_marked"), [("rated", True), ("storm", False)])
-def test_a_resonance_marks_the_damage_only_of_load_cases_with_hours(lifetime, state, is_marked):
-    bounds = warned(lifetime, "tower_resonance", state).lower_bounds
-    of_resonance = (bound for bound in bounds if bound.deficit.name == "tower resonance")
-    assert any("TwrBsMyt" in bound.damages for bound in of_resonance) == is_marked
+@pytest.mark.parametrize(
+    ("code", "channel"), [("tower_resonance", "TwrBsMyt"), ("rare_offsets", "T[2]")]
+)
+def test_a_deficit_marks_the_damage_only_of_load_cases_with_hours(
+    lifetime, code, channel, state, is_marked
+):
+    bounds = warned(lifetime, code, state).lower_bounds
+    of_code = (bound for bound in bounds if code in bound.deficit.codes)
+    assert any(channel in bound.damages for bound in of_code) == is_marked
+
+
+@pytest.mark.parametrize(
+    ("code", "load_case"), [("tower_resonance", "semi_10mw_low"), ("taut_line", "semi_10mw_storm")]
+)
+def test_the_factor_on_a_del_covers_the_error_against_openfast(code, load_case):
+    (deficit,) = (deficit for deficit in DEFICITS if code in deficit.codes)
+    errors = pd.read_csv(ROOT / "docs/validation/accuracy_by_load_case.csv")
+    concerned = errors[
+        (errors["Load case"] == load_case) & errors["Channel"].map(deficit.in_damage)
+    ]
+    assert deficit.del_factor * (1 + concerned["DEL [%]"].astype(float).min() / 100) > 1
 
 
 @pytest.mark.parametrize(("hours", "speed", "std"), [(1.0, 47.5, 5.7), (1 / 6, 50.0, 5.5)])
