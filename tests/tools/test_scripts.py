@@ -155,7 +155,7 @@ SHORT_FORMS = [
         "error_rates right wrong openfast",
         "all # #... white noise ... fail ... tower # # #",
         {"FLOATERS": "FLOATERS[1:2]", "CASES": "CASES[1:2]", "PLANTED": "PLANTED[:1]"}
-        | {"LONG": 1200.0, "LENGTHS": (600.0,), "OPENFAST_STUDIES": "[SEMI_10MW]"},
+        | {"LONG": 1200.0, "LENGTHS": (600.0,), "OPENFAST_STUDIES": ["semi_10mw/openfast.fowt"]},
     ),
     ShortForm("idling_storms", "spar_5mw, 44 m/s", {"STORMS": "STORMS[:1]", "DURATION": 200.0}),
     ShortForm("planted_causes oc4_rigid_tower", "flexibility of the tower, established"),
