@@ -9,7 +9,7 @@ from pathlib import Path
 from fowtio.alerts import INFO, has_errors, notes_of
 from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.lifetime.fatigue import tables
-from fowtio.lifetime.fatigue.basis import total_hours, turbulence_summary
+from fowtio.lifetime.fatigue.basis import listed_cases, total_hours, turbulence_summary
 from fowtio.lifetime.fatigue.by_wind_speed import WindStatistics
 from fowtio.lifetime.fatigue.design_loads import DesignLoads
 from fowtio.lifetime.fatigue.fatigue_extremes import missing_design_cases
@@ -188,6 +188,16 @@ def _drawings(study: FatigueStudy) -> Iterable[Drawing]:
         yield utilisation_drawing(hull.frame, study.members.checks, _MEMBERS)
 
 
+def _deficits(study: FatigueStudy) -> Bullets:
+    """Return the known deficits; the design loads mark their channels, and a sheet lists them."""
+    sentences = [
+        f"{bound.deficit.name.capitalize()} in {listed_cases(bound.cases)}. {bound.deficit.size}"
+        f" This is settled by {bound.command}."
+        for bound in study.lower_bounds
+    ]
+    return Bullets("Why the results marked ▲ are lower bounds", sentences)
+
+
 def _sections(
     study: FatigueStudy, sheets: dict[str, Table], extremes: list[Table], assumed: Sequence[str]
 ) -> list[Section]:
@@ -215,7 +225,7 @@ def _sections(
         Section("Design load cases", [*map(sheets.get, ("Site", "DLCs", "Failed load cases"))]),
         Section(
             "Design loads",
-            [*map(sheets.get, ("Lower bounds", "Design loads", "Long-term extremes"))],
+            [_deficits(study), *map(sheets.get, ("Design loads", "Long-term extremes"))],
         ),
         Section("Extreme and contemporaneous loads", extremes and [_CONTEMPORANEOUS, *extremes]),
         Section("Simulated extremes", [sheets.get("Simulated extremes")]),

@@ -207,6 +207,13 @@ def test_a_deficit_does_not_excuse_a_failure(storm):
     assert (row.result, row.doubt) == (FAILED, "lower bound: blades stall")
 
 
+def test_the_report_explains_its_lower_bounds(storm):
+    sections = fatigue_document(warned(storm, "slack_line", "storm")).sections
+    (deficits, *_) = next(s.content for s in sections if s.title == "Design loads")
+    (sentence,) = (text for text in deficits.items if text.startswith("A line goes slack"))
+    assert all(words in sentence for words in ("storm", "Snap loads", OPENFAST))
+
+
 def test_the_advised_wall_bears_the_stress(storm):
     """The stress of a thin tube is inversely proportional to its wall, to within t / D."""
     base = storm.stations[0]
