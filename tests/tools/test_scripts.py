@@ -153,7 +153,7 @@ SHORT_FORMS = [
     ShortForm("compare network", "network # # #"),
     ShortForm(
         "error_rates right wrong openfast",
-        "all # #... white noise ... fail ... tower # # #",
+        "all # # ... white noise ... fail ... tower # # #",
         {"FLOATERS": "FLOATERS[1:2]", "CASES": "CASES[1:2]", "PLANTED": "PLANTED[:1]"}
         | {"LONG": 1200.0, "LENGTHS": (600.0,), "OPENFAST_STUDIES": ["semi_10mw/openfast.fowt"]},
     ),
