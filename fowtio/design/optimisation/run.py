@@ -356,6 +356,9 @@ def _needs_another(rounds: Sequence[StageResult]) -> bool:
     # The last round is kept for the case that no design has passed.
     if len(rounds) + any(result.passes for result in rounds) >= last.model.study.rounds:
         return False
+    before = rounds[-2].verification if len(rounds) > 1 else None
+    if before and np.array_equal(before.dimensions, last.verification.dimensions):
+        return False  # the search has already been corrected for this design
     verified = last.verification.values
     criteria = [c for c in last.constraints if c.quantity in verified]
     expected = np.array([c.slack(last.archive.value(c.quantity, last.shown)) for c in criteria])

@@ -217,14 +217,14 @@ def _non_gaussian_peaks(model: Model, item: LoadCaseResult) -> Iterator[Finding]
     changes = np.abs(loads.largest) / gaussian - 1
     is_uncertain = (np.abs(changes) > _LARGE_CORRECTION) & (loads.nonlinearity == 1)
     if is_uncertain.any():
-        listed = " and ".join(
-            f"{'raise' if change > 0 else 'lower'} the peak of {name} by {100 * abs(change):.0f} %"
+        listed = ", ".join(
+            f"{name} by {100 * change:+.0f} %"
             for name, change in compress(zip(names, changes, strict=True), is_uncertain)
         )
         yield (
             np.abs(changes[is_uncertain]).max(),
-            f"In {item.case.name!r}, skewness and kurtosis {listed}. Such a large correction "
-            "is usually overstated, and the peak can be wrong by about as much.",
+            f"In {item.case.name!r}, skewness and kurtosis change these peaks: {listed}. Such a "
+            "large correction is usually overstated, and the peak can be wrong by about as much.",
         )
 
 

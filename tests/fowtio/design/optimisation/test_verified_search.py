@@ -41,11 +41,16 @@ low 8 B jonswap 1.2 7 0.8 0
 high 16 B jonswap 3 8 0.2 1.35
 --- DESIGN VARIABLES ---
 Variable Lower Upper Spacing
-wall 0 {thickest} 0.025
+wall 0 {thickest} {spacing}
 --- STAGES ---
 Stage Method
 best grid
 """
+
+
+def search_file(thickest=0.055):
+    """Return a search of three tower walls, of which the first has no thickness."""
+    return SEARCH.format(thickest=thickest, spacing=thickest / 2)
 
 
 def hyperbola(path=None):
@@ -107,7 +112,7 @@ def test_a_tower_costs_its_steel_and_its_paint():
 
 def test_designs_have_wave_drift_in_the_depth_of_the_site(tmp_path):
     (tmp_path / "hull.toml").write_text(HULL)
-    text = SEARCH.format(thickest=0.05).replace(" 0.8 ", " - ").replace(" 0.2 ", " - ")
+    text = search_file().replace(" 0.8 ", " - ").replace(" 0.2 ", " - ")
     (tmp_path / "a.opt").write_text(text.replace("False Tune", "sardinia Site\ntuscany CostFile"))
     study = fowtio.load_optimisation(tmp_path / "a.opt")
     assert (study.options["wave_drift"], study.cost.depth) == ("members", 370)
@@ -123,14 +128,14 @@ def test_designs_have_wave_drift_in_the_depth_of_the_site(tmp_path):
 )
 def test_inputs_that_would_give_a_false_pass_are_refused(tmp_path, in_hull, in_search, message):
     (tmp_path / "hull.toml").write_text(HULL + in_hull)
-    (tmp_path / "a.opt").write_text(SEARCH.format(thickest=0.05).replace("False Tune", in_search))
+    (tmp_path / "a.opt").write_text(search_file().replace("False Tune", in_search))
     with pytest.raises(fowtio.FowtioError, match=message):
         fowtio.load_optimisation(tmp_path / "a.opt")
 
 
 def search(cli, folder, thickest):
     (folder / "hull.toml").write_text(HULL)
-    (folder / "few.opt").write_text(SEARCH.format(thickest=thickest))
+    (folder / "few.opt").write_text(search_file(thickest))
     done = cli("optimise", folder / "few.opt", "-o", folder / "out", "--jobs", 1, "--json")
     assert done.code in (0, 3), done.err
     return done.code, json.loads(done.out)
@@ -139,16 +144,16 @@ def search(cli, folder, thickest):
 @pytest.mark.extended
 def test_search_loads_and_sweep_have_one_verdict(cli, tmp_path):
     """Of three towers, one cannot be built, and one is cheaper than the winner but too weak."""
-    status, found = search(cli, tmp_path, thickest=0.05)
+    status, found = search(cli, tmp_path, thickest=0.055)
     stage = found["stages"]["best"]
-    assert (status, stage["optimum"], stage["feasible"]) == (0, {"parameters.wall": 0.05}, 1)
+    assert (status, stage["optimum"], stage["feasible"]) == (0, {"parameters.wall": 0.055}, 1)
     assert len(stage["failures"]) == 2
 
     model = fowtio.build(found["designs"]["best"])
     loads = fowtio.fatigue_study(model)
     assert loads.verdict.result == stage["verdict"]["result"] == fowtio.alerts.PASSED
     assert loads.weakest_station is not loads.stations[0]
-    grid = fowtio.sweep(model, model.cases, hull={"wall": [0.0, 0.05]})
+    grid = fowtio.sweep(model, model.cases, hull={"wall": [0.0, 0.055]})
     assert grid["verdict"].values.tolist() == [fowtio.alerts.FAILED, fowtio.alerts.PASSED]
     # The digits of the deck differ, and a life goes with up to the fifth power of a load.
     assert grid["cost"][1] == pytest.approx(stage["values"]["cost"], rel=1e-3)
@@ -165,3 +170,11 @@ def test_without_a_passing_design_the_status_is_3(cli, tmp_path):
     status, found = search(cli, tmp_path, thickest=0.025)
     assert (status, found["stages"]["best"]["verdict"]["result"]) == (3, fowtio.alerts.FAILED)
     assert "no design is feasible" in (tmp_path / "out" / "optimisation.html").read_text()
+
+
+@pytest.mark.slow
+def test_the_rounds_end_when_a_design_wins_again(cli, tmp_path):
+    """This tower just misses its life with the allowance for resonance, and none is stronger."""
+    status, found = search(cli, tmp_path, thickest=0.05)
+    assert (status, found["stages"]["best"]["verdict"]["result"]) == (3, fowtio.alerts.ATTENTION)
+    assert len(list((tmp_path / "out" / "history").glob("best*.nc"))) == 2  # of four allowed rounds
