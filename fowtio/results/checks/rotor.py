@@ -223,7 +223,7 @@ def _non_gaussian_peaks(model: Model, item: LoadCaseResult) -> Iterator[Finding]
         )
         yield (
             np.abs(changes[is_uncertain]).max(),
-            f"In {item.case.name!r}, skewness and kurtosis change these peaks: {listed}. Such a "
+            f"In {item.case.name!r}, skewness and kurtosis change the peaks ({listed}). Such a "
             "large correction is usually overstated, and the peak can be wrong by about as much.",
         )
 
