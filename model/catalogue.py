@@ -231,6 +231,7 @@ _DEFINITIONS = (
         Location.YAW_BEARING,
         "Yaw-bearing axial force",
         short_label="Bearing force z",
+        aliases=r"YawBrFzn",
     ),
     ChannelDefinition(
         "YawBrMxp",
@@ -256,6 +257,7 @@ _DEFINITIONS = (
         "Yaw-bearing yaw moment",
         short_label="Yaw bearing z",
         fmu_name="YawBearing.MomentZ",
+        aliases=r"YawBrMzn",
         lateral=True,
     ),
     ChannelDefinition(
@@ -302,7 +304,12 @@ _DEFINITIONS = (
         components=("NcIMUTAxs", "NcIMUTAys"),
     ),
     ChannelDefinition(
-        "RotSpeed", "rad/s", Location.DRIVETRAIN, "Rotor speed", fmu_name="Rotor.Speed"
+        "RotSpeed",
+        "rad/s",
+        Location.DRIVETRAIN,
+        "Rotor speed",
+        fmu_name="Rotor.Speed",
+        aliases=r"LSSTipV(?:x[as])?",
     ),
     ChannelDefinition(
         "BldPitch1",
@@ -310,7 +317,7 @@ _DEFINITIONS = (
         Location.DRIVETRAIN,
         "Blade pitch",
         fmu_name="Rotor.BladePitch",
-        aliases=r"PtchPMzc1|BlPitchC1",
+        aliases=r"PtchPMz[bc]1|BlPitchC?1",
     ),
     ChannelDefinition(
         "GenTq",
@@ -334,11 +341,24 @@ _DEFINITIONS = (
         Location.DRIVETRAIN,
         "Low-speed shaft torque",
         fmu_name="Drivetrain.ShaftTorque",
+        aliases=r"RotTorq|LSShftMx[as]|LSSGagMx[as]",
     ),
     ChannelDefinition(
-        "GenSpeed", "rad/s", Location.DRIVETRAIN, "Generator speed", fmu_name="Generator.Speed"
+        "GenSpeed",
+        "rad/s",
+        Location.DRIVETRAIN,
+        "Generator speed",
+        fmu_name="Generator.Speed",
+        aliases=r"HSShftV",
     ),
-    ChannelDefinition("Azimuth", "rad", Location.DRIVETRAIN, "Azimuth", fmu_name="Rotor.Azimuth"),
+    ChannelDefinition(
+        "Azimuth",
+        "rad",
+        Location.DRIVETRAIN,
+        "Azimuth",
+        fmu_name="Rotor.Azimuth",
+        aliases=r"LSSTipP(?:x[as])?",
+    ),
     ChannelDefinition(
         "RtAeroFxh",
         "N",
@@ -371,7 +391,12 @@ _DEFINITIONS = (
         short_label="Root shear y",
     ),
     ChannelDefinition(
-        "RootFzb1", "N", Location.BLADE_ROOT, "Blade-root axial force", short_label="Root force z"
+        "RootFzb1",
+        "N",
+        Location.BLADE_ROOT,
+        "Blade-root axial force",
+        short_label="Root force z",
+        aliases=r"RootFzc1",
     ),
     ChannelDefinition(
         "RootMxb1",
@@ -380,6 +405,7 @@ _DEFINITIONS = (
         "Blade-root moment edgewise",
         short_label="Blade root x",
         fmu_name="Blade.RootMomentEdge",
+        aliases=r"RootMEdg1",
     ),
     ChannelDefinition(
         "RootMyb1",
@@ -388,6 +414,7 @@ _DEFINITIONS = (
         "Blade-root moment flapwise",
         short_label="Blade root y",
         fmu_name="Blade.RootMomentFlap",
+        aliases=r"RootMFlp1",
     ),
     ChannelDefinition(
         "OoPDefl1",
@@ -395,6 +422,7 @@ _DEFINITIONS = (
         Location.BLADE_TIP,
         "Blade-tip deflection out of plane",
         short_label="Blade tip x",
+        aliases=r"TipDxc1",
     ),
     ChannelDefinition(
         "IPDefl1",
@@ -402,6 +430,7 @@ _DEFINITIONS = (
         Location.BLADE_TIP,
         "Blade-tip deflection in plane",
         short_label="Blade tip y",
+        aliases=r"TipDyc1",
     ),
     ChannelDefinition(
         "Wave1Elev",
@@ -415,14 +444,14 @@ _DEFINITIONS = (
         "m/s",
         Location.ENVIRONMENT,
         "Wind speed along x",
-        aliases=r"WindVxi|Wind1VelXi|WindHubVelX|HubWindX",
+        aliases=r"WindVxi|uWind|Wind1VelXi|WindHubVelX|HubWindX",
     ),
     ChannelDefinition(
         "Wind1VelY",
         "m/s",
         Location.ENVIRONMENT,
         "Wind speed along y",
-        aliases=r"WindVyi|Wind1VelYi|WindHubVelY|HubWindY",
+        aliases=r"WindVyi|vWind|Wind1VelYi|WindHubVelY|HubWindY",
     ),
 )
 CHANNELS = {channel.name: channel for channel in _DEFINITIONS}
@@ -436,9 +465,9 @@ _OF_OTHER_BLADE = re.compile(r"(.+)[23]")
 _PART = re.compile(r"(.+)[ _](?:collective|cosine|sine|modal)")
 _FAIRLEAD_ALIASES = (  # with # for the number of the line
     r"T_?#|FairTen#|FairT#|(?:L|Line)_?#_?FairT(?:en|ension)?|Line#(?:_?Fair)?_?T(?:en|ension)?"
-    r"|(?:L|Line)#_?Fairlead_?Tension"
+    r"|(?:L|Line)#_?Fairlead_?Tension|Fair#Ten"
 )
-_ANCHOR_ALIASES = r"T_?a\[?#\]?|AnchTen#|AnchT#|(?:L|Line)_?#_?AnchT(?:en|ension)?"
+_ANCHOR_ALIASES = r"T_?a\[?#\]?|AnchTen#|Anch#Ten|AnchT#|(?:L|Line)_?#_?AnchT(?:en|ension)?"
 
 
 @shared_results(4096)

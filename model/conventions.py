@@ -186,6 +186,18 @@ def attitude_rate(angles: ArrayLike) -> NDArray:
     return rate
 
 
+def lever_stiffness(arms: NDArray, forces: NDArray) -> NDArray:
+    """Return the stiffness (6, 6) of constant forces (points, 3) whose arms turn with a body.
+
+    A rotation θ changes the moment of a force F [N] with the arm r [m] by (θ × r) × F, so the
+    stiffness is Σ (r · F) I − r Fᵀ.
+    """
+    outer_products = arms.T @ forces
+    stiffness = np.zeros((6, 6))
+    stiffness[3:, 3:] = np.trace(outer_products) * np.eye(3) - outer_products
+    return stiffness
+
+
 def euler_angles(angles: NDArray) -> tuple[NDArray, NDArray]:
     """Return OpenFAST's roll, pitch and yaw (3,) at an `attitude` (3,), and their Jacobian (3, 3).
 

@@ -45,7 +45,9 @@ def steps(example: Path, out: Path) -> list[Step]:
         Step(
             "Validation against OpenFAST",
             "RAOs are extracted from six OpenFAST simulations of the parked turbine in white-noise"
-            " waves. They are compared with the model, as are statistics and three free decays.",
+            " waves. They are compared with the model, as are statistics and three free decays."
+            " The operating turbine is compared with one record of 15 minutes without its wind"
+            " field, which is too short to decide on the slow surge.",
             ["validate", study, "-o", out / "validation"],
             out / "validation" / "validation.html",
         ),
@@ -59,7 +61,7 @@ def steps(example: Path, out: Path) -> list[Step]:
         ),
         Step(
             "Co-simulation",
-            "FMPy steps the FMU through an OpenFAST simulation of the same load case. It gets the"
+            "FMPy steps the FMU through that record of the operating turbine. It gets the"
             " recorded waves and the uniform wind that explains the recorded rotor torque, so"
             " platform and tower are the real test. The turbulence across the rotor is not"
             " recorded, and the FMU draws its own, so the standard deviations differ more than"

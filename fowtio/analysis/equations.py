@@ -15,7 +15,7 @@ from fowtio.analysis.turbine_point import TurbinePoint
 from model.conventions import PLATFORM_DOFS
 from model.dynamics.force import ConstantMatrices, widen
 from model.environment.current import Current, current_velocity
-from model.hydro.drag.elements import steady_drag
+from model.hydro.drag.elements import steady_drag, steady_drag_stiffness
 from model.mooring.network import at_water_level
 from model.system.assemble import System, assemble
 from model.turbine.control.response import ROTOR_SIGNALS, with_idle_dofs
@@ -79,10 +79,13 @@ def equations_of_motion(model: Model, operation: Operation, point: TurbinePoint)
         current = current_velocity(profile, model.drag.position[:, 2])
         if mooring and mooring.dynamics and mooring.dynamics.in_waves:
             mooring = replace(mooring, current=profile)
-        force = steady_drag(model.drag, current)
         parts.append(
             ConstantMatrices(
-                "steady current", PLATFORM_DOFS, force=force, source="drag members in still water"
+                "steady current",
+                PLATFORM_DOFS,
+                stiffness=steady_drag_stiffness(model.drag, current),
+                force=steady_drag(model.drag, current),
+                source="drag members in still water",
             )
         )
 

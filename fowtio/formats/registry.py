@@ -55,13 +55,14 @@ from fowtio.formats.results import RESULTS
 from fowtio.formats.series.bladed import BLADED
 from fowtio.formats.series.hawc2 import HAWC2
 from fowtio.formats.series.netcdf import SERIES_NETCDF
+from fowtio.formats.series.read import SERIES_FORMATS
 from fowtio.formats.series.spectra import FREQUENCY_TABLE
 from fowtio.formats.series.table import SERIES_CSV
 from fowtio.formats.turbine_table import TURBINE_TABLE
 
 FORMATS: dict[Format, tuple[str, ...]] = {
-    HAWC2: (),
-    BLADED: (),
+    HAWC2: (".sel",),
+    BLADED: (".$pj",),
     OPENFAST_DECK: (".fst",),
     FAST7_PLATFORM: (),
     ELASTODYN: (),
@@ -115,6 +116,8 @@ _UNREAD = {
     ".xls": "Save the workbook as .xlsx or CSV",
     ".mat": "Matlab files are not read; export them as CSV or netCDF",
 }
+UNREAD_RECORDS = (".sim", ".xls", ".mat", ".h5", ".hdf5", ".h5m", ".tdms", ".parquet")
+"""Suffixes of files that often hold time series, but have no reader."""
 
 
 def recognise(path: str | Path) -> Format:
@@ -141,6 +144,17 @@ def recognise(path: str | Path) -> Format:
     if by_suffix and path.is_file():
         return _assumed(by_suffix[0])
     raise _unknown(path, head)
+
+
+def series_format_of(path: Path) -> Format | None:
+    """Return the format of a file if it is one of time series, even a damaged one; else None."""
+    head = read_head(path)
+    by_suffix = next((f for f in SERIES_FORMATS if path.suffix.lower() in FORMATS[f]), None)
+    if by_suffix is None and not any(f.recognises(path, head) for f in SERIES_FORMATS):
+        return None
+    # Another format may come first, or share the suffix, as the .out files of WAMIT do.
+    known = next((f for f in FORMATS if f.recognises(path, head)), by_suffix)
+    return known if known in SERIES_FORMATS else None
 
 
 def read(path: str | Path) -> Any:

@@ -11,6 +11,7 @@ from textwrap import shorten
 from typing import TYPE_CHECKING, NamedTuple
 
 import numpy as np
+from scipy.ndimage import rank_filter
 
 from fowtio.errors import FormatError
 from fowtio.formats.format import Format
@@ -207,23 +208,28 @@ def _before_rounding(time: np.ndarray) -> np.ndarray | None:
     if np.count_nonzero(np.abs(steps - steps.mean()) > _UNEVEN * steps.mean()) < _FEWEST_UNEVEN:
         return None
 
-    def coarsest(unit: np.ndarray) -> np.ndarray:
-        """Divide a unit by ten until all times are multiples of it."""
-        while not np.allclose(time / unit, np.round(time / unit), rtol=1e-12, atol=0.0):
-            unit = unit / 10
-        return unit
+    # If all times occur equally often, the rows are repeated, unless they advance by a last digit.
+    _, counts = np.unique(time, return_counts=True)
+    exponent = np.log10(steps.max())
+    if len(set(counts[1:-1])) == 1 and counts[1] > 1 and abs(exponent - round(exponent)) > 1e-3:
+        return None
 
-    # A file has a fixed number either of significant digits or of decimals.
-    first_digit = 10 ** np.floor(np.log10(np.maximum(np.abs(time), steps.mean())))
-    last_digit = np.maximum(coarsest(first_digit), coarsest(first_digit.max(keepdims=True)))
-    index = np.arange(len(time))
-    uniform = np.polynomial.Polynomial.fit(index, time, deg=1, w=1 / last_digit)(index)
+    # The digits of the times tell nothing once these were shifted or scaled, but their steps do:
+    # rounding makes them alternate between two values that differ by the last digit. With a fixed
+    # number of significant digits, that digit changes along the record. A jump in the steps counts
+    # only if it is frequent, so that a gap is not taken for it.
+    jumps = np.abs(np.diff(steps, prepend=steps[0], append=steps[-1]))
+    window = max(len(time) // 4, 4 * _FEWEST_UNEVEN)
+    last_digit = rank_filter(jumps, -_FEWEST_UNEVEN, size=window, mode="constant")
+    end = slice(-4 * _FEWEST_UNEVEN, None)
+    if (steps[end] == 0).any():  # the digit may have changed too late to be frequent
+        last_digit[end] *= 10
+
     # The error of rounding is half a digit, to which that of the fit is added.
-    return (
-        uniform
-        if (np.abs(time - uniform) <= 0.6 * last_digit + 0.01 * steps.mean()).all()
-        else None
-    )
+    allowed = 0.6 * last_digit + 0.01 * steps.mean()
+    index = np.arange(len(time))
+    uniform = np.polynomial.Polynomial.fit(index, time, deg=1, w=1 / allowed)(index)
+    return uniform if (np.abs(time - uniform) <= allowed).all() else None
 
 
 def describe_series(series: TimeSeries) -> list[tuple[str, str]]:

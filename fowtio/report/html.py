@@ -104,11 +104,17 @@ def to_html(document: Document, pictures: Mapping[str, Picture], files: Mapping[
         Bullets("Program options that concern the summary", first_page.shortened),
     ]
     if cover.for_client:
-        main = [*document.sections, _provenance(cover)]
-        sections = page.sections([*main, Section(_FOR_ANALYST, notes, printed=False)])
+        parts = [
+            *document.sections,
+            _provenance(cover),
+            Section(_FOR_ANALYST, notes, printed=False),
+        ]
     else:
         main = [_without(assumptions, section) for section in document.sections]
-        sections = page.sections([*main, Section("Notes", notes), _provenance(cover)])
+        parts = [*main, Section("Notes", notes), _provenance(cover)]
+    # What is not printed comes last, so that the numbers in the PDF have no gaps.
+    sections = page.sections(sorted(parts, key=lambda section: not section.printed))
+    printed = sum(section["printed"] for section in sections)
     refers_to_notes = any(bullets.items for bullets in notes) and not cover.for_client
 
     return environment.get_template("report.html.j2").render(
@@ -123,7 +129,7 @@ def to_html(document: Document, pictures: Mapping[str, Picture], files: Mapping[
         plausibility=plausibility(document.alerts),
         portrait=portrait,
         tables=tables,
-        notes=len(sections) - 1 if refers_to_notes else None,  # the number of that section
+        notes=printed - 1 if refers_to_notes else None,  # the number of that section
         sections=sections,
         downloads={f: _DATA[Path(f).suffix] for f in files if Path(f).suffix in _DATA},
         explorer=EXPLORER if EXPLORER in files else "",

@@ -19,14 +19,21 @@ from model.timeseries.measurement import wave_spectrum
 VALIDATION, CALIBRATION = "validation", "calibration"
 _USE, _USE_HELP = choice((VALIDATION, CALIBRATION)), "calibration: the model was fitted to it"
 _PERCENT = number("%", above=0)
-_OR_NONE = replace(
-    _PERCENT,
-    options=("-", "none"),
-    read=lambda text, folder: (
-        None if text.lower() in ("-", "none") else _PERCENT.read(text, folder)
-    ),
-)
+
+
+def _or_none(kind: Kind) -> Kind:
+    """Return a kind of value that may also be "-" or "none", which differs from its default."""
+    words = ("-", "none")
+    return replace(
+        kind,
+        options=words,
+        read=lambda text, folder: None if text.lower() in words else kind.read(text, folder),
+    )
+
+
+_OR_NONE, _ANGLE_OR_NONE = _or_none(_PERCENT), _or_none(number("deg", above=0))
 DEL_ALLOWANCE = 0.05  # Dirlik's method is typically within 20 % of rainflow damage: 5 % at m = 4
+_FINEST_PHASE = 0.05  # rad; a reference that lags by a step of 0.05 s has as much in waves of 6 s
 _PATTERN = "channel, or a pattern with *; the last row that fits applies"
 
 
@@ -43,7 +50,14 @@ class Tolerance:
         "DEL", _OR_NONE, "allowed error of the DEL; -: not evaluated; no column: Std + 5", np.nan
     )
     rao: float | None = entry(
-        "RAO", _OR_NONE, "allowed RAO error; -: not evaluated; no column: Std", np.nan
+        "RAO", _OR_NONE, "allowed RAO error in each band; -: not evaluated; no column: Std", np.nan
+    )
+    phase: float | None = entry(
+        "Phase",
+        _ANGLE_OR_NONE,
+        "allowed error of the RAO's phase; -: not evaluated; no column: 0.57° per 1 % of RAO,"
+        " but at least 2.9°",
+        np.nan,
     )
     same_waves: float | None = entry(
         "SameWaves",
@@ -57,6 +71,9 @@ class Tolerance:
         given = getattr(self, quantity)
         if given is None or not np.isnan(given):
             return given
+        if quantity == "phase":  # this angle [rad] moves a complex RAO by its tolerance
+            of_magnitude = self.allowed("rao")
+            return None if of_magnitude is None else max(of_magnitude, _FINEST_PHASE)
         return None if self.std is None else self.std + DEL_ALLOWANCE * (quantity == "equivalent")
 
 

@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from dataclasses import asdict, replace
 from functools import partial
 from pathlib import Path
 from typing import Any
 
 import numpy as np
-from scipy.special import stdtrit
 from scipy.stats import kurtosis
 
 from fowtio.alerts import FAIL, INCONCLUSIVE, PASS, WARNING, Alert, concerning, has_errors
@@ -22,7 +22,7 @@ from fowtio.formats.deck.deck import Deck
 from fowtio.formats.deck.modules import Modules
 from fowtio.formats.openfast.input import read_input
 from fowtio.formats.openfast.wind_files import read_wind_field
-from fowtio.formats.series.channels import ERROR, WAVE, ChannelFinding
+from fowtio.formats.series.channels import ERROR, MISMATCH, WAVE, ChannelFinding
 from fowtio.formats.series.read import SeriesSource
 from fowtio.formats.series.spectra import is_frequency_table
 from fowtio.formats.timeseries import TimeSeries
@@ -31,6 +31,7 @@ from fowtio.results.checks import loads_alerts
 from fowtio.results.rainflow import rainflow_del
 from fowtio.study.building.source import source_of
 from fowtio.study.references import Reference
+from fowtio.validation.bands import band_errors
 from fowtio.validation.criteria import SMALL_MEAN, Check, mean_error
 from fowtio.validation.evaluation import (
     channel_errors,
@@ -63,8 +64,8 @@ from fowtio.validation.replay.responses import (
     respond_with_quadratic_drag,
     wind_of_thrust,
 )
-from fowtio.validation.replay.start import LEAD_IN, after_lead_in
-from fowtio.validation.replay.transfer import EXCITED, TransferModel, slowest_period, transfer_model
+from fowtio.validation.replay.start import LEAD_IN, after_lead_in, ringing
+from fowtio.validation.replay.transfer import TransferModel, slowest_period, transfer_model
 from fowtio.validation.results import (
     MEAN,
     NAN,
@@ -81,21 +82,20 @@ from fowtio.validation.results import (
 )
 from fowtio.validation.tables import channel_tables
 from fowtio.validation.tabulated import compare_table
-from fowtio.validation.uncertainty import replay_figures, rotor_widths, sampling_figures
+from fowtio.validation.uncertainty import (
+    RINGING,
+    replay_figures,
+    ringing_figures,
+    rotor_widths,
+    sampling_figures,
+)
 from model.loads.fatigue import wohler_exponents
 from model.system.assemble import Modes
-from model.timeseries.errors import (
-    BANDS,
-    WHOLE_BAND,
-    amplitude_error,
-    amplitude_scatter,
-    log_error,
-    peak,
-    seen_by_record,
-)
+from model.timeseries.errors import WHOLE_BAND, amplitude_error, log_error, peak, seen_by_record
 from model.timeseries.estimation import FEWEST, Estimate, choose_segment, estimate
 from model.timeseries.reconstruct import correlation
-from model.timeseries.sampling import ratio
+from model.timeseries.sampling import ratio, sample_width
+from model.timeseries.transient import settled_mean
 
 STILL_WATER = 0.05  # m, σ of the noise of a wave probe: 1 mm at 1:50
 SHORTEST_SEGMENT = 50.0  # s, five wave periods
@@ -207,11 +207,13 @@ def _reconciled(comparison: Validation) -> Validation:
 
     A channel with an error in its data cannot pass, and a channel that passes loses its hints.
     """
-    faulty = {f.subject for f in comparison.findings if f.severity == ERROR}
+    reasons = {
+        ERROR: "the reference data of the channel have an error",
+        MISMATCH: "the signs of model and reference differ",
+    }
+    obstacles = {f.subject: reasons[f.severity] for f in comparison.findings if f.prevents_pass}
     channels = tuple(
-        unable_to_pass(c, "the reference data of the channel have an error")
-        if c.name in faulty
-        else c
+        unable_to_pass(c, obstacles[c.name]) if c.name in obstacles else c
         for c in comparison.channels
     )
     passing = {c.name for c in channels if c.verdict == PASS}
@@ -268,6 +270,7 @@ def _compare_statistics(
     records = replace(records, findings=(*records.findings, ChannelFinding(LIMIT, subject, limit)))
     errors = _prediction_errors(prediction, records)
     figures = {"prediction": errors, **sampling_figures(prediction, records)}
+    figures |= ringing_figures(records, ringing(prediction, records))
     comparison = Validation(
         **_validation_fields(STATISTICS, prediction, reference, records, errors, figures)
     )
@@ -297,7 +300,7 @@ def _compare_regular(
         wave_omega=omega,
         recorded_raos=recorded_raos,
         omega=prediction.omega,
-        model_raos=model_raos(prediction, records.names),
+        model_raos=np.abs(model_raos(prediction, records.names)),
     )
 
 
@@ -305,10 +308,10 @@ def _needed_duration(prediction: LoadCaseResult, records: Records) -> float:
     """Return the time [s] that spectra and a replay need after the discarded transient."""
     for_spectra = FEWEST * SHORTEST_SEGMENT * records.time_scale  # by Welch's method
     point = prediction.point
-    if point.controlled is None and not np.any(prediction.response.excitation.wind_spectrum):
-        return for_spectra
-    # The wind drives the slowest mode, of which σ needs two periods after the lead-in.
     lacking_lead_in = max(LEAD_IN * records.time_scale - records.start * records.step, 0.0)
+    if not np.any(prediction.response.excitation.wind_spectrum):
+        return for_spectra if point.controlled is None else for_spectra + lacking_lead_in
+    # The turbulence drives the slowest mode, of which σ needs two periods after the lead-in.
     return max(for_spectra, 2 * slowest_period(point.modes, records.names)) + lacking_lead_in
 
 
@@ -326,8 +329,8 @@ def _compare_spectra(
 ) -> SpectralValidation:
     """Estimate the spectra of the records, replay their waves and wind, and compare both.
 
-    In one long-crested sea without a recorded wind, the replay uses the linear transfer functions.
-    Otherwise, the model is simulated in time.
+    In one long-crested sea without turbulence, the RAOs are those of the linear transfer functions.
+    So are the statistics, unless a controller, slow drift or ringing need a simulation in time.
     """
     point = prediction.point
     source = source_of(prediction.model)
@@ -344,18 +347,20 @@ def _compare_spectra(
     log.info("estimating spectra")
     spectra = estimate(stationary.cut_waves, stationary.cut_channels, records.step, segment)
 
-    linear = model.in_long_crested_waves and not winds
+    linear = model.in_long_crested_waves
+    is_nonlinear = bool(winds) or prediction.drift is not None
     if not winds:  # a simulation then uses the wind that the recorded thrust implies, if any
         winds = wind_of_thrust(model, stationary)
-    if linear:
-        replay = replay_waves(model, stationary, spectra)
-        if prediction.drift is not None:
-            simulated = replay_simulated(model, stationary, spectra, records.start, *winds)
-            replay = _with_slow_drift(replay, simulated)
-    else:
-        replay = replay_simulated(model, stationary, spectra, records.start, *winds)
+    simulated = partial(replay_simulated, model, stationary, spectra, records.start, *winds)
+    free_response = ringing(prediction, records)
+    replay = replay_waves(model, stationary, spectra) if linear else simulated()
+    if linear and is_nonlinear:
+        replay = _with_simulated(replay, simulated())
+    elif linear and ringing_figures(records, free_response)["ringing_excess"].max() > RINGING:
+        with suppress(ReplayError):  # the ringing then remains part of the uncertainty
+            replay = _with_simulated(replay, simulated())
 
-    compare = partial(_compare, model, reference, records, stationary, spectra)
+    compare = partial(_compare, model, reference, records, stationary, spectra, free_response)
     validation = compare(replay)
     if linear and quadratic_drag is not False:
         is_judged = any(c.tolerance.same_waves is not None for c in validation.channels)
@@ -385,19 +390,13 @@ def _with_quadratic_drag(
     return replace(linear, responses=linear.responses | nonlinear)
 
 
-def _with_slow_drift(linear: Replay, simulated: Replay) -> Replay:
-    """Return a replay with the RAOs of a linear one, and the responses of a simulated one.
+def _with_simulated(linear: Replay, simulated: Replay) -> Replay:
+    """Return a replay with the RAO magnitudes of a linear one, and all else of a simulated one.
 
-    The slow drift depends on the few wave groups of a record, which linear transfer functions miss.
+    Transfer functions miss the slow drift in the wave groups of a record, and its initial state.
     """
     return replace(
-        linear,
-        statistics=simulated.statistics,
-        statistics_by_record=simulated.statistics_by_record,
-        random_fraction=simulated.random_fraction,
-        from_reference=simulated.from_reference,
-        spectrum=simulated.spectrum,
-        series=simulated.series,
+        simulated, rao=linear.rao, responses=linear.responses, other_starts=linear.other_starts
     )
 
 
@@ -466,13 +465,14 @@ def _compare(
     records: Records,
     stationary: Records,
     spectra: Estimate,
+    free_response: Sequence[np.ndarray],
     replay: Replay,
 ) -> SpectralValidation:
     """Compare the prediction with the whole records, and the replay with their stationary part.
 
     The prediction is the result of the load case. The replay is the response of the model to the
     recorded waves and wind. `stationary` is `records` with a later start, and `spectra` is its
-    spectral estimate.
+    spectral estimate. `free_response` is the `ringing` of the records.
     """
     kind = WAVES if model.in_long_crested_waves else SPECTRA
     histories, correlations = _histories(stationary, replay)
@@ -487,7 +487,9 @@ def _compare(
         "prediction": _prediction_errors(model.prediction, records),
         **sampling_figures(model.prediction, records),
         **_variants(spectra, replay),
-        **_amplitude_errors(model, stationary, spectra, replay),
+        **ringing_figures(records, free_response),
+        **_amplitude_errors(model, spectra, replay),
+        "rao_bands": band_errors(model, stationary, spectra, replay, free_response),
         **_record_figures(model, stationary, spectra),
         "correlation_same_waves": correlations,
     }
@@ -522,24 +524,27 @@ def _compare(
 
 def _band(model: TransferModel) -> tuple[float, float]:
     """Range of the amplitude errors [Hz]. RAOs exist only where the waves have energy."""
-    if not model.in_long_crested_waves:
-        return model.band
-    excited = model.frequency[model.waves[0] > EXCITED * model.waves.max()]
-    low, high = max(model.band[0], excited[0]), min(model.band[1], excited[-1])
-    return (float(low), float(high)) if high - low > 4 / model.segment else model.band
+    return model.excited_band if model.in_long_crested_waves else model.band
 
 
 def _compare_means(
     prediction: LoadCaseResult, reference: Reference, records: Records
 ) -> Validation:
     """Compare records without waves and turbulence with the static equilibrium."""
-    recorded = pooled_statistics(_statistics_by_record(records), records.names)
-    static = prediction.point.outputs.select(records.names).mean
+    point = prediction.point
+    period = slowest_period(point.modes, point.outputs.names)
+    periods = records.duration / period if period else np.inf
+    mean, width = np.mean([settled_mean(y, periods) for y in records.cut_channels], axis=0)
+    std = np.concatenate(records.cut_channels).std(axis=0)
     # `datum` holds the values at rest that were added to zeroed records; otherwise it is zero.
-    errors = list(
-        map(_mean_errors, static - records.datum, recorded.mean - records.datum, recorded.std)
-    )
-    figures = {"prediction": errors, "mean_error_rest": [channel.mean_error for channel in errors]}
+    recorded = mean - records.datum
+    static = point.outputs.select(records.names).mean - records.datum
+    errors = list(map(_mean_errors, static, recorded, std))
+    figures = {
+        "prediction": errors,
+        "mean_error_rest": [channel.mean_error for channel in errors],
+        "mean_interval": mean_error(recorded + width, recorded, std),
+    }
     return Validation(**_validation_fields(MEAN, prediction, reference, records, errors, figures))
 
 
@@ -669,19 +674,14 @@ def _variants(spectra: Estimate, replay: Replay) -> dict[str, np.ndarray]:
     errors = {f"std_error_{name}": r.std / spectra.std - 1 for name, r in replay.responses.items()}
     if replay.other_starts:
         changes = [start.std - replay.responses["same_waves"].std for start in replay.other_starts]
-        errors["start_interval"] = _interval(changes) / spectra.std
+        errors["start_interval"] = sample_width(changes) / spectra.std
     return errors
 
 
-def _interval(deviations: Sequence[np.ndarray]) -> np.ndarray:
-    """Half width (c) of the 95 % interval of samples of a deviation whose mean is zero."""
-    return stdtrit(len(deviations), 0.975) * np.sqrt(np.mean(np.square(deviations), axis=0))
-
-
 def _amplitude_errors(
-    model: TransferModel, records: Records, spectra: Estimate, replay: Replay
+    model: TransferModel, spectra: Estimate, replay: Replay
 ) -> dict[str, np.ndarray]:
-    """Return the errors of the replay over frequency, by field of `ChannelComparison`.
+    """Return the errors of the replay over all frequencies, by field of `ChannelComparison`.
 
     In one long-crested sea without turbulence, RAO magnitudes are compared, weighted by the wave
     amplitude. Otherwise, the square roots of the response spectra are compared.
@@ -708,57 +708,15 @@ def _amplitude_errors(
         weight = np.ones((1, 1))
         confidence = np.ones_like(recorded)
 
-    def error(
-        values: np.ndarray, against: np.ndarray = recorded, band: tuple[float, float] = whole_band
-    ) -> np.ndarray:
-        """Return the weighted amplitude error (channels,) in a band [Hz]; NaN if it is empty."""
-        low, high = np.clip(band, *whole_band)
-        if low == high:
-            return np.full(recorded.shape[1], NAN)
-        return amplitude_error(
-            np.nan_to_num(values) * weight, np.nan_to_num(against) * weight, frequency, (low, high)
-        )
+    def error(values: np.ndarray) -> np.ndarray:
+        return amplitude_error(values * weight, recorded * weight, frequency, whole_band)
 
-    bands = np.divide(BANDS, model.time_scale)
-    figures = {
+    return {
         "rao_error": error(replayed),
-        "rao_error_bands": np.stack([error(replayed, band=band) for band in bands], axis=1),
         "log_error": log_error(replayed, recorded, confidence, frequency, whole_band),
         **{f"rao_error_{name}": error(rao) for name, rao in other_raos.items()},
         **_peaks(model, frequency, recorded, replayed, unsmoothed),
     }
-    if model.in_long_crested_waves:
-        # The waves before the start of a record are unknown. `other_starts` repeats the replay
-        # after other such waves, and the 95 % interval of the changes adds to the random error.
-        changes = [error(replayed, start.rao) for start in replay.other_starts]
-        of_start = _interval(changes) if changes else 0.0
-        figures["rao_uncertainty"] = np.hypot(_scatter(model, records, spectra, replay), of_start)
-    return figures
-
-
-def _scatter(
-    model: TransferModel, records: Records, spectra: Estimate, replay: Replay
-) -> np.ndarray:
-    """Return the RAO error (channels,) that noise in the records can cause, at the 95 % level.
-
-    A replay is the response of the model to the recorded waves. The part of a record that follows
-    neither it nor the waves acts as noise in the estimated RAO.
-    """
-    recorded = records.cut_channels
-    coherence_with_replay = [
-        estimate(
-            [y[:, k] for y in replay.responses["same_waves"].series],
-            [y[:, [k]] for y in recorded],
-            records.step,
-            model.segment,
-        ).coherence
-        for k in range(len(records.names))
-    ]
-    # The coherence with the waves is too low at narrow peaks, and that with the replay is too low
-    # if the model is wrong. The larger of the two is taken.
-    coherence = np.maximum(spectra.coherence, np.hstack(coherence_with_replay))
-    inside = spectra.frequency == spectra.frequency.clip(*_band(model))
-    return amplitude_scatter(spectra.output_spectrum[inside], coherence[inside], spectra.averages)
 
 
 def _peaks(
@@ -866,6 +824,4 @@ def _input_error(
 
 def _plain(value: Any) -> Any:
     """Return one figure, numbers of numpy as those of Python."""
-    if isinstance(value, np.ndarray):
-        return tuple(map(float, value))
-    return float(value) if isinstance(value, np.floating) else value
+    return value.item() if isinstance(value, np.generic) else value

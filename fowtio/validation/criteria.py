@@ -41,6 +41,7 @@ _GROUP_AT = {
     Location.DRIVETRAIN: CONTROLLER,
     Location.MEMBER: HULL,
 }
+_BEARING_MOMENTS = ("YawBrMxp", "YawBrMyp", "YawBrMzp")
 _EXACT = SamplingError()
 _LABELS = {"std": "σ", "equivalent": "DEL", "rao": "RAO", "same_waves": "σ with quadratic drag"}
 
@@ -54,7 +55,9 @@ class Check:
     stage : str
         RAO, PREDICTION, REPLAY or DECAY.
     quantity : str
-        Such as "mean", "std", "equivalent" (DEL), "rao" or "period".
+        Such as "mean", "std", "equivalent" (DEL), "rao", "phase" [rad] or "period".
+    band : str
+        The frequencies of an RAO, such as "slow motions".
     tolerance : float or None
         None if the study excludes the quantity.
     sampling : SamplingError
@@ -75,6 +78,7 @@ class Check:
     stage: str
     channel: str
     quantity: str
+    band: str = ""
     error: float
     tolerance: float | None
     sampling: SamplingError = internal(_EXACT)
@@ -92,12 +96,12 @@ class Check:
     @property
     def key(self) -> tuple[str, str, str]:
         """What identifies the same check in the comparison of another model."""
-        return self.stage, self.channel, self.quantity
+        return self.stage, self.channel, f"{self.quantity} {self.band}".strip()
 
     @property
-    def is_relevant(self) -> bool:
-        """Whether the error is neither negligible nor attributed to chance."""
-        return not self.negligible and (self.tolerance is None or self.verdict != NOT_EVALUATED)
+    def is_settled_excess(self) -> bool:
+        """Whether its error exceeds the tolerance, but is attributed to chance by another check."""
+        return bool(self.settled_by) and self.verdict == NOT_EVALUATED and not self.negligible
 
     @property
     def may_be_right(self) -> bool:
@@ -186,9 +190,19 @@ def judged_together(
     So does a passing RAO for the pairs of channel and quantity that agree `in_same_waves`, and so
     have no large difference outside the frequencies of the RAO.
     """
-    count = sum(check.verdict != NOT_EVALUATED for check in checks)
-    checks = [replace(check, simultaneous=max(count, 1)) for check in checks]
-    passing = {(c.channel, c.quantity): c for c in checks if c.verdict == PASS}
+    # The risk of a false failure is divided evenly, and the checks of one RAO divide its part.
+    evaluated = [check for check in checks if check.verdict != NOT_EVALUATED]
+    of_rao = Counter(check.channel for check in evaluated if check.stage == RAO)
+    count = len(evaluated) - of_rao.total() + len(of_rao)
+    checks = [
+        replace(c, simultaneous=max(count * (of_rao[c.channel] if c.stage == RAO else 1), 1))
+        for c in checks
+    ]
+    passing = {(c.channel, c.quantity): c for c in checks if c.verdict == PASS and c.stage != RAO}
+    magnitudes = [check for check in checks if check.quantity == "rao"]
+    with_passing_rao = {c.channel for c in magnitudes} - {
+        c.channel for c in magnitudes if c.verdict != PASS
+    }
 
     def settled(check: Check) -> Check:
         subject = check.channel, check.quantity
@@ -198,7 +212,7 @@ def judged_together(
         other = passing.get(subject)
         if other and (check.reason == TOO_SHORT or other.sampling.width <= check.sampling.width):
             return replace(check, settled_by=other.stage)
-        if subject in in_same_waves and (check.channel, "rao") in passing:
+        if subject in in_same_waves and check.channel in with_passing_rao:
             return replace(check, settled_by="RAO")
         return check
 
@@ -285,5 +299,7 @@ def small_difference(
         "PtfmHeave": hub_height / 10,
         **dict.fromkeys(("PtfmRoll", "PtfmPitch", "PtfmYaw", "BldPitch1"), 0.1),  # rad
     }
-    extreme = main_component(name, mean) + EXTREME * main_component(name, std)
+    # As at the tower base, the largest of the three moments sizes the yaw bearing.
+    of_section = [n for n in _BEARING_MOMENTS if n in std] if name in _BEARING_MOMENTS else [name]
+    extreme = max(main_component(n, mean) + EXTREME * main_component(n, std) for n in of_section)
     return SMALL_DIFFERENCE * max(extreme, design_range.get(name, 0.0))

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from math import floor, isfinite, isnan, log10
 
 import numpy as np
@@ -10,12 +10,32 @@ import numpy as np
 from fowtio.alerts import FAIL, INCONCLUSIVE, first_few
 from fowtio.report.quantities import display_unit
 from fowtio.report.table import number
-from fowtio.validation.criteria import PREDICTION, RAO, REPLAY, Check
+from fowtio.validation.bands import PHASE
+from fowtio.validation.criteria import NOT_EVALUATED, PREDICTION, RAO, REPLAY, Check
 from fowtio.validation.decay import DecayComparison
 from fowtio.validation.results import ChannelComparison, Validation
 
 Compared = Validation | DecayComparison
 _ADJECTIVES = {PREDICTION: "predicted ", REPLAY: "replayed "}
+
+
+def subject_of(check: Check) -> str:
+    """Name what a check compares, such as "the RAO of PtfmSurge for slow motions"."""
+    subject = f"the {_ADJECTIVES.get(check.stage, '')}{check.label} of {check.channel}"
+    return f"{subject} for {check.band}" if check.band else subject
+
+
+def amount(check: Check, value: float) -> str:
+    """Return the size of an error or tolerance of a check with its unit, per cent or degrees."""
+    if check.quantity == PHASE:
+        degrees = np.degrees(abs(value))
+        return f"{degrees:.{1 if degrees < 10 else 0}f}°"
+    return f"{percent(abs(value))} %"
+
+
+def joined(parts: Sequence[str]) -> str:
+    """Return "a, b and c"."""
+    return " and ".join(filter(None, (", ".join(parts[:-1]), parts[-1])))
 
 
 def difference_text(comparison: Compared, check: Check) -> str:
@@ -24,12 +44,12 @@ def difference_text(comparison: Compared, check: Check) -> str:
     An example is "the predicted mean of PtfmSurge is 2.40 m instead of 0.30 m; the difference is
     38 % of the channel's largest value".
     """
-    subject = f"the {_ADJECTIVES.get(check.stage, '')}{check.label} of {check.channel}"
+    subject = subject_of(check)
     relative = relative_difference(comparison, check)
     if not isfinite(relative) and check.stage == RAO:
         return f"{subject} is zero in the reference"
     if check.stage == RAO:
-        return f"{subject} differs by {percent(relative)} % (root mean square over the frequencies)"
+        return f"{subject} differs by {amount(check, relative)}"
 
     model, reference, si_unit = _values(comparison, check)
     unit, factor = display_unit(si_unit)
@@ -37,18 +57,23 @@ def difference_text(comparison: Compared, check: Check) -> str:
     decimals = max(0, 2 - floor(log10(size or 1.0)))  # the larger value has three digits
     ours, theirs = (f"{number(factor * v, decimals=decimals)} {unit}" for v in (model, reference))
     text = f"{subject} is {ours} " + ("in both" if ours == theirs else f"instead of {theirs}")
-    if check.quantity == "mean":
+    if _is_small_mean(comparison, check):
         share = percent(abs(relative))
         return f"{text}; the difference is {share} % of the channel's largest value"
     return f"{text} ({percent(relative, signed=True)} %)" if isfinite(relative) else text
 
 
-def relative_difference(comparison: Compared, check: Check) -> float:
-    """Return the error of a check, but that of a mean relative to the channel's largest value.
-
-    A mean may be near zero, so that its relative error says little about its importance.
-    """
+def _is_small_mean(comparison: Compared, check: Check) -> bool:
+    """Whether a mean is so near zero that its relative error says little about its importance."""
     if check.quantity != "mean" or isinstance(comparison, DecayComparison):
+        return False
+    errors = getattr(_channel(comparison, check), check.stage)
+    return abs(errors.mean_reference) < errors.std_reference or abs(check.error) > 1
+
+
+def relative_difference(comparison: Compared, check: Check) -> float:
+    """Return the error of a check, but that of a mean near zero relative to the largest value."""
+    if isinstance(comparison, DecayComparison) or not _is_small_mean(comparison, check):
         return check.error
     errors = getattr(_channel(comparison, check), check.stage)  # its `prediction` or `replay`
     # The mean of the model counts too, because a steady reference may be zero throughout.
@@ -56,19 +81,16 @@ def relative_difference(comparison: Compared, check: Check) -> float:
     return (errors.mean - errors.mean_reference) / (float(np.nanmax(np.abs(values))) or 1.0)
 
 
-def importance(comparison: Compared, check: Check) -> tuple[bool, bool, bool, float]:
-    """Return a key that orders checks by their verdict, and then by the size of their difference.
-
-    Within one verdict the replay ranks last, because it is not the result of `fowtio run`.
-    """
+def importance(comparison: Compared, check: Check) -> tuple[bool, bool, float]:
+    """Return a key that orders checks by their verdict, and then by their difference."""
     size = abs(relative_difference(comparison, check))
     size = 0.0 if isnan(size) else size
-    return check.verdict == FAIL, check.verdict == INCONCLUSIVE, check.stage != REPLAY, size
+    return check.verdict == FAIL, check.verdict == INCONCLUSIVE, size
 
 
 def decisive(comparison: Compared, checks: Iterable[Check]) -> Check | None:
-    """Return the most important of some checks; None if all are negligible or settled."""
-    relevant = (check for check in checks if check.is_relevant)
+    """Return the most important of some checks; None if none of them has a verdict."""
+    relevant = (check for check in checks if check.verdict != NOT_EVALUATED)
     return max(relevant, key=lambda check: importance(comparison, check), default=None)
 
 
@@ -79,13 +101,11 @@ def case_remark(comparison: Compared) -> str:
         sentences.append(f"The model lacks {first_few(lacking)}.")
     check = decisive(comparison, comparison.checks)
     if check is None:
-        return " ".join([*sentences, "No quantity is large enough to be evaluated."])
+        return " ".join([*sentences, "No quantity is evaluated."])
     text = difference_text(comparison, check)
     sentences.append(f"{text[0].upper()}{text[1:]}.")
     if check.verdict == INCONCLUSIVE:
         sentences.append(f"This is inconclusive, because {check.reason}.")
-    elif check.tolerance is None:
-        sentences.append("The study excludes this quantity.")
     if check.verdict in (FAIL, INCONCLUSIVE) and isinstance(comparison, Validation):
         sentences += _effect_of_drag(_channel(comparison, check), check)
     return " ".join(sentences)
@@ -93,9 +113,10 @@ def case_remark(comparison: Compared) -> str:
 
 def _effect_of_drag(channel: ChannelComparison, check: Check) -> Iterator[str]:
     """Yield a sentence on the error that remains with quadratic drag, if that was simulated."""
-    if check.stage == RAO and isfinite(channel.rao_error_quadratic_drag):
-        error = percent(channel.rao_error_quadratic_drag)
-        yield f"In a replay with quadratic drag, it differs by {error} %."
+    in_band = channel.band_error(check)
+    if in_band and isfinite(in_band.with_quadratic_drag):
+        error = amount(check, in_band.with_quadratic_drag)
+        yield f"In a replay with quadratic drag, it differs by {error}."
     elif check.quantity in ("std", "equivalent") and isfinite(channel.std_error_quadratic_drag):
         error = percent(channel.std_error_quadratic_drag, signed=True)
         linear = percent(channel.std_error_same_waves, signed=True)

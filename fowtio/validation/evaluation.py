@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
+from typing import NamedTuple
 
 import numpy as np
 
@@ -25,24 +26,25 @@ from fowtio.validation.criteria import (
     without_unresolved,
 )
 from fowtio.validation.reference.sample_statistics import SampleStatistics
-from fowtio.validation.results import (
-    REGULAR,
-    SPECTRA,
-    TABLE,
-    WAVES,
-    ChannelComparison,
-    ChannelErrors,
-)
+from fowtio.validation.results import SPECTRA, WAVES, ChannelComparison, ChannelErrors
 from model.loads.channels import ROTOR_CHANNELS
 from model.loads.statistics import Statistics
 from model.timeseries.sampling import SamplingError
 
-_MAIN_CHANNELS = (
+MAIN_CHANNELS = (
     *("PtfmSurge", "PtfmHeave", "PtfmPitch", "TwrBsFxt", "TwrBsMyt", "TTDspFA", "RootMyb1"),
     *ROTOR_CHANNELS,
 )
 _CROSS_WIND = 0.05  # of the variance; the replay then keeps nearly half of the scatter of a record
-_Error = tuple[str, float, SamplingError]  # the quantity, its error, and how that scatters
+
+
+class _Error(NamedTuple):
+    """The error of a quantity, how it scatters, and the band if it is that of an RAO."""
+
+    quantity: str
+    error: float
+    sampling: SamplingError
+    band: str = ""
 
 
 def channel_errors(
@@ -102,10 +104,15 @@ def negligible_quantities(
     small = negligible(mean, std, hub_height)
     differences = {name: small_difference(name, mean, std, hub_height) for name in errors}
     for name in errors:
-        if name.lower() in (t.channel.lower() for t in reference.tolerances):
+        if _is_named(name, reference):
             small.discard((name, "std"))
             differences[name] = 0.0
     return small, differences
+
+
+def _is_named(channel: str, reference: Reference) -> bool:
+    """Whether table TOLERANCES names a channel exactly, which demands all of its checks."""
+    return any(row.channel.lower() == channel.lower() for row in reference.tolerances)
 
 
 def with_checks(
@@ -126,14 +133,15 @@ def with_checks(
                 stage=stage,
                 channel=channel.name,
                 quantity=quantity,
+                band=band,
                 error=error,
                 tolerance=channel.tolerance.allowed(quantity),
                 sampling=replace(sampling, width=float(np.nan_to_num(sampling.width))),
                 negligible=(channel.name, "mean" if quantity == "mean" else "std") in small,
             )
             for channel, kind in kinds.items()
-            for stage, errors in _errors_by_stage(channel, kind).items()
-            for quantity, error, sampling in errors
+            for stage, errors in _errors_by_stage(channel, kind, reference).items()
+            for quantity, error, sampling, band in errors
             if not np.isnan(error) and (quantity != "mean" or _has_mean(channel, reference))
         ],
         [(c.name, quantity) for c in kinds for quantity in _agreeing_in_same_waves(c)],
@@ -148,7 +156,7 @@ def with_checks(
 
     channels = {channel.name: channel for channel in kinds}
     checks = [unless_small(channels[check.channel], check) for check in checks]
-    checks = without_unresolved(checks, _in_cross_wind(channels, reference))
+    checks = without_unresolved(checks, _needing_wind_field(channels, reference))
     return {
         name: replace(channel, checks=tuple(check for check in checks if check.channel == name))
         for name, channel in channels.items()
@@ -164,18 +172,22 @@ def _agreeing_in_same_waves(channel: ChannelComparison) -> Iterator[str]:
             yield quantity
 
 
-def _in_cross_wind(channels: Mapping[str, ChannelComparison], reference: Reference) -> list[str]:
-    """Return the secondary channels that follow the unrecorded lateral wind and gradients.
+def _needing_wind_field(
+    channels: Mapping[str, ChannelComparison], reference: Reference
+) -> list[str]:
+    """Return the channels that follow a part of the wind which was not recorded.
 
-    Sway, yaw and the side lines would otherwise need ten or more hours, in any model.
+    Sway, yaw and the side lines follow the lateral wind and the gradients, and a torque at its
+    limit follows a few lulls. Without the field, they need ten or more hours in any model.
     """
     lines = tension_names(channels)
     most_loaded = max(lines, key=lambda name: channels[name].mean_reference, default="")
-    main = (*_MAIN_CHANNELS, most_loaded, *(row.channel for row in reference.tolerances))
+    main = (*MAIN_CHANNELS, most_loaded)
     return [
         name
         for name, channel in channels.items()
-        if channel.cross_wind_share > _CROSS_WIND and name.lower() not in map(str.lower, main)
+        if channel.rests_at_limit or (channel.cross_wind_share > _CROSS_WIND and name not in main)
+        if not _is_named(name, reference)
     ]
 
 
@@ -183,12 +195,16 @@ def _has_mean(channel: ChannelComparison, reference: Reference) -> bool:
     return reference.zero != MEAN_REMOVED or channel.name in NEVER_ZEROED
 
 
-def _errors_by_stage(channel: ChannelComparison, kind: str) -> dict[str, Iterable[_Error]]:
+def _errors_by_stage(
+    channel: ChannelComparison, kind: str, reference: Reference
+) -> dict[str, Iterable[_Error]]:
     """Return the errors of a channel that a comparison of this `kind` has."""
-    stages: dict[str, Iterable[_Error]] = {}
-    if kind in (WAVES, REGULAR, TABLE):
-        stages[RAO] = [("rao", channel.rao_error, SamplingError(channel.rao_uncertainty))]
-    stages[PREDICTION] = _predicted(channel)
+    raos = [
+        _Error(e.quantity, e.error, SamplingError(e.uncertainty), e.band)
+        for e in channel.rao_bands
+        if not e.secondary or _is_named(channel.name, reference)
+    ]
+    stages: dict[str, Iterable[_Error]] = {RAO: raos, PREDICTION: _predicted(channel)}
     if kind in (WAVES, SPECTRA):
         stages[REPLAY] = _replayed(channel)
     return stages
@@ -196,13 +212,14 @@ def _errors_by_stage(channel: ChannelComparison, kind: str) -> dict[str, Iterabl
 
 def _predicted(c: ChannelComparison) -> Iterator[_Error]:
     """Yield the errors of the predicted mean, σ and DEL of a channel."""
-    yield "mean", c.prediction.mean_error, SamplingError(c.mean_interval)
-    for quantity, error, width, bias in (
-        ("std", c.prediction.std_error, c.interval, c.record_bias),
-        ("equivalent", c.prediction.equivalent_error, c.equivalent_interval, c.step_bias),
-    ):
-        # A lightly damped channel may still ring from its initial state.
-        yield quantity, error, SamplingError(width, "chi", bias, c.start_interval)
+    # `start_interval` is the effect of the unknown waves before the records.
+    of_std = SamplingError(c.interval, "chi", c.record_bias, c.start_interval, c.ringing_excess)
+    of_del = SamplingError(
+        c.equivalent_interval, "chi", c.step_bias, c.start_interval, c.equivalent_ringing_excess
+    )
+    yield _Error("mean", c.prediction.mean_error, SamplingError(c.mean_interval))
+    yield _Error("std", c.prediction.std_error, of_std)
+    yield _Error("equivalent", c.prediction.equivalent_error, of_del)
 
 
 def _replayed(c: ChannelComparison) -> Iterator[_Error]:
@@ -224,11 +241,17 @@ def _replayed(c: ChannelComparison) -> Iterator[_Error]:
         of_del = SamplingError(
             c.equivalent_interval_in_records, "chi", c.step_bias, c.start_interval
         )
-    yield "mean", c.mean_error, of_mean
-    yield "std", c.std_error, of_std
-    yield "equivalent", c.equivalent_error, of_del
+    yield _Error("mean", c.mean_error, of_mean)
+    for quantity, error, sampling, ringing in (
+        ("std", c.std_error, of_std, c.ringing_excess),
+        ("equivalent", c.equivalent_error, of_del, c.equivalent_ringing_excess),
+    ):
+        # A simulation rings too, so the start explains no more than what the replay lacks.
+        lacking = 1 / np.clip(1 + error, 1e-12, 1.0) - 1
+        excess = min(ringing, lacking) if c.in_each_record else ringing
+        yield _Error(quantity, error, replace(sampling, excess=excess))
     if c.tolerance.same_waves is not None:
-        yield "same_waves", c.std_error_quadratic_drag, SamplingError()
+        yield _Error("same_waves", c.std_error_quadratic_drag, SamplingError())
 
 
 def unable_to_pass(channel: ChannelComparison, reason: str) -> ChannelComparison:

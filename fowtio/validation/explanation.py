@@ -2,14 +2,19 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
 import numpy as np
 
-from fowtio.alerts import FAIL, INCONCLUSIVE
+from fowtio.alerts import FAIL, INCONCLUSIVE, first_few
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.report.quantities import dof_label
-from fowtio.validation.criteria import PREDICTION, RAO, REPLAY, Check
+from fowtio.validation.bands import PHASE, WHOLE
+from fowtio.validation.criteria import PREDICTION, REPLAY, Check
 from fowtio.validation.replay.record_checks import HINT
 from fowtio.validation.results import (
+    WAVES,
     ChannelComparison,
     LocatedDifference,
     SpectralValidation,
@@ -32,22 +37,49 @@ def differences(
         if not exceeded:
             continue
         check = max(exceeded, key=_seriousness)
-        band, evidence = _evidence(comparison, prediction, channel, check)
+        difference = _located(comparison, prediction, channel, check)
         hints = (f for f in comparison.findings if (f.severity, f.subject) == (HINT, channel.name))
-        evidence = " ".join([evidence, *(hint.text for hint in hints)])
+        evidence = " ".join([difference.evidence, *(hint.text for hint in hints)])
         if _agrees_in_replay(channel, check):
             evidence += " It is within the tolerance in the replay of the recorded inputs."
-        located.append(LocatedDifference(check=check, band=band, evidence=evidence))
+        located.append(replace(difference, evidence=evidence))
     return tuple(sorted(located, key=lambda d: _seriousness(d.check), reverse=True))
+
+
+def where_it_fails(comparisons: Sequence[Validation]) -> Iterator[str]:
+    """Yield a sentence on the resonance or band in which the worst load case fails, if any does."""
+    worst = max(comparisons, key=lambda comparison: comparison.failures, default=None)
+    if worst is None:
+        return
+    failed = [d for d in worst.differences if d.check.verdict == FAIL]
+    by_place: dict[str, list[str]] = {}
+    for difference in failed:
+        if difference.peaks:
+            place = f"at {' and '.join(difference.peaks)}"
+        elif difference.check.band not in ("", WHOLE):
+            place = f"for {difference.check.band}"
+        elif difference.band:
+            place = "between {:.2g} and {:.2g} Hz".format(*difference.band)
+        else:
+            continue
+        by_place.setdefault(place, []).append(difference.check.channel)
+    if by_place:
+        place, channels = max(by_place.items(), key=lambda item: len(item[1]))
+        verb = "differ" if len(channels) > 1 else "differs"
+        yield f"In {worst.title}, {first_few(channels)} {verb} most {place}."
 
 
 def _exceeds(check: Check) -> bool:
     return check.verdict in (FAIL, INCONCLUSIVE) and abs(check.error) > (check.tolerance or 0.0)
 
 
-def _seriousness(check: Check) -> tuple[bool, bool, float]:
-    """An error in the recorded inputs says more about the model than one of the prediction."""
-    return check.verdict == FAIL, check.stage != PREDICTION, abs(check.error)
+def _seriousness(check: Check) -> tuple[bool, bool, bool, float]:
+    """An error in the recorded inputs says more about the model than one of the prediction.
+
+    One over all frequencies locates the bulk of the difference, which a single band may lack.
+    """
+    is_whole = check.band in ("", WHOLE)
+    return check.verdict == FAIL, is_whole, check.stage != PREDICTION, abs(check.error)
 
 
 def _agrees_in_replay(channel: ChannelComparison, check: Check) -> bool:
@@ -55,28 +87,28 @@ def _agrees_in_replay(channel: ChannelComparison, check: Check) -> bool:
     return check.stage == PREDICTION and bool(replayed) and not any(map(_exceeds, replayed))
 
 
-def _evidence(
+def _located(
     comparison: Validation, prediction: LoadCaseResult, channel: ChannelComparison, check: Check
-) -> tuple[tuple[float, float] | None, str]:
-    """Locate in frequency the difference between model and reference that a check has found.
-
-    Returns its band [Hz] or None, and a sentence for the report.
-    """
+) -> LocatedDifference:
+    """Locate in frequency the difference between model and reference that a check has found."""
     if np.isinf(channel.prediction.std_error):
-        return None, "The channel is constant in the reference."
+        return LocatedDifference(check=check, evidence="The channel is constant in the reference.")
     if check.quantity == "mean":
-        return None, "The mean values differ."
+        return LocatedDifference(check=check, evidence="The mean values differ.")
     if not isinstance(comparison, SpectralValidation):
-        if check.stage == RAO:
-            return None, "The difference lies at the wave frequencies."
-        return None, "The frequencies of the difference are not known."
+        if in_band := channel.band_error(check):
+            text = f"The RAOs differ for {check.band}."
+            return LocatedDifference(check=check, band=in_band.frequencies, evidence=text)
+        return LocatedDifference(
+            check=check, evidence="The frequencies of the difference are not known."
+        )
 
     if channel.excess_kurtosis > _RARE_EVENTS:
         text = (
             "A few rare events, such as lulls below rated wind speed or snap loads, dominate the"
             f" record (excess kurtosis {channel.excess_kurtosis:.0f})."
         )
-        return None, text
+        return LocatedDifference(check=check, evidence=text)
 
     hertz = comparison.estimate.frequency
     excess = np.maximum(_excess(comparison, prediction, channel, check), 0.0)
@@ -94,7 +126,14 @@ def _evidence(
     peaks = _peaks_inside(prediction, channel.name, low, high)
     if peaks:
         text += f". This band contains {' and '.join(peaks)}"
-    return (float(low), float(high)), f"{text}."
+    highest = prediction.model.hydro.omega[-1] / (2 * np.pi)
+    if highest < high and comparison.kind == WAVES:
+        text += (
+            f". The hydrodynamic coefficients end at {highest:.2g} Hz, above which fowtio estimates"
+            " the wave forces and HydroDyn omits them"
+        )
+    band = float(low), float(high)
+    return LocatedDifference(check=check, band=band, peaks=tuple(peaks), evidence=f"{text}.")
 
 
 def _excess(
@@ -112,9 +151,13 @@ def _excess(
     hertz = comparison.estimate.frequency
     reference = comparison.estimate.output_spectrum[:, k]
     replay = comparison.replay
-    if check.stage == RAO and replay.rao is not None:
-        error = np.nan_to_num(replay.rao.magnitude - comparison.estimate.energy_rao)[:, k]
-        is_inside = hertz == hertz.clip(*comparison.band)
+    if in_band := channel.band_error(check):
+        if replay.rao is None or check.quantity == PHASE:
+            difference = replay.coherent_rao - comparison.estimate.coherent_rao
+        else:
+            difference = replay.rao.magnitude - comparison.estimate.energy_rao
+        error = np.abs(np.nan_to_num(difference[:, k]))
+        is_inside = hertz == hertz.clip(*in_band.frequencies)
         return np.where(is_inside, error, 0.0) ** 2 * comparison.estimate.input_spectrum
 
     # Only a replay that was simulated in time has statistics of each record.

@@ -1,4 +1,4 @@
-"""Figures of comparisons with time series: RAOs, spectra, histories, decay tests.
+"""Figures of comparisons with time series: RAOs, spectra and decay tests.
 
 In all figures of a validation, the reference is black or grey, and the model is blue. The replay
 is a wide light line, on which the reference remains visible; other results of the model are darker.
@@ -18,7 +18,6 @@ from fowtio.report.chart import (
     DASH_DOTTED,
     DASHED,
     DOTTED,
-    FULL,
     GREY,
     HALF,
     INK,
@@ -38,8 +37,9 @@ from fowtio.report.chart import (
 )
 from fowtio.report.drawing import Drawing
 from fowtio.report.quantities import display_unit, panel_label, squared, tension_names
-from fowtio.validation.criteria import NOT_EVALUATED, RAO, Check
+from fowtio.validation.criteria import NOT_EVALUATED, RAO
 from fowtio.validation.decay import DecayComparison
+from fowtio.validation.differences import amount, decisive
 from fowtio.validation.replay.responses import ModelRaos
 from fowtio.validation.results import (
     WAVES,
@@ -50,12 +50,9 @@ from fowtio.validation.results import (
 )
 from model.frequencies import in_band
 from model.timeseries.decay import amplitude_history
-from model.timeseries.estimation import Estimate
 
 MOTIONS = ("PtfmSurge", "PtfmHeave", "PtfmPitch")
-ROTOR = ("TwrBsMyt", "RotSpeed", "BldPitch1", "GenPwr")  # beside them in histories
 TOWER = ("TTDspFA", "TwrBsFxt", "TwrBsMyt", "NcIMUTAxs")
-WINDOW = 600.0  # s of a history
 _DETAILED_POINTS = 70  # of an extracted RAO
 _COHERENCE = Axis(low=0.0, high=1.05, step=1.0, label="γ²")
 
@@ -63,7 +60,7 @@ _COHERENCE = Axis(low=0.0, high=1.05, step=1.0, label="γ²")
 def drawings(
     comparisons: Sequence[Validation], decays: Sequence[DecayComparison] = ()
 ) -> Iterator[Drawing]:
-    """Yield the detailed figures of a validation: RAOs, spectra, histories and decay tests."""
+    """Yield the detailed figures of a validation: RAOs, spectra and decay tests."""
     for comparison in comparisons:
         if isinstance(comparison, TableValidation):
             yield _table_figure(comparison)
@@ -76,8 +73,6 @@ def drawings(
                 yield _rao_figure(comparison, raos, names, label)
         for label, names in groups.items():
             yield _spectra_figure(comparison, names, label)
-        shown = _present(comparison, (*MOTIONS, "TTDspFA")) or [comparison.channels[0].name]
-        yield _history_figure(comparison, [*shown, *_present(comparison, ROTOR)])
     if decays:
         yield _decay_figure(decays)
 
@@ -181,11 +176,11 @@ def _rao_figure(
     def panel(k: int, unit: str, factor: float) -> Panel:
         plots = [
             _magnitude(comparison, raos, inside, k, factor),
-            *_phase_and_coherence(estimate, raos, inside, k),
+            *_phase_and_coherence(comparison, raos, inside, k),
         ]
         channel = comparison.channels[k]
         return Panel(
-            title=f"{panel_label(channel.name)} [{unit}/m], {_rao_result(channel)}",
+            title=f"{panel_label(channel.name)} [{unit}/m], {_rao_result(comparison, channel)}",
             x=x,
             plots=plots,
             width=HALF,
@@ -194,8 +189,9 @@ def _rao_figure(
     caption = (
         f"Load case {comparison.title}: {_records(comparison)} of {comparison.duration:.0f} s,"
         f" {estimate.averages:.0f} independent averages of {estimate.segment:g} s. Magnitude"
-        " √(Syy/Sηη) with 95 % bounds, phase of Sηy/Sηη, coherence γ². The error refers to the"
-        " light line, which is estimated in the same way from the model's response to these waves."
+        " √(Syy/Sηη) with 95 % bounds, phase of Sηy/Sηη, coherence γ². The error is that of the"
+        " worst band. It refers to the light line, which is estimated in the same way from the"
+        " model's response to these waves."
     )
     drawing = _drawing(
         comparison, label, f"RAOs: {label}", caption, _panels(comparison, names, panel)
@@ -203,12 +199,10 @@ def _rao_figure(
     return replace(drawing, group=f"RAOs {comparison.title}")
 
 
-def _rao_result(channel: ChannelComparison) -> str:
-    """Return the RAO error with its verdict, or the reason why it is not evaluated."""
-    for check in channel.checks:
-        if check.stage == RAO and check.verdict == NOT_EVALUATED:
-            return f"{NOT_EVALUATED}: {check.reason}"
-    return f"error {100 * channel.rao_error:.1f} %: {channel.rao_verdict}"
+def _rao_result(comparison: Validation, channel: ChannelComparison) -> str:
+    """Return the error of the worst band of an RAO with its verdict."""
+    check = decisive(comparison, (check for check in channel.checks if check.stage == RAO))
+    return f"error {amount(check, check.error)}: {check.verdict}" if check else NOT_EVALUATED
 
 
 def _hertz(frequency: np.ndarray) -> Axis:
@@ -277,12 +271,10 @@ def rao_axis(line: Curve, points: Curve) -> Axis:
 
 
 def _phase_and_coherence(
-    estimate: Estimate, raos: ModelRaos, inside: np.ndarray, k: int
+    comparison: SpectralValidation, raos: ModelRaos, inside: np.ndarray, k: int
 ) -> list[Plot]:
-    """Plot the phase and the coherence of channel k at the frequencies of the mask `inside`.
-
-    `estimate` holds the spectra of the reference records, and `raos` the model's RAOs.
-    """
+    """Plot the phase and the coherence of channel k at the frequencies of the mask `inside`."""
+    estimate = comparison.estimate
     hertz = estimate.frequency[inside]
     rao = estimate.coherent_rao[inside, k]
     phase = np.degrees(np.angle(rao))
@@ -307,7 +299,8 @@ def _phase_and_coherence(
             Curve(x=hertz, y=reference, label="reference", colour=INK, width=1.0),
         ]
 
-    phases = pair(without_jumps(np.degrees(raos.phase[inside, k])), without_jumps(phase))
+    model_phase = np.angle(comparison.replay.coherent_rao[inside, k], deg=True)
+    phases = pair(without_jumps(model_phase), without_jumps(phase))
     coherences = pair(raos.coherence[inside, k], estimate.coherence[inside, k])
     return [
         Plot(curves=[bounds, *phases], y=PHASE, height=52),
@@ -378,37 +371,6 @@ def _spectrum(comparison: SpectralValidation, inside: np.ndarray, k: int, factor
         height=150,
         note=f"σ, prediction {signed_percent(comparison.channels[k].prediction.std_error)} %",
     )
-
-
-def _history_figure(comparison: SpectralValidation, names: Sequence[str]) -> Drawing:
-    """Draw the start of the first record beside the model's response to the same waves and wind."""
-    histories = comparison.histories
-    window = WINDOW * comparison.time_scale
-    in_window = histories.time < histories.time[0] + window
-    time = histories.time[in_window]
-    x = Axis(low=time[0], high=time[0] + window, label="Time [s]")
-    shown = [  # label, values, colour, line width
-        ("replay", histories.replayed, SKY, 2.0),
-        ("reference", histories.reference, INK, 0.7),
-    ]
-
-    def panel(k: int, unit: str, factor: float) -> Panel:
-        channel = comparison.channels[k]
-        correlation = channel.correlation_same_waves
-        curves = [
-            Curve(x=time, y=values[in_window, k] * factor, label=text, colour=colour, width=width)
-            for text, values, colour, width in shown
-        ]
-        title = f"{panel_label(channel.name)} [{unit}], correlation {correlation:.3f}"
-        return single_panel(title, curves, x, width=FULL, height=96)
-
-    caption = (
-        f"Load case {comparison.title}: first {window:.0f} s of the first record after the"
-        " transient, as deviations from the mean. The correlations with the reference cover all"
-        " records."
-    )
-    chart = _panels(comparison, names, panel)
-    return _drawing(comparison, "histories", "Time histories", caption, chart)
 
 
 def _decay_figure(decays: Sequence[DecayComparison]) -> Drawing:
@@ -487,12 +449,6 @@ def _damping(decay: DecayComparison) -> Panel:
     return single_panel(
         f"{panel_label(decay.channel)}, damping ratio [%]", curves, x, y, width=HALF
     )
-
-
-def error_text(check: Check, decimals: int = 1) -> str:
-    """The error of a check in per cent. That of an RAO is a magnitude and has no sign."""
-    text = signed_percent(check.error, decimals)
-    return text.removeprefix("+") if check.stage == RAO else text
 
 
 def signed_percent(fraction: float, decimals: int = 1) -> str:

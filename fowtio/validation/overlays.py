@@ -3,13 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
 import numpy as np
 
 from fowtio.atomic import slug
 from fowtio.report.chart import (
+    HALF,
     INK,
+    PHASE,
     SKY,
+    Axis,
     Chart,
     Curve,
     Panel,
@@ -17,6 +21,7 @@ from fowtio.report.chart import (
     linear_axis,
     log_axis,
     single_panel,
+    without_jumps,
 )
 from fowtio.report.drawing import Drawing
 from fowtio.report.quantities import display_unit, panel_label, squared, tension_names
@@ -28,15 +33,17 @@ from fowtio.validation.results import (
     Validation,
 )
 from fowtio.validation.study import StudyValidation
+from model.frequencies import in_band
 
 MODEL = "fowtio"
 OVER_WIND, IN_REGULAR_WAVES = "validation_over_wind_speed", "validation_regular_waves"
-_PANELS, _COLUMNS, _HEIGHT = 6, 3, 96
+_PANELS, _COLUMNS, _HEIGHT = 6, 3, 84
 _POINTS = 36  # of an extracted RAO; more would merge into a line
 _RAO_CAPTION = (
     "The line is the RAO of the frequency-domain model. The points are extracted from the records,"
     " which lowers and widens narrow peaks; the verdict allows for that."
 )
+_EXCERPT = 300.0  # s, in which single waves can still be told apart
 _FEWEST_WIND_SPEEDS = 3
 _TENSION = "the fairlead tension that varies most"
 _MAIN = (  # in the order of their importance
@@ -82,6 +89,65 @@ def overlay(comparison: SpectralValidation, program: str) -> Drawing:
         caption=_RAO_CAPTION if has_raos else of_spectra,
         figure=Chart(panels=[panel(comparison, k, program) for k in shown], columns=_COLUMNS),
     )
+
+
+def phases(comparison: SpectralValidation, program: str) -> Iterator[Drawing]:
+    """Yield the phases of the RAOs of the main channels, as far as they are judged."""
+    estimate, names = comparison.estimate, [channel.name for channel in comparison.channels]
+    panels = []
+    for k in map(names.index, main_channels([comparison])):
+        bands = [e.frequencies for e in comparison.channels[k].rao_bands if e.quantity == "phase"]
+        inside = np.flatnonzero(np.any([in_band(estimate.frequency, b) for b in bands], axis=0))
+        if len(inside) < 2:
+            continue
+        hertz = estimate.frequency[inside]
+        model = np.angle(comparison.replay.coherent_rao[inside, k], deg=True)
+        recorded = np.angle(estimate.coherent_rao[inside, k], deg=True)
+        curves = _lines(hertz, without_jumps(model), without_jumps(recorded), program)
+        axes = frequency_axis(hertz[0], hertz[-1]), replace(PHASE, label="")
+        panels.append(single_panel(f"{panel_label(names[k])} [deg]", curves, *axes, height=_HEIGHT))
+    if panels:
+        yield Drawing(
+            name=f"validation_{slug(comparison.title)}_phases",
+            group=main_group(comparison),
+            title=f"Phases of the RAOs in load case {comparison.title}",
+            caption="A positive phase leads the wave elevation at the origin. Both phases are"
+            " estimated in the same way from the responses to the recorded waves.",
+            figure=Chart(panels=panels[:_PANELS], columns=_COLUMNS),
+        )
+
+
+def excerpt(comparison: SpectralValidation, program: str) -> Drawing:
+    """Draw the main channels in a part of the first record, beside their replay."""
+    histories, names = comparison.histories, [channel.name for channel in comparison.channels]
+    shown = histories.time <= histories.time[0] + _EXCERPT * comparison.time_scale
+    time = histories.time[shown]
+    axis = Axis(low=time[0], high=time[-1], label="Time [s]")
+    panels = []
+    for k in map(names.index, main_channels([comparison])[:_PANELS]):
+        channel = comparison.channels[k]
+        unit, factor = display_unit(channel.unit)
+        model = factor * (channel.mean + histories.replayed[shown, k])
+        recorded = factor * (channel.mean_reference + histories.reference[shown, k])
+        title = (
+            f"{panel_label(names[k])} [{unit}], correlation {channel.correlation_same_waves:.3f}"
+        )
+        curves = _lines(time, model, recorded, program)
+        values = linear_axis(np.append(model, recorded), zero=False)
+        panels.append(single_panel(title, curves, axis, values, width=HALF, height=_HEIGHT))
+    return Drawing(
+        name=f"validation_{slug(comparison.title)}_histories",
+        group=main_group(comparison),
+        title=f"Time series in load case {comparison.title}",
+        caption=f"These are {np.ptp(time):.0f} s of the first record after its transient, and the"
+        " replay. The means and the correlations are those of all records.",
+        figure=Chart(panels=panels, columns=2),
+    )
+
+
+def main_group(comparison: Validation) -> str:
+    """Return the group of the `phases` and the `excerpt` of a load case."""
+    return f"main channels {comparison.title}"
 
 
 def _lines(x: np.ndarray, model: np.ndarray, reference: np.ndarray, program: str) -> list[Curve]:

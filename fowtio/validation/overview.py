@@ -4,22 +4,23 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
-from math import isfinite
+from math import degrees, isfinite
 
 from fowtio.alerts import ATTENTION, FAIL, FAILED, INCONCLUSIVE, PASS
 from fowtio.report.document import HeatMap, Shade
 from fowtio.report.table import Table, columns
 from fowtio.study.references import CALIBRATION
+from fowtio.validation.bands import PHASE
 from fowtio.validation.criteria import DECAY, NOT_EVALUATED, RAO, Check
 from fowtio.validation.differences import (
     Compared,
+    amount,
     case_remark,
-    decisive,
     difference_text,
+    importance,
     percent,
     relative_difference,
 )
-from fowtio.validation.figures import error_text
 from fowtio.validation.results import Case
 
 STAGE_NAMES = {RAO: "RAOs", DECAY: "decay tests"}
@@ -43,17 +44,27 @@ def heat_map(cases: Sequence[Case], stage: str) -> HeatMap:
     # The case with the most checks sets the order of the quantities and the channels.
     checks = [c for case in sorted(cases, key=lambda case: -len(case.checks)) for c in case.checks]
     labels = list(dict.fromkeys(check.label for check in checks))
+
+    # Of the bands of an RAO, the worst comes last and so takes the cell.
+    def order(check: Check) -> tuple:
+        severity = check.verdict == FAIL, check.verdict == INCONCLUSIVE
+        return labels.index(check.label), *severity, abs(check.error)
+
     cells = {
         (_name(case), *_row_and_column(check)): _shade(check)
         for case in cases
-        for check in sorted(case.checks, key=lambda check: labels.index(check.label))
+        for check in sorted(case.checks, key=order)
         if check.stage == stage and not check.negligible
     }
+    meaning = (
+        "Each cell gives the worst band; phases are in degrees."
+        if stage == RAO
+        else "A plus sign means that the model value is above the reference. A mean near zero can"
+        " have a large relative error."
+    )
     return HeatMap(
         title=f"Errors of the {STAGE_NAMES.get(stage, stage)} in per cent",
-        caption="A plus sign means that the model value is above the reference. A cell is empty if"
-        " the quantity is negligible or is not compared. A mean near zero can have a large"
-        " relative error.",
+        caption=f"{meaning} A cell is empty if the quantity is negligible or is not compared.",
         cells=cells,
         columns=labels if stage == DECAY else list(dict.fromkeys(c.channel for c in checks)),
         legend=_LEGEND,
@@ -71,7 +82,7 @@ def case_overview(
     worst_first = sorted(comparisons, key=lambda c: list(_VERDICT_LEVELS).index(c.verdict))
     shown = [c for c in comparisons if c in worst_first[: lines - 2]]
     # A remark may need two lines.
-    remarked = worst_first[: (lines - len(shown)) // 2]
+    remarked = [c for c in worst_first if c.verdict == FAIL][: (lines - len(shown)) // 2]
     main = list(channels[:_CHANNELS])
     # Decay tests of several channels in one file have the same title.
     titles = [_name(comparison.evidence) for comparison in comparisons]
@@ -82,16 +93,12 @@ def case_overview(
 
     caption = (
         "Each cell gives the worst check of a channel in per cent, with a plus sign if fowtio is"
-        " above the reference. A difference of means is shown relative to the channel's largest"
-        " value, but is judged relative to the mean. The line below a case gives the"
-        " difference that decides its verdict. The replay is shown only where its verdict is worse."
+        " above the reference. A mean near zero is shown relative to the channel's largest value."
         " σ: standard deviation; DEL: damage-equivalent load; RAO: response amplitude operator;"
         " T[k]: tension of line k."
     )
     if len(shown) < len(comparisons):
         caption += f" These are the {len(shown)} worst of {len(comparisons)} cases."
-    if len(remarked) < len(comparisons):
-        caption += " The table of the verdicts by case has that line for every case."
     return HeatMap(
         title="Results by case",
         caption=caption,
@@ -101,7 +108,7 @@ def case_overview(
             for column, cell in _case_cells(comparison, main).items()
         },
         columns=["Verdict", "Checks passed", *main],
-        legend={level: meaning for level, meaning in _LEGEND.items() if level},
+        legend=_LEGEND,
         remarks={names[comparison]: case_remark(comparison) for comparison in remarked},
     )
 
@@ -115,9 +122,13 @@ def _case_cells(comparison: Compared, channels: Sequence[str]) -> dict[str, Shad
         "Checks passed": Shade(f"{passed} of {len(evaluated)}"),
     }
     for channel in channels:
-        if check := decisive(comparison, (c for c in evaluated if c.channel == channel)):
+        # A large difference is shown even if it has no verdict.
+        if checks := [c for c in comparison.checks if c.channel == channel and not c.negligible]:
+            check = max(checks, key=lambda check: importance(comparison, check))
             relative = relative_difference(comparison, check)
-            size = percent(relative, signed=check.stage != RAO) if isfinite(relative) else ""
+            size = percent(relative, signed=True) if isfinite(relative) else ""
+            if size and check.stage == RAO:
+                size = amount(check, relative).removesuffix(" %")
             label = "σ" if check.quantity == "same_waves" else check.label
             tip = difference_text(comparison, check)
             cells[channel] = replace(_shade(check), text=f"{label} {size}", tip=tip)
@@ -127,7 +138,7 @@ def _case_cells(comparison: Compared, channels: Sequence[str]) -> dict[str, Shad
 def tolerances(cases: Sequence[Case]) -> Table | None:
     """Return the tolerances by quantity, None if nothing is evaluated."""
     # Cases with the same quantity, tolerance and channels share a row.
-    names: dict[tuple[str, float, str], list[str]] = {}
+    names: dict[tuple[str, str, str], list[str]] = {}
     for case in cases:
         # The channels are grouped by quantity and by tolerance, as keys of an ordered set.
         channels: dict[str, dict[float | None, dict[str, None]]] = {}
@@ -138,9 +149,12 @@ def tolerances(cases: Sequence[Case]) -> Table | None:
         for label, by_tolerance in channels.items():
             for tolerance in sorted(t for t in by_tolerance if t is not None):
                 listed = ", ".join(by_tolerance[tolerance]) if len(by_tolerance) > 1 else "all"
-                names.setdefault((label, 100 * tolerance, listed), []).append(_name(case))
+                size = (
+                    f"{degrees(tolerance):.1f}°" if label == PHASE else f"{100 * tolerance:.3g} %"
+                )
+                names.setdefault((label, size, listed), []).append(_name(case))
     rows = tuple((", ".join(titles), *row) for row, titles in names.items())
-    headings = columns("Cases | Quantity | Tolerance [%:.1f] | Channels")
+    headings = columns("Cases | Quantity | Tolerance | Channels")
     return (
         Table(name="tolerances", title="Tolerances", columns=headings, rows=rows) if rows else None
     )
@@ -161,9 +175,11 @@ def _shade(check: Check) -> Shade:
     tip = f"{check.verdict}: {check.reason}".removesuffix(": ")
     level = {INCONCLUSIVE: ATTENTION, FAIL: FAILED}.get(check.verdict, "")
     if check.tolerance is not None:
-        tip += f"; tolerance {100 * check.tolerance:g} %"
+        tip += f"; tolerance {amount(check, check.tolerance)}"
         if check.verdict == PASS:
             thirds_exceeded = sum(3 * size > k * check.tolerance for k in (1, 2))
             level = ("low", "medium", "high")[thirds_exceeded]
-    text = error_text(check, decimals=0 if size >= 0.1 else 1) if isfinite(size) else ""
-    return Shade(text, level, tip)
+    text = percent(check.error, signed=True)
+    if check.stage == RAO:  # a root mean square has no sign
+        text, tip = amount(check, size).removesuffix(" %"), f"{tip}; {check.band}"
+    return Shade(text if isfinite(size) else "", level, tip)

@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from functools import partial
+from typing import Any
 
 import numpy as np
 from scipy.signal import butter, sosfiltfilt
 
 from fowtio.analysis.results import LoadCaseResult
+from fowtio.validation.bands import MAGNITUDE, PHASE, BandError
 from fowtio.validation.reference.records import Records
 from model.interpolation import interpolate
 from model.timeseries.recognition import harmonic_amplitudes, sinusoid
@@ -48,14 +51,14 @@ def _harmonics(omega: float, step: float) -> np.ndarray:
 
 
 def model_raos(prediction: LoadCaseResult, names: tuple[str, ...]) -> np.ndarray:
-    """Return the RAO magnitudes (n, c) of channels at the frequencies of a prediction."""
+    """Return the complex RAOs (n, c) of channels at the frequencies of a prediction."""
     channels = prediction.channels
-    return np.abs(channels.to_wave[0][:, [channels.index(name) for name in names]])
+    return channels.to_wave[0][:, [channels.index(name) for name in names]]
 
 
 def regular_figures(
     prediction: LoadCaseResult, records: Records, omega: float
-) -> tuple[np.ndarray, dict[str, np.ndarray]]:
+) -> tuple[np.ndarray, dict[str, Any]]:
     """Return the recorded RAO magnitude of each channel, and fields of `ChannelComparison`.
 
     The RAO is the first harmonic of the channel over that of the wave, at `omega` [rad/s]. A
@@ -65,11 +68,22 @@ def regular_figures(
     harmonics = _harmonics(omega, records.step)
     raos, steady_shares = [], []
     for waves, channels in zip(records.cut_waves, records.cut_channels, strict=True):
-        wave = np.abs(harmonic_amplitudes(waves, records.step, harmonics[:1]))
-        response = np.abs(harmonic_amplitudes(channels, records.step, harmonics))
+        wave = harmonic_amplitudes(waves, records.step, harmonics[:1])
+        response = harmonic_amplitudes(channels, records.step, harmonics)
         raos.append(response[0] / wave)  # of the first harmonic
         steady_shares.append(np.linalg.norm(response, axis=0) / np.sqrt(2) / channels.std(axis=0))
     recorded = np.mean(raos, axis=0)
     model = interpolate(np.array([omega]), prediction.omega, model_raos(prediction, records.names))
     transient = 1 - np.mean(steady_shares, axis=0).clip(max=1.0)
-    return recorded, {"rao_error": np.abs(model[0] / recorded - 1), "start_interval": transient}
+    errors = {
+        MAGNITUDE: np.abs(np.abs(model[0] / recorded) - 1),
+        PHASE: np.abs(np.angle(model[0] / recorded)),
+    }
+    hertz = omega / (2 * np.pi)
+    in_wave = partial(BandError, band="the regular wave", frequencies=(hertz, hertz))
+    by_channel = [
+        tuple(in_wave(quantity=name, error=float(error[k])) for name, error in errors.items())
+        for k in range(len(recorded))
+    ]
+    figures = {"rao_error": errors[MAGNITUDE], "rao_bands": by_channel, "start_interval": transient}
+    return np.abs(recorded), figures

@@ -12,7 +12,7 @@ import numpy as np
 import pandas as pd
 
 from fowtio import __version__
-from fowtio.alerts import FAIL, INCONCLUSIVE, first_few, notes_of, with_count
+from fowtio.alerts import FAIL, INCONCLUSIVE, notes_of, with_count
 from fowtio.atomic import slug
 from fowtio.formats.csv_file import write_csv
 from fowtio.progress import RESULT, log
@@ -40,6 +40,7 @@ from fowtio.study.references import CALIBRATION, VALIDATION
 from fowtio.study.study_file import Study
 from fowtio.validation import overlays, tables
 from fowtio.validation.causes import report as causes
+from fowtio.validation.coverage import not_covered
 from fowtio.validation.criteria import DECAY, PREDICTION, RAO, REPLAY, Check, largest
 from fowtio.validation.differences import Compared
 from fowtio.validation.figures import drawings
@@ -64,9 +65,10 @@ MEANING = {
     "lacking": "what the records have and the model lacks; its group cannot pass",
     "passed": "true for pass, false for fail, otherwise null",
     "rao_error": (
-        "error of the RAO magnitudes, both estimated in the recorded waves; in turbulence or"
-        " several wave headings, that of the roots of the spectra, which is not evaluated"
+        "error of the RAO magnitudes over all frequencies, both estimated in the recorded waves; in"
+        " turbulence or several wave headings, that of the roots of the spectra"
     ),
+    "rao_bands": "the errors of magnitude and phase [rad] in each band, which are the ones judged",
     "prediction": "the result of fowtio run",
     "replay": (
         "the model with the inputs that replay_takes_from_reference lists; std_error, mean_error"
@@ -85,11 +87,12 @@ MEANING = {
 }
 _DETAILED_CASES = 8  # have figures of all channels; a report with more would be too large to send
 # The printed first page has this many lines for its tables and its figure, and for that alone.
-_PAGE_LINES, _FIGURE_LINES = 38, 21
+_PAGE_LINES, _FIGURE_LINES = 43, 21
+_VERDICT_WIDTH = 85  # characters of the verdict that take the height of such a line
 _FINDING_WIDTH = 105  # characters in a line of the table of the groups
 _NOT_PRINTED = (
-    "The PDF omits the sections on the single load cases, which give the errors, RAOs, spectra and"
-    " time histories of all channels. They are in the HTML version of this report, and their"
+    "The PDF omits the sections on the single load cases, which give the errors, RAOs and spectra"
+    " of all channels. They end the HTML version of this report, and their"
     " numbers are in the workbook."
 )
 _SIGNATURES = Table(
@@ -184,8 +187,9 @@ def _overview(study: StudyValidation) -> HeatMap:
 
 
 def _room(study: StudyValidation) -> int:
-    """Return the lines that the verdicts of the groups leave on the first page."""
+    """Return the lines that the verdicts leave on the first page."""
     lines = sum(0.5 + ceil(len(group.statement) / _FINDING_WIDTH) for group in study.groups)
+    lines += len(brief_verdict(study).reason) / _VERDICT_WIDTH
     return max(_PAGE_LINES - ceil(lines), 8)
 
 
@@ -196,7 +200,7 @@ def _title(validation: StudyValidation, study: Study) -> str:
 
 
 def _lead(study: StudyValidation) -> str:
-    """Return the opening paragraph: what was compared, what was not, and what was assumed."""
+    """Return the opening paragraph: what was compared, and what was assumed."""
     counts = {use: len(study.cases(use)) for use in (VALIDATION, CALIBRATION)}
     cases = " and ".join(with_count(n, f"{use} case") for use, n in counts.items() if n)
     records = sum(len(comparison.files) for comparison in study.comparisons) + len(study.decays)
@@ -205,9 +209,6 @@ def _lead(study: StudyValidation) -> str:
         f" {reference_program(study) or 'reference data'} in {cases}, from"
         f" {with_count(records, 'record')}."
     ]
-    others = study.cases_without_reference
-    if others:
-        sentences.append(f"The verdict does not cover {first_few(others)}.")
     assumed = dict.fromkeys(name for case in study.inferred for name in case.assumptions)
     if assumed:
         sentences.append(f"Section 1 lists what had to be assumed: {', '.join(assumed)}.")
@@ -223,7 +224,8 @@ def _portrait(study: StudyValidation) -> str:
 
     It shows the load case with the most failures, or else that with the longest records.
     """
-    if 2 * len(study.evidence) + _FIGURE_LINES > _room(study):
+    rows = sum(3 if c.verdict == FAIL else 1 for c in _all_compared(study))
+    if rows + _FIGURE_LINES > _room(study):
         return ""
     if spectral := _spectral(study):
         validating = [c for c in spectral if c.reference.use == VALIDATION] or spectral
@@ -238,6 +240,10 @@ def _drawings(study: StudyValidation) -> Iterator[Drawing]:
     yield from overlays.regular_waves(study.comparisons, program)
     yield from overlays.over_wind_speed(study, program)
     worst_first = sorted(study.comparisons, key=lambda c: -c.failures)
+    for comparison in worst_first[:_DETAILED_CASES]:
+        if isinstance(comparison, SpectralValidation):
+            yield from overlays.phases(comparison, program)
+            yield overlays.excerpt(comparison, program)
     yield from drawings(worst_first[:_DETAILED_CASES], study.decays)
 
 
@@ -264,8 +270,6 @@ def _sections(study: StudyValidation, cases: Sequence[Case]) -> list[Section]:
         Bullets("Assumptions", assumptions(study.operating_points)),
         Bullets("Notes on the input", notes_of(operating_point_alerts(study.operating_points))),
     ]
-    figures = [*map(overlays.overlay_name, _spectral(study)), overlays.IN_REGULAR_WAVES]
-    figures = [name for name in figures if name != _portrait(study)]  # the cover has that one
     conditions: list[Block] = [
         inferred.conditions_table(study.inferred),
         inferred.origins_table(study.inferred),
@@ -288,7 +292,10 @@ def _sections(study: StudyValidation, cases: Sequence[Case]) -> list[Section]:
             "Errors of all channels",
             [headline(study).reason, tables.summary(_all_compared(study)), *heat_maps],
         ),
-        Section("RAOs and spectra of the main channels", [Figures(names=figures)]),
+        Section(
+            "Main channels in model and reference",
+            [*_main_channels(study), _NOT_PRINTED] if comparisons else [],
+        ),
         Section("Statistics over the wind speed", [Figures(names=[overlays.OVER_WIND])]),
         Section("Decay tests", (tables.decay_table(decays), Figures(group="decays"))),
         Section("Model", model),
@@ -304,9 +311,21 @@ def _sections(study: StudyValidation, cases: Sequence[Case]) -> list[Section]:
         ),
         Section("Method", (Bullets("", [*METHOD, causes.METHOD]), settings)),
         Section("Review", [_SIGNATURES]),
-        Section("Details by case", [_NOT_PRINTED] if comparisons else []),
         *(_case_section(study, comparison) for comparison in comparisons),
     ]
+
+
+def _main_channels(study: StudyValidation) -> Iterator[Block]:
+    """Yield the statistics, RAOs or spectra, phases and time series of each load case."""
+    program = reference_program(study).partition(" ")[0] or "reference"
+    on_cover = _portrait(study)
+    for comparison in _validation_first(study):
+        yield tables.main_values(comparison, overlays.main_channels([comparison]), program)
+        if overlays.overlay_name(comparison) != on_cover:
+            yield Figures(names=[overlays.overlay_name(comparison)])
+        yield Figures(group=overlays.main_group(comparison))
+    if on_cover != overlays.IN_REGULAR_WAVES:
+        yield Figures(names=[overlays.IN_REGULAR_WAVES])
 
 
 def _conditions(study: StudyValidation, comparison: Validation) -> str:
@@ -391,6 +410,7 @@ def _data(study: StudyValidation) -> dict:
         },
         "criteria": CRITERIA,
         "limits": limits(study),
+        "not_covered": not_covered(study),
         "reference_program": reference_program(study) or None,
         "conditions": [inferred.conditions_data(case) for case in study.inferred],
         "not_compared": [{"files": n.files, "reason": str(n.error)} for n in study.not_compared],

@@ -15,7 +15,8 @@ from fowtio.formats.series.channels import ERROR, ChannelFinding, FileChannel
 from fowtio.formats.series.spectra import FrequencyTable
 from fowtio.report.table import Table
 from fowtio.study.references import Reference, Tolerance
-from fowtio.validation.criteria import GROUPS, NOT_EVALUATED, PREDICTION, REPLAY, Check, worst
+from fowtio.validation.bands import BandError
+from fowtio.validation.criteria import GROUPS, NOT_EVALUATED, PREDICTION, RAO, REPLAY, Check, worst
 from fowtio.validation.reference.lacking import Lack
 from fowtio.validation.replay.responses import Replay
 from model.describe import brief_repr, internal, quantity, reported
@@ -40,11 +41,11 @@ class Case(NamedTuple):
     def groups(self) -> dict[str, str]:
         """The verdict of each of the `GROUPS` that has one.
 
-        A group cannot pass if the model lacks a part of it, or if the data have an error that
-        concerns all channels.
+        A group cannot pass if the model lacks a part of it, or if the data have an error or a
+        mismatch that concerns all channels.
         """
         channels = {check.channel for check in self.checks}
-        is_faulty = any(f.severity == ERROR and f.subject not in channels for f in self.findings)
+        is_faulty = any(f.prevents_pass and f.subject not in channels for f in self.findings)
         verdicts = {}
         for group in GROUPS:
             verdict = worst(check.verdict for check in self.checks if check.group == group)
@@ -82,12 +83,15 @@ class LocatedDifference:
     ----------
     band : (float, float) or None
         The narrowest range of frequencies with two thirds of the difference [Hz].
+    peaks : tuple of str
+        The resonances and rotor harmonics in that range.
     evidence : str
         What the spectra and the replay show.
     """
 
     check: Check
-    band: tuple[float, float] | None = quantity("Hz")
+    band: tuple[float, float] | None = quantity("Hz", default=None)
+    peaks: tuple[str, ...] = ()
     evidence: str
 
 
@@ -239,6 +243,8 @@ class ChannelComparison(ChannelErrors):
         The intervals of the errors of σ, DEL and mean in the replay.
     cross_wind_share : float
         The share of the variance due to lateral wind and gradients, which the records lack.
+    rests_at_limit : bool
+        Whether it leaves a limit of the controller in a few events, whose wind is only inferred.
     std_error_same_waves, equivalent_error_same_waves : float
         Errors with the linear model driven by the records of the waves themselves.
     std_error_quadratic_drag, std_error_memory : float
@@ -249,16 +255,16 @@ class ChannelComparison(ChannelErrors):
         Error of the mean at the position at rest; half width of the 95 % interval of the mean.
     start_interval : float
         Half width of the 95 % interval of `std_error` due to the unknown initial state.
+    ringing_excess, equivalent_ringing_excess : float
+        The fractions by which ringing from the start may have raised the recorded σ and DEL.
     rao_error : float
         Error of the amplitudes in the recorded waves, weighted by energy, over the whole band.
-    rao_uncertainty : float
-        The `rao_error` that a perfect model stays below in 95 % of such records.
+    rao_bands : tuple of BandError
+        The errors of magnitude and phase in each band, which are the ones that are judged.
     rao_error_smoothed : float
         The same error of the model's expected RAO, which includes the scatter of the estimate.
     rao_error_quadratic_drag, rao_error_memory : float
         As for the standard deviation.
-    rao_error_bands : tuple of float
-        The same in each of `model.timeseries.errors.BANDS`.
     log_error : float
         Logarithmic error of the amplitudes.
     peak_frequency, peak_frequency_error, peak_error : float
@@ -289,6 +295,7 @@ class ChannelComparison(ChannelErrors):
     equivalent_interval_in_records: float = NAN
     mean_interval_in_records: float = NAN
     cross_wind_share: float = 0.0
+    rests_at_limit: bool = False
     std_error_same_waves: float = NAN
     equivalent_error_same_waves: float = NAN
     std_error_quadratic_drag: float = quantity(key="std_error_nonlinear", default=NAN)
@@ -297,12 +304,13 @@ class ChannelComparison(ChannelErrors):
     mean_error_rest: float = NAN
     mean_interval: float = NAN
     start_interval: float = 0.0
+    ringing_excess: float = 0.0
+    equivalent_ringing_excess: float = 0.0
     rao_error: float = NAN
-    rao_uncertainty: float = NAN
+    rao_bands: tuple[BandError, ...] = ()
     rao_error_smoothed: float = NAN
     rao_error_quadratic_drag: float = quantity(key="rao_error_nonlinear", default=NAN)
     rao_error_memory: float = NAN
-    rao_error_bands: tuple[float, ...] = (NAN,) * 4
     log_error: float = NAN
     peak_frequency: float = quantity("Hz", default=NAN)
     peak_frequency_error: float = NAN
@@ -319,12 +327,17 @@ class ChannelComparison(ChannelErrors):
         """The statistics of the replay alone."""
         return ChannelErrors(**{f.name: getattr(self, f.name) for f in fields(ChannelErrors)})
 
+    def band_error(self, check: Check) -> BandError | None:
+        """Return the error of the RAO that has the band and the quantity of a check."""
+        wanted = check.band, check.quantity
+        return next((e for e in self.rao_bands if (e.band, e.quantity) == wanted), None)
+
     verdict = _verdict_on()
     prediction_verdict = _verdict_on(stage=PREDICTION)
     replay_verdict = _verdict_on(stage=REPLAY)
     std_verdict = _verdict_on(stage=REPLAY, quantity="std")
     mean_verdict = _verdict_on(quantity="mean")
-    rao_verdict = _verdict_on(quantity="rao")
+    rao_verdict = _verdict_on(stage=RAO)
     same_waves_verdict = _verdict_on(quantity="same_waves")
 
     @reported

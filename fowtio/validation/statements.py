@@ -7,17 +7,27 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from textwrap import shorten
 
-from fowtio.alerts import FAIL, INCONCLUSIVE, VERDICTS, Verdict, first_few, with_count
+from fowtio.alerts import FAIL, INCONCLUSIVE, PASS, VERDICTS, Verdict, first_few, with_count
+from fowtio.formats.series.channels import MISMATCH
 from fowtio.report.quantities import SECONDARY
 from fowtio.study.references import CALIBRATION, DEL_ALLOWANCE, VALIDATION
 from fowtio.validation.causes import report as causes
-from fowtio.validation.criteria import NOT_EVALUATED, RAO, RESOLUTION, SMALL_DIFFERENCE
-from fowtio.validation.differences import Compared, difference_text, importance, percent
+from fowtio.validation.coverage import not_covered
+from fowtio.validation.criteria import NOT_EVALUATED, RAO, RESOLUTION, SMALL_DIFFERENCE, Check
+from fowtio.validation.differences import (
+    Compared,
+    difference_text,
+    importance,
+    percent,
+    relative_difference,
+)
+from fowtio.validation.explanation import where_it_fails
 from fowtio.validation.groups import group_summary
 from fowtio.validation.overview import STAGE_NAMES
 from fowtio.validation.reference.records import LIMIT
 from fowtio.validation.results import MEAN, REGULAR, SPECTRA, TABLE, Validation, verdict_of
 from fowtio.validation.study import StudyValidation
+from fowtio.validation.uncertainty import RINGING
 
 _PROGRAM = re.compile(
     r"\b(OpenFAST|FAST|HAWC2|Bladed|OrcaFlex|QBlade|RAFT)\b"
@@ -34,12 +44,15 @@ CRITERIA = (
         " the mean, the standard deviation (σ) or the damage-equivalent load (DEL) at 1 Hz. The"
         " error is the model value minus the reference value, divided by the magnitude of the"
         " reference (for a mean, by at least σ/4). For an RAO, both are root-mean-square values"
-        " over the frequencies."
+        " over all frequencies, and again over each band: the slow motions, three ranges of wave"
+        " periods, and the periods of the tower. Its phase is judged in these bands too."
     ),
     (
         "The study file sets the tolerances. Unless it gives one for the DEL, that of σ"
         f" applies with {100 * DEL_ALLOWANCE:g} percentage points added for the difference"
-        " between spectral fatigue methods and rainflow counting."
+        " between spectral fatigue methods and rainflow counting. Unless it gives one for the"
+        " phase, that is the angle which moves the RAO by its tolerance (5.7° for 10 %), but at"
+        " least 2.9°."
     ),
     (
         "A check passes if its error is within the tolerance, and its 95 % interval excludes twice"
@@ -52,7 +65,8 @@ CRITERIA = (
         " inconclusive as long as its error is within the tolerance or may be chance alone. The"
         " same holds for σ and DEL if the RAO passes and they agree in the recorded waves."
         " Without the wind field, such a check is not evaluated in a secondary channel that follows"
-        " the cross wind, such as sway, yaw or the tension of a side line."
+        " the cross wind, such as sway, yaw or the tension of a side line, nor in one that rests at"
+        " a limit of the controller."
     ),
     (
         "A quantity is not evaluated if it is negligible in both model and reference: below"
@@ -97,7 +111,8 @@ METHOD = (
         "The reference data are checked for signs, units, scale, gaps, time shifts, wave-probe"
         " position, wave height and period, and duplicates. Most of these checks need the"
         " wave elevation. A sign or unit counts as wrong only if its correction fits the quantity"
-        " and makes the channel agree."
+        " and makes the channel agree. A reversed sign or a shift is attributed to the records only"
+        " if they contradict each other, or if the mean is reversed too."
     ),
 )
 
@@ -128,7 +143,9 @@ def headline(study: StudyValidation, use: str = VALIDATION) -> Verdict:
 
 def _largest_differences(comparisons: Sequence[Compared]) -> Iterator[str]:
     """Yield a sentence on the most important difference of a statistic, and one on the RAOs."""
-    relevant = [(c, check) for c in comparisons for check in c.checks if check.is_relevant]
+    relevant = [
+        (c, check) for c in comparisons for check in c.checks if check.verdict != NOT_EVALUATED
+    ]
     statistics = [(c, check) for c, check in relevant if check.stage != RAO]
     raos = [(c, check) for c, check in relevant if check.stage == RAO]
     kinds = {FAIL: "failing ", INCONCLUSIVE: "inconclusive "}
@@ -136,10 +153,9 @@ def _largest_differences(comparisons: Sequence[Compared]) -> Iterator[str]:
         if candidates:
             comparison, check = max(candidates, key=lambda pair: importance(*pair))
             subject = STAGE_NAMES.get(check.stage, check.stage)
-            excluded = ", but the study excludes it" if check.tolerance is None else ""
             yield (
                 f"The largest {kinds.get(check.verdict, '')}difference of the {subject} is in"
-                f" {comparison.evidence.title}: {difference_text(comparison, check)}{excluded}."
+                f" {comparison.evidence.title}: {difference_text(comparison, check)}."
             )
 
 
@@ -149,19 +165,45 @@ def brief_verdict(study: StudyValidation) -> Verdict:
     parts = list(group_summary(study.groups)) or [headline(study).reason]
     if lacking := dict.fromkeys(lack.part for case in cases for lack in case.lacking):
         parts.append(f"The records have {first_few(lacking)}, which the model lacks.")
-    checks = (check for case in cases for check in case.checks)
-    if by_chance := [abs(c.error) for c in checks if not (c.is_relevant or c.negligible)]:
+    validating = [c for c in study.comparisons if c.evidence.use == VALIDATION]
+    parts += where_it_fails(validating)
+    mismatches = (f for case in cases for f in case.findings if f.severity == MISMATCH)
+    if subjects := dict.fromkeys(finding.subject for finding in mismatches):
         parts.append(
-            f"This leaves out {with_count(len(by_chance), 'check')} with differences of up to"
-            f" {percent(max(by_chance))} % that may be chance."
+            f"The sign or timing of {first_few(subjects)} differs, which may be due to either side."
         )
     if wrong := [case.title for case in cases if case.has_errors]:
         parts.append(f"The reference data have errors in {first_few(wrong)}.")
-    if left_out := sum(len(records.files) for records in study.not_compared):
-        parts.append(f"{with_count(left_out, 'record')} could not be compared.")
     parts += causes.summary(study.comparisons)
+    passing = {group.group for group in study.groups if group.verdict == PASS}
+    settled = [(c, check) for c in validating for check in c.checks if check.is_settled_excess]
+    if sizes := [
+        abs(relative_difference(c, check)) for c, check in settled if check.group in passing
+    ]:
+        cause = "chance or the start" if any(map(_unsettled, validating)) else "chance"
+        parts.append(
+            f"The groups that pass also have differences of up to {percent(max(sizes))} % that are"
+            f" attributed to {cause}."
+        )
+    if unsettled := dict.fromkeys(name for c in validating for name in _unsettled(c)):
+        parts.append(
+            f"Motion that may remain from the start widens the uncertainty of"
+            f" {first_few(unsettled)}."
+        )
+    if omitted := not_covered(study):
+        parts.append(f"The verdict does not cover {'; '.join(omitted)}.")
     title = f"Validation: {study.verdict}"
     return Verdict(result=COLOURS[study.verdict], title=title, reason=" ".join(parts))
+
+
+def _unsettled(comparison: Validation) -> list[str]:
+    """Return the channels whose uncertainty is noticeably raised by the start of the records."""
+
+    def of_start(check: Check) -> float:
+        return check.sampling.width if comparison.kind == MEAN else check.sampling.excess
+
+    checks = (c for c in comparison.checks if not c.negligible and c.tolerance is not None)
+    return list(dict.fromkeys(check.channel for check in checks if of_start(check) > RINGING))
 
 
 def reference_program(study: StudyValidation) -> str:
@@ -193,6 +235,11 @@ def limits(study: StudyValidation) -> list[str]:
     if others := study.cases_without_reference:
         count, listed = with_count(len(others), "load case"), shorten(", ".join(others), 200)
         statements.append(f"No reference exists for {count} of the study: {listed}.")
+    if study.passed_over:
+        statements.append(
+            "These files were not read, because they have no known channel or format, or have the"
+            f" name of an .outb file: {', '.join(map(str, study.passed_over))}."
+        )
     # Each limit is stated once, after the titles of all load cases that it concerns.
     titles: dict[str, list[str]] = {}
     for comparison in study.comparisons:
@@ -209,8 +256,16 @@ def _limits_of(comparison: Validation) -> Iterator[str]:
         yield "the RAO is that of the first harmonic, and σ and DEL omit slow free motions"
     if comparison.kind == MEAN:
         yield "the records have no waves or turbulence, so only the static equilibrium is compared"
-    if comparison.kind == SPECTRA:
-        yield "RAOs are not compared, because they need one long-crested sea without turbulence"
+    if hertz := [f for c in comparison.channels for e in c.rao_bands for f in e.frequencies]:
+        if comparison.kind != REGULAR:
+            yield (
+                f"RAOs are compared only from {min(hertz):.2g} to {max(hertz):.2g} Hz, in the bands"
+                " in which the waves drive a channel"
+            )
+    elif comparison.kind == SPECTRA:
+        yield "RAOs are not compared, because no response is dominated by one long-crested sea"
+    if names := ", ".join(_unsettled(comparison)):
+        yield f"the motion that remains from the start is part of the uncertainty of {names}"
     if comparison.kind == TABLE:
         yield "the table is taken as exact; means and phases are not compared"
     yield from (f"{f.subject}: {f.text}" for f in comparison.findings if f.severity == LIMIT)

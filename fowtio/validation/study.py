@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections import Counter
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
@@ -11,6 +12,7 @@ from pathlib import Path
 from typing import TypeVar
 
 from fowtio.alerts import (
+    FAIL,
     INCONCLUSIVE,
     PASS,
     WARNING,
@@ -19,7 +21,7 @@ from fowtio.alerts import (
     concerning,
     require_plausible,
 )
-from fowtio.analysis.load_case_points import OperatingPoints, assemble_model
+from fowtio.analysis.load_case_points import OperatingPoints, assemble_model, steady_case
 from fowtio.errors import CaseError, FormatError, FowtioError, Problem
 from fowtio.parallel import workers
 from fowtio.progress import RESULT, Progress, entry_point, log
@@ -37,11 +39,14 @@ from fowtio.validation.reference.records import check_recorded_sea
 from fowtio.validation.replay.responses import ReplayError
 from fowtio.validation.results import Case, NotCompared, Validation, verdict_of
 from fowtio.validation.tables import channel_tables
+from model.catalogue import definition
 from model.describe import brief_repr
 from model.reuse import cached_property
 
 MOST_SEARCHED = 4  # failing load cases; further ones usually repeat their causes
 _TURBULENT_EFFORT = 10.0  # time of a simulated replay over that of a linear one
+# These warnings estimate an error of σ or DEL. Others concern extremes, the design or the input.
+_ESTIMATES = ("data_range", "light_damping", "drift_pairs", "stiffening", "turbulent_wake")
 
 Outcome = Validation | DecayComparison | NotCompared
 Row = TypeVar("Row", Reference, DecayReference)
@@ -57,6 +62,8 @@ class StudyValidation:
         The comparison of each load case, and of each decay test.
     not_compared : tuple of NotCompared
         Records that cannot be read or solved.
+    passed_over : tuple of Path
+        Files in the given folders that may hold time series, but were not taken for records.
     inferred : tuple of InferredCase
         The load cases with the origins of their conditions, if they were taken from the records.
     """
@@ -65,6 +72,7 @@ class StudyValidation:
     comparisons: tuple[Validation, ...]
     decays: tuple[DecayComparison, ...] = ()
     not_compared: tuple[NotCompared, ...] = ()
+    passed_over: tuple[Path, ...] = ()
     inferred: tuple[InferredCase, ...] = ()
 
     __repr__ = brief_repr
@@ -102,7 +110,9 @@ class StudyValidation:
         if self.inferred:
             return []
         compared = {comparison.case for comparison in self.comparisons}
-        return [case.name for case in self.operating_points.cases if case.name not in compared]
+        source = self.operating_points.model.source
+        cases = source.load_cases if source else self.operating_points.cases
+        return [case.name for case in cases if case.name not in compared]
 
     @property
     def verdict(self) -> str:
@@ -117,7 +127,7 @@ class StudyValidation:
 
     @property
     def alerts(self) -> tuple[Alert, ...]:
-        """Warnings about the model in the compared load cases."""
+        """Warnings about the compared load cases, except those whose effect was measured."""
         alerts = concerning(
             operating_point_alerts(self.operating_points), (c.case for c in self.comparisons)
         )
@@ -126,7 +136,27 @@ class StudyValidation:
             for records in self.not_compared
         )
         of_cases = (alert for comparison in self.comparisons for alert in comparison.alerts)
-        return tuple(by_severity([*left_out, *alerts, *of_cases]))
+        unmeasured = (alert for alert in (*alerts, *of_cases) if not self._measures(alert))
+        return tuple(by_severity([*left_out, *unmeasured]))
+
+    def _measures(self, alert: Alert) -> bool:
+        """Whether a warning only estimates an error of σ or DEL that the records have shown.
+
+        If its channel fails, the warning stays, because it may be the reason.
+        """
+        if alert.severity != WARNING or alert.code not in _ESTIMATES:
+            return False
+        named = {word for word in re.findall(r"[\w\[\]]+", alert.message) if definition(word).unit}
+        measured: dict[str, set[str]] = {}  # the channels with a DEL, by load case
+        for comparison in self.comparisons:
+            if not alert.states or comparison.case in alert.states:
+                failing = {c.channel for c in comparison.checks if c.verdict == FAIL}
+                if failing & (named or failing):
+                    return False
+                checks = (c for c in comparison.checks if c.quantity == "equivalent")
+                channels = (c.channel for c in checks if c.tolerance is not None)
+                measured.setdefault(comparison.case, set()).update(channels)
+        return all(channels and named <= channels for channels in measured.values())
 
 
 @entry_point
@@ -192,6 +222,7 @@ def validate_records(
     validation = replace(
         validation,
         not_compared=(*inferred.not_compared, *validation.not_compared),
+        passed_over=inferred.passed_over,
         inferred=inferred.cases,
     )
     return explained(validation, jobs) if causes else validation
@@ -293,12 +324,15 @@ def _announce(outcomes: Sequence[Outcome]) -> None:
 
 
 def _assembled(study: Study) -> tuple[OperatingPoints, dict[str, FowtioError]]:
-    """Return the load cases that have an operating point, and the errors of the others by name."""
+    """Solve the operating points that references use; return them, and the errors by load case."""
     model = build(study)
     assert model.source is not None
     operating_points = assemble_model(model, (), study.settings)
     errors = {}
-    for case in model.source.load_cases:
+    used = {reference.case for reference in study.references}
+    # Without other references, the report describes the model at the first decay test.
+    cases = [case for case in model.source.load_cases if case.name in used]
+    for case in cases or [steady_case(decay.wind_speed) for decay in study.decays[:1]]:
         try:
             operating_points = operating_points.with_cases([*operating_points.cases, case])
         except FowtioError as error:

@@ -13,7 +13,8 @@ from fowtio.formats.series.record import file_name
 from fowtio.report.quantities import channel_label, display_unit
 from fowtio.report.table import Table, columns, table_of, transposed
 from fowtio.report.workbook import Numbers
-from fowtio.validation.criteria import PREDICTION, RAO, REPLAY, worst
+from fowtio.validation.bands import MAGNITUDE, PHASE
+from fowtio.validation.criteria import PREDICTION, RAO, REPLAY, Check, worst
 from fowtio.validation.decay import DecayComparison
 from fowtio.validation.differences import Compared, case_remark
 from fowtio.validation.replay.record_checks import HINT
@@ -65,12 +66,13 @@ def all_checks(cases: Sequence[Case]) -> Table:
     for case in cases:
         # The RAOs come first, and the replay last.
         for c in sorted(case.checks, key=lambda check: (check.stage != RAO, check.stage == REPLAY)):
-            subject = case.title, case.use, c.stage, c.channel, c.label
+            subject = case.title, case.use, c.stage, c.channel, c.label, c.band
             numbers = (None,) * 4 if c.negligible else (c.error, c.tolerance, *c.interval)
-            rows.append((*subject, *map(_in_percent, numbers), c.verdict, c.reason))
+            unit = "deg" if c.quantity == PHASE else "%"
+            rows.append((*subject, unit, *(_shown(c, n) for n in numbers), c.verdict, c.reason))
     headings = columns(
-        "Case | Use | Stage | Channel | Quantity | Error [%:.1f] | Tolerance [%:.1f]",
-        "Interval from [%:.1f] | to [%:.1f] | Verdict | Reason",
+        "Case | Use | Stage | Channel | Quantity | Band | Unit | Error [:.1f] | Tolerance [:.1f]",
+        "Interval from [:.1f] | to [:.1f] | Verdict | Reason",
     )
     return Table(name="checks", title="All checks", columns=headings, rows=tuple(rows))
 
@@ -101,26 +103,60 @@ def channel_tables(comparison: Validation) -> tuple[Table, ...]:
     return tuple(table for table in tables if table is not None)
 
 
+def _shown(check: Check, value: float | None) -> float | None:
+    """Return a figure of a check in per cent, or in degrees if it is that of a phase."""
+    if value is not None and check.quantity == PHASE:
+        return float(np.degrees(value))
+    return _in_percent(value)
+
+
 def rao_table(comparison: Validation) -> Table | None:
-    """Return the checks of the RAOs, None without any."""
-    rows = [
-        {
-            "Channel": check.channel,
-            "RAO error [%:.1f]": _in_percent(check.error),
-            "Tolerance [%:.1f]": _in_percent(check.tolerance),
-            "Uncertainty [%:.1f]": _in_percent(check.uncertainty),
-            "Verdict": check.verdict,
-        }
-        for check in comparison.checks
-        if check.stage == RAO and not check.negligible
-    ]
-    if not rows:
+    """Return the checks of the RAOs by channel and band, None without any."""
+    by_band: dict[tuple[str, str], dict[str, Check]] = {}
+    for check in comparison.checks:
+        if check.stage == RAO and not check.negligible:
+            by_band.setdefault((check.channel, check.band), {})[check.quantity] = check
+    if not by_band:
         return None
-    note = "The error is the root-mean-square difference of the magnitudes"
+
+    def figures(check: Check | None) -> list[float | None]:
+        if check is None:
+            return [None] * 3
+        return [_shown(check, value) for value in (check.error, check.tolerance, check.uncertainty)]
+
+    rows = []
+    for subject, checks in by_band.items():
+        verdict = worst(check.verdict for check in checks.values())
+        rows.append((*subject, *figures(checks[MAGNITUDE]), *figures(checks.get(PHASE)), verdict))
+    headings = columns(
+        "Channel | Band | RAO error [%:.1f] | Tolerance [%:.1f] | Uncertainty [%:.1f]",
+        "Phase error [deg:.1f] | Phase tolerance [deg:.1f] | Phase uncertainty [deg:.1f] | Verdict",
+    )
+    note = "The errors are root-mean-square differences in each band"
     if isinstance(comparison, SpectralValidation):
-        low, high = comparison.band
-        note += f" from {low:.3g} to {high:.3g} Hz, weighted by the wave spectrum"
-    return table_of("validation_rao", f"{comparison.heading}: RAOs", transposed(rows), f"{note}.")
+        note += ", weighted by the wave spectrum"
+    title = f"{comparison.heading}: RAOs"
+    return Table(
+        name="validation_rao", title=title, columns=headings, rows=tuple(rows), note=f"{note}."
+    )
+
+
+def main_values(comparison: Validation, names: Sequence[str], program: str) -> Table:
+    """Tabulate the predicted statistics of some channels beside those of a reference `program`."""
+    channels = [channel for channel in comparison.channels if channel.name in names]
+    cells = _names_and_units(channels)
+    for label, quantity in (("Mean", "mean"), ("σ", "std"), ("DEL", "equivalent")):
+        predicted = _displayed(channels, f"prediction.{quantity}")
+        if np.isfinite(predicted).any():
+            cells[f"{label}, fowtio"] = predicted
+            cells[f"{label}, {program}"] = _displayed(channels, f"prediction.{quantity}_reference")
+    cells["Verdict"] = [channel.verdict for channel in channels]
+    note = (
+        "The values of fowtio are its prediction. The verdict is that of all checks of a channel."
+    )
+    if comparison.reference.zero:
+        note += " Means are relative to the zero of the records."
+    return table_of("validation_values", f"Statistics in load case {comparison.title}", cells, note)
 
 
 def _statistics(comparison: Validation, stage: str, note: str) -> Table:
@@ -284,12 +320,12 @@ def spectra_numbers(comparison: SpectralValidation) -> Numbers:
 
     Where the model has RAOs, which needs one long-crested sea without turbulence, these replace the
     spectra. The reference then gives |H|₂ = √(Syy / Sηη) with its confidence bounds, and |H₁| =
-    |Sηy| / Sηη, for the channel y and the wave elevation η.
+    |Sηy| / Sηη, for the channel y and the wave elevation η. The phases are those of Sηy.
     """
     estimate, replay = comparison.estimate, comparison.replay
     hertz = estimate.frequency
     if comparison.kind == WAVES:
-        highest_hertz = 0.2 / comparison.time_scale  # waves of 5 s at full scale
+        highest_hertz = max(comparison.band[1], 0.2 / comparison.time_scale)  # waves of 5 s
     else:
         highest_hertz = 0.5 / comparison.step  # the Nyquist frequency
     # The frequencies are multiples of 1 / segment length, so the first condition drops 0 Hz.
@@ -319,6 +355,9 @@ def spectra_numbers(comparison: SpectralValidation) -> Numbers:
         unit, factor = display_unit(c.unit)
         headings += [f"{c.name} {label} [{unit_pattern.format(unit)}]" for label in parts]
         values += [array[inside, k] * factor**power for array in parts.values()]
+        if replay.rao is not None or c.rao_bands:
+            headings += [f"{c.name} phase, {side} [deg]" for side in ("reference", "model")]
+            values += [np.angle(s.coherent_rao[inside, k], deg=True) for s in (estimate, replay)]
         headings.append(f"{c.name} coherence with waves")
         values.append(estimate.coherence[inside, k])
     formats = ("0.0000", *["0.0000E+00"] * (len(headings) - 1))

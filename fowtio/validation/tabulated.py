@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import asdict
 from pathlib import Path
+from typing import Any
 
 import numpy as np
 import pandas as pd
@@ -15,12 +16,14 @@ from fowtio.formats.series.channels import ERROR, WAVE, ChannelFinding
 from fowtio.formats.series.columns import Columns
 from fowtio.formats.series.spectra import FrequencyTable, read_frequency_table
 from fowtio.study.references import Reference
+from fowtio.validation.bands import table_band_errors
 from fowtio.validation.evaluation import negligible_quantities, with_checks
 from fowtio.validation.reference.records import LIMIT, comparable_channels
 from fowtio.validation.replay.transfer import solve_again
 from fowtio.validation.results import NAN, TABLE, ChannelComparison, ChannelErrors, TableValidation
 from model.loads.fatigue import stress_moments
 from model.loads.statistics import moment_statistics
+from model.timeseries.errors import relative_rms
 
 COVERED = 0.9  # of the predicted variance; a table that covers less is reported
 
@@ -58,7 +61,7 @@ def compare_table(
             name_in_files=table.origins[name].name,
             tolerance=reference.tolerance_of(name),
             prediction=channel_errors,
-            rao_error=_rao_error(result, table, name, curves[name]),
+            **_rao_figures(result, table, name, curves[name]),
             **asdict(channel_errors),
         )
         channels.append(channel)
@@ -142,20 +145,21 @@ def _errors(
     return ChannelErrors(**figures)
 
 
-def _rao_error(
+def _rao_figures(
     result: LoadCaseResult, table: FrequencyTable, name: str, curve: np.ndarray
-) -> float:
-    """Return the relative root-mean-square error of the model's RAO `curve` against a table.
+) -> dict[str, Any]:
+    """Return the errors of the model's RAO `curve` at the frequencies of a table, if it has one.
 
-    It is evaluated at the frequencies of the table, and is NaN if that has a spectrum instead.
+    The keys are fields of `ChannelComparison`.
     """
     if name not in table.raos:
-        return NAN
-    table_rao = table.raos[name]
-    difference = np.interp(table.omega, result.omega, curve) - table_rao
-    return (
-        float(np.linalg.norm(difference) / np.linalg.norm(table_rao)) if table_rao.any() else np.inf
-    )
+        return {}
+    model, tabulated = np.interp(table.omega, result.omega, curve), table.raos[name]
+    hertz = table.omega / (2 * np.pi)
+    return {
+        "rao_error": float(relative_rms(model, tabulated)) if tabulated.any() else np.inf,
+        "rao_bands": table_band_errors(hertz, model, tabulated, result.model.time_scale),
+    }
 
 
 def _findings(

@@ -16,13 +16,16 @@ from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
 import numpy as np
+from scipy.stats import iqr
 
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.results.rainflow import rainflow_del
 from fowtio.validation.criteria import SMALL_MEAN
 from fowtio.validation.reference.records import Records
+from fowtio.validation.reference.rotor_wind import FIELD
 from fowtio.validation.replay.responses import Replay
 from fowtio.validation.replay.transfer import uniform_spectra
+from model.catalogue import Location, located_at
 from model.dynamics.dofs import reindex
 from model.loads.channels import ROTOR_CHANNELS
 from model.loads.fatigue import wohler_exponents
@@ -34,6 +37,8 @@ BLOCKS = 8  # of each record; more would be shorter than the slow motions in ten
 # Even the replay of the model's own record misses about this share of the wind's variance. It
 # matters for a channel that leaves its limit in a single lull, of which blocks tell nothing.
 _WIND_MISMATCH = 0.01
+_AT_LIMIT = 0.5  # interquartile range over σ, which is 1.35 for a Gaussian channel
+RINGING = 0.02  # excess of σ or DEL from which the start of a record is replayed and reported
 
 
 class _Blocks(NamedTuple):
@@ -132,6 +137,30 @@ def sampling_figures(prediction: LoadCaseResult, records: Records) -> dict[str, 
     }
 
 
+def ringing_figures(records: Records, ringing: Sequence[np.ndarray]) -> dict[str, np.ndarray]:
+    """Return by how much the `ringing` of whole records may raise their σ and DEL (channels,).
+
+    The keys are fields of `ChannelComparison`. The variance of the ringing is taken as known within
+    a factor of two, so a record that has half of its variance from it gives only an upper bound.
+    """
+    exponent = wohler_exponents(records.names)
+
+    def std_and_del(series: Sequence[np.ndarray]) -> np.ndarray:
+        std = np.sqrt(np.mean([y.var(axis=0) for y in series], axis=0))
+        return np.array([std, rainflow_del(series, records.step, exponent)])
+
+    share = ratio(std_and_del(records.cut(ringing)), std_and_del(records.cut_channels)) ** 2
+    of_std, of_del = (1 - 2 * share).clip(1e-24) ** -0.5 - 1
+    return {"ringing_excess": of_std, "equivalent_ringing_excess": of_del}
+
+
+def _rests_at_limit(records: Records, series: Sequence[np.ndarray]) -> np.ndarray:
+    """Return which channels the controller holds nearly constant, apart from a few events."""
+    pooled = np.concatenate(series)
+    is_intermittent = iqr(pooled, axis=0) <= _AT_LIMIT * pooled.std(axis=0)
+    return is_intermittent & np.isin(records.names, located_at(records.names, Location.DRIVETRAIN))
+
+
 def replay_figures(
     records: Records, replay: Replay, unpaired: Mapping[str, np.ndarray]
 ) -> dict[str, np.ndarray]:
@@ -144,11 +173,17 @@ def replay_figures(
     assert replay.random_fraction is not None
     in_wind = bool(replay.rotor_wind_source)
     random = np.maximum(replay.random_fraction, _WIND_MISMATCH if in_wind else 0.0)
+    # An inferred wind does not give the depth of the lulls or gusts in which a channel leaves its
+    # limit. Replay and record are then like two independent samples.
+    rests = _rests_at_limit(records, records.cut_channels) | _rests_at_limit(records, replay.series)
+    follows_unknown_wind = rests & (in_wind and replay.rotor_wind_source != FIELD)
+    random = np.where(follows_unknown_wind, 1.0, random)
     narrowing = np.sqrt(2 * random * (2 - random))
     block_std, block_del = _block_widths(records, replay.series)
     differences = list(map(np.subtract, replay.series, records.cut_channels))
     return {
         "cross_wind_share": replay.cross_wind_share + np.zeros(len(records.names)),
+        "rests_at_limit": follows_unknown_wind,
         "interval_in_records": np.maximum(narrowing * unpaired["interval"], block_std),
         "equivalent_interval_in_records": np.maximum(
             narrowing * unpaired["equivalent_interval"], block_del

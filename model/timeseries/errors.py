@@ -10,8 +10,8 @@ from numpy.typing import ArrayLike
 from scipy.special import chdtri, ndtri
 
 from model.frequencies import in_band
+from model.timeseries.sampling import LEVEL, ratio
 
-BANDS = ((0.006, 0.02), (0.02, 0.05), (0.05, 0.1), (0.1, 0.2))  # Hz
 WHOLE_BAND = (0.006, 0.199)
 _HANN_BINS = 35 / 18  # frequencies per independent value: 1 + 2 (2/3)² + 2 (1/6)²
 
@@ -68,22 +68,37 @@ def amplitude_error(
     (channels,) array
     """
     inside = in_band(frequency, band)
-    model, reference = np.nan_to_num(model[inside]), np.nan_to_num(reference[inside])
+    return relative_rms(np.nan_to_num(model[inside]), np.nan_to_num(reference[inside]))
+
+
+def relative_rms(model: np.ndarray, reference: np.ndarray) -> np.ndarray:
+    """Return sqrt(Σ (a - a_ref)² / Σ a_ref²) over the first axis of two real arrays."""
     total = np.maximum((reference**2).sum(axis=0), 1e-300)
     return np.sqrt(((model - reference) ** 2).sum(axis=0) / total)
 
 
-def amplitude_scatter(
-    spectrum: np.ndarray, coherence: np.ndarray, averages: float, level: float = 0.95
+def phase_error(cross_spectrum: np.ndarray) -> np.ndarray:
+    """Return the root-mean-square difference (channels,) of the phases of two responses [rad].
+
+    The weight is the magnitude of their cross-spectrum (frequencies, channels), because the phase
+    means nothing where one of them vanishes. A small phase error changes a response as much as the
+    same relative error of its magnitude does.
+    """
+    weight = np.abs(cross_spectrum)
+    return np.sqrt(ratio((weight * np.angle(cross_spectrum) ** 2).sum(axis=0), weight.sum(axis=0)))
+
+
+def chance_errors(
+    spectrum: np.ndarray, coherence: np.ndarray, averages: float, pools: np.ndarray
 ) -> np.ndarray:
-    """Return the `amplitude_error` of each channel that even a perfect model has by chance.
+    """Return the `amplitude_error` and `phase_error` that a perfect model stays below with 95 %.
 
-    Model and record have the same input, so only the incoherent part of the record scatters. Its
-    spectrum S has the variance S² (1 - γ⁴) / averages, and the root of S has the variance
-    S (1 - γ⁴) / (4 averages). The sum of the squared errors is taken as χ² distributed, with the
-    degrees of freedom that give it the right variance.
+    Model and record have the same input, so only the incoherent part of the record scatters. The
+    root of its spectrum S has the variance S (1 - γ⁴) / (4 averages). Its phase has the variance
+    (1 - γ²) / (2 γ² averages), and the weight γ² S. The sum of the squared errors is taken as χ²
+    distributed, with the degrees of freedom that give it the right variance.
 
-    Source: Satterthwaite (1946), for the degrees of freedom.
+    Source: Bendat and Piersol (2010), section 9.2; Satterthwaite (1946).
 
     Parameters
     ----------
@@ -93,14 +108,27 @@ def amplitude_scatter(
         γ² of the record with the response of the model.
     averages : float
         Number of independent segments.
-    level : float
-        Probability that the error of a perfect model stays below the result.
+    pools : (pools,) array
+        The first index of each run of frequencies whose spectra are added before the comparison.
+
+    Returns
+    -------
+    (2, channels) array
     """
-    variance = spectrum * (1 - coherence**2).clip(1e-12) / (4 * averages)
-    total = variance.sum(axis=0)
     # The Hann window correlates neighbours: `_HANN_BINS` frequencies make one independent value.
-    freedom = (1 / ((variance / total) ** 2).sum(axis=0) / _HANN_BINS).clip(1)
-    return np.sqrt(total / spectrum.sum(axis=0) * chdtri(freedom, 1 - level) / freedom)
+    sizes = np.diff(pools, append=len(spectrum))[:, None]
+    dependent = np.minimum(sizes, _HANN_BINS)
+
+    def largest(weight: np.ndarray, variance: np.ndarray) -> np.ndarray:
+        weighted, pooled = (np.add.reduceat(x, pools) for x in (weight * variance, weight))
+        of_pool = dependent * ratio(weighted, pooled) + 1e-150
+        total = of_pool.sum(axis=0)
+        freedom = (1 / ((of_pool / total) ** 2 * _HANN_BINS / dependent).sum(axis=0)).clip(1)
+        return np.sqrt(ratio(total, weight.sum(axis=0)) * chdtri(freedom, 1 - LEVEL) / freedom)
+
+    of_amplitude = spectrum * (1 - coherence**2).clip(0) / (4 * averages)
+    of_phase = spectrum * (1 - coherence).clip(0) / (2 * averages)
+    return np.array([largest(spectrum, of_amplitude), largest(coherence * spectrum, of_phase)])
 
 
 def log_error(

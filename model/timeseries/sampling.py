@@ -10,6 +10,7 @@ Theory: docs/reference/validation_measures.md
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Literal
 
@@ -42,12 +43,15 @@ class SamplingError:
         The fraction by which the true statistic may exceed what such records show on average.
     floor : float
         The smallest half width of the interval, whatever the error is.
+    excess : float
+        The fraction by which a transient may have raised the records above the true statistic.
     """
 
     width: float = 0.0
     distribution: Literal["normal", "lognormal", "chi"] = "normal"
     bias: float = 0.0
     floor: float = 0.0
+    excess: float = 0.0
 
     def interval(self, error: float, simultaneous: int = 1) -> tuple[float, float]:
         """Return the 95 % interval of the true error, given model / record - 1 as the `error`.
@@ -67,6 +71,8 @@ class SamplingError:
             low, high = (1 + error) * record_over_true - 1
         if self.bias:
             low = (1 + low) / (1 + self.bias) - 1
+        if self.excess:
+            high = (1 + high) * (1 + self.excess) - 1
         return float(min(low, error - self.floor)), float(max(high, error + self.floor))
 
 
@@ -114,6 +120,12 @@ def half_width(batches: np.ndarray, factor: np.ndarray | float = 1.0) -> np.ndar
     normal = scipy.special.ndtri(_QUANTILE)
     student = scipy.special.stdtrit(seeds - 1, _QUANTILE)
     return np.clip(width, normal * seed_error, student * seed_error)
+
+
+def sample_width(deviations: Sequence[np.ndarray]) -> np.ndarray:
+    """Return the half width of the 95 % interval of a deviation with zero mean, from samples."""
+    root_mean_square = np.sqrt(np.mean(np.square(deviations), axis=0))
+    return scipy.special.stdtrit(len(deviations), _QUANTILE) * root_mean_square
 
 
 def std_scatter(omega: np.ndarray, spectra: np.ndarray, duration: float) -> np.ndarray:

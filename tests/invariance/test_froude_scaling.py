@@ -125,8 +125,8 @@ def test_validation_at_model_scale(floater, oc4_folder):
         reference = Reference(case="sea", files=files, discard=2000 * scale**0.5, scale=scale)
         found = fowtio.validate(fowtio.analyse(model, [case]), reference, quadratic_drag=False)
         assert not found.evidence.has_errors
-        return np.array(
-            [(c.std_error, c.rao_error, *c.rao_error_bands) for c in found.channels[:3]]
+        return np.concatenate(
+            [(c.std_error, *(band.error for band in c.rao_bands)) for c in found.channels[:3]]
         )
 
     deck = wave_only(floater())

@@ -4,6 +4,9 @@ Each part prints a table of docs/validation/error_rates.md:
 
 - right: records are cut from long simulations of the model itself.
 - wrong: one value of the model is scaled until σ of a channel has moved by twice its tolerance.
+- bands: the wave force of one motion is changed in one band, until its RAO there has moved by twice
+  its tolerance. This part and the next run OpenFAST.
+- from_zero: the unchanged decks meet short OpenFAST runs that start undisplaced.
 - openfast: the unchanged decks meet the bundled OpenFAST records of at least 30 minutes.
 - replay: a record of every second wind speed is replayed. It needs the third-party deck of
   VolturnUS-S for its third floater.
@@ -21,6 +24,7 @@ from dataclasses import replace
 from functools import cache
 from itertools import product
 from pathlib import Path
+from tempfile import TemporaryDirectory
 from typing import NamedTuple
 
 import numpy as np
@@ -30,14 +34,20 @@ import fowtio
 from fowtio.alerts import FAIL, INCONCLUSIVE, PASS
 from fowtio.analysis.load_case_points import assemble_model
 from fowtio.analysis.simulation import Realisation, simulate_channels
+from fowtio.formats.openfast.edit import set_values
 from fowtio.formats.openfast.output import write_outb
 from fowtio.formats.series.channels import WAVE
 from fowtio.formats.timeseries import TimeSeries
+from fowtio.openfast.input_files import MOTIONS, WIND_FIELD
+from fowtio.openfast.runs import Plan, find_program, run_all, write_runs
 from fowtio.results.simulation import in_openfast_units
 from fowtio.study.references import Reference
 from fowtio.validation.criteria import GROUPS, PREDICTION, REPLAY, SMALL_MEAN, group_of
-from fowtio.validation.differences import decisive, difference_text
+from fowtio.validation.differences import decisive, difference_text, subject_of
 from fowtio.validation.results import Validation
+from model.conventions import PLATFORM_DOFS
+from model.environment.current import Current
+from model.loads.channels import MOTION_CHANNELS
 from validation.tools.third_party import SHARED
 
 ROOT = Path(__file__).parents[2]
@@ -72,6 +82,34 @@ PARKED = fowtio.LoadCase(
 CASES = BELOW, ABOVE, _ = operating(8.0), operating(16.0), PARKED
 
 
+def white_noise(highest: float) -> fowtio.LoadCase:
+    """Return white-noise waves up to a frequency [Hz], in calm air."""
+    sea = fowtio.SeaState(kind="white_noise", significant_height=2.0, band=(0.005, highest))
+    return fowtio.LoadCase(name="white noise", wind_speed=0.0, turbulence=None, sea=sea)
+
+
+IN_CURRENT = fowtio.LoadCase(
+    name="sea and current",
+    wind_speed=0.0,
+    turbulence=None,
+    sea=fowtio.SeaState(significant_height=3.0, peak_period=10.0, heading=np.radians(30)),
+    current=Current(sub_surface=0.6),
+)
+STEADY = replace(operating(10.0), name="steady 10 m/s", turbulence=None)
+FROM_ZERO = (  # floater, load case, and length of the run [s]
+    *((floater, white_noise(0.25), 900.0) for floater in ("semi_5mw", "semi_10mw", "barge_5mw")),
+    *((floater, IN_CURRENT, 600.0) for floater in ("spar_5mw", "semi_10mw", "semi_15mw")),
+    ("spar_5mw", STEADY, 600.0),
+    ("semi_10mw", STEADY, 800.0),
+    ("semi_5mw", replace(PARKED, turbulence=None), 600.0),
+    ("semi_10mw", replace(STEADY, name="still water", sea=fowtio.SeaState(kind="still")), 600.0),
+    ("semi_5mw", BELOW, 600.0),
+    ("spar_5mw", ABOVE, 600.0),
+    ("semi_10mw", ABOVE, 700.0),
+    ("semi_15mw", operating(13.0), 700.0),
+)
+
+
 class Planted(NamedTuple):
     """A `value` whose factor, between 1 and `farthest`, moves σ of a channel by two tolerances.
 
@@ -103,6 +141,23 @@ PLANTED = (
     Planted(("semi_15mw", BELOW), "PtfmPitch", "hydro.hydrostatic_stiffness", 1.5),
     Planted(("semi_15mw", ABOVE), "RotSpeed", "controller.pitch.proportional", 2.0),
 )
+WHITE_NOISE_RUN = ("spar_5mw", white_noise(0.39), 2400.0)  # up to its last coefficients
+WRONG_FORCES = (  # source of the record, motion, wave periods [s], and what is wrong
+    (OC4, "heave", (5, 14), "too small"),
+    (OC4, "surge", (5, 8), "too large"),
+    (OC4, "pitch", (8, 14), "late"),
+    (OC4, "pitch", (20, 160), "too large"),
+    (OC4, "heave", (14, 20), "late"),
+    (SEMI_10MW, "heave", (8, 14), "too large"),
+    (SEMI_10MW, "surge", (10, 20), "too small"),
+    (SEMI_10MW, "pitch", (5, 10), "too small"),
+    (SEMI_10MW, "surge", (5, 14), "late"),
+    ("spar_5mw", "heave", (8, 14), "too small"),
+    ("spar_5mw", "surge", (4, 8), "late"),
+    ("spar_5mw", "pitch", (14, 20), "too large"),
+    ("spar_5mw", "heave", (20, 160), "late"),
+    ("spar_5mw", "pitch", (2.6, 4), "too large"),
+)
 
 
 @cache
@@ -132,6 +187,23 @@ def long_run(floater: str, case: fowtio.LoadCase) -> TimeSeries:
         seed = 100 * FLOATERS.index(floater) + round(case.wind_speed)
         write_outb(simulated(model_of(floater), case, LONG, seed), path)
     return fowtio.read_timeseries(path)
+
+
+def run_from_zero(floater: str, case: fowtio.LoadCase, duration: float) -> Path:
+    """Return the record of an OpenFAST run whose platform starts undisplaced.
+
+    As in most runs of users, its waves do not repeat, and its wind field is not kept.
+    """
+    folder = STORED / floater
+    study = replace(fowtio.load(EXAMPLES / "scorecard" / floater / "study.fowt"), cases=(case,))
+    _, (run,) = write_runs(study, folder, Plan(duration=duration, transient=0.0, step=STEP))
+    changes = {"ED.dat": dict.fromkeys(MOTIONS, "0"), "SeaSt.dat": {"WaveTMax": f"{2 * duration}"}}
+    for name, values in changes.items():
+        path = folder / run.name / name
+        path.write_text(set_values(path.read_text("utf-8"), values), "utf-8")
+    run_all([run], folder, find_program(None), jobs=1)
+    (folder / run.name / WIND_FIELD).unlink(missing_ok=True)
+    return folder / f"{run.name}.outb"
 
 
 def cut(series: TimeSeries) -> Iterator[TimeSeries]:
@@ -218,14 +290,24 @@ def right() -> str:
     return f"{table(headings, rows)}\n\n{failures(comparisons)}"
 
 
+@cache
+def in_white_noise(source: str) -> tuple[fowtio.Model, fowtio.LoadCase, TimeSeries, float]:
+    """Return model, load case, OpenFAST's record and its transient [s] of a study or floater."""
+    floater, case, duration = WHITE_NOISE_RUN
+    if source == floater:
+        record = fowtio.read_timeseries(run_from_zero(floater, case, duration))
+        return model_of(floater), case, record, duration / 4
+    study = fowtio.load(EXAMPLES / source)
+    reference = study.references[0]
+    case = next(case for case in study.cases if case.name == reference.case)
+    return fowtio.build(study), case, fowtio.read_timeseries(reference.files[0]), reference.discard
+
+
 def planted_row(planted: Planted) -> tuple[str, ...]:
     """Return a planted change with the verdicts of its group, with and without a replay."""
     if isinstance(planted.source, str):
-        study = fowtio.load(EXAMPLES / planted.source)
-        reference = study.references[0]
-        case = next(case for case in study.cases if case.name == reference.case)
-        model, name = fowtio.build(study), f"{study.path.parent.name}, white noise"
-        record, discard = fowtio.read_timeseries(reference.files[0]), reference.discard
+        model, case, record, discard = in_white_noise(planted.source)
+        name = f"{Path(planted.source).parent}, white noise"
     else:
         floater, case = planted.source
         model, name = model_of(floater), f"{floater}, {case.name}"
@@ -252,6 +334,70 @@ def wrong() -> str:
     """Return the verdicts on the planted changes."""
     headings = "record | change | shift of σ | verdict of its group | the same without a replay"
     return table(headings, map(planted_row, PLANTED))
+
+
+def wrong_force_row(
+    source: str, motion: str, periods: tuple[float, float], fault: str
+) -> tuple[str, ...]:
+    """Return a change of a wave force, with the verdicts before and after it."""
+    model, case, record, discard = in_white_noise(source)
+    channel, _ = MOTION_CHANNELS[motion]
+    hydro, omega = model.hydro, np.linspace(*(2 * np.pi / np.array(periods)), 200)
+    in_band = (hydro.omega >= omega.min()) & (hydro.omega <= omega.max())
+    exponent = np.outer(in_band, np.equal(PLATFORM_DOFS, motion))
+    exponent = exponent * {"too large": 1, "too small": -1, "late": -1j}[fault]
+
+    def changed(size: float) -> fowtio.Model:
+        excitation = hydro.excitation * np.exp(size * exponent)
+        return replace(model, hydro=replace(hydro, excitation=excitation))
+
+    @cache
+    def rao(size: float) -> np.ndarray:
+        (result,) = fowtio.analyse(changed(size), [case])
+        to_wave = result.channels.to_wave[0, :, result.channels.index(channel)]
+        return np.interp(omega, result.omega, to_wave)
+
+    def excess(size: float) -> float:
+        return np.linalg.norm(rao(size) - rao(0.0)) / np.linalg.norm(rao(0.0)) - 2 * TOLERANCE
+
+    size = brentq(excess, 0.0, 3.0, xtol=0.002)
+    before, after = (validated(one, case, record, discard) for one in (model, changed(size)))
+    failed = [check for check in after.checks if check.verdict == FAIL]
+    worst = decisive(after, [check for check in failed if check.channel == channel] or failed)
+    force = f"{motion}, {periods[0]} to {periods[1]} s, {fault}"
+    return (
+        Path(source).parts[0],
+        force,
+        before.verdict,
+        after.verdict,
+        subject_of(worst) if worst else "",
+    )
+
+
+def bands() -> str:
+    """Return the verdicts on the wrong wave forces."""
+    headings = "floater | wave force | unchanged model | changed model | a failing check"
+    return table(headings, (wrong_force_row(*row) for row in WRONG_FORCES))
+
+
+def from_zero() -> str:
+    """Return the verdicts on short runs, with inferred conditions and default transients."""
+    comparisons, rows = {}, []
+    for floater, case, duration in FROM_ZERO:
+        deck, record = (
+            EXAMPLES / "scorecard" / floater / "main.fst",
+            run_from_zero(floater, case, duration),
+        )
+        with TemporaryDirectory() as folder:
+            study = fowtio.validate_records(
+                deck, record, folder, causes=False, quadratic_drag=False
+            )
+        name = f"{floater}, {case.name}"
+        (comparisons[name],) = study.comparisons
+        passing = ", ".join(group.group for group in study.groups if group.verdict == PASS)
+        rows.append((name, f"{duration:g}", study.verdict, passing or "none"))
+    verdicts = table("record | length [s] | verdict | groups that pass", rows)
+    return f"{verdicts}\n\n{failures(comparisons)}"
 
 
 def openfast() -> str:
@@ -296,7 +442,7 @@ def converges(model: fowtio.Model, case: fowtio.LoadCase) -> bool:
 
 def main(*names: str) -> None:
     """Print the tables of the named parts, by default all."""
-    parts = {part.__name__: part for part in (right, wrong, openfast, replay)}
+    parts = {part.__name__: part for part in (right, wrong, bands, from_zero, openfast, replay)}
     for name in names or parts:
         print(parts[name](), flush=True)
 

@@ -16,7 +16,7 @@ from model.catalogue import definition
 WAVE, WIND, THRUST = "Wave1Elev", "Wind1VelX", "RtAeroFxh"
 WIND_Y = "Wind1VelY"
 ROTOR_WIND = "RotorWind"  # of `fowtio simulate`: the rotor-effective wind speed less its mean
-ERROR, NOTE = "error", "note"
+ERROR, MISMATCH, NOTE = "error", "mismatch", "note"
 
 
 @dataclass(frozen=True)
@@ -27,6 +27,7 @@ class ChannelFinding:
     ----------
     severity : str
         "error" makes the validation fail, "limit" restricts what it shows, "note" informs.
+        "mismatch" is a difference of sign or timing for which either side may be responsible.
     subject : str
         Channel, file or property.
     """
@@ -34,6 +35,11 @@ class ChannelFinding:
     severity: str
     subject: str
     text: str
+
+    @property
+    def prevents_pass(self) -> bool:
+        """Whether it must be resolved before its subject can pass."""
+        return self.severity in (ERROR, MISMATCH)
 
 
 class ChannelName(NamedTuple):
@@ -55,6 +61,10 @@ class ChannelName(NamedTuple):
     factor: float = 0.0
     unit: str = ""
     sign: float = 1.0
+
+    def excludes(self, channel: str) -> bool:
+        """Whether this row leaves a channel of the model out."""
+        return _instance(self.channel, self.name, channel) == ""
 
 
 class FileChannel(NamedTuple):

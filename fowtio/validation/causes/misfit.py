@@ -13,7 +13,13 @@ from fowtio.validation.evaluation import negligible_quantities
 from fowtio.validation.results import ChannelComparison, SpectralValidation, Validation
 from model.reuse import cached_property
 
-_STATISTICS = {"mean": "mean", "std": "std", "equivalent": "equivalent_range", "rao": "std"}
+_STATISTICS = {
+    "mean": "mean",
+    "std": "std",
+    "equivalent": "equivalent_range",
+    "rao": "std",
+    "phase": "std",
+}
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -96,7 +102,8 @@ class Misfit:
 def check_values(channel: ChannelComparison, check: Check) -> tuple[float, float]:
     """Return the values of model and reference in a check; for an RAO, its error and zero."""
     if check.stage == RAO:
-        return channel.rao_error, 0.0
+        in_band = channel.band_error(check)
+        return in_band.error if in_band else np.nan, 0.0
     errors = channel.replay if check.stage == REPLAY else channel.prediction
     return getattr(errors, check.quantity), getattr(errors, f"{check.quantity}_reference")
 

@@ -7,8 +7,8 @@ from collections.abc import Sequence
 from fowtio.alerts import FAIL, first_few
 from fowtio.report.quantities import display_unit
 from fowtio.report.table import Table, columns, table_of, transposed
-from fowtio.validation.criteria import NOT_EVALUATED, RAO, failing_groups
-from fowtio.validation.differences import difference_text
+from fowtio.validation.criteria import RAO
+from fowtio.validation.differences import amount, difference_text, subject_of
 from fowtio.validation.results import Cause, Improvement, Validation
 
 UNEXPLAINED = "unexplained"
@@ -34,8 +34,7 @@ def causes_table(comparisons: Sequence[Validation]) -> Table | None:
             finding = _finding(cause)
             rows.append((comparison.title, cause.subject, finding, counts, largest, cause.setting))
         if not comparison.causes:
-            finding = f"{UNEXPLAINED}; {_concentration([comparison])}"
-            rows.append((comparison.title, "–", finding, str(comparison.failures), "–", "–"))
+            rows.append((comparison.title, "–", UNEXPLAINED, str(comparison.failures), "–", "–"))
     if not rows:
         return None
     note = (
@@ -62,8 +61,8 @@ def _improvement(improvement: Improvement) -> str:
     """Give the model's value in a check before and after a change, with that of the reference."""
     check = improvement.check
     if check.stage == RAO:
-        before, after = 100 * improvement.before, 100 * improvement.after
-        return f"RAO error of {check.channel}: {before:.0f} → {after:.0f} %"
+        errors = (amount(check, value) for value in (improvement.before, improvement.after))
+        return f"error of {subject_of(check)}: {' → '.join(errors)}"
     unit, factor = display_unit(improvement.unit)
     before, after, reference = (
         factor * value for value in (improvement.before, improvement.after, improvement.reference)
@@ -92,17 +91,6 @@ def _not_searched(comparisons: Sequence[Validation]) -> list[str]:
     if not titles or not _searched(comparisons):
         return []
     return [f"No cause was sought in {first_few(titles)}; validate such a case by itself."]
-
-
-def _concentration(comparisons: Sequence[Validation]) -> str:
-    """Return a clause on the group in which the largest share of the checks fails."""
-    checks = [check for comparison in comparisons for check in comparison.checks]
-    group, *others = failing_groups(checks)
-    if not others:
-        return f"all failures are in the {group}"
-    verdicts = [c.verdict for c in checks if c.group == group and c.verdict != NOT_EVALUATED]
-    share = f"{verdicts.count(FAIL)} of {len(verdicts)} checks"
-    return f"the failures are concentrated in the {group} ({share})"
 
 
 def differences_table(comparisons: Sequence[Validation], verdict: str) -> Table | None:
@@ -169,7 +157,7 @@ def summary(comparisons: Sequence[Validation]) -> list[str]:
         )
     if unexplained:
         titles = first_few(comparison.title for comparison in unexplained)
-        sentences.append(f"No cause was established for {titles}; {_concentration(unexplained)}.")
+        sentences.append(f"No cause was established for {titles}.")
     if untried := dict.fromkeys(s for c in unexplained if c.search for s in c.search.untried):
         sentences.append(f"The search ended before it tried {first_few(untried)}.")
     return [*sentences, *_not_searched(comparisons)]

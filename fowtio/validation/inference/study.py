@@ -149,6 +149,7 @@ class InferredStudy:
     study: Study
     cases: tuple[InferredCase, ...]
     not_compared: tuple[NotCompared, ...]
+    passed_over: tuple[Path, ...]
 
 
 def infer_study(
@@ -175,10 +176,11 @@ def infer_study(
     FowtioError
         The model cannot be built, or no record can be used.
     """
-    cases, not_compared = _inferred_cases(original, find_records(paths), discard)
+    files, passed_over = find_records(paths, original.channels)
+    cases, not_compared = _inferred_cases(original, files, discard)
     text = _study_text(original, _study_values(cases, folder, tolerance), folder)
     path = _write_beside_edits(folder, f"{original.path.stem}_records", text)
-    return InferredStudy(load(path), tuple(cases), tuple(not_compared))
+    return InferredStudy(load(path), tuple(cases), tuple(not_compared), tuple(passed_over))
 
 
 def record_values(study: Study, location: Path) -> tuple[dict[str, Any], list[str]]:
@@ -191,7 +193,7 @@ def record_values(study: Study, location: Path) -> tuple[dict[str, Any], list[st
     FowtioError
         The model cannot be built, or no record can be used.
     """
-    files = find_records([location])
+    files = find_records([location], study.channels).records
     current = [file for file in files if not is_old_copy(file, location)] or files
     cases, not_compared = _inferred_cases(study, current, discard=None)
     notes = [f"left out as an old copy: {file}" for file in files if file not in current]

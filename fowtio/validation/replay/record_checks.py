@@ -1,18 +1,21 @@
 """Checks of the reference data: signs, units, time axes, wave channels.
 
 A difference is as likely to come from the model. The reference has an error only if a correction
-fits the quantity and makes the channel agree.
+fits the quantity and makes the channel agree. Wrong phases of the model's wave forces can imitate a
+reversed sign or a shift, so these are a mismatch unless the records contradict each other or the
+mean is reversed too.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from typing import NamedTuple
 
 import numpy as np
 from scipy.integrate import trapezoid
 
-from fowtio.formats.series.channels import ERROR, WAVE, ChannelFinding
+from fowtio.formats.series.channels import ERROR, MISMATCH, WAVE, ChannelFinding
 from fowtio.formats.series.record import file_name
 from fowtio.validation.reference.records import Records
 from fowtio.validation.replay.transfer import TransferModel
@@ -38,6 +41,8 @@ UNIT_MISTAKES = {  # by the SI unit of the channel and the factor that they caus
     "m/s^2": {9.81: "m/s² taken for multiples of g", 1 / 9.81: "multiples of g taken for m/s²"},
     **dict.fromkeys(("N", "N m", "W"), _PREFIX),
 }
+_WRONG_SIGN = "wrong sign"
+_CHECK_BOTH = "check the signs of the records and the phase convention of the wave forces"
 HINT = "hint"  # severity of an observation that may explain why a channel does not pass
 AGREES = 0.8  # correlation with the model's response to the waves that a correction must give
 SAME_SIZE = 0.25  # relative difference in size and mean that may remain after a correction
@@ -143,7 +148,7 @@ class _Channel(NamedTuple):
             remaining = abs(recorded_mean / factor - self.mean)
             allowed = max(SAME_SIZE * abs(self.mean), self.std, abs(recorded_mean - self.mean) / 2)
             if abs(ratio / factor - 1) < SAME_SIZE and remaining <= allowed:
-                sign_mistake = "wrong sign" if ratio < 0 else ""
+                sign_mistake = _WRONG_SIGN if ratio < 0 else ""
                 return " and ".join(filter(None, (sign_mistake, unit_mistake)))
         return ""
 
@@ -209,6 +214,9 @@ def _agreement(
             record_means.append(channels.mean(axis=0) - records.datum)
     if not alignments:
         return findings
+    if any(one.agrees and not (one.is_late or one.is_away) for one in alignments):
+        # Another record agrees without a shift, so the model is not the cause of one.
+        findings = [replace(finding, severity=ERROR) for finding in findings]
 
     # These arrays (records, channels) hold the correlation with the model, the amplitude over that
     # of the model, and the share of the variance that is coherent with the waves.
@@ -219,8 +227,8 @@ def _agreement(
 
     follows_waves = (np.median(fractions, axis=0) > 0.3) & np.isin(records.names, by_waves)
     if follows_waves.sum() > 1 and np.all(np.median(scores, axis=0)[follows_waves] < -0.5):
-        text = "wrong sign: every channel is reversed; the wave elevation has the other sign"
-        return [*findings, ChannelFinding(ERROR, WAVE, text)]
+        text = f"every response to the waves has opposite signs in model and records; {_CHECK_BOTH}"
+        return [*findings, ChannelFinding(MISMATCH, WAVE, text)]
 
     predicted = model.prediction.statistics.select(records.names)
     for k in np.flatnonzero(follows_waves):
@@ -237,7 +245,7 @@ def _channel_findings(
     sizes: np.ndarray,
     means: np.ndarray,
 ) -> Iterator[ChannelFinding]:
-    """Yield errors for a wrong sign or unit of a channel, or else hints on how it differs.
+    """Yield findings on the sign or unit of a channel, or else hints on how it differs.
 
     For each file, `scores` is the correlation with the model's response to the waves, `sizes` the
     recorded amplitude over that of the model, and `means` the recorded mean.
@@ -246,7 +254,12 @@ def _channel_findings(
     for file, score, size, mean in zip(files, scores, sizes, means, strict=True):
         if abs(score) > AGREES and (mistake := channel.mistake(np.copysign(size, score), mean)):
             files_by_mistake.setdefault(mistake, []).append(file)
+    has_reversed_mean = abs(channel.mean) > channel.std and (means * channel.mean < 0).all()
     for mistake, wrong in files_by_mistake.items():
+        if mistake == _WRONG_SIGN and not (has_reversed_mean or scores.max() > AGREES):
+            text = f"its response has opposite signs in model and records; {_CHECK_BOTH}"
+            yield ChannelFinding(MISMATCH, channel.name, text)
+            continue
         where = f" in {', '.join(wrong)} alone" if len(wrong) < len(files) else ""
         text = f"{mistake}{where}: with that corrected, the channel agrees with the model"
         yield ChannelFinding(ERROR, channel.name, text)
@@ -379,21 +392,23 @@ class _Alignment:
                 f" {self.fraction.max():.2f} at most; waves of another record, or a time axis"
                 " with a large shift"
             )
-        elif self.is_late:
+            return ChannelFinding(ERROR, file, text)
+        if self.is_late:
             word = "after" if self.delay > 0 else "before"
-            text = f"time axis shifted: the channels come {abs(self.delay):.1f} s {word} the waves"
-            text += (
-                f", unless the wave probe is {self.distance:.3g} m along the wave heading (Probe)"
+            text = (
+                f"the channels come {abs(self.delay):.1f} s {word} those of the model; check the"
+                " time axes, the position of the wave probe and the phases of the wave forces"
             )
         elif self.is_away:
             word = "down-wave" if self.distance > 0 else "up-wave"
             text = (
                 f"the wave elevation appears to be that {abs(self.distance):.3g} m {word} of the"
-                " origin; give the position as Probe in table REFERENCES"
+                " origin; give the position as Probe in table REFERENCES, or check the point to"
+                " which the phases of the wave forces refer"
             )
         else:
             return None
-        return ChannelFinding(ERROR, file, text)
+        return ChannelFinding(MISMATCH, file, text)
 
 
 def _best(product: np.ndarray, rate: np.ndarray, values: np.ndarray) -> tuple[float, float]:

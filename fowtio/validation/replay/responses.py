@@ -52,15 +52,21 @@ class RecordsResponse:
     ----------
     std : (c,) array
         Standard deviations.
-    rao : (n, c) array
-        RAO magnitudes, estimated as those of the reference.
+    rao, coherent_rao : (n, c) arrays
+        RAO magnitudes and complex RAOs, estimated as those of the reference.
     series : sequence of (t, c) arrays
         Time series of the channels in each record; empty for the other starts of a replay.
     """
 
     std: np.ndarray
     rao: np.ndarray
+    coherent_rao: np.ndarray
     series: Sequence[np.ndarray] = ()
+
+    @property
+    def raos(self) -> tuple[np.ndarray, np.ndarray]:
+        """The magnitudes and the complex RAOs."""
+        return self.rao, self.coherent_rao
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -76,8 +82,6 @@ class ModelRaos:
         The expected value of that estimate in any waves, and the magnitude without the window.
     hertz, own : (k,) and (k, c) array
         Finer frequencies [Hz], and the magnitudes that `fowtio run` gives there.
-    phase : (n, c) array
-        [rad]
     """
 
     magnitude: np.ndarray
@@ -85,7 +89,6 @@ class ModelRaos:
     unsmoothed: np.ndarray
     hertz: np.ndarray
     own: np.ndarray
-    phase: np.ndarray
     coherence: np.ndarray
 
 
@@ -105,6 +108,8 @@ class Replay:
         Fraction of the variance of a simulation that follows neither waves nor wind of the records.
     spectrum, wave_spectrum : (n, c) arrays
         Response spectra per Hz in the inputs of the records, and the part that waves cause.
+    coherent_rao : (n, c) complex array
+        The response that follows the waves, estimated like that of the reference.
     rao : ModelRaos or None
         Only in one long-crested sea without turbulence.
     series : list of (t, c) arrays
@@ -130,6 +135,7 @@ class Replay:
     random_fraction: np.ndarray | None = None
     spectrum: np.ndarray
     wave_spectrum: np.ndarray
+    coherent_rao: np.ndarray
     rao: ModelRaos | None = None
     series: list[np.ndarray]
     responses: dict[str, RecordsResponse] = field(default_factory=dict)
@@ -168,6 +174,7 @@ def replay_waves(model: TransferModel, records: Records, reference: Estimate) ->
         return RecordsResponse(
             std=np.hypot(spectra.std, model.std(model.incoherent)),
             rao=np.hypot(spectra.energy_rao, incoherent_rao),
+            coherent_rao=spectra.coherent_rao,
         )
 
     same_waves = replace(response(series), series=series)
@@ -194,11 +201,11 @@ def replay_waves(model: TransferModel, records: Records, reference: Estimate) ->
             unsmoothed=unsmoothed,
             hertz=model.frequency,
             own=np.abs(to_wave),
-            phase=np.angle(model.at_estimate(to_wave)),
             coherence=model.coherence,
         ),
         spectrum=spectrum,
         wave_spectrum=spectrum,
+        coherent_rao=same_waves.coherent_rao,
         series=series,
         responses={"same_waves": same_waves},
         other_starts=tuple(map(response, other_starts)),
@@ -270,6 +277,7 @@ def replay_simulated(
         random_fraction=np.minimum(ratio(random_variance, statistics.std**2), 1.0),
         spectrum=spectra.output_spectrum,
         wave_spectrum=model.through_window(of_waves),
+        coherent_rao=spectra.coherent_rao,
         series=series,
         rotor_wind=[one["RotorWind"] for one in simulated] if source else None,
         rotor_wind_source=source,
@@ -412,7 +420,12 @@ def respond_with_quadratic_drag(
     for name, variant in variants.items():
         series = [_compared(channels, records) for channels in _simulated(variant, realisations)]
         spectra = estimate(records.cut_waves, series, records.step, model.segment)
-        responses[name] = RecordsResponse(std=spectra.std, rao=spectra.energy_rao, series=series)
+        responses[name] = RecordsResponse(
+            std=spectra.std,
+            rao=spectra.energy_rao,
+            coherent_rao=spectra.coherent_rao,
+            series=series,
+        )
     return responses
 
 

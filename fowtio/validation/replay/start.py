@@ -1,4 +1,7 @@
-"""The state in which a replay starts, which is all that it takes from the recorded response."""
+"""The start of the records: how long they ring from it, and the state in which a replay begins.
+
+That state is all that a replay takes from the recorded response.
+"""
 
 from __future__ import annotations
 
@@ -13,6 +16,7 @@ from fowtio.validation.reference.records import Records
 from fowtio.validation.replay.transfer import slowest_period
 from model.conventions import PLATFORM_DOFS
 from model.loads.channels import MOTION_CHANNELS
+from model.timeseries.transient import free_oscillation
 
 # All times are at full scale.
 LEAD_IN = 100.0  # s, in which rotor, tower and lines forget the state in which they started
@@ -21,6 +25,29 @@ _LONGEST_LEAD_IN = 200.0  # s; more than a period of the slowest motions
 _SLOW = 10.0  # s; a motion with a shorter natural period has decayed by the end of the lead-in
 _SETTLING = 8  # periods, in which a free decay with 5 % of critical damping falls to 8 %
 _REPEATS = 0.2  # of σ; the largest difference between two periods of a record that has settled
+_AMPLITUDE_WINDOW = 100.0  # s, but two to ten periods, which tolerates an error of the frequency
+_LEAST_DAMPING = 0.5  # of that of the model without drag, which is all that a reference must have
+
+
+def ringing(prediction: LoadCaseResult, records: Records) -> list[np.ndarray]:
+    """Return what may be the free response (samples, channels) to the start of each record."""
+    modes = prediction.point.modes
+    poles = modes.frequency * (1j - _LEAST_DAMPING * modes.damping_ratio.clip(0))
+    poles = poles[(modes.frequency > 0) & (modes.frequency < np.pi / records.step)]
+    spectra = prediction.spectra[:, [prediction.channels.index(name) for name in records.names]]
+    stationary = prediction.omega, spectra * np.gradient(prediction.omega)[:, None]
+
+    def of_record(channels: np.ndarray) -> np.ndarray:
+        free = np.zeros_like(channels)
+        # Of two modes with the same frequency, the one that rings longer takes the oscillation.
+        for pole in sorted(poles, key=lambda pole: -pole.real):
+            period = 2 * np.pi / pole.imag
+            window = np.clip(_AMPLITUDE_WINDOW * records.time_scale, 2 * period, 10 * period)
+            rest = channels - free
+            free += free_oscillation(rest, records.step, records.start, pole, window, stationary)
+        return free
+
+    return list(map(of_record, records.channels))
 
 
 def after_lead_in(point: OperatingPoint, records: Records) -> Records:

@@ -25,6 +25,7 @@ from model.timeseries.estimation import smooth_like_welch
 
 POINTS = 1500  # frequencies at which the model is solved
 EXCITED = 0.01  # of the peak of the wave spectrum; below it, slow drift would dominate an RAO
+HIGHEST_RAO = 1.0  # Hz, above the first bending modes of towers
 PER_WINDOW = 10  # uniform frequencies per frequency of the estimate, at least
 MEMORY = 5000.0  # s; their spacing resolves a free decay of this length, whatever the segments
 
@@ -100,6 +101,20 @@ class TransferModel:
     def band(self) -> tuple[float, float]:
         """Range of the amplitude errors [Hz]."""
         return WHOLE_BAND[0] / self.time_scale, WHOLE_BAND[1] / self.time_scale
+
+    @property
+    def excited_band(self) -> tuple[float, float]:
+        """Range of the RAOs [Hz], which exist only where the waves have energy."""
+        excited = self.frequency[self.waves[self.main_heading] > EXCITED * self.waves.max()]
+        # Near the Nyquist frequency, a record is either filtered or aliased.
+        highest = min(HIGHEST_RAO / self.time_scale, 0.4 / self.step)
+        # Above the last coefficients, the model estimates the wave forces and HydroDyn has none.
+        # The window spreads that step over two frequencies of the estimate.
+        highest = min(highest, self.point.system.hydro.omega[-1] / (2 * np.pi) - 2 / self.segment)
+        low, high = max(self.band[0], excited[0]), min(highest, excited[-1])
+        # The window spreads a narrow spectrum over at least four frequencies of the estimate.
+        spread = max(4 / self.segment - (high - low), 0.0) / 2
+        return float(max(low - spread, self.band[0])), float(high + spread)
 
     @property
     def spacing(self) -> float:

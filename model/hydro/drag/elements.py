@@ -18,7 +18,7 @@ import numpy as np
 from numpy.typing import NDArray
 from scipy.special import erf, erfc
 
-from model.conventions import freeze, frozen, point_motion
+from model.conventions import freeze, frozen, lever_stiffness, point_motion
 from model.describe import brief_repr
 from model.dynamics.dofs import PLATFORM, Body
 
@@ -274,6 +274,21 @@ def steady_drag(members: DragMembers, velocity: NDArray, body: Body = PLATFORM) 
     (dofs,) array
         On the degrees of freedom of the body [N, N m].
     """
+    motion = body.displacement(members.position)
+    return np.einsum("ski,sk->i", motion, _steady_forces(members, velocity))
+
+
+def steady_drag_stiffness(members: DragMembers, velocity: NDArray) -> NDArray:
+    """Return the stiffness (6, 6) of the `steady_drag`, whose levers turn with the platform.
+
+    The moorings hold that drag, and their levers turn too. Without this counterpart, the roll of a
+    spar in a current would drive its yaw.
+    """
+    return lever_stiffness(members.position, _steady_forces(members, velocity))
+
+
+def _steady_forces(members: DragMembers, velocity: NDArray) -> NDArray:
+    """Return the drag (elements, 3) [N] of elements at rest in a flow (elements, 3) [m/s]."""
     directions = resisted_directions(members)
     unfiltered = members.cutoff == 0  # a high-pass filter removes a steady flow
     flow = np.einsum("sak,sk->sa", directions, velocity) * unfiltered[:, None]
@@ -281,8 +296,7 @@ def steady_drag(members: DragMembers, velocity: NDArray, body: Body = PLATFORM) 
     # F = K |u| u, and K (|u| + u) u on a one-sided plate.
     speed = np.linalg.norm(flow, axis=1) + members.one_sided * flow[:, 0]
     force = members.factors * speed[:, None] * flow
-    motion = directions @ body.displacement(members.position)
-    return np.einsum("sai,sa->i", motion, force)
+    return np.einsum("sak,sa->sk", directions, force)
 
 
 def linear_drag(

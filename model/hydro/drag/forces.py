@@ -25,7 +25,7 @@ from model.dynamics.motion import Motion
 from model.dynamics.periodic_record import PeriodicRecord
 from model.frequencies import integration_weights
 from model.hydro.drag.drift_damping import DriftDrag, changed_spectra, drag_in_groups, slow_drift
-from model.hydro.drag.elements import DragMembers, high_pass, joined_drag
+from model.hydro.drag.elements import DragMembers, high_pass, joined_drag, steady_drag_stiffness
 from model.hydro.drag.levers import RotatedLevers
 from model.hydro.drag.linearisation import (
     HARMONIC,
@@ -216,6 +216,10 @@ class _QuadraticDrag(NonlinearForce):
         self.steady = self._force(
             _signed_squares(current.reshape(1, -1), elements.one_sided[design])
         )
+        # The linear equations also have the stiffness that it gives to the rotations.
+        self.steady_stiffness = np.zeros((3, 3))
+        if drag.current is not None:
+            self.steady_stiffness = steady_drag_stiffness(drag.members, drag.current)[3:, 3:]
 
     def _force(self, squares: np.ndarray) -> np.ndarray:
         """Return the force (times, dofs) on the body for |u| u (times, 2 × elements)."""
@@ -241,7 +245,8 @@ class _QuadraticDrag(NonlinearForce):
         squares = _signed_squares(relative, self.elements.one_sided[design])
         # `steady` is the drag of the current alone, which the static equilibrium already has.
         force = self._force(squares) - self.steady
-        force += reindex(levers.added_moment(squares), _ROTATIONS, self.drag.dofs)
+        moment = levers.added_moment(squares) + angles @ self.steady_stiffness.T
+        force += reindex(moment, _ROTATIONS, self.drag.dofs)
         force += self.quadratic.force(record.series(velocity).T).T  # HydroDyn's AddBQuad
         # The linear equations already have the force -B ẋ.
         return record.amplitudes(force) + velocity @ self.damping.T

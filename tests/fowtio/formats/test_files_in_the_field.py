@@ -34,6 +34,15 @@ def test_rounded_times_become_equally_spaced(tmp_path, digits):
     assert series.time == pytest.approx(TIME, abs=0.004)  # a tenth of a step
 
 
+@pytest.mark.parametrize("digits", [".5g", ".1f", ".2f"])
+@pytest.mark.parametrize("cut", [np.s_[:], np.s_[:3600], np.s_[:3590], np.s_[3500:], np.s_[5001:]])
+@pytest.mark.parametrize("scale", [1.0, 70**-0.5])
+def test_rounded_times_may_be_cut_shifted_and_scaled(tmp_path, digits, cut, scale):
+    rounded = np.array([float(format(time, digits)) for time in TIME[cut]])
+    series = record(tmp_path, scale * (rounded - rounded[0] + 0.1234))
+    assert np.diff(series.time) == pytest.approx(scale * (TIME[1] - TIME[0]), rel=1e-4)
+
+
 @pytest.mark.parametrize("times", [np.delete(TIME, np.s_[500:520]), np.repeat(TIME / 10, 3)])
 def test_a_gap_or_repeated_rows_are_not_taken_for_rounding(tmp_path, times):
     with pytest.raises(FormatError, match="ascends"):

@@ -65,8 +65,8 @@ def test_a_wrong_mass_is_unexplained(storm, tmp_path):
     assert comparison.failures
     assert not any(cause.established for cause in comparison.causes)
     assert {"current", "line dynamics"} <= set(comparison.search.tried)
-    assert summary([comparison])[0].startswith(f"No cause was established for {comparison.title};")
-    assert "platform motions" in summary([comparison])[0]
+    assert summary([comparison])[0] == f"No cause was established for {comparison.title}."
+    assert comparison.groups["platform motions"] == "fail"
 
 
 @pytest.mark.extended

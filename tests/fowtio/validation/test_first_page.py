@@ -7,8 +7,9 @@ import pytest
 from fowtio.alerts import ATTENTION, FAILED
 from fowtio.study.references import Reference
 from fowtio.validation import tables
-from fowtio.validation.criteria import PREDICTION, TOO_SHORT, Check
+from fowtio.validation.criteria import PREDICTION, REPLAY, TOO_SHORT, Check
 from fowtio.validation.differences import case_remark, difference_text, relative_difference
+from fowtio.validation.groups import group_verdicts
 from fowtio.validation.overview import case_overview
 from fowtio.validation.results import SPECTRA, ChannelComparison, ChannelErrors, Validation
 from model.timeseries.sampling import SamplingError
@@ -84,3 +85,17 @@ def test_a_small_error_that_is_inconclusive_has_its_reason():
     short = case("short", replace(SIGMA, sampling=SamplingError(0.3)))
     assert case_overview([short], []).cells["short", "", "Verdict"].level == ATTENTION
     assert TOO_SHORT in case_remark(short)
+
+
+def test_a_cell_shows_a_large_difference_that_is_attributed_to_chance():
+    chance = replace(SIGMA, error=0.19, sampling=SamplingError(0.3), settled_by="replay")
+    settled = case("settled", replace(SIGMA, stage=REPLAY), chance)
+    cell = case_overview([settled], ["PtfmSurge"]).cells["settled", "", "PtfmSurge"]
+    assert (cell.text, cell.level) == ("σ +19", "")
+
+
+def test_the_largest_difference_is_that_of_the_verdict():
+    both = case("both", SIGMA, replace(SIGMA, stage=REPLAY, error=0.07))
+    (group,) = group_verdicts([both])
+    assert group.agrees_within == 0.07
+    assert all("7.0 %" in text for text in (group.statement, case_remark(both)))

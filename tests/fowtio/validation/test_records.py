@@ -12,6 +12,7 @@ import pytest
 import fowtio
 from fowtio.errors import FormatError, ModelError
 from fowtio.formats.openfast.output import write_outb
+from fowtio.formats.series.channels import find_channel
 from fowtio.validation.explanation import narrowest_band
 from fowtio.validation.inference.files import find_records
 from fowtio.validation.inference.study import infer_study
@@ -68,12 +69,37 @@ def test_a_folder_gives_each_run_once(oc4_folder, tmp_path):
     for name in ("a.MD.out", "a.MD.Line1.out", "a.SEA.out", "a.ADsk.out", "a.BD2.out", "b/run.out"):
         shutil.copy(tmp_path / "a.out", tmp_path / name)
     (tmp_path / "slurm-7.out").write_text("OpenFAST terminated normally.\n")
-    assert find_records([tmp_path, tmp_path / "*.outb"]) == [
+    assert find_records([tmp_path, tmp_path / "*.outb"]).records == [
         tmp_path / "a.outb",
         tmp_path / "b/run.out",
     ]
     with pytest.raises(FormatError, match="No such file"):
         find_records([tmp_path / "c"])
+
+
+def test_a_record_in_a_folder_is_known_by_its_content(tmp_path):
+    rows = "".join(f"{k / 2}\t{k % 3}\t{k % 5}\n" for k in range(20))
+    for name in ("a.txt", "a.dat", "b.asc", "main.RO.dbg"):
+        (tmp_path / name).write_text(f"Time (s)\tHeave (m)\tFair1Ten (kN)\n{rows}")
+    (tmp_path / "own_names.txt").write_text(f"Time (s)\tZ (mm)\tCell (N)\n{rows}")
+    (tmp_path / "wind.txt").write_text(rows)
+    (tmp_path / "test.mat").write_bytes(b"MATLAB 5.0\0")
+    records, passed_over = ({file.name for file in files} for files in find_records([tmp_path]))
+    assert records == {"a.txt", "a.dat", "b.asc", "own_names.txt"}
+    assert passed_over == {"wind.txt", "test.mat"}
+
+
+@pytest.mark.parametrize(
+    ("channel", "name"),
+    [
+        ("T[2]", "Fair2Ten"),
+        ("T_a[2]", "Anch2Ten"),
+        ("RootMyb1", "RootMFlp1"),
+        ("RotSpeed", "LSSTipVxa"),
+    ],
+)
+def test_the_channel_names_of_fast_7(channel, name):
+    assert find_channel(channel, ["Fair12Ten", "Fair2Ang", name]).name == name
 
 
 @pytest.mark.extended

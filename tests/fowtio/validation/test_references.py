@@ -187,8 +187,8 @@ def test_tables_of_raos_and_spectra_at_model_scale(results, tmp_path):
     table, reference = pd.DataFrame(columns)[inside], replace(SEA, scale=64)
     table.to_csv(tmp_path / "table.csv", index=False)
     found = fowtio.validate(results, reference, series=tmp_path / "table.csv")
-    assert [c.quantity for c in found.checks] == ["rao", "std", "std", "equivalent"]
-    assert [c.error for c in found.checks] == pytest.approx([0.2, -0.2, 0, 0], abs=1e-3)
+    assert [c.quantity for c in found.checks] == [*["rao"] * 5, "std", "std", "equivalent"]
+    assert [c.error for c in found.checks] == pytest.approx([*[0.2] * 5, -0.2, 0, 0], abs=1e-3)
     document = validation_document(StudyValidation(operating_points=results, comparisons=(found,)))
     assert (plain(document)["verdict"], len(list(document.drawings()))) == ("fail", 1)
     with pytest.raises(ModelError, match="FroudeScale"):

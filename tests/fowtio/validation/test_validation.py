@@ -154,7 +154,8 @@ def test_a_channel_that_passes_is_not_doubted(oc4, good):
     """A delay of 1.5 s in one channel turns its phase, but changes none of its statistics."""
     series = [changed(s, "TwrBsFxt", rolled(3)) for s in good]
     for tolerance, verdict, hints in ((0.1, "pass", []), (1e-4, "inconclusive", ["TwrBsFxt"])):
-        found = compare(oc4, series, tolerance=tolerance)
+        without_phase = Tolerance(channel="*", std=tolerance, phase=None)
+        found = compare(oc4, series, tolerances=(without_phase,))
         assert found.channels[4].verdict == verdict
         assert [f.subject for f in found.findings if f.severity == "hint"] == hints
 
@@ -245,9 +246,9 @@ def gauge(distance):
 @pytest.mark.parametrize(
     ("channel", "function", "both", "subject", "words"),
     [
-        ("PtfmHeave", np.negative, True, "PtfmHeave", "wrong sign"),
+        ("PtfmHeave", np.negative, True, "PtfmHeave", "opposite signs"),
         ("PtfmPitch", np.negative, False, "PtfmPitch", "wrong sign in seed1.outb alone"),
-        ("Wave1Elev", np.negative, True, "Wave1Elev", "the wave elevation has the other sign"),
+        ("Wave1Elev", np.negative, True, "Wave1Elev", "opposite signs"),
         ("PtfmPitch", np.degrees, True, "PtfmPitch", "degrees taken for radians"),
         ("TwrBsFxt", lambda x: x / 1000, True, "TwrBsFxt", "factor of 1/1000"),
         ("Wave1Elev", rolled(-8), False, "seed1.outb", "the channels come 4.0 s after"),
@@ -263,8 +264,11 @@ def test_a_wrong_reference_is_named(oc4, good, channel, function, both, subject,
         changed(good[1], channel, function) if both else good[1],
     ]
     found = compare(oc4, series)
-    assert any(s == subject and words in text for s, text in errors(found)), errors(found)
-    assert not found.passed
+    (finding,) = (f for f in found.findings if f.subject == subject and words in f.text)
+    # A sign or shift that all records share may as well be a fault of the model.
+    is_phase = any(word in words for word in ("sign", "the channels come", "down-wave"))
+    assert finding.severity == ("mismatch" if both and is_phase else "error")
+    assert found.verdict == "fail"
     assert not any(c.passed for c in found.channels if c.name == subject)
 
 

@@ -155,7 +155,7 @@ def test_report_is_one_page_with_everything(written):
     assert "fowtio validate oc4.fowt -o validation" in page
     assert len(re.findall(r"[0-9a-f]{64}", page)) > 30
     raos, overview = (part.split("</table>")[0] for part in page.split('<div class="heat">')[2:4])
-    assert raos.count('title="pass; tolerance') == 13  # every channel in white noise
+    assert raos.count('title="pass; tolerance') == 26  # magnitudes and phases in white noise
     assert overview.count('title="pass; tolerance') > 25
     assert 'title="fail' not in overview
     assert "Not modelled, with a small effect" in page
@@ -168,8 +168,8 @@ def test_workbook_has_the_same_numbers(written, wind):
         book.sheetnames
     )
     rows = list(book["operating"].iter_rows(values_only=True))
-    head = next(r for r in rows if r[0] == "Channel")
-    pitch = next(r for r in rows if r[0] == "PtfmPitch")
+    head = next(r for r in rows if "σ error [%]" in r)
+    pitch = next(r for r in rows[rows.index(head) :] if r[0] == "PtfmPitch")
     assert pitch[head.index("σ error [%]")] == pytest.approx(
         100 * of(wind, "PtfmPitch").prediction.std_error
     )
@@ -177,7 +177,7 @@ def test_workbook_has_the_same_numbers(written, wind):
 
 def test_pictures_are_drawn(written):
     pictures = [f for f in written[1] if f.suffix == ".png"]
-    assert len(pictures) == 14
+    assert len(pictures) == 16
     for f in pictures:
         image = np.asarray(Image.open(f).convert("L"))
         assert image.shape[1] > 1000

@@ -17,7 +17,6 @@ from fowtio.validation.criteria import (
     judged_together,
     without_unresolved,
 )
-from fowtio.validation.groups import needed_length
 from model.conventions import PLATFORM_DOFS
 from model.timeseries.sampling import SamplingError, log_standard_error
 
@@ -83,12 +82,6 @@ def test_an_rao_settles_nothing_outside_its_frequencies():
     )
 
 
-@pytest.mark.parametrize(("error", "width", "verdict"), [(0.05, 0.4, "pass"), (0.15, 0.1, "fail")])
-def test_the_advised_length_settles_a_check(error, width, verdict):
-    factor = 1.001 * needed_length(check(error, width))
-    assert check(error, width / np.sqrt(factor)).verdict == verdict
-
-
 def test_the_time_left_follows_the_effort_and_the_clock(monkeypatch):
     clock = [0.0]
     monkeypatch.setattr(progress.time, "monotonic", lambda: clock[0])
@@ -150,3 +143,14 @@ def test_a_torque_that_rests_at_its_limit_has_a_wide_interval(oc4_folder):
     for long_run in (2 * 302 - 451, 2 * 302 - 57):  # the basic interval of that bootstrap
         assert low < (1 + torque.error) * 302 / long_run - 1 < high
     assert found.groups["controller"] == "inconclusive"
+
+
+@pytest.mark.extended
+def test_an_inferred_wind_does_not_decide_on_a_torque_at_its_limit(oc4_folder):
+    """OpenFAST made the record with this controller. The torque leaves its limit in seven lulls."""
+    study = fowtio.load(oc4_folder.parent / "dtu10mw_semi/start.fowt")
+    reference = replace(study.references[0], tolerance=0.1, tolerances=())
+    found = fowtio.validate(fowtio.build(study), reference)
+    (torque,) = (c for c in found.checks if c.key == (REPLAY, "GenTq", "std"))
+    assert torque.interval[0] < 0.1 < 0.5 < torque.error
+    assert found.groups["controller"] != "fail"

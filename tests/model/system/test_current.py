@@ -16,6 +16,7 @@ from model.hydro.drag.elements import (
     mean_drag_increase,
     mean_flow_coefficients,
     steady_drag,
+    steady_drag_stiffness,
 )
 
 
@@ -91,6 +92,14 @@ def test_in_between_against_sampling():
     v = u + mean
     sampled = (np.linalg.norm(v, axis=1)[:, None] * v).T @ u / len(u) @ np.linalg.inv(covariance)
     np.testing.assert_allclose(mean_flow_coefficients(covariance, mean), sampled, atol=0.03)
+
+
+def test_the_drag_of_a_current_turns_with_the_hull():
+    """A roll φ moves a strip at the depth d by d φ along y, where its drag F yaws by -d φ F."""
+    members = DragMembers(position=[[0, 0, -50.0]], axis=[[0, 0, 1]], factor=[1e3], axial=[0])
+    expected = np.zeros((6, 6))
+    expected[5, 3] = 50.0 * 4e3
+    assert steady_drag_stiffness(members, np.array([[2.0, 0, 0]])) == pytest.approx(expected)
 
 
 def test_drag_of_a_vertical_cylinder_in_a_uniform_current():

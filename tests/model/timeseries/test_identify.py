@@ -1,12 +1,10 @@
 """White-noise identification against systems whose transfer function is known."""
 
-from itertools import pairwise
-
 import numpy as np
 import pytest
 from scipy.signal import freqz, lfilter, welch
 
-from model.timeseries.errors import BANDS, peak, rao_error
+from model.timeseries.errors import peak, rao_error
 from model.timeseries.estimation import (
     choose_segment,
     estimate,
@@ -168,10 +166,6 @@ def test_rao_error_outside_the_band_or_without_energy_does_not_count():
     wrong = np.where((f > 0.02) & (f < 0.05), 1.0, 9.0)[:, None]
     assert rao_error(wrong, reference, np.ones_like(f), f, (0.021, 0.049))[0] == 0.0
     assert rao_error(wrong, reference, np.where((f > 0.02) & (f < 0.05), 1.0, 0.0), f)[0] == 0.0
-
-
-def test_bands_follow_each_other():
-    assert all(a[1] == b[0] for a, b in pairwise(BANDS))
 
 
 # --- confidence: a statistical test with many bins ------------------------------------------------

@@ -8,10 +8,12 @@ from scipy.signal import lfilter
 
 from model.timeseries.errors import (
     amplitude_error,
-    amplitude_scatter,
+    chance_errors,
     log_error,
+    phase_error,
     rao_error,
     relative_mean_error,
+    relative_rms,
     seen_by_record,
 )
 from model.timeseries.estimation import estimate
@@ -70,7 +72,8 @@ def test_mean_errors_are_relative_to_what_is_large():
 
 
 @pytest.mark.parametrize("coherence", [0.5, 0.95])
-def test_a_perfect_model_exceeds_the_scatter_in_one_record_of_twenty(coherence):
+@pytest.mark.parametrize("pool", [1, 7])
+def test_a_perfect_model_exceeds_the_scatter_in_one_record_of_twenty(coherence, pool):
     """The model knows the coherent part of 1000 records of white noise, and the level of the rest.
 
     Sampling allows 5 ± 1.4 %. The χ² distribution is approximate, hence twice as much.
@@ -80,9 +83,13 @@ def test_a_perfect_model_exceeds_the_scatter_in_one_record_of_twenty(coherence):
     records = waves[:, None] + np.sqrt(1 - coherence) * random.normal(size=(2048, 1000))
     spectra = estimate([waves], [records], 1.0, 128.0)
     model = spectra.input_spectrum[:, None] + 2 * (1 - coherence)
-    amplitudes = np.sqrt(model), np.sqrt(spectra.output_spectrum)
-    errors = amplitude_error(*amplitudes, spectra.frequency, (0.1, 0.2))
     inside = (spectra.frequency >= 0.1) & (spectra.frequency <= 0.2)
+    pools = np.arange(0, inside.sum(), pool)
+    expected, recorded, cross = (
+        np.add.reduceat(spectrum[inside], pools)
+        for spectrum in (model, spectra.output_spectrum, spectra.cross_spectrum)
+    )
+    errors = relative_rms(np.sqrt(expected), np.sqrt(recorded)), phase_error(cross)
     true_coherence = spectra.input_spectrum[:, None] / model
-    scatter = amplitude_scatter(model[inside], true_coherence[inside], spectra.averages)
-    assert np.mean(errors > scatter) == pytest.approx(0.05, abs=0.028)
+    scatter = chance_errors(model[inside], true_coherence[inside], spectra.averages, pools)
+    assert np.mean(errors > scatter, axis=1) == pytest.approx(0.05, abs=0.028)

@@ -1,0 +1,85 @@
+"""What a verdict does not cover: lines, main channels, records and load cases."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+
+from fowtio.alerts import first_few, with_count
+from fowtio.report.quantities import tension_names
+from fowtio.study.references import VALIDATION
+from fowtio.validation.criteria import NOT_EVALUATED
+from fowtio.validation.differences import joined
+from fowtio.validation.evaluation import MAIN_CHANNELS
+from fowtio.validation.results import Validation
+from fowtio.validation.study import StudyValidation
+
+_EXCLUDED, _NOT_RECORDED = "excluded by the study", "not found in the records"
+_NO_WIND_FIELD = "too uncertain without the wind field"
+_MOST_NAMED = 8  # files; the report lists the others
+
+
+def not_covered(study: StudyValidation) -> list[str]:
+    """Return a phrase, with its reason in parentheses, for each thing that the verdict omits."""
+    phrases = list(_channel_phrases([c for c in study.comparisons if c.evidence.use == VALIDATION]))
+    for decay in study.decays:
+        excluded = (check.label for check in decay.checks if check.tolerance is None)
+        phrases += (f"the {label} in {decay.evidence.title} ({_EXCLUDED})" for label in excluded)
+    unusable = [file for records in study.not_compared for file in records.files]
+    for files, reason in ((unusable, "could not be compared"), (study.passed_over, "not read")):
+        names = [file.name for file in files[:_MOST_NAMED]]
+        if len(files) > _MOST_NAMED:
+            names.append(with_count(len(files) - _MOST_NAMED, "further file"))
+        if names:
+            phrases.append(f"{joined(names)} ({reason})")
+    if others := study.cases_without_reference:
+        noun = "load cases" if len(others) > 1 else "load case"
+        phrases.append(f"the {noun} {first_few(others)} (no reference)")
+    return phrases
+
+
+def _channel_phrases(comparisons: Sequence[Validation]) -> Iterator[str]:
+    """Yield one phrase for each reason and set of quantities, with its channels and load cases."""
+    gaps: dict[tuple[str, str], dict[str, list[str]]] = {}  # the channels by the title of the case
+    for comparison in comparisons:
+        for channel, quantities, reason in _gaps(comparison):
+            by_case = gaps.setdefault((quantities, reason), {})
+            by_case.setdefault(comparison.title, []).append(channel)
+
+    for (quantities, reason), by_case in gaps.items():
+        phrase = _named(dict.fromkeys(name for names in by_case.values() for name in names))
+        if quantities:
+            phrase = f"the {quantities} of {phrase}"
+        if len({frozenset(names) for names in by_case.values()}) > 1:
+            phrase += f", each in one or more of {first_few(by_case)}"
+        elif len(by_case) < len(comparisons):
+            phrase += f" in {first_few(by_case)}"
+        yield f"{phrase} ({reason})"
+
+
+def _gaps(comparison: Validation) -> Iterator[tuple[str, str, str]]:
+    """Yield channel, quantities and reason of what a case omits; no quantities stand for all."""
+    for name in _important(comparison.missing):
+        is_excluded = any(row.excludes(name) for row in comparison.reference.channels)
+        yield name, "", _EXCLUDED if is_excluded else _NOT_RECORDED
+    for channel in (*comparison.channels, *comparison.constant):
+        checks = [check for check in channel.checks if not check.negligible]
+        if any(check.unresolved for check in checks):
+            yield channel.name, "", _NO_WIND_FIELD
+        if excluded := sorted({check.label for check in checks if check.tolerance is None}):
+            has_verdict = any(check.verdict != NOT_EVALUATED for check in checks)
+            yield channel.name, joined(excluded) if has_verdict else "", _EXCLUDED
+
+
+def _important(names: Sequence[str]) -> list[str]:
+    """Return the main channels and the mooring lines among some channels."""
+    return [*(name for name in names if name in MAIN_CHANNELS), *tension_names(names)]
+
+
+def _named(channels: Iterable[str]) -> str:
+    """Name all important channels, and count the others unless they are few."""
+    names = list(channels)
+    important = _important(names)
+    others = [name for name in names if name not in important]
+    if len(others) > 3:
+        others = [with_count(len(others), "secondary channel")]
+    return joined([*important, *others])
