@@ -116,7 +116,19 @@ _UNREAD = {
     ".xls": "Save the workbook as .xlsx or CSV",
     ".mat": "Matlab files are not read; export them as CSV or netCDF",
 }
-UNREAD_RECORDS = (".sim", ".xls", ".mat", ".h5", ".hdf5", ".h5m", ".tdms", ".parquet")
+UNREAD_RECORDS = (
+    ".sim",
+    ".xls",
+    ".mat",
+    ".h5",
+    ".hdf5",
+    ".h5m",
+    ".tdms",
+    ".parquet",
+    ".csv",
+    ".gz",
+    ".zip",
+)
 """Suffixes of files that often hold time series, but have no reader."""
 
 

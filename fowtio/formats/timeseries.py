@@ -214,22 +214,29 @@ def _before_rounding(time: np.ndarray) -> np.ndarray | None:
     if len(set(counts[1:-1])) == 1 and counts[1] > 1 and abs(exponent - round(exponent)) > 1e-3:
         return None
 
-    # The digits of the times tell nothing once these were shifted or scaled, but their steps do:
-    # rounding makes them alternate between two values that differ by the last digit. With a fixed
-    # number of significant digits, that digit changes along the record. A jump in the steps counts
-    # only if it is frequent, so that a gap is not taken for it.
-    jumps = np.abs(np.diff(steps, prepend=steps[0], append=steps[-1]))
-    window = max(len(time) // 4, 4 * _FEWEST_UNEVEN)
-    last_digit = rank_filter(jumps, -_FEWEST_UNEVEN, size=window, mode="constant")
-    end = slice(-4 * _FEWEST_UNEVEN, None)
-    if (steps[end] == 0).any():  # the digit may have changed too late to be frequent
-        last_digit[end] *= 10
-
     # The error of rounding is half a digit, to which that of the fit is added.
-    allowed = 0.6 * last_digit + 0.01 * steps.mean()
+    allowed = 0.7 * _last_digit(steps) + 0.01 * steps.mean()
     index = np.arange(len(time))
     uniform = np.polynomial.Polynomial.fit(index, time, deg=1, w=1 / allowed)(index)
     return uniform if (np.abs(time - uniform) <= allowed).all() else None
+
+
+def _last_digit(steps: np.ndarray) -> np.ndarray:
+    """Return the largest unit [s] to which each time may have been rounded.
+
+    The digits of the times tell nothing once these were shifted or scaled, but their steps do.
+    """
+    # Each step is a multiple of the unit, which can only grow towards the ends of a record.
+    advances = np.pad(np.where(steps > 0, steps, steps.max()), 1, mode="edge")
+    before, after = np.minimum.accumulate(advances), np.minimum.accumulate(advances[::-1])[::-1]
+    largest = np.maximum(before[:-1], after[1:])
+    if (steps == 0).any():
+        return largest
+    # Otherwise the steps alternate between two values that differ by the unit. A jump in the steps
+    # counts only if it is frequent, so that a missing row is not taken for it.
+    jumps = np.abs(np.diff(advances))
+    window = max(len(jumps) // 4, 4 * _FEWEST_UNEVEN)
+    return np.minimum(largest, rank_filter(jumps, -_FEWEST_UNEVEN, size=window, mode="constant"))
 
 
 def describe_series(series: TimeSeries) -> list[tuple[str, str]]:

@@ -42,7 +42,9 @@ class Tolerance:
     """Allowed relative errors of channels. None excludes a quantity; NaN follows from `std`."""
 
     channel: str = entry("Channel", TEXT, _PATTERN)
-    std: float | None = entry("Std", _PERCENT, "allowed error of σ; -: not evaluated", None)
+    std: float | None = entry(
+        "Std", _PERCENT, "allowed error of σ; - or no column: not evaluated", None
+    )
     mean: float | None = entry(
         "Mean", _OR_NONE, "allowed error of the mean; -: not evaluated; no column: Std", np.nan
     )

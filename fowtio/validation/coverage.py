@@ -63,10 +63,10 @@ def _gaps(comparison: Validation) -> Iterator[tuple[str, str, str]]:
         yield name, "", _EXCLUDED if is_excluded else _NOT_RECORDED
     for channel in (*comparison.channels, *comparison.constant):
         checks = [check for check in channel.checks if not check.negligible]
+        has_verdict = any(check.verdict != NOT_EVALUATED for check in checks)
         if any(check.unresolved for check in checks):
-            yield channel.name, "", _NO_WIND_FIELD
+            yield channel.name, "full statistics" if has_verdict else "", _NO_WIND_FIELD
         if excluded := sorted({check.label for check in checks if check.tolerance is None}):
-            has_verdict = any(check.verdict != NOT_EVALUATED for check in checks)
             yield channel.name, joined(excluded) if has_verdict else "", _EXCLUDED
 
 

@@ -59,8 +59,11 @@ def difference_text(comparison: Compared, check: Check) -> str:
     text = f"{subject} is {ours} " + ("in both" if ours == theirs else f"instead of {theirs}")
     if _is_small_mean(comparison, check):
         share = percent(abs(relative))
+        if abs(check.error) < 1:  # the error that the tolerance limits
+            text += f" ({percent(check.error, signed=True)} %)"
         return f"{text}; the difference is {share} % of the channel's largest value"
-    return f"{text} ({percent(relative, signed=True)} %)" if isfinite(relative) else text
+    differs = isfinite(relative) and ours != theirs
+    return f"{text} ({percent(relative, signed=True)} %)" if differs else text
 
 
 def _is_small_mean(comparison: Compared, check: Check) -> bool:

@@ -101,7 +101,7 @@ def group_summary(verdicts: Sequence[GroupVerdict]) -> Iterator[str]:
         parts = [f"the {v.group} within {percent(v.agrees_within or 0.0)} %" for v in passing]
         yield f"Model and reference agree in {joined(parts)}."
     if phases := [v.phase_within for v in passing if v.phase_within is not None]:
-        yield f"The phases of these RAOs agree within {degrees(max(phases)):.1f}°."
+        yield f"The phases of their RAOs agree within {degrees(max(phases)):.1f}°."
     for verdict, words in (
         (FAIL, "The model fails in"),
         (INCONCLUSIVE, "The result is inconclusive for"),

@@ -11,6 +11,7 @@ from fowtio.alerts import FAIL, INCONCLUSIVE, PASS, VERDICTS, Verdict, first_few
 from fowtio.formats.series.channels import MISMATCH
 from fowtio.report.quantities import SECONDARY
 from fowtio.study.references import CALIBRATION, DEL_ALLOWANCE, VALIDATION
+from fowtio.validation.bands import PHASE
 from fowtio.validation.causes import report as causes
 from fowtio.validation.coverage import not_covered
 from fowtio.validation.criteria import NOT_EVALUATED, RAO, RESOLUTION, SMALL_DIFFERENCE, Check
@@ -172,6 +173,10 @@ def brief_verdict(study: StudyValidation) -> Verdict:
         parts.append(
             f"The sign or timing of {first_few(subjects)} differs, which may be due to either side."
         )
+    elif any(map(_has_phases_off, validating)):
+        parts.append("If the waves were not recorded at the origin, give their position as Probe.")
+    if study.verdict != verdict_of(cases):
+        parts.append("The result is inconclusive, because some records could not be compared.")
     if wrong := [case.title for case in cases if case.has_errors]:
         parts.append(f"The reference data have errors in {first_few(wrong)}.")
     parts += causes.summary(study.comparisons)
@@ -194,6 +199,14 @@ def brief_verdict(study: StudyValidation) -> Verdict:
         parts.append(f"The verdict does not cover {'; '.join(omitted)}.")
     title = f"Validation: {study.verdict}"
     return Verdict(result=COLOURS[study.verdict], title=title, reason=" ".join(parts))
+
+
+def _has_phases_off(comparison: Validation) -> bool:
+    """Whether three or more channels have phases, and none agrees in all its bands."""
+    phases = [c for c in comparison.checks if c.quantity == PHASE and c.verdict != NOT_EVALUATED]
+    differing = {check.channel for check in phases if check.verdict != PASS}
+    fails = any(check.verdict == FAIL for check in phases)
+    return fails and len(differing) >= 3 and differing == {check.channel for check in phases}
 
 
 def _unsettled(comparison: Validation) -> list[str]:

@@ -6,6 +6,7 @@ Theory: docs/reference/validation_measures.md#initial-state
 from __future__ import annotations
 
 import numpy as np
+from scipy.ndimage import maximum_filter1d
 from scipy.signal.windows import hann
 
 # The square of a Rayleigh amplitude exceeds its mean ln(n) times with a probability of 1 / n.
@@ -56,11 +57,17 @@ def free_oscillation(
     phasors = 2 * weights * np.exp(-1j * pole.imag * time[samples])
     amplitude = np.einsum("wt,wtc->wc", phasors, about_mean)
 
-    # With the decay of the mode divided out, the envelope is a running minimum.
+    # With the decay of the mode divided out, the envelope is a running minimum. Two close modes
+    # beat, so an amplitude lowers it only after half of the time to the start has confirmed it.
     centre = time[firsts + length // 2]
     undecayed = np.log(np.abs(amplitude) + 1e-300) - pole.real * centre[:, None]
-    log_envelope = _between(time, centre, np.minimum.accumulate(undecayed))
-    envelope = np.exp(log_envelope + pole.real * time[:, None])
+    span = np.count_nonzero(firsts <= start / 2)
+    recent = maximum_filter1d(undecayed, span, axis=0, mode="nearest", origin=(span - 1) // 2)
+    bound = np.minimum.accumulate(recent)
+    envelope, size = (
+        np.exp(_between(time, centre, values) + pole.real * time[:, None])
+        for values in (bound, np.minimum(bound, undecayed))
+    )
     phase = _between(time, centre, np.unwrap(np.angle(amplitude), axis=0))
 
     # The gain of a Hann window gives the amplitude that the stationary response shows in it.
@@ -70,7 +77,7 @@ def free_oscillation(
     mean_square = 2 * gain**2 @ variance
     at_first, at_start = envelope[[length // 2, max(start, length // 2)]] ** 2
     rings = (at_first > _EXCEPTIONAL * mean_square) & (at_start > _UNUSUAL * mean_square)
-    return rings * envelope * np.cos(pole.imag * time[:, None] + phase)
+    return rings * size * np.cos(pole.imag * time[:, None] + phase)
 
 
 def _between(time: np.ndarray, known: np.ndarray, values: np.ndarray) -> np.ndarray:

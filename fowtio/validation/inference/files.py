@@ -70,12 +70,12 @@ def _in_folder(folder: Path, channels: Sequence[ChannelName]) -> FoundRecords:
     for file in find_paths(folder, "**/*"):
         if not file.is_file() or file.name.startswith((".", "~")) or _OF_MODULE.search(file.name):
             continue
-        known = series_format_of(file)
+        known = None if file.suffix == ".fowt" else series_format_of(file)
         if known is None:
             if file.suffix.lower() in UNREAD_RECORDS:
                 passed_over.append(file)
         elif known is OPENFAST_OUT and _is_log(file):
-            continue
+            passed_over.append(file)
         elif known is not OPENFAST_OUT and file.with_suffix(".outb").exists():
             passed_over.append(file)  # probably a converted copy, which would count as a seed
         elif known is SERIES_CSV and not _has_response(file, channels):
@@ -105,9 +105,11 @@ def _has_response(file: Path, channels: Sequence[ChannelName]) -> bool:
     """Whether a table over time is a record, rather than an input such as a wind file.
 
     Columns with units make it one even if their names are unknown, so that it is reported as such.
+    A table of only forces and moments prescribes loads.
     """
     table = first_rows(file, read_head(file))
     assert table is not None
     responses = (*STANDARD_CHANNELS, *ROTOR)
     has_known_name = any(find_channel(name, table.names, channels) for name in responses)
-    return has_known_name or (len(table.units) > 2 and all(table.units))
+    has_only_loads = all("N" in unit for unit in table.units[1:])
+    return has_known_name or (len(table.units) > 2 and all(table.units) and not has_only_loads)

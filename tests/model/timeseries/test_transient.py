@@ -26,6 +26,13 @@ def test_a_decay_is_found_although_its_frequency_and_damping_differ():
     assert rest.std() < 0.15 * decay[START:].std()  # the verdict allows for 40 %
 
 
+def test_two_modes_that_beat_ring_on_after_their_node():
+    poles = 2 * np.pi * np.array([0.80, 0.81]) * (1j - 0.002)
+    decay = np.exp(np.outer(TIME, poles)).real.sum(axis=1, keepdims=True)
+    free = free_oscillation(decay, STEP, START, 5.05 * (1j - 0.001), 12.0, (OMEGA, VARIANCE))
+    assert (decay - free)[START:].std() < 0.15 * decay[START:].std()
+
+
 def test_a_stationary_record_does_not_ring():
     assert not found(noise(100)).any()
 
