@@ -14,5 +14,11 @@ COPY templates /source/templates
 COPY validation /source/validation
 RUN pip install --no-cache-dir /source && rm -rf /source
 
+# One run compiles the inner loops into the installation, so that no container does so again.
+RUN fowtio init /example \
+    && FOWTIO_CACHE=/example/cache fowtio run /example/oc4_operating.fowt -o /example/results \
+    && rm -rf /example
+ENV FOWTIO_CACHE=/tmp/fowtio
+
 WORKDIR /work
 ENTRYPOINT ["fowtio"]

@@ -28,6 +28,7 @@ import scipy
 
 from fowtio.atomic import remove_file, write_file
 from fowtio.errors import OutputError
+from model.compiled import cache_locators
 from model.reuse import read_only
 from model.values import fingerprint
 
@@ -47,6 +48,40 @@ _suspended = ContextVar("suspended", default=False)
 def cache_folder() -> Path:
     """Return the folder of stored values and compiled FMU runtimes."""
     return Path(os.environ.get(CACHE_VARIABLE) or platformdirs.user_cache_dir("fowtio", False))
+
+
+def _cache_compiled(dispatcher: Any) -> None:
+    """Keep a compiled function in fowtio's cache folder if the installation cannot be written.
+
+    That cache begins with the code which the installation holds. Raises RuntimeError if no folder
+    can be written.
+    """
+    source = Path(dispatcher.py_func.__code__.co_filename)
+    installed = source.with_name("__pycache__")
+    settings: Any = numba.config
+    chosen = settings.CACHE_DIR
+    if _is_writable(Path(chosen or installed)):
+        dispatcher.enable_caching()
+        return
+    try:
+        settings.CACHE_DIR = str(cache_folder() / "compiled")
+        dispatcher.enable_caching()
+    finally:
+        settings.CACHE_DIR = chosen
+
+    folder, pattern = Path(dispatcher.stats.cache_path), f"{source.stem}.{dispatcher.__name__}-*"
+    if not any(folder.glob(pattern)):
+        with suppress(OSError, OutputError):
+            for file in sorted(installed.glob(pattern)):  # the index comes last
+                write_file(folder / file.name, file.read_bytes())
+
+
+def _is_writable(folder: Path) -> bool:
+    existing = next(path for path in (folder, *folder.parents) if os.path.exists(path))
+    return existing.is_dir() and os.access(existing, os.W_OK)
+
+
+cache_locators.insert(0, _cache_compiled)
 
 
 @contextmanager

@@ -2,7 +2,14 @@
 
 from model.dynamics.dofs import PLATFORM, Body, RigidMotion
 from model.dynamics.excitation import Excitation
-from model.dynamics.force import Channel, ConstantMatrices, Force, LinearisedForce, LinearTerms
+from model.dynamics.force import (
+    Channel,
+    ConstantMatrices,
+    Force,
+    LinearisedForce,
+    LinearTerms,
+    PointForce,
+)
 from model.dynamics.motion import Motion
 from model.hydro.drag.elements import DragMembers
 from model.hydro.drag.forces import MorisonDrag
@@ -20,6 +27,7 @@ __all__ = [
     "Force",
     "LinearisedForce",
     "LinearTerms",
+    "PointForce",
     "Motion",
     "DragMembers",
     "MorisonDrag",

@@ -11,14 +11,13 @@ from multiprocessing import parent_process
 from pathlib import Path
 from threading import current_thread, main_thread
 from typing import Any, TypeVar
-from zipfile import BadZipFile
 
 import numpy as np
 from joblib import Parallel, cpu_count, delayed, parallel_config
 from threadpoolctl import threadpool_limits
 
 from fowtio.atomic import atomic_file, path_inside, write_file
-from fowtio.errors import FormatError, ModelError, install_hint
+from fowtio.errors import ModelError, install_hint
 from fowtio.progress import ProgressBar, log, prefixed
 
 _MOST_THREADS = 4  # more would wait for Python between the calls of compiled code
@@ -99,8 +98,8 @@ def run_tasks(
         It receives one task. If the task has a file, it must return a dict of arrays.
     files : sequence of Path, optional
         The file (.npz) of the result of each task. What a file holds is not computed again,
-        so that an interrupted run continues. This process writes them, so the workers need no
-        common file system.
+        so that an interrupted run continues; a damaged file is replaced. This process writes
+        them, so the workers need no common file system.
     message : str
         Logged with the numbers of finished tasks and of all tasks, such as "hull %d of %d".
     sizes : sequence of int, optional
@@ -112,9 +111,9 @@ def run_tasks(
         It receives each new result as soon as that is known.
     """
     files = [None] * len(tasks) if files is None else files
-    pending = [k for k, file in enumerate(files) if file is None or not file.exists()]
+    results = [None if file is None else _load(file) for file in files]
+    pending = [k for k, result in enumerate(results) if result is None]
     counts = sizes or [1] * len(tasks)
-    results = [None] * len(tasks)
     efforts = efforts or counts
     done = sum(counts) - sum(counts[k] for k in pending)
     bar = ProgressBar(message, done, sum(counts), sum(efforts[k] for k in pending))
@@ -127,10 +126,7 @@ def run_tasks(
         with prefixed(bar if sizes else ""):  # with a single job, `next` runs the task
             k, result = next(finished, (None, {}))
         if k is None:  # all tasks have finished
-            return [
-                in_memory if path is None else _load(path)
-                for in_memory, path in zip(results, files, strict=True)
-            ]
+            return results
         bar.advance(counts[k], efforts[k])
         on_result(result)
         if (file := files[k]) is None:
@@ -138,19 +134,20 @@ def run_tasks(
         else:
             with atomic_file(file) as temporary:
                 np.savez(temporary, **result)
+            results[k] = {name: np.asarray(values) for name, values in result.items()}
 
 
 def _run_task(number: int, function: Callable[[Any], Any], task: Any) -> tuple[int, Any]:
     return number, function(task)
 
 
-def _load(file: Path) -> dict[str, np.ndarray]:
+def _load(file: Path) -> dict[str, np.ndarray] | None:
+    """Return the arrays of an earlier run; None if their file is missing or damaged."""
     try:
-        with np.load(file, allow_pickle=False) as arrays:
+        with file.open("rb") as stream, np.load(stream, allow_pickle=False) as arrays:
             return dict(arrays)
-    except (BadZipFile, EOFError, ValueError):
-        hint = "Remove it; this part is then computed again"
-        raise FormatError(file, expected="the results of an earlier run", hint=hint) from None
+    except Exception:  # the parsers of the archive and of its headers raise many kinds
+        return None
 
 
 def claim_folder(folder: Path, name: str, text: str) -> None:

@@ -94,7 +94,8 @@ def _back_substitution(upper: NDArray, right: NDArray, shifts: NDArray) -> NDArr
     out = np.empty((len(upper), len(shifts), right.shape[1]), dtype=complex)
     flat = out.reshape(len(out), -1)  # a view, so it has the rows that are already solved
     for i in reversed(range(len(upper))):
-        known = (upper[i, i + 1 :] @ flat[i + 1 :]).reshape(out.shape[1:])
+        end = 1 + max(np.flatnonzero(upper[i])[-1:], default=i)  # a filter's row ends early
+        known = (upper[i, i + 1 : end] @ flat[i + 1 : end]).reshape(out.shape[1:])
         out[i] = (right[i] - known) / (upper[i, i] + shifts[:, None])
     return out
 

@@ -151,11 +151,13 @@ def find_file(folder: str | Path, name: str) -> Path | None:
 
 
 def find_file_or_beside(folder: Path, name: str) -> Path | None:
-    """As `find_file`, or else the file of that name in the folder itself.
+    """As `find_file`, or else the file at the longest end of that path within the folder.
 
     Published files name a folder of their repository, but are copied with that file beside them.
     """
-    return find_file(folder, name) or find_file(folder, PureWindowsPath(name).name)
+    parts = PureWindowsPath(name).parts
+    ends = ("/".join(parts[k:]) for k in range(1, len(parts)) if ".." not in parts[k:])
+    return next(filter(None, (find_file(folder, end) for end in (name, *ends))), None)
 
 
 def _numeric_order(path: Path) -> list[tuple[int, str]]:

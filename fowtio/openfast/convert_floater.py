@@ -145,14 +145,19 @@ def convert_moordyn(path: Path, folder: Path) -> str:
     """
     file = read_moordyn(path)
     is_version_1 = "fx" in file.columns["points"]  # only that version has point forces
-    lines = _reordered(file) if is_version_1 else _without_outputs(file, folder)
-    tensions = [f"{end}Ten{row[0]}" for end in ("Fair", "Anch") for _, row in file.rows["lines"]]
-    lines += [rule("OUTPUTS"), *tensions, "END", rule("need this line")]
+    lines = _reordered(file) if is_version_1 else without_outputs(file, folder)
+    lines += tension_outputs(file)
     # The point type Connect is now called Free.
     return write_moved(_CONNECT.sub(r"\1Free", "\n".join(lines)), path, folder, "MoorDyn.dat")
 
 
-def _without_outputs(file: MooringFile, folder: Path) -> list[str]:
+def tension_outputs(file: MooringFile) -> list[str]:
+    """Return the last section of a MoorDyn file, with the tensions at both ends of all lines."""
+    tensions = [f"{end}Ten{row[0]}" for end in ("Fair", "Anch") for _, row in file.rows["lines"]]
+    return [rule("OUTPUTS"), *tensions, "END", rule("need this line")]
+
+
+def without_outputs(file: MooringFile, folder: Path) -> list[str]:
     """Return the text lines of a MoorDyn 2 file before its outputs, with paths from `folder`."""
     lines = included_lines(file.path)
     # The stiffness EA (fourth column) and the options may hold unquoted file names.

@@ -6,6 +6,7 @@ OpenFAST. Files without a change stay where they are.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
@@ -30,11 +31,15 @@ from fowtio.formats.deck.layouts import (
 from fowtio.formats.deck.seastate import DeckSea
 from fowtio.formats.deck.turbine.elastodyn import STRUCTURE_FLAGS
 from fowtio.formats.deck.turbine.servodyn import ServoDyn
+from fowtio.formats.mooring.map import read_map
+from fowtio.formats.mooring.moordyn import read_moordyn
 from fowtio.formats.openfast.edit import moved, set_channels, set_values
 from fowtio.formats.openfast.input import InputFile, read_input, unquote
 from fowtio.formats.openfast.native import NativeLibrary
+from fowtio.formats.openfast.syntax import included_lines
 from fowtio.formats.text import find_file
 from fowtio.openfast.controller import ControllerChoice
+from fowtio.openfast.convert_floater import tension_outputs, without_outputs
 from fowtio.openfast.forms import FORMS
 from fowtio.openfast.missing import LIBRARY_MODE, active_controls, missing_hydrodynamics
 from fowtio.openfast.turbsim import turbsim_input
@@ -225,6 +230,7 @@ def write_input(
         text = _changed(source, module_values, folder, _LAYOUTS.get(name, ""))
         text = set_channels(text, channels[name]) if name in channels else text
         values[name] = _write(folder, f"{name.removesuffix('File')}.dat", text)
+    values |= _recorded_tensions(primary, folder)
     if run.intensity:
         _write_wind(run, deck, folder)
     _write(folder, MAIN, _changed(primary, values, folder, PRIMARY))
@@ -272,6 +278,40 @@ def _shutdown(event: Shutdown, start: float) -> dict[str, str]:
         values[f"PitManRat({blade})"] = f"{np.degrees(event.pitch_rate):g}"
         values[f"BlPitchF({blade})"] = f"{np.degrees(FEATHER):g}"
     return values
+
+
+def _recorded_tensions(primary: InputFile, folder: Path) -> dict[str, str]:
+    """Write a mooring file with the tensions as outputs, if the deck's lacks any of them.
+
+    Returns the value for the main file.
+    """
+    add_outputs = {1: _map_with_tensions, 3: _moordyn_with_tensions}
+    module = primary.integer("CompMooring", 0)
+    if module not in add_outputs:
+        return {}
+    path = primary.file("MooringFile")
+    lines = add_outputs[module](path, folder)
+    return {"MooringFile": _write(folder, "Mooring.dat", "\n".join(lines))} if lines else {}
+
+
+def _map_with_tensions(path: Path, folder: Path) -> list[str] | None:
+    original = included_lines(path)
+    lines = list(original)
+    for line, row in read_map(path).rows["lines"]:
+        flags = {cell.lower() for cell in row}
+        if missing := [flag for flag in ("tension_fair", "tension_anch") if flag not in flags]:
+            lines[line - 1] = "  ".join([*row[:5], *missing, *row[5:]])
+    return None if lines == original else lines
+
+
+def _moordyn_with_tensions(path: Path, folder: Path) -> list[str] | None:
+    file = read_moordyn(path)
+    words = set(re.findall(r"\w+", " ".join(included_lines(path)).lower()))
+    numbers = [row[0] for _, row in file.rows["lines"]]
+    if all(f"{end}ten{number}" in words for end in ("fair", "anch") for number in numbers):
+        return None
+    lines = [*without_outputs(file, folder), *tension_outputs(file)]
+    return moved("\n".join(lines), path.parent, folder).split("\n")
 
 
 def _changed(source: InputFile, values: Mapping[str, str], folder: Path, layout: str = "") -> str:

@@ -103,6 +103,12 @@ class _Draft:
         return all(has_free_generator(e.files[0]) for e in self.entries if e.wind_speed != 0)
 
     @property
+    def is_control_off(self) -> bool:
+        """Whether the primary file switches ServoDyn off."""
+        primary = self.folder.primary
+        return primary is not None and primary.integer("CompServo", 1) == 0
+
+    @property
     def study(self) -> Study:
         """The study with the files and values that have been found so far."""
         values: dict[str, Any] = {key: found.value for key, found in self.values.items()}
@@ -160,6 +166,8 @@ def write_files_study(
         reasons = " ".join(note.message for note in notes if isinstance(note, Alert))
         raise FormatError(location, None, expected, "none", reasons)
     _choose_turbine(draft)
+    _omit_without_wind_loads(draft)
+    entries = draft.entries
     notes += [*_unused_drift_files(draft), *_moved_excitation(draft), *linearisation_notes]
 
     needed: dict[str, str] = {}
@@ -287,7 +295,7 @@ def _choose_turbine(draft: _Draft) -> None:
     if draft.can_be_controlled and (in_wind or files.get("aerodyn")):
         controllers = folder.paths(DISCON)
         servo = SERVODYN.read(servodyn) if servodyn else None
-        if servo and servo.names_baseline:
+        if draft.is_control_off or (servo and servo.names_baseline):
             controllers = []
         elif servo and (servo.discon or servo.notes):  # a note says that the file is faulty
             controllers = [servo.controller_input]
@@ -295,6 +303,25 @@ def _choose_turbine(draft: _Draft) -> None:
     elif in_wind and not files.get("aerodyn"):
         tables = folder.paths(ROTOR_TABLE)
         files["thrust_table"] = folder.best("ThrustTable", tables, ROTOR_TABLE.read)
+
+
+def _omit_without_wind_loads(draft: _Draft) -> None:
+    """Omit linearisations in wind whose surge or pitch is locked, unless blades give the loads.
+
+    If nothing else gives a turbine, they remain, so that the study says what they lack.
+    """
+    rows = draft.linearisations
+    locked = [row for row in rows if row.lacks_wind_loads]
+    has_turbine = draft.files["elastodyn"] or len(locked) < len(rows)
+    if not locked or draft.files.get("aerodyn") or not has_turbine:
+        return
+    rows[:] = [row for row in rows if row not in locked]
+    draft.entries = tuple(row.entry for row in rows)
+    if all(entry.wind_speed == 0 for entry in draft.entries):
+        draft.files |= dict.fromkeys(draft.files.keys() & {"controller", "thrust_table"})
+    text = f"The study omits {first_few(row.name for row in locked)}: surge or pitch is locked."
+    remedy = "For the wind loads, add AeroDyn's files, or linearise with both motions free."
+    draft.folder.notes.append(choice_warning(text, remedy))
 
 
 def _elastodyn_files(draft: _Draft) -> list[Path]:
@@ -390,6 +417,8 @@ def _omissions(draft: _Draft) -> Iterator[str | Alert]:
         yield "the platform has no drag yet; give table DRAG MEMBERS, AddBQuad or AddBLin"
     if not draft.can_be_controlled and (controllers := folder.paths(DISCON)):
         yield f"{controllers[0]} is not used, because the linearisations have no free generator"
+    elif draft.is_control_off and (controllers := folder.paths(DISCON)):
+        yield f"{controllers[0]} is not used, because the primary file has CompServo 0"
     elif modules.servodyn and modules.servodyn.names_baseline:
         text = (
             f"The study lacks the controller of {modules.servodyn.path}, which needs a whole deck."

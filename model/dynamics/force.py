@@ -16,7 +16,7 @@ from typing import Any, Self
 import numpy as np
 from numpy.typing import ArrayLike
 
-from model.conventions import freeze
+from model.conventions import PLATFORM_DOFS, attitude, attitude_rate, freeze, lever_stiffness
 from model.describe import brief_repr
 from model.dynamics import batch
 from model.dynamics.dofs import Dofs, reindex
@@ -497,6 +497,41 @@ def widen(part: ConstantMatrices, dofs: Sequence[str]) -> ConstantMatrices:
         if isinstance(value, np.ndarray)
     }
     return replace(part, dofs=tuple(dofs), **arrays)
+
+
+@dataclass(frozen=True, eq=False)
+class PointForce(Force):
+    """A force of constant size and direction at a point that turns with the platform.
+
+    Attributes
+    ----------
+    point : (3,) array
+        From the origin, with the platform at rest [m].
+    force : (3,) array
+        In global axes [N].
+
+    Raises
+    ------
+    ValueError
+        The point or the force does not have three components.
+    """
+
+    name: str
+    point: ArrayLike
+    force: ArrayLike
+
+    dofs = PLATFORM_DOFS
+
+    def __post_init__(self) -> None:
+        freeze(self, point=(3,), force=(3,))
+
+    def static(self, position: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
+        """Return the force with its moment (cases, 6), and the stiffness of its lever arm."""
+        force, angles = np.asarray(self.force), position[:, 3:]
+        arms = attitude(angles) @ np.asarray(self.point)
+        stiffness = np.array([lever_stiffness(arm[None], force[None]) for arm in arms])
+        stiffness[:, :, 3:] = stiffness[:, :, 3:] @ attitude_rate(angles)
+        return np.hstack([np.broadcast_to(force, arms.shape), np.cross(arms, force)]), stiffness
 
 
 @dataclass(frozen=True, eq=False)

@@ -59,8 +59,9 @@ def haskind_ratio(hydro: HydroCoefficients) -> NDArray | None:
     indices, weight = _heading_quadrature(hydro.heading)
     if indices is None:
         return None
-    k = wavenumber(hydro.omega, hydro.depth, hydro.gravity)
-    group_speed = np.array([group_velocity(w, hydro.depth, hydro.gravity) for w in hydro.omega])
+    depth = hydro.contents.other_depth or hydro.depth
+    k = wavenumber(hydro.omega, depth, hydro.gravity)
+    group_speed = np.array([group_velocity(w, depth, hydro.gravity) for w in hydro.omega])
     mean_square = np.einsum("m,mni->ni", weight, np.abs(hydro.excitation[indices]) ** 2)
     implied = (k / (4 * hydro.density * hydro.gravity * group_speed))[:, None] * mean_square
 
@@ -101,10 +102,11 @@ def surge_force_ratio(hydro: HydroCoefficients, draft: float) -> complex | None:
     """
     if hydro.heading is None or hydro.excitation is None or not hydro.volume:
         return None
-    k = wavenumber(hydro.omega, hydro.depth, hydro.gravity)
+    depth = hydro.contents.other_depth or hydro.depth
+    k = wavenumber(hydro.omega, depth, hydro.gravity)
     size = max(hydro.volume, 0.0) ** (1 / 3)
     # Suitable waves are long beside the hull, but not yet shallow-water waves.
-    long = (k * hydro.depth > 1.2) & (k * draft < 1) & (k * size < 0.5)
+    long = (k * depth > 1.2) & (k * draft < 1) & (k * size < 0.5)
     if not long.any():
         return None
 

@@ -52,6 +52,8 @@ class HydroContents:
         The coefficients do not include them.
     has_deck_centre : bool
         Whether the centre of buoyancy is that of a deck whose own coefficients the file replaces.
+    other_depth : float or None
+        The water depth of the run [m], if it is not that of the model.
     """
 
     stiffness: str = "buoyancy alone"
@@ -59,3 +61,4 @@ class HydroContents:
     additional: dict[str, NDArray] = field(default_factory=dict)
     motions: PrintedMotions | None = None
     has_deck_centre: bool = False
+    other_depth: float | None = None

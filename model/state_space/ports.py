@@ -13,7 +13,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from model.blocks import Block
-from model.conventions import PLATFORM_DOFS, attitude, dof_unit
+from model.conventions import PLATFORM_DOFS, attitude, dof_unit, lever_stiffness
 from model.dynamics.dofs import PLATFORM, of_platform, reindex
 from model.loads.channels import MOTION_CHANNELS, LinearOutputs, join_outputs, make_outputs
 from model.mooring.system import (
@@ -44,6 +44,7 @@ SENSED_ROWS = ("sensed_wind", "sensed_velocity", "sensed_pitch_rate", "sensed_sl
 """Outputs: what the motion adds to the `SENSED`."""
 SENSED_BLEND = "sensed_wind_blend"
 """Input: the first of them, from which a nonlinear rotor has computed its thrust."""
+LEVER = "lever_of_"
 
 _LINEAR_HEAVE = 10.0  # m: a usual freeboard; the coefficients do not tell the actual one
 _LINEAR_ANGLE = np.radians(15.0)  # the cosine then differs from 1 by 3 %
@@ -270,11 +271,13 @@ def force_ports(
     sections: TurbineChannels,
     groups: Collection[str],
     points: Sequence[ConnectionPoint],
+    mean: MeanPosition,
 ) -> list[Port]:
     """Return the ports of external forces: at the `points`, and for the `groups` of inputs.
 
     The groups "platform_force" and "tower_force" have three forces and three moments each. A load
-    on the tower also enters the channels of the `sections` below it directly.
+    on the tower also enters the channels of the `sections` below it directly. The lever arms are
+    those of the `mean` position.
     """
     system = equations.system
     channels = equations.outputs
@@ -288,13 +291,13 @@ def force_ports(
         `start` is the load at the operating point.
         """
         # By virtual work, the generalised forces of a unit load equal the motion of its point.
-        loads = np.hstack([motion, direct[: len(motion)]])
+        loads = np.hstack([_heeled(motion, system.dofs, mean.offset), direct[: len(motion)]])
         for axis, unit, load, value in zip(AXES, units, loads, start, strict=False):
             acts = dict(zip(equations.loads, load, strict=True))
             ports.append(Port(name=f"{name}_{axis}", unit=unit, acts=acts, start=value))
 
     if "platform_force" in groups:
-        motion = Frame(tuple(structure.reference_point)).motion(PLATFORM_DOFS, system.dofs)
+        motion = _reference_motion(system, structure)
         add("platform_force", motion, direct=np.zeros((6, len(channels.names))), start=[0.0] * 6)
     if "tower_force" in groups:
         direct = _section_loads(system, structure, sections, channels, _tower_top(structure))
@@ -305,6 +308,52 @@ def force_ports(
         motion = _translation(system, structure, point.position)
         add(f"point_{point.name}", motion, direct, point.force)
     return ports
+
+
+def lever_outputs(
+    system: System,
+    mean: MeanPosition,
+    structure: TurbineStructure,
+    groups: Collection[str],
+    points: Sequence[ConnectionPoint],
+) -> Iterator[LinearOutputs]:
+    """Yield for each of the `force_ports` how its lever arm [m] differs from the mean one.
+
+    The moment of a force with this difference is a product of an input and the states, so a
+    simulation must add it. The outputs have the names of the inputs, after the prefix `LEVER`.
+    """
+    motions = {f"point_{p.name}": _translation(system, structure, p.position) for p in points}
+    if "platform_force" in groups:
+        motions["platform_force"] = _reference_motion(system, structure)
+    if "tower_force" in groups:
+        motions["tower_force"] = _top_motion(system, structure)
+    for name, motion in motions.items():
+        change = _arm_change(_heeled(motion, system.dofs, mean.offset), system.dofs)
+        if change.any():
+            names = [f"{LEVER}{name}_{axis}" for axis in "xyz"]
+            yield make_outputs(names, ["m"] * 3, system.dofs, position=change)
+
+
+def turning_forces(outputs: Sequence[str]) -> list[str]:
+    """Return the force inputs whose `lever_outputs` are among some outputs."""
+    return [name.removeprefix(LEVER) for name in outputs if name.startswith(LEVER)]
+
+
+def _arm_change(motion: NDArray, dofs: Sequence[str]) -> NDArray:
+    """Return the translation (3, dofs) of a point relative to that of the platform."""
+    return motion[:3] * ~np.isin(dofs, PLATFORM_DOFS[:3])
+
+
+def _heeled(motion: NDArray, dofs: Sequence[str], offset: NDArray) -> NDArray:
+    """Return the motion (3 or 6, dofs) of a point about an offset, from that about rest."""
+    shift = _arm_change(motion, dofs) @ offset
+    heeled = np.array(motion)
+    heeled[:3] += reindex(np.cross(np.eye(3), shift).T, PLATFORM_DOFS[3:], tuple(dofs))
+    return heeled
+
+
+def _reference_motion(system: System, structure: TurbineStructure) -> NDArray:
+    return Frame(tuple(structure.reference_point)).motion(PLATFORM_DOFS, system.dofs)
 
 
 def _section_loads(
@@ -403,6 +452,7 @@ def kinematic_outputs(
     for point in points:
         translation = _translation(system, structure, point.position)
         position = point.position + translation @ mean.offset
+        translation = _heeled(translation, system.dofs, mean.offset)
         for quantity, unit in (("position", "m"), ("velocity", "m/s"), ("acceleration", "m/s^2")):
             start = position if quantity == "position" else 0.0
             units = {f"point_{point.name}_{quantity}_{a}": unit for a in "xyz"}
@@ -461,15 +511,11 @@ def fairlead_points(mooring: MooringSystem, state: MooringState) -> list[Connect
     ]
 
 
-def lever_stiffness(mooring: MooringSystem, state: MooringState) -> NDArray:
-    """Return the stiffness (6, 6) of constant fairlead forces F, whose arms r turn with the hull.
+def fairlead_lever_stiffness(mooring: MooringSystem, state: MooringState) -> NDArray:
+    """Return the stiffness (6, 6) of constant fairlead forces, whose arms turn with the hull.
 
-    A rotation θ changes their moment by (θ × r) × F, so the stiffness is Σ (r · F) I − r Fᵀ. With a
-    catenary, this is most of the yaw stiffness.
+    With a catenary, this is most of the yaw stiffness.
     """
     arms = state.point_position[mooring.end_b] - state.offset[:3]
     on_hull = np.array(mooring.point_kind)[mooring.end_b, None] == "vessel"
-    outer_products = arms.T @ (fairlead_forces(mooring, state) * on_hull)
-    stiffness = np.zeros((6, 6))
-    stiffness[3:, 3:] = np.trace(outer_products) * np.eye(3) - outer_products
-    return stiffness
+    return lever_stiffness(arms, fairlead_forces(mooring, state) * on_hull)

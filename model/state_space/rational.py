@@ -16,7 +16,7 @@ from itertools import pairwise
 
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
-from scipy.linalg import null_space
+from scipy.linalg import lapack, null_space
 
 from model.conventions import freeze
 
@@ -357,7 +357,7 @@ def orthogonal(basis: NDArray) -> tuple[NDArray, NDArray]:
     norms = np.linalg.norm(basis, axis=0)
     stacked = np.concatenate([basis.real, basis.imag]) / norms
     # The triangle of a QR decomposition has the same singular values, and is much smaller.
-    _, singular, vt = np.linalg.svd(np.linalg.qr(stacked, mode="r"), full_matrices=False)
+    _, singular, vt = np.linalg.svd(_triangle(stacked), full_matrices=False)
     independent = singular > 1e-12 * singular[0]
     combinations = vt[independent].T / singular[independent]
     real, imaginary = np.split(stacked @ combinations, 2)
@@ -414,8 +414,12 @@ def normal_equations(
         right[spans[j]] = target[:, [j, count + j]].ravel() @ phi
         for k in range(j, count):
             coupling = square[:, [[j], [count + j]], [k, count + k]]  # (frequencies, 2, 2)
-            if coupling.any():
-                block = phi.T @ (coupling @ bases[k]).reshape(len(phi), -1)
+            coupled = np.flatnonzero(coupling.any(axis=(1, 2)))
+            if len(coupled):
+                band = slice(coupled[0], coupled[-1] + 1)
+                weighted = np.ascontiguousarray(coupling[band]) @ bases[k][band]
+                rows = 2 * len(weighted)
+                block = basis[band].reshape(rows, -1).T @ weighted.reshape(rows, -1)
                 normal[spans[j], spans[k]] = block
                 normal[spans[k], spans[j]] = block.T
     return normal, right
@@ -428,19 +432,36 @@ def _least_squares(
 
     `weight` (2, frequencies, responses) applies to the real and the imaginary parts.
     """
-    functions = basis(1j * omega)
-    coefficients = []
-    for k in range(values.shape[1]):
-        matrix = weighted_parts(functions, weight[:, :, k])
-        target = weighted_parts(values[:, k : k + 1], weight[:, :, k])
-        coefficients.append(_solve_scaled(matrix, target[:, 0]))
+    # With the equations along the rows in memory, LAPACK takes the matrices without transposing.
+    parts = side_by_side(basis(1j * omega).T), side_by_side(values.T), np.concatenate(weight).T
+    functions, targets, weights = map(np.ascontiguousarray, parts)
+    coefficients = [
+        _solve_scaled((functions * factor).T, target * factor)
+        for target, factor in zip(targets, weights, strict=True)
+    ]
     return basis.combine(np.stack(coefficients, axis=1))
 
 
 def _solve_scaled(matrix: NDArray, target: NDArray) -> NDArray:
     """Solve linear least squares with columns of unit length, which improves the condition."""
-    norms = np.linalg.norm(matrix, axis=0)
-    return np.linalg.lstsq(matrix / norms, target, rcond=None)[0] / norms
+    # The triangle of a QR decomposition has the same solution and norms, and is much smaller.
+    triangle = _triangle(np.vstack([matrix.T, target]).T)
+    norms = np.linalg.norm(triangle[:, :-1], axis=0)
+    scaled, right = triangle[: len(norms), :-1] / norms, triangle[: len(norms), -1]
+    if len(scaled) == len(norms) > 0:
+        inverse, is_singular = lapack.dtrtri(scaled)
+        if not is_singular and np.abs(inverse).max() < 1e10:  # about the condition number
+            return lapack.dtrtrs(scaled, right)[0] / norms
+    solution, *_ = np.linalg.lstsq(scaled, right, np.finfo(float).eps * max(matrix.shape))
+    return solution / norms
+
+
+def _triangle(matrix: NDArray) -> NDArray:
+    """Return R of a QR decomposition in blocks, which NumPy uses only beyond 128 columns."""
+    block_size = min(8, *matrix.shape)
+    reflected, _, _ = lapack.dgeqrt(block_size, matrix)
+    rows = np.arange(min(matrix.shape))
+    return reflected[: len(rows)] * (rows[:, None] <= np.arange(matrix.shape[1]))
 
 
 def _relocate(
@@ -490,7 +511,7 @@ def _eliminate_numerator(numerator: NDArray, sigma_terms: NDArray, weight: NDArr
     left = weighted_parts(numerator, weight)
     right = weighted_parts(sigma_terms, weight)
     system = np.concatenate([left / np.linalg.norm(left, axis=0), right], axis=1)
-    triangle = np.asarray(np.linalg.qr(system, mode="r"))
+    triangle = _triangle(system)
     sigma = slice(numerator.shape[1], None)
     return triangle[sigma, sigma]
 

@@ -11,11 +11,16 @@ from dataclasses import dataclass, field, replace
 import numpy as np
 from numpy.typing import ArrayLike, NDArray
 from scipy.linalg import cholesky, matrix_balance, solve_continuous_lyapunov, svd
+from scipy.sparse import csc_array, eye_array
+from scipy.sparse.linalg import splu
 
 from model.blocks import state_response
 from model.conventions import freeze
 from model.state_space.rational import realisation
 
+_ROUNDING_ERROR = 1e-3  # of the largest response; a tenth of the error of the rational fits
+_CANCELLING = 1e3  # response of one mode over that of all; it leaves four of seven digits
+_PROBED = (0.02, 0.2, 0.7, 3.0)  # rad/s: slow drift, pitch, waves and tower
 _WORST_CONDITION = 1e9  # of the eigenvectors; 7 of the 16 digits of a response then remain
 
 
@@ -238,6 +243,57 @@ def modal_form(system: StateSpace) -> ModalForm:
     )
 
 
+def single_precision(form: ModalForm) -> ModalForm:
+    """Return a modal form whose large matrices have single precision where its responses allow it.
+
+    Modes with nearly equal poles have large responses that cancel. They keep all their digits, as
+    the poles do. If the responses change nevertheless, the form is returned as it is.
+    """
+    large = form.b, form.c, form.initial, form.shared
+    if not 0 < max(np.abs(matrix).max(initial=0.0) for matrix in large) < 1e38:
+        return form
+    a = csc_array(form.a)
+    solvers = [splu(1j * omega * eye_array(a.shape[0], format="csc") - a) for omega in _PROBED]
+
+    def responses(m: ModalForm) -> tuple[NDArray, NDArray]:
+        """Return states and outputs per input, also after a passage through the shared states."""
+        states = np.array([solver.solve(m.b.astype(complex)) for solver in solvers])
+        states = np.concatenate([states.real, states.imag])
+        states = np.concatenate([states, m.initial @ (m.shared @ states)])
+        return states, m.c @ states
+
+    def largest(values: NDArray, axis: int) -> NDArray:
+        return np.where(values.any(axis, keepdims=True), abs(values).max(axis, keepdims=True), 1.0)
+
+    # Inputs and outputs have different units, so each gets a scale.
+    states, exact = responses(form)
+    size = np.abs(exact).max(axis=0) + np.abs(form.d)
+    of_output = largest(size / largest(size, 0), 1)
+    of_input = largest(size / of_output, 0)
+    share = np.abs(form.c / of_output).max(axis=0) * np.abs(states / of_input).max(axis=(0, 2))
+    cancels = share[:, None] > _CANCELLING
+
+    def by_mode(matrix: NDArray) -> NDArray:
+        return np.where(cancels, matrix, _single(matrix)) if cancels.any() else _single(matrix)
+
+    rounded = replace(
+        form,
+        b=by_mode(form.b),
+        c=by_mode(form.c.T).T,
+        initial=by_mode(form.initial),
+        shared=_single(form.shared),
+    )
+    error = np.abs(responses(rounded)[1] - exact) / of_output / of_input
+    return rounded if error.max() < _ROUNDING_ERROR else form
+
+
+def _single(matrix: NDArray) -> NDArray:
+    """Round a matrix, and restore the zeros that its computation has filled with noise."""
+    size = np.abs(matrix)
+    in_column, in_row = (size.max(axis=axis, keepdims=True, initial=0.0) for axis in (0, 1))
+    return np.where(size < 1e-10 * np.minimum(in_column, in_row), 0.0, matrix).astype(np.float32)
+
+
 def _eigenvectors(a: NDArray) -> tuple[NDArray, NDArray]:
     """Return eigenvalues and well-conditioned eigenvectors of a matrix, changed if necessary.
 
@@ -246,7 +302,9 @@ def _eigenvectors(a: NDArray) -> tuple[NDArray, NDArray]:
     noise = np.random.default_rng(0).standard_normal(a.shape) * np.abs(a).max()
     for perturbation in (0.0, 1e-15, 1e-14, 1e-13, 1e-12, 1e-11, 1e-10):
         values, vectors = np.linalg.eig(a + perturbation * noise)
-        condition = np.linalg.cond(vectors)
+        # The real and imaginary parts of a pair have its singular values, over √2.
+        real_basis = np.where(values.imag < 0, vectors.imag, vectors.real)
+        condition = np.linalg.cond(real_basis * np.sqrt(1 + (values.imag != 0)))
         if condition < _WORST_CONDITION:
             return values, vectors
     raise ValueError(

@@ -479,9 +479,38 @@ static void fw_add_mooring(const fw_model *m, fw_moment *p)
     for (i = 0; i < 6; i++) p->column[m->d.mooring.column[i]] += force[i] - p->sensed[SENSED_SPRING + i];
 }
 
+/* Component k of the forces at points, less its mean, for which the linear models already turn the arm. */
+static double fw_point_force(const fw_model *m, const double *column, int k)
+{
+    const int j = m->d.variables.input_column[m->d.levers.input[k]];
+    return column[j] - fw_blend(m->d.point[m->v->point].start[j], m->d.point[fw_last_point(m)].start[j], m->v->weight);
+}
+
+/* Add the moment of a force along component k. The change of its arm is in `row`, or is the present one if that is NULL. */
+static void fw_add_lever_moment(const fw_model *m, int k, double force, const double *row, double *column)
+{
+    const fw_levers *l = &m->d.levers;
+    const int *arm = l->row + k / 3 * 3, next = (k + 1) % 3, last = (k + 2) % 3;
+    if (force == 0.0) return;
+    column[l->column[next]] += force * (row ? row[arm[last]] : fw_modal_row(m, arm[last]));
+    column[l->column[last]] -= force * (row ? row[arm[next]] : fw_modal_row(m, arm[next]));
+}
+
+/* Whether a force acts at a point during the present step. */
+static int fw_points_are_loaded(const fw_model *m)
+{
+    const int *input = m->d.levers.input;
+    int k;
+    for (k = 0; k < m->d.levers.forces; k++)
+        if (m->input[input[k]] != 0.0 || m->previous[input[k]] != 0.0 || m->slope[input[k]] != 0.0) return 1;
+    return 0;
+}
+
 /* Add the columns and rates that depend on the sensed rows and the extra states. */
 static void fw_react(const fw_model *m, fw_moment *p)
 {
+    int k;
+    for (k = 0; k < m->d.levers.forces; k++) fw_add_lever_moment(m, k, fw_point_force(m, p->column, k), NULL, p->column);
     if (m->d.has_rotor) fw_turn_rotor(m, p);
     else if (m->d.periodic.speed) p->rate[X_AZIMUTH] = fw_scheduled(m, m->d.periodic.speed, 0);
     fw_add_drag(m, p->sensed + SENSED_DRAG, m->signal + m->d.columns, 1.0, p->column);
@@ -506,7 +535,10 @@ static void fw_sense(const fw_model *m, double *sensed)
 /* --- Co-Simulation */
 
 /* Whether columns depend on the states. */
-static int fw_coupled(const fw_model *m) { return m->d.points > 1 || m->d.wind_filter || fw_sensors(m) || fw_elevation_gives_drift(m); }
+static int fw_coupled(const fw_model *m)
+{
+    return m->d.points > 1 || m->d.wind_filter || fw_sensors(m) || fw_elevation_gives_drift(m) || fw_points_are_loaded(m);
+}
 
 /* Whether columns change within a step otherwise than the inputs do. */
 static int fw_moving(const fw_model *m)
@@ -870,6 +902,10 @@ static void fw_change(fw_model *m, const double *state, const double *input, dou
     for (k = 0; k < SENSORS; k++) sensed[k] = d->sensor[k] < 0 ? 0.0 : output[d->sensor[k]];
     memset(column, 0, (size_t)d->columns * sizeof *column);
     for (k = 0; k < d->variables.inputs; k++) column[d->variables.input_column[k]] += input[k];
+    for (k = 0; k < d->levers.forces; k++) { /* the product rule */
+        fw_add_lever_moment(m, k, input[d->levers.input[k]], NULL, column);
+        fw_add_lever_moment(m, k, fw_point_force(m, m->now.column, k), output, column);
+    }
     fw_add_drag_change(m, sensed + SENSED_DRAG, output, column);
     if (fw_elevation_gives_drift(m)) { /* the form is symmetric */
         fw_sense_drift(m);

@@ -1,4 +1,4 @@
-/* The data file of a model: named arrays of doubles behind a header with a checksum. fowtio/export/fmu/runtime/arrays.py writes it.
+/* The data file of a model: named arrays of doubles or floats behind a header with a checksum. fowtio/export/fmu/runtime/arrays.py writes it.
 
    Nothing in the file is trusted. Every accessor checks the shape and range of what it returns; after the first failure `problem`
    holds the reason, and the caller must not use the arrays. Licence: see LICENSE beside this file. */
@@ -18,7 +18,7 @@
 #endif
 
 #define FW_FILE_NAME "model.bin"
-#define FW_MAGIC "fowtio\0\1" /* the last byte is the version of the format */
+#define FW_MAGIC "fowtio\0\2" /* the last byte is the version of the format */
 #define FW_MAX_BYTES (1L << 30)
 #define FW_MAX_LENGTH (1 << 24) /* of an axis; sums of a few lengths then fit an int */
 #define FW_RANK 5
@@ -32,7 +32,8 @@ typedef struct {
 
 /* Precedes the values of an array, which are in row-major order. Unused axes have the length 1. */
 typedef struct {
-    char name[44];
+    char name[43];
+    unsigned char width; /* bytes per value */
     uint32_t length[FW_RANK];
 } fw_record;
 
@@ -161,7 +162,26 @@ static double fw_values_of(const fw_record *r)
     return count;
 }
 
-static const double *fw_body(const fw_record *r) { return (const double *)(const void *)(r + 1); }
+/* Bytes of the values of an array, with the padding that aligns the next one. */
+static double fw_bytes_of(const fw_record *r) { return sizeof(double) * ceil(fw_values_of(r) * r->width / sizeof(double)); }
+
+static double fw_stored(const fw_record *r, size_t i)
+{
+    const void *body = r + 1;
+    return r->width == sizeof(float) ? (double)((const float *)body)[i] : ((const double *)body)[i];
+}
+
+/* The values of an array as doubles, in which all is computed. */
+static const double *fw_body(fw_file *f, const fw_record *r)
+{
+    const size_t count = (size_t)fw_values_of(r);
+    double *out;
+    size_t i;
+    if (r->width == sizeof(double)) return (const double *)(const void *)(r + 1);
+    out = fw_allocate(f, count, sizeof *out);
+    for (i = 0; out && i < count; i++) out[i] = fw_stored(r, i);
+    return out;
+}
 
 /* Check that the arrays fill the file exactly and that all values are finite. */
 static int fw_check_records(fw_file *f)
@@ -172,13 +192,14 @@ static int fw_check_records(fw_file *f)
         const fw_record *r = (const fw_record *)(const void *)(f->bytes + at);
         if (f->size - at < sizeof *r || r->name[sizeof r->name - 1]) return fw_fail(f, "its list of arrays is damaged");
         at += sizeof *r;
-        if (fw_values_of(r) > (double)((f->size - at) / sizeof(double))) return fw_fail(f, "it ends within %s", r->name);
+        if (r->width != sizeof(float) && r->width != sizeof(double)) return fw_fail(f, "%s has an unknown precision", r->name);
+        if (fw_bytes_of(r) > (double)(f->size - at)) return fw_fail(f, "it ends within %s", r->name);
         for (i = 0; i < FW_RANK; i++)
             if (r->length[i] > FW_MAX_LENGTH) return fw_fail(f, "%s is too large", r->name);
         count = (size_t)fw_values_of(r);
         for (i = 0; i < count; i++)
-            if (!isfinite(fw_body(r)[i])) return fw_fail(f, "%s holds a number that is not finite", r->name);
-        at += count * sizeof(double);
+            if (!isfinite(fw_stored(r, i))) return fw_fail(f, "%s holds a number that is not finite", r->name);
+        at += (size_t)fw_bytes_of(r);
     }
     return at == f->size ? 1 : fw_fail(f, "it has bytes after its last array");
 }
@@ -204,7 +225,7 @@ static const fw_record *fw_find_record(const fw_file *f, const char *name)
     uint32_t k;
     for (k = 0; k < fw_head(f)->count; k++) {
         if (strcmp(r->name, name) == 0) return r;
-        r = (const fw_record *)(const void *)(fw_body(r) + (size_t)fw_values_of(r));
+        r = (const fw_record *)(const void *)((const unsigned char *)(r + 1) + (size_t)fw_bytes_of(r));
     }
     return NULL;
 }
@@ -227,7 +248,7 @@ static const double *fw_array(fw_file *f, const char *name, int rank, ...)
     va_start(lengths, rank);
     for (k = 0; k < FW_RANK && fits; k++) fits = (int)r->length[k] == (k < rank ? va_arg(lengths, int) : 1);
     va_end(lengths);
-    if (fits) return fw_body(r);
+    if (fits) return fw_body(f, r);
     fw_fail(f, "%s is missing or has another shape than the other arrays require", name);
     return NULL;
 }
@@ -267,7 +288,7 @@ static int fw_index(fw_file *f, const char *name, int low, int end)
 /* The name of an array that belongs to a group; `text` has the size of a record's name. */
 static const char *fw_name(char *text, const char *group, const char *member)
 {
-    snprintf(text, sizeof((fw_record *)0)->name, "%.30s.%.12s", group, member);
+    snprintf(text, sizeof((fw_record *)0)->name, "%.29s.%.12s", group, member);
     return text;
 }
 

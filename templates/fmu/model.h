@@ -39,6 +39,13 @@ typedef struct {
     const double *form; /* (6, signals, signals) */
 } fw_drift;
 
+/* See lever_outputs in model/state_space/ports.py. */
+typedef struct {
+    int forces;              /* three for each point */
+    const int *input, *row;  /* (forces): each force, and the change of its arm along the same axis */
+    const int *column;       /* (3): the moments on the platform */
+} fw_levers;
+
 /* See ValidRange in fowtio/export/fmu/tables.py. */
 typedef struct {
     int row, any_sea;       /* row: that of the status, or -1 for a model without one */
@@ -75,6 +82,7 @@ typedef struct {
     fw_drag drag;
     fw_morison morison;
     fw_drift drift;
+    fw_levers levers;
     fw_mooring mooring;
     fw_line_drag line_drag;
     fw_periodic periodic;
@@ -145,6 +153,14 @@ static void fw_load_drift(fw_file *f, const fw_data *d, fw_drift *q)
     q->column = fw_indices(f, "drift.column", 6, 0, d->columns);
 }
 
+static void fw_load_levers(fw_file *f, const fw_data *d, fw_levers *l)
+{
+    l->forces = fw_length(f, "lever.row", 0, 3) / 3 * 3;
+    l->input = fw_indices(f, "lever.input", l->forces, 0, d->variables.inputs);
+    l->row = fw_indices(f, "lever.row", l->forces, 0, d->rows);
+    l->column = fw_indices(f, "lever.column", 3, 0, d->columns);
+}
+
 static void fw_load_range(fw_file *f, const fw_data *d, fw_range *r)
 {
     r->row = fw_index(f, "range.row", 0, d->rows);
@@ -207,6 +223,7 @@ static int fw_load(fw_file *f, fw_data *d)
     if (fw_find_record(f, "drag.motion")) fw_load_drag(f, d->columns, d->rows, d->points, &d->drag);
     if (fw_find_record(f, "morison.profile")) fw_load_morison(f, d->columns, &d->sea, &d->drag, &d->morison);
     if (fw_find_record(f, "drift.form")) fw_load_drift(f, d, &d->drift);
+    if (fw_find_record(f, "lever.row")) fw_load_levers(f, d, &d->levers);
     if (fw_find_record(f, "mooring.table")) fw_load_mooring(f, d->columns, d->rows, &d->mooring);
     if (fw_find_record(f, "line_drag.growth")) fw_load_line_drag(f, d, &d->line_drag);
     if (fw_find_record(f, "periodic.order")) fw_load_periodic(f, d, &d->periodic);

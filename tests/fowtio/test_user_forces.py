@@ -9,7 +9,7 @@ import numpy as np
 import pytest
 
 import fowtio
-from fowtio.forces import Channel, ConstantMatrices, Force, LinearisedForce, LinearTerms
+from fowtio.forces import Channel, ConstantMatrices, Force, LinearisedForce, LinearTerms, PointForce
 from tests.support import ROOT
 
 pytestmark = pytest.mark.extended
@@ -172,3 +172,12 @@ def test_a_tangent_that_does_not_represent_its_force(page, static, warns):
 def test_a_wrong_force_is_named_instead_of_an_input_file(page, force, message):
     with pytest.raises(fowtio.ModelError, match=f"^force 'mine'.*{message}"):
         fowtio.analyse(replace(page.model, forces=(force,)), [page.swell])
+
+
+def test_the_lever_arm_of_a_tug_turns_with_the_platform(page):
+    """MoorPy gives -5.25° in surge, sway and yaw alone, and -7.11° with a fixed arm."""
+    tug = PointForce("tug", point=(-40.868, 0, -14), force=(-1.4e6, 5e5, 0))
+    position = fowtio.analyse(replace(page.model, forces=(tug,)), [page.swell])[0].point.mean.offset
+    assert np.degrees(position[5]) == pytest.approx(-5.25, rel=0.03)
+    loads, stiffness = tug.static(position[:6] + 1e-7 * np.eye(7, 6, -1))
+    assert stiffness[0] == pytest.approx((loads[0] - loads[1:]).T / 1e-7, abs=100)  # of 6e7

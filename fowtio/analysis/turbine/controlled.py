@@ -76,7 +76,7 @@ class ControlledTurbine:
     loads : {"blades", "table"}
         Source of thrust and torque if there are both aerodynamic data and a table.
     linearised : tuple of RotorDerivatives
-        Operating points to which thrust and torque are fitted.
+        Operating points to which thrust and torque are fitted, for a model without blade data.
     remainder : TabulatedTurbine or None
         The linearisations less that thrust and torque, for a model without blade data. Without
         them, the other aerodynamic loads are those of a rotor table on the structure.

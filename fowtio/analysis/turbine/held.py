@@ -25,7 +25,7 @@ class HeldTurbine:
     wind_speeds, rotor_speeds, blade_pitches : tuple of float
         In ascending order of wind speed [m/s, rad/s, rad].
     surge_forces : tuple of float
-        The mean wind loads in the linearisations [N], against which the blade data are checked.
+        The mean wind loads in the linearisations [N], which check the blade data; NaN if unknown.
     inflow : DynamicInflow or None
         None for an equilibrium wake.
     """
@@ -46,19 +46,27 @@ class HeldTurbine:
 
     def at(self, model: Model, operation: Operation, settings: Settings) -> TurbinePoint:
         """Linearise the blade model at the rotor speed and pitch of the .lin files."""
-        rotor_speed, pitch, force_of_files = (
-            float(np.interp(operation.wind_speed, self.wind_speeds, values))
-            for values in (self.rotor_speeds, self.blade_pitches, self.surge_forces)
-        )
-        held = {"rotor_speed": rotor_speed, "blade_pitch": pitch}
-        # The blade data are checked by their surge force in the conditions of the linearisations.
+        alerts = self.force_alerts(model, operation, settings)
+        return held_point(model, operation, settings, self._held(operation), self.inflow, alerts)
+
+    def _held(self, operation: Operation) -> Position:
+        values = {"rotor_speed": self.rotor_speeds, "blade_pitch": self.blade_pitches}
+        speed = operation.wind_speed
+        return {name: float(np.interp(speed, self.wind_speeds, v)) for name, v in values.items()}
+
+    def force_alerts(
+        self, model: Model, operation: Operation, settings: Settings
+    ) -> tuple[Alert, ...]:
+        """Check the blade data by their surge force in the conditions of the linearisations."""
+        force_of_files = float(np.interp(operation.wind_speed, self.wind_speeds, self.surge_forces))
+        if np.isnan(force_of_files):
+            return ()
         as_linearised = operation._replace(
             turbulence=None, wind_heading=0.0, yaw_error=0.0, shear=None
         )
-        turbine = aeroelastic_turbine(model, as_linearised, settings, held)
+        turbine = aeroelastic_turbine(model, as_linearised, settings, self._held(operation))
         force_of_blades, *_ = turbine.matrices.force  # surge is the first DOF
-        alerts = _force_alerts(operation.wind_speed, force_of_blades, force_of_files)
-        return held_point(model, operation, settings, held, self.inflow, alerts)
+        return _force_alerts(operation.wind_speed, force_of_blades, force_of_files)
 
 
 def _force_alerts(wind_speed: float, of_blades: float, of_files: float) -> tuple[Alert, ...]:

@@ -123,7 +123,9 @@ def _margin_table(trials: dict[str, Trial]) -> Table:
         rows=tuple(rows),
         note="Speed is the mode of the rotor speed. The gain margin is the nearest factor on"
         " PC_GS_KP and PC_GS_KI at which the stability changes. A negative modulus or phase margin"
-        " means that the loop is unstable.",
+        " means that the loop is unstable. The damping contains the drag of the hull in the load"
+        " case with the nearest wind speed, but not the drag of the lines. An exported state space"
+        " has both, for its own load case.",
         whole=True,
     )
 

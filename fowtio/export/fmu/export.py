@@ -44,7 +44,7 @@ from fowtio.study.study_file import load
 from model.describe import brief_repr
 from model.state_space.equations import WINDS, froude_factor
 from model.state_space.mooring_table import COORDINATES
-from model.state_space.ports import DEVIATIONS, DRAG_VELOCITIES, SENSED_ROWS
+from model.state_space.ports import DEVIATIONS, DRAG_VELOCITIES, LEVER, SENSED_ROWS
 from model.state_space.wave_flow import flow_output_names
 from model.state_space.wind_filter import rotor_gain
 from model.turbine.structure.channels import CYCLIC_ROWS
@@ -406,6 +406,7 @@ def _describe(
             *CYCLIC_ROWS,
             *filters,
             *flow,
+            *(name for name in linearised.spaces[0].outputs if name.startswith(LEVER)),
         ),
         # A controller has time steps of its own, which Model Exchange does not allow.
         model_exchange=model_exchange and not tables.controlled,

@@ -7,6 +7,7 @@ spaces. `tests/fowtio/export/test_dependencies.py` finds those of the binary by 
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Sequence
 
 import numpy as np
@@ -61,6 +62,8 @@ def _is_wave(column: str) -> bool:
 def _changed_by(column: str, tables: FmuTables) -> Iterator[str]:
     """Yield the columns that change as soon as the input of a column does."""
     yield column
+    if re.fullmatch(r"(point_\w+|tower_force|platform_force)_[xyz]", column):
+        yield from WAVE_FORCES[3:]  # the moment of a lever arm that has turned
     if _is_wave(column):  # supplied waves end the internal sea, and bring their own drag and drift
         if tables.sea is not None:
             yield from (*tables.sea.columns, "sea_elevation")

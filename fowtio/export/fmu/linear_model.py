@@ -432,10 +432,12 @@ def _state_space(
     if point.controlled is not None:
         inputs += ports.rotor_ports(system, mean, point.controlled.rotor)
     inputs += ports.force_ports(
-        equations, point.structure, point.turbine_channels, groups, attached
+        equations, point.structure, point.turbine_channels, groups, attached, mean
     )
 
     outputs = ports.kinematic_outputs(system, mean, point.structure, attached, equations.outputs)
+    levers = ports.lever_outputs(system, mean, point.structure, groups, attached)
+    outputs = join_outputs([outputs, *levers])
     # All operating points share their states, which count from the mean position of `reference`.
     offset = mean.offset - reindex(reference.mean.offset, reference.system.dofs, system.dofs)
     space = ports.floater_space(reduction, inputs, outputs, offset)
@@ -472,7 +474,7 @@ def _with_moorings(
     if tables.mooring is None:
         # Feeding the platform displacements back to the force inputs cancels the stiffness of the
         # lines, except the part due to the rotation of the fairleads' lever arms.
-        levers = ports.lever_stiffness(mooring, static_state)
+        levers = ports.fairlead_lever_stiffness(mooring, static_state)
         return space.fed_back(WAVE_FORCES, DEVIATIONS, restoring.stiffness - levers)
 
     # The nonlinear drag of dynamic lines needs the high-pass filtered tensions as further outputs.

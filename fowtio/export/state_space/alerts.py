@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 import numpy as np
+from scipy.sparse.csgraph import connected_components
 
 from fowtio.alerts import INFO, WARNING, Alert, severity_of
 from fowtio.analysis.results import LoadCaseResult
@@ -52,9 +53,16 @@ def check_alerts(check: ResponseCheck, result: LoadCaseResult) -> Iterator[Alert
     )
 
 
+def _poles(a: np.ndarray) -> np.ndarray:
+    """Return the eigenvalues of a matrix loop by loop; most of its states are in small filters."""
+    _, loops = connected_components(a != 0, connection="strong")
+    members = (loops == loop for loop in np.unique(loops))
+    return np.concatenate([np.linalg.eigvals(a[states][:, states]) for states in members])
+
+
 def stability_alerts(*matrices: np.ndarray) -> Iterator[Alert]:
     """Yield a warning if a pole of some state matrices lies in the right half-plane."""
-    pole = max(np.concatenate([np.linalg.eigvals(a) for a in matrices]), key=np.real)
+    pole = max(np.concatenate([_poles(a) for a in matrices]), key=np.real)
     if pole.real > _NEUTRAL:
         yield Alert(
             severity=WARNING,

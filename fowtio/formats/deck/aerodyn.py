@@ -123,7 +123,7 @@ def dynamic_inflow_of(source: InputFile) -> DynamicInflow | None:
 
 def _blade(source: InputFile, hub_radius: float) -> BladeSections:
     """Return the sections of blade 1 in AeroDyn 15, with their polars at `POLAR_ANGLES`."""
-    blade = read_input(source.file("ADBlFile(1)")).table("NumBlNds")
+    blade = read_input(source.moved_file("ADBlFile(1)")).table("NumBlNds")
     aerofoil_index = blade.integers("BlAFID") - 1
     names = source.files("AFNames", "NumAFfiles")
     if aerofoil_index.min() < 0 or aerofoil_index.max() >= len(names):

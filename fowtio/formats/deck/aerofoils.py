@@ -129,7 +129,7 @@ def unsteady_aerofoils(
     if model not in MODELS:
         raise aerodyn.error(name, f"{name} from 0 to 8", str(model))
 
-    blade = read_input(aerodyn.file("ADBlFile(1)")).table("NumBlNds")
+    blade = read_input(aerodyn.moved_file("ADBlFile(1)")).table("NumBlNds")
     paths = aerodyn.files("AFNames", "NumAFfiles")
     columns = polar_columns(aerodyn)
     aerofoils = [aerofoil_constants(path, model, columns) for path in paths]

@@ -366,7 +366,7 @@ def _air_density(primary: InputFile) -> float:
 def _blades(primary: InputFile) -> Path | None:
     """Return AeroDyn's file of the first blade, None when it is not there."""
     try:
-        return read_input(primary.file("AeroFile")).file("ADBlFile(1)")
+        return read_input(primary.file("AeroFile")).moved_file("ADBlFile(1)")
     except FormatError:
         return None
 

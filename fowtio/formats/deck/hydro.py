@@ -214,18 +214,21 @@ def file_hydro(
     """Return the coefficients of a study's HydroFile, with the options of `read_hydro`.
 
     `water` has density, gravity and depth as far as they are known. They are passed to a format
-    that lacks them, and must otherwise agree with the file. The file needs a hydrostatic stiffness.
-    Raises FormatError.
+    that lacks them. Otherwise density and gravity must agree with the file; another depth is
+    judged in each load case. The file needs a hydrostatic stiffness. Raises FormatError.
     """
     known_water = {k: v for k, v in water.items() if v is not None}
     accepted = hydro_options(path)
     hydro = read_hydro(path, **{k: v for k, v in known_water.items() if k in accepted}, **options)
     for name, wanted in known_water.items():
         in_file, unit = getattr(hydro, name), _UNITS[name]
-        if in_file != wanted and not abs(in_file - wanted) <= SAME_WATER * wanted:
+        if in_file == wanted or abs(in_file - wanted) <= SAME_WATER * wanted:
+            continue
+        if name != "depth":
             expected = f"coefficients for the model's {name}, {wanted:g} {unit}"
             hint = "Recompute them for this water, or correct the deck or study"
             raise FormatError(path, None, expected, f"{in_file:g} {unit}", hint)
+        hydro = replace(hydro, depth=wanted, contents=replace(hydro.contents, other_depth=in_file))
     if hydro.hydrostatic_stiffness is None:
         hint = (
             "A WAMIT set needs its .hst. A Capytaine file needs hydrostatics with mass properties "

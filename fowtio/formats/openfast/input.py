@@ -26,7 +26,7 @@ from fowtio.formats.openfast.syntax import (
     without_epilogue,
 )
 from fowtio.formats.recording import Cells, name_values, take
-from fowtio.formats.text import find_file, number, numbers
+from fowtio.formats.text import find_file, find_file_or_beside, number, numbers
 from model.reuse import shared_results
 
 TOKEN = re.compile(r'"[^"]*"|\'[^\']*\'|[^\s,]+')
@@ -173,17 +173,21 @@ class InputFile:
             )
         return path
 
+    def moved_file(self, name: str) -> Path:
+        """As `file`, but accept the file of that name beside this one."""
+        return find_file_or_beside(self.path.parent, self.text(name)) or self.file(name)
+
     def files(self, name: str, count: str) -> list[Path]:
         """Return the files in and below the line of a name; raise FormatError if one is absent.
 
-        `count` is the name of the input that gives their number.
+        `count` is the name of the input that gives their number. See `find_file_or_beside`.
         """
         first, paths = self.line(name), []
         take(self.path, first)  # records the input as used
         for line in range(first, first + int(self.positive(count))):
             cells = tokens(self.lines[line - 1]) if line <= len(self.lines) else []
             text = unquote(cells[0]) if cells else ""
-            path = find_file(self.path.parent, text)
+            path = find_file_or_beside(self.path.parent, text)
             if path is None:
                 raise FormatError(self.path, line, f"an existing file for {name}", text)
             paths.append(path)

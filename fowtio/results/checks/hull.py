@@ -9,17 +9,21 @@ import numpy as np
 
 from fowtio.alerts import ERROR, INFO, WARNING
 from fowtio.analysis.model import Model
+from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.validity import waterplane_area
 from fowtio.formats.deck.hydrodyn import HydroDyn
 from fowtio.formats.deck.morison import reversed_tapers
 from fowtio.results.checks.registry import Finding, check
 from fowtio.study.building.source import source_of
 from model.conventions import PLATFORM_DOFS
+from model.environment.airy import wavenumber
 from model.hydro.checks import asymmetry, haskind_ratio, minimum_eigenvalue, surge_force_ratio
 from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
 from model.hydro.radiation import radiation_consistency
 from model.hydro.strip.shape import buoyancy
 
+_UNUSABLE_DEPTH = 0.25  # relative error of the wave numbers
+_RECOMPUTE = "Compute the coefficients for the depth of the model."
 SHORT_WAVES = 4.7  # of the frequency scale (3 rad/s for OC4); shorter waves do not load a floater
 FASTEST_WAVE = 3.0  # rad/s at full scale; above it, a sea has less than 0.5 % of its variance
 
@@ -319,6 +323,46 @@ def basin_scale(model: Model) -> float:
 def cube_side(hydro: HydroCoefficients) -> float:
     """Return the side [m] of a cube with the displaced volume."""
     return max(hydro.volume or 0.0, 0.0) ** (1 / 3)
+
+
+@check("input", "coefficient_depth", _RECOMPUTE)
+def _seabed_near_keel(model: Model) -> Iterator[Finding]:
+    """Report coefficients of another depth if the seabed is near enough to add mass in heave."""
+    other = model.hydro.contents.other_depth
+    if other is None:
+        return
+    text = f"The coefficients are those for a depth of {other:g} m instead of {model.depth:g} m."
+    smaller, larger = (depth - draft(model) for depth in sorted((other, model.depth)))
+    if smaller < min((model.hydro.volume or 0.0) ** (1 / 3), 0.8 * larger):
+        yield f"{text} The seabed is so near the keel that the added mass differs."
+    else:
+        yield INFO, f"{text} Their wave numbers are checked in each load case.", ""
+
+
+@check("loads", "coefficient_depth", _RECOMPUTE)
+def _wave_numbers(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+    """Compare the wave numbers of another depth, at the frequencies at which waves move the hull.
+
+    The horizontal force of a long wave is proportional to its wave number.
+    """
+    other, waves = model.hydro.contents.other_depth, item.response.excitation.wave_spectrum.sum(0)
+    if other is None or not waves.any():
+        return
+    has_waves = waves > 0.01 * waves.max()
+    of_file, of_model = (
+        wavenumber(item.omega[has_waves], depth, model.hydro.gravity)
+        for depth in (other, model.depth)
+    )
+    motions = np.isin(item.channels.names, ("PtfmSurge", "PtfmHeave", "PtfmPitch"))
+    spectra = np.column_stack([waves, item.spectra[:, motions]])
+    variance = (np.gradient(item.omega)[:, None] * spectra)[has_waves]
+    effect = np.max(np.abs(of_file / of_model - 1) @ variance / variance.sum(0).clip(1e-300))
+    if effect > 0.01:
+        yield (
+            ERROR if effect > _UNUSABLE_DEPTH else float(effect),
+            f"In {item.case.name!r}, the wave numbers at the {other:g} m of the coefficients differ"
+            f" by {100 * effect:.0f} % from those at {model.depth:g} m, and so do the wave forces.",
+        )
 
 
 def member_draft(model: Model) -> float:

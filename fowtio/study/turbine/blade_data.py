@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
+from pathlib import Path
 
 import numpy as np
 
 from fowtio.alerts import WARNING, Alert
+from fowtio.analysis.load_case import Operation
 from fowtio.analysis.model import Model
 from fowtio.analysis.turbine.held import HeldTurbine
 from fowtio.analysis.turbine_point import TurbinePoint
@@ -41,7 +43,7 @@ def with_blade_data(
     """
     if deck is not None:
         try:
-            return replace(model, aerodynamics=deck.read_aerodynamics()), []
+            return replace(model, aerodynamics=deck.read_aerodynamics()), _moved_blade(deck.aerodyn)
         except FormatError as error:
             needed = deck.aerodynamics or any(case.parked for case in study.cases)
             return model, [f"AeroDyn's blades and tower are not used: {error}"] if needed else []
@@ -59,7 +61,15 @@ def with_blade_data(
         air_density=air_density_of(read_input(study.parts.aerodyn), model.air_density),
         shear=shear,
     )
-    return model, notes
+    return model, notes + _moved_blade(study.parts.aerodyn)
+
+
+def _moved_blade(aerodyn: Path | None) -> list[str | Alert]:
+    """Return a note if the blade file is not where AeroDyn's file says."""
+    source, name = read_input(aerodyn) if aerodyn else None, "ADBlFile(1)"
+    if source is None or not source.has(name) or source.optional_file(name):
+        return []
+    return [f"{source.text(name)} does not exist, so {source.moved_file(name)} is used"]
 
 
 def with_tower_drag(model: Model, study: Study, deck: Deck | None) -> Model:
@@ -112,11 +122,11 @@ def dynamic_inflow(study: Study, deck: Deck | None) -> DynamicInflow | None:
 
 
 def held_turbine(
-    study: Study, files: Sequence[LinFiles], points: Sequence[TurbinePoint]
+    study: Study, files: Sequence[LinFiles], points: Mapping[LinFiles, TurbinePoint]
 ) -> HeldTurbine:
     """Return a blade-element turbine whose rotor speed and pitch are held as linearised.
 
-    `files` are the linearisations in wind, and `points` has the turbine of each.
+    `files` are the linearisations in wind, and `points` has the turbines that they determine.
 
     Raises
     ------
@@ -131,11 +141,26 @@ def held_turbine(
                 " BldPitch1 as an output"
             )
             raise CaseError([Problem(text, study.path, row.entry.line)])
-    turbines = [point.matrices for point in points]
     return HeldTurbine(
-        wind_speeds=tuple(turbine.wind_speed for turbine in turbines),
-        rotor_speeds=tuple(turbine.rotor_speed for turbine in turbines),
+        wind_speeds=tuple(row.entry.wind_speed for row in files),
+        rotor_speeds=tuple(float(np.mean([r.rotor_speed for r in row.records])) for row in files),
         blade_pitches=pitches,
-        surge_forces=tuple(float(turbine.with_dofs(("surge",)).force[0]) for turbine in turbines),
+        surge_forces=tuple(_surge_force(points[row]) if row in points else np.nan for row in files),
         inflow=dynamic_inflow(study, deck=None),
     )
+
+
+def blade_data_alerts(
+    model: Model, study: Study, files: Sequence[LinFiles], points: Mapping[LinFiles, TurbinePoint]
+) -> tuple[Alert, ...]:
+    """Warn if the blade data do not give the largest mean wind load of the linearisations."""
+    rows = [row for row in files if row in points and np.isfinite(row.blade_pitch(np.nan))]
+    if not rows:
+        return ()
+    row = max(rows, key=lambda row: _surge_force(points[row]))
+    operation = Operation(row.entry.wind_speed)
+    return held_turbine(study, [row], points).force_alerts(model, operation, study.settings)
+
+
+def _surge_force(point: TurbinePoint) -> float:
+    return float(point.matrices.with_dofs(("surge",)).force[0])

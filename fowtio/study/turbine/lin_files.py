@@ -114,6 +114,11 @@ class LinFiles:
         # units. Relative to a typical leading digit of 2, this gives the factor 0.15.
         return 0.15 * 10.0**-decimals
 
+    @property
+    def lacks_wind_loads(self) -> bool:
+        """Whether they are in wind with surge or pitch locked, whose equations hold these loads."""
+        return self.entry.wind_speed > 0 and not {"surge", "pitch"} <= set(self.inputs.dofs)
+
     def blade_pitch(self, default: float) -> float:
         """Return the blade pitch [rad] at the operating point, of an input or an output."""
         record = self.records[0]

@@ -13,7 +13,8 @@ from itertools import combinations
 
 import numpy as np
 
-from fowtio.alerts import Alert
+from fowtio.alerts import Alert, severity_of
+from fowtio.analysis.model import Model
 from fowtio.analysis.turbine.turbulence import with_gradients
 from fowtio.analysis.turbine_point import TurbinePoint
 from fowtio.study.turbine.lin_files import FAST7, LinFiles, record_alerts
@@ -42,6 +43,7 @@ from model.turbine.structure.turbine import PitchInput, TurbineMatrices, mounted
 
 # Differences between mass matrices, relative to that of the turbine
 SAME_MASS = 0.02  # four digits of a whole floater leave 0.015
+_TOWER_SLENDERNESS = 15  # height over mean diameter of the NREL 5-MW and IEA 15-MW towers
 MAX_MISFIT = 0.1  # of the support's mass, where it cannot be measured
 MAX_ADJUSTMENT = 0.35  # another tower under the same rotor; more is another turbine
 NEGLIGIBLE = 1e-3
@@ -87,11 +89,15 @@ class LinearisedTurbine:
     ----------
     by_blades : bool
         Take the wind gradients and the rotational sampling from the blade node inputs.
+    is_replaced : bool
+        Whether blade data give the turbine instead, so that the limits of the files do not matter.
     """
 
     files: LinFiles
     candidates: Candidates
     by_blades: bool = False
+    is_replaced: bool = False
+    _mass_alerts: list[Alert] = field(default_factory=list, init=False)
     _notes: list[str | Alert] = field(default_factory=list, init=False)
 
     @cached_property
@@ -115,10 +121,11 @@ class LinearisedTurbine:
         _, below = self._masses
         contents = CONTENTS[below.contents]
         names = "; ".join(part.name for part in removed) or "nothing"
-        notes = [f"contains {contents}; removed: {names}", *self._notes]
+        notes: list[str | Alert] = [f"contains {contents}; removed: {names}", *self._mass_alerts]
+        if not self.is_replaced:
+            notes += [*self._notes, *record_alerts(self.files, self._known.structure.rotor.blades)]
         notes += [*self._floater_alerts(), *self._wind_alerts(), *self._eigenvalue_notes()]
         notes = [f"{self.files.name}: {n}" if isinstance(n, str) else n for n in notes]
-        notes += record_alerts(self.files, self._known.structure.rotor.blades)
         return TurbinePoint(
             matrices=turbine,
             notes=tuple(notes),
@@ -196,11 +203,10 @@ class LinearisedTurbine:
         Surge and pitch must be free in wind, and locked rotations must be near zero.
         """
         files = self.files
-        if files.entry.wind_speed and not {"surge", "pitch"} <= set(files.inputs.dofs):
+        if files.lacks_wind_loads:
             raise ValueError(
                 f"{files.name} does not give the wind loads on the platform; linearise with"
-                " PtfmSgDOF and PtfmPDOF True, or name EDFile, AeroFile and ControllerFile in place"
-                " of the linearisations in wind"
+                " PtfmSgDOF and PtfmPDOF True, or name EDFile and AeroFile"
             )
         elastodyn = self._known.elastodyn
         angles = np.degrees(elastodyn.locked_offset[3:]) if elastodyn else np.zeros(3)
@@ -383,11 +389,12 @@ class LinearisedTurbine:
                 f"{files.name} has no mass matrix, and fits that of the study's turbine neither"
                 f" alone nor with the platform. {remedy}"
             )
-        text = (
-            f"the study's masses fit the files only within {misfit(below):.0%}, which changes the"
-            " natural periods of pitch and tower"
-        )
-        self._notes.append(files.warning(text, f"{remedy}."))
+        text = f"the study's masses fit the files only within {misfit(below):.0%}"
+        if self.is_replaced:
+            remedy = "The results have the study's masses. Check that the turbines are the same"
+        else:
+            text += ", which changes the natural periods of pitch and tower"
+        self._mass_alerts.append(files.warning(text, f"{remedy}."))
         return below
 
     def _stated_mass(self) -> Below:
@@ -691,10 +698,14 @@ class LinearisedTurbine:
         surge = 0
         constant, per_thrust, _ = loads.model[surge]
         balance_thrust = (loads.balance[surge] - constant) / per_thrust
-        thrusts = (self.files.entry.thrust, loads.rotor_thrust, loads.base_thrust)
-        thrust = _first_known(*thrusts, balance_thrust if balanced[surge] else None)
+        of_rotor = _first_known(self.files.entry.thrust, loads.rotor_thrust)
+        of_balance = balance_thrust if balanced[surge] else None
+        thrust = _first_known(of_rotor, loads.base_thrust, of_balance)
         if np.isnan(thrust):
             return self._estimated_thrust()
+        if np.isnan(of_rotor) and not self.files.links(FAST7):  # which has no tower drag
+            self._notes.append(self._tower_drag_alert(thrust))
+            return thrust
 
         if (
             self._derivatives.mean_acceleration is None
@@ -706,6 +717,23 @@ class LinearisedTurbine:
                 " of the tower and the moment of wind shear"
             )
         return thrust
+
+    def _tower_drag_alert(self, thrust: float) -> Alert:
+        """Return the alert on a thrust [N] that is the wind load of the whole turbine."""
+        tower = self._known.structure.tower
+        area = (tower.top_height - tower.base_height) ** 2 / _TOWER_SLENDERNESS
+        drag = 0.5 * Model.air_density * self._derivatives.wind_speed**2 * area
+        effect = min(drag / max(abs(thrust), 1.0), 1.0)
+        return Alert(
+            severity=severity_of(effect),
+            code="thrust_with_drag",
+            message=f"{self.files.name} has no output of the rotor thrust, so the thrust of"
+            f" {thrust / 1e3:.4g} kN is the wind load of the whole turbine. If TwrAero was True,"
+            f" roughly {drag / 1e3:.0f} kN of it and of the yaw bearing's force are tower drag.",
+            remedy="Linearise with RtAeroFxh as an output, give Thrust in table LINEARISATIONS,"
+            " or name AeroFile.",
+            effect=effect,
+        )
 
     def _mean_torque(self, thrust: float, balanced: np.ndarray) -> float:
         """Return the torque [N m] from the outputs or the roll balance, or else 0 with a note.

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
@@ -26,6 +26,7 @@ from fowtio.study.obstacles import why_no_operation
 from fowtio.study.rating import Rating
 from fowtio.study.study_file import Study
 from fowtio.study.turbine.blade_data import (
+    blade_data_alerts,
     dynamic_inflow,
     held_turbine,
     with_blade_data,
@@ -46,7 +47,7 @@ from model.turbine.control.controller import RotorController
 from model.turbine.control.schedule import RotorSchedule
 from model.turbine.linearisation.pitch import pitch_actuator
 from model.turbine.linearisation.rotor import FreeRotor
-from model.turbine.linearisation.turbine import GENERATOR
+from model.turbine.linearisation.turbine import GENERATOR, fixed_frame, mechanical_dofs
 from model.turbine.structure.kinematics import ROTOR_DOFS
 from model.turbine.structure.turbine import Drivetrain
 
@@ -70,18 +71,21 @@ def with_turbine(
     model = with_tower_drag(model, study, deck)
     controller, rotor_table = _controller(study, deck, modules.servodyn)
     closed_loop = isinstance(controller, RotorController) or study.parts.generic_controller
-    # `points` has the turbine's matrices at each wind speed of the files, and `rotors` the
+    # With a controller or blade data, the files in wind are not tabulated, because a rotor model
+    # replaces them. They follow those in calm air.
+    calm_count = sum(row.entry.wind_speed == 0 for row in files)
+    of_rotor_model = files[calm_count:] if closed_loop or study.parts.aerodyn else []
+    replaced = of_rotor_model if model.aerodynamics is not None else []
+    # `by_row` has the turbine's matrices at each wind speed of the files, and `rotors` the
     # linearised rotors that a closed loop needs. Base modes are those of an elastic substructure.
-    points, rotors = _linearised(model, study, deck, known, files, closed_loop)
+    by_row, rotors, unused = _linearised(model, study, deck, known, files, closed_loop, replaced)
+    points = list(by_row.values())
     if model.hull is None and study.options.hull_modes != 0:
         modes = next((point.base_modes for point in points if point.base_modes), None)
         model = replace(model, base_modes=modes)
         notes += substructure_notes(files, modes)
 
-    # The points are sorted by wind speed, so those in calm air come first. With a controller or
-    # blade data, the points `in_wind` are not tabulated, because a rotor model replaces them.
-    calm_count = sum(row.entry.wind_speed == 0 for row in files)
-    in_wind = points[calm_count:] if closed_loop or study.parts.aerodyn else []
+    in_wind = [by_row[row] for row in of_rotor_model if row in by_row]
     tabulated = _tabulated(model, study, points[: len(points) - len(in_wind)])
 
     # Unless the study lists the DOFs, the elastic DOFs of the rotor are taken from the deck.
@@ -89,17 +93,18 @@ def with_turbine(
     if deck is not None and study.dofs in (None, ALL_DOFS) and not tabulated:
         model = _with_rotor_dofs(model, deck.elastodyn.dofs, deck.elastodyn.rotor_dofs)
     elif deck is None and study.dofs is None:
-        if points:
-            model = replace(model, dofs=(*model.dofs, *_common_rotor_dofs(model, points)))
+        if files:
+            model = replace(model, dofs=(*model.dofs, *_common_rotor_dofs(model, files, by_row)))
         elif known.elastodyn and not tabulated:
             model = _with_rotor_dofs(model, model.dofs, known.elastodyn.rotor_dofs)
-    if model.aerodynamics is not None:
+    if replaced:
+        notes += unused
         notes += [note for point in in_wind for note in point.notes if isinstance(note, Alert)]
 
     # Without a controller, rotor speed and blade pitch are held.
-    if controller is None and in_wind:
+    if controller is None and of_rotor_model:
         notes.append("with AeroFile, the linearisations in wind give only rotor speed and pitch")
-        held = held_turbine(study, files[calm_count:], in_wind)
+        held = held_turbine(study, of_rotor_model, by_row)
         return replace(model, turbines=(*tabulated, held)), notes
     if controller is None:
         if deck is not None and deck.aerodynamics and not tabulated:
@@ -109,16 +114,24 @@ def with_turbine(
     # With a controller, blade data, a rotor table or the linearised rotors give the loads.
     if model.equivalent_structure:
         model = replace(model, drivetrain=_drivetrain(study, rotors))
-    torque_ratio = model.drivetrain.torque_ratio
     controlled = ControlledTurbine(
         table=read_rotor_table(rotor_table) if rotor_table else None,
         loads=study.options.rotor_loads if closed_loop or study.rotor is None else "table",
-        linearised=tuple(rotor.derivatives(torque_ratio) for rotor in rotors),
         inflow=dynamic_inflow(study, deck),
         control_step=_control_step(deck, modules.servodyn),
     )
-    if model.aerodynamics is None and rotors:
-        controlled = replace(controlled, remainder=_remainder(model, in_wind, rotors))
+    if replaced:
+        notes.append(
+            "the turbine in wind is that of ElastoDyn's and AeroDyn's files; the linearisations in"
+            " wind only check it"
+        )
+        notes += blade_data_alerts(model, study, replaced, by_row)
+    elif rotors:
+        controlled = replace(
+            controlled,
+            linearised=tuple(rotor.derivatives(model.drivetrain.torque_ratio) for rotor in rotors),
+            remainder=_remainder(model, in_wind, rotors),
+        )
 
     # A steady schedule becomes a controller if the study asks for one or frees the generator.
     if study.rotor and isinstance(controller, RotorSchedule):
@@ -193,11 +206,13 @@ def _linearised(
     known: KnownTurbine,
     files: Sequence[LinFiles],
     closed_loop: bool,
-) -> tuple[list[TurbinePoint], list[FreeRotor]]:
-    """Return the turbine of each linearisation, and the free rotors that a closed loop needs.
+    replaced: Sequence[LinFiles],
+) -> tuple[dict[LinFiles, TurbinePoint], list[FreeRotor], list[str]]:
+    """Return the turbine of each linearisation, the free rotors of a closed loop, and notes.
 
     The turbines have rotor speed and pitch held. There is a rotor for each linearisation in wind if
-    `closed_loop` is set, and otherwise none.
+    `closed_loop` is set, and otherwise none. Files that are `replaced` by the blade model need not
+    determine either; the notes say why they do not.
 
     Raises
     ------
@@ -214,20 +229,25 @@ def _linearised(
     # Files without a deck of their own are compared with the study's turbine and floater.
     floater = partial(subtracted_parts, deck) if deck else partial(model_parts, model)
     of_study = Candidates(known, floater)
-    points = []
+    points = {}
     rotors = []
+    unused = []
     problems = []
     for lin_files in files:
         candidates, notes = _candidates(lin_files, deck, of_study)
-        turbine = LinearisedTurbine(lin_files, candidates, by_blades)
+        is_replaced = lin_files in replaced
+        turbine = LinearisedTurbine(lin_files, candidates, by_blades, is_replaced)
         try:
             point = turbine.point
             if closed_loop and lin_files.entry.wind_speed > 0:
                 rotors.append(turbine.rotor)
         except ValueError as error:
-            problems.append(Problem(str(error), study.path, lin_files.entry.line))
+            if is_replaced:
+                unused.append(f"the blade model is not checked against {lin_files.name}: {error}")
+            else:
+                problems.append(Problem(str(error), study.path, lin_files.entry.line))
             continue
-        notes += tower_alerts(lin_files, point.matrices, candidates.turbine)
+        notes += tower_alerts(lin_files, point.matrices, candidates.turbine, is_replaced)
         # If the study's tower or top masses differ from the linearised ones, they replace them.
         matrices, changed = with_study_structure(
             point.matrices, candidates.turbine.structure, known.structure
@@ -236,10 +256,10 @@ def _linearised(
             notes.append(
                 f"{lin_files.name}: {', '.join(changed)} taken from the study, not from LinDeck"
             )
-        points.append(replace(point, matrices=matrices, notes=(*notes, *point.notes)))
+        points[lin_files] = replace(point, matrices=matrices, notes=(*notes, *point.notes))
     if problems:
         raise CaseError(problems)
-    return points, rotors
+    return points, rotors, unused
 
 
 def _candidates(
@@ -261,11 +281,16 @@ def _candidates(
     return Candidates(turbine, partial(subtracted_parts, made_by), certain=True), notes
 
 
-def _common_rotor_dofs(model: Model, points: Sequence[TurbinePoint]) -> list[str]:
+def _common_rotor_dofs(
+    model: Model, files: Sequence[LinFiles], points: Mapping[LinFiles, TurbinePoint]
+) -> list[str]:
     """Return those of all linearisations; flexible blades filter the blade-passing loads."""
     # The parked turbine comes from the structure, unless that is only an equivalent one.
     possible = ROTOR_DOFS if model.equivalent_structure else model.structure.rotor_dofs
-    return [dof for dof in possible if all(dof in point.matrices.dofs for point in points)]
+    free = [point.matrices.dofs for point in points.values()]
+    others = (fixed_frame(row.records, model.rotor.blades) for row in files if row not in points)
+    free += [mechanical_dofs(record)[0] for record in others]
+    return [dof for dof in possible if all(dof in dofs for dofs in free)]
 
 
 def _drivetrain(study: Study, rotors: Sequence[FreeRotor]) -> Drivetrain:

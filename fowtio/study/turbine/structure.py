@@ -152,8 +152,13 @@ class KnownTurbine:
         ).x
 
 
-def tower_alerts(files: LinFiles, turbine: TurbineMatrices, known: KnownTurbine) -> Iterator[Alert]:
-    """Yield a warning if the stiffness of a linearised tower is not that of ElastoDyn's input."""
+def tower_alerts(
+    files: LinFiles, turbine: TurbineMatrices, known: KnownTurbine, is_replaced: bool
+) -> Iterator[Alert]:
+    """Yield a warning if the stiffness of a linearised tower is not that of ElastoDyn's input.
+
+    A turbine that `is_replaced` by the blade model has the latter.
+    """
     name = TOWER_MODES[0]
     if known.elastodyn is None or name not in turbine.dofs:
         return
@@ -164,10 +169,11 @@ def tower_alerts(files: LinFiles, turbine: TurbineMatrices, known: KnownTurbine)
     mode = 6  # its index in `parked`, after the six platform motions
     ratio = np.diag(condensed.stiffness)[condensed.dofs.index(name)] / parked.stiffness[mode, mode]
     if abs(ratio - 1) > TOWER_RTOL:
+        used = "ElastoDyn's input" if is_replaced else "these files"
         yield files.warning(
             f"the tower's fore-aft stiffness is {ratio:.1f} times that of"
             f" {known.elastodyn.path.name}",
-            "Load cases with these files use their stiffness. Check that the towers are the same.",
+            f"The results have the stiffness of {used}. Check that the towers are the same.",
         )
 
 

@@ -114,12 +114,14 @@ def linearised(oc4_folder, tmp_path_factory):
     return fowtio.load(path)
 
 
-def test_linearisations_correct_a_wrong_rotor_table(operating, linearised):
+def test_linearisations_correct_a_wrong_rotor_table(operating, linearised, monkeypatch):
     """From coefficients that are 20 % too small to those of AeroDyn's blades, which the files do
     not know.
     """
     blades = operating.points[0].controlled.rotor.performance
+    monkeypatch.setattr("fowtio.formats.deck.deck.Deck.read_aerodynamics", lambda deck: None)
     points = build_model(linearised).turbines[-1].linearised
+    assert len(points) == 3
     wrong = replace(blades, thrust=0.8 * blades.thrust, power=0.8 * blades.power)
     found = performance_through(wrong, points)
     for point in points:
@@ -135,18 +137,11 @@ def test_linearisations_correct_a_wrong_rotor_table(operating, linearised):
             assert own.torque_pitch == pytest.approx(expected.torque_pitch, rel=0.02)
 
 
-@pytest.mark.slow
-def test_linearisations_with_a_free_generator_run_with_the_controller(operating, linearised):
-    """The closed loop of OpenFAST's linearisations and that of AeroDyn's blades, both with the
-    tower drag of the study's deck.
-    """
-    state = operating.cases[1]
-    model = assemble_study(linearised, cases=[state])
-    assert "3 linearisations" in model.points[0].controlled.rotor.performance.source
-    ours, theirs = (solve_cases(m, [state])[0] for m in (model, operating))
-    # the blade-element model is within 1.3 % of OpenFAST
-    common = theirs.statistics.select(ours.statistics.names)
-    assert ours.statistics.std == pytest.approx(common.std, rel=0.02)
+def test_blade_data_are_not_fitted_to_linearisations(operating, linearised):
+    model = build_model(linearised)
+    performance = model.turbines[-1].rotor(model).performance
+    of_blades = operating.points[0].controlled.rotor.performance
+    assert np.array_equal(performance.thrust, of_blades.thrust)
 
 
 def test_still_water_and_steady_wind_cause_no_random_response(oc4_folder):

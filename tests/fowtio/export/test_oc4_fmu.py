@@ -18,6 +18,7 @@ from fowtio.export.fmu.simulation.runner import Runner
 from fowtio.export.fmu.trials.inputs import input_trial
 from fowtio.export.fmu.trials.suite import standard_trial
 from fowtio.export.fmu.trials.waves import MAGNITUDE, PHASE, compare_responses
+from fowtio.forces import PointForce
 from fowtio.report.terminal import to_text
 from fowtio.study.building.operating_points import assemble_study
 from fowtio.validation.fmu.comparison import simulate_fmu
@@ -376,6 +377,17 @@ def test_tensions_under_a_steady_force(parked, force):
     known = np.concatenate([state.fairlead_tension, state.anchor_tension])
     assert np.hypot(*found[:2]) > 7  # m: straight on from the mean position, they err by over 10 %
     assert np.allclose(found[6:], known, rtol=0.01)  # heave and rotations are linear
+
+
+def test_the_lever_arm_of_a_point_turns_with_the_platform(parked):
+    """Against the equilibrium with the exact arm. A fixed arm gives a fifth more yaw."""
+    pull, result = (1.2e6, 7e5, 0.0), parked.linearised.result
+    loads = STILL | {f"Point.crane.Force{a}": f for a, f in zip("XYZ", pull, strict=True)}
+    with Runner(parked.files["3.0"]) as runner:
+        found = runner.run(0, 1.0, loads, MOTIONS, settling=4e3)[0]
+    model = replace(result.model, forces=(PointForce("crane", (20.0, 5.0, 15.0), pull),))
+    expected = fowtio.analyse(model, [result.case])[0].point.mean.offset[:6]
+    assert found[3:] == pytest.approx(expected[3:], rel=0.04)  # the FMU's rotations are linear
 
 
 @pytest.mark.slow

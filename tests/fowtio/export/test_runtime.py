@@ -4,6 +4,7 @@ import struct
 import subprocess
 import sys
 import zipfile
+import zlib
 from dataclasses import replace
 from pathlib import Path
 
@@ -131,12 +132,23 @@ def _repacked(**changed) -> bytes:
     return pack_arrays(d.token, model_arrays(d) | changed)
 
 
+def _with_single(start: int, replacement: bytes) -> bytes:
+    """Return a file with a valid checksum that ends with one float, and has changed bytes."""
+    data = bytearray(_repacked(single=np.float32(1)))
+    data[start : start + len(replacement)] = replacement
+    data[8:12] = struct.pack("<I", zlib.adler32(data[12:]))
+    return bytes(data)
+
+
 DAMAGE = {
+    "single has an unknown precision": lambda data: _with_single(-29, b"\2"),
+    "it ends within single": lambda data: _with_single(-28, b"\3"),
+    "single holds a number that is not": lambda data: _with_single(-8, struct.pack("<f", np.inf)),
     "cannot be opened": lambda data: None,
     "size is not that of a model": lambda data: b"",
     "checksum is wrong": lambda data: data[:-9] + bytes([data[-9] ^ 4]) + data[-8:],
     "it is damaged": lambda data: data[: len(data) // 2],
-    "not a model for this binary": lambda data: data[:7] + b"\2" + data[8:],
+    "not a model for this binary": lambda data: data[:7] + b"\1" + data[8:],
     "another model": lambda data: pack_arrays("{0}", model_arrays(make(absorber(), "Absorber"))),
     "point0.b is missing or has another shape": lambda data: _repacked(**{"point0.b": [[1.0]]}),
     "input.column holds 1": lambda data: _repacked(**{"input.column": [1]}),

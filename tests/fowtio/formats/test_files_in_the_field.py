@@ -133,3 +133,9 @@ def test_mbc_warns_of_the_rotating_states_of_beamdyn(oc4_folder, tmp_path, cli):
         text = re.sub(r"ED (?=.*bending-mode DOF of blade (\d))", r"BD_\1 ", file.read_text())
         (tmp_path / file.name).write_text(re.sub(r"(?<=DOF) of blade \d", "", text))
     assert '"beamdyn_states"' in cli("mbc", tmp_path, "--json", "-o", tmp_path / "out").out
+
+
+def test_frequent_gaps_are_not_taken_for_rounding(tmp_path):
+    times = np.arange(0, 3600, 0.5)
+    times = times[times % 60 < 55]
+    assert record(tmp_path, times).time == pytest.approx(times)

@@ -15,7 +15,7 @@ from typer.testing import CliRunner
 import fowtio
 from fowtio import cache
 from fowtio.cli import app
-from fowtio.errors import FormatError, ModelError
+from fowtio.errors import ModelError
 from fowtio.forces import Force
 from fowtio.lifetime import streaming
 from fowtio.lifetime.load_table import load_table
@@ -64,15 +64,12 @@ def stored(model, tmp_path_factory):
     return work, solve_rows(model, CASES, SETTINGS, (), work)
 
 
-def test_only_missing_tasks_are_solved_again(model, stored, monkeypatch):
+def test_only_damaged_tasks_are_solved_again(model, stored, monkeypatch):
     (work, rows), solved, messages = stored, [], []
     solve = streaming._solve_task
     monkeypatch.setattr(streaming, "_solve_task", lambda *a: solved.append(a) or solve(*a))
     first, _ = sorted(work.folder.iterdir(), key=lambda file: file.stat().st_size)
     first.write_bytes(b"PK")
-    with pytest.raises(FormatError, match="Remove it"):
-        solve_rows(model, CASES, SETTINGS, (), work)
-    first.unlink()
     with sent_to(messages.append):
         assert contents(solve_rows(model, CASES, SETTINGS, (), work)) == contents(rows)
     assert len(solved) == 1

@@ -1,6 +1,7 @@
 """Input of OpenFAST for the states of a study, and the order of values in the decks that ship."""
 
 import logging
+import re
 import shutil
 import sys
 from dataclasses import replace
@@ -13,6 +14,7 @@ from fowtio.errors import ModelError
 from fowtio.formats.deck.deck import read_deck
 from fowtio.formats.openfast.edit import moved, set_channels
 from fowtio.formats.openfast.input import read_input
+from fowtio.openfast.input_files import _recorded_tensions
 from fowtio.openfast.runs import Plan, find_program, reference_table, run_all, write_runs
 from fowtio.progress import sent_to
 from fowtio.resources import case_folder
@@ -22,6 +24,7 @@ from model.mooring.system import mooring_state
 from model.turbine.aero.aerodynamics import Parked
 from model.turbine.structure.blade import BLADE_DOFS
 from tests.support import ROOT
+from tests.support.folders import change
 
 # What OpenFAST 5.0 reads in this order: registry of AeroDyn (AeroDyn_IO) and ServoDyn (ServoDyn_IO)
 AERODYN = """
@@ -231,3 +234,15 @@ def test_a_model_changed_in_python_is_refused(oc4, tmp_path):
     with pytest.raises(ModelError, match="changes made to a Model"):
         write_runs(oc4.model.scaled("mooring.length", 1.02), tmp_path, Plan())
     assert not list(tmp_path.iterdir())
+
+
+@pytest.mark.parametrize(
+    ("module", "name", "outputs", "count"),
+    [(1, "MAP.dat", r"tension_\w+", 2), (3, "MoorDyn.dat", r"(?i)(?:fair|anch)ten\d", 6)],
+)
+def test_the_tensions_are_recorded_without_flags(tmp_path, module, name, outputs, count):
+    deck = shutil.copytree(case_folder("oc4_deepcwind") / "input", tmp_path / "deck")
+    (deck / name).write_text(re.sub(outputs, "", (deck / name).read_text()))
+    main = change(deck / "oc4.fst", CompMooring=module, MooringFile=f'"{name}"')
+    assert _recorded_tensions(read_input(main), deck) == {"MooringFile": '"Mooring.dat"'}
+    assert len(set(re.findall(outputs, (deck / "Mooring.dat").read_text()))) == count

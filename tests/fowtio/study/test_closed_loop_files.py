@@ -22,6 +22,7 @@ from fowtio.results.report.run import write_results
 from fowtio.study.from_files import write_files_study
 from fowtio.study.turbine.lin_files import LinFiles
 from model.dynamics.force import ConstantMatrices
+from model.system.assemble import natural_modes
 from model.turbine.linearisation.turbine import (
     fixed_frame,
     input_columns,
@@ -282,3 +283,14 @@ def test_the_report_of_planar_files(planar, tmp_path):
     assert all(f"14 m/s ({name})" in " ".join(page.split()) for name in ("steady", "rated"))
     assert "tower fore-aft 1, rotor speed<" in page
     assert "include the controller in closed loop" in page
+
+
+@pytest.mark.extended
+def test_the_poles_of_a_tuning_are_those_of_the_state_space_with_the_same_drag(spar):
+    """The lines are quasi-static. The fit of the radiation leaves 0.1 % of critical damping."""
+    result = fowtio.analyse(spar, [steady(18.0)])[0]
+    modes = natural_modes(result.point.system, result.point.mean, result.response.drag_damping)
+    surge = modes.names.index("surge")
+    poles = np.linalg.eigvals(fowtio.state_space(spar, steady(18.0), headings=[]).A)
+    pole = poles[np.abs(poles - 1j * modes.frequency[surge]).argmin()]
+    assert -pole.real / abs(pole) == pytest.approx(modes.damping_ratio[surge], abs=1e-3)

@@ -208,3 +208,16 @@ def test_addclin_of_an_old_deck_includes_the_ballast_as_its_file_does():
     assert model.value("AddCLin.4.4") == pytest.approx(1451298897)
     same = model.with_value("AddCLin.4.4", 1451298897)
     assert same.additional.stiffness == pytest.approx(model.additional.stiffness)
+
+
+@pytest.mark.extended
+def test_a_moved_blade_is_found_and_a_controller_that_is_off_is_not_used(tmp_path):
+    folder = shutil.copytree(OC4 / "input", tmp_path / "files")
+    for other in set(folder.glob("*.fst")) - {folder / "operating.fst"}:
+        other.unlink()
+    change(folder / "operating.fst", CompServo=0, InflowFile='"lost"', MooringFile='"lost"')
+    aerodyn = folder / "AeroDyn.dat"
+    aerodyn.write_text(re.sub(r'"(\S+" +ADBlFile)', r'"../elsewhere/\1', aerodyn.read_text()))
+    model = fowtio.build(write_files_study(folder, tmp_path)[0])
+    assert model.aerodynamics is not None
+    assert model.controller is None

@@ -28,6 +28,7 @@ from model.state_space.state_space import (
     StateSpace,
     modal_form,
     reduce_balanced,
+    single_precision,
     transfer_functions,
 )
 from model.state_space.wind_filter import averaging_filter, filter_response, rotor_gain
@@ -355,3 +356,13 @@ def test_a_singular_added_mass_does_not_spoil_the_waves():
     known = retardation_transform(hydro, omega)[:, 2, 2]
     error = np.abs(_fit_alone(hydro)(omega)[:, 2, 2] - known)
     assert error.max() < 0.02 * np.abs(known).max()  # the tolerance of a response
+
+
+@pytest.mark.parametrize(("distance", "dtype"), [(0.5, np.float32), (1e-6, np.float64)])
+def test_modes_that_cancel_keep_double_precision(distance, dtype):
+    """Two lags in series, whose residues are ±1 / distance."""
+    a = np.array([[-1.0, 0.0], [1.0, -1.0 - distance]])
+    stored = single_precision(modal_form(_space(a, np.eye(2)[:, :1], np.eye(2)[1:])))
+    assert stored.b.dtype == stored.c.dtype == dtype
+    expected = 1 / (1 + 0.4j) / (1 + distance + 0.4j)
+    assert transfer_functions(stored, [0.4]).item() == pytest.approx(expected, rel=1e-6)

@@ -31,8 +31,15 @@ from model.state_space.exciting_drag import EXCITING_DRAG
 from model.state_space.hull_drag import HullDrag
 from model.state_space.line_drag import LineDrag
 from model.state_space.mooring_table import COORDINATES, MooringTable
-from model.state_space.ports import DEVIATIONS, DRAG_VELOCITIES, SENSED_ROWS, WAVE_FORCES
-from model.state_space.state_space import ModalForm
+from model.state_space.ports import (
+    DEVIATIONS,
+    DRAG_VELOCITIES,
+    LEVER,
+    SENSED_ROWS,
+    WAVE_FORCES,
+    turning_forces,
+)
+from model.state_space.state_space import ModalForm, single_precision
 from model.state_space.wave_drift import DriftForm
 from model.state_space.wave_flow import flow_output_names
 
@@ -54,7 +61,7 @@ PLAIN_INPUT, WAVE_INPUT, WIND_INPUT, CONTROL_INPUT, ELEVATION_INPUT = range(5)
 MODE_INPUT, COMMAND_INPUT = range(5, 7)
 UNBOUNDED = 1e300
 DATA_FILE = "resources/model.bin"
-MAGIC = b"fowtio\0\1"  # the last byte is the version of the format
+MAGIC = b"fowtio\0\2"  # the last byte is the version of the format
 RANK = 5
 
 
@@ -79,7 +86,10 @@ def model_arrays(d: Description) -> dict:
         "period": REPEAT_PERIOD,
     }
     for k, point in enumerate(d.points):
-        out |= grouped(f"point{k}", _modal(point))
+        # A single operating point is small, and keeps the exact derivatives of a linear model.
+        out |= grouped(f"point{k}", _modal(single_precision(point) if len(d.points) > 1 else point))
+    if forces := turning_forces(d.rows):
+        out |= grouped("lever", _levers(d, forces))
     out |= _variables(d) | _wind(d)
     for group, table, arrays_of in (
         ("sea", tables.sea, _sea),
@@ -105,6 +115,15 @@ def _positions(names: Sequence[str], wanted: Iterable[str]) -> list[int]:
 def _modal(m: ModalForm) -> Mapping:
     copied = ("real", "decay", "frequency", "start", "mean", "c", "d", "shared", "shared_mean")
     return {name: getattr(m, name) for name in copied} | {"b": m.b.T, "initial": m.initial.T}
+
+
+def _levers(d: Description, forces: Sequence[str]) -> dict:
+    """Return the inputs of forces at points, the rows of their arms, and the moments' columns."""
+    return {
+        "input": [d.input_column.index(column) for column in indices(d.columns, forces)],
+        "row": indices(d.rows, [LEVER + name for name in forces]),
+        "column": indices(d.columns, WAVE_FORCES[3:]),
+    }
 
 
 def _parameters(d: Description) -> dict[str, FmuVariable]:
@@ -187,7 +206,7 @@ def _sea(d: Description, sea: SeaTable) -> dict:
         "omega": sea.omega,
         # Each load drives one input, or column, of the state space.
         "column": indices(d.columns, (*sea.columns, "sea_elevation")),
-        "force": np.dstack([sea.force, np.ones(sea.force.shape[:2], dtype=complex)]),
+        "force": np.dstack([sea.force, np.ones(sea.force.shape[:2])]).astype(np.complex64),
         # The first of the loads that hold the linearised drag of the waves, or -1.
         "exciting_drag": _positions(sea.columns, EXCITING_DRAG[:1]),
         "drift": sea.drift + 0j,
@@ -229,7 +248,7 @@ def _morison(d: Description, table: MorisonTable) -> dict:
     arrays = {
         "wavenumber": table.wavenumber,
         "profile": table.profile,
-        "exciting": table.exciting,
+        "exciting": table.exciting.astype(np.complex64),
         "drift": table.drift + 0j,  # the runtime expects complex numbers
     }
     return arrays if table.noise is None else arrays | grouped("noise", _noise(d, table.noise))
@@ -295,15 +314,16 @@ def _periodic(d: Description, table: PeriodicTable) -> dict:
 def pack_arrays(token: str, arrays: Mapping[str, ArrayLike]) -> bytes:
     """Return the file of the model with this GUID or instantiation token.
 
-    A complex array gets a last axis of real and imaginary parts.
+    A complex array gets a last axis of real and imaginary parts. Single precision is kept, and all
+    other numbers become doubles.
 
     Raises
     ------
     ModelError
         A number is not finite.
     """
-    # The header holds the number of arrays and the token. Each array follows with its name, its
-    # shape padded to `RANK` axes, and its values as little-endian doubles.
+    # The header holds the number of arrays and the token. Each array follows with its name, the
+    # bytes per value, its shape padded to `RANK` axes, and its values, padded to eight bytes.
     parts = [struct.pack("<I48s", len(arrays), token.encode())]
     for name, values in arrays.items():
         array = np.asarray(values)
@@ -312,7 +332,8 @@ def pack_arrays(token: str, arrays: Mapping[str, ArrayLike]) -> bytes:
         if not np.all(np.isfinite(array)):
             raise ModelError(f"the FMU's array {name} holds a number that is not finite")
         lengths = (*array.shape, *[1] * (RANK - array.ndim))
-        parts += [struct.pack(f"<44s{RANK}I", name.encode(), *lengths)]
-        parts += [array.astype("<f8").tobytes()]
+        width = 4 if array.dtype == np.float32 else 8
+        parts += [struct.pack(f"<43sB{RANK}I", name.encode(), width, *lengths)]
+        parts += [array.astype(f"<f{width}").tobytes(), bytes(array.size * width % 8)]
     body = b"".join(parts)
     return MAGIC + struct.pack("<I", zlib.adler32(body)) + body

@@ -270,8 +270,8 @@ def floater_equations(linearised: Linearised, k: int) -> LinearEquations:
     if linearised.tables.mooring or mooring is None or static_state is None or averaged is None:
         return equations
     # Otherwise it is subtracted, except for one part: the mean line forces still act at the
-    # fairleads, and their moment changes as the hull rotates (`lever_stiffness`).
-    line_stiffness = averaged.stiffness - ports.lever_stiffness(mooring, static_state)
+    # fairleads, and their moment changes as the hull rotates.
+    line_stiffness = averaged.stiffness - ports.fairlead_lever_stiffness(mooring, static_state)
     stiffness = equations.stiffness - platform_matrix(equations.dofs, line_stiffness)
     return replace(equations, stiffness=stiffness)
 
@@ -290,7 +290,12 @@ def _input_loads(
     load_ports = [ports.load_port(name) for name in names]
     loads = {force: constant * np.isin(load_ports, force) for force in ports.WAVE_FORCES}
     for port in ports.force_ports(
-        equations, point.structure, point.turbine_channels, linearised.groups, linearised.attached
+        equations,
+        point.structure,
+        point.turbine_channels,
+        linearised.groups,
+        linearised.attached,
+        point.mean,
     ):
         loads[port.name] = constant * [port.acts[name] for name in names]
 

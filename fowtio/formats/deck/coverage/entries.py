@@ -255,9 +255,10 @@ class _File:
         # A list of files has its length in another input: NumNStC for NStCfiles.
         count = self.values.get(f"num{key(item.name).removesuffix('files')}", 1)
         names = [unquote(text) for text in item.values[: int(count)]]
-        # ROSCO's table, and the files of ElastoDyn without an .fst file, may lie beside this file.
+        # ROSCO's table, AeroDyn's blades, and ElastoDyn's files without an .fst may have moved.
         lacks_fst = self.module == "elastodyn" and all(m != "main" for m, _ in self.deck.files)
-        find = find_file_or_beside if lacks_fst or key(item.name) == "perffilename" else find_file
+        may_move = lacks_fst or key(item.name).startswith(("perffilename", "adblfile"))
+        find = find_file_or_beside if may_move else find_file
         return [path for name in names if name and (path := find(self.path.parent, name))]
 
     def column(self, name: str) -> Sequence[object]:

@@ -53,7 +53,9 @@ def test_fmu_ports_are_on_the_tower(tmp_path):
     operating_points = check_study(write_deck(tmp_path, **OBLIQUE))
     found = linearise(operating_points, inputs=("tower_force",), points={"top": (14.43, 25, 87.6)})
     (space,), equations, point = found.spaces, found.reduction.equations, found.point
-    ports = force_ports(equations, point.structure, point.turbine_channels, found.groups, [])
+    ports = force_ports(
+        equations, point.structure, point.turbine_channels, found.groups, [], point.mean
+    )
     force = list(ports[1].acts.values())
     assert force[:7] == pytest.approx([0, 1, 0, -87.6, 0, 14.43, 1])
     columns = dict(zip(space.inputs, space.b.T, strict=True))
