@@ -45,6 +45,7 @@ from model.loads.channels import (
 )
 from model.loads.resultants import components
 from model.mooring.line_force import DynamicMooring
+from model.mooring.yaw_moment import SecondOrderYaw
 from model.system.response import system_forces
 from model.turbine.control.forces import RotorFeedback, TurbulentWind
 from model.turbine.control.in_record import (
@@ -62,7 +63,15 @@ _LONGEST_STEP = 0.5  # s at full scale, that resolves the response to waves
 _EXTREMES_STEP = 0.05  # s at full scale; it misses a peak of the first tower mode by 0.3 %
 _GOLDEN = (5**0.5 - 1) / 2  # its multiples cover the unit interval evenly
 # These forces stand for statistics of the nonlinear ones, or the record has its own.
-_SPECTRAL = (ThirdOrderDrag, MeanDrag, DriftDamping, SecondOrderWaves, TurbulentWind, RotorFeedback)
+_SPECTRAL = (
+    ThirdOrderDrag,
+    MeanDrag,
+    DriftDamping,
+    SecondOrderWaves,
+    SecondOrderYaw,
+    TurbulentWind,
+    RotorFeedback,
+)
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

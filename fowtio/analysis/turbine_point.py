@@ -29,8 +29,8 @@ class ControlledPoint:
         With the hub at rest.
     wind_std : float
         Standard deviation of the rotor-effective wind speed [m/s].
-    speed_std : float
-        Standard deviation of the rotor speed with the hub at rest [rad/s].
+    speed_levels : tuple of float
+        Equally probable deviations of the rotor speed with the hub at rest [rad/s].
     means : (signals,) array
         Mean values of the `ROTOR_SIGNALS` with the hub at rest.
     mean_errors : (groups, signals) array
@@ -43,7 +43,7 @@ class ControlledPoint:
     response: RotorResponse
     means: np.ndarray
     wind_std: float
-    speed_std: float
+    speed_levels: tuple[float, ...]
     mean_errors: np.ndarray
     realisations: int
 

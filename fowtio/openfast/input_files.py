@@ -43,6 +43,7 @@ from fowtio.openfast.convert_floater import tension_outputs, without_outputs
 from fowtio.openfast.forms import FORMS
 from fowtio.openfast.missing import LIBRARY_MODE, active_controls, missing_hydrodynamics
 from fowtio.openfast.turbsim import turbsim_input
+from fowtio.progress import log
 from model.dynamics.settings import Settings
 from model.environment.sea import SeaState
 from model.environment.wind_grid import CLEARANCE
@@ -82,6 +83,9 @@ _NO_WAKE = {"Wake_Mod": "0", "WakeMod": "0", "UA_Mod": "0", "AFAeroMod": "1"}
 """For a parked rotor, whose angles of attack are outside the range of these models."""
 _LIBRARY_SWITCHES = ("YCMode", "HSSBrMode", "AfCmode", "CCmode")
 _MAX_GRID_SAMPLES = 4e7  # points times steps; eight single-precision fields take 1.3 GB
+_MAX_FINE_SAMPLES = 1e8  # where the loads of the tower depend on the grid
+_POINTS_PER_WAVE = 5  # the cubic interpolation needs four, also on the flank of the resonance
+_MINOR_VOLUME = 0.1  # share of the members outside the potential flow that needs no fine grid
 _MIN_GRID_COUNT = 7  # NX and NY: a spacing of 10 m on a semisubmersible
 _WAVE_DIRECTIONS = 31  # at least, in a short-crested sea
 _SPECTRA = {"still": "0", "jonswap": "2", "pierson_moskowitz": "2", "white_noise": "3"}
@@ -219,6 +223,7 @@ def write_input(
     if deck.sea is not None and deck.hydrodyn is not None:
         name = "HydroFile" if deck.sea.input.path == deck.hydrodyn.path else "SeaStFile"
         modules[name] = modules.get(name, {}) | _waves(run, deck.sea)
+        modules[name] |= _short_wave_grid(run, deck.sea, point, modules[name])
         channels[name] = ("Wave1Elev",)
 
     # `values` has the values to change in the main file.
@@ -558,6 +563,41 @@ def _spectrum(sea: SeaState, deck_sea: DeckSea) -> dict[str, str]:
         values["WaveTp"] = f"{sea.peak_period:g}"
         values["WavePkShp"] = '"DEFAULT"' if gamma is None else f"{gamma:g}"
     return values
+
+
+def _short_wave_grid(
+    run: Run, deck_sea: DeckSea, point: OperatingPoint, changed: Mapping[str, str]
+) -> dict[str, str]:
+    """Return NX and NY that resolve the waves at the tower's frequency, or warn that none can.
+
+    Only the inertia forces of strip theory need them. `changed` has the other new values.
+    """
+    source, sea, hydro = deck_sea.input, run.case.sea, point.system.hydro
+    towers = point.modes.frequency[np.isin(point.modes.names, ("tower_fa1", "tower_ss1"))]
+    by_strips = hydro.members and hydro.members.volume > _MINOR_VOLUME * (hydro.volume or 0.0)
+    is_irregular = changed.get("WaveMod", deck_sea.wave_model)[0] in "23457"
+    if not (by_strips and is_irregular and len(towers) and source.has("NY")):
+        return {}
+
+    def values(*names: str) -> np.ndarray:
+        return np.array([float(changed.get(name) or source.number(name)) for name in names])
+
+    wavelength = 2 * np.pi * hydro.gravity / min(towers.max(), *values("WvHiCOff")) ** 2
+    along = np.abs([np.cos(sea.heading), np.sin(sea.heading)]) if sea.spreading is None else 1.0
+    waves = along * values("X_HalfWidth", "Y_HalfWidth") / wavelength
+    counts = 1 + np.ceil(_POINTS_PER_WAVE * waves).clip(min=1)
+    if (counts <= values("NX", "NY")).all():
+        return {}
+    layers, period, step = values("NZ", "WaveTMax", "WaveDT")
+    longest = _MAX_FINE_SAMPLES * step / (layers * np.prod(2 * counts - 1))
+    if period > longest:
+        log.warning(
+            f"in {run.case.name!r}, SeaState's grid cannot resolve the waves of {wavelength:.3g} m"
+            " that excite the tower, so its loads can be much too low. A fine grid fits into"
+            f" memory only for runs of up to {longest:.0f} s; shorten them and add seeds"
+        )
+        return {}
+    return {name: f"{count:.0f}" for name, count in zip(("NX", "NY"), counts, strict=True)}
 
 
 def _square_grid(source: InputFile, period: float) -> dict[str, str]:

@@ -19,7 +19,7 @@ import numpy as np
 from model.dynamics import batch
 from model.dynamics.dofs import reindex, unit_platform_forces
 from model.dynamics.motion import as_real
-from model.frequencies import integration_weights, resampling_weights
+from model.frequencies import resampling_weights
 from model.hydro.slow_drift import DriftingSea
 from model.loads.channels import LinearOutputs, about_mean, channel_output_matrix, channel_transfer
 from model.system.response import Response
@@ -34,13 +34,12 @@ def channel_shape(
     response: Response,
     variance: np.ndarray,
     thrust: ThrustCumulants | None = None,
-    modulated: tuple[np.ndarray, np.ndarray] | None = None,
 ) -> tuple[np.ndarray, np.ndarray]:
     """Return skewness and excess kurtosis (..., channels) of channels.
 
     They are due to slow drift in waves of one heading, thrust that does not follow the wind
-    linearly, tensions that grow more than linearly with the offset, and resonances that the rotor's
-    harmonics meet at some of its speeds only. The cumulants of these add up. Drag is left out.
+    linearly, and tensions that grow more than linearly with the offset. The cumulants of these add
+    up. Drag is left out.
 
     Parameters
     ----------
@@ -52,8 +51,6 @@ def channel_shape(
         Total variances of the channels, which normalise the cumulants.
     thrust : ThrustCumulants, optional
         Cumulants from the simulation of an operating rotor.
-    modulated : tuple of (..., channels, frequencies) and (speeds, frequencies) array, optional
-        The `channel_spectra`, and `RotatingLoads.speed_factors`; only with `thrust`.
     """
     excitation = response.excitation
     headings = len(excitation.heading)
@@ -69,14 +66,6 @@ def channel_shape(
     if thrust is not None:
         to_wind = transfer[..., headings, :]  # the wind is the first input after the waves
         further_cumulants.append(thrust.of(excitation.omega, to_wind))
-    if modulated is not None:
-        # A Gaussian process whose variance V changes slowly has the fourth cumulant 3 var V.
-        spectra, speed_factors = modulated
-        wave_psd = (
-            np.abs(transfer[..., :headings, :]) ** 2 * excitation.wave_spectrum[..., None, :, :]
-        )
-        wind_variance = (spectra - wave_psd.sum(axis=-2)) * integration_weights(excitation.omega)
-        fourth = fourth + 3 * np.var(wind_variance @ speed_factors.T, axis=-1)
     for added_third, added_fourth in further_cumulants:
         third = third + added_third
         fourth = fourth + added_fourth

@@ -27,7 +27,7 @@ from model.loads.channels import (
 from model.loads.periodic import Harmonics
 from model.system.response import Response
 from model.turbine.structure.channels import turning_channels
-from model.turbine.structure.interface import LinearTurbine
+from model.turbine.structure.interface import SWEPT, LinearTurbine
 
 _NEGLIGIBLE = 2e-3  # probability of a frequency of the grid, over the largest of that harmonic
 _COSINE, _SINE = slice(0, None, 2), slice(1, None, 2)  # they alternate among the cyclic channels
@@ -68,7 +68,9 @@ def rotating_loads(
     fixed_orders, _ = turbine.periodic
     orders = np.arange(1, fixed_orders[-1] + 2)  # a blade feels one more than the fixed frame
     # As the rotor speed varies, each harmonic has a probability (orders, frequencies) on the grid.
-    weights = _line_weights(omega, orders * abs(speed), orders * turbine.speed_std)
+    speeds = np.abs(speed + np.array(turbine.speed_levels))
+    std = orders * SWEPT * speeds.std()
+    weights = np.mean([_line_weights(omega, orders * level, std) for level in speeds], axis=0)
 
     # The harmonics in the fixed frame; order n has the index n - 1.
     of_outputs, of_cyclic = _periodic_response(
@@ -86,7 +88,7 @@ def rotating_loads(
         spectra[..., on_blade] = _blade_spectra(channels, response, speed)
 
     variance = np.abs(amplitude) ** 2 / 2 * (speed != 0)  # a rotor at rest has constant loads
-    is_modulated = turbine.speed_std and turbine.turbulence
+    is_modulated = any(turbine.speed_levels) and turbine.turbulence
     return RotatingLoads(
         spectra=np.maximum(spectra, 0.0),
         periodic=Harmonics(fundamental=speed, orders=orders, amplitude=amplitude),

@@ -23,6 +23,7 @@ from model.loads.channels import (
     channel_mean,
     channel_nonlinearity,
     channel_response,
+    channel_transfer,
     response_spectra,
 )
 from model.loads.extremes import expected_deviations, upcrossing_rate
@@ -51,6 +52,7 @@ from model.loads.resultants import (
     with_projections,
 )
 from model.loads.rotating import RotatingLoads
+from model.loads.speed_mixture import SpeedMixture
 from model.loads.synthesis import part_range_factor, range_factor
 from model.mooring.quasi_static import LEVELS
 from model.system.closed_loop import RotorSimulation
@@ -313,11 +315,14 @@ def statistics(
     cyclic_psd = np.zeros((len(to_extended), len(omega)))  # of the cyclic loads of a single blade
     if rotating is not None:
         cyclic_psd = to_extended**2 @ rotating.spectra.mT
-    # A varying rotor speed modulates the spectra, which changes the kurtosis.
+    # A varying rotor speed modulates the spectra, which changes extremes and damage.
     speed_factors = rotating.speed_factors if rotating and rotor else None
     if spectra is None and (rainflow or speed_factors is not None):
         spectra = channel_spectra(extended, response)
-    modulated = None if speed_factors is None else (spectra, speed_factors)
+    mixture = None
+    if spectra is not None and speed_factors is not None:
+        of_wind = spectra - _wave_spectra(extended, response)
+        mixture = SpeedMixture(omega, spectra + cyclic_psd, of_wind, speed_factors)
     if spectra is None:
         moments = np.maximum(channel_moments(extended, response), 0.0)
         moments = moments + stress_moments(cyclic_psd, omega)
@@ -327,13 +332,16 @@ def statistics(
     rainflow_psd = spectra if rainflow else None  # None keeps Dirlik's DELs
 
     # The random part alone, then with the harmonics, the rainflow count and the seabed friction.
-    random = _random_statistics(extended, response, moments, duration, rotor, modulated)
+    random = _random_statistics(extended, response, moments, duration, rotor, mixture)
     channels = with_periodic(random.select(outputs.names), periodic)
     if rainflow_psd is not None:
         channel_psd = rainflow_psd[..., : len(outputs.names), :]
         factor = range_factor(
             channel_psd, omega, channels.exponent, periodic, channels.nonlinearity
         )
+        if mixture is not None:  # the damage of a blade is that of its cyclic loads
+            bursts = np.where(cyclic_psd.any(axis=-1), 1.0, mixture.damage_factor(random.exponent))
+            factor *= bursts[..., : len(outputs.names)]
         if rotor is not None and static_gains is not None:
             factor *= _torque_factor(channels, factor, static_gains, rotor)
         if rotor is not None:  # `_with_rotor` scales Dirlik's DEL to the count of the simulation
@@ -346,11 +354,18 @@ def statistics(
 
     projected = periodic.combined(to_extended) if periodic else None
     resultants = [
-        _resultant(name, random, projected, rainflow_psd, omega)
+        _resultant(name, random, projected, rainflow_psd, omega, mixture)
         for name in resultant_names(outputs)
     ]
     linear = join([channels, *resultants])
     return linear if rotor is None else _with_rotor(linear, rotor)
+
+
+def _wave_spectra(outputs: LinearOutputs, response: Response) -> np.ndarray:
+    """Return the PSDs (..., channels, frequencies) of the linear response to the waves."""
+    waves = response.excitation.wave_spectrum[..., None, :, :]
+    transfer = channel_transfer(outputs, response.to_rotor_inputs())[..., : waves.shape[-2], :]
+    return (np.abs(transfer) ** 2 * waves).sum(axis=-2)
 
 
 def _random_statistics(
@@ -359,17 +374,18 @@ def _random_statistics(
     moments: np.ndarray,
     duration: float,
     rotor: RotorSimulation | None,
-    modulated: tuple | None,
+    mixture: SpeedMixture | None,
 ) -> Statistics:
     """Return the statistics of the random part of channels, without their periodic loads.
 
     The spectral moments (..., channels, 4) are given. Skewness and kurtosis depend on the simulated
-    thrust of `rotor`, and on `modulated`: the channels' PSDs with their factors at equally probable
-    rotor speeds.
+    thrust of `rotor`, and on the `mixture` of rotor speeds.
     """
     m0, _, m2, m4 = np.moveaxis(moments, -1, 0)
     thrust = rotor.cumulants if rotor else None
-    skewness, kurtosis = channel_shape(outputs, response, m0, thrust, modulated)
+    skewness, kurtosis = channel_shape(outputs, response, m0, thrust)
+    if mixture is not None:
+        kurtosis = kurtosis + mixture.equivalent_kurtosis()
     # The response to a regular wave has one amplitude, not Rayleigh's distribution of them.
     harmonic = response.excitation.regular & (m2**2 > _ONE_FREQUENCY * m0 * m4)
     nonlinearity = np.where(harmonic, CONSTANT_AMPLITUDE, channel_nonlinearity(outputs, response))
@@ -623,6 +639,7 @@ def _resultant(
     periodic: Harmonics | None,
     spectra: np.ndarray | None,
     omega: np.ndarray,
+    mixture: SpeedMixture | None,
 ) -> Statistics:
     """Return the statistics (..., 1) of the magnitude of a load with x and y components.
 
@@ -667,13 +684,18 @@ def _resultant(
     factors = np.ones((*cross.shape[:-3], COUNTED_DIRECTIONS))
     if spectra is not None:
         directions = rainflow_directions(cross)
+        counted = directional_spectra(directions, spectra[..., index, :])
         factors = range_factor(
-            directional_spectra(directions, spectra[..., index, :]),
+            counted,
             omega,
             by_direction.exponent,
             periodic_xy.combined(directions) if periodic_xy else None,
             nonlinearity,
         )
+        if mixture is not None:
+            of_wind = directional_spectra(directions, mixture.of_wind[..., index, :])
+            projected = replace(mixture, spectra=counted, of_wind=of_wind)
+            factors *= projected.damage_factor(by_direction.exponent)
         by_direction = with_range_factor(
             by_direction, directional_factors(searched_directions(), cross, factors)
         )

@@ -30,6 +30,7 @@ from model.mooring.channels import solved_tensions
 from model.mooring.dynamic import LineResponse
 from model.mooring.line_force import DynamicMooring
 from model.mooring.quasi_static import MeanRestoring, QuasiStaticMooring
+from model.mooring.yaw_moment import SecondOrderYaw
 from model.system.assemble import MeanPosition, System, check_restrained, to_platform
 from model.turbine.control.forces import TurbulentWind
 
@@ -110,7 +111,15 @@ def system_forces(
         if system.mooring.dynamics:
             rest = to_platform(system, mean.offset)
             forces.append(DynamicMooring(system.mooring, rest, resolved=resolved_lines))
+        if drag == "third_order" and _is_held_down(mean, system):
+            forces.append(SecondOrderYaw(QuasiStaticMooring(system.mooring)))
     return forces
+
+
+def _is_held_down(mean: MeanPosition, system: System) -> bool:
+    """Whether the lines are stiffer in heave than the waterplane, and so carry the wave loads."""
+    lines, waterplane = mean.mooring, system.hydro.hydrostatic_stiffness
+    return lines is not None and waterplane is not None and lines.stiffness[2, 2] > waterplane[2, 2]
 
 
 def drag_forces(system: System, drag: str) -> Iterator[Force]:
@@ -179,8 +188,8 @@ def solve(
     settings : Settings
         Numerical settings of the iteration and of the dynamic lines.
     drag : str
-        A model of `MorisonDrag`; "third_order" adds `ThirdOrderDrag` and `DriftDamping` to
-        "relative", and "none" omits drag.
+        A model of `MorisonDrag`; "third_order" adds `ThirdOrderDrag`, `DriftDamping` and the
+        `SecondOrderYaw` of taut lines to "relative", and "none" omits drag.
 
     Raises
     ------

@@ -238,7 +238,6 @@ def test_a_peak_is_the_larger_extreme_of_a_design_channel():
     [
         ("blade_stall", "RootMxb1", "del", "spar_5mw/storm", "semi_15mw/storm"),
         ("taut_line", "T[1]", "maximum", "semi_10mw/storm", "spar_5mw/storm"),
-        ("tower_resonance", "TwrBsMxt", "del", "semi_10mw/low", "semi_10mw/high"),
     ],
 )
 def test_a_load_that_is_a_tenth_below_openfast_is_named(code, channel, statistic, wrong, right):
@@ -251,5 +250,4 @@ def test_a_load_that_is_a_tenth_below_openfast_is_named(code, channel, statistic
         warning = dict(zip(scored.codes, scored.alerts, strict=True)).get(code, "")
         error = scored.channels.loc[channel, f"{statistic}_error"]
         assert (error < -10) == (channel in warning) == (name == wrong)
-        # The tower of semi_10mw also lacks the margin at rated speed, which names no channel.
-        assert bool(warning) == (name == wrong or code == "tower_resonance")
+        assert bool(warning) == (name == wrong)

@@ -204,8 +204,9 @@ def _at_fixed_hub(
     -------
     response : RotorResponse
         The best linear approximation of the simulated rotor.
-    means, std : (signals,) array
-        Means and standard deviations of the signals.
+    means : (signals,) array
+    speed_levels : (levels,) array
+        Equally probable deviations of the rotor speed.
     mean_errors : (groups, signals) array
         Replicates of the sampling error of the means, one per group of records.
     std_error : (signals,) array
@@ -220,7 +221,8 @@ def _at_fixed_hub(
         # The deviations of the group means are scaled so that their root mean square is the
         # standard error of the overall mean.
         mean_errors = (sample.means - signals.mean) / np.sqrt(len(sample.means) - 1)
-        return identify(sample), signals.mean, signals.std, mean_errors, relative_std_error(sample)
+        levels = sample.speed_levels()
+        return identify(sample), signals.mean, levels, mean_errors, relative_std_error(sample)
 
     key = content_key(in_wind, spectra, record_count, seed, labelled=False)
     return disk_cached("fixed_hub", key, simulate, _WIND_CONDITIONS)
@@ -353,7 +355,7 @@ class _ClosedLoop:
         `point` holds the results of that simulation. The result's `linearise_at` calls this method
         again, for the next iteration of the equilibrium.
         """
-        turbine = replace(self._aeroelastic(position, point.means), speed_std=point.speed_std)
+        turbine = replace(self._aeroelastic(position, point.means), speed_levels=point.speed_levels)
         # The nacelle model is that of the new position, but keeps the linearised controller.
         nacelle = replace(turbine.nacelle, controller=point.response.nacelle.controller)
         return TurbinePoint(
@@ -416,7 +418,7 @@ class _ClosedLoop:
 
         The factors on wind speed and thrust adapt the rigid, upright rotor to the actual one.
 
-        `means` and `std` have one value for each of the `ROTOR_SIGNALS`. A simulation in turbulence
+        Means and σ have one value for each of the `ROTOR_SIGNALS`. A simulation in turbulence
         gives them sampling errors, `mean_errors` and `std_error`, which are zero in steady wind.
         """
         in_wind = RotorInWind(
@@ -431,11 +433,11 @@ class _ClosedLoop:
         )
         if self.spectra is None:  # steady wind
             means, response = linear_rotor(in_wind, WIND_FREQUENCIES / self.rotor.time_scale)
-            std = std_error = np.zeros_like(means)
+            levels, std_error = np.zeros(1), np.zeros_like(means)
             mean_errors = np.zeros((1, len(means)))
         else:
             estimates = _at_fixed_hub(in_wind, self.spectra, self.settings)
-            response, means, std, mean_errors, std_error = estimates
+            response, means, levels, mean_errors, std_error = estimates
         if not np.isfinite(means).all():
             raise ModelError(
                 f"the closed-loop simulation diverges at {self.speed:g} m/s. Check the controller "
@@ -447,7 +449,7 @@ class _ClosedLoop:
             response=response,
             means=means,
             wind_std=self.wind_std,
-            speed_std=float(std[ROTOR_SIGNALS.index("rotor_speed")]),
+            speed_levels=tuple(levels.tolist()),
             mean_errors=mean_errors,
             realisations=_needed_records(std_error, self.settings),
         )

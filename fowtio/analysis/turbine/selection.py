@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+import numpy as np
+
 from fowtio.analysis.load_case import SAME_SPEED, Operation
 from fowtio.analysis.model import Model, TurbineModel
 from fowtio.analysis.turbine.controlled import ControlledTurbine
@@ -90,7 +92,7 @@ def mounted_on_floater(model: Model, operation: Operation, point: TurbinePoint) 
     if operation.wind_speed > 0:
         turbine, sensitivity = with_gradients(turbine, structure, operation.wind_speed)
         if controlled is not None and isinstance(sensitivity, RotorSensitivity):
-            sensitivity = replace(sensitivity, speed_std=controlled.speed_std)
+            sensitivity = replace(sensitivity, speed_std=float(np.std(controlled.speed_levels)))
         turbine = replace(turbine, sampling=sensitivity)
 
     frame = structure.frame(heading)

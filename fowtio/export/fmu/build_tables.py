@@ -50,6 +50,7 @@ from model.hydro.qtf import QTF
 from model.interpolation import interpolate
 from model.loads.channels import response_spectra
 from model.mooring.channels import is_tension
+from model.mooring.yaw_moment import SecondOrderYaw, yaw_spectra
 from model.state_space.equations import LinearEquations, force_signals, froude_factor
 from model.state_space.hull_drag import (
     HullDrag,
@@ -382,6 +383,8 @@ def _sea_noise(result: LoadCaseResult) -> NoiseTable | None:
     if drift is not None:
         slow = batch_excitation(result.point, [result.case], result.omega, [drift]).added_force
         spectra = spectra if slow is None else spectra - slow[0]
+    if (of_lines := result.response.forces.get(SecondOrderYaw.name)) is not None:
+        spectra = spectra - yaw_spectra(of_lines)  # the nonlinear moorings give this moment
     return _force_noise(result, spectra)
 
 

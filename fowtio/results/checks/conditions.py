@@ -377,7 +377,7 @@ def _operation(model: Model) -> Iterator[Finding]:
     rating = controller if isinstance(controller, RotorSchedule) else controller.torque
     velocity_scale = np.sqrt(basin_scale(model))  # Froude scaling
     power_density = rating.rated_power / (np.pi * radius**2)
-    if not 100 < power_density / velocity_scale**3 < 900:
+    if np.isfinite(power_density) and not 100 < power_density / velocity_scale**3 < 900:
         yield (
             f"The rated power is {rating.rated_power / 1000000.0:.4g} MW, {power_density:.3g} W per"
             " square metre of swept area."

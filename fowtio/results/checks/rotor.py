@@ -21,16 +21,13 @@ from fowtio.results.checks.registry import Finding, check, run_checks
 from fowtio.study.building.source import source_of
 from fowtio.study.obstacles import why_not_rosco
 from fowtio.study.turbine.generic import GENERIC
-from model.frequencies import integration_weights
-from model.loads.channels import channel_response, spectra_by_cause
 from model.loads.extremes import peak_factor, upcrossing_rate
 from model.turbine.control.controller import RotorController
 from model.turbine.structure.resonance import REQUIRED_MARGIN
 
 _SIMULATE = "Simulate the load case in the time domain (fowtio openfast)."
 TURBULENT_WAKE = 0.5  # axial induction at which the far wake of momentum theory comes to rest
-_STALLED = 0.05  # of the time; this limit and the next were chosen from the scorecard
-_INTERMITTENT = 1 / 3  # coefficient of variation of a variance over the rotor speed
+_STALLED = 0.05  # of the time; this limit was chosen from the scorecard
 _AT_RATED = 0.95  # of the rated speed; above this mean, the rotor mostly runs at rated speed
 _TOWER_MOMENTS = ("TwrBsMxt", "TwrBsMyt")
 _DESIGN_PEAKS = (*_TOWER_MOMENTS, "YawBrMxp", "YawBrMyp", "NcIMUTAxs", "NcIMUTAys")
@@ -202,8 +199,7 @@ def _stall_in_gusts(model: Model, point: OperatingPoint) -> Iterator[Finding]:
 def _non_gaussian_peaks(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """Report peaks that depend strongly on the Hermite model, and are therefore uncertain.
 
-    Every channel takes its skewness from the thrust, even one that follows the torque, and its
-    kurtosis from a normally distributed rotor speed, which the controller in fact bounds. In the
+    Every channel takes its skewness from the thrust, even one that follows the torque. In the
     scorecard, the simulated peak mostly lies between the corrected and the Gaussian one.
     """
     names = [name for name in _DESIGN_PEAKS if name in item.statistics.names]
@@ -232,15 +228,11 @@ def _non_gaussian_peaks(model: Model, item: LoadCaseResult) -> Iterator[Finding]
 def _tower_resonance(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
     """Report a tower mode that a rotor harmonic excites.
 
-    A resonance is a warning where the rotor stays in it, or where the varying rotor speed passes
-    through it and excites the tower in bursts.
+    A resonance is a warning where the rotor stays in it.
     """
     point = item.point
     margin_text = _small_margin(model, point)
-    if bursts_text := _bursts(item):
-        remedy = "Check these DELs with several seeds of fowtio simulate."
-        yield WARNING, f"{margin_text} {bursts_text}".strip(), remedy
-    elif margin_text and _has_variable_speed(model, point):
+    if margin_text and _has_variable_speed(model, point):
         yield INFO, f"{margin_text} The rotor passes through this speed below rated wind.", ""
     elif margin_text:
         yield (
@@ -269,32 +261,3 @@ def _small_margin(model: Model, point: OperatingPoint) -> str:
         f"{margin.order * speed / (2 * np.pi):.3f} Hz ({point.label.lower()}); DNV-ST-0126 asks "
         f"for {100 * REQUIRED_MARGIN:g} %."
     )
-
-
-def _bursts(item: LoadCaseResult) -> str:
-    """Describe a tower resonance that occurs at only some rotor speeds; empty if there is none.
-
-    The DELs assume a stationary response to a normally distributed rotor speed. If the variance of
-    a tower moment depends strongly on that speed, the response comes in bursts, which do more
-    damage, above all if the controller holds the rotor at such a speed.
-    """
-    turbine, outputs = item.point.system.linear_turbine, item.point.outputs
-    names = [name for name in _TOWER_MOMENTS if name in outputs.names]
-    if not (names and turbine.speed_std and turbine.turbulence):
-        return ""
-
-    channels = channel_response(outputs.select(names), item.response)
-    _, wind_spectra = spectra_by_cause(channels, item.response)
-    # The variances (rotor speeds, channels) due to wind, and their scatter over the total variance.
-    variance_by_speed = (
-        turbine.wind_at_rotor_speeds(item.omega) * integration_weights(item.omega) @ wind_spectra
-    )
-    variation = variance_by_speed.std(axis=0) / item.statistics.select(names).std ** 2
-    if variation.max() > _INTERMITTENT:
-        name = names[variation.argmax()]
-        return (
-            f"The blades excite the tower in bursts in {item.case.name!r}: the variance of {name} "
-            f"varies by {100 * variation.max():.0f} % with the rotor speed. The DELs of {name} and "
-            "of the nacelle's accelerations are uncertain, and can be too low by a third."
-        )
-    return ""

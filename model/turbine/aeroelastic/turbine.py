@@ -78,8 +78,8 @@ class AeroelasticTurbine(LinearTurbine):
         Means of the `ROTOR_SIGNALS` in closed loop, where they are degrees of freedom.
     turbulence, grid : WindState, WindGrid or None
         None in steady wind.
-    speed_std : float
-        Standard deviation of the rotor speed [rad/s].
+    speed_levels : tuple of float
+        Equally probable deviations of the rotor speed [rad/s].
     all_components : bool
         Whether the forces of the yaw bearing are channels.
     """
@@ -90,7 +90,7 @@ class AeroelasticTurbine(LinearTurbine):
     signals: NDArray | None = None
     turbulence: WindState | None = None
     grid: WindGrid | None = None
-    speed_std: float = 0.0
+    speed_levels: tuple[float, ...] = (0.0,)
     all_components: bool = False
 
     condensed = False
@@ -484,7 +484,7 @@ class AeroelasticTurbine(LinearTurbine):
             step=step,
             blades=rotor.blades,
             rotor_speed=self.state.rotor_speed,
-            speed_std=self.speed_std,
+            speed_std=float(np.std(self.speed_levels)),
         )
 
     def _parked_sensitivity(self) -> ParkedSensitivity:
@@ -685,7 +685,7 @@ class AeroelasticTurbine(LinearTurbine):
         assert self.grid is not None
         weights = self.blade_weights
         return TurbulentLoads(
-            self.aerodynamic, self.turbulence, self.grid, weights, self._needed, self.speed_std
+            self.aerodynamic, self.turbulence, self.grid, weights, self._needed, self.speed_levels
         )
 
     @cached_by_grid

@@ -39,6 +39,7 @@ from model.interpolation import interpolate
 from model.reuse import cached_property
 from model.turbine.aeroelastic.aerodynamics import VELOCITY, AerodynamicLoads
 from model.turbine.aeroelastic.quadratic import product_spectra, quadratic_forces
+from model.turbine.structure.interface import SWEPT
 
 _ORDERS = 16  # multiples of the blade-passing frequency; they reach the modes of slow rotors
 _TABULATED = np.array([0, 1, 2, 3, 5, 8, 11])  # the other multiples are interpolated
@@ -48,8 +49,7 @@ _INCOHERENT = 6.0  # coherence rate times grid spacing at which the nodes are in
 _RANK_TOLERANCE = 2e-3  # of the standard deviation of a load
 _NEGLECTED = 2e-3  # of the spectrum of any load, after the last input
 _LAG_SHARE = 0.02  # of the spectrum of a load that one sum of `Lag` causes at most
-_LEVELS = scipy.special.ndtri(np.linspace(0.025, 0.975, 20))  # standard normal
-_SWEPT = 0.3  # share of σ of the rotor speed that passes before a resonance has built up
+_DISTINCT = 2  # multiples of the blade passing; higher ones overlap, and need only the σ of speed
 _CELLS = np.sinh(np.linspace(-9, 9, 181))  # of the distance from a harmonic; 10 % wide far from it
 
 
@@ -64,8 +64,8 @@ class TurbulentLoads:
         The `wind_weights`.
     needed : (rows,) bool array
         The rows whose spectra the inputs must reproduce.
-    speed_std : float
-        Standard deviation of the rotor speed, which widens the harmonics [rad/s].
+    speed_levels : tuple of float
+        Equally probable deviations of the rotor speed, which widen the harmonics [rad/s].
 
     Attributes
     ----------
@@ -86,7 +86,7 @@ class TurbulentLoads:
         grid: WindGrid,
         on_blades: NDArray,
         needed: NDArray,
-        speed_std: float = 0.0,
+        speed_levels: tuple[float, ...] = (0.0,),
     ) -> None:
         """Reduce the loads to principal ones, tabulate their coherence, and choose the inputs.
 
@@ -99,7 +99,8 @@ class TurbulentLoads:
         self.loads = loads
         self.wind = wind
         self.speed = loads.state.rotor_speed
-        self.speed_std = speed_std
+        self.speed_levels = np.array(speed_levels)
+        self.swept_std = SWEPT * self.speed_levels.std()
         self.grid = grid
         blades = loads.state.kinematics.structure.rotor.blades
         locked = loads.state.kinematics.locked
@@ -199,7 +200,7 @@ class TurbulentLoads:
             return spectra
 
         # The variance of the wind is divided into cells of frequency. Each harmonic shifts them,
-        # and the varying rotor speed spreads them over the bands of omega as a normal distribution.
+        # and the varying rotor speed spreads them over the bands of omega.
         centre = midpoints(self._cells)
         width = np.diff(self._cells)
         edges = band_edges(omega)
@@ -209,9 +210,14 @@ class TurbulentLoads:
 
         def around(order: int) -> NDArray:
             """Return the band means (frequencies, components, rates) around one harmonic."""
-            spread = np.hypot(order * self.speed_std, 0.6 * width)  # the width smooths the cells
-            distance = edges[:, None] - (centre + order * self.speed)  # (edges, cells)
-            in_bands = np.diff(_normal_distribution(distance / spread), axis=0)
+            if 0 < order <= _DISTINCT * blades:
+                speeds, std = list(self.speed + self.speed_levels), self.swept_std
+            else:
+                speeds, std = [self.speed], np.hypot(self.swept_std, self.speed_levels.std())
+            spread = np.hypot(order * std, 0.6 * width)  # the width smooths the cells
+            distances = (edges[:, None] - (centre + order * speed) for speed in speeds)
+            below = sum(_normal_distribution(distance / spread) for distance in distances)
+            in_bands = np.diff(below, axis=0) / len(speeds)  # (frequencies, cells)
             return np.tensordot(in_bands, variance, 1) / np.diff(edges)[:, None, None]
 
         # Only the lowest harmonics reach positive frequencies from their mirror image at -k Ω.
@@ -231,14 +237,11 @@ class TurbulentLoads:
         Frequencies and loads both grow in proportion to the speed, so at r times the mean speed
         the spectrum is r S(ω / r). The spectrum S of the first wind input represents all inputs.
         """
-        # The fraction `_SWEPT` of the speed's standard deviation varies too fast for a resonance to
-        # build up, and only widens the harmonics of S. The remaining variance is slow, and gives
-        # the lognormal `ratio` r (speeds, 1) at the standard normal quantiles `_LEVELS`.
         steady = copy(self)
-        steady.speed_std = _SWEPT * self.speed_std
+        steady.speed_levels = np.zeros(1)  # only the fast changes of speed widen its harmonics
         # The first row of the `basis` combines the principal loads into the first wind input.
         first_spectrum = steady.cross_spectra(omega, self.basis[:1])[:, 0].real @ self.basis[0]
-        ratio = np.exp(_LEVELS * np.sqrt(1 - _SWEPT**2) * self.speed_std / self.speed)[:, None]
+        ratio = (1 + self.speed_levels[:, None] / self.speed).clip(min=0.05)  # a rotor can stop
         spectra = np.interp(omega / ratio, omega, np.maximum(first_spectrum, 1e-300)) * ratio
         # Below 1P the result is 1: the closed-loop simulation already covers that slow wind.
         return np.where(omega > self.speed, spectra / spectra.mean(axis=0), 1.0)

@@ -44,6 +44,8 @@ _SIGNALS = len(ROTOR_SIGNALS)
 _VELOCITY, _RATE, _RELATIVE, _INSTRUMENT, _WIND = range(_SIGNALS, _SIGNALS + 5)
 _FEEDBACK = slice(_VELOCITY, _RATE + 1)
 _QUANTITIES = _WIND + 1
+_SPEED_LEVELS = 40
+_SPEED_STRIDE = 8  # samples, over which the rotor speed hardly changes
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
@@ -168,6 +170,13 @@ class Sample:
         """Return the sums (signals, records) of rangeᵐ over the rainflow cycles."""
         signals = self.varying.transpose(1, 2, 0)
         return np.array([record_damage(s.astype(float, order="C"), exponent) for s in signals])
+
+    def speed_levels(self) -> NDArray:
+        """Return equally probable deviations (levels,) of the rotor speed from its mean [rad/s]."""
+        speed = self.varying[::_SPEED_STRIDE, ROTOR_SIGNALS.index("rotor_speed")].astype(float)
+        weights = np.broadcast_to(self.records.probability, speed.shape)
+        probabilities = (np.arange(_SPEED_LEVELS) + 0.5) / _SPEED_LEVELS
+        return np.quantile(speed, probabilities, weights=weights, method="inverted_cdf")
 
     def scatter(self) -> NDArray:
         """Return the σ (2, signals) of mean and variance from one record to the next."""

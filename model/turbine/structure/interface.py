@@ -25,6 +25,9 @@ from model.turbine.structure.kinematics import RIGID_ROTOR_DOFS
 from model.turbine.structure.loads import LinearLoads
 from model.turbine.structure.turbine import TurbineMatrices, TurbineStructure
 
+SWEPT = 0.15
+"""Share of σ of the rotor speed that passes before a resonance has built up."""
+
 
 class LinearTurbine(ABC):
     """A turbine that is linearised on its floater. The defaults are those of constant matrices.
@@ -40,14 +43,14 @@ class LinearTurbine(ABC):
         Whether the rotor turns freely without a generator torque.
     turbulence : WindState or None
         The turbulent wind whose variation over the rotor the `excitation` resolves.
-    speed_std : float
-        Standard deviation of the rotor speed [rad/s].
+    speed_levels : tuple of float
+        Equally probable deviations of the rotor speed [rad/s].
     """
 
     condensed = True
     idling: bool = False
     turbulence: WindState | None = None
-    speed_std: float = 0.0
+    speed_levels: tuple[float, ...] = (0.0,)
 
     @property
     @abstractmethod

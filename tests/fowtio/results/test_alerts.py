@@ -167,7 +167,7 @@ def test_moorings_of_another_depth(trial):
 @pytest.mark.parametrize(
     ("floater", "case", "code", "channels"),
     [
-        ("semi_15mw", "low", "non_gaussian", ("YawBrMxp", "NcIMUTAxs")),
+        ("semi_15mw", "low", "non_gaussian", ("YawBrMxp",)),
         ("semi_10mw", "high", "rare_offsets", ("T[1]", "T[2]")),
     ],
 )
