@@ -33,8 +33,10 @@ import shutil
 import stat
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import ExitStack, contextmanager, suppress
+from io import BytesIO
 from pathlib import Path
-from typing import BinaryIO
+from typing import Any, BinaryIO
+from zipfile import ZipFile
 
 from fowtio.errors import FileInUseError, OutputError
 
@@ -471,3 +473,15 @@ def slug(text: str) -> str:
     """Return a text in the characters of a file name."""
     text = text.replace(".", "p").replace("°", "deg")
     return re.sub(r"[^A-Za-z0-9]+", "_", text).strip("_").lower() or "unnamed"
+
+
+def stored_arrays(file: Path) -> dict[str, Any] | None:
+    """Return the arrays of an .npz file; None if it is missing or damaged."""
+    import numpy as np  # the command line starts without it
+
+    try:
+        with ZipFile(file) as archive:  # only a member that is read to its end is verified
+            members = {name: archive.read(name) for name in archive.namelist()}
+        return {name.removesuffix(".npy"): np.load(BytesIO(data)) for name, data in members.items()}
+    except Exception:  # the parsers of the archive and of its headers raise many kinds
+        return None

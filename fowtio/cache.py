@@ -6,6 +6,7 @@ that is reused is therefore the one that would be computed.
 
 from __future__ import annotations
 
+import atexit
 import hashlib
 import io
 import json
@@ -19,14 +20,13 @@ from dataclasses import fields, is_dataclass
 from functools import cache
 from pathlib import Path
 from typing import Any, TypeVar
-from zipfile import BadZipFile
 
 import numba
 import numpy as np
 import platformdirs
 import scipy
 
-from fowtio.atomic import remove_file, write_file
+from fowtio.atomic import remove_file, stored_arrays, write_file
 from fowtio.errors import OutputError
 from model.compiled import cache_locators
 from model.reuse import read_only
@@ -60,23 +60,40 @@ def _cache_compiled(dispatcher: Any) -> None:
     installed = source.with_name("__pycache__")
     settings: Any = numba.config
     chosen = settings.CACHE_DIR
-    if _is_writable(Path(chosen or installed)):
-        dispatcher.enable_caching()
-        return
+    is_moved = not is_writable(Path(chosen or installed))
     try:
-        settings.CACHE_DIR = str(cache_folder() / "compiled")
+        settings.CACHE_DIR = str(cache_folder() / "compiled") if is_moved else chosen
         dispatcher.enable_caching()
     finally:
         settings.CACHE_DIR = chosen
 
     folder, pattern = Path(dispatcher.stats.cache_path), f"{source.stem}.{dispatcher.__name__}-*"
-    if not any(folder.glob(pattern)):
-        with suppress(OSError, OutputError):
+    with suppress(OSError, OutputError):
+        if is_moved and not any(folder.glob(pattern)):
             for file in sorted(installed.glob(pattern)):  # the index comes last
                 write_file(folder / file.name, file.read_bytes())
+        # Numba would run damaged machine code, but compiles a missing file again.
+        for file in folder.glob(f"{pattern}.nbc"):
+            record = file.with_suffix(".sum")
+            if record.exists() and record.read_bytes() != _checksum(file):
+                remove_file(folder, file.name)
+                remove_file(folder, record.name)
+    atexit.register(_record_checksums, dispatcher, folder, pattern)
 
 
-def _is_writable(folder: Path) -> bool:
+def _record_checksums(dispatcher: Any, folder: Path, pattern: str) -> None:
+    with suppress(OSError, OutputError):
+        for file in folder.glob(f"{pattern}.nbc"):
+            if dispatcher.stats.cache_misses or not file.with_suffix(".sum").exists():
+                write_file(file.with_suffix(".sum"), _checksum(file))
+
+
+def _checksum(file: Path) -> bytes:
+    return hashlib.sha256(file.read_bytes()).digest()
+
+
+def is_writable(folder: Path) -> bool:
+    """Return whether a folder can be written, or else created."""
     existing = next(path for path in (folder, *folder.parents) if os.path.exists(path))
     return existing.is_dir() and os.access(existing, os.W_OK)
 
@@ -143,9 +160,9 @@ def disk_cached(kind: str, key: str | None, compute: Callable[[], T], count: int
 
     def from_file() -> T:
         path = cache_folder() / "values" / f"{kind}-{key}.npz"
-        unreadable = OSError, EOFError, BadZipFile, LookupError, ValueError, NotImplementedError
-        with suppress(*unreadable), path.open("rb") as stream, np.load(stream) as arrays:
-            return _decoded(json.loads(arrays["structure"].item()), arrays)
+        with suppress(LookupError, ValueError):
+            if arrays := stored_arrays(path):
+                return _decoded(json.loads(arrays["structure"].item()), arrays)
         value = compute()
         with suppress(OSError, OutputError):
             _write(path, value)

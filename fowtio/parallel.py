@@ -16,7 +16,7 @@ import numpy as np
 from joblib import Parallel, cpu_count, delayed, parallel_config
 from threadpoolctl import threadpool_limits
 
-from fowtio.atomic import atomic_file, path_inside, write_file
+from fowtio.atomic import atomic_file, path_inside, stored_arrays, write_file
 from fowtio.errors import ModelError, install_hint
 from fowtio.progress import ProgressBar, log, prefixed
 
@@ -111,7 +111,7 @@ def run_tasks(
         It receives each new result as soon as that is known.
     """
     files = [None] * len(tasks) if files is None else files
-    results = [None if file is None else _load(file) for file in files]
+    results = [None if file is None else stored_arrays(file) for file in files]
     pending = [k for k, result in enumerate(results) if result is None]
     counts = sizes or [1] * len(tasks)
     efforts = efforts or counts
@@ -139,15 +139,6 @@ def run_tasks(
 
 def _run_task(number: int, function: Callable[[Any], Any], task: Any) -> tuple[int, Any]:
     return number, function(task)
-
-
-def _load(file: Path) -> dict[str, np.ndarray] | None:
-    """Return the arrays of an earlier run; None if their file is missing or damaged."""
-    try:
-        with file.open("rb") as stream, np.load(stream, allow_pickle=False) as arrays:
-            return dict(arrays)
-    except Exception:  # the parsers of the archive and of its headers raise many kinds
-        return None
 
 
 def claim_folder(folder: Path, name: str, text: str) -> None:

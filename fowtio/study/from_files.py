@@ -318,7 +318,9 @@ def _omit_without_wind_loads(draft: _Draft) -> None:
     rows[:] = [row for row in rows if row not in locked]
     draft.entries = tuple(row.entry for row in rows)
     if all(entry.wind_speed == 0 for entry in draft.entries):
-        draft.files |= dict.fromkeys(draft.files.keys() & {"controller", "thrust_table"})
+        for name in ("controller", "thrust_table"):
+            if unused := draft.files.pop(name, None):
+                draft.folder.notes.append(f"{unused} is not used, for lack of wind loads")
     text = f"The study omits {first_few(row.name for row in locked)}: surge or pitch is locked."
     remedy = "For the wind loads, add AeroDyn's files, or linearise with both motions free."
     draft.folder.notes.append(choice_warning(text, remedy))

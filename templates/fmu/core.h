@@ -479,6 +479,13 @@ static void fw_add_mooring(const fw_model *m, fw_moment *p)
     for (i = 0; i < 6; i++) p->column[m->d.mooring.column[i]] += force[i] - p->sensed[SENSED_SPRING + i];
 }
 
+/* Number of the force components whose arms turn; none if the settings have made the floater linear. */
+static int fw_turning_forces(const fw_model *m)
+{
+    const int is_chosen = fw_parameter(m, P_LINEAR_DRAG) != 0.0 || fw_parameter(m, P_LINEAR_MOORING) != 0.0;
+    return is_chosen && !fw_drag_is_quadratic(m) && !fw_mooring_is_nonlinear(m) ? 0 : m->d.levers.forces;
+}
+
 /* Component k of the forces at points, less its mean, for which the linear models already turn the arm. */
 static double fw_point_force(const fw_model *m, const double *column, int k)
 {
@@ -501,7 +508,7 @@ static int fw_points_are_loaded(const fw_model *m)
 {
     const int *input = m->d.levers.input;
     int k;
-    for (k = 0; k < m->d.levers.forces; k++)
+    for (k = 0; k < fw_turning_forces(m); k++)
         if (m->input[input[k]] != 0.0 || m->previous[input[k]] != 0.0 || m->slope[input[k]] != 0.0) return 1;
     return 0;
 }
@@ -510,7 +517,7 @@ static int fw_points_are_loaded(const fw_model *m)
 static void fw_react(const fw_model *m, fw_moment *p)
 {
     int k;
-    for (k = 0; k < m->d.levers.forces; k++) fw_add_lever_moment(m, k, fw_point_force(m, p->column, k), NULL, p->column);
+    for (k = 0; k < fw_turning_forces(m); k++) fw_add_lever_moment(m, k, fw_point_force(m, p->column, k), NULL, p->column);
     if (m->d.has_rotor) fw_turn_rotor(m, p);
     else if (m->d.periodic.speed) p->rate[X_AZIMUTH] = fw_scheduled(m, m->d.periodic.speed, 0);
     fw_add_drag(m, p->sensed + SENSED_DRAG, m->signal + m->d.columns, 1.0, p->column);
@@ -902,7 +909,7 @@ static void fw_change(fw_model *m, const double *state, const double *input, dou
     for (k = 0; k < SENSORS; k++) sensed[k] = d->sensor[k] < 0 ? 0.0 : output[d->sensor[k]];
     memset(column, 0, (size_t)d->columns * sizeof *column);
     for (k = 0; k < d->variables.inputs; k++) column[d->variables.input_column[k]] += input[k];
-    for (k = 0; k < d->levers.forces; k++) { /* the product rule */
+    for (k = 0; k < fw_turning_forces(m); k++) { /* the product rule */
         fw_add_lever_moment(m, k, input[d->levers.input[k]], NULL, column);
         fw_add_lever_moment(m, k, fw_point_force(m, m->now.column, k), output, column);
     }

@@ -2,6 +2,7 @@
 
 import runpy
 import sys
+from functools import partial
 from types import ModuleType
 
 import numba
@@ -54,7 +55,18 @@ def test_a_folder_that_cannot_be_written_is_passed_over(imported, tmp_path, bloc
 
 def test_a_read_only_installation_gives_its_compiled_code(imported, tmp_path, monkeypatch):
     imported()(1)
-    monkeypatch.setattr("fowtio.cache._is_writable", lambda folder: False)
+    monkeypatch.setattr("fowtio.cache.is_writable", lambda folder: False)
     with numba.core.event.install_recorder("numba:compile") as compilations:
         assert imported()(2) == 4
     assert not compilations.buffer
+
+
+def test_changed_machine_code_is_not_run(imported, tmp_path, monkeypatch):
+    at_exit = []
+    monkeypatch.setattr("atexit.register", lambda *call: at_exit.append(call))
+    imported()(1)
+    next(partial(*call) for call in at_exit if call[0].__module__ == "fowtio.cache")()
+    (file,) = tmp_path.glob("__pycache__/*.nbc")
+    file.write_bytes(file.read_bytes() + b"unnoticed by Numba")
+    assert imported()(2) == 4
+    assert b"unnoticed" not in file.read_bytes()

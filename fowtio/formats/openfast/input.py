@@ -6,12 +6,13 @@ Names decide, never line numbers, so one reader serves the layouts of many versi
 from __future__ import annotations
 
 import difflib
+import glob
 import re
 from collections.abc import Callable, Container, Sequence
 from dataclasses import dataclass, field
 from difflib import SequenceMatcher
 from itertools import takewhile
-from pathlib import Path
+from pathlib import Path, PureWindowsPath
 from typing import Any
 
 import numpy as np
@@ -26,7 +27,7 @@ from fowtio.formats.openfast.syntax import (
     without_epilogue,
 )
 from fowtio.formats.recording import Cells, name_values, take
-from fowtio.formats.text import find_file, find_file_or_beside, number, numbers
+from fowtio.formats.text import find_file, find_file_or_beside, find_paths, number, numbers
 from model.reuse import shared_results
 
 TOKEN = re.compile(r'"[^"]*"|\'[^\']*\'|[^\s,]+')
@@ -174,8 +175,12 @@ class InputFile:
         return path
 
     def moved_file(self, name: str) -> Path:
-        """As `file`, but accept the file of that name beside this one."""
-        return find_file_or_beside(self.path.parent, self.text(name)) or self.file(name)
+        """As `file`, but accept the file of that name beside this one, or in one subfolder."""
+        folder, text = self.path.parent, self.text(name)
+        if path := find_file_or_beside(folder, text):
+            return path
+        below = find_paths(folder, f"*/{glob.escape(PureWindowsPath(text).name)}")
+        return below[0] if len(below) == 1 else self.file(name)
 
     def files(self, name: str, count: str) -> list[Path]:
         """Return the files in and below the line of a name; raise FormatError if one is absent.

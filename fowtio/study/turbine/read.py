@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
+from contextlib import nullcontext, suppress
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
@@ -240,7 +241,8 @@ def _linearised(
         try:
             point = turbine.point
             if closed_loop and lin_files.entry.wind_speed > 0:
-                rotors.append(turbine.rotor)
+                with suppress(ValueError) if is_replaced else nullcontext():
+                    rotors.append(turbine.rotor)
         except ValueError as error:
             if is_replaced:
                 unused.append(f"the blade model is not checked against {lin_files.name}: {error}")

@@ -239,6 +239,8 @@ def _missing_columns(study: Study, files: Sequence[LinFiles]) -> Iterator[Proble
     has_calm_air = any(row.entry.wind_speed == 0 for row in files)
     for row in (row for row in files if not (row.inputs.modes or row.inputs.complete)):
         entry = row.entry
+        if study.parts.aerodyn and entry.wind_speed > 0:  # the blade model replaces these files
+            continue
         record = row.records[0]
         if entry.contents == "auto" and row.mass is None and not row.has_mooring_module:
             text = f"Contents is missing: what {row.name} contains ({', '.join(CONTENTS)})"

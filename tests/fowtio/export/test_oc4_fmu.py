@@ -317,12 +317,15 @@ def test_a_force_at_a_connection_point(parked):
     """The same as at the reference point with its moments; the point moves with the platform."""
     force, (x, y, z) = np.array([1e5, 2e5, -3e5]), (20.0, 5.0, 15.0)
     at_point = {f"Point.crane.Force{a}": f for a, f in zip("XYZ", force, strict=True)}
-    moment = np.cross([x, y, z], force)
+    heel = parked.linearised.point.mean.offset[3:6]
+    moment = np.cross(np.cross(heel, [x, y, z]) + (x, y, z), force)
     at_centre = {f"Platform.ExternalForce{a}": f for a, f in zip("XYZ", force, strict=True)}
     at_centre |= {f"Platform.ExternalMoment{a}": m for a, m in zip("XYZ", moment, strict=True)}
     places = [f"Point.crane.{kind}{a}" for kind in ("Position", "Velocity") for a in "XYZ"]
     with Runner(parked.files["2.0"]) as runner:
-        a, b = (runner.run(100, 0.1, STILL | f, MOTIONS + places) for f in (at_point, at_centre))
+        a, b = (
+            runner.run(100, 0.1, STILL | f, MOTIONS + places, LINEAR) for f in (at_point, at_centre)
+        )
     assert np.allclose(a, b, atol=1e-9)
     surge, sway, heave, roll, pitch, yaw = a[:, :6].T
     moved = np.stack(

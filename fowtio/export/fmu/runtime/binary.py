@@ -14,8 +14,10 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
+import platformdirs
+
 from fowtio.atomic import write_file
-from fowtio.cache import CACHE_VARIABLE, cache_folder
+from fowtio.cache import CACHE_VARIABLE, cache_folder, is_writable
 from fowtio.errors import ModelError, OutputError, install_hint
 from fowtio.progress import log
 from fowtio.resources import template_folder
@@ -170,9 +172,13 @@ def compile_library(
     """
     relocatable = () if library.suffix == ".dll" else ("-fPIC",)
     command = [*compiler, *flags, *relocatable, "-shared", "-o", str(library), str(source), "-lm"]
+    environment = dict(os.environ)
+    if not is_writable(platformdirs.user_cache_path("zig", False)):
+        environment.setdefault("ZIG_GLOBAL_CACHE_DIR", str(library.parent.resolve() / "zig"))
     done = subprocess.run(
         command,
         cwd=library.parent,
+        env=environment,
         capture_output=True,
         encoding="utf-8",
         errors="replace",
