@@ -249,7 +249,6 @@ def loads(
     from fowtio.alerts import FAILED
     from fowtio.formats.recording import recording
     from fowtio.lifetime.design_cases import BinWidths
-    from fowtio.lifetime.fatigue.physics import with_design_physics
     from fowtio.lifetime.fatigue.plan import write_plan
     from fowtio.lifetime.fatigue.report import fatigue_document
     from fowtio.lifetime.fatigue.settings import FatigueSettings
@@ -261,6 +260,7 @@ def loads(
     from fowtio.parallel import workers
     from fowtio.report.folder import write_document
     from fowtio.study.building.model import build
+    from fowtio.study.design_physics import with_design_physics
     from fowtio.study.load_case_table import LoadCases
     from fowtio.study.site import load_site
     from fowtio.study.study_file import load

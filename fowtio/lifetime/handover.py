@@ -12,7 +12,6 @@ from fowtio.alerts import INFO, Alert, with_count
 from fowtio.analysis.load_case import LoadCase
 from fowtio.atomic import write_file
 from fowtio.formats.openfast.edit import relative_path
-from fowtio.lifetime.fatigue.physics import ADDED
 from fowtio.lifetime.fatigue.study import FatigueStudy
 from fowtio.lifetime.load_cases import within_turbine_data
 from fowtio.lifetime.load_table import Failure, LoadTable, load_table
@@ -21,6 +20,7 @@ from fowtio.progress import prefixed
 from fowtio.report.document import Bullets, Document, Verbatim
 from fowtio.report.quantities import ROTOR_LOADS
 from fowtio.study.building.source import source_of
+from fowtio.study.design_physics import ADDED
 from fowtio.study.load_cases import LOAD_CASES, load_case_row
 from fowtio.study.references import REFERENCE_TABLES
 from fowtio.study.schemas.writing import EditedFile, text_by_schema

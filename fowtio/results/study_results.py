@@ -30,6 +30,7 @@ from fowtio.results import tables
 from fowtio.results.checks import loads_alerts, operating_point_alerts
 from fowtio.results.dataset import case_dataset, study_dataset
 from fowtio.results.labelled import Labelled, NaturalModes, StatisticsTable, statistics_frame
+from fowtio.results.omitted_physics import omitted_physics_alerts
 from fowtio.results.simulation import simulated_series
 from fowtio.study.building.model import build as read_model
 from fowtio.study.study_file import Study, load
@@ -252,10 +253,11 @@ def run_study(study: Study | str | Path, *, progress: Progress | None = None) ->
     # An error can be known before a load case is solved, or only from its response.
     plausible = [c for c in operating_points.cases if not has_errors(alerts, c.name)]
     results = StudyResults.of(operating_points, solve_cases(operating_points, plausible), alerts)
-    valid = (
+    valid = tuple(
         item for item in results.case_results if not has_errors(results.alerts, item.case.name)
     )
-    return replace(results, case_results=tuple(valid))
+    alerts = tuple(by_severity([*results.alerts, *omitted_physics_alerts(valid)]))
+    return replace(results, case_results=valid, alerts=alerts)
 
 
 class StudyModel(Model):

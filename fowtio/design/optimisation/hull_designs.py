@@ -20,8 +20,8 @@ from fowtio.design.optimisation.design import Foundation
 from fowtio.design.optimisation.design_model import DesignModel, SearchEffort
 from fowtio.lifetime.design_cases import site_load_cases
 from fowtio.lifetime.fatigue.basis import basis_alerts
-from fowtio.lifetime.fatigue.physics import has_slow_drift
 from fowtio.lifetime.load_cases import NORMAL, produces_power
+from fowtio.study.design_physics import has_slow_drift
 from fowtio.study.hull.file import changed_hull
 from fowtio.study.study_file import Options
 from model.dynamics.settings import Settings

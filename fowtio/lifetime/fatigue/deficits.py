@@ -15,9 +15,9 @@ from fowtio.alerts import WARNING
 from fowtio.analysis.load_case import LoadCase
 from fowtio.analysis.model import Model
 from fowtio.lifetime.fatigue.design_loads import DesignLoads
-from fowtio.lifetime.fatigue.physics import FIRST_TOWER_MODES, has_slow_drift, locked
 from fowtio.lifetime.load_cases import produces_power
 from fowtio.lifetime.load_table import LoadTable
+from fowtio.study.design_physics import FIRST_TOWER_MODES, has_slow_drift, locked
 from model.catalogue import Location, definition
 from model.conventions import PLATFORM_DOFS
 from model.loads.resultants import COMPONENTS, HEEL, NACELLE_ACCELERATION, OFFSET

@@ -15,7 +15,6 @@ from fowtio.lifetime.fatigue.design_loads import DesignLoads
 from fowtio.lifetime.fatigue.fatigue_extremes import missing_design_cases
 from fowtio.lifetime.fatigue.governing import governing_cases
 from fowtio.lifetime.fatigue.members import fatigue_life
-from fowtio.lifetime.fatigue.physics import ADDED
 from fowtio.lifetime.fatigue.plan import (
     DesignCaseStatus,
     condition_columns,
@@ -42,6 +41,7 @@ from fowtio.report.table import Table, table_of, without_options
 from fowtio.results.inputs import input_files
 from fowtio.results.report.members import member_table, mode_drawing, utilisation_drawing
 from fowtio.results.tables import assumptions, method_assumptions, settings_table, tower_moments
+from fowtio.study.design_physics import ADDED
 from model.loads.statistics import ESTIMATES, STATISTIC_KEYS
 
 _SUMMARY = (("Design loads", "Main loads"), ("Simulated extremes", "Without safety factors"))

@@ -20,7 +20,6 @@ from fowtio.lifetime.fatigue.bounds import SimulatedCase
 from fowtio.lifetime.fatigue.design_loads import design_loads
 from fowtio.lifetime.fatigue.fatigue_extremes import missing_design_cases, with_loads_at_extremes
 from fowtio.lifetime.fatigue.governing import assumption_alerts, lifetime_alerts, merged_notes
-from fowtio.lifetime.fatigue.physics import with_design_physics
 from fowtio.lifetime.fatigue.results import LifetimeLoads, LineFatigue
 from fowtio.lifetime.fatigue.settings import FatigueSettings
 from fowtio.lifetime.fatigue.simulated import with_simulations
@@ -59,6 +58,7 @@ from fowtio.report.html import alerts_html
 from fowtio.results.checks import site_alerts
 from fowtio.study.building.model import build
 from fowtio.study.building.source import source_of
+from fowtio.study.design_physics import with_design_physics
 from fowtio.study.load_case_table import LoadCases
 from fowtio.study.site import Site
 from fowtio.study.study_file import Study

@@ -10,7 +10,7 @@ from typing import Any
 
 import numpy as np
 
-from fowtio.alerts import has_errors, notes_of, plausibility, with_count
+from fowtio.alerts import Alert, has_errors, notes_of, plausibility, with_count
 from fowtio.analysis.load_case_points import OperatingPoints
 from fowtio.analysis.members import member_stresses
 from fowtio.analysis.results import LoadCaseResult
@@ -26,6 +26,7 @@ from fowtio.report.quantities import display_unit, dof_label, dof_list
 from fowtio.report.table import number
 from fowtio.results import tables
 from fowtio.results.inputs import input_files, origin, repeat_command
+from fowtio.results.omitted_physics import OMITTED_PHYSICS
 from fowtio.results.report.check_and_modes import mode_data, study_path
 from fowtio.results.report.members import (
     MemberCheck,
@@ -151,7 +152,7 @@ def run_document(results: StudyResults, *, sheets: bool = False) -> Document:
             lead=_lead(results),
             verdicts=[plausibility(results.alerts)],
             portrait=Figures(group="system"),
-            cards=_cards(results, loads),
+            cards=[*_mode_cards(results), *_extreme_cards(loads, results.alerts)],
             tables=(tables.summary(loads), tables.main_loads(loads), tables.conditions(results)),
             inputs=input_files(results.model),
             command=repeat_command(results),
@@ -251,11 +252,6 @@ def _load_case_section(item: LoadCaseResult) -> Section:
     )
 
 
-def _cards(operating_points: OperatingPoints, loads: Sequence[LoadCaseResult]) -> list[Card]:
-    """Return the key numbers: natural periods, expected maximum motions and loads."""
-    return [*_mode_cards(operating_points), *_extreme_cards(loads)]
-
-
 def _mode_cards(operating_points: OperatingPoints) -> list[Card]:
     """Return the platform's natural periods and the tower's frequency at the first point."""
     first = operating_points.points[0]
@@ -272,7 +268,7 @@ def _mode_cards(operating_points: OperatingPoints) -> list[Card]:
     return cards
 
 
-def _extreme_cards(loads: Sequence[LoadCaseResult]) -> list[Card]:
+def _extreme_cards(loads: Sequence[LoadCaseResult], alerts: Sequence[Alert]) -> list[Card]:
     """Return the largest offset, heel, tower-base moment and tension of all load cases."""
     channels = loads[0].all_statistics
     units = dict(zip(channels.names, channels.units, strict=True))
@@ -292,6 +288,8 @@ def _extreme_cards(loads: Sequence[LoadCaseResult]) -> list[Card]:
             line = f"line {name.strip('T_a[]')}, " if label == "tension" else ""
             decimals = 0 if label == "tension" else 1
             value_text = f"{number(value * factor, unit, decimals)} {unit}"
+            if any(a.code == OMITTED_PHYSICS and f" {label} is " in a.message for a in alerts):
+                case += "; too low, see the warning"
             cards.append(
                 Card(label=f"Expected maximum {label}", value=value_text, note=line + case)
             )

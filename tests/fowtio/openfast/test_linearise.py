@@ -102,7 +102,7 @@ def test_parked_floater_is_resumed_and_invalidated(cli, deck, oc4_folder, tmp_pa
 @needs_openfast
 @pytest.mark.extended
 @pytest.mark.parametrize("system", ["whole", pytest.param("turbine", marks=pytest.mark.slow)])
-def test_study_of_the_files_equals_the_model_of_the_deck(deck, tmp_path, system):
+def test_study_of_the_files_equals_the_model_of_the_deck(deck, tmp_path, system, monkeypatch):
     deck = deck.with_name("operating.fst")
     made = fowtio.linearise(deck, tmp_path / "lin", [18], azimuths=2, system=system)
     trim = made.points[0].trim
@@ -113,10 +113,15 @@ def test_study_of_the_files_equals_the_model_of_the_deck(deck, tmp_path, system)
     case = fowtio.LoadCase(
         name="a", wind_speed=18, turbulence=None, sea=fowtio.SeaState(kind="still")
     )
-    ours, theirs = (
-        assemble_study(fowtio.load(path), cases=[case]).points[0] for path in (made.study, deck)
-    )
+    theirs = assemble_study(fowtio.load(deck), cases=[case]).points[0]
+    with_blades = assemble_study(fowtio.load(made.study), cases=[case]).points[0]
+    assert with_blades.modes.frequency == pytest.approx(theirs.modes.frequency, rel=0.01)
+    # Only without the blades of the deck do the files give the turbine.
+    monkeypatch.setattr("fowtio.formats.deck.deck.Deck.read_aerodynamics", lambda deck: None)
+    ours = assemble_study(fowtio.load(made.study), cases=[case]).points[0]
     assert any("linearisation" in str(note) for note in ours.notes)
     # fowtio's blade-element model is within 1.3 % of OpenFAST.
     assert ours.mean.offset[[0, 4]] == pytest.approx(theirs.mean.offset[[0, 4]], rel=0.02)
-    assert ours.modes.frequency == pytest.approx(theirs.modes.frequency, rel=0.01)
+    below_blades = slice(9)  # the modes of platform, rotor speed and tower
+    expected = theirs.modes.frequency[below_blades]
+    assert ours.modes.frequency[below_blades] == pytest.approx(expected, rel=0.01)

@@ -54,6 +54,19 @@ def with_design_physics(model: Model) -> tuple[Model, tuple[Alert, ...]]:
     return replace(model, source=replace(source, original=original)), (note,)
 
 
+def with_mooring_physics(model: Model) -> tuple[Model, dict[str, str]]:
+    """Return a model with line dynamics and wave drift, and the study's input for each addition."""
+    source, inputs = source_of(model), {}
+    if source and (added := _line_dynamics(model, source)):
+        model, _ = added
+        inputs["line dynamics"] = "'dynamic LineDynamics'"
+    if source and (added := _wave_drift(model, source)):
+        model, text = added
+        by_file = f"a DriftFile with {text}"
+        inputs["wave drift"] = "'members WaveDrift'" if model.drift_members else by_file
+    return model, inputs
+
+
 def has_slow_drift(model: Model) -> bool:
     """Return whether a model has wave drift forces that vary with the wave groups."""
     return model.drift_members is not None or (model.drift is not None and model.drift.band[1] > 0)
