@@ -44,6 +44,7 @@ from fowtio.openfast.forms import FORMS
 from fowtio.openfast.missing import LIBRARY_MODE, active_controls, missing_hydrodynamics
 from fowtio.openfast.turbsim import turbsim_input
 from fowtio.progress import log
+from fowtio.study.design_physics import major_strips
 from model.dynamics.settings import Settings
 from model.environment.sea import SeaState
 from model.environment.wind_grid import CLEARANCE
@@ -85,7 +86,6 @@ _LIBRARY_SWITCHES = ("YCMode", "HSSBrMode", "AfCmode", "CCmode")
 _MAX_GRID_SAMPLES = 4e7  # points times steps; eight single-precision fields take 1.3 GB
 _MAX_FINE_SAMPLES = 1e8  # where the loads of the tower depend on the grid
 _POINTS_PER_WAVE = 5  # the cubic interpolation needs four, also on the flank of the resonance
-_MINOR_VOLUME = 0.1  # share of the members outside the potential flow that needs no fine grid
 _MIN_GRID_COUNT = 7  # NX and NY: a spacing of 10 m on a semisubmersible
 _WAVE_DIRECTIONS = 31  # at least, in a short-crested sea
 _SPECTRA = {"still": "0", "jonswap": "2", "pierson_moskowitz": "2", "white_noise": "3"}
@@ -574,9 +574,8 @@ def _short_wave_grid(
     """
     source, sea, hydro = deck_sea.input, run.case.sea, point.system.hydro
     towers = point.modes.frequency[np.isin(point.modes.names, ("tower_fa1", "tower_ss1"))]
-    by_strips = hydro.members and hydro.members.volume > _MINOR_VOLUME * (hydro.volume or 0.0)
     is_irregular = changed.get("WaveMod", deck_sea.wave_model)[0] in "23457"
-    if not (by_strips and is_irregular and len(towers) and source.has("NY")):
+    if not (major_strips(hydro) and is_irregular and len(towers) and source.has("NY")):
         return {}
 
     def values(*names: str) -> np.ndarray:

@@ -9,6 +9,8 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import replace
 
+import numpy as np
+
 from fowtio.alerts import INFO, Alert
 from fowtio.analysis.model import ALL_DOFS, Model
 from fowtio.errors import FowtioError
@@ -18,11 +20,14 @@ from fowtio.study.building.model import QUASI_STATIC_NOTE, with_line_dynamics
 from fowtio.study.building.source import Source, source_of
 from fowtio.study.turbine.blade_data import with_tower_drag
 from model.conventions import PLATFORM_DOFS
+from model.hydro.coefficients import HydroCoefficients
+from model.hydro.morison import InertiaElements, with_diffraction
 from model.hydro.strip.inertia import drift_members
 
 ADDED = "design_physics"  # the code of the note
 FIRST_TOWER_MODES = ("tower_fa1", "tower_ss1")
 _DRIFT_SUFFIXES = (".12d", ".11d", ".10d", ".9", ".8")  # the most complete first
+_MINOR_VOLUME = 0.1  # of the displacement
 _Added = tuple[Model, str] | None  # the new model, and what it has gained
 
 
@@ -35,6 +40,7 @@ def with_design_physics(model: Model) -> tuple[Model, tuple[Alert, ...]]:
     additions: dict[Callable[[Model, Source], _Added], tuple[str, ...]] = {
         _line_dynamics: ("mooring.dynamics",),
         _wave_drift: ("drift",),
+        _diffraction: ("hydro.members",),
         _tower_drag: ("aerodynamics.tower",),
         _free_motions: ("dofs",),
     }
@@ -72,6 +78,19 @@ def has_slow_drift(model: Model) -> bool:
     return model.drift_members is not None or (model.drift is not None and model.drift.band[1] > 0)
 
 
+def major_strips(hydro: HydroCoefficients) -> InertiaElements | None:
+    """Return the elements outside the potential flow, unless they are only braces."""
+    strips = hydro.members
+    return strips if strips and strips.volume > _MINOR_VOLUME * (hydro.volume or 0.0) else None
+
+
+def undiffracted_strips(hydro: HydroCoefficients) -> InertiaElements | None:
+    """Return the `major_strips` if they have columns, and none of them diffracts waves."""
+    strips = major_strips(hydro)
+    is_omitted = strips and strips.diffracting is None and np.any(strips.column_radius)
+    return strips if is_omitted else None
+
+
 def locked(model: Model, dofs: tuple[str, ...]) -> tuple[str, ...]:
     """Return those of some degrees of freedom that a model lacks."""
     return () if model.dofs == ALL_DOFS else tuple(dof for dof in dofs if dof not in model.dofs)
@@ -104,6 +123,14 @@ def _wave_drift(model: Model, source: Source) -> _Added:
     except FowtioError:  # the deck does not name this file, so it must not stop the analysis
         return None
     return replace(model, drift=drift), f"the wave drift of {path.name}"
+
+
+def _diffraction(model: Model, source: Source) -> _Added:
+    strips = undiffracted_strips(model.hydro)
+    if strips is None or model.hull is not None:  # an elastic hull has strips of its own
+        return None
+    hydro = replace(model.hydro, members=with_diffraction(strips))
+    return replace(model, hydro=hydro), "the diffraction of MacCamy and Fuchs on the columns"
 
 
 def _tower_drag(model: Model, source: Source) -> _Added:

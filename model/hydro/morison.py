@@ -5,7 +5,7 @@ Theory: docs/theory/theory.md#hull
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 import numpy as np
 import scipy
@@ -39,8 +39,10 @@ class InertiaElements:
         Hydrostatic stiffness of the buoyancy, about the origin.
     diffracting : (elements, 3, 3) array, optional
         Further force per acceleration [kg], to be multiplied by the `diffraction_coefficient`.
-    diffraction_radius : float
+    diffraction_radius : float or (elements,) array
         For that coefficient [m].
+    column_radius : float or (elements,) array
+        The radius of the elements of upright members, and zero for others [m].
     doppler : tuple of float
         Surface current (x, y) [m/s] that shifts the wave kinematics; empty for none.
     """
@@ -54,7 +56,8 @@ class InertiaElements:
     centre: NDArray
     stiffness: NDArray
     diffracting: NDArray | None = None
-    diffraction_radius: float = 0.0
+    diffraction_radius: float | NDArray = 0.0
+    column_radius: float | NDArray = 0.0
     doppler: tuple[float, ...] = ()
 
     def __post_init__(self) -> None:
@@ -138,9 +141,23 @@ def wave_force_on(
             if elements.diffracting is not None:
                 # MacCamy and Fuchs: the inertia coefficient of these members varies with k.
                 mass = np.einsum("sai,sab->isb", motion, elements.diffracting).reshape(dofs, -1)
-                coefficient = diffraction_coefficient(k[block] * elements.diffraction_radius)
-                force[row, block] += (coefficient * (mass @ acceleration)).T
+                radii, of_element = np.unique(elements.diffraction_radius, return_inverse=True)
+                coefficient = diffraction_coefficient(np.outer(radii, k[block]))[of_element.ravel()]
+                scaled = coefficient[:, None] * waves.acceleration.mT
+                force[row, block] += (mass @ scaled.reshape(acceleration.shape)).T
     return force.reshape(*heading.shape, len(omega), dofs)
+
+
+def with_diffraction(elements: InertiaElements) -> InertiaElements:
+    """Return elements whose columns diffract short waves, and keep their force in long ones."""
+    is_column = np.reshape(elements.column_radius, (-1, 1, 1)) > 0
+    across = is_column * elements.inertia * [1.0, 1.0, 0.0]
+    return replace(
+        elements,
+        inertia=elements.inertia - across,
+        diffracting=across / 2,
+        diffraction_radius=elements.column_radius,
+    )
 
 
 def diffraction_coefficient(ka: NDArray) -> NDArray:

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 import numpy as np
 
-from fowtio.alerts import ERROR, INFO, WARNING
+from fowtio.alerts import ERROR, INFO, WARNING, WARNING_EFFECT
 from fowtio.analysis.model import Model
 from fowtio.analysis.results import LoadCaseResult
 from fowtio.analysis.validity import waterplane_area
@@ -15,12 +15,16 @@ from fowtio.formats.deck.hydrodyn import HydroDyn
 from fowtio.formats.deck.morison import reversed_tapers
 from fowtio.results.checks.registry import Finding, check
 from fowtio.study.building.source import source_of
+from fowtio.study.design_physics import undiffracted_strips
 from model.conventions import PLATFORM_DOFS
 from model.environment.airy import wavenumber
 from model.hydro.checks import asymmetry, haskind_ratio, minimum_eigenvalue, surge_force_ratio
 from model.hydro.coefficients import HydroCoefficients, infinite_added_mass
+from model.hydro.morison import diffraction_coefficient
 from model.hydro.radiation import radiation_consistency
 from model.hydro.strip.shape import buoyancy
+from model.loads.channels import channel_response, spectra_by_cause
+from model.loads.resultants import BASE_MOMENT, COMPONENTS
 
 _UNUSABLE_DEPTH = 0.25  # relative error of the wave numbers
 _RECOMPUTE = "Compute the coefficients for the depth of the model."
@@ -362,6 +366,36 @@ def _wave_numbers(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
             ERROR if effect > _UNUSABLE_DEPTH else float(effect),
             f"In {item.case.name!r}, the wave numbers at the {other:g} m of the coefficients differ"
             f" by {100 * effect:.0f} % from those at {model.depth:g} m, and so do the wave forces.",
+        )
+
+
+@check("loads", "no_diffraction", "Set MCF in HydroDyn and MCFD in SeaState, or use fowtio loads.")
+def _thick_columns(model: Model, item: LoadCaseResult) -> Iterator[Finding]:
+    """Report a DEL of the tower that comes from waves too short for Morison's equation.
+
+    Its spectrum is scaled as the force on the thickest column at the surface. The DEL follows by
+    the single-moment method.
+    """
+    strips = undiffracted_strips(model.hydro)
+    names = [name for name in COMPONENTS[BASE_MOMENT] if name in item.point.outputs.names]
+    if strips is None or not names:
+        return
+    radii = np.asarray(strips.column_radius)
+    radius = radii.max(where=-strips.position[:, 2] < radii, initial=0.0)
+    k = wavenumber(item.omega, model.depth, model.hydro.gravity)
+    lost = 1 - (diffraction_coefficient(k * radius) / 2) ** 2
+    channels = channel_response(item.point.outputs.select(names), item.response)
+    of_waves, of_wind = spectra_by_cause(channels, item.response)
+    weights = np.gradient(item.omega) * np.sqrt(item.omega)
+    stated = weights @ (of_waves + of_wind)
+    diffracted = stated - (weights * lost) @ of_waves
+    excess = np.sqrt(stated.max() / max(diffracted.max(), 1e-300)) - 1
+    if excess > WARNING_EFFECT:
+        yield (
+            float(excess),
+            f"Morison's equation omits the diffraction of short waves by columns of"
+            f" {2 * radius:.3g} m. In {item.case.name!r}, the DEL of the tower-base moment is"
+            f" therefore about {100 * excess:.0f} % too high.",
         )
 
 

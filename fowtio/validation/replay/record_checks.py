@@ -182,7 +182,10 @@ def _sea_findings(model: TransferModel, records: Records) -> list[ChannelFinding
     recorded = estimate(waves, [elevation[:, None] for elevation in waves], records.step, segment)
     expected_frequency = mean_frequency(model.frequency, spectrum)
     frequency = mean_frequency(recorded.frequency, recorded.input_spectrum)
-    if abs(frequency / expected_frequency - 1) > allowed:
+    # Each band of the width 1 / duration has an independent variance that scatters by its mean.
+    leverage = (model.frequency / expected_frequency - 1) * spectrum / expected_variance
+    standard_error = np.sqrt(trapezoid(leverage**2, model.frequency) / duration)
+    if abs(frequency / expected_frequency - 1) > max(allowed, 3 * standard_error):
         text = (
             f"the wave period differs: the mean frequency is {frequency:.4g} Hz in the reference, "
             f"{expected_frequency:.4g} Hz in the load case"

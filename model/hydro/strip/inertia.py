@@ -20,6 +20,7 @@ from typing import NamedTuple
 import numpy as np
 from numpy.typing import NDArray
 
+from model.conventions import frozen
 from model.hydro.coefficients import HydroCoefficients
 from model.hydro.member_qtf import DriftMembers
 from model.hydro.morison import InertiaElements
@@ -86,6 +87,7 @@ def inertia_elements(
         inertia=density * elements.inertia,
         diffracting=density * elements.diffracting if elements.diffracting.any() else None,
         diffraction_radius=members.diffraction_diameter / 2,
+        column_radius=frozen(elements.radius),
         pressure_area=elements.pressure_area,
         names=Members(morison_members).names,
         volume=volume,

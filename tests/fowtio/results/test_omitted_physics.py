@@ -2,11 +2,14 @@
 
 import re
 
+import numpy as np
 import pytest
 
 import fowtio
 from fowtio.results.omitted_physics import OMITTED_PHYSICS
 from fowtio.results.report.run import run_document
+from fowtio.study.design_physics import with_design_physics
+from validation.tools.third_party import SHARED
 
 
 @pytest.mark.extended
@@ -27,3 +30,15 @@ def test_a_storm_is_marked_until_the_advised_lines_are_added(oc4_folder, tmp_pat
     assert not alerts
     stated = "".join(re.search(r"tension is (.+?) instead", alert.message)[1].split())
     assert 1e3 * float(stated) == pytest.approx(advised[0].largest["T[2]"], rel=5e-3)  # 3 digits
+
+
+@pytest.mark.reference("decks")
+def test_the_warning_on_thick_columns_has_the_size_of_their_diffraction():
+    model = fowtio.build(SHARED / "decks/iea22_semi/IEA-22-280-RWT-Semi/IEA-22-280-RWT-Semi.fst")
+    sea = fowtio.SeaState(significant_height=3.0, peak_period=8.0, heading=np.pi / 2)
+    case = fowtio.LoadCase(name="beam", wind_speed=0.0, turbulence=None, sea=sea)
+    both = [fowtio.analyse(one, [case]) for one in (model, with_design_physics(model)[0])]
+    (alert,), remaining = ([a for a in one.alerts if a.code == "no_diffraction"] for one in both)
+    assert not remaining
+    plain, diffracted = (one[0].statistics["TwrBsMxt"].equivalent_range for one in both)
+    assert plain / diffracted == pytest.approx(1 + alert.effect, rel=0.15)  # one radius for all
