@@ -22,6 +22,7 @@ if TYPE_CHECKING:
     import pandas as pd
 
 _UNEVEN, _FEWEST_UNEVEN = 0.02, 10  # of the mean time step, and the number of such steps
+_ROUNDED_STEPS = 12  # two in each decade of the times
 _LISTED = 60  # channels in a summary
 
 
@@ -212,6 +213,11 @@ def _before_rounding(time: np.ndarray) -> np.ndarray | None:
     _, counts = np.unique(time, return_counts=True)
     exponent = np.log10(steps.max())
     if len(set(counts[1:-1])) == 1 and counts[1] > 1 and abs(exponent - round(exponent)) > 1e-3:
+        return None
+
+    # Rounding leaves few different steps, unlike the jitter of a clock or an adaptive solver.
+    _, occurrences = np.unique(np.round(steps / steps.mean(), 3), return_counts=True)
+    if steps.all() and np.sort(occurrences)[-_ROUNDED_STEPS:].sum() < 0.9 * len(steps):
         return None
 
     # The error of rounding is half a digit, to which that of the fit is added.

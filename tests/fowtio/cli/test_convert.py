@@ -309,9 +309,7 @@ def test_study_with_moordyn_and_capytaine_has_the_same_periods(converted, trial,
     np.testing.assert_allclose(got.mean.offset, want.mean.offset, rtol=1e-9, atol=1e-12)
 
 
-@pytest.mark.parametrize(
-    ("name", "value"), [("density", 1000.0), ("gravity", 9.6), ("depth", np.inf), ("depth", 196.0)]
-)
+@pytest.mark.parametrize(("name", "value"), [("density", 1000.0), ("gravity", 9.6)])
 @pytest.mark.extended
 def test_coefficients_of_other_water_are_refused(oc4_folder, tmp_path, name, value):
     deck = read_deck(oc4_folder / "input" / "oc4.fst")
@@ -319,6 +317,15 @@ def test_coefficients_of_other_water_are_refused(oc4_folder, tmp_path, name, val
     path = write_capytaine(own, tmp_path / "other.nc")
     with pytest.raises(FormatError, match=rf"other\.nc.*model's {name}"):
         deck_hydro(deck, path)
+
+
+@pytest.mark.parametrize("depth", [np.inf, 196.0])
+@pytest.mark.extended
+def test_coefficients_of_another_depth_remember_it(oc4_folder, tmp_path, depth):
+    deck = read_deck(oc4_folder / "input" / "oc4.fst")
+    path = write_capytaine(replace(deck_hydro(deck), depth=depth), tmp_path / "other.nc")
+    hydro = deck_hydro(deck, path)
+    assert (hydro.depth, hydro.contents.other_depth) == (200, depth)
 
 
 @pytest.mark.extended
