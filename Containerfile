@@ -17,8 +17,9 @@ RUN pip install --no-cache-dir /source && rm -rf /source
 # One run compiles the inner loops into the installation, so that no container does so again.
 RUN fowtio init /example \
     && FOWTIO_CACHE=/example/cache fowtio run /example/oc4_operating.fowt -o /example/results \
-    && rm -rf /example
-ENV FOWTIO_CACHE=/tmp/fowtio
+    && rm -rf /example \
+    && mkdir --mode 1777 /var/cache/fowtio
+ENV FOWTIO_CACHE=/var/cache/fowtio
 
 WORKDIR /work
 ENTRYPOINT ["fowtio"]

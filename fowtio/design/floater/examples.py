@@ -19,7 +19,8 @@ EXAMPLES = {  # the study file, and the patterns of the files that it needs
     "oc4": (
         "oc4_deepcwind/oc4.fowt",
         "demo.fowt oc4_operating.fowt input linearisation README.md reference/README.md "
-        "reference/wn7_* reference/ww11_* reference/steady.outb reference/decay_*",
+        "reference/wn7_* reference/ww11_* reference/steady.outb reference/decay_*"
+        " reference/above_rated.outb",
     ),
     "oc4_files": (
         "oc4_deepcwind/oc4_files.fowt",

@@ -172,7 +172,7 @@ def test_the_heat_map_colours_errors_by_their_tolerance():
     ]
     assert (len(cells), page.count("&lt;sea&gt;"), page.count("<figure")) == (19, 2, 1)
     ((*_, tolerance, channels),) = tolerances(cases).rows
-    assert (tolerance, len(channels.split(", "))) == (6.0, 18)
+    assert (tolerance, len(channels.split(", "))) == ("6 %", 18)
 
 
 def test_figures_are_drawn_only_when_they_are_written(tmp_path):
