@@ -46,8 +46,8 @@ def test_a_warning_stands_at_the_top(cli, trial, tmp_path):
     assert found.out.index("Alerts") < found.out.index("Natural periods")
     assert "too steep" in found.out
     document = json.loads(cli("run", study, "--no-figures", "--json", "-o", tmp_path / "out").out)
-    alert = next(a for a in document["alerts"] if a["severity"] == "warning")
-    assert (alert["code"], alert["states"]) == ("sea", ["sea"])
+    first = [(a["code"], a["severity"], a["states"]) for a in document["alerts"][:2]]
+    assert first == [(code, "warning", ["sea"]) for code in ("omitted_physics", "sea")]
     assert "statistics" in document
 
 
