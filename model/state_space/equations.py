@@ -13,12 +13,12 @@ from dataclasses import dataclass, replace
 
 import numpy as np
 from numpy.typing import NDArray
+from scipy.interpolate import make_interp_spline
 
 from model.conventions import dof_unit
 from model.dynamics.dofs import platform_matrix, reindex
 from model.hydro.coefficients import HydroCoefficients
 from model.hydro.radiation import retardation_transform
-from model.interpolation import interpolate
 from model.loads.channels import LinearOutputs, channel_output_matrix
 from model.system.assemble import System
 from model.system.response import Response
@@ -217,12 +217,15 @@ def solved_equations(system: System, outputs: LinearOutputs, response: Response)
     static_forces, static_channels = np.split(static, [len(dofs)])
     # The rest is stored per unit velocity: `drive` is iω for a motion and 1 for a rotor signal.
     per_drive = (remainder - static) / known.drive(omega)
+    resonant = response.lines is not None and response.lines.resolved
+    # Straight lines between the frequencies would cut off the resonances of mooring lines.
+    spline = make_interp_spline(omega, per_drive, k=3 if resonant else 1, check_finite=False)
     return replace(
         known,
         stiffness=stiffness - static_forces,
         outputs=replace(outputs, position=outputs.position + static_channels),
-        remainder=lambda at: interpolate(at, omega, per_drive),
-        resonant=response.lines is not None and response.lines.resolved,
+        remainder=lambda at: spline(np.clip(at, omega[0], omega[-1])),
+        resonant=resonant,
     )
 
 
