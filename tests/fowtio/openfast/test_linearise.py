@@ -116,6 +116,7 @@ def test_study_of_the_files_equals_the_model_of_the_deck(deck, tmp_path, system,
     theirs = assemble_study(fowtio.load(deck), cases=[case]).points[0]
     with_blades = assemble_study(fowtio.load(made.study), cases=[case]).points[0]
     assert with_blades.modes.frequency == pytest.approx(theirs.modes.frequency, rel=0.01)
+    assert with_blades.mean.offset[[0, 4]] == pytest.approx(theirs.mean.offset[[0, 4]], rel=0.02)
     # Only without the blades of the deck do the files give the turbine.
     monkeypatch.setattr("fowtio.formats.deck.deck.Deck.read_aerodynamics", lambda deck: None)
     ours = assemble_study(fowtio.load(made.study), cases=[case]).points[0]
